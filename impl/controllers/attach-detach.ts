@@ -158,7 +158,10 @@ export const controller = make<Volumes, never, Own, Memory>("persistentvolume-at
   queue: "attach-detach", of: "persistentvolumes", workers, parts: { excludes: () => true, forces }, isConsistent: true,
   memory: () => new Map(),
   also: {
-    pods: (pod, view) => volumesOf(view, claimsOf(pod)),
+    // Another pod of that name may be shown as the same one: the former needs its volumes no more.
+    pods: (pod, view, _change, before) => volumesOf(view,
+      before === undefined || before.metadata.uid === pod.metadata.uid ? claimsOf(pod)
+        : [...claimsOf(before), ...claimsOf(pod)]),
     persistentvolumeclaims: ({ spec: { volumeName } }) => volumeName === undefined ? [] : [volumeName],
     volumeattachments: volumeOf,
     nodes: (node, view, _change, before) => [

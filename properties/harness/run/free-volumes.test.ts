@@ -39,3 +39,21 @@ it("the pod's node reaches it", () => {
 it("it is in another zone: a new one is made", () => {
   expect(holders(["zone-a", "zone-b"])).toEqual([["data-0"], ["data-1"]])
 })
+
+it("who is another pod of the same name, unseen, leaves the volume of the former to be detached at once", () => {
+  const { operations, ...rest } = inputOf(["zone-a"])
+  const input = decodeRunInput({
+    ...rest, safety_ms: 180_000, healed_ms: 0,
+    operations: [...operations.slice(0, 2),
+      { id: 3, at_ms: 71_000, type: "writer.delete", name: "writer-0", force: true },
+      { id: 4, at_ms: 72_000, type: "pod.create", name: "writer-0",
+        spec: { containers: [{ name: "main", image: "web:1" }] } }],
+    faults: [
+      { id: 5, at_ms: 70_000, type: "watch.hold", process: "controller-manager/0", resource: "pods",
+        duration_ms: 50_100 },
+      { id: 6, at_ms: 120_000, type: "process.crash", process: "api-server/0", restart_ms: 500 }]
+  })
+  const types = new Set<string>()
+  expect(run(input, { properties, record: ({ event }) => types.add(event.type) }).broken).toBeUndefined()
+  expect(types).toContain("volume.detached")
+})
