@@ -50,7 +50,8 @@ const tidies = (isDue: (owned: Owned, one: Dependent) => boolean) => (history: H
         const since = [uid, ...ownersOf(one.object).map((owner) => owner.uid)]
           .map((each) => owned.changed(each)).filter((line) => line !== undefined)
           .reduce((last, line) => line.seq > last.seq ? line : last)
-        yield { entity: `${one.resource} ${name}`, since_ms: since.at_ms, seq: since.seq, within_ms: collects_ms }
+        const within_ms = collects_ms + owned.backOff_ms(one)
+        yield { entity: `${one.resource} ${name}`, since_ms: since.at_ms, seq: since.seq, within_ms }
       }
     }
   }
@@ -101,7 +102,8 @@ const letsGo = () => (history: History) => {
       for (const [uid, owner] of waiting) {
         if (letGoOnce.has(uid) || isHeld(uid, owner)) continue
         const { at_ms: since_ms, seq } = owned.changed(uid)!
-        yield { entity: owner.metadata.name, since_ms, seq, within_ms: collects_ms }
+        const within_ms = collects_ms + Math.max(0, ...owned.of(uid).map((one) => owned.backOff_ms(one)))
+        yield { entity: owner.metadata.name, since_ms, seq, within_ms }
       }
     }
   }

@@ -6,6 +6,7 @@
  */
 import { isGoing } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
+import { queueBackoff_max_ms } from "#model/limits/client.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer } from "#model/objects/metadata-rules.ts"
 import { millisOf } from "#model/objects/time.ts"
@@ -122,6 +123,17 @@ export class Owned {
     if (!wasShownLate && !this.#cameAfter(object, resource, owner)) return false
     return this.of(uid).some(({ object: other }) => other !== object && !this.#cameAfter(other, resource, owner)
       && ownersOf(other).some((one) => one.uid === uid && one.blockOwnerDeletion === true))
+  }
+
+  /**
+   * How long the collector may leave it alone: each look at it has failed while it named an owner of a kind that nobody
+   * knows, and to lose an owner wakes nobody. Source: garbagecollector.go attemptToDeleteWorker, v1.36.
+   */
+  backOff_ms({ object, resource }: Dependent): number {
+    const versions = this.#history.now[resource].versions(object.metadata.uid) as ReadonlyArray<Version<Thing>>
+    const hasFailed = versions.some(({ object: was }) =>
+      was !== undefined && ownersOf(was).some((owner) => this.standing(owner, was) === "unknown"))
+    return hasFailed ? queueBackoff_max_ms : 0
   }
 
   /** Two servers may have stamped them, whose clocks disagree: where all was heard it is known when that was. */
