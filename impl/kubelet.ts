@@ -119,7 +119,7 @@ const run = (parts: Parts) => Effect.gen(function*() {
   const workers = new PodWorkers({
     process, machine, draws, volumes, runtime, network: yield* NodeNetwork, journal: workerJournal, parts, statuses,
     node: () => nodeInfoOf(agent.known(parts.knowsNode), evictions.pressures, shutdown.isUnderWay),
-    look: agent.look, forgotten: (uid) => statics.ended(uid)
+    look: agent.look, admitted: (pod) => statics.admitted(pod), forgotten: (uid) => statics.ended(uid)
   })
   const statics = new StaticPods({ process, disk: yield* Disk, client: api, machine: machine.name, node, workers,
     statuses, parts, hasGone: (mirror) => isPast(pods, mirror) })

@@ -42,6 +42,8 @@ export interface Dependencies {
   readonly node: () => NodeInfo
   /** Reads the Node anew. */
   readonly look: Effect.Effect<void>
+  /** A static pod was let in: at once, after a look at the Node, or when room was made for it. */
+  readonly admitted: (pod: Pod) => void
   /** Nothing is left of a pod. */
   readonly forgotten: (uid: string) => void
   readonly volumes: VolumeManager
@@ -196,6 +198,7 @@ export class PodWorkers {
         ...(isStatic(pod) ? { isStatic: true } : {})
       })
       this.#found(worker)
+      if (isStatic(pod)) this.#on.admitted(pod)
     }
     this.kick(worker)
   }

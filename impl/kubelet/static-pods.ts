@@ -83,6 +83,10 @@ export class StaticPods {
   orphanChanged(): void {
     if (this.#hasBegun && !this.#isShown) this.begin()
   }
+  /** Its mirror may say that it was refused before. */
+  admitted({ metadata: { name } }: Pod): void {
+    this.#reconcile(name)
+  }
   /** Nothing is left of a pod: its place may be free. */
   ended(uid: string): void {
     // Else it would be said of who comes back.
