@@ -45,6 +45,16 @@ const isUneven = (change: Committed<"replicasets">, sets: ReadonlyArray<ReplicaS
     && sets.some((set) => set.spec.replicas > 0 && !known.includes(noteOf(set, "desired-replicas")))
 }
 
+/**
+ * A set that it took over remembers no size: its share is by the pods that the Deployment's status tells of, which may
+ * be far fewer, so that it grows where all are to shrink (util getReplicaSetFraction, GetReplicaSetProportion).
+ */
+const isGuessed = (change: Committed<"replicasets">, sets: ReadonlyArray<ReplicaSet>, isPaused: boolean): boolean => {
+  if (change.type !== "object.updated" || change.previous.spec.replicas === 0 || sets.length < 2) return false
+  return [change.previous, ...isPaused ? sets : []]
+    .some((set) => set.spec.replicas > 0 && noteOf(set, "max-replicas") === undefined)
+}
+
 /** 82. `max-replicas` is what the controller took for the limit when it scaled the set. */
 const staysWithinSurge = (history: History) => {
   const eyes = history.part(Eyes)
@@ -57,7 +67,8 @@ const staysWithinSurge = (history: History) => {
     if (deployment === undefined || limit === undefined || !isRolling(deployment)
       || !eyes.areClear(line, deployment.metadata.uid)) return undefined
     const sets = history.now.replicasets.by("owner", deployment.metadata.uid)
-    if (!sets.every((set) => scaledBy.controllers(set)) || isUneven(change, sets)) return undefined
+    if (!sets.every((set) => scaledBy.controllers(set)) || isUneven(change, sets)
+      || isGuessed(change, sets, wasPaused(history, deployment, line.at_ms))) return undefined
     // Of the others it may not have seen yet what they were scaled up to.
     const total = sum(sets.map(({ metadata: { uid }, spec }) => uid === line.entity ? spec.replicas
       : Math.min(...[...lately(history.now.replicasets, uid, line.at_ms)].map((one) => one?.spec.replicas ?? 0))))
