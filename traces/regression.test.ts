@@ -54,4 +54,11 @@ describe("the sights of a regression", () => {
     expect(missing(line("process.started", { process: "kubelet/b" }), crashed)).toBe("process.started")
     expect(missing(started, line("process.crashed", {}, "machine/b"))).toBe("process.crashed")
   })
+  it("name of an object the fields that matter, at any depth", () => {
+    const sights = new Sights([{ actor: "machine", event: { type: "process.started", one: { deep: { size: 5 } } } }])
+    sights.hear(line("process.started", { one: { deep: { size: 4 } } }))
+    expect(sights.missing).toBeDefined()
+    sights.hear(line("process.started", { one: { deep: { size: 5, other: 1 }, more: [] } }))
+    expect(sights.missing).toBeUndefined()
+  })
 })

@@ -78,6 +78,13 @@ export const encodeRegression = (regression: Regression): string => {
   return `${fields(Object.fromEntries(Object.entries(said).filter(([, value]) => value !== undefined)), "")}\n`
 }
 
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+/** Of an object the fields that are named, at any depth: a committed one has too many to name all. */
+const has = (said: unknown, named: unknown): boolean => isRecord(said) && isRecord(named)
+  ? Object.entries(named).every(([field, value]) => has(said[field], value))
+  : JSON.stringify(said) === JSON.stringify(named)
+
 /** Hears a run; afterwards `missing` has the first sight that did not come, or undefined. */
 export class Sights {
   readonly #expected: ReadonlyArray<Sight>
@@ -102,7 +109,7 @@ export class Sights {
     if (of !== undefined && of !== this.#names.about(line)) return false
     return Object.entries(event).every(([field, value]) => {
       const said = line.event[field as keyof typeof line.event] as unknown
-      return typeof said === "string" ? this.#names.of(said) === value : JSON.stringify(said) === JSON.stringify(value)
+      return typeof said === "string" ? this.#names.of(said) === value : has(said, value)
     })
   }
 }
