@@ -154,8 +154,12 @@ class Looks {
     const slice = this.#history.now.endpointslices.written(uid, revision!)?.object
     if (slice === undefined) return `the look at ${key} says that it wrote ${uid} at ${revision}, which nobody did`
     const before = slices.get(uid)
-    // It goes by generations: a stamp alone makes no new one (endpointslice_tracker.go StaleSlices).
-    if (before?.metadata.generation !== slice.metadata.generation) look.wrote = Math.max(look.wrote, revision!)
+    // It goes by generations: a stamp alone makes no new one (endpointslice_tracker.go StaleSlices). Its update names
+    // no version, so another leader may have made that generation, by writing the same a moment before.
+    const { generation } = slice.metadata
+    const made = this.#history.now.endpointslices.versions(uid)
+      .find(({ object }) => object?.metadata.generation === generation)
+    if (before?.metadata.generation !== generation) look.wrote = Math.max(look.wrote, made?.revision ?? revision!)
     slices.set(uid, slice)
     const { name } = slice.metadata
     if (controllerOf(slice)?.uid !== service.metadata.uid) return `${name} is written for ${key}, and is another's`
