@@ -56,12 +56,18 @@ const push = Effect.fnUntraced(function*(client: Api, victim: PodInfo, condition
   if (isThere) yield* unlessGone(client.delete("pods", namespace, name, { preconditions: { uid } }))
 })
 
+const isNominated = ({ status }: PodInfo["pod"]): boolean => status.nominatedNodeName !== undefined
+
 /** Less urgent pods that were to come to the node may find another place at once. */
 const release = (client: Api, preemptor: PodInfo, coming: ReadonlyArray<PodInfo>) => Effect.forEach(
-  coming.filter(({ pod, priority }) => priority < preemptor.priority && pod.status.nominatedNodeName !== undefined),
-  ({ pod: { metadata: { name, namespace, resourceVersion, uid } } }) => unlessGone(
-    client.patchStatus("pods", namespace, name, { metadata: { resourceVersion, uid },
-      status: { nominatedNodeName: null } })))
+  coming.filter(({ pod, priority }) => priority < preemptor.priority && isNominated(pod)),
+  ({ pod }) => {
+    // Until its turn another preemptor may have done it.
+    if (!isNominated(pod)) return Effect.void
+    const { name, namespace, resourceVersion, uid } = pod.metadata
+    return Effect.asVoid(unlessGone(client.patchStatus("pods", namespace, name,
+      { metadata: { resourceVersion, uid }, status: { nominatedNodeName: null } })))
+  })
 
 /** True when every victim was asked to go. The last one is asked when all others were. */
 export const execute = (
