@@ -14,6 +14,7 @@ import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
 import { controller as make, type Seen, type Services } from "#impl/controller.ts"
 import type * as kit from "#impl/controller.ts"
+import { claimsConcerned } from "#impl/controller/claims.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import type { Informers } from "#impl/informer.ts"
 import { unmountTimeout_ms, workers } from "#model/limits/controllers/attach-detach.ts"
@@ -158,10 +159,7 @@ export const controller = make<Volumes, never, Own, Memory>("persistentvolume-at
   queue: "attach-detach", of: "persistentvolumes", workers, parts: { excludes: () => true, forces }, isConsistent: true,
   memory: () => new Map(),
   also: {
-    // Another pod of that name may be shown as the same one: the former needs its volumes no more.
-    pods: (pod, view, _change, before) => volumesOf(view,
-      before === undefined || before.metadata.uid === pod.metadata.uid ? claimsOf(pod)
-        : [...claimsOf(before), ...claimsOf(pod)]),
+    pods: (pod, view, _change, before) => volumesOf(view, claimsConcerned(pod, before)),
     persistentvolumeclaims: ({ spec: { volumeName } }) => volumeName === undefined ? [] : [volumeName],
     volumeattachments: volumeOf,
     nodes: (node, view, _change, before) => [

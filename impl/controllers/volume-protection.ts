@@ -9,6 +9,7 @@ import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
 import { controller as make, type Services, together } from "#impl/controller.ts"
 import type * as kit from "#impl/controller.ts"
+import { claimsConcerned } from "#impl/controller/claims.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { protectionWorkers as workers } from "#model/limits/controllers/persistent-volume.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
@@ -33,14 +34,10 @@ const overtaken = ["NotFound", "Conflict"] as const
 /** Also one that has ended; one without a node may never get it. */
 const uses = (pod: Pod, key: string): boolean => (pod.spec.nodeName ?? "") !== "" && claimsOf(pod).includes(key)
 
-/** Another pod of that name may be shown as the same one: the claims of the former are free, too. */
-const woken = (pod: Pod, before: Pod | undefined): ReadonlyArray<string> =>
-  before === undefined || before.metadata.uid === pod.metadata.uid ? claimsOf(pod)
-    : [...claimsOf(before), ...claimsOf(pod)]
-
 const claims = make<"persistentvolumeclaims", never, Pick<Parts, "livePods">>("persistentvolumeclaim-protection", {
   queue: "pvcprotection", of: "persistentvolumeclaims", workers, parts: { livePods },
-  wakes: (claim) => isDue(claim, claimProtection), also: { pods: (pod, _view, _change, before) => woken(pod, before) },
+  wakes: (claim) => isDue(claim, claimProtection),
+  also: { pods: (pod, _view, _change, before) => claimsConcerned(pod, before) },
   act: (sync, { object: claim, parts, view }, on) => Effect.gen(function*() {
     const { name, namespace } = claim.metadata
     const key = `${namespace}/${name}`
