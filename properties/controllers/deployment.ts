@@ -17,7 +17,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { isReportedOn, madeForTheLiving } from "#properties/controller/dependents.ts"
-import { Eyes, lag_ms, lately, revisionsLately } from "#properties/controller/recent.ts"
+import { Eyes, lag_ms, lately, revisionsLately, wasLately } from "#properties/controller/recent.ts"
 import { heardByTrying, onceTried } from "#properties/controller/waiting.ts"
 import { forgettable } from "#properties/controllers/deployment/made.ts"
 import { isSoonTold, tellsItsProgress } from "#properties/controllers/deployment/progress.ts"
@@ -47,12 +47,18 @@ const isUneven = (change: Committed<"replicasets">, sets: ReadonlyArray<ReplicaS
 
 /**
  * A set that it took over remembers no size: its share is by the pods that the Deployment's status tells of, which may
- * be far fewer, so that it grows where all are to shrink (util getReplicaSetFraction, GetReplicaSetProportion).
+ * be far fewer, so that it grows where all are to shrink (util getReplicaSetFraction, GetReplicaSetProportion). Shares
+ * are given only while it is paused, or when a set remembers another size (sync.go isScalingEvent).
  */
-const isGuessed = (change: Committed<"replicasets">, sets: ReadonlyArray<ReplicaSet>, isPaused: boolean): boolean => {
+const isGuessed = (history: History, deployment: Deployment, change: Committed<"replicasets">, at_ms: number) => {
+  const { replicasets } = history.now
+  const sets = replicasets.by("owner", deployment.metadata.uid)
   if (change.type !== "object.updated" || change.previous.spec.replicas === 0 || sets.length < 2) return false
-  return [change.previous, ...isPaused ? sets : []]
-    .some((set) => set.spec.replicas > 0 && noteOf(set, "max-replicas") === undefined)
+  const hasNoSize = (set: ReplicaSet): boolean => set.spec.replicas > 0 && noteOf(set, "max-replicas") === undefined
+  if (wasPaused(history, deployment, at_ms)) return [change.previous, ...sets].some(hasNoSize)
+  const size = noteOf(change.object, "desired-replicas")
+  return hasNoSize(change.previous) && sets.some(({ metadata: { uid } }) => wasLately(replicasets, uid, at_ms,
+    (set) => set.spec.replicas > 0 && (noteOf(set, "desired-replicas") ?? size) !== size))
 }
 
 /** 82. `max-replicas` is what the controller took for the limit when it scaled the set. */
@@ -68,7 +74,7 @@ const staysWithinSurge = (history: History) => {
       || !eyes.areClear(line, deployment.metadata.uid)) return undefined
     const sets = history.now.replicasets.by("owner", deployment.metadata.uid)
     if (!sets.every((set) => scaledBy.controllers(set)) || isUneven(change, sets)
-      || isGuessed(change, sets, wasPaused(history, deployment, line.at_ms))) return undefined
+      || isGuessed(history, deployment, change, line.at_ms)) return undefined
     // Of the others it may not have seen yet what they were scaled up to.
     const total = sum(sets.map(({ metadata: { uid }, spec }) => uid === line.entity ? spec.replicas
       : Math.min(...[...lately(history.now.replicasets, uid, line.at_ms)].map((one) => one?.spec.replicas ?? 0))))

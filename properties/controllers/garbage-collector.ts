@@ -50,7 +50,7 @@ const tidies = (isDue: (owned: Owned, one: Dependent) => boolean) => (history: H
         const since = [uid, ...ownersOf(one.object).map((owner) => owner.uid)]
           .map((each) => owned.changed(each)).filter((line) => line !== undefined)
           .reduce((last, line) => line.seq > last.seq ? line : last)
-        const within_ms = collects_ms + owned.backOff_ms(one)
+        const within_ms = collects_ms + owned.backOff_ms(one, since.at_ms)
         yield { entity: `${one.resource} ${name}`, since_ms: since.at_ms, seq: since.seq, within_ms }
       }
     }
@@ -102,7 +102,7 @@ const letsGo = () => (history: History) => {
       for (const [uid, owner] of waiting) {
         if (letGoOnce.has(uid) || isHeld(uid, owner)) continue
         const { at_ms: since_ms, seq } = owned.changed(uid)!
-        const within_ms = collects_ms + Math.max(0, ...owned.of(uid).map((one) => owned.backOff_ms(one)))
+        const within_ms = collects_ms + Math.max(0, ...owned.of(uid).map((one) => owned.backOff_ms(one, since_ms)))
         yield { entity: owner.metadata.name, since_ms, seq, within_ms }
       }
     }

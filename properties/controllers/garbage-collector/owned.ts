@@ -126,14 +126,15 @@ export class Owned {
   }
 
   /**
-   * How long the collector may leave it alone: each look at it has failed while it named an owner of a kind that nobody
-   * knows, and to lose an owner wakes nobody. Source: garbagecollector.go attemptToDeleteWorker, v1.36.
+   * How long after that time the collector may leave it alone: each look at it has failed while it named an owner of a
+   * kind that nobody knows, and to lose an owner wakes nobody. The back-off began before it lost that owner. Source:
+   * garbagecollector.go attemptToDeleteWorker, v1.36.
    */
-  backOff_ms({ object, resource }: Dependent): number {
+  backOff_ms({ object, resource }: Dependent, since_ms: number): number {
     const versions = this.#history.now[resource].versions(object.metadata.uid) as ReadonlyArray<Version<Thing>>
-    const hasFailed = versions.some(({ object: was }) =>
+    const last = versions.findLastIndex(({ object: was }) =>
       was !== undefined && ownersOf(was).some((owner) => this.standing(owner, was) === "unknown"))
-    return hasFailed ? queueBackoff_max_ms : 0
+    return last < 0 ? 0 : Math.max(0, (versions[last + 1]?.at_ms ?? since_ms) + queueBackoff_max_ms - since_ms)
   }
 
   /** Two servers may have stamped them, whose clocks disagree: where all was heard it is known when that was. */
