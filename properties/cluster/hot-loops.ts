@@ -7,6 +7,7 @@
  * undoes what it does (a mirror pod of a Node that is gone); so does who keeps its watch, and is told nothing on it, as
  * by a server whose member of etcd stands still. A preemptor whose victims could not be deleted is tried at
  * once, without a back-off (prepareCandidateAsync activates it): while deletions fail at once, that is a hot loop.
+ * A new Node is written twenty times in each look while its copy is old (cloud-provider UpdateNodeSpecBackoff).
  */
 import type { Line } from "#model/events.ts"
 import { reflectorBackoff_max_ms } from "#model/limits/client.ts"
@@ -16,6 +17,9 @@ import { always, type Property } from "#properties/property.ts"
 
 /** So much at once, too. A key that fails again and again is tried 14 times in its first minute (5 ms, doubled). */
 const perMinute = 60 // ASSUMED: 100 runs keep to 24; an eviction whose writes fail is tried five times each 5 s.
+
+/** What a conflict over a Node costs a cloud's manager: the 14 looks of a first minute are within the bound. */
+const conflictOverNode = 1 / 5
 
 /** An informer lists anew after that back-off at most, which its jitter may double. */
 const blind_ms = 2 * reflectorBackoff_max_ms
@@ -102,7 +106,11 @@ const isBounded = (history: History): (line: Line) => string | undefined => {
       blind.take(actor, entity)
     } else if (event.type === "request.answered") {
       const object = sent.take(actor, entity)
-      if (object !== undefined && event.revision !== undefined) answered(actor, object)
+      if (object === undefined) return undefined
+      if (event.revision !== undefined) answered(actor, object)
+      else if (event.code === 409 && object.startsWith("nodes/") && componentOf(actor) === "cloud-controller-manager") {
+        buckets.get(actor, object)!.left += 1 - conflictOverNode
+      }
     }
     if (event.type !== "request.sent" || event.verb === "create" || actor.startsWith("user/")) return undefined
     const object = `${event.resource}/${event.key}`
