@@ -126,6 +126,15 @@ describe("without users", () => {
     expect(broken(noLoop, [...begin, gone, shown(1_000), ...writes(200, 100)])).toContain("kubelet/n writes")
     expect(broken(noLoop, [...begin, shown(1), ...writes(200, 100)])).toContain("kubelet/n writes")
   })
+  it("a cloud's manager may meet twenty conflicts over a Node in each look, but backs off between its looks", () => {
+    const conflicts = (actor: string, count: number) => Array.from({ length: count }, (_, i): ReadonlyArray<Given> => [
+      [i * 50, actor, { type: "request.sent", verb: "update", resource: "nodes", key: "n", timeout_ms: 60_000 }, "1.1"],
+      [i * 50, actor, { type: "request.answered", code: 409, reason: "Conflict" }, "1.1"]
+    ]).flat()
+    expect(broken(noLoop, conflicts("cloud-controller-manager/0", 14 * 20))).toBeUndefined()
+    expect(broken(noLoop, conflicts("cloud-controller-manager/0", 25 * 20))).toContain("writes nodes/n")
+    expect(broken(noLoop, conflicts("controller-manager/0", 4 * 20))).toContain("writes nodes/n")
+  })
   it("a user's doing counts anew", () => {
     const asks: Given = [1_000, "world", { type: "operation.invoked", operation: {} }]
     const many = writes(50, 10)
