@@ -26,6 +26,8 @@ const slowAnswer_ms = 5_000 // ASSUMED
 const disturbances = ["elector.renewFailed", "elector.renewed", "request.outcomeUnknown", "request.unreached",
   "request.postponed", "reflector.failed", "reflector.expired", "reflector.watchEnded", "retry.postponed",
   "nodeHealth.writeFailed", "elector.lost", "elector.stopped"]
+/** It does nothing before it has these, and a server that asks a dead member of etcd answers when it notices that. */
+const needed: ReadonlySet<string> = new Set(["nodes", "pods", "leases"])
 const processEnds = ["process.crashed", "process.stopped", "process.paused"]
 
 /**
@@ -78,8 +80,9 @@ class SteadyLeader {
   }
 
   #does(type: string, entity: string, at_ms: number): void {
-    if (type === "request.sent") this.#sent_ms.set(entity, at_ms)
-    else if (type === "request.answered") {
+    const isAsked = type === "request.sent" || (type === "reflector.listStarted" && needed.has(entity))
+    if (isAsked) this.#sent_ms.set(entity, at_ms)
+    else if (type === "request.answered" || type === "reflector.listed") {
       const sent_ms = this.#sent_ms.get(entity)
       this.#sent_ms.delete(entity)
       if (sent_ms !== undefined && at_ms - sent_ms > slowAnswer_ms) this.since_ms = undefined
@@ -113,7 +116,7 @@ const underSteadyLeader = (
     return what === undefined ? undefined : `${what}, and its controller has led undisturbed since ${since_ms!} ms`
   }
 }, ["object.", "elector.", ...processEnds, "fault.injected", "fault.ended", "request.sent", "request.answered",
-  ...disturbances])
+  "reflector.listStarted", "reflector.listed", ...disturbances])
 
 const podsOfUnknownNodes = underSteadyLeader(
   "the pods of an Unknown node become not ready soon after a steady leader found them", [], (node, since_ms, store) => {
