@@ -32,6 +32,13 @@ const find = ({ now }: History, uid: string): Thing | undefined => {
   return undefined
 }
 
+/** What it was before the write of that revision. */
+const writtenOver = (history: History, uid: string, revision: number | undefined): Thing | undefined => {
+  const resource = resources.find((one) => history.now[one].known(uid) !== undefined)
+  return resource === undefined || revision === undefined ? undefined : history.at(revision - 1)[resource].get(uid)
+}
+const names = (object: Thing, { uid }: OwnerReference): boolean => ownersOf(object).some((owner) => owner.uid === uid)
+
 /** It has, or had at some time, that finalizer. */
 const hasHeld = ({ now }: History, uid: string, finalizer: string): boolean => resources.some((resource) =>
   (now[resource].versions(uid) as ReadonlyArray<Version<Thing>>).some(({ object }) =>
@@ -82,8 +89,9 @@ export const collectsWhatNobodyOwns = (history: History): (line: Line) => Said =
     if (isUnblocked && history.calm.isUntouched && !kept_.isInACircle && !isInACircle(uid)) {
       return `${actor} lets the owners of ${name} go before it, and it is in no circle`
     }
-    // An owner that goes without its dependents may have let go of it meanwhile.
-    const lost = kept_.owners.find((owner) => !ownersOf(now).some((other) => other.uid === owner.uid)
+    // Others may have taken an owner from it meanwhile: a user, or that owner as it goes without its dependents.
+    const before = writtenOver(history, uid, event.revision) ?? kept_.object
+    const lost = kept_.owners.find((owner) => names(before, owner) && !names(now, owner)
       && !hasHeld(history, owner.uid, orphanFinalizer))
     return lost === undefined ? kept : `${actor} takes ${name} from ${lost.name}, which is there`
   }
