@@ -4,10 +4,11 @@
  * rest nothing is left unanswered.
  */
 import type { Event, Line } from "#model/events.ts"
-import { keyOf } from "#model/kinds.ts"
+import { keyOf, resources } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { mirrorKey, staticName } from "#model/objects/pod/static.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import type { History } from "#properties/history.ts"
 import { always, eventually, needing, type Property } from "#properties/property.ts"
 
 type Sent = Extract<Event, { readonly type: "request.sent" }>
@@ -54,6 +55,7 @@ interface Open {
   readonly line: Line
   readonly answered: Answered
   readonly request: string
+  readonly key: string
   readonly said: Event["type"]
 }
 interface Asker {
@@ -65,13 +67,20 @@ interface Asker {
   isPaused: boolean
 }
 
-const fits = (open: Open, line: Line): boolean => {
+/** A deletion names no uid unless it asks for one: it may meet who has taken the name since. */
+const hadTheName = (now: History["now"], uid: string, key: string): boolean => resources.some((resource) => {
+  const meant = now[resource].known(uid)
+  return meant !== undefined && keyOf(meant) === key
+})
+
+const fits = (now: History["now"], open: Open, line: Line): boolean => {
   if (open.said !== line.event.type) return false
   const uid = uidOf(line)
   const { event } = line
   // A removal may be answered without the object, and nobody asks a deletion for its revision.
   const isDeletion = event.type === "sync.wrote" && event.verb.startsWith("delete")
-  if (uid !== undefined && open.answered.uid !== uid && !(isDeletion && open.answered.uid === undefined)) return false
+  if (uid !== undefined && open.answered.uid !== uid && !(isDeletion && (open.answered.uid === undefined
+    || (open.request === `delete ${event.resource}` && hadTheName(now, uid, open.key))))) return false
   return isDeletion || (event.type !== "podStatus.posted" && event.type !== "sync.wrote")
     || open.answered.revision === event.revision
 }
@@ -154,10 +163,10 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
         if (sent === undefined || event.reason !== undefined || event.code >= 300) return undefined
         const request = requestOf(sent)
         const said = saidOfSuccess[component(actor)]?.(request)
-        if (said !== undefined) asker.open.push({ line, answered: event, request, said })
+        if (said !== undefined) asker.open.push({ line, answered: event, request, key: sent.key, said })
       } else if (event.type === "request.outcomeUnknown") asker.sent.delete(entity)
       else if (needsAnswer.has(event.type) && !isUntold(event)) {
-        const found = asker.open.findIndex((open) => fits(open, line))
+        const found = asker.open.findIndex((open) => fits(now, open, line))
         if (found < 0) {
           return `${actor} says ${event.type} of ${entity}, and no such request was answered in that instant`
         }
