@@ -1,0 +1,21 @@
+/** Whose doing it is that an object has lost an owner, on lines made by hand. */
+import { expect, it } from "vitest"
+import { properties } from "#properties/controllers/garbage-collector.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+
+const keeps = named(properties,
+  "the garbage collector deletes only what no owner keeps, and takes from nobody an owner that is there")
+
+it("an owner that is there is lost by who wrote that, not by who wrote next", () => {
+  const ownerReferences = [{ apiVersion: "v1", kind: "Node", name: "n", uid: "node-n" }]
+  const [actor, key] = ["controller-manager/0", "garbage_collector_attempt_to_delete:u"]
+  const patches = (othersBefore: number): ReadonlyArray<Given> => {
+    const commits = new Commits()
+    return [commits.put(0, "nodes", nodeOf("n")), commits.put(0, "pods", podOf("web", "u", {}, {}, { ownerReferences })),
+      [1, actor, { type: "sync.began", uid: "u" }, key],
+      ...Array.from({ length: othersBefore + 1 }, () => commits.put(2, "pods", podOf("web", "u"))),
+      [3, actor, { type: "sync.wrote", verb: "patch", resource: "pods", uid: "u", revision: commits.revision }, key]]
+  }
+  expect(broken(keeps, patches(0))).toContain("takes web from n, which is there")
+  expect(broken(keeps, patches(1))).toBeUndefined()
+})

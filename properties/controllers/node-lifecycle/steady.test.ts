@@ -1,0 +1,25 @@
+/** Which leader is steady, on lines made by hand. */
+import { expect, it } from "vitest"
+import { steady } from "#properties/controllers/node-lifecycle/steady.ts"
+import { broken, Commits, type Given, named, nodeOf } from "#properties/hand-made.ts"
+
+const mirrors = named(steady, "the taints of a node say what its conditions say soon after a steady leader found it")
+
+/** It begins to lead, lists that resource, and leaves a node that is not ready without its taint. */
+const idles = (resource: string, listed_ms?: number): ReadonlyArray<Given> => {
+  const commits = new Commits()
+  const actor = "controller-manager/0"
+  const listed: ReadonlyArray<Given> = listed_ms === undefined ? []
+    : [[listed_ms, actor, { type: "reflector.listed", resource }, resource]]
+  return [commits.put(0, "nodes", nodeOf("n", "False")),
+    [1_000, actor, { type: "elector.acquired" }, "kube-controller-manager"],
+    [1_000, actor, { type: "reflector.listStarted", resource }, resource], ...listed,
+    commits.put(40_000, "nodes", nodeOf("other"))]
+}
+
+it("a leader owes nothing while it waits for the first copies that its controller needs", () => {
+  expect(broken(mirrors, idles("pods", 1_010))).toContain("should have [node.kubernetes.io/not-ready]")
+  expect(broken(mirrors, idles("pods"))).toBeUndefined()
+  expect(broken(mirrors, idles("pods", 39_000))).toBeUndefined()
+  expect(broken(mirrors, idles("secrets"))).toContain("should have")
+})
