@@ -11,7 +11,8 @@ it("an owner that is there is lost by who wrote that, not by who wrote next", ()
   const [actor, key] = ["controller-manager/0", "garbage_collector_attempt_to_delete:u"]
   const patches = (othersBefore: number): ReadonlyArray<Given> => {
     const commits = new Commits()
-    return [commits.put(0, "nodes", nodeOf("n")), commits.put(0, "pods", podOf("web", "u", {}, {}, { ownerReferences })),
+    return [commits.put(0, "nodes", nodeOf("n")),
+      commits.put(0, "pods", podOf("web", "u", {}, {}, { ownerReferences })),
       [1, actor, { type: "sync.began", uid: "u" }, key],
       ...Array.from({ length: othersBefore + 1 }, () => commits.put(2, "pods", podOf("web", "u"))),
       [3, actor, { type: "sync.wrote", verb: "patch", resource: "pods", uid: "u", revision: commits.revision }, key]]
