@@ -58,7 +58,7 @@ const course = ["container.created", "container.started", "container.exited", "c
 
 const hasInits = (pod: Pod | undefined): pod is Pod => pod !== undefined && initsOf(pod.spec).length > 0
 
-const startsInOrder = always("a container starts only after the init containers before it have done their work", [],
+const startsInOrder = always("a container starts only after the init containers before it have done their work", [48],
   ({ now }) => {
     const ran = new Course()
     return (line) => {
