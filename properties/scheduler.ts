@@ -47,7 +47,7 @@ export const properties: ReadonlyArray<Property> = [
   always("a node is kept for a pod only while somebody less urgent is to leave it", [67], keepsNodesForGood,
     [...decided, "preemption.", "phase.began"]),
   always("a scheduler deletes only pods that it has named as victims, and has told them why", [67], deletesOnlyVictims,
-    ["preemption.began", "write.requested"]),
+    ["preemption.began", "request.answered", "write.requested"]),
   always("who was told by a scheduler that it has to go is not told again", [], tellsVictimsOnce,
     ["scheduling.began", "preemption.began", "pods.updated"]),
   always("a preemption that succeeded has asked every victim to go, and let go who was to come there", [67],

@@ -22,8 +22,13 @@ const tellsWhy = ({ message, reason, status, type }: PodCondition, schedulers: R
 export const deletesOnlyVictims = ({ now }: History): (line: Line) => Said => {
   /** By victim: the schedulers that those name who need its place. */
   const victims = new Map<string, Set<string>>()
-  return ({ entity, event }) => {
-    if (event.type === "preemption.began") {
+  /** Of a pod whose grace is over the word is never stored: any write removes it (ShouldDeleteDuringUpdate). */
+  const removedByIt = new Set<string>()
+  return ({ actor, entity, event }) => {
+    if (event.type === "request.answered" && actor.startsWith("scheduler/") && victims.has(event.uid ?? "")) {
+      const written = now.pods.written(event.uid!, event.revision ?? 0)
+      if (written !== undefined && written.object === undefined) removedByIt.add(event.uid!)
+    } else if (event.type === "preemption.began") {
       const { schedulerName = "" } = now.pods.known(entity)?.spec ?? {}
       for (const uid of event.victims) victims.set(uid, (victims.get(uid) ?? new Set()).add(schedulerName))
     }
@@ -32,6 +37,7 @@ export const deletesOnlyVictims = ({ now }: History): (line: Line) => Said => {
     if (agent !== "kube-scheduler" || resource !== "pods") return undefined
     const schedulers = victims.get(uid)
     if (schedulers === undefined) return `${agent} deletes ${key} (${uid}), which is no victim`
+    if (removedByIt.has(uid)) return undefined
     // Whatever has become of the condition since.
     const isTold = now.pods.versions(uid).some(({ object }) =>
       object?.status.conditions?.some((one) => tellsWhy(one, schedulers)) === true)

@@ -1,0 +1,20 @@
+/** Whom a scheduler may delete, on lines made by hand. */
+import { expect, it } from "vitest"
+import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { properties } from "#properties/scheduler.ts"
+
+const tells = named(properties, "a scheduler deletes only pods that it has named as victims, and has told them why")
+
+it("a victim that is gone need not have been told only if the word itself removed it", () => {
+  const removedBy = (writer: string): ReadonlyArray<Given> => {
+    const commits = new Commits()
+    const pod = podOf("web", "u")
+    return [commits.put(0, "pods", pod), [1, "scheduler/0", { type: "preemption.began", victims: ["u"] }, "urgent"],
+      commits.drop(2, "pods", pod),
+      [2, writer, { type: "request.answered", code: 200, uid: "u", revision: commits.revision }, "1.1"],
+      [3, "api-server/0", { type: "write.requested", agent: "kube-scheduler", verb: "delete", resource: "pods",
+        key: "/registry/pods/default/web", uid: "u" }, "1/2"]]
+  }
+  expect(broken(tells, removedBy("scheduler/0"))).toBeUndefined()
+  expect(broken(tells, removedBy("kubelet/n"))).toContain("has not told it why")
+})
