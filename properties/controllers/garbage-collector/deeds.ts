@@ -32,11 +32,12 @@ const find = ({ now }: History, uid: string): Thing | undefined => {
   return undefined
 }
 
-/** What it was before the write of that revision. */
-const writtenOver = (history: History, uid: string, revision: number | undefined): Thing | undefined => {
+/** What it was at that revision; undefined: it was not there. */
+const asOf = (history: History, uid: string, revision: number): Thing | undefined => {
   const resource = resources.find((one) => history.now[one].known(uid) !== undefined)
-  return resource === undefined || revision === undefined ? undefined : history.at(revision - 1)[resource].get(uid)
+  return resource === undefined ? undefined : history.at(revision)[resource].get(uid)
 }
+const blocks = (object: Thing): boolean => ownersOf(object).some((owner) => owner.blockOwnerDeletion === true)
 const names = (object: Thing, { uid }: OwnerReference): boolean => ownersOf(object).some((owner) => owner.uid === uid)
 
 /** It has, or had at some time, that finalizer. */
@@ -83,15 +84,15 @@ export const collectsWhatNobodyOwns = (history: History): (line: Line) => Said =
     if (event.verb === "delete") {
       return kept_.owners.length === 0 ? kept : `${actor} collects ${name}, which ${kept_.owners[0]!.name} owns`
     }
-    const now = find(history, uid)!
-    const isUnblocked = ownersOf(kept_.object).some(({ blockOwnerDeletion }) => blockOwnerDeletion === true)
-      && !ownersOf(now).some(({ blockOwnerDeletion }) => blockOwnerDeletion === true) && kept_.owners.length === 0
+    // Its own write counts, not what others do around it: a user, or an owner that goes without its dependents.
+    const { revision } = event
+    const before = (revision === undefined ? undefined : asOf(history, uid, revision - 1)) ?? kept_.object
+    const after = revision === undefined ? find(history, uid)! : asOf(history, uid, revision) ?? before
+    const isUnblocked = blocks(before) && !blocks(after) && kept_.owners.length === 0
     if (isUnblocked && history.calm.isUntouched && !kept_.isInACircle && !isInACircle(uid)) {
       return `${actor} lets the owners of ${name} go before it, and it is in no circle`
     }
-    // Others may have taken an owner from it meanwhile: a user, or that owner as it goes without its dependents.
-    const before = writtenOver(history, uid, event.revision) ?? kept_.object
-    const lost = kept_.owners.find((owner) => names(before, owner) && !names(now, owner)
+    const lost = kept_.owners.find((owner) => names(before, owner) && !names(after, owner)
       && !hasHeld(history, owner.uid, orphanFinalizer))
     return lost === undefined ? kept : `${actor} takes ${name} from ${lost.name}, which is there`
   }
