@@ -19,7 +19,7 @@ import { always, type Property } from "#properties/property.ts"
 const perMinute = 60 // ASSUMED: 100 runs keep to 24; an eviction whose writes fail is tried five times each 5 s.
 
 /** What a conflict over a Node costs a cloud's manager: the 14 looks of a first minute are within the bound. */
-const conflictOverNode = 1 / 5
+const conflictOverNode = 1 / 5 // ASSUMED: 14 looks of 20 tries then count as 56 writes.
 
 /** An informer lists anew after that back-off at most, which its jitter may double. */
 const blind_ms = 2 * reflectorBackoff_max_ms
