@@ -160,6 +160,16 @@ export const endsForAReason = (history: History) => {
 }
 export const heardByEnds = [...heardByAccount, "nodeGroup.accepted", "nodeGroup.failed", "idleNode."]
 
+/** When the last Node of that name went that a round cannot have missed: a briefer one may lie between two rounds. */
+const lastSeen_ms = ({ nodes }: History["now"], name: string): number => {
+  let went_ms = 0
+  for (const { at_ms, object } of nodes.history(name)) {
+    if (object === undefined) went_ms = at_ms
+    else if (went_ms - at_ms > limits.scanInterval_ms + calls_ms) return went_ms
+  }
+  return 0
+}
+
 /** What runs without a Node is waited for; then it goes, but not the last that its group has to have. */
 export const waitsForNodes = ({ calm, now }: History) => {
   const account = new Account()
@@ -174,10 +184,10 @@ export const waitsForNodes = ({ calm, now }: History) => {
     if (event.type !== "instance.stopping" || state !== "running" || emptied.size > 0 || !calm.isUntouched) {
       return undefined
     }
-    const [last] = now.nodes.history(name)
-    const past_ms = at_ms - Math.max(since_ms, last?.at_ms ?? 0)
+    if (now.nodes.named(name) !== undefined) return `${name} is given back, and its Node was not emptied`
+    const past_ms = at_ms - Math.max(since_ms, lastSeen_ms(now, name))
     const least = account.cloud!.groups.find((one) => one.name === group)!.size_min
-    return last?.object === undefined && past_ms >= limits.provision_ms_max && size > least ? kept
+    return past_ms >= limits.provision_ms_max && size > least ? kept
       : `${name} is given back ${past_ms} ms after its Node was there, and ${group} has ${size} machines`
   }
 }

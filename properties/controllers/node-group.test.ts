@@ -1,0 +1,41 @@
+/** A machine without a Node is waited for, from when a round last can have seen one. */
+import { describe, expect, it } from "vitest"
+import { provision_ms_max } from "#model/limits/controllers/node-group.ts"
+import { properties } from "#properties/controllers/node-group.ts"
+import { broken, Commits, type Given, named, nodeOf } from "#properties/hand-made.ts"
+
+const waits = named(properties, "a machine that has no Node is given back only when one should have come long ago")
+
+/** The machine runs from 0, has a Node in each of the spans, and is given back then. */
+const givenBack = (at_ms: number, ...spans: ReadonlyArray<readonly [came_ms: number, went_ms?: number]>) => {
+  const commits = new Commits()
+  const lives = spans.flatMap(([came_ms, went_ms], life): ReadonlyArray<Given> => {
+    const node = { ...nodeOf("n"), metadata: { name: "n", uid: `life-${life}` } }
+    const came = commits.put(came_ms, "nodes", node)
+    return went_ms === undefined ? [came] : [came, commits.drop(went_ms, "nodes", node)]
+  })
+  return broken(waits, [
+    [0, "run", { type: "run.started", cloud: { groups: [{ name: "pool", size_min: 1 }] } }],
+    [0, "cloud", { type: "instanceGroup.joined", size: 2 }, "pool"],
+    [0, "cloud", { type: "instance.joined", name: "n", group: "pool" }, "i-1"],
+    ...lives,
+    [at_ms, "cloud", { type: "instance.stopping" }, "i-1"]
+  ])
+}
+
+describe("a machine that is given back without being emptied", () => {
+  it("has no Node", () => {
+    expect(givenBack(provision_ms_max, [3_000])).toContain("was not emptied")
+  })
+  it("was waited for since it came, or since its Node went", () => {
+    expect(givenBack(provision_ms_max - 1)).toBeDefined()
+    expect(givenBack(provision_ms_max)).toBeUndefined()
+    expect(givenBack(provision_ms_max + 59_999, [3_000, 60_000])).toBeDefined()
+    expect(givenBack(provision_ms_max + 60_000, [3_000, 60_000])).toBeUndefined()
+  })
+  it("may have had a Node between two rounds, which excuses nothing before it", () => {
+    expect(givenBack(provision_ms_max, [3_000, 8_000])).toBeUndefined()
+    expect(givenBack(provision_ms_max + 30_000, [3_000, 60_000], [90_000, 95_000])).toBeDefined()
+    expect(givenBack(provision_ms_max + 60_000, [3_000, 60_000], [90_000, 95_000])).toBeUndefined()
+  })
+})
