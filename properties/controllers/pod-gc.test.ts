@@ -47,6 +47,19 @@ describe("the collector", () => {
     expect(broken(forces, [...lines, deletes(2_000)])).toBeUndefined()
     expect(broken(forces, [...lines, deletes(600_000)])).toContain("its node n exists")
   })
+  it("strikes at a pod that has gone for as long as its watch of pods stands still, and no longer", () => {
+    const commits = new Commits()
+    const pod = podOf("web", "u", { nodeName: "gone" })
+    const [came, went] = [commits.put(0, "pods", pod), commits.drop(60_000, "pods", pod)]
+    const hold = (at_ms: number, type: string, resource = "pods"): Given =>
+      [at_ms, "world", { type, fault: { type: "watch.hold", id: 1, process: "controller-manager/0", resource } }]
+    const held = hold(1_000, "fault.injected")
+    expect(broken(forces, [came, held, went, deletes(600_000)])).toBeUndefined()
+    for (const lines of [[came, held, went, hold(300_000, "fault.ended")],
+      [came, went, hold(300_000, "fault.injected")], [came, hold(1_000, "fault.injected", "nodes"), went]]) {
+      expect(broken(forces, [...lines, deletes(600_000)])).toContain("no such pod")
+    }
+  })
   it("is the only component beside the kubelet that may", () => {
     expect(broken(forces, history(300_000, () => deletes(400_000, "kube-scheduler")))).toContain("it never may")
     expect(broken(forces, history(undefined, () => deletes(400_000, "kubectl")))).toBeUndefined()

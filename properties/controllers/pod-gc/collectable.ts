@@ -92,26 +92,37 @@ class Stood {
   }
 }
 
-/** A collector whose watch of nodes stands still misses each that has come since: only its live GET finds them. */
+/** When a watch stood still from which a collector may have its copies. */
 class Held {
   readonly hears = ["fault.injected", "fault.ended"] as const
-  readonly #holds = new Map<number, { readonly from_ms: number; until_ms: number }>()
+  readonly #holds = new Map<number, { readonly resource?: string; readonly from_ms: number; until_ms: number }>()
 
   constructor(_moment: Moment) { /* it is asked about a time */ }
   hear({ at_ms, event }: Line): void {
     if ((event.type !== "fault.injected" && event.type !== "fault.ended") || event.fault.type !== "watch.hold") return
-    const { id, process, resource = "nodes" } = event.fault
+    const { id, process } = event.fault
     if (event.type === "fault.ended") {
       const hold = this.#holds.get(id)
       if (hold !== undefined) hold.until_ms = at_ms
-    } else if (resource === "nodes" && /^(controller-manager|api-server)\//.test(process)) {
-      this.#holds.set(id, { from_ms: at_ms, until_ms: Infinity })
+    } else if (/^(controller-manager|api-server)\//.test(process)) {
+      this.#holds.set(id, { ...event.fault, from_ms: at_ms, until_ms: Infinity })
     }
   }
-  /** For as long as the quarantine takes; who was found then goes a moment later. */
-  isAt(at_ms: number): boolean {
-    return [...this.#holds.values()].some(({ from_ms, until_ms }) =>
+  #of(held: "nodes" | "pods") {
+    return [...this.#holds.values()].filter(({ resource = held }) => resource === held)
+  }
+  /**
+   * It misses each node that has come since: only its live GET finds them. For as long as the quarantine takes; who
+   * was found then goes a moment later.
+   */
+  hidesNodesAt(at_ms: number): boolean {
+    return this.#of("nodes").some(({ from_ms, until_ms }) =>
       at_ms - from_ms >= absence_ms_min && at_ms <= until_ms + lag_ms)
+  }
+  /** Until when it may still be shown a pod that went then, and choose it in each round anew. */
+  showsPodUntil(went_ms: number): number {
+    return this.#of("pods").reduce((shown_ms, { from_ms, until_ms }) =>
+      from_ms <= shown_ms + lag_ms ? Math.max(shown_ms, until_ms) : shown_ms, went_ms)
   }
 }
 
@@ -142,7 +153,7 @@ export class Collectable {
       return `its node ${nodeName} exists`
     }
     const gone_ms = this.#goneAt_ms(nodeName)
-    return gone_ms !== undefined && at_ms - gone_ms < absence_ms_min && !this.#held.isAt(at_ms)
+    return gone_ms !== undefined && at_ms - gone_ms < absence_ms_min && !this.#held.hidesNodesAt(at_ms)
       ? `its node ${nodeName} went ${Math.round(at_ms - gone_ms)} ms ago` : undefined
   }
 
@@ -151,7 +162,7 @@ export class Collectable {
     let why = "no such pod has been there lately"
     let until_ms = Infinity
     for (const { at_ms: since_ms, object } of this.#history.now.pods.history(name)) {
-      if (object === undefined) until_ms = since_ms
+      if (object === undefined) until_ms = this.#held.showsPodUntil(since_ms)
       else if (this.#stood.leastBetween(until_ms, at_ms) > comeBack_ms) break
       else {
         const reason = this.whyNot(object, at_ms)
