@@ -7,7 +7,7 @@ import type { Always } from "#properties/property.ts"
 export type Given = readonly [at_ms: number, actor: string, event: object, entity?: string | undefined]
 
 /** The clocks of all are the world's, and each line has its place. */
-const lined = (given: ReadonlyArray<Given>): ReadonlyArray<Line> =>
+export const lined = (given: ReadonlyArray<Given>): ReadonlyArray<Line> =>
   given.map(([at_ms, actor, event, entity = actor], seq) =>
     ({ seq, at_ms, clock_ms: at_ms, actor, chart: "", entity, event: event as Event, state: "" }))
 

@@ -5,6 +5,7 @@
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
+import * as hand from "#properties/hand-made.ts"
 import type { RunInput } from "#properties/harness/draw/run-input.ts"
 import { Monitors } from "#properties/harness/run/monitors.ts"
 import { run } from "#properties/harness/run.ts"
@@ -207,8 +208,9 @@ const liesOfOthers: typeof lies = {
     [altered(change("endpointslices"), (one) => ({ ...one, endpoints: [] })), /./]]
 }
 
+const conditions = properties.filter(({ kind }) => kind === "eventually")
+
 describe("at rest", () => {
-  const conditions = properties.filter(({ kind }) => kind === "eventually")
   it("each condition has its lie", () => {
     expect(verdict).toBe("held")
     expect(Object.keys({ ...lies, ...liesOfOthers }).toSorted()).toEqual(conditions.map(({ name }) => name).toSorted())
@@ -217,5 +219,30 @@ describe("at rest", () => {
     const told = lies[name] === undefined ? others : lines
     expect(says(property, told)).toBeUndefined()
     for (const [lie, what] of lies[name] ?? liesOfOthers[name]!) expect(says(property, lie(told))).toMatch(what)
+  })
+})
+
+describe("memory pressure", () => {
+  const rests = conditions.find(({ name }) => name.includes("the cluster comes to rest"))!
+  const leaker = (nodeName: string) => hand.podOf("web", "u",
+    { nodeName, containers: [{ name: "main", image: "web", args: ["--memory-mib=100", "--leaks-mib=2000"] }] })
+  const taints = [{ key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" }]
+  const pressed = (spec: object = { taints }) => hand.nodeOf("n", "True", spec,
+    { conditions: [{ type: "Ready", status: "True" }, { type: "MemoryPressure", status: "True" }] })
+  /** The Node changes after 1,000 s, with the last line. */
+  const unrest = (nodeName: string, went_ms?: number, changed = pressed()) => {
+    const commits = new hand.Commits()
+    const pod = leaker(nodeName)
+    return says(rests, hand.lined([commits.put(0, "nodes", hand.nodeOf("n")), commits.put(0, "pods", pod),
+      ...went_ms === undefined ? [] : [commits.drop(went_ms, "pods", pod)], commits.put(1e6, "nodes", changed)]))
+  }
+  it("is no unrest where a pod uses memory, or did within the transition period", () => {
+    expect(unrest("n")).toBeUndefined()
+    expect(unrest("n", 700_000)).toBeUndefined()
+  })
+  it("is unrest on another node, long after that pod, and with any other change", () => {
+    expect(unrest("m")).toContain("node n was updated")
+    expect(unrest("n", 500_000)).toContain("node n was updated")
+    expect(unrest("n", undefined, pressed({ taints, unschedulable: true }))).toContain("node n was updated")
   })
 })

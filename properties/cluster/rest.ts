@@ -3,10 +3,12 @@
  *
  * Judged on the committed history. Legal exceptions: heartbeats of nodes; the taints that dead nodes get one after the
  * other, in a large zone with one token in 100 s; what a container does of its own accord (it ends, crashes, cannot be
- * pulled) and what follows from it, which is back-off at work and no unrest of the cluster.
+ * pulled) and what follows from it, which is back-off at work and no unrest of the cluster; the pressure that comes and
+ * goes on a node with those who use up its memory.
  */
 import type { Line } from "#model/events.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
+import { pressureTransitionPeriod_ms } from "#model/limits/kubelet.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Container, Pod, PodCondition, PodSpec } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
@@ -74,11 +76,38 @@ export const isHeartbeat = (before: Node, after: Node): boolean => {
 const isTainting = (before: Node, after: Node): boolean =>
   evictingKeys(before).length === 0 && evictingKeys(after).length > 0
 
+const withoutMemoryPressure = (node: Node): Node => {
+  const { spec: { taints = [], ...spec }, status: { conditions = [], ...status } } = node
+  return {
+    ...node, spec: { ...spec, taints: taints.filter(({ key }) => key !== "node.kubernetes.io/memory-pressure") },
+    status: { ...status, conditions: conditions.filter(({ type }) => type !== "MemoryPressure") }
+  }
+}
+
+/** The pods that use memory, and their nodes: pressure outlasts its cause by the transition period, on a slow clock. */
+class Hungry {
+  readonly #pods = new Map<string, { readonly node: string; readonly until_ms: number }>()
+
+  hear({ object, type }: Committed<"pods">, at_ms: number): void {
+    const { metadata: { uid }, spec } = object
+    if (spec.nodeName === undefined || (this.#pods.get(uid)?.until_ms ?? Infinity) < Infinity) return
+    if (!lastingOf(spec).some((container) => programOf(container)?.memory_mib !== undefined)) return
+    const isGone = type === "object.deleted" || isOver(object)
+    const until_ms = isGone ? at_ms + pressureTransitionPeriod_ms / 0.8 + consequence_ms : Infinity
+    this.#pods.set(uid, { node: spec.nodeName, until_ms })
+  }
+  explains(before: Node, after: Node, at_ms: number): boolean {
+    return this.#pods.values().some(({ node, until_ms }) => node === after.metadata.name && at_ms <= until_ms)
+      && isHeartbeat(withoutMemoryPressure(before), withoutMemoryPressure(after))
+  }
+}
+
 const comesToRest = () => {
   let now_ms = 0
   let excusedUntil_ms = -1
   let last: { readonly at_ms: number; readonly what: string } | undefined
   const ownLives = new Set<string>()
+  const hungry = new Hungry()
   let hasGroups = false
   const isExcused = (line: Line): boolean => {
     const node = committed(line, "nodes")
@@ -86,11 +115,13 @@ const comesToRest = () => {
       // Groups of nodes grow and shrink with what such pods need.
       if (hasGroups && ownLives.size > 0) return true
       return node.type === "object.updated" &&
-        (isHeartbeat(node.previous, node.object) || isTainting(node.previous, node.object))
+        (isHeartbeat(node.previous, node.object) || isTainting(node.previous, node.object)
+          || hungry.explains(node.previous, node.object, line.at_ms))
     }
     const set = committed(line, "replicasets")
     if (set !== undefined && livesItsOwnLife(set.object.spec.template.spec)) return true
     const pod = committed(line, "pods")
+    if (pod !== undefined) hungry.hear(pod, line.at_ms)
     if (pod !== undefined && hasItsOwnLife(pod, line.at_ms)) return true
     if (ownLives.size > 0 && isChange(line.event) && tellsOfPods.has(line.event.resource)) return true
     return !isChange(line.event) || line.event.resource === "leases" || line.at_ms <= excusedUntil_ms
