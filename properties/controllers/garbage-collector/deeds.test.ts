@@ -20,3 +20,19 @@ it("an owner that is there is lost by who wrote that, not by who wrote next", ()
   expect(broken(keeps, patches(0))).toContain("takes web from n, which is there")
   expect(broken(keeps, patches(1))).toBeUndefined()
 })
+
+it("an owner is unblocked by who wrote that, not by the collector that lets the object go meanwhile", () => {
+  const ownerReferences = [{ apiVersion: "v1", kind: "Node", name: "n", uid: "node-n", blockOwnerDeletion: true }]
+  const [actor, key] = ["controller-manager/0", "garbage_collector_attempt_to_delete:u"]
+  const patches = (isOrphanedFirst: boolean): ReadonlyArray<Given> => {
+    const commits = new Commits()
+    return [commits.put(0, "nodes", nodeOf("n")),
+      commits.put(0, "pods", podOf("web", "u", {}, {}, { ownerReferences })), commits.drop(0, "nodes", nodeOf("n")),
+      [1, actor, { type: "sync.began", uid: "u" }, key],
+      ...isOrphanedFirst ? [commits.put(2, "pods", podOf("web", "u"))] : [],
+      commits.put(2, "pods", podOf("web", "u", {}, {}, { labels: { written: "by-it" } })),
+      [3, actor, { type: "sync.wrote", verb: "patch", resource: "pods", uid: "u", revision: commits.revision }, key]]
+  }
+  expect(broken(keeps, patches(false))).toContain("lets the owners of web go before it")
+  expect(broken(keeps, patches(true))).toBeUndefined()
+})
