@@ -34,18 +34,21 @@ export class Statics {
 /**
  * Static pods that have ended, or were lost with their disks, and that their machines may want again under the same
  * uid. All begins anew then; but who shows them may not have gone meanwhile, as when the API was not to be reached
- * (GetMirrorPodByPod in status/status_manager.go, v1.36), and is told so.
+ * (GetMirrorPodByPod in status/status_manager.go, v1.36), and is told so. An end counts from its beginning: the kubelet
+ * that began it may be gone before it is over.
  */
 export class Renewed {
-  static readonly hears = ["podWorker.started", "podWorker.forgotten", "machine.diskReplaced"] as const
+  static readonly hears =
+    ["podWorker.started", "podWorker.terminating", "podWorker.forgotten", "machine.diskReplaced"] as const
   /** By uid: on which machine. */
   readonly #begun = new Map<string, string>()
   readonly #ended = new Set<string>()
 
   hear({ actor, entity, event }: Line): void {
     if (event.type === "podWorker.started" && event.isStatic === true) this.#begun.set(entity, machineOf(actor))
-    else if (event.type === "podWorker.forgotten" && this.#begun.has(entity)) this.#ended.add(entity)
-    else if (event.type === "machine.diskReplaced") {
+    else if (event.type === "podWorker.terminating" || event.type === "podWorker.forgotten") {
+      if (this.#begun.has(entity)) this.#ended.add(entity)
+    } else if (event.type === "machine.diskReplaced") {
       for (const [uid, machine] of this.#begun) if (machine === entity) this.#ended.add(uid)
     }
   }
