@@ -1,10 +1,11 @@
 /** What the client promises: a known fate is the truth, and every request gets one. Invariants 11, 15. */
 import { requestTimeout_ms } from "#model/limits.ts"
+import { slowestClock } from "#model/limits/hardware.ts"
 import { answers } from "#properties/client/answers.ts"
 import { always, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
-/** The time-out on a clock that runs at 0.8, and what waits in the run queue after a pause. ASSUMED generous. */
-const fate_ms = requestTimeout_ms / 0.8 + 15_000
+/** The time-out on a slow clock, and what waits in the run queue after a pause. ASSUMED generous. */
+const fate_ms = requestTimeout_ms / slowestClock + 15_000
 
 const acknowledgedIsCommitted = always(
   "a write that was acknowledged with a revision stands in the history at that revision", [11, 15],

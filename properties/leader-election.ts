@@ -2,6 +2,7 @@
 import type { Line } from "#model/events.ts"
 import { clockGrain_ms, slowRenewal_ms } from "#model/limits/client.ts"
 import { leaseDuration_ms, renewDeadline_ms, retryPeriod_ms } from "#model/limits.ts"
+import { slowestClock } from "#model/limits/hardware.ts"
 import { committed } from "#properties/history.ts"
 import { leadersRequests } from "#properties/leader-election/requests.ts"
 import { losersStop } from "#properties/leader-election/losers.ts"
@@ -11,7 +12,7 @@ import { itself } from "#properties/order/keys.ts"
 import { always, kept, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
 /** How far back a pause, a slow renewal or another rate can matter: a lease and the longest wait for it, with slack. */
-const memory_ms = 2 * leaseDuration_ms / 0.8
+const memory_ms = 2 * leaseDuration_ms / slowestClock
 /** A lease runs out on a slow clock, a candidate sleeps its longest, and an API server is found. ASSUMED generous. */
 const succession_ms = 90_000
 

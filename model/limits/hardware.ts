@@ -81,3 +81,8 @@ export const tornProbability = 0.5 // ASSUMED
 export const pull_ms_min = 300 // ASSUMED
 export const pull_ms_max = 8_000 // ASSUMED
 export const pullRefused_ms = 200 // ASSUMED: the registry's 404 or the refused connection
+/**
+ * Seconds of a machine's clock in one of the world's: none that keeps the law is so slow. ASSUMED within what leader
+ * election tolerates (renewDeadline 10 s against leaseDuration 15 s; "clock skew rate" in leaderelection.go, v1.36).
+ */
+export const slowestClock = 0.8

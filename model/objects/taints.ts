@@ -5,6 +5,7 @@ import type { Toleration } from "#model/objects/pod.ts"
 export const zoneLabel = "topology.kubernetes.io/zone"
 export const notReadyKey = "node.kubernetes.io/not-ready"
 export const unreachableKey = "node.kubernetes.io/unreachable"
+export const memoryPressureKey = "node.kubernetes.io/memory-pressure"
 
 /** An empty key with Exists tolerates everything; an empty effect tolerates every effect. */
 export const toleratesTaint = (toleration: Toleration, taint: Taint): boolean => {

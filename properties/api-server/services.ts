@@ -9,6 +9,7 @@ import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import { leakGrace_ms, systemNamespaces_ms } from "#model/limits/api-server.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
+import { slowestClock } from "#model/limits/hardware.ts"
 import type { IPAddress } from "#model/objects/ip-address.ts"
 import type { Service } from "#model/objects/service.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
@@ -31,7 +32,8 @@ const wasLate = ({ now }: History, service: Service, ip: string): boolean => {
   let gone_ms: number | undefined
   for (const { at_ms, object } of now.ipaddresses.history(ip)) {
     if (object === undefined) gone_ms = at_ms
-    else if (gone_ms !== undefined && parentOf(object) === keyOf(service) && gone_ms - at_ms >= leakGrace_ms * 0.8) {
+    else if (gone_ms !== undefined && parentOf(object) === keyOf(service)
+      && gone_ms - at_ms >= leakGrace_ms * slowestClock) {
       return true
     }
   }
@@ -50,7 +52,7 @@ class Leaks {
     for (const [port, since_ms] of this.#taken_ms) {
       if (taken.has(port)) continue
       this.#taken_ms.delete(port)
-      if (at_ms - since_ms >= leakGrace_ms * 0.8) this.#byPort.set(port, this.of(port) + 1)
+      if (at_ms - since_ms >= leakGrace_ms * slowestClock) this.#byPort.set(port, this.of(port) + 1)
     }
   }
   /** Somebody has it by now. */
@@ -130,7 +132,7 @@ const isRefusedRightly = () => {
 }
 
 /** Two rounds of the repair, the grace between them, on a slow clock; and whoever does it may have to come back. */
-const repaired_ms = (leakGrace_ms + 2 * systemNamespaces_ms + requestTimeout_ms) / 0.8 + settled_ms
+const repaired_ms = (leakGrace_ms + 2 * systemNamespaces_ms + requestTimeout_ms) / slowestClock + settled_ms
 
 /** What is taken, and what Services have, is one. */
 const isGivenBack = ({ now }: History) => {

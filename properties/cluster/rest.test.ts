@@ -224,21 +224,24 @@ describe("at rest", () => {
 
 describe("memory pressure", () => {
   const rests = conditions.find(({ name }) => name.includes("the cluster comes to rest"))!
-  const leaker = (nodeName: string) => hand.podOf("web", "u",
-    { nodeName, containers: [{ name: "main", image: "web", args: ["--memory-mib=100", "--leaks-mib=2000"] }] })
+  const leaks = ["--memory-mib=100", "--leaks-mib=2000"]
   const taints = [{ key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" }]
   const pressed = (spec: object = { taints }) => hand.nodeOf("n", "True", spec,
-    { conditions: [{ type: "Ready", status: "True" }, { type: "MemoryPressure", status: "True" }] })
+    { conditions: [{ type: "Ready", status: "True" }, { type: "MemoryPressure", status: "True" }], capacity })
   /** The Node changes after 1,000 s, with the last line. */
-  const unrest = (nodeName: string, went_ms?: number, changed = pressed()) => {
+  const unrest = (nodeName: string, went_ms?: number, changed = pressed(), args = leaks) => {
     const commits = new hand.Commits()
-    const pod = leaker(nodeName)
+    const pod = hand.podOf("web", "u", { nodeName, containers: [{ name: "main", image: "web", args }] })
     return says(rests, hand.lined([commits.put(0, "nodes", hand.nodeOf("n")), commits.put(0, "pods", pod),
       ...went_ms === undefined ? [] : [commits.drop(went_ms, "pods", pod)], commits.put(1e6, "nodes", changed)]))
   }
-  it("is no unrest where a pod uses memory, or did within the transition period", () => {
+  it("is no unrest where pods can use up the memory, or could within the transition period", () => {
     expect(unrest("n")).toBeUndefined()
     expect(unrest("n", 700_000)).toBeUndefined()
+    expect(unrest("n", undefined, pressed(), ["--memory-mib=7500"])).toBeUndefined()
+  })
+  it("is unrest where they leave enough", () => {
+    expect(unrest("n", undefined, pressed(), ["--memory-mib=7000"])).toContain("node n was updated")
   })
   it("is unrest on another node, long after that pod, and with any other change", () => {
     expect(unrest("m")).toContain("node n was updated")

@@ -8,9 +8,12 @@
  */
 import type { Line } from "#model/events.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
-import { pressureTransitionPeriod_ms } from "#model/limits/kubelet.ts"
+import { slowestClock } from "#model/limits/hardware.ts"
+import { evictionSoft_bytes, pressureTransitionPeriod_ms } from "#model/limits/kubelet.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Container, Pod, PodCondition, PodSpec } from "#model/objects/pod.ts"
+import { quantity } from "#model/objects/quantity.ts"
+import { memoryPressureKey } from "#model/objects/taints.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { refusals } from "#properties/controller/refused.ts"
 import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
@@ -18,7 +21,7 @@ import { committed, type Committed, type History, isChange } from "#properties/h
 import { failsItsHook } from "#properties/kubelet/programs.ts"
 import { eventually, needing, sometimes, type Property } from "#properties/property.ts"
 import { initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
-import { portsOf, programOf } from "#model/objects/programs.ts"
+import { memoryOf, portsOf, programOf } from "#model/objects/programs.ts"
 
 /** Nothing has been written for so long: longer than every period but resyncs, which write nothing at rest. */
 const quiet_ms = 60_000 // ASSUMED
@@ -26,7 +29,7 @@ const quiet_ms = 60_000 // ASSUMED
 const consequence_ms = 60_000 // ASSUMED: scheduling, pulling and starting, with a back-off in between.
 const written = ["object.", "run.started"] as const
 /** The quarantine of a node that is gone, a round before it and one after it, on a slow clock. */
-const collected_ms = (quarantine_ms + 2 * podGcPeriod_ms) / 0.8
+const collected_ms = (quarantine_ms + 2 * podGcPeriod_ms) / slowestClock
 
 const ends: ReadonlySet<string> = new Set(["crasher", "job"])
 
@@ -79,25 +82,36 @@ const isTainting = (before: Node, after: Node): boolean =>
 const withoutMemoryPressure = (node: Node): Node => {
   const { spec: { taints = [], ...spec }, status: { conditions = [], ...status } } = node
   return {
-    ...node, spec: { ...spec, taints: taints.filter(({ key }) => key !== "node.kubernetes.io/memory-pressure") },
+    ...node, spec: { ...spec, taints: taints.filter(({ key }) => key !== memoryPressureKey) },
     status: { ...status, conditions: conditions.filter(({ type }) => type !== "MemoryPressure") }
   }
 }
 
+/** What its programs come to hold at most: without end if one leaks. */
+const hunger_bytes = (spec: PodSpec): number => [...initsOf(spec), ...spec.containers].reduce((sum, container) => {
+  const program = programOf(container)
+  return program === undefined ? sum : (program.leaks_mib ?? 0) > 0 ? Infinity : sum + memoryOf(program, 0)
+}, 0)
+
 /** The pods that use memory, and their nodes: pressure outlasts its cause by the transition period, on a slow clock. */
 class Hungry {
-  readonly #pods = new Map<string, { readonly node: string; readonly until_ms: number }>()
+  readonly #pods = new Map<string, { readonly node: string; readonly bytes: number; readonly until_ms: number }>()
 
   hear({ object, type }: Committed<"pods">, at_ms: number): void {
     const { metadata: { uid }, spec } = object
     if (spec.nodeName === undefined || (this.#pods.get(uid)?.until_ms ?? Infinity) < Infinity) return
-    if (!lastingOf(spec).some((container) => programOf(container)?.memory_mib !== undefined)) return
+    const bytes = hunger_bytes(spec)
+    if (bytes === 0) return
     const isGone = type === "object.deleted" || isOver(object)
-    const until_ms = isGone ? at_ms + pressureTransitionPeriod_ms / 0.8 + consequence_ms : Infinity
-    this.#pods.set(uid, { node: spec.nodeName, until_ms })
+    const until_ms = isGone ? at_ms + pressureTransitionPeriod_ms / slowestClock + consequence_ms : Infinity
+    this.#pods.set(uid, { node: spec.nodeName, bytes, until_ms })
   }
+  /** Only the pressure has changed, and together they can use up what the Node has. */
   explains(before: Node, after: Node, at_ms: number): boolean {
-    return this.#pods.values().some(({ node, until_ms }) => node === after.metadata.name && at_ms <= until_ms)
+    const held_bytes = this.#pods.values()
+      .filter(({ node, until_ms }) => node === after.metadata.name && at_ms <= until_ms)
+      .reduce((sum, { bytes }) => sum + bytes, 0)
+    return held_bytes > 0 && held_bytes > quantity(after.status.capacity?.["memory"] ?? "0") - evictionSoft_bytes
       && isHeartbeat(withoutMemoryPressure(before), withoutMemoryPressure(after))
   }
 }

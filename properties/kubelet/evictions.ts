@@ -8,7 +8,7 @@ import { evictionCleanup_ms_max, evictionSoft_bytes, pressureTransitionPeriod_ms
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isCritical } from "#model/objects/pod/static.ts"
-import { toleratesTaint } from "#model/objects/taints.ts"
+import { memoryPressureKey, toleratesTaint } from "#model/objects/taints.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { ByActor } from "#properties/by-actor.ts"
@@ -73,7 +73,7 @@ export class Shortages {
       && spec.tolerations?.some((toleration) => toleratesTaint(toleration, shortOfMemory)) !== true)
   }
 }
-const shortOfMemory = { key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" } as const
+const shortOfMemory = { key: memoryPressureKey, effect: "NoSchedule" } as const
 const resourceOf = (entity: string): string => entity.slice(entity.indexOf("/") + 1)
 
 const inOrder = always("for want of memory first goes who uses more than it asked for, then who matters least", [57],

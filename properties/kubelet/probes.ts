@@ -6,6 +6,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
+import { slowestClock } from "#model/limits/hardware.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { machineOf } from "#properties/faults.ts"
@@ -26,7 +27,6 @@ const rounding_ms = 1
 const stamp_ms = 1_000
 /** What becomes of a probe is told to the API server, on a slow clock. */
 const told_ms = caughtUp_ms + settled_ms
-const slowest = 0.8
 
 const delayOf = ({ initialDelaySeconds = 0 }: ProbeSpec): number => initialDelaySeconds * 1000
 const periodOf = ({ periodSeconds = 10 }: ProbeSpec): number => periodSeconds * 1000
@@ -52,7 +52,7 @@ const couldFail = (
 const mayLoseItsHook = ({ startedAt_ms }: Run, { lifecycle }: Container, late_ms: number, lostAt_ms = -Infinity
 ): boolean =>
   lifecycle?.postStart?.exec !== undefined && lostAt_ms >= startedAt_ms
-  && lostAt_ms <= startedAt_ms + (late_ms + pauseOf(lifecycle.postStart) + stamp_ms) / slowest
+  && lostAt_ms <= startedAt_ms + (late_ms + pauseOf(lifecycle.postStart) + stamp_ms) / slowestClock
 /** The age at which the startup probe lets the others begin. */
 const startsFrom = ({ program }: Run, container: Container): number => {
   const spec = container.startupProbe
@@ -83,7 +83,7 @@ const stopsForProbes = always(
       if (event.type === "fault.injected") {
         const { fault } = event
         if (fault.type !== "runtime.slow") return undefined
-        slow.set(fault.machine, Math.max(slow.get(fault.machine) ?? 0, fault.latency_ms / slowest))
+        slow.set(fault.machine, Math.max(slow.get(fault.machine) ?? 0, fault.latency_ms / slowestClock))
         return undefined
       }
       if (event.type === "probe.failed" && line.state === "condemned") condemned.add(event.id)
@@ -211,8 +211,8 @@ const inTheEnd = (
           entity: `${pod.metadata.name}/${run.name} (${id}) on ${pod.spec.nodeName}`,
           // What a program comes to later has no line.
           ...from_ms === 0 ? { seq } : {},
-          since_ms: run.startedAt_ms + from_ms / slowest, by: `kubelet/${pod.spec.nodeName}`,
-          within_ms: (roundsOf([spec, startupProbe]) + grace_ms) / slowest + told_ms
+          since_ms: run.startedAt_ms + from_ms / slowestClock, by: `kubelet/${pod.spec.nodeName}`,
+          within_ms: (roundsOf([spec, startupProbe]) + grace_ms) / slowestClock + told_ms
         }
       }
     }

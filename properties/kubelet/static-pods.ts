@@ -38,23 +38,26 @@ export class Statics {
  * that began it may be gone before it is over.
  */
 export class Renewed {
-  static readonly hears =
-    ["podWorker.started", "podWorker.terminating", "podWorker.forgotten", "machine.diskReplaced"] as const
+  static readonly hears = ["podWorker.started", "podWorker.rejected", "podWorker.terminating", "podWorker.forgotten",
+    "machine.diskReplaced"] as const
   /** By uid: on which machine. */
   readonly #begun = new Map<string, string>()
   readonly #ended = new Set<string>()
+  readonly #renewed = new Set<string>()
 
   hear({ actor, entity, event }: Line): void {
-    if (event.type === "podWorker.started" && event.isStatic === true) this.#begun.set(entity, machineOf(actor))
-    else if (event.type === "podWorker.terminating" || event.type === "podWorker.forgotten") {
+    if (event.type === "podWorker.started" || event.type === "podWorker.rejected") {
+      if (event.isStatic === true) this.#begun.set(entity, machineOf(actor))
+      if (this.#ended.delete(entity)) this.#renewed.add(entity)
+    } else if (event.type === "podWorker.terminating" || event.type === "podWorker.forgotten") {
       if (this.#begun.has(entity)) this.#ended.add(entity)
     } else if (event.type === "machine.diskReplaced") {
       for (const [uid, machine] of this.#begun) if (machine === entity) this.#ended.add(uid)
     }
   }
-  /** Whether the mirror may go back. Once for each end. */
+  /** Whether the mirror may go back: once, when a kubelet has taken the pod up again after an end. */
   take({ metadata: { annotations } }: Pod): boolean {
-    return this.#ended.delete(annotations?.[mirrorKey] ?? "")
+    return this.#renewed.delete(annotations?.[mirrorKey] ?? "")
   }
 }
 

@@ -102,8 +102,9 @@ const restartsGrow = needing(["pods"], always(neverDecreases, [52], () => {
       const now = statusesOf(after).find((status) => status.name === old.name)
       // The containers of a static pod bear its own uid, not its mirror's.
       if (now !== undefined && now.restartCount < old.restartCount
-        && !unconfirmed.take(`${annotations?.[mirrorKey] ?? uid}/${old.name}`) && !renewed.take(after)) {
-        return `${after.metadata.name}/${old.name}: ${old.restartCount} restarts, then ${now.restartCount}`
+        && !unconfirmed.take(`${annotations?.[mirrorKey] ?? uid}/${old.name}`)) {
+        return renewed.take(after) ? kept
+          : `${after.metadata.name}/${old.name}: ${old.restartCount} restarts, then ${now.restartCount}`
       }
     }
     return statusesOf(before).length > 0 ? kept : undefined

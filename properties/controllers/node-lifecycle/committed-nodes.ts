@@ -3,7 +3,7 @@ import type { Line } from "#model/events.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { controllerBurst, controllerRate_per_s } from "#model/limits/client.ts"
-import { noExecuteTaints, notReadyKey, unreachableKey, zoneLabel } from "#model/objects/taints.ts"
+import { memoryPressureKey, noExecuteTaints, notReadyKey, unreachableKey, zoneLabel } from "#model/objects/taints.ts"
 import { isReady } from "#model/pod/phase.ts"
 import { committed } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
@@ -53,7 +53,7 @@ export const evictingKeys = (node: Node): ReadonlyArray<string> =>
 /** By condition and status: the NoSchedule taint that it brings (nodeConditionToTaintKeyStatusMap). */
 const asked: Readonly<Record<string, string>> = {
   "Ready False": notReadyKey, "Ready Unknown": unreachableKey,
-  "MemoryPressure True": "node.kubernetes.io/memory-pressure", "DiskPressure True": "node.kubernetes.io/disk-pressure",
+  "MemoryPressure True": memoryPressureKey, "DiskPressure True": "node.kubernetes.io/disk-pressure",
   "PIDPressure True": "node.kubernetes.io/pid-pressure",
   "NetworkUnavailable True": "node.kubernetes.io/network-unavailable"
 }

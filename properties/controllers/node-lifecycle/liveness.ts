@@ -1,6 +1,7 @@
 /** node-lifecycle/liveness: what becomes of a dead node and its pods, and of a living one. Invariants 71, 72, 76. */
 import type { Line } from "#model/events.ts"
 import { nodeLeaseRenewInterval_ms } from "#model/limits.ts"
+import { slowestClock } from "#model/limits/hardware.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { noExecuteTaints, notReadyKey, toleratedSeconds, unreachableKey } from "#model/objects/taints.ts"
@@ -22,7 +23,6 @@ import {
 
 /** Requests, conflicts and a reconnect on top of the periods. ASSUMED. */
 const slack_ms = 60_000
-const slowestClock = 0.8
 
 /** The history, and since when a controller leads: a new one starts its timers anew. */
 class View {

@@ -1,11 +1,11 @@
 /** A machine's wall clock jumps; its clock gains or loses. */
 import * as fc from "fast-check"
+import { slowestClock } from "#model/limits/hardware.ts"
 import { duration, fields, machine, type FaultKinds } from "#properties/harness/draw/faults/kind.ts"
 import { logUniform } from "#properties/harness/draw/numbers.ts"
 
 // Leader election's stated assumption (client-go leaderelection.go: "clock skew rate"): renewDeadline 10 s against
-// leaseDuration 15 s. Rates strictly between these two are less than 1.5 apart.
-const slowest = 0.8
+// leaseDuration 15 s. Rates strictly between the slowest and this are less than 1.5 apart.
 const fastest = 1.2
 
 const mostRate = 1.2 // With its inverse less than 1.5 apart.
@@ -18,7 +18,7 @@ export const clockKinds: FaultKinds<"clock.jump" | "clock.rate"> = {
   "clock.jump": { draw: (targets) => fields("clock.jump", { machine: machine(targets), by_ms: jump }) },
   "clock.rate": {
     draw: (targets) => fields("clock.rate", { duration_ms: duration, machine: machine(targets), rate }),
-    isLawful: (fault) => fault.rate > slowest && fault.rate < fastest,
+    isLawful: (fault) => fault.rate > slowestClock && fault.rate < fastest,
     isOutage: false
   }
 }

@@ -1,0 +1,39 @@
+/** A static pod that begins anew under its uid, on lines made by hand: when its mirror may go back, and how often. */
+import { describe, expect, it } from "vitest"
+import { mirrorKey } from "#model/objects/pod/static.ts"
+import { properties } from "#properties/all.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+
+const started = { type: "podWorker.started", namespace: "kube-system", pod: "agent-n", isStatic: true }
+const terminating = { type: "podWorker.terminating", grace_s: 30, reason: "removed" }
+const forgotten = { type: "podWorker.forgotten" }
+
+/** `back`: the mirror goes from what it had reached to what it was at first. */
+type Step = object | "back"
+const says = (name: string, reached: object, first: object) => (...steps: ReadonlyArray<Step>) => {
+  const commits = new Commits()
+  const shown = (status: object): Given =>
+    commits.put(0, "pods", podOf("agent-n", "mirror", { nodeName: "n" }, status, { annotations: { [mirrorKey]: "u" } }))
+  return broken(named(properties, name), [started, ...steps].flatMap((step): ReadonlyArray<Given> =>
+    step === "back" ? [shown(reached), shown(first)] : [[0, "kubelet/n", step, "u"]]))
+}
+const restarted = (restartCount: number) =>
+  ({ containerStatuses: ["main", "side"].map((name) => ({ name, restartCount, state: {} })) })
+
+describe.each([
+  ["its phase", says("a pod's phase never goes back, and a terminal one is final", { phase: "Running" }, {}),
+    "Running became Pending"],
+  ["its restarts", says("the restart count of a container never decreases", restarted(2), restarted(0)),
+    "2 restarts, then 0"]
+])("a mirror and %s", (_, after, complaint) => {
+  it("may go back when the pod is begun anew, whether or not its end was seen through", () => {
+    expect(after(terminating, forgotten, started, "back")).toBeUndefined()
+    expect(after(terminating, started, "back")).toBeUndefined()
+  })
+  it("may not with a new kubelet alone, before the new beginning, or twice for one", () => {
+    expect(after(started, "back")).toContain(complaint)
+    expect(after(terminating, "back")).toContain(complaint)
+    expect(after(terminating, forgotten, "back")).toContain(complaint)
+    expect(after(terminating, forgotten, started, "back", started, "back")).toContain(complaint)
+  })
+})
