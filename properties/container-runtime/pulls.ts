@@ -122,9 +122,16 @@ export const pullsByPolicy = always(isAskedFor, [56], (history) => {
       case "podWorker.forgotten":
         byKubelet.get(node)?.set(entity, clock_ms + limits.runtimeRequestTimeout_ms)
         return undefined
-      case "process.started":
-        chains.delete(machineOf(event.process))
+      case "process.started": {
+        // The queue is the kubelet's. A runtime takes with it only the pull that it was at.
+        const machine = machineOf(event.process)
+        const chain = chains.get(machine)
+        if (event.process.startsWith("kubelet/")) chains.delete(machine)
+        else if (event.process.startsWith("container-runtime/") && chain?.ended_ms === Infinity) {
+          chains.set(machine, { began_ms: chain.began_ms, ended_ms: clock_ms })
+        }
         return undefined
+      }
       case "image.pulled":
       case "image.pullFailed":
         if (event.type === "image.pulled") present.set(key, clock_ms)
