@@ -46,6 +46,8 @@ export class Hardware {
   #isResetWanted = false
   /** Only a virtual machine can be without one. */
   #hasHost = true
+  /** Has lost its host since it last ran: the next knows nothing of what it did, and has to be told to start it. */
+  #hasMoved = false
   /** What heat does to it: it slows down, and trips. */
   #heat: Array<Running> = []
   #diskIsLost = false
@@ -123,13 +125,14 @@ export class Hardware {
     this.#bmc = this.#chassis.run(Effect.gen({ self: this }, function* () {
       yield* this.#lasts("bmc start", limits.bmcStart_ms_min, limits.bmcStart_ms_max)
       this.#happened({ type: "machine.bmcStarted" }, { bmc: "up" })
-      if (this.#mayStart) this.#live(this.#start())
+      if (this.#mayStart) this.#live(this.#hasMoved ? this.#startOnCommand() : this.#start())
     }))
   }
 
   /** It is a virtual machine, and what carries it fails; another host takes it, if it is to run. */
   loseHost(): void {
     this.#hasHost = false
+    this.#hasMoved = true
     this.#life?.interrupt()
     this.#dropOrder()
     this.#goDark({ type: "machine.powerLost", by: "host" }, { power: "off" })
@@ -239,6 +242,7 @@ export class Hardware {
 
   #start(): Effect.Effect<void> {
     return Effect.suspend(() => {
+      this.#hasMoved = false
       this.#replaceDisk()
       this.#happened({ type: "machine.poweredOn" }, { power: "post" })
       return this.#boot()
