@@ -1,6 +1,6 @@
 /** Whoever makes others go is woken by what helps it besides, and not by what it gives up itself. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const promise = named(properties, "an unschedulable pod is woken only by what may help it")
@@ -30,4 +30,29 @@ describe("a pod that makes others go", () => {
   it("is woken when the API shows an earlier nomination of it", () =>
     expect(broken(promise, history({ at: [letsGo(15), keeps(15, "b")], after: [letsGo(20), keeps(20, "a")] })))
       .toBeUndefined())
+})
+
+describe("a pod that its spread keeps waiting", () => {
+  const allocatable = { pods: 1, cpu: 0, memory: 0 }
+  /** The scheduler sees a node with a taint, and then with that taint and a label that is nothing to the pod. */
+  const woken = (timeAdded: string) => {
+    const commits = new Commits()
+    const seen = (at_ms: number, timeAdded: string, labels: object): ReadonlyArray<Given> => {
+      const node = nodeOf("n", "True", { taints: [{ key: "k", effect: "NoSchedule", timeAdded }] },
+        { allocatable: { pods: "1", cpu: "0", memory: "0" } })
+      return [commits.put(at_ms, "nodes", { ...node, metadata: { ...node.metadata, labels } }),
+        [at_ms, "scheduler/0", { type: "schedulerNode.changed", revision: commits.revision, allocatable,
+          unschedulable: false, taints: ["k=:NoSchedule"], labels }, "n"]]
+    }
+    return broken(promise, [
+      commits.put(0, "pods", podOf("p", "u", { topologySpreadConstraints: [{ topologyKey: "zone" }] })),
+      ...seen(1, "2026-01-01T00:00:00Z", { zone: "a" }),
+      says(2, { type: "schedulingQueue.returned", reason: "unschedulable", plugins: ["PodTopologySpread"], failures: 1,
+        woken: false }),
+      ...seen(9_000, timeAdded, { zone: "a", disk: "ssd" }),
+      says(9_000, { type: "schedulingQueue.woken", by: "nodeUpdated" })
+    ])
+  }
+  it("is woken by a taint that went and came again unseen", () => expect(woken("2026-01-01T00:00:08Z")).toBeUndefined())
+  it("is not woken by one that stayed", () => expect(woken("2026-01-01T00:00:00Z")).toContain("cannot help it"))
 })

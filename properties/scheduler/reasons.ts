@@ -29,7 +29,9 @@ interface Happening {
   readonly isNominee?: boolean
 }
 
-const taintsOf = ({ node }: KnownNode): string => (node.spec.taints ?? []).map(taintText).join(",")
+/** The spread of pods compares taints whole: one that went and came again is another (DeepEqual in its hint). */
+const taintsOf = ({ node }: KnownNode): string =>
+  (node.spec.taints ?? []).map((taint) => `${taintText(taint)}@${taint.timeAdded ?? ""}`).join(",")
 /** There is more of something that the pod asks for. */
 const hasGrown = ({ spec }: Pod, before: KnownNode, after: KnownNode): boolean =>
   Object.entries(requestsOf(spec)).some(([resource, amount]) => amount > 0

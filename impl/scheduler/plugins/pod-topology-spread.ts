@@ -9,6 +9,7 @@ import { type ClusterEvent, type Plugin, refusal } from "#impl/scheduler/framewo
 import { type Labels, type NodeInfo, type PodInfo, toleratesAll } from "#impl/scheduler/node-info.ts"
 import { selectsNode } from "#impl/scheduler/plugins/node-affinity.ts"
 import * as limits from "#model/limits/scheduler.ts"
+import { equal } from "#model/objects/equality.ts"
 import { isEmptySelector, selects } from "#model/objects/label-selector.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
@@ -123,7 +124,8 @@ const helps = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
       const { labels } = event.node
       const { metadata: { labels: before = noLabels }, spec } = event.before
       const hasNow = hasKeys(labels, constraints)
-      return hasNow !== hasKeys(before, constraints) || hasNow && (spec.taints !== event.node.node?.spec.taints ||
+      const isTaintedAlike = equal(spec.taints ?? [], event.node.node?.spec.taints ?? [])
+      return hasNow !== hasKeys(before, constraints) || hasNow && (!isTaintedAlike ||
         constraints.some(({ topologyKey: key }) => labels[key] !== before[key]))
     }
     case "assignedPodAdded":
