@@ -38,6 +38,7 @@ const startsAfterHook = always("no container of a pod starts while the hook of a
     if (event.type === "container.exited") until_ms.delete(`${machineOf(actor)} ${event.podUid}`)
     if (event.type === "process.started" || event.type === "process.crashed" || event.type === "process.stopped") {
       const machine = machineOf(event.process)
+      if (event.process !== `kubelet/${machine}` && event.process !== `container-runtime/${machine}`) return undefined
       for (const key of until_ms.keys()) if (key.startsWith(`${machine} `)) until_ms.delete(key)
     }
     if (event.type !== "container.started") return undefined

@@ -1,0 +1,18 @@
+/** A hook that holds up its pod, on lines made by hand: whose end lets the next container start. */
+import { expect, it } from "vitest"
+import { properties } from "#properties/all.ts"
+import { broken, Commits, named, podOf } from "#properties/hand-made.ts"
+
+const containers = [{ name: "main", lifecycle: { postStart: { sleep: { seconds: 10 } } } }, { name: "side" }]
+const started = (name: string) => ({ type: "container.started", podUid: "u", pod: "p", name })
+const afterCrashOf = (process: string) =>
+  broken(named(properties, "no container of a pod starts while the hook of another runs"), [
+    new Commits().put(0, "pods", podOf("p", "u", { nodeName: "n", containers })),
+    [0, "container-runtime/n", started("main"), "c1"], [1_000, "machine/n", { type: "process.crashed", process }],
+    [2_000, "container-runtime/n", started("side"), "c2"]
+  ])
+
+it.each(["kubelet/n", "container-runtime/n"])("a hook is forgotten with %s", (process) =>
+  expect(afterCrashOf(process)).toBeUndefined())
+it.each(["kube-proxy/n", "kubelet/m"])("a hook outlasts %s", (process) =>
+  expect(afterCrashOf(process)).toContain("before the hook of another is over"))
