@@ -20,7 +20,7 @@ import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/co
 import { committed, type Committed, type History, isChange } from "#properties/history.ts"
 import { failsItsHook } from "#properties/kubelet/programs.ts"
 import { eventually, needing, sometimes, type Property } from "#properties/property.ts"
-import { initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
+import { containersOf, initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
 import { memoryOf, portsOf, programOf } from "#model/objects/programs.ts"
 
 /** Nothing has been written for so long: longer than every period but resyncs, which write nothing at rest. */
@@ -88,7 +88,7 @@ const withoutMemoryPressure = (node: Node): Node => {
 }
 
 /** What its programs come to hold at most: without end if one leaks. */
-const hunger_bytes = (spec: PodSpec): number => [...initsOf(spec), ...spec.containers].reduce((sum, container) => {
+const hunger_bytes = (spec: PodSpec): number => containersOf(spec).reduce((sum, container) => {
   const program = programOf(container)
   return program === undefined ? sum : (program.leaks_mib ?? 0) > 0 ? Infinity : sum + memoryOf(program, 0)
 }, 0)

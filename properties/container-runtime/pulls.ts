@@ -1,5 +1,6 @@
 /** Which images are pulled: those that a pod asks for, by its policy. */
 import type { Line } from "#model/events.ts"
+import { slowestClock } from "#model/limits/hardware.ts"
 import * as limits from "#model/limits/kubelet.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import { machineOf } from "#properties/kubelet/facts.ts"
@@ -11,7 +12,6 @@ import { always } from "#properties/property.ts"
  * one image after the other: who asked before waits until then.
  */
 export const pullRace_ms = 1_000 // ASSUMED
-const fastest = 1.25 // A clock that is slow by clock.rate measures a latency that is longer in the world's time.
 
 interface Slowness {
   readonly machine: string
@@ -37,7 +37,8 @@ export class Hesitations {
       }
       case "fault.ended": {
         const slow = this.#slow.get(entity)
-        if (slow !== undefined) slow.until_ms = at_ms + slow.latency_ms * fastest
+        // A slow clock measures a latency that is longer in the time of the world.
+        if (slow !== undefined) slow.until_ms = at_ms + slow.latency_ms / slowestClock
         break
       }
       case "process.paused":

@@ -1,5 +1,6 @@
 /** By what the laws of several components count: whose line it is, which start, which pod on which node. */
 import type { Line } from "#model/events.ts"
+import { slowestClock } from "#model/limits/hardware.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { said, type Said } from "#properties/order.ts"
 
@@ -29,5 +30,5 @@ export const boundAsCommitted: Said = { ...said("object.created", boundTo), ...s
 export const registered: Said = said("object.created", ({ key, resource }) =>
   resource === "nodes" ? key.slice("/registry/nodes/".length) : undefined)
 
-/** A clock may be a tenth slow, and what holds a process up for a moment is not told. */
-export const clockLeeway = 1.25
+/** By how much a wait on the slowest lawful clock is longer in the time of the world. */
+export const clockLeeway = 1 / slowestClock
