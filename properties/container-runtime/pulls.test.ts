@@ -19,6 +19,10 @@ describe("a pull of an image that is present", () => {
   it("may follow one that began before it was, whoever else starts on the machine", () => {
     expect(pulledAgain(9_000, starts(3_000, "kube-proxy"), image(9_000, "pulled", "job"))).toBeUndefined()
   })
+  it("may follow at once one that a runtime took with it, and not later", () => {
+    expect(pulledAgain(3_500, starts(3_000, "container-runtime"))).toBeUndefined()
+    expect(pulledAgain(9_000, starts(3_000, "container-runtime"))).toContain("where it is present")
+  })
   it("may not when the queue has stood empty, or has gone with its kubelet", () => {
     expect(pulledAgain(11_000, image(9_000, "pulled", "job"))).toContain("where it is present")
     expect(pulledAgain(9_000, starts(3_000, "kubelet"), image(9_000, "pulled", "job"))).toContain("where it is present")

@@ -103,8 +103,8 @@ export const pullsByPolicy = always(isAskedFor, [56], (history) => {
   const present = new Map<string, number>()
   /** Until when each pod may be the reason: a slow runtime begins late what was asked for a pod that has gone since. */
   const byKubelet = new Map<string, Map<string, number>>()
-  /** By node: since when one pull has followed another, and when the last ended. */
-  const chains = new Map<string, { readonly began_ms: number; readonly ended_ms: number }>()
+  /** By node: since when one pull has followed another, when the last ended, and its image while it has not. */
+  const chains = new Map<string, { readonly began_ms: number; readonly ended_ms: number; readonly image?: string }>()
   const hesitations = new Hesitations()
   const untold = new Untold()
   return (line) => {
@@ -136,6 +136,8 @@ export const pullsByPolicy = always(isAskedFor, [56], (history) => {
       case "image.pulled":
       case "image.pullFailed":
         if (event.type === "image.pulled") present.set(key, clock_ms)
+        // What an earlier kubelet asked for ends beside the queue, which is still at its own.
+        if ((chains.get(node)?.image ?? entity) !== entity) return undefined
         chains.set(node, { began_ms: chains.get(node)?.began_ms ?? clock_ms, ended_ms: clock_ms })
         return undefined
       case "image.removed":
@@ -150,7 +152,7 @@ export const pullsByPolicy = always(isAskedFor, [56], (history) => {
         const decided_ms = hesitations.decided_ms(node, line)
         const began_ms = chain !== undefined && decided_ms - chain.ended_ms <= pullRace_ms
           ? Math.min(chain.began_ms, decided_ms) : decided_ms
-        chains.set(node, { began_ms, ended_ms: Infinity })
+        chains.set(node, { began_ms, ended_ms: Infinity, image: entity })
         const isPresent = since_ms !== undefined && began_ms - since_ms > pullRace_ms
         for (const [uid, until_ms] of byKubelet.get(node) ?? []) {
           const pod = now.pods.known(uid)
