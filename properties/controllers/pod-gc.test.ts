@@ -11,6 +11,8 @@ const chosen: Given = [0, "controller-manager/0", { type: "podGc.chosen", pod: "
 const deletes = (at_ms: number, agent = "kube-controller-manager"): Given => [at_ms, "api-server/0",
   { type: "write.requested", agent, verb: "delete", resource: "pods", key: "/registry/pods/default/web", expected: 0,
     uid: "", grace: 0 }]
+const hold = (at_ms: number, type: string, resource = "pods"): Given =>
+  [at_ms, "world", { type, fault: { type: "watch.hold", id: 1, process: "controller-manager/0", resource } }]
 const marked = podOf("web", "u", bound, { phase: "Failed",
   conditions: [{ type: "DisruptionTarget", status: "True", reason: "DeletionByPodGC" }] })
 
@@ -32,6 +34,20 @@ describe("the collector", () => {
     expect(broken(forces, history(300_000, () => deletes(341_000)))).toBeUndefined()
     expect(broken(marks, history(300_000, (commits) => commits.put(341_000, "pods", marked)))).toBeUndefined()
   })
+  it("ends a quarantine that began while it was not shown the node, however shortly before the node went", () => {
+    const takenAfter = (made_ms: number, gone_ms: number, resource = "nodes") => {
+      const commits = new Commits()
+      return broken(forces, [
+        commits.put(made_ms, "nodes", nodeOf("n")), commits.put(made_ms, "pods", podOf("web", "u", bound)),
+        hold(100_000, "fault.injected", resource), hold(110_000, "fault.ended", resource),
+        commits.drop(gone_ms, "nodes", nodeOf("n")), deletes(gone_ms + 1_000)
+      ].toSorted(([a], [b]) => a - b))
+    }
+    expect(takenAfter(105_000, 160_000)).toBeUndefined()
+    // Before any can have ended; after the last; of a node that it knew; when it was the pods that were held.
+    for (const why of [takenAfter(105_000, 120_000), takenAfter(105_000, 280_000), takenAfter(0, 160_000),
+      takenAfter(105_000, 160_000, "pods")]) expect(why).toContain("went 1000 ms ago")
+  })
   it("takes a pod without a node only while it is being deleted", () => {
     const commits = new Commits()
     const pod = commits.put(0, "pods", podOf("web", "u"))
@@ -51,8 +67,6 @@ describe("the collector", () => {
     const commits = new Commits()
     const pod = podOf("web", "u", { nodeName: "gone" })
     const [came, went] = [commits.put(0, "pods", pod), commits.drop(60_000, "pods", pod)]
-    const hold = (at_ms: number, type: string, resource = "pods"): Given =>
-      [at_ms, "world", { type, fault: { type: "watch.hold", id: 1, process: "controller-manager/0", resource } }]
     const held = hold(1_000, "fault.injected")
     expect(broken(forces, [came, held, went, deletes(600_000)])).toBeUndefined()
     for (const lines of [[came, held, went, hold(300_000, "fault.ended")],

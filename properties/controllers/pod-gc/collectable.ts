@@ -4,6 +4,8 @@
  * Source: pkg/controller/podgc/gc_controller.go gcOrphaned, gcUnscheduledTerminating, v1.36.
  */
 import type { Line } from "#model/events.ts"
+import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
+import { slowestClock } from "#model/limits/hardware.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
@@ -14,6 +16,8 @@ import type { Moment } from "#properties/history/kept.ts"
 const absence_ms_min = 30_000 // ASSUMED
 /** A node that came back after the live GET: the GET took at most 60 s, and its pods are taken one after the other. */
 const comeBack_ms = 180_000 // ASSUMED
+/** Nothing calls a quarantine off: from when the collector is shown the node to the round that ends the last one. */
+const lastQuarantine_ms = lag_ms + (quarantine_ms + podGcPeriod_ms) / slowestClock
 
 const isMarked = ({ status }: Pod): boolean => status.phase === "Failed" &&
   (status.conditions ?? []).some(({ reason, type }) => type === "DisruptionTarget" && reason === "DeletionByPodGC")
@@ -119,10 +123,10 @@ class Held {
     return this.#of("nodes").some(({ from_ms, until_ms }) =>
       at_ms - from_ms >= absence_ms_min && at_ms <= until_ms + lag_ms)
   }
-  /** Until when it may still be shown a pod that went then, and choose it in each round anew. */
-  showsPodUntil(went_ms: number): number {
-    return this.#of("pods").reduce((shown_ms, { from_ms, until_ms }) =>
-      from_ms <= shown_ms + lag_ms ? Math.max(shown_ms, until_ms) : shown_ms, went_ms)
+  /** Until when a change of that time may be kept from it: a pod that went is chosen in each round anew. */
+  hidesUntil(held: "nodes" | "pods", changed_ms: number): number {
+    return this.#of(held).reduce((hidden_ms, { from_ms, until_ms }) =>
+      from_ms <= hidden_ms + lag_ms ? Math.max(hidden_ms, until_ms) : hidden_ms, changed_ms)
   }
 }
 
@@ -152,9 +156,17 @@ export class Collectable {
     if (present !== undefined && this.#stood.leastBetween(since_ms, at_ms) > comeBack_ms) {
       return `its node ${nodeName} exists`
     }
-    const gone_ms = this.#goneAt_ms(nodeName)
-    return gone_ms !== undefined && at_ms - gone_ms < absence_ms_min && !this.#held.hidesNodesAt(at_ms)
-      ? `its node ${nodeName} went ${Math.round(at_ms - gone_ms)} ms ago` : undefined
+    const life = this.#lastLife(nodeName)
+    if (life === undefined || at_ms - life.gone_ms >= absence_ms_min) return undefined
+    return this.#held.hidesNodesAt(at_ms) || this.#wasMissedLately(life.made_ms, at_ms) ? undefined
+      : `its node ${nodeName} went ${Math.round(at_ms - life.gone_ms)} ms ago`
+  }
+
+  /** A quarantine may end now that began while a held watch kept the node's coming from the collector. */
+  #wasMissedLately(made_ms: number, at_ms: number): boolean {
+    const shown_ms = this.#held.hidesUntil("nodes", made_ms)
+    return shown_ms > made_ms && at_ms - made_ms >= absence_ms_min &&
+      this.#stood.leastBetween(Math.min(shown_ms, at_ms), at_ms) <= lastQuarantine_ms
   }
 
   /** Who bears the name, or bore it a moment ago: the collector deletes by name alone. */
@@ -162,7 +174,7 @@ export class Collectable {
     let why = "no such pod has been there lately"
     let until_ms = Infinity
     for (const { at_ms: since_ms, object } of this.#history.now.pods.history(name)) {
-      if (object === undefined) until_ms = this.#held.showsPodUntil(since_ms)
+      if (object === undefined) until_ms = this.#held.hidesUntil("pods", since_ms)
       else if (this.#stood.leastBetween(until_ms, at_ms) > comeBack_ms) break
       else {
         const reason = this.whyNot(object, at_ms)
@@ -173,15 +185,17 @@ export class Collectable {
     return why
   }
 
-  /** When a node went that had been there for longer than the collector's rounds can overlook. */
-  #goneAt_ms(name: string): number | undefined {
+  /** When a node came and went that had been there for longer than the collector's rounds can overlook. */
+  #lastLife(name: string): { readonly made_ms: number; readonly gone_ms: number } | undefined {
     const { nodes } = this.#history.now
     let gone: { readonly at_ms: number; readonly seq: number } | undefined
     for (const { at_ms, object, seq } of nodes.history(name)) {
       if (object === undefined) gone = { at_ms, seq }
       else if (gone !== undefined) {
         const made_ms = nodes.first(object.metadata.uid)?.at_ms ?? 0
-        if (gone.at_ms - made_ms >= comeBack_ms || !this.#missed.isMissedBefore(name, gone.seq)) return gone.at_ms
+        if (gone.at_ms - made_ms >= comeBack_ms || !this.#missed.isMissedBefore(name, gone.seq)) {
+          return { made_ms, gone_ms: gone.at_ms }
+        }
         gone = undefined
       }
     }
