@@ -3,13 +3,13 @@ import type { Event, Line } from "#model/events.ts"
 import { History, isChange } from "#properties/history.ts"
 import type { Always } from "#properties/property.ts"
 
-/** A line's event, world time, actor, and entity (the actor unless said). */
-export type Given = readonly [at_ms: number, actor: string, event: object, entity?: string | undefined]
+/** A line's event, world time, actor, entity (the actor unless said), and the state that it leads to. */
+export type Given = readonly [at_ms: number, actor: string, event: object, entity?: string | undefined, state?: string]
 
 /** The clocks of all are the world's, and each line has its place. */
 export const lined = (given: ReadonlyArray<Given>): ReadonlyArray<Line> =>
-  given.map(([at_ms, actor, event, entity = actor], seq) =>
-    ({ seq, at_ms, clock_ms: at_ms, actor, chart: "", entity, event: event as Event, state: "" }))
+  given.map(([at_ms, actor, event, entity = actor, state = ""], seq) =>
+    ({ seq, at_ms, clock_ms: at_ms, actor, chart: "", entity, event: event as Event, state }))
 
 const isHeard = ({ hears }: Always, { event }: Line): boolean => {
   const names = [event.type, ...(isChange(event) ? [event.type.replace("object", event.resource)] : [])]

@@ -110,14 +110,15 @@ class WakeUps {
   readonly #flying = new Map<string, Map<string, Nodes>>()
   /** By actor: the unschedulable pods. */
   readonly #lying = new Map<string, Set<string>>()
-  readonly #preempting = new Set<string>()
+  /** A leader that was frozen and its successor may each be at it for the same pod. */
+  readonly #preempting = new ByActor<true>()
   /** Kept off by the pods around: those go with their node, and nobody is woken for that. */
-  readonly #crowdedOut = new Set<string>()
+  readonly #crowdedOut = new ByActor<true>()
   /**
    * Likewise: nodes whose labels meant them, and no longer do, or the other way round. Over those they are spread, so
    * that others may take them, and nobody is woken for that (isSchedulableAfterNodeChange, v1.36).
    */
-  readonly #overheard = new Map<string, Nodes>()
+  readonly #overheard = new ByActor<Nodes>()
   /** While no fault has struck: pods that got other labels, and when. */
   readonly #relabelled = new Map<string, number>()
   /** Likewise: nodes that are not kept for somebody any more. The queue hears of it by that pod's status. */
@@ -149,7 +150,7 @@ class WakeUps {
       case "process.crashed":
       case "process.stopped":
         for (const map of [this.#flying, this.#lying, this.#suspects]) map.delete(event.process)
-        this.#looked.forget(event.process)
+        for (const by of [this.#looked, this.#preempting, this.#crowdedOut, this.#overheard]) by.forget(event.process)
         break
       case "scheduling.began":
         this.#looked.set(actor, event.uid, event.revision)
@@ -183,7 +184,7 @@ class WakeUps {
         this.#nodeChanged(actor, at_ms, this.#snapshots.touches(line)!)
         break
       case "schedulerNode.removed":
-        for (const uid of this.#lying.get(actor) ?? []) if (this.#crowdedOut.has(uid)) this.#leave(actor, uid)
+        for (const uid of this.#lying.get(actor) ?? []) if (this.#crowdedOut.get(actor, uid)) this.#leave(actor, uid)
         break
       case "podNomination.ended":
         if (this.#calm.isUntouched) {
@@ -192,10 +193,10 @@ class WakeUps {
         break
       // Whoever makes others go waits until they were asked to, whatever happens meanwhile; then it is woken for all.
       case "preemption.began":
-        this.#preempting.add(entity)
+        this.#preempting.set(actor, entity, true)
         break
       case "preemption.ended":
-        this.#preempting.delete(entity)
+        this.#preempting.take(actor, entity)
         break
       default:
         break
@@ -227,13 +228,13 @@ class WakeUps {
     if (suspect === undefined || suspect.at_ms >= at_ms) return undefined
     this.#suspects.delete(actor)
     for (const [uid, nodes] of suspect.pods) {
-      const isLying = this.#lying.get(actor)?.has(uid) === true && !this.#preempting.has(uid)
+      const isLying = this.#lying.get(actor)?.has(uid) === true && !this.#preempting.get(actor, uid)
       const pod = isLying ? this.#now.pods.get(uid) : undefined
       // Who has changed since is looked at anew.
       if (pod === undefined || this.#now.pods.versions(uid).at(-1)!.at_ms > suspect.at_ms) continue
       // That the last of its kind has gone wakes it only at the next flush (isSchedulableAfterPodChange, v1.36).
       if (isFirstOfKind(pod, this.#snapshots.around(actor, pod, Infinity))) continue
-      const overheard = [...this.#overheard.get(uid) ?? []]
+      const overheard = [...this.#overheard.get(actor, uid) ?? []]
       for (const node of nodes) {
         if (overheard.some((other) => other !== node)) continue
         const why = this.#snapshots.refusal(this.#snapshots.of(actor), uid, requestsOf(pod.spec), node)
@@ -246,10 +247,10 @@ class WakeUps {
 
   #relabelledNode(actor: string, before: Node, after: Node): void {
     for (const uid of this.#lying.get(actor) ?? []) {
-      const pod = this.#crowdedOut.has(uid) ? this.#now.pods.get(uid) : undefined
+      const pod = this.#crowdedOut.get(actor, uid) ? this.#now.pods.get(uid) : undefined
       if (pod?.spec.topologySpreadConstraints === undefined) continue
       if (selectsNode(pod, before) === selectsNode(pod, after)) continue
-      this.#overheard.set(uid, (this.#overheard.get(uid) ?? new Set()).add(after.metadata.name))
+      this.#overheard.set(actor, uid, (this.#overheard.get(actor, uid) ?? new Set()).add(after.metadata.name))
     }
   }
 
@@ -282,9 +283,9 @@ class WakeUps {
   #fell({ actor, at_ms, entity, event }: Line): void {
     const isCrowded = event.type === "schedulingQueue.returned"
       && byNeighbours.some((plugin) => event.plugins?.includes(plugin) === true)
-    this.#overheard.delete(entity)
-    if (isCrowded) this.#crowdedOut.add(entity)
-    else this.#crowdedOut.delete(entity)
+    this.#overheard.take(actor, entity)
+    if (isCrowded) this.#crowdedOut.set(actor, entity, true)
+    else this.#crowdedOut.take(actor, entity)
     // What keeps a claim from it is no node's doing.
     const pod = this.#now.pods.get(entity)
     if (pod !== undefined && hasClaims(pod)) return
