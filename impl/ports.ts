@@ -70,6 +70,8 @@ export class ConnectionRefused extends Schema.TaggedError<ConnectionRefused>()("
 /** No answer to the dial within its time-out. */
 export class DialTimedOut extends Schema.TaggedError<DialTimedOut>()("DialTimedOut", { address: Schema.String }) {}
 
+export type Socket = "tcp" | "unix"
+
 export interface ConnectionHandler {
   /** Called once per frame, in the order of sending. */
   readonly frame: (frame: any) => void
@@ -97,8 +99,11 @@ export class Network extends Context.Service<Network, {
   readonly listen: (accept: (connection: Connection) => void) => void
   /** Stops accepting; open connections stay. */
   readonly unlisten: () => void
-  /** `address`: a process's name or a load balancer's ("api-server"). Keep-alive as HTTP/2 pings: 30 + 15 s. */
-  readonly dial: (address: string) => Effect.Effect<Connection, ConnectionRefused | DialTimedOut>
+  /**
+   * `address`: a process's name or a load balancer's ("api-server"). Over "tcp", unless said, with HTTP/2 pings as a
+   * keep-alive: 30 + 15 s. Over "unix", to a process of the same machine, nobody pings: silence ends nothing.
+   */
+  readonly dial: (address: string, over?: Socket) => Effect.Effect<Connection, ConnectionRefused | DialTimedOut>
   /** A datagram: may be lost, duplicated, reordered. Frozen, by reference. `kind` identifies it for the draws. */
   readonly send: (to: string, message: object, kind: string) => void
   /** Receives datagrams sent to this process's name. */

@@ -84,8 +84,9 @@ export class RuntimeClient {
     this.#process.fork(this.#watchStatus)
   }
 
+  /** With no keep-alive (NewRemoteRuntimeService in cri-client, v1.36): a call outlasts a runtime that is frozen. */
   #dial(): void {
-    this.#process.fork(Effect.match(this.#network.dial(this.#address), {
+    this.#process.fork(Effect.match(this.#network.dial(this.#address, "unix"), {
       onSuccess: (connection) => this.#opened(connection),
       onFailure: () => void this.#process.after(runtimeRedial_ms, () => this.#dial())
     }))

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { type Connection, Network, Process } from "#impl/ports.ts"
+import { type Connection, Network, Process, type Socket } from "#impl/ports.ts"
 import { World } from "#impl/sim/world.ts"
 import type { Fault } from "#model/events/faults.ts"
 
@@ -13,6 +13,7 @@ const play = (script: {
   readonly server?: ReadonlyArray<readonly [number, (connection: Connection) => void]>
   readonly until_ms?: number
   readonly same?: boolean
+  readonly over?: Socket
   readonly dialAt_ms?: number
 }) => {
   const log: Array<string> = []
@@ -44,7 +45,7 @@ const play = (script: {
     const process = yield* Process
     dialled.network = network
     yield* Effect.sleep(script.dialAt_ms ?? 100)
-    const connection = yield* network.dial("server/s")
+    const connection = yield* network.dial("server/s", script.over)
     dialled.connection = connection
     connection.handle(hear("client"))
     act(connection, script.client, process)
@@ -185,6 +186,15 @@ describe("connection", () => {
     expect(play({ faults, client: [[2_000, burst(0, 2)]] }).log).toEqual(
       ["client timeout 45 s", "server/s 0", "server/s 1", "server/s reset 101 s"]
     )
+  })
+
+  it("over a Unix socket outlasts any pause of either end, and not a crash", () => {
+    const heard = (fault: object) =>
+      play({ same: true, over: "unix", faults: [{ at_ms: 1_000, ...fault }], client: [[2_000, burst(0, 1)]] }).log
+    for (const process of ["server/s", "client/0"]) {
+      expect(heard({ type: "process.pause", process, duration_ms: 100_000 })).toEqual(["server/s 0"])
+    }
+    expect(heard({ type: "process.crash", process: "server/s", restart_ms: 5_000 })).toEqual(["client reset 1 s"])
   })
 })
 

@@ -3,7 +3,7 @@
  * reach each other; between machines a fault may block either direction, slow it or lose packets.
  */
 import { Effect } from "effect"
-import { type Connection, ConnectionRefused, DialTimedOut } from "#impl/ports.ts"
+import { type Connection, ConnectionRefused, DialTimedOut, type Socket } from "#impl/ports.ts"
 import { deepFreeze } from "#impl/sim/freeze.ts"
 import type { Chance } from "#impl/sim/draws.ts"
 import type { Kernel, Timer } from "#impl/sim/kernel.ts"
@@ -80,7 +80,7 @@ export class SimNetwork {
       unlisten: () => {
         if (!owner.dead) address.accept = undefined
       },
-      dial: (to: string) => this.#dial(address, owner, to),
+      dial: (to: string, over: Socket = "tcp") => this.#dial(address, owner, to, over),
       send: (to: string, message: object, kind: string) => this.#send(address, to, message, kind),
       receive: (handler: (from: string, message: any) => void) => {
         if (!owner.dead) address.receive = handler
@@ -187,9 +187,9 @@ export class SimNetwork {
 
   // Connections.
 
-  #dial(from: Address, owner: ProcessScheduler, to: string) {
+  #dial(from: Address, owner: ProcessScheduler, to: string, over: Socket) {
     return Effect.callback<Connection, ConnectionRefused | DialTimedOut>((resume) => {
-      const dial = new Dial(this.#kernel, owner, resume, to, (attempt) => this.#knock(from, owner, to, attempt))
+      const dial = new Dial(this.#kernel, owner, resume, to, (attempt) => this.#knock(from, owner, to, over, attempt))
       dial.knock(0)
       return Effect.sync(() => dial.cancel())
     })
@@ -199,7 +199,7 @@ export class SimNetwork {
    * One SYN. False when no answer will come to it. A paused process gives none either: its kernel would accept, but
    * nobody shakes hands for TLS. Deviates: that has a time-out of its own, 10 s.
    */
-  #knock(from: Address, owner: ProcessScheduler, to: string, dial: Dial): boolean {
+  #knock(from: Address, owner: ProcessScheduler, to: string, over: Socket, dial: Dial): boolean {
     const target = this.#resolve(from, to)
     if (target === undefined) {
       dial.answer(this.#kernel.now_us + limits.loopback_us_max, () => dial.refused())
@@ -221,8 +221,8 @@ export class SimNetwork {
       if (scheduler === undefined || accept === undefined) {
         return dial.answer(answer_us, () => dial.refused())
       }
-      const here = new End(owner, out, this.#wire)
-      const there = new End(scheduler, back, this.#wire)
+      const here = new End(owner, out, this.#wire, over)
+      const there = new End(scheduler, back, this.#wire, over)
       here.other = there
       there.other = here
       from.ends.add(here)

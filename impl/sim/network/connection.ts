@@ -6,7 +6,7 @@
  * its kernel goes on taking frames for it, and sends none.
  * Deviates: both ends ping (in Kubernetes only the client does), and by the world's clock, not their machine's.
  */
-import type { Connection, ConnectionHandler } from "#impl/ports.ts"
+import type { Connection, ConnectionHandler, Socket } from "#impl/ports.ts"
 import type { Timer } from "#impl/sim/kernel.ts"
 import type { Path, Traveller } from "#impl/sim/network/link.ts"
 import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
@@ -48,6 +48,7 @@ export class End implements Connection, Traveller {
   /** The machine lost this end without a word; nothing answers for it. */
   lost = false
   readonly #wire: Wire
+  readonly #socket: Socket
   #handler: ConnectionHandler | undefined
   #outbox: Array<Parcel> = []
   #outHead = 0
@@ -63,10 +64,11 @@ export class End implements Connection, Traveller {
   #lastHeard_us: number
   #keepAlive: Timer | undefined
 
-  constructor(owner: ProcessScheduler, path: Path, wire: Wire) {
+  constructor(owner: ProcessScheduler, path: Path, wire: Wire, socket: Socket) {
     this.owner = owner
     this.path = path
     this.#wire = wire
+    this.#socket = socket
     this.#lastHeard_us = owner.kernel.now_us
     path.link.travellers.add(this)
   }
@@ -112,6 +114,7 @@ export class End implements Connection, Traveller {
 
   /** Dead without either end being told. */
   sever(): void {
+    if (this.#socket === "unix") return
     this.#severed = true
     this.#dropOutbox()
     this.suspect()
@@ -266,7 +269,7 @@ export class End implements Connection, Traveller {
 
   /** Something went wrong: the ping that is due next will find it. */
   suspect(): void {
-    if (!this.isOpen || (this.#keepAlive !== undefined && this.#keepAlive.index >= 0)) return
+    if (!this.isOpen || this.#socket === "unix" || (this.#keepAlive !== undefined && this.#keepAlive.index >= 0)) return
     const { kernel } = this.owner
     const quiet = kernel.now_us - this.#lastHeard_us
     const periods = Math.max(1, Math.ceil(quiet / readIdle_us))
