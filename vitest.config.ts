@@ -1,3 +1,4 @@
+import { fileURLToPath } from "node:url"
 import { defineConfig } from "vitest/config"
 
 export default defineConfig({
@@ -6,6 +7,10 @@ export default defineConfig({
     pool: "forks",
     // One for each core: by default one is left free, which of two is half.
     maxWorkers: "100%",
+    // No test replaces a module, and a run is the same in any process: what is loaded serves the next file too.
+    isolate: false,
+    // For the commands that tests start, as plimsoll.js does for a user.
+    env: { NODE_COMPILE_CACHE: fileURLToPath(new URL("node_modules/.cache/node", import.meta.url)) },
     testTimeout: 300_000,
     hookTimeout: 300_000
   }

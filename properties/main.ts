@@ -7,7 +7,8 @@
  * 64 usage or bad input.
  */
 import "#impl/sim/plain-fibers.ts"
-import { NodeServices } from "@effect/platform-node"
+// Not from the package's index, which loads 850 modules more at every start.
+import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Cause, Console, Effect, Exit } from "effect"
 import { CliError, CliOutput, Command } from "effect/cli"
 import { BadInput, ExitWith, version } from "#properties/harness/commands/outcome.ts"

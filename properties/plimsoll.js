@@ -8,7 +8,6 @@ import { existsSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 
 const root = new URL("../", import.meta.url)
-const main = new URL("main.ts", import.meta.url)
 const least = Number(/\d+/.exec(JSON.parse(readFileSync(new URL("package.json", root), "utf8")).engines.node)[0])
 const isOldNode = Number(process.versions.node.split(".")[0]) < least
 /** The Node that npm installed beside the other packages. */
@@ -22,11 +21,14 @@ const refuse = (what) => {
 
 if (!existsSync(new URL("node_modules/effect/package.json", root))) {
   refuse(`its packages are not installed: run "npm ci" in ${fileURLToPath(root)} first`)
-} else if (!isOldNode) await import(main.href)
-else if (!existsSync(ownNode)) {
+} else if (!isOldNode) {
+  // Types are stripped and code is compiled once for each content of a file, not at every start.
+  process.getBuiltinModule("node:module").enableCompileCache()
+  await import("./main.ts")
+} else if (!existsSync(ownNode)) {
   refuse(`it needs Node ${least} or newer, this is ${process.versions.node}: "npm ci" brings one where the registry ` +
     "has it for this platform, else install it")
 } else {
-  const { status } = spawnSync(ownNode, [fileURLToPath(main), ...process.argv.slice(2)], { stdio: "inherit" })
+  const { status } = spawnSync(ownNode, process.argv.slice(1), { stdio: "inherit" })
   process.exit(status ?? 4)
 }

@@ -16,6 +16,10 @@ const plimsoll = (...args: ReadonlyArray<string>) => {
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], { encoding: "utf8" })
   return { status, stdout, stderr }
 }
+const results = (of: string) => readdirSync(of).filter((file) => file.startsWith("results-"))
+const until = async (isSo: () => boolean): Promise<void> => {
+  while (!isSo()) await new Promise((resolve) => setTimeout(resolve, 100))
+}
 let directory = ""
 beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), "plimsoll-"))
@@ -113,12 +117,12 @@ describe("check", () => {
     expect(first["lines"]).toBeGreaterThan(100)
   })
   it("keeps its results on Ctrl-C", async () => {
-    const child = spawn(process.execPath,
-      [main, "check", "--seed", "3", "--minutes", "5", "--json", "--out", directory])
+    const out = mkdtempSync(join(tmpdir(), "plimsoll-interrupted-"))
+    const child = spawn(process.execPath, [main, "check", "--seed", "3", "--minutes", "5", "--json", "--out", out])
     let text = ""
     child.stdout.on("data", (chunk: Buffer) => text += chunk.toString())
-    // Loading takes a while; whenever the signal comes, the summary must come too.
-    await new Promise((resolve) => setTimeout(resolve, 6_000))
+    // Whenever the signal comes once it has begun, the summary must come too.
+    await until(() => results(out).length > 0)
     child.kill("SIGINT")
     const status = await new Promise((resolve) => child.on("close", resolve))
     const summary = JSON.parse(text) as { readonly isAborted: boolean; readonly runs: number; readonly verdict: string }
@@ -139,7 +143,6 @@ describe("the drawn charts", () => {
 
 describe("a campaign in shares", () => {
   const shares = [join(tmpdir(), "unset"), join(tmpdir(), "unset")]
-  const results = (of: string) => readdirSync(of).filter((file) => file.startsWith("results-"))
   beforeAll(() => {
     for (const i of [0, 1]) {
       shares[i] = mkdtempSync(join(tmpdir(), "plimsoll-share-"))
@@ -197,7 +200,7 @@ describe("a campaign in shares", () => {
     const written = (): number => results(out).map((file) =>
       readFileSync(join(out, file), "utf8").split("\n").filter((line) => line.includes("\"ran\"")).length)
       .reduce((a, b) => a + b, 0)
-    while (written() < 4) await new Promise((resolve) => setTimeout(resolve, 100))
+    await until(() => written() >= 4)
     child.kill("SIGKILL")
     await new Promise((resolve) => child.on("close", resolve))
     const { status, stdout } = merge(out, "--json")
@@ -210,9 +213,6 @@ describe("a campaign in shares", () => {
     const parent = spawn(process.execPath, [main, "check", "--seed", "3", "--minutes", "5", "--no-examples",
       "--jobs", "2", "--out", out], { stdio: "ignore" })
     const all = () => results(out).map((file) => readFileSync(join(out, file), "utf8"))
-    const until = async (isSo: () => boolean) => {
-      while (!isSo()) await new Promise((resolve) => setTimeout(resolve, 100))
-    }
     await until(() => all().length === 2 && all().every((text) => text.includes("\"ran\"")))
     parent.kill("SIGKILL")
     await until(() => all().every((text) => text.includes("the campaign was stopped")))
