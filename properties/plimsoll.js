@@ -4,7 +4,7 @@
  * main.ts brings in what an old Node cannot run and an empty checkout does not have.
  */
 import { spawnSync } from "node:child_process"
-import { existsSync, readFileSync } from "node:fs"
+import { existsSync, readFileSync, realpathSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 
 const root = new URL("../", import.meta.url)
@@ -25,7 +25,7 @@ if (!existsSync(new URL("node_modules/effect/package.json", root))) {
   // Types are stripped and code is compiled once for each content of a file, not at every start.
   process.getBuiltinModule("node:module").enableCompileCache()
   await import("./main.ts")
-} else if (!existsSync(ownNode)) {
+} else if (!existsSync(ownNode) || realpathSync(ownNode) === process.execPath) {
   refuse(`it needs Node ${least} or newer, this is ${process.versions.node}: "npm ci" brings one where the registry ` +
     "has it for this platform, else install it")
 } else {
