@@ -27,7 +27,7 @@ export class Livelock extends Schema.TaggedError<Livelock>()("Livelock", {
   at_ms: Schema.Number,
   count: Schema.Number,
   of: Schema.Literals(["steps", "lines"]),
-  /** Who ran in the last steps and how often, busiest first: "kubelet/worker-1 × 63". */
+  /** Who ran in the last steps, or wrote the last lines, and how often, busiest first: "kubelet/worker-1 × 63". */
   running: Schema.Array(Schema.String)
 }) {
   override get message(): string {
@@ -48,8 +48,8 @@ const reach = 16
 const stepsPerSecond_max = 2_000_000
 const linesPerSecond_max = 1_000_000
 const second_us = 1_000_000
-/** The last steps before the bound, over which a livelock names who ran. */
-const stepsSampled = 1_000
+/** The last steps or lines before their bound, over which a livelock names who ran. */
+const sampled = 1_000
 
 const nothing: Task = () => {}
 const ring = <A>(size: number, empty: A): Array<A> => Array.from({ length: size }, () => empty)
@@ -101,7 +101,7 @@ export class Kernel {
   #secondEnds_us = second_us
   /** A task was stopped in its midst for writing too much: the world ends with the next step. */
   #overrun: Livelock | undefined
-  #sample: Map<string, number> | undefined
+  #sample: Record<Livelock["of"], Map<string, number>> | undefined
   // The run queue: three parallel rings.
   #tasks = ring<Work | undefined>(1_024, undefined)
   #owners = ring<Owner | undefined>(1_024, undefined)
@@ -204,10 +204,10 @@ export class Kernel {
   }
 
   /** A line was written. Throws into the task that wrote it when that has no end. */
-  wroteLine(): void {
-    if (++this.#linesNow < linesPerSecond_max) return
-    this.#overrun ??= this.#livelock(this.#linesNow, "lines", this.#sample ?? new Map())
-    throw this.#overrun
+  wroteLine(who: string): void {
+    if (++this.#linesNow <= linesPerSecond_max - sampled) return
+    this.#overrun ??= this.#nearBound(who, "lines", this.#linesNow, linesPerSecond_max)
+    if (this.#overrun !== undefined) throw this.#overrun
   }
 
   #runWorld(timer: Timer): void {
@@ -271,13 +271,16 @@ export class Kernel {
   #step(who: string): void {
     this.steps++
     if (this.#overrun !== undefined) throw this.#overrun
-    if (++this.#stepsNow <= this.#bound - stepsSampled) return
-    this.#sample ??= new Map()
-    this.#sample.set(who, (this.#sample.get(who) ?? 0) + 1)
-    if (this.#stepsNow >= this.#bound) throw this.#livelock(this.#stepsNow, "steps", this.#sample)
+    if (++this.#stepsNow <= this.#bound - sampled) return
+    const livelock = this.#nearBound(who, "steps", this.#stepsNow, this.#bound)
+    if (livelock !== undefined) throw livelock
   }
 
-  #livelock(count: number, of: "steps" | "lines", sample: ReadonlyMap<string, number>): Livelock {
+  /** Notes who it was; the livelock once the bound is reached. */
+  #nearBound(who: string, of: Livelock["of"], count: number, bound: number): Livelock | undefined {
+    const sample = (this.#sample ??= { steps: new Map(), lines: new Map() })[of]
+    sample.set(who, (sample.get(who) ?? 0) + 1)
+    if (count < bound) return undefined
     const running = [...sample].sort((a, b) => b[1] - a[1]).slice(0, 8).map(([name, n]) => `${name} × ${n}`)
     return new Livelock({ at_ms: Math.floor(this.now_us / 1_000), count, of, running })
   }

@@ -8,6 +8,7 @@
 import { Effect } from "effect"
 import { layer } from "#impl/client.ts"
 import { build, type Cluster, type Parts } from "#impl/cluster.ts"
+import { Livelock } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
@@ -153,7 +154,9 @@ export class Run {
       this.#isWhole = true
       const last = this.#unheard.slice(-lastLines).map(({ actor, entity, event }) => `${actor} ${event.type} ${entity}`)
       this.#hear()
-      const broken = crash("the simulated world could not go on", error, this.#now_ms)
+      // The stack of a livelock is the kernel's, which only counted.
+      const broken = crash("the simulated world could not go on", error instanceof Livelock ? error.message : error,
+        this.#now_ms)
       this.#found({ ...broken, message: `${broken.message}\nlast lines:\n  ${last.join("\n  ")}` })
     }
     if (!this.#isWhole) return true

@@ -1,0 +1,36 @@
+/** A component that never lets time go on, planted into a whole cluster: what do a run and a campaign make of it? */
+import { Effect } from "effect"
+import { describe, expect, it } from "vitest"
+import type { Parts } from "#impl/cluster.ts"
+import { Journal } from "#impl/journal.ts"
+import { drawRun } from "#properties/harness/draw.ts"
+import { Run } from "#properties/harness/run.ts"
+import { campaign } from "#properties/harness/run/campaign.ts"
+
+const input = { ...drawRun(3, 0), safety_ms: 60_000, operations: [], faults: [] }
+/** The first controller-manager that leads does this instead of watching. */
+const leading = (endless: Effect.Effect<never, never, Journal>): Parts =>
+  ({ controllerManager: { informers: endless } })
+
+const circle = leading(Effect.forever(Effect.yieldNow))
+const chatter = leading(Journal.use(({ wrote }) => Effect.sync(() => {
+  for (;;) wrote("work-queue.key", "chatter", { type: "key.added" }, "queued")
+})))
+
+describe("a livelock", () => {
+  it("of steps is left again and again, so that signals are heard, and ends as a crash that names who ran", () => {
+    const run = new Run(input, { properties: [], parts: circle })
+    const left_ms: Array<number> = []
+    while (run.step()) left_ms.push(run.result().counts.virtual_ms)
+    expect(left_ms.filter((at_ms) => at_ms === left_ms.at(-1)).length).toBeGreaterThan(10)
+    expect(run.result()).toMatchObject({ verdict: "crash", broken: { message: expect.stringMatching(
+      /^2000000 steps .* running: (controller-manager\/\d) × 1000\nlast lines:[^]*\1 controllerManager\.led/) } })
+  })
+
+  it("of lines within one task is a campaign's verdict, and names who wrote them", async () => {
+    const { verdict, failures } = await campaign({ seed: 9, runs: 1, inputs: [input], properties: [], parts: chatter })
+    expect(verdict).toBe("crash")
+    expect(failures[0]?.broken.message)
+      .toMatch(/^1000000 lines .* running: (controller-manager\/\d) × 1000\nlast lines:\n {2}\1 key\.added chatter/)
+  })
+})
