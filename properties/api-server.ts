@@ -13,29 +13,33 @@ import { always, leadsTo, type Obligation, type Property, sometimes } from "#pro
 /** Dials, four lists and their retries after etcd has a leader again; ASSUMED generous. */
 const ready_ms = 60_000
 
+const isEnd = (type: string): boolean =>
+  type === "process.terminating" || type === "process.crashed" || type === "process.stopped"
+
 const readiness = leadsTo("an API server that has started, or lost etcd, becomes ready", [], () => {
   const starting = new Map<string, Obligation>()
   return {
     line: ({ actor, at_ms, entity, event, seq }) => {
       if (event.type === "apiServer.started" || event.type === "apiServer.becameUnready") {
         starting.set(actor, { entity: actor, since_ms: at_ms, within_ms: ready_ms, seq, by: actor })
-      } else if (event.type === "apiServer.becameReady" || event.type === "apiServer.draining") starting.delete(actor)
-      else if (event.type === "process.crashed" || event.type === "process.stopped") starting.delete(entity)
+      } else if (event.type === "apiServer.becameReady") starting.delete(actor)
+      else if (isEnd(event.type)) starting.delete(entity)
     },
     open: () => starting.values()
   }
 }, ["apiServer.", "process."])
 
-/** A request that came in the same instant was in already. */
+/** A request that came in the same instant was in already. Its machine tells of the signal, whatever it says itself. */
 const closed = always("an API server that was told to stop begins no read and no write", [], () => {
   const since_ms = new Map<string, number>()
   return ({ actor, at_ms, entity, event }) => {
-    if (event.type === "apiServer.draining") since_ms.set(actor, at_ms)
+    if (event.type === "process.terminating") since_ms.set(event.process, at_ms)
+    else if (event.type === "apiServer.draining") since_ms.set(actor, since_ms.get(actor) ?? at_ms)
     else if (event.type === "apiServer.started") since_ms.delete(actor)
     else if (at_ms > (since_ms.get(actor) ?? Infinity)) return `${actor} began ${event.type} ${entity}`
     return undefined
   }
-}, ["apiServer.started", "apiServer.draining", "read.requested", "write.requested"])
+}, ["process.terminating", "apiServer.started", "apiServer.draining", "read.requested", "write.requested"])
 
 const reached: ReadonlyArray<Property> = [
   sometimes("a request is asked to come back later, and does", () => {

@@ -27,65 +27,86 @@ const portsOf = ({ healthCheckNodePort = 0, ports = [] }: Service["spec"]): Read
 const portsIn = (range: unknown): ReadonlyArray<number> => (range as { readonly data: ReadonlyArray<number> }).data
 const parentOf = ({ spec: { parentRef: { name, namespace } } }: IPAddress): string => `${namespace}/${name}`
 
-/** Whether the address was taken for this Service, and taken away again before it was stored. */
-const wasLate = ({ now }: History, service: Service, ip: string): boolean => {
-  let gone_ms: number | undefined
-  for (const { at_ms, object } of now.ipaddresses.history(ip)) {
-    if (object === undefined) gone_ms = at_ms
-    else if (gone_ms !== undefined && parentOf(object) === keyOf(service)
-      && gone_ms - at_ms >= leakGrace_ms * slowestClock) {
-      return true
-    }
-  }
-  return false
-}
+/** What a Service has, and the names under which it is taken: a port by its number, an address with its parent. */
+const holdingsOf = (service: Service): ReadonlyArray<readonly [what: string, taking: string]> => [
+  ...addressesOf(service.spec).map((ip) => [`the address ${ip}`, `${ip} ${keyOf(service)}`] as const),
+  ...portsOf(service.spec).map((port) => [`the port ${port} of the nodes`, String(port)] as const)
+]
 
-/** How often each port of the nodes was taken for a Service and freed before there was one, which may come yet. */
+/** What was taken for a Service and freed before there was one, which may come yet: each is good for one write. */
 class Leaks {
-  readonly #byPort = new Map<number, number>()
-  readonly #taken_ms = new Map<number, number>()
+  readonly #history: History
+  readonly #left = new Map<string, number>()
+  /** Infinity: somebody has had it since. */
+  readonly #taken_ms = new Map<string, number>()
+  #ports: ReadonlyArray<number> = []
 
-  hear({ at_ms, event }: Line): void {
-    if (!isChange(event) || event.resource !== "ranges") return
-    const taken = new Set(event.type === "object.deleted" ? [] : portsIn(event.object))
-    for (const port of taken) if (!this.#taken_ms.has(port)) this.#taken_ms.set(port, at_ms)
-    for (const [port, since_ms] of this.#taken_ms) {
-      if (taken.has(port)) continue
-      this.#taken_ms.delete(port)
-      if (at_ms - since_ms >= leakGrace_ms * slowestClock) this.#byPort.set(port, this.of(port) + 1)
+  constructor(history: History) {
+    this.#history = history
+  }
+
+  hear(line: Line): void {
+    const { at_ms, event } = line
+    const address = committed(line, "ipaddresses")
+    if (address !== undefined) {
+      const taking = `${address.object.metadata.name} ${parentOf(address.object)}`
+      if (address.type === "object.deleted") this.#free(taking, at_ms)
+      else this.#take(taking, at_ms)
+    } else if (isChange(event) && event.resource === "ranges") {
+      const ports = event.type === "object.deleted" ? [] : portsIn(event.object)
+      for (const port of ports) this.#take(String(port), at_ms)
+      for (const port of this.#ports) if (!ports.includes(port)) this.#free(String(port), at_ms)
+      this.#ports = ports
     }
   }
-  /** Somebody has it by now. */
-  used(ports: ReadonlyArray<number>): void {
-    for (const port of ports) if (this.#taken_ms.has(port)) this.#taken_ms.set(port, Infinity)
+  #take(taking: string, at_ms: number): void {
+    if (this.#taken_ms.has(taking)) return
+    // The repair takes what a Service has already.
+    const isHad = this.#history.now.services.all().flatMap(holdingsOf).some(([, one]) => one === taking)
+    this.#taken_ms.set(taking, isHad ? Infinity : at_ms)
   }
-  of(port: number): number {
-    return this.#byPort.get(port) ?? 0
+  #free(taking: string, at_ms: number): void {
+    const isLeak = at_ms - (this.#taken_ms.get(taking) ?? Infinity) >= leakGrace_ms * slowestClock
+    if (isLeak) this.#left.set(taking, (this.#left.get(taking) ?? 0) + 1)
+    this.#taken_ms.delete(taking)
+  }
+
+  used(taking: string): void {
+    if (this.#taken_ms.has(taking)) this.#taken_ms.set(taking, Infinity)
+  }
+  /** False: none is left. */
+  spend(taking: string): boolean {
+    const left = this.#left.get(taking) ?? 0
+    if (left > 0) this.#left.set(taking, left - 1)
+    return left > 0
   }
 }
 
 /** 102. */
 const belongsToOne = (history: History) => {
-  const leaks = new Leaks()
+  const leaks = new Leaks(history)
+  /** "<uid> <what>" of who has shared it: when the other goes it is given back, and a third may take it. */
+  const sharers = new Set<string>()
   return (line: Line): Said => {
     leaks.hear(line)
     const change = committed(line, "services")
     if (change === undefined || change.type === "object.deleted") return undefined
     const { object } = change
-    const [addresses, ports] = [addressesOf(object.spec), portsOf(object.spec)]
-    leaks.used(ports)
-    if (addresses.length + ports.length === 0) return undefined
-    const others = history.now.services.all().filter(({ metadata: { uid } }) => uid !== object.metadata.uid)
-    for (const other of others) {
-      const ip = addressesOf(other.spec).find((one) => addresses.includes(one))
-      if (ip !== undefined && !wasLate(history, object, ip) && !wasLate(history, other, ip)) {
-        return `${keyOf(object)} and ${keyOf(other)} both have the address ${ip}`
+    const holdings = holdingsOf(object)
+    for (const [what, taking] of holdings) {
+      leaks.used(taking)
+      for (const other of history.now.services.all()) {
+        const theirs = other.metadata.uid === object.metadata.uid ? undefined
+          : holdingsOf(other).find(([one]) => one === what)
+        if (theirs === undefined) continue
+        const both = [object, other].map(({ metadata: { uid } }) => `${uid} ${what}`)
+        if (!both.some((one) => sharers.has(one)) && !leaks.spend(taking) && !leaks.spend(theirs[1])) {
+          return `${keyOf(object)} and ${keyOf(other)} both have ${what}`
+        }
+        for (const one of both) sharers.add(one)
       }
-      const port = portsOf(other.spec).find((one) => ports.includes(one)
-        && others.filter(({ spec }) => portsOf(spec).includes(one)).length > leaks.of(one))
-      if (port !== undefined) return `${keyOf(object)} and ${keyOf(other)} both have the port ${port} of the nodes`
     }
-    return kept
+    return holdings.length === 0 ? undefined : kept
   }
 }
 
@@ -175,7 +196,7 @@ const heard = ["services.", "ipaddresses.", "ranges."] as const
 
 export const serviceProperties: ReadonlyArray<Property> = [
   needing(["services", "ipaddresses", "times"], always("a cluster IP or a node port never belongs to two Services",
-    [102], belongsToOne, ["services.", "ranges."])),
+    [102], belongsToOne, heard)),
   always("a Service is refused a port of the nodes only if somebody has it", [], isRefusedRightly,
     ["ranges.", "operation."]),
   needing(["services", "ipaddresses"], leadsTo("what is taken for a Service is what it has, and is given back with it",

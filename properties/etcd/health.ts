@@ -14,10 +14,12 @@ const slack_ms = 1_000 // ASSUMED
 export const healthy: ReadonlyArray<Property> = [
   // Source: raft §5.2, "a steady leader"; pre-vote and check-quorum keep those who come back from disturbing it.
   always("a healthy cluster keeps its leader", [12], ({ calm }) => ({ actor, at_ms, event }) => {
-    const isElection = event.type === "raft.electionTimedOut" || event.type === "raft.quorumLost"
-    return isElection && calm.wasWellFor(leads_ms, at_ms)
-      ? `${actor}: ${event.type} in term ${event.term}, while nothing is wrong` : undefined
-  }, ["raft."]),
+    const what = event.type === "raft.electionTimedOut" || event.type === "raft.quorumLost"
+      ? `${event.type} in term ${event.term}`
+      : event.type === "etcdWatch.canceled" && event.reason === "noLeader" ? "a watch ends for want of one" : undefined
+    return what !== undefined && calm.wasWellFor(leads_ms, at_ms)
+      ? `${actor}: ${what}, while nothing is wrong` : undefined
+  }, ["raft.", "etcdWatch.canceled"]),
 
   always("a vote that a member remembers was asked for", [10], () => {
     const asked = new Set<string>()
@@ -33,8 +35,11 @@ export const healthy: ReadonlyArray<Property> = [
   always("a member loses its data only with its disk, and the end of its log only with its memory", [113], () => {
     const machineOf = new Map<string, string>()
     const members = new Set<string>()
+    /** Machines, until their member has a log again. */
     const emptied = new Set<string>()
     const lostMemory = new Set<string>()
+    /** By member: a torn end stays on the disk, and is found again until something is written behind it. */
+    const tears = new Map<string, string>()
     return ({ actor, event }) => {
       switch (event.type) {
         case "process.started":
@@ -50,16 +55,21 @@ export const healthy: ReadonlyArray<Property> = [
           lostMemory.add(actor)
           return undefined
         case "member.bootstrapped":
+        case "member.recovered":
           members.add(actor)
+          for (const excused of [emptied, lostMemory]) excused.delete(machineOf.get(actor) ?? "")
           return undefined
         case "member.dataLost":
           // Who stopped before its first record was durable finds nothing, and cannot know why.
           if (event.reason === "empty" && !members.has(actor)) return undefined
           return event.reason === "empty" && emptied.has(machineOf.get(actor) ?? "") ? undefined
             : `${actor} finds its data ${event.reason}, on a disk that kept all that was synced`
-        case "wal.truncated":
-          return lostMemory.has(machineOf.get(actor) ?? "") ? undefined
-            : `${actor} finds ${event.cut} torn records, on a machine that never lost its memory`
+        case "wal.truncated": {
+          const tear = `${event.cut} torn records behind ${event.records}`
+          if (lostMemory.has(machineOf.get(actor) ?? "")) tears.set(actor, tear)
+          return tears.get(actor) === tear ? undefined
+            : `${actor} finds ${tear}, on a machine that has kept its memory since the log was last read`
+        }
         default:
           return undefined
       }
@@ -70,7 +80,6 @@ export const healthy: ReadonlyArray<Property> = [
   always("a watch does not outlive its member's leader for long", [5], () => {
     const leaderless_ms = new Map<string, number>()
     const open = new Map<string, Set<string>>()
-    const paused = new Set<string>()
     return ({ actor, clock_ms, entity, event }) => {
       switch (event.type) {
         case "raft.electionTimedOut":
@@ -90,12 +99,13 @@ export const healthy: ReadonlyArray<Property> = [
         case "etcdWatch.closed":
           open.get(actor)?.delete(entity)
           return undefined
-        case "process.paused":
-          paused.add(event.process)
+        case "process.resumed":
+          // Its timers stood still with it. The clock of its machine is its own.
+          if (leaderless_ms.has(event.process)) leaderless_ms.set(event.process, clock_ms)
           return undefined
         case "process.crashed":
         case "process.stopped":
-          for (const known of [leaderless_ms, open, paused]) known.delete(event.process)
+          for (const known of [leaderless_ms, open]) known.delete(event.process)
           return undefined
         default:
           return undefined
@@ -103,7 +113,7 @@ export const healthy: ReadonlyArray<Property> = [
       // Only who times out has no leader for certain: that it leads is told when its disk has it, and acted on before.
       const lasts_ms = clock_ms - (leaderless_ms.get(actor) ?? clock_ms)
       const watches = open.get(actor)?.size ?? 0
-      return watches === 0 || lasts_ms <= noLeaderWatchCancel_ms + slack_ms || paused.has(actor) ? undefined
+      return watches === 0 || lasts_ms <= noLeaderWatchCancel_ms + slack_ms ? undefined
         : `${actor} has had no leader for ${Math.round(lasts_ms)} ms and still serves ${watches} watches`
     }
   }, ["raft.", "etcdWatch.", "process."])

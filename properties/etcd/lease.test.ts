@@ -26,6 +26,11 @@ it("nobody who hears the leader helps to depose it", () => {
   expect(elect(["etcd/1", "etcd/2"])).toContain("etcd/2 promised")
   expect(elect(["etcd/1", "etcd/2"], [cut("cp-0", "cp-1")])).toContain("etcd/2 promised")
 })
+it("a pause ends with the process that stood still", () => {
+  const died = ["process.paused", "process.crashed"].map((type) =>
+    ["machine/cp-2", { type, process: "api-server/2" }] as const)
+  expect(elect(["etcd/1", "etcd/2"], died)).toContain("etcd/2 promised")
+})
 it("who may not hear it is free", () => {
   expect(elect(["etcd/1", "etcd/2"], [cut("cp-0", "cp-2")])).toBeUndefined()
   const crash = ["machine/cp-0", { type: "process.crashed", process: "etcd/0" }] as const

@@ -22,17 +22,18 @@ const concerns = (fault: Fault, a: string, b: string): boolean => {
 class Links {
   /** By id: whether it is in force, and when it struck or ended. */
   readonly #faults = new Map<number, { readonly fault: Fault; readonly isOn: boolean; readonly last_ms: number }>()
+  /** Processes. */
   readonly #paused = new Set<string>()
 
   hear({ at_ms, event }: Line): void {
     if (event.type === "fault.injected" || event.type === "fault.ended") {
       const { fault, type } = event
       this.#faults.set(fault.id, { fault, isOn: type === "fault.injected" && lasting.has(fault.type), last_ms: at_ms })
-    } else if (event.type === "process.paused") this.#paused.add(machineOf(event.process))
-    else if (event.type === "process.resumed") this.#paused.delete(machineOf(event.process))
+    } else if (event.type === "process.paused") this.#paused.add(event.process)
+    else if (event.type === "process.resumed" || event.type === "process.crashed") this.#paused.delete(event.process)
   }
   isSound(a: string, b: string, since_ms: number): boolean {
-    if (this.#paused.has(a) || this.#paused.has(b)) return false
+    if ([...this.#paused].some((process) => [a, b].includes(machineOf(process)))) return false
     for (const { fault, isOn, last_ms } of this.#faults.values()) {
       if ((isOn || last_ms > since_ms) && concerns(fault, a, b)) return false
     }

@@ -20,8 +20,10 @@ export class Clocks {
   hear({ actor, event, at_ms }: Line): void {
     if (event.type === "process.started") this.#machines.set(event.process, actor.slice("machine/".length))
     else if (event.type === "process.paused") this.#pausedUntil_ms.set(event.process, Infinity)
-    else if (event.type === "process.resumed") this.#pausedUntil_ms.set(event.process, at_ms)
-    else if (event.type === "machine.clockRateChanged") {
+    // Who dies while it stands still is never resumed.
+    else if (event.type === "process.resumed" || event.type === "process.crashed") {
+      if (this.isPaused(event.process)) this.#pausedUntil_ms.set(event.process, at_ms)
+    } else if (event.type === "machine.clockRateChanged") {
       const machine = actor.slice("machine/".length)
       let past = this.#past.get(machine)
       if (past === undefined) this.#past.set(machine, past = [])

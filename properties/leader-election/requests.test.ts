@@ -31,6 +31,15 @@ describe("a leader", () => {
       machine(60_000, { type: "process.resumed", process: "scheduler/0" })]
     expect(broken(promise, leads(10, ...frozen, sends(60_000)))).toBeUndefined()
   })
+  it("is not excused by a pause of one that died of it", () => {
+    const former = [machine(0, { type: "process.paused", process: "scheduler/0" }),
+      machine(0, { type: "process.crashed", process: "scheduler/0" })]
+    expect(broken(promise, [...former, ...leads(10, sends(60_000))])).toContain("are allowed")
+  })
+  it("gains no more by saying that it was answered late than a request may take", () => {
+    expect(broken(promise, leads(50_000, sends(18_000)))).toBeUndefined()
+    expect(broken(promise, leads(50_000, sends(18_100)))).toContain("17001 ms are allowed")
+  })
   it("must lead", () => {
     expect(broken(promise, [...standsBy, sends(1_000)])).toContain("does not lead")
     expect(broken(promise, [sends(1_000)])).toBeUndefined()

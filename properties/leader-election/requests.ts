@@ -6,7 +6,7 @@
  * with what hangs on no term: a scheduler with its preemptions. Source: client-go leaderelection.go release; kubernetes
  * pkg/scheduler/framework/preemption/executor.go prepareCandidateAsync, v1.36.
  */
-import { clockGrain_ms, slowRenewal_ms } from "#model/limits/client.ts"
+import { clockGrain_ms, electionRequestTimeout_ms, slowRenewal_ms } from "#model/limits/client.ts"
 import { renewDeadline_ms, retryPeriod_ms } from "#model/limits.ts"
 import type { Line } from "#model/events.ts"
 import { committed } from "#properties/history.ts"
@@ -48,7 +48,8 @@ class Candidates {
         const candidate = this.#known.get(actor)
         if (candidate === undefined) return
         candidate.leads = true
-        candidate.slow_ms = Math.max(slowRenewal_ms, event.took_ms)
+        // Whatever it says: an answer that takes longer than its request waits is none.
+        candidate.slow_ms = Math.min(Math.max(slowRenewal_ms, event.took_ms), electionRequestTimeout_ms)
         return
       }
       default: {

@@ -1,0 +1,40 @@
+/** Where the excuse for two Services with one address or port ends. */
+import { describe, expect, it } from "vitest"
+import { serviceProperties } from "#properties/api-server/services.ts"
+import { broken, Commits, type Given, named } from "#properties/hand-made.ts"
+
+const promise = named(serviceProperties, "a cluster IP or a node port never belongs to two Services")
+const objectOf = (name: string, uid: string, spec: object) =>
+  ({ kind: "Service", metadata: { name, namespace: "default", uid }, spec, status: {} })
+const late_ms = 600_000
+
+const address = { kind: "IPAddress", metadata: { name: "10.0.0.7", uid: "ip" },
+  spec: { parentRef: { name: "a", namespace: "default" } }, status: {} }
+const range = (...data: ReadonlyArray<number>) => ({ ...objectOf("servicenodeports", "range", {}), data })
+
+describe.each([
+  { what: "an address", spec: { clusterIPs: ["10.0.0.7"] },
+    take: (commits: Commits) => commits.put(0, "ipaddresses", address),
+    free: (commits: Commits) => commits.drop(late_ms, "ipaddresses", address) },
+  { what: "a port", spec: { ports: [{ nodePort: 30_007 }] },
+    take: (commits: Commits) => commits.put(0, "ranges", range(30_007)),
+    free: (commits: Commits) => commits.put(late_ms, "ranges", range()) }
+])("$what", ({ free, spec, take }) => {
+  /** "+a1": the Service a comes, with the uid a1; "-a1": it goes. */
+  const said = (...steps: ReadonlyArray<string>) => {
+    const commits = new Commits()
+    return broken(promise, steps.map((step): Given => step === "taken" ? take(commits)
+      : step === "freed" ? free(commits)
+      : commits[step[0] === "+" ? "put" : "drop"](late_ms, "services", objectOf(step[1]!, step.slice(1), spec))))
+  }
+
+  it("that was freed before its Service came may be another's too, and then a third's", () => {
+    expect(said("taken", "freed", "+b1", "+a1", "-b1", "+c1")).toBeUndefined()
+  })
+  it("is shared for one late write, not for ever", () => {
+    expect(said("taken", "freed", "+b1", "+a1", "-b1", "-a1", "+b2", "+a2")).toContain("both have")
+  })
+  it("that a former Service of that name had for long excuses nobody", () => {
+    expect(said("taken", "+a1", "-a1", "freed", "+b1", "+a2")).toContain("both have")
+  })
+})

@@ -1,0 +1,45 @@
+/** Where the excuses of a member of etcd end. */
+import { describe, expect, it } from "vitest"
+import { healthy } from "#properties/etcd/health.ts"
+import { broken, type Given, named } from "#properties/hand-made.ts"
+
+const machine = (type: string, at_ms = 0): Given => [at_ms, "machine/cp-0", { type, process: "etcd/0" }]
+const member = (type: string, fields: object = {}, at_ms = 0): Given => [at_ms, "etcd/0", { type, ...fields }]
+
+describe("a member's log", () => {
+  const promise = named(healthy,
+    "a member loses its data only with its disk, and the end of its log only with its memory")
+  const said = (...then: ReadonlyArray<Given>) =>
+    broken(promise, [machine("process.started"), member("member.bootstrapped"), ...then])
+  const torn = (records: number) => [member("wal.truncated", { records, cut: 1 }), member("member.recovered")]
+  const empty = member("member.dataLost", { reason: "empty" })
+
+  it("is torn in one place for each loss of power, and found so at each start", () => {
+    expect(said(machine("machine.powerLost"), ...torn(7), ...torn(7))).toBeUndefined()
+    expect(said(machine("machine.powerLost"), ...torn(7), ...torn(9))).toContain("has kept its memory")
+    expect(said(machine("machine.powerLost"), member("member.recovered"), ...torn(7))).toContain("has kept its memory")
+  })
+  it("is gone with its disk, until there is a new one", () => {
+    expect(said(machine("machine.diskReplaced"), empty, empty)).toBeUndefined()
+    expect(said(machine("machine.diskReplaced"), member("member.bootstrapped"), empty)).toContain("finds its data")
+  })
+})
+
+describe("a watch", () => {
+  const timesOut = (at_ms: number) => member("raft.electionTimedOut", { term: 1 }, at_ms)
+
+  it("of a member without a leader ends, counted from when that was resumed", () => {
+    const promise = named(healthy, "a watch does not outlive its member's leader for long")
+    const paused = [member("etcdWatch.opened"), timesOut(0), machine("process.paused"),
+      machine("process.resumed", 60_000)]
+    expect(broken(promise, [...paused, timesOut(61_000)])).toBeUndefined()
+    expect(broken(promise, [...paused, timesOut(70_000)])).toContain("still serves 1 watches")
+  })
+  it("does not end for want of a leader while nothing is wrong", () => {
+    const promise = named(healthy, "a healthy cluster keeps its leader")
+    const ends = (reason: string) =>
+      broken(promise, [[0, "world", { type: "run.started" }], member("etcdWatch.canceled", { reason }, 60_000)])
+    expect(ends("compacted")).toBeUndefined()
+    expect(ends("noLeader")).toContain("for want of one")
+  })
+})
