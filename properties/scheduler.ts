@@ -35,7 +35,7 @@ export const properties: ReadonlyArray<Property> = [
   needing(["pods", "nodes"], leadsTo("every pod that is scheduled on a ready node eventually runs", [], boundPodRuns,
     ["phase.began", "pods.", "nodes."], true)),
   always("pods bound to a node fit its allocatable, unless the scheduler could not know better", [53], boundPodsFit,
-    ["pods.", "nodes.", "operation.invoked", "schedulerProcess.led", "schedulerNode.changed", "scheduling.began",
+    ["pods.", "nodes.", "request.sent", "schedulerProcess.led", "schedulerNode.changed", "scheduling.began",
       "podBinding.began", "podBinding.failed"]),
   always("the chosen node passes every filter on the scheduler's snapshot", [65], chosenNodePasses,
     ["schedulerNode.", "schedulerCache.", "scheduling.", ...ends]),

@@ -3,9 +3,10 @@
  *
  * A single scheduler that knows all keeps this. Legal exceptions, of what was decided until `settled_ms` later: two
  * schedulers lead or the leader is new (its informer may be behind, and the old one's bindings may still arrive); a
- * binding whose outcome was unknown was forgotten; the node's allocatable or its object changed; a user named or bound
- * the node. And, however long that takes, what its informers had not shown it when it decided. The kubelet's admission
- * is the last guard: it must refuse what does not fit.
+ * binding whose outcome was unknown was forgotten; the node's allocatable or its object changed. And, however long
+ * that takes, what its informers had not shown it when it decided. A pod that was created with its node, or that a user
+ * bound, is none of its decisions, and has to be heeded once it was shown. The kubelet's admission is the last guard:
+ * it must refuse what does not fit.
  */
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
@@ -104,6 +105,8 @@ export const boundPodsFit = ({ now }: History): (line: Line) => string | undefin
   const excusedUntil_ms = new Map<string, number>()
   const decisions = new Decisions(now)
   let allExcusedUntil_ms = 0
+  /** The uids of those that came to their node past the scheduler, or may. */
+  const byUser = new Set<string>()
   const usedOn = (name: string): Sums => {
     const used: Sums = new Map()
     for (const pod of now.pods.by("node", name)) if (!isOver(pod)) add(used, requestsOf(pod.spec), 1)
@@ -119,7 +122,7 @@ export const boundPodsFit = ({ now }: History): (line: Line) => string | undefin
     const pod = change.object
     const name = nodeOf(pod)
     if (change.type === "object.deleted" || name === "" || isOver(pod)) return undefined
-    if (change.type === "object.created") excusedUntil_ms.set(name, Infinity)
+    if (change.type === "object.created") byUser.add(pod.metadata.uid)
     else if (change.type === "object.seen") return undefined
     else if (nodeOf(change.previous) !== "" && !isOver(change.previous)) return undefined
     const [node] = lastOf(name)
@@ -132,8 +135,9 @@ export const boundPodsFit = ({ now }: History): (line: Line) => string | undefin
     if (isOfThePast || decision?.isForgotten === true) {
       excusedUntil_ms.set(name, Math.max(at_ms + settled_ms, excusedUntil_ms.get(name) ?? 0))
     }
-    const why = node === undefined || isExcused ? undefined : overfull(pod, node, usedOn(name))
-    return why === undefined || !decisions.wasShown(pod, node!) ? undefined : why
+    if (node === undefined || isExcused || byUser.has(pod.metadata.uid)) return undefined
+    const why = overfull(pod, node, usedOn(name))
+    return why === undefined || !decisions.wasShown(pod, node) ? undefined : why
   }
   const nodeChanged = ({ object, type }: Committed<"nodes">, at_ms: number): void => {
     const { name } = object.metadata
@@ -142,7 +146,7 @@ export const boundPodsFit = ({ now }: History): (line: Line) => string | undefin
     if (!isSame) excusedUntil_ms.set(name, at_ms + settled_ms)
   }
   return (line) => {
-    const { at_ms, event } = line
+    const { actor, at_ms, event } = line
     decisions.hear(line)
     switch (event.type) {
       case "scheduling.began":
@@ -156,10 +160,12 @@ export const boundPodsFit = ({ now }: History): (line: Line) => string | undefin
       case "podBinding.failed":
         if (event.reason === "unknown") allExcusedUntil_ms = at_ms + settled_ms
         return undefined
-      case "operation.invoked":
-        // Like one who names the node at the creation.
-        if (event.operation.type === "pods.bind") excusedUntil_ms.set(event.operation.node, Infinity)
+      case "request.sent": {
+        if (event.subresource !== "binding" || actor.startsWith("scheduler/")) return undefined
+        const meant = now.pods.named(event.key)
+        if (meant !== undefined) byUser.add(meant.metadata.uid)
         return undefined
+      }
       default: {
         const node = committed(line, "nodes")
         if (node !== undefined) nodeChanged(node, at_ms)

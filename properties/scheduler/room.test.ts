@@ -1,0 +1,35 @@
+/** Whoever comes to a node past the scheduler excuses it until it has been shown that, and no longer. */
+import { describe, expect, it } from "vitest"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { properties } from "#properties/scheduler.ts"
+
+const promise = named(properties,
+  "pods bound to a node fit its allocatable, unless the scheduler could not know better")
+const on = { nodeName: "n" }
+const ways = {
+  "created with its node": (commits: Commits, name: string): ReadonlyArray<Given> =>
+    [commits.put(1, "pods", podOf(name, name, on))],
+  "bound by a user": (commits: Commits, name: string): ReadonlyArray<Given> => [
+    commits.put(1, "pods", podOf(name, name)),
+    [1, "users", { type: "operation.invoked", operation: { type: "pods.bind", node: "n", count: 1 } }],
+    [1, "users", { type: "request.sent", subresource: "binding", key: `default/${name}` }, "1.1"],
+    commits.put(1, "pods", podOf(name, name, on))]
+}
+
+describe.each(Object.entries(ways))("a node for one pod, with one that was %s", (_, come) => {
+  const begin = (commits: Commits): ReadonlyArray<Given> => [
+    commits.put(0, "nodes", nodeOf("n", "True", {}, { allocatable: { pods: "1", cpu: "0", memory: "0" } })),
+    commits.put(0, "pods", podOf("p", "p")), ...come(commits, "other")]
+  const filled = (behind: number): string | undefined => {
+    const commits = new Commits()
+    return broken(promise, [...begin(commits),
+      [2, "scheduler/0", { type: "scheduling.began", uid: "p", revision: commits.revision - behind }],
+      [2, "scheduler/0", { type: "podBinding.began", node: "n" }, "p"], commits.put(3, "pods", podOf("p", "p", on))])
+  }
+  it("may get another from a scheduler that was not shown it", () => expect(filled(1)).toBeUndefined())
+  it("gets none from one that was", () => expect(filled(0)).toContain("makes 2 pods of 1"))
+  it("may get more in that way", () => {
+    const commits = new Commits()
+    expect(broken(promise, [...begin(commits), ...come(commits, "third")])).toBeUndefined()
+  })
+})
