@@ -20,6 +20,7 @@ import {
 } from "#properties/scheduler/reasons.ts"
 import { keepsNodesForGood, nominationsEnd, pushesOutWhomItMay } from "#properties/scheduler/preemption.ts"
 import { boundPodsFit } from "#properties/scheduler/room.ts"
+import { countsAsOfItsRevision } from "#properties/scheduler/shown.ts"
 import { conditionIsTrue, userIsTold } from "#properties/scheduler/told.ts"
 import { choosesWell, looksAtEnough, verdictIsTrue } from "#properties/scheduler/verdict.ts"
 import { asksAllVictims, deletesOnlyVictims, tellsVictimsOnce } from "#properties/scheduler/victims.ts"
@@ -60,6 +61,9 @@ export const properties: ReadonlyArray<Property> = [
     heardByCalm),
   always("what a scheduler sees of a node was committed at the revision that it names", [109], seesWhatWasCommitted,
     ["schedulerNode.", ...ends]),
+  always("the pods that a scheduler counts as bound are those of the revision that its cycle names", [64, 109],
+    countsAsOfItsRevision,
+    ["pods.", "schedulerCache.", "scheduling.began", "reflector.listed", "reflector.reported", ...ends]),
   always("no node is passed over that the pod may use, and the plugins that refuse are named", [65], verdictIsTrue,
     decided),
   always("a scheduler looks at nodes until it has found enough or seen them all", [65], looksAtEnough,
