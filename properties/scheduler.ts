@@ -7,6 +7,7 @@ import { always, eventually, leadsTo, needing, sometimes, type Property } from "
 import { heardByCalm, knowsWhatThereIs, picturesWhatThereIs } from "#properties/scheduler/calm.ts"
 import { chosenNodePasses, constraintsHold, noLostWakeUp } from "#properties/scheduler/decisions.ts"
 import { boundPodRuns, fittingPodIsBound } from "#properties/scheduler/eventually-runs.ts"
+import { failsAsItsClient } from "#properties/scheduler/failures.ts"
 import { givesWhatWillDo, waitsForVolumes } from "#properties/scheduler/given-volumes.ts"
 import { seesWhatWasCommitted } from "#properties/scheduler/nodes.ts"
 import { order } from "#properties/scheduler/order.ts"
@@ -53,6 +54,8 @@ export const properties: ReadonlyArray<Property> = [
     ["scheduling.began", "preemption.began", "pods.updated"]),
   always("a preemption that succeeded has asked every victim to go, and let go who was to come there", [67],
     asksAllVictims, ["scheduling.began", "schedulingQueue.popped", "podNomination.", "preemption.", ...ends]),
+  always("a scheduler speaks of a failed preemption, or a binding without an answer, only if a request ended so", [67],
+    failsAsItsClient, ["preemption.", "podBinding.", "request.", ...ends]),
   leadsTo("no node is kept for a pod that is gone or has come to one", [67], nominationsEnd,
     ["podNomination.", "pods.", ...ends]),
   always("while nothing is wrong a scheduler knows the nodes and pods that there are within ten seconds", [],

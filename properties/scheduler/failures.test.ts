@@ -1,0 +1,36 @@
+/** A scheduler's word that something failed is held against its client's lines. */
+import { describe, expect, it } from "vitest"
+import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { properties } from "#properties/scheduler.ts"
+
+const promise = named(properties,
+  "a scheduler speaks of a failed preemption, or a binding without an answer, only if a request ended so")
+const says = (event: object, entity = "u"): Given => [1, "scheduler/0", event, entity]
+const asks = (verb: string, name: string, end: object): ReadonlyArray<Given> =>
+  [says({ type: "request.sent", verb, resource: "pods", key: `default/${name}` }, "1.1"), says(end, "1.1")]
+const answered = (code: number): object => ({ type: "request.answered", code })
+const unknown = { type: "request.outcomeUnknown", reason: "timeout" }
+
+describe("a preemption", () => {
+  const fails = (meanwhile: ReadonlyArray<Given>, before: ReadonlyArray<Given> = []): string | undefined =>
+    broken(promise, [new Commits().put(0, "pods", podOf("victim", "v")), ...before,
+      says({ type: "preemption.began", pod: "default/urgent", victims: ["v"] }), ...meanwhile,
+      says({ type: "preemption.ended", hasFailed: true })])
+  it("fails with a request for it", () => {
+    for (const lines of [asks("delete", "victim", answered(500)), asks("patch", "nominee", unknown),
+      [says({ type: "request.unreached" }, "1.1")]]) expect(fails(lines)).toBeUndefined()
+  })
+  it("does not for nothing, for a victim that is gone, or for other requests", () => {
+    for (const lines of [[], asks("delete", "victim", answered(404)), asks("patch", "urgent", answered(409)),
+      asks("create", "other", unknown)]) expect(fails(lines)).toContain("no request failed")
+    expect(fails([], asks("delete", "victim", unknown))).toContain("no request failed")
+  })
+})
+
+it("a binding that was refused is not called unanswered", () => {
+  const ends = (end: object): string | undefined => broken(promise, [...asks("create", "earlier", unknown),
+    says({ type: "podBinding.began" }), ...asks("create", "p", end),
+    says({ type: "podBinding.failed", reason: "unknown" })])
+  expect(ends(unknown)).toBeUndefined()
+  expect(ends(answered(409))).toContain("no request was left without an answer")
+})

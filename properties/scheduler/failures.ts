@@ -1,0 +1,74 @@
+/**
+ * A failure excuses a scheduler: a preemption that failed need not have asked its victims, and a binding without an
+ * answer may fill a node. So each is held against the lines of its client, from its beginning to its end.
+ *
+ * Source: prepareCandidateAsync in framework/preemption/executor.go, v1.36: who is not found has gone, which will do.
+ */
+import type { EventOf, Line } from "#model/events.ts"
+import { keyOf } from "#model/kinds.ts"
+import { ByActor } from "#properties/by-actor.ts"
+import type { History } from "#properties/history.ts"
+import { kept, type Said } from "#properties/property.ts"
+
+type Sent = Extract<EventOf<"request">, { readonly type: "request.sent" }>
+interface Preemption {
+  readonly key: string
+  /** Their keys. */
+  readonly victims: ReadonlyArray<string>
+  hasFailed: boolean
+}
+
+/** Victims are told and deleted, and others that were to come to the node are let go. Undefined: it was never sent. */
+const mayBeOf = ({ key, victims }: Preemption, sent: Sent | undefined): boolean => sent === undefined
+  || sent.resource === "pods" && (victims.includes(sent.key) || sent.verb === "patch" && sent.key !== key)
+
+export const failsAsItsClient = ({ now }: History): (line: Line) => Said => {
+  const requests = new ByActor<Sent>()
+  const preemptions = new ByActor<Preemption>()
+  /** By pod: the line in which its binding began. By scheduler: the last in which a request had no answer. */
+  const bindings = new ByActor<number>()
+  const unknown = new Map<string, number>()
+  const ended = (actor: string, request: string, hasFailed: boolean): undefined => {
+    const sent = requests.take(actor, request)
+    if (hasFailed) for (const [, one] of preemptions.of(actor)) one.hasFailed ||= mayBeOf(one, sent)
+    return undefined
+  }
+  return ({ actor, entity, event, seq }) => {
+    if (event.type === "process.crashed" || event.type === "process.stopped") {
+      for (const known of [requests, preemptions, bindings]) known.forget(event.process)
+    }
+    if (!actor.startsWith("scheduler/")) return undefined
+    switch (event.type) {
+      case "request.sent":
+        return void requests.set(actor, entity, event)
+      case "request.answered":
+        return ended(actor, entity, event.code >= 400 && event.code !== 404)
+      case "request.outcomeUnknown":
+        unknown.set(actor, seq)
+        return ended(actor, entity, true)
+      case "request.unreached":
+        return ended(actor, entity, true)
+      case "preemption.began": {
+        const victims = event.victims.flatMap((uid) => now.pods.known(uid) ?? []).map(keyOf)
+        return void preemptions.set(actor, entity, { key: event.pod, victims, hasFailed: false })
+      }
+      case "preemption.ended": {
+        const preemption = preemptions.take(actor, entity)
+        if (!event.hasFailed || preemption === undefined) return undefined
+        return preemption.hasFailed ? kept : `${actor} gives up making room for ${preemption.key}; no request failed`
+      }
+      case "podBinding.began":
+        return void bindings.set(actor, entity, seq)
+      case "podBinding.succeeded":
+        return void bindings.take(actor, entity)
+      case "podBinding.failed": {
+        const began = bindings.take(actor, entity)
+        if (event.reason !== "unknown" || began === undefined) return undefined
+        return (unknown.get(actor) ?? -1) > began ? kept
+          : `${actor} does not know what became of the binding of ${entity}; no request was left without an answer`
+      }
+      default:
+        return undefined
+    }
+  }
+}
