@@ -96,15 +96,11 @@ const unlawful = (
   const { pod, places } = cycle
   const name = nameOf(pod)
   if (cycle.rejected !== undefined) return `${name} has to wait for its claims`
-  if (pod.spec.preemptionPolicy === "Never") return `${name} says that it never preempts`
   const place = places.get(node)
   if (place === undefined) return `there is no node ${node}`
   const gone = new Set(place.pods.filter(({ metadata }) => victims.includes(metadata.uid)))
   if (gone.size < victims.length) return `of ${victims.length} victims ${gone.size} are on ${node}`
   if ([...gone].every(({ metadata }) => metadata.deletionTimestamp !== undefined)) return "all of them leave already"
-  for (const victim of gone) {
-    if (priorityOf(victim) >= priorityOf(pod)) return `${nameOf(victim)} is no less urgent than ${name}`
-  }
   if (!fitsWithout(cycle, place, gone)) return `${name} would not fit on ${node} without them`
   for (const victim of looksAround(pod) ? [] : gone) {
     const fewer = new Set([...gone].filter((one) => one !== victim))
@@ -127,13 +123,23 @@ const unlawful = (
   return undefined
 }
 
+/** What can be said without its snapshot: a pod's priority and policy never change. */
+const neverLawful = ({ now }: History, uid: string, { victims }: Began): string | undefined => {
+  const pod = now.pods.known(uid)
+  if (pod === undefined) return undefined
+  if (pod.spec.preemptionPolicy === "Never") return `${nameOf(pod)} says that it never preempts`
+  const urgent = victims.flatMap((one) => now.pods.known(one) ?? []).find((one) => priorityOf(one) >= priorityOf(pod))
+  return urgent && `${nameOf(urgent)} is no less urgent than ${nameOf(pod)}`
+}
+
 /** Until its informers show a budget as it is. */
 const learns_ms = 10_000 // ASSUMED: a watch's way
 
 /** 67. */
 export const pushesOutWhomItMay = (history: History): (line: Line) => Said => {
   const cycles = new Cycles(history)
-  const failed = new Map<string, Cycle>()
+  /** By scheduler: its last cycle, if that found no node and nobody was pushed out for it. Not each can be judged. */
+  const failed = new Map<string, { readonly uid: string; readonly cycle: Cycle | undefined }>()
   let changed_ms = -Infinity
   /** Schedulers whose informer of budgets has no watch: its back-off may be longer than all that was wrong. */
   const blind = new Set<string>()
@@ -146,21 +152,22 @@ export const pushesOutWhomItMay = (history: History): (line: Line) => Said => {
       return undefined
     }
     const cycle = cycles.line(line)
-    if (event.type === "scheduling.failed") {
-      if (cycle === undefined) failed.delete(actor)
-      else failed.set(actor, cycle)
-    }
+    if (event.type === "scheduling.failed") failed.set(actor, { uid: event.uid, cycle })
+    else if (event.type === "scheduling.began") failed.delete(actor)
+    else if (event.type === "process.crashed" || event.type === "process.stopped") failed.delete(event.process)
     if (committed(line, "poddisruptionbudgets") !== undefined) changed_ms = at_ms
     if (event.type !== "preemption.began") return undefined
     const last = failed.get(actor)
-    if (last?.uid !== entity) return undefined
+    failed.delete(actor)
     const budgets = history.now.poddisruptionbudgets.all()
     // Who came last is told by the clocks of many machines.
     const areKnown = history.calm.doClocksAgree && !blind.has(actor)
       && (changed_ms === -Infinity || (at_ms - changed_ms > learns_ms && history.calm.wasSettled(at_ms)))
-    const why = unlawful(last, event, areKnown ? budgets : undefined)
-    return why === undefined ? kept
-      : `${actor} pushes ${event.victims.length} pods out of ${event.node} for ${event.pod}: ${why}`
+    const why = last?.uid !== entity ? "no cycle has just failed to find it a node"
+      : neverLawful(history, entity, event)
+        ?? (last.cycle && unlawful(last.cycle, event, areKnown ? budgets : undefined))
+    if (why === undefined) return last?.cycle && kept
+    return `${actor} pushes ${event.victims.length} pods out of ${event.node} for ${event.pod}: ${why}`
   }
 }
 
