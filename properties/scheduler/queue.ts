@@ -6,6 +6,7 @@ import { claimsOf } from "#model/objects/volume-words.ts"
 import type { History } from "#properties/history.ts"
 import { settled_ms } from "#properties/history/bounds.ts"
 import type { Obligation } from "#properties/property.ts"
+import { priorityOf } from "#properties/scheduler/fit.ts"
 
 type QueueState = "gated" | "active" | "backoff" | "unschedulable" | "inFlight"
 interface Queued {
@@ -75,7 +76,7 @@ const passedOver = (queue: Queue, taken: Queued): string | undefined => {
 }
 
 /** 69, and PrioritySort: nobody more urgent is active when a pod is taken; early only when nobody is active. */
-export const mostUrgentFirst = (): (line: Line) => string | undefined => {
+export const mostUrgentFirst = ({ now }: History): (line: Line) => string | undefined => {
   const queues = new Queues()
   return (line) => {
     const { actor, entity, event } = line
@@ -97,33 +98,45 @@ export const mostUrgentFirst = (): (line: Line) => string | undefined => {
           broken = `${actor} took ${entity} of priority ${pod.priority} before one of ${priority}`
         }
       }
-    } else if (event.type === "schedulingQueue.added" && queues.of(actor).pods.has(entity)) {
-      broken = `${actor} queued ${entity} twice`
+    } else if (event.type === "schedulingQueue.added") {
+      // It never changes, so that any version says it.
+      const pod = now.pods.known(entity)
+      if (queues.of(actor).pods.has(entity)) broken = `${actor} queued ${entity} twice`
+      else if (pod !== undefined && priorityOf(pod) !== event.priority) {
+        broken = `${actor} queued ${entity} with priority ${event.priority}; it has ${priorityOf(pod)}`
+      }
     }
     queues.line(line)
     return broken
   }
 }
 
-/** 68: 5 min, looked at each 30 s, by the scheduler's clock. Slack for a paused process, which cannot look. */
+/** A paused process cannot look: its times begin anew when its queue speaks again. */
+class Pauses {
+  /** By its own clock. Infinity: it has said nothing since. */
+  readonly #over_ms = new Map<string, number>()
+
+  line({ actor, clock_ms, event }: Line): void {
+    if (event.type === "process.paused") this.#over_ms.set(event.process, Infinity)
+    else if (event.type === "process.crashed" || event.type === "process.stopped") this.#over_ms.delete(event.process)
+    else if (this.#over_ms.get(actor) === Infinity) this.#over_ms.set(actor, clock_ms)
+  }
+  over_ms(actor: string): number {
+    return this.#over_ms.get(actor) ?? -Infinity
+  }
+}
+
+/** 68: 5 min, looked at each 30 s, by the scheduler's clock. */
 const stay_ms_max = 330_000
 const slack_ms = 1_000 // ASSUMED
 
 export const unschedulableIsFlushed = (): (line: Line) => string | undefined => {
-  const queues = new Queues()
   const order = new Map<string, Map<string, number>>()
-  const pausedAt = new Set<string>()
+  const pauses = new Pauses()
   return (line) => {
     const { actor, clock_ms, entity, event, state } = line
-    if (event.type === "process.paused") {
-      pausedAt.add(event.process)
-      return undefined
-    }
-    if (event.type === "process.crashed" || event.type === "process.stopped") {
-      order.delete(event.process)
-      pausedAt.delete(event.process)
-    }
-    queues.line(line)
+    pauses.line(line)
+    if (event.type === "process.crashed" || event.type === "process.stopped") order.delete(event.process)
     if (!event.type.startsWith("schedulingQueue.")) return undefined
     let lying = order.get(actor)
     if (lying === undefined) order.set(actor, lying = new Map())
@@ -131,28 +144,29 @@ export const unschedulableIsFlushed = (): (line: Line) => string | undefined => 
     const [first] = lying
     lying.delete(entity)
     if (state === "unschedulable") lying.set(entity, clock_ms)
-    if (first === undefined || pausedAt.has(actor) || clock_ms - first[1] <= stay_ms_max + slack_ms) return undefined
+    if (first === undefined) return undefined
+    if (clock_ms - Math.max(first[1], pauses.over_ms(actor)) <= stay_ms_max + slack_ms) return undefined
     return `${actor} left ${first[0]} among the unschedulable for ${Math.round((clock_ms - first[1]) / 1000)} s`
   }
 }
 
-/** Back-offs are looked at each second, by the scheduler's clock; a paused process cannot look. */
+/** Back-offs are looked at each second, by the scheduler's clock. */
 export const backoffEnds = (): (line: Line) => string | undefined => {
   const queues = new Queues()
-  const pausedAt = new Set<string>()
+  const pauses = new Pauses()
   return (line) => {
     const { actor, clock_ms, entity, event, state } = line
-    if (event.type === "process.paused") pausedAt.add(event.process)
-    if (event.type === "process.crashed" || event.type === "process.stopped") pausedAt.delete(event.process)
+    pauses.line(line)
     if (!event.type.startsWith("schedulingQueue.")) {
       queues.line(line)
       return undefined
     }
     const { pods } = queues.of(actor)
     queues.line(line)
-    if (pausedAt.has(actor) || pods.size > lookedAt_max) return undefined
+    if (pods.size > lookedAt_max) return undefined
+    const anew_ms = pauses.over_ms(actor) + podMaxBackoff_ms
     for (const [uid, pod] of pods) {
-      const late_ms = clock_ms - pod.backoffUntil_ms - backoffOrderingWindow_ms
+      const late_ms = clock_ms - Math.max(pod.backoffUntil_ms, anew_ms) - backoffOrderingWindow_ms
       if (pod.state === "backoff" && late_ms > slack_ms) {
         return `${actor} keeps ${uid} in its back-off ${Math.round(late_ms)} ms too long, at ${state} of ${entity}`
       }

@@ -1,0 +1,29 @@
+/** What a queue is held to: the priorities that were committed, and its times, which a pause only puts off. */
+import { describe, expect, it } from "vitest"
+import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { properties } from "#properties/scheduler.ts"
+
+it("a pod is queued with the priority that it has", () => {
+  const promise = named(properties, "a pod is in one part of the queue, and the most urgent active pod is taken first")
+  const queued = (priority: number): string | undefined => broken(promise, [
+    new Commits().put(0, "pods", podOf("p", "u", { priority: 10 })),
+    [1, "scheduler/0", { type: "schedulingQueue.added", priority }, "u", "active"]])
+  expect(queued(10)).toBeUndefined()
+  expect(queued(0)).toContain("it has 10")
+})
+
+describe.each([
+  ["an unschedulable pod is tried again after 5 min 30 s at the latest", "unschedulable", 330_000],
+  ["a back-off is over a second after its end at the latest", "backoff", 11_000]
+])("%s", (name, state, within_ms) => {
+  const resumed_ms = 1_000_000
+  const added = (at_ms: number): Given =>
+    [at_ms, "scheduler/0", { type: "schedulingQueue.added", priority: 0 }, `at-${at_ms}`, "active"]
+  const liesAfterAPause = (ms: number): string | undefined => broken(named(properties, name), [
+    [0, "scheduler/0", { type: "schedulingQueue.returned", reason: "unschedulable", failures: 1 }, "u", state],
+    [1, "machine/cp-0", { type: "process.paused", process: "scheduler/0" }],
+    [resumed_ms, "machine/cp-0", { type: "process.resumed", process: "scheduler/0" }],
+    added(resumed_ms), added(resumed_ms + ms)])
+  it("is counted anew after a pause", () => expect(liesAfterAPause(within_ms)).toBeUndefined())
+  it("holds again then", () => expect(liesAfterAPause(within_ms + 2_000)).toContain("scheduler/0"))
+})
