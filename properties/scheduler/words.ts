@@ -55,28 +55,33 @@ const messageOf = (cycle: Cycle): string => {
 export const saysWhatItFound = (history: History): (line: Line) => Said => {
   const cycles = new Cycles(history)
   const messages = new Map<string, Set<string>>()
-  /** Of some attempt of theirs nobody knows what it should have found. */
-  const unclear = new Set<string>()
+  /** Of so many attempts of theirs nobody knows what they should have found: each may say one thing. */
+  const unclear = new Map<string, number>()
   return (line) => {
     const { entity, event } = line
     const change = committed(line, "pods")
     if (change === undefined) {
       const cycle = cycles.line(line)
       if (event.type !== "scheduling.failed") return undefined
-      if (cycle === undefined) unclear.add(event.uid)
+      if (cycle === undefined) unclear.set(event.uid, (unclear.get(event.uid) ?? 0) + 1)
       else messages.set(event.uid, (messages.get(event.uid) ?? new Set()).add(messageOf(cycle)))
       return undefined
     }
     if (change.type !== "object.updated") {
-      if (change.type === "object.deleted") messages.delete(entity)
+      if (change.type === "object.deleted") for (const known of [messages, unclear]) known.delete(entity)
       return undefined
     }
     const [was, is] = [change.previous, change.object].map(({ status }) =>
       status.conditions?.find(({ type }) => type === "PodScheduled"))
-    if (is?.reason !== "Unschedulable" || is.message === was?.message || unclear.has(entity)) return undefined
+    if (is?.reason !== "Unschedulable" || is.message === was?.message) return undefined
     const known = messages.get(entity)
-    if (known === undefined) return undefined
-    return known.has(is.message ?? "") ? kept
-      : `${change.key} is told "${is.message}"; its attempts found "${[...known].join('" or "')}"`
+    if (known?.has(is.message ?? "") === true) return kept
+    const left = unclear.get(entity) ?? 0
+    if (left === 0) {
+      return known && `${change.key} is told "${is.message}"; its attempts found "${[...known].join('" or "')}"`
+    }
+    unclear.set(entity, left - 1)
+    messages.set(entity, (known ?? new Set()).add(is.message ?? ""))
+    return undefined
   }
 }

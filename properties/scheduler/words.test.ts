@@ -1,0 +1,21 @@
+/** An attempt that cannot be judged, here because the pod has a claim, excuses one message. */
+import { expect, it } from "vitest"
+import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { properties } from "#properties/scheduler.ts"
+
+const promise = named(properties,
+  "what a pod is told of an attempt that found no node is what it found, in Kubernetes' words")
+const spec = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }
+const attempt: ReadonlyArray<Given> = [[1, "scheduler/0", { type: "scheduling.began", uid: "u", revision: 2 }],
+  [1, "scheduler/0", { type: "scheduling.failed", uid: "u" }]]
+
+it("a pod is told no more things than it had attempts that cannot be judged", () => {
+  const told = (attempts: ReadonlyArray<Given>, ...messages: ReadonlyArray<string>): string | undefined => {
+    const commits = new Commits()
+    return broken(promise, [commits.put(0, "pods", podOf("p", "u", spec)), ...attempts,
+      ...messages.map((message) => commits.put(2, "pods",
+        podOf("p", "u", spec, { conditions: [{ type: "PodScheduled", reason: "Unschedulable", message }] })))])
+  }
+  expect(told([...attempt, ...attempt], "one", "two", "one")).toBeUndefined()
+  expect(told(attempt, "one", "two")).toContain('is told "two"')
+})
