@@ -56,3 +56,30 @@ describe("a pod that its spread keeps waiting", () => {
   it("is woken by a taint that went and came again unseen", () => expect(woken("2026-01-01T00:00:08Z")).toBeUndefined())
   it("is not woken by one that stayed", () => expect(woken("2026-01-01T00:00:00Z")).toContain("cannot help it"))
 })
+
+describe.each([
+  ["labels", podOf("p", "u", {}, {}, { labels: { a: "b" } })],
+  ["tolerations", podOf("p", "u", { tolerations: [{ operator: "Exists" }] })]
+])("a pod that has got other %s", (_, changed) => {
+  const attempt = (revision: number): ReadonlyArray<Given> => [says(1, { type: "schedulingQueue.popped" }),
+    says(1, { type: "scheduling.began", uid: "u", revision }),
+    says(1, { type: "schedulingQueue.returned", reason: "unschedulable", plugins: ["InterPodAffinity"] })]
+  const wokenAfterAttemptsAt = (revision: number): string | undefined => {
+    const commits = new Commits()
+    return broken(promise, [commits.put(0, "pods", podOf("p", "u")), commits.put(0, "pods", changed),
+      ...attempt(revision), ...attempt(revision), says(2, { type: "schedulingQueue.woken", by: "podUpdated" })])
+  }
+  it("is woken when that is shown", () => expect(wokenAfterAttemptsAt(2)).toBeUndefined())
+  it("is not woken for that once it was tried so", () => expect(wokenAfterAttemptsAt(3)).toContain("cannot help it"))
+})
+
+it("an attempt in which nodes refused a pod is not called an error", () => {
+  const endsInError = (...lines: ReadonlyArray<Given>): string | undefined =>
+    broken(named(properties, "a pod returns to the queue with the plugins that refused it"),
+      [...lines, says(1, { type: "schedulingQueue.returned", reason: "error", plugins: [], woken: false })])
+  const failed = (nodes: number): Given =>
+    says(1, { type: "scheduling.failed", uid: "u", nodes, refused: nodes === 0 ? {} : { NodePorts: nodes } })
+  expect(endsInError(failed(0))).toBeUndefined()
+  expect(endsInError(failed(1), says(1, { type: "scheduling.began", uid: "u", revision: 2 }))).toBeUndefined()
+  expect(endsInError(failed(1))).toContain('it was refused by "NodePorts"')
+})

@@ -84,7 +84,10 @@ class Happenings {
   readonly #now: History["now"]
   readonly snapshots: Snapshots
   /** Pods as they were before and after their labels changed: a scheduler says no line of when it sees that. */
-  readonly #relabelled: Array<Pod> = []
+  readonly #relabelled: Array<{ readonly revision: number; readonly pods: ReadonlyArray<Pod> }> = []
+  /** By scheduler: the revision of its last cycle. By pod: what that was when it was taken; nothing older is news. */
+  readonly #shown = new Map<string, number>()
+  readonly taken = new ByActor<number>()
   readonly last = new Map<string, Happening>()
   /** Of whose victims it was heard last that they were asked to go. */
   readonly preempted = new Map<string, Preempted>()
@@ -104,7 +107,9 @@ class Happenings {
     if (pod?.type === "object.updated") {
       const { labels = {} } = pod.object.metadata
       const { labels: before } = pod.previous.metadata
-      if (before !== labels && !sameRecord(before, labels)) this.#relabelled.push(pod.previous, pod.object)
+      if (before !== labels && !sameRecord(before, labels)) {
+        this.#relabelled.push({ revision: pod.revision, pods: [pod.previous, pod.object] })
+      }
       return
     }
     const before = event.type.startsWith("schedulerNode.") ? this.snapshots.of(actor).nodes.get(entity) : undefined
@@ -147,24 +152,34 @@ class Happenings {
         if (own.seen.at(-1)!.pod?.metadata.uid === entity) own.seen.pop()
         return
       }
+      case "scheduling.began":
+        this.#shown.set(actor, event.revision)
+        return
       case "schedulingQueue.popped":
         this.inFlight.set(actor, [])
+        this.taken.set(actor, entity, this.#shown.get(actor) ?? 0)
+        return
+      case "schedulingQueue.removed":
+        this.taken.take(actor, entity)
         return
       case "process.crashed":
       case "process.stopped":
         this.last.delete(event.process)
         this.inFlight.delete(event.process)
-        this.#preempting.forget(event.process)
+        this.#shown.delete(event.process)
+        for (const known of [this.#preempting, this.taken]) known.forget(event.process)
         return
       default:
     }
   }
 
   /** The pod has other labels, or one that matters to it has: it may be nearer to others, or farther from them. */
-  areLabelsNewTo(pod: Pod, plugins: ReadonlyArray<string>): boolean {
+  areLabelsNewTo(actor: string, pod: Pod, plugins: ReadonlyArray<string>): boolean {
     const looking = plugins.filter((plugin) => looksAtPods.has(plugin))
-    return looking.length > 0 && this.#relabelled.some((other) => other.metadata.uid === pod.metadata.uid
-      || looking.some((plugin) => mattersTo(plugin, pod, other, true) || mattersTo(plugin, pod, other, false)))
+    const shown = this.taken.get(actor, pod.metadata.uid) ?? 0
+    const matters = (other: Pod): boolean => other.metadata.uid === pod.metadata.uid
+      || looking.some((plugin) => mattersTo(plugin, pod, other, true) || mattersTo(plugin, pod, other, false))
+    return looking.length > 0 && this.#relabelled.some(({ pods, revision }) => revision > shown && pods.some(matters))
   }
 
   #add(actor: string, happening: Happening): void {
@@ -185,8 +200,12 @@ export const wokenByWhatHelps = (history: History): (line: Line) => string | und
   const mightHaveHelped = (last: Happening, by: ReadonlyArray<string>, pod: Pod): boolean =>
     last.pod !== undefined && versionsOf(last.pod).some((other) => versionsOf(pod).some((one) =>
       by.some((plugin) => mayHelp({ ...last, pod: other }, plugin, one))))
-  const isMoreTolerant = ({ metadata, spec: { tolerations = [] } }: Pod): boolean => tolerations.length
-    > (now.pods.first(metadata.uid)?.object?.spec.tolerations?.length ?? 0)
+  const helps = (one: Happening, by: ReadonlyArray<string>, pod: Pod): boolean =>
+    by.some((plugin) => mayHelp(one, plugin, pod)) || mightHaveHelped(one, by, pod)
+  const isMoreTolerant = (actor: string, { metadata: { uid }, spec: { tolerations = [] } }: Pod): boolean => {
+    const tried = history.at(happenings.taken.get(actor, uid) ?? 0).pods.get(uid) ?? now.pods.first(uid)?.object
+    return tolerations.length > (tried?.spec.tolerations?.length ?? 0)
+  }
   return (line) => {
     const { actor, at_ms, entity, event } = line
     happenings.line(line)
@@ -200,8 +219,8 @@ export const wokenByWhatHelps = (history: History): (line: Line) => string | und
         if (event.reason === "error" || !event.woken) return undefined
         const pod = now.pods.get(entity)
         const seen = happenings.inFlight.get(actor) ?? []
-        if (pod === undefined || hasClaims(pod) || happenings.areLabelsNewTo(pod, event.plugins)
-          || seen.some((one) => event.plugins.some((plugin) => mayHelp(one, plugin, pod)))) {
+        if (pod === undefined || hasClaims(pod) || happenings.areLabelsNewTo(actor, pod, event.plugins)
+          || isMoreTolerant(actor, pod) || seen.some((one) => helps(one, event.plugins, pod))) {
           return undefined
         }
         return `${actor} tries ${pod.metadata.name} again, refused by ${event.plugins}, though nothing helped meanwhile`
@@ -213,8 +232,8 @@ export const wokenByWhatHelps = (history: History): (line: Line) => string | und
         const known = now.pods.known(entity)
         if (known !== undefined && hasClaims(known)) return undefined
         if (event.by === "assignedPodUpdated" || event.by === "podUpdated") {
-          return pod === undefined || happenings.areLabelsNewTo(pod, refused.get(actor, entity) ?? [])
-            || isMoreTolerant(pod) ? undefined
+          return pod === undefined || happenings.areLabelsNewTo(actor, pod, refused.get(actor, entity) ?? [])
+            || isMoreTolerant(actor, pod) ? undefined
             : `${actor} wakes ${entity} by ${event.by}, which cannot help it`
         }
         if (event.by === "preemptionEnded") {
@@ -223,17 +242,15 @@ export const wokenByWhatHelps = (history: History): (line: Line) => string | und
             return `${actor} wakes ${entity} after its preemption, which has not ended`
           }
           const by = refused.get(actor, entity) ?? []
-          return ended.hasFailed || pod === undefined || happenings.areLabelsNewTo(pod, by) || isMoreTolerant(pod)
-            || ended.meanwhile.some((one) => by.some((plugin) => mayHelp(one, plugin, pod))
-              || mightHaveHelped(one, by, pod)) ? undefined
+          return ended.hasFailed || pod === undefined || happenings.areLabelsNewTo(actor, pod, by)
+            || isMoreTolerant(actor, pod) || ended.meanwhile.some((one) => helps(one, by, pod)) ? undefined
             : `${actor} wakes ${pod.metadata.name} before those have gone whom it pushes out, though nothing helped`
         }
         if (last === undefined || last.at_ms !== at_ms || last.kind !== event.by) {
           return `${actor} wakes ${entity} by ${event.by}, which has not happened`
         }
         const by = refused.get(actor, entity) ?? []
-        return pod === undefined || by.some((plugin) => mayHelp(last, plugin, pod)) || mightHaveHelped(last, by, pod)
-          ? undefined
+        return pod === undefined || helps(last, by, pod) ? undefined
           : `${actor} wakes ${pod.metadata.name}, refused by ${by}, by ${event.by}, which cannot help it`
       }
       default:
@@ -306,17 +323,18 @@ export const goingIsPassedOver = (history: History): (line: Line) => Said => {
   }
 }
 
-/** "a pod returns to the queue with the plugins that refused it". */
+/** "a pod returns to the queue with the plugins that refused it": an error is a failed binding, or no node at all. */
 export const returnsWithItsPlugins = (): (line: Line) => string | undefined => {
-  const failed = new Map<string, { readonly uid: string; readonly plugins: string }>()
+  const failed = new Map<string, { readonly uid: string; readonly nodes: number; readonly plugins: string }>()
   return ({ actor, entity, event }) => {
-    if (event.type === "scheduling.failed") {
-      failed.set(actor, { uid: event.uid, plugins: Object.keys(event.refused).sort().join(", ") })
+    if (event.type === "scheduling.began") failed.delete(actor)
+    else if (event.type === "scheduling.failed") {
+      failed.set(actor, { uid: event.uid, nodes: event.nodes, plugins: Object.keys(event.refused).sort().join(", ") })
     }
     if (event.type !== "schedulingQueue.returned") return undefined
     const said = [...event.plugins].sort().join(", ")
     const last = failed.get(actor)
-    const were = event.reason === "error" || last?.uid !== entity ? "" : last.plugins
+    const were = last?.uid !== entity || last.nodes === 0 ? "" : last.plugins
     const isTrue = said === were && (event.reason === "unschedulable" || !event.woken)
     return isTrue ? undefined : `${actor} returns ${entity} as refused by "${said}"; it was refused by "${were}"`
   }
