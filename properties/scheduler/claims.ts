@@ -29,7 +29,7 @@ export interface Claims {
 }
 
 /** Until a scheduler has been shown a change, while nothing is wrong. */
-const shows_ms = 3_000 // ASSUMED
+export const shows_ms = 3_000 // ASSUMED
 
 const isBound = ({ metadata, spec }: Claim): boolean =>
   (spec.volumeName ?? "") !== "" && metadata.annotations?.[bindCompleted] !== undefined

@@ -11,6 +11,7 @@ import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 import { looksAround } from "#properties/scheduler/around.ts"
+import { nodeOf } from "#properties/scheduler/fit.ts"
 import { Cycles } from "#properties/scheduler/verdict.ts"
 
 /** What changes a scheduler's picture: it has told its queue of that by the next instant. */
@@ -22,15 +23,25 @@ export const claimersAreTriedAgain = (history: History): (line: Line) => Said =>
   /** Those among the unschedulable, and since when nothing has changed that they were not judged by. */
   const lying = new ByActor<{ readonly since_ms: number }>()
   const preempting = new Set<string>()
-  /** Since the last cycle of these began a claim was given up without a word, see below. */
+  /** Since the last cycle of these began a claim was given up or moved without a word, see below. */
   const unheard = new Set<string>()
+  const assumed = new ByActor<true>()
   /** Some pod came to a node past the scheduler: its volumes are there now, and nobody is woken for that. */
-  let isPassedBy = false
+  const isPassedBy = ({ actor, entity, event }: Line): boolean => {
+    if (event.type === "schedulerCache.assumed") assumed.set(actor, entity, true)
+    else if (event.type.startsWith("schedulerCache.")) {
+      const isOwn = assumed.take(actor, entity) === true
+      if (event.type === "schedulerCache.corrected") return true
+      const pod = event.type === "schedulerCache.confirmed" && !isOwn ? history.now.pods.known(entity) : undefined
+      return pod !== undefined && hasClaims(pod)
+    }
+    return false
+  }
   /** Undefined: that cannot be told yet. */
   const judge = (actor: string, uid: string, now_ms: number): Said => {
     const pod = history.now.pods.get(uid)
     // Who else wants somebody near or away has reasons of its own: properties/scheduler/decisions.ts.
-    if (pod === undefined || isGoing(pod) || looksAround(pod) || preempting.has(uid)) return 0
+    if (pod === undefined || isGoing(pod) || nodeOf(pod) !== "" || looksAround(pod) || preempting.has(uid)) return 0
     const cycle = cycles.of(actor, uid, Infinity, now_ms)
     if (cycle === undefined) return undefined
     if (cycle.around.placed.some(({ pod: other }) => looksAround(other))) return 0
@@ -40,8 +51,7 @@ export const claimersAreTriedAgain = (history: History): (line: Line) => Said =>
   }
   return (line) => {
     const { actor, at_ms, entity, event, state } = line
-    if (event.type === "operation.invoked") isPassedBy ||= event.operation.type === "pods.bind"
-    if (isPassedBy || !history.calm.isUntouched) return undefined
+    if (!history.calm.isUntouched) return undefined
     let said: Said
     for (const [by, uid, { since_ms }] of lying) {
       if (since_ms >= at_ms) continue
@@ -55,7 +65,7 @@ export const claimersAreTriedAgain = (history: History): (line: Line) => Said =>
     cycles.line(line)
     if (event.type === "process.crashed" || event.type === "process.stopped") lying.forget(event.process)
     // Who had the claim has gone with its node, or never came to it: nobody is told, and whoever waits sleeps on.
-    else if (event.type === "schedulerNode.removed" || event.type === "podBinding.failed") {
+    else if (event.type === "schedulerNode.removed" || event.type === "podBinding.failed" || isPassedBy(line)) {
       lying.forget(actor)
       unheard.add(actor)
     } else if (event.type === "scheduling.began") unheard.delete(actor)

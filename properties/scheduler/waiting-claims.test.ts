@@ -1,0 +1,34 @@
+/** A pod that comes to a node past the scheduler excuses the sleep of those that lay there then. */
+import { expect, it } from "vitest"
+import { bindCompleted } from "#model/objects/volume-words.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { properties } from "#properties/scheduler.ts"
+
+const promise = named(properties, "a pod does not sleep on beside a node that would do, once what it claims can be had")
+const spec = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }
+const attempt: ReadonlyArray<Given> = [[1, "scheduler/0", { type: "scheduling.began", uid: "u", revision: 7 }],
+  [1, "scheduler/0", { type: "schedulingQueue.returned" }, "u", "unschedulable"]]
+const passesBy: ReadonlyArray<Given> = [
+  [1, "users", { type: "operation.invoked", operation: { type: "pods.bind" } }],
+  [1, "scheduler/0", { type: "schedulerCache.confirmed", node: "n", requests: { pods: 1 } }, "other"]]
+
+const sleepsOn = (...lines: ReadonlyArray<Given>): string | undefined => {
+  const commits = new Commits()
+  return broken(promise, [
+    commits.put(0, "nodes", nodeOf("n", "True", {}, { allocatable: { pods: "9", cpu: "0", memory: "0" } })),
+    [0, "scheduler/0", { type: "schedulerNode.changed", revision: commits.revision,
+      allocatable: { pods: 9, cpu: 0, memory: 0 }, unschedulable: false, taints: [], labels: {} }, "n"],
+    commits.put(0, "storageclasses", { ...nodeOf("class"), kind: "StorageClass" }),
+    commits.put(0, "persistentvolumes", { ...nodeOf("v"), kind: "PersistentVolume" }),
+    commits.put(0, "persistentvolumeclaims", { kind: "PersistentVolumeClaim", status: { phase: "Bound" },
+      metadata: { name: "data", namespace: "default", uid: "c", annotations: { [bindCompleted]: "yes" } },
+      spec: { volumeName: "v", accessModes: ["ReadWriteMany"] } }),
+    commits.put(0, "pods", podOf("p", "u", spec)),
+    commits.put(0, "pods", podOf("other", "other", { ...spec, nodeName: "n" })),
+    ...lines, [10_000, "harness", { type: "phase.began", phase: "core" }]])
+}
+
+it("a pod may sleep on if another has passed the scheduler by since its attempt, and not if one did before", () => {
+  expect(sleepsOn(...attempt, ...passesBy)).toBeUndefined()
+  expect(sleepsOn(...passesBy, ...attempt)).toContain("whose claims can be had on n")
+})

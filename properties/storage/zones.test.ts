@@ -1,0 +1,36 @@
+/** A scheduler may go by the claim or the node that had the name before, until it has been shown the next. */
+import { describe, expect, it } from "vitest"
+import { zoneLabel } from "#model/objects/taints.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { zones } from "#properties/storage/zones.ts"
+
+const promise = named(zones, "a scheduler sends a pod only to where its volumes are")
+const inZone = (kind: string, name: string, zone: string) =>
+  ({ ...nodeOf(name), kind, metadata: { name, uid: name, labels: { [zoneLabel]: zone } } })
+const claimOf = (uid: string) => ({ ...podOf("data", uid), kind: "PersistentVolumeClaim", spec: { volumeName: "v" } })
+const claims = "persistentvolumeclaims"
+const began: Given = [1, "scheduler/0", { type: "scheduling.began", uid: "u" }]
+
+type Past = (commits: Commits) => ReadonlyArray<Given>
+const cases: ReadonlyArray<readonly [string, Past, (revision: number) => Given]> = [
+  ["a claim that was made anew", (commits) => [commits.put(0, "nodes", inZone("Node", "n", "b")),
+    commits.drop(0, claims, claimOf("old")), commits.put(0, claims, claimOf("new"))],
+  (resourceVersion) => [1, "scheduler/0", { type: "reflector.reported", resourceVersion }, claims]],
+  ["a node that was in the zone", (commits) => ["a", "b"].map((zone) =>
+    commits.put(0, "nodes", inZone("Node", "n", zone))),
+  (revision) => [1, "scheduler/0", { type: "schedulerNode.changed", revision }, "n"]]
+]
+
+describe.each(cases)("%s", (_, past, show) => {
+  const sent = (isShownFirst: boolean): string | undefined => {
+    const commits = new Commits()
+    return broken(promise, [commits.put(0, "persistentvolumes", inZone("PersistentVolume", "v", "a")),
+      commits.put(0, "pods", podOf("p", "u", { volumes: [{ persistentVolumeClaim: { claimName: "data" } }] })),
+      commits.put(0, claims, claimOf("old")), ...past(commits),
+      ...isShownFirst ? [show(commits.revision), began] : [began, show(commits.revision)],
+      [1, "scheduler/0", { type: "podBinding.began", node: "n" }, "u"],
+      [1, "scheduler/0", { type: "request.sent", subresource: "binding", key: "default/p" }, "1.1"]])
+  }
+  it("excuses a cycle that began before that was shown", () => expect(sent(false)).toBeUndefined())
+  it("excuses no later one", () => expect(sent(true)).toContain("its volumes are in a"))
+})
