@@ -2,12 +2,12 @@
  * informer/committed-sets: the digest of every set of objects that a reflector may watch, at every revision.
  *
  * The sets are those of the selectors that components use: a whole resource, the pods of a node, one node, what
- * kube-proxies look at. Leases are left out: they are most of the history, and nobody tells a digest of them. O(1) a
- * change, O(log n) a question.
+ * schedulers and kube-proxies look at. Leases are left out: they are most of the history, and nobody tells a digest of
+ * them. O(1) a change, O(log n) a question.
  */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import type { Pod } from "#model/objects/pod.ts"
+import { isOver } from "#model/pod/phase.ts"
 import type { Moment } from "#properties/history/kept.ts"
 import { digestMinus, digestPlus } from "#model/objects/digest.ts"
 
@@ -71,6 +71,8 @@ const proxied = {
     "service.kubernetes.io/service-proxy-name"],
   endpointslices: ["endpointslices?!service.kubernetes.io/headless", "service.kubernetes.io/headless"]
 } as const
+/** What a scheduler watches. */
+const unfinished = "pods?status.phase!=Succeeded,status.phase!=Failed"
 const setsOf = (resource: string, object: ApiObject): ReadonlyArray<string> => {
   if (resource === "services" || resource === "endpointslices") {
     const [set, label] = proxied[resource]
@@ -78,8 +80,10 @@ const setsOf = (resource: string, object: ApiObject): ReadonlyArray<string> => {
     return isHeadless || object.metadata.labels?.[label] !== undefined ? [resource] : [resource, set]
   }
   if (resource === "nodes") return [resource, `${resource}?metadata.name=${object.metadata.name}`]
-  const node = resource === "pods" ? (object as Pod).spec.nodeName ?? "" : ""
-  return node === "" ? [resource] : [resource, `${resource}?spec.nodeName=${node}`]
+  if (object.kind !== "Pod") return [resource]
+  const sets = isOver(object) ? [resource] : [resource, unfinished]
+  if (object.spec.nodeName) sets.push(`${resource}?spec.nodeName=${object.spec.nodeName}`)
+  return sets
 }
 
 export class CommittedSets {
@@ -96,7 +100,7 @@ export class CommittedSets {
   get(entity: string): CommittedSet | undefined {
     if (entity === "leases") return undefined
     const isFollowed = !entity.includes("?") || /^(pods\?spec\.nodeName|nodes\?metadata\.name)=[^,&=]+$/.test(entity)
-      || entity === proxied.services[0] || entity === proxied.endpointslices[0]
+      || entity === unfinished || entity === proxied.services[0] || entity === proxied.endpointslices[0]
     return isFollowed ? this.#of(entity) : undefined
   }
 
