@@ -1,5 +1,5 @@
 /** What a component says of an answer, on lines made by hand. */
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { properties } from "#properties/cluster/answers.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
 
@@ -19,4 +19,66 @@ it("a deletion may meet the next pod of the name that was meant, and no pod of a
   expect(broken(told, deletes("next"))).toBeUndefined()
   expect(broken(told, deletes("first"))).toBeUndefined()
   expect(broken(told, deletes("other"))).toContain("no such request was answered")
+})
+
+const actor = "controller-manager/0"
+const sends = (verb: string, resource: string, more: object = {}, id = "1.1"): Given =>
+  [1, actor, { type: "request.sent", verb, resource, key: "default/web", ...more }, id]
+const ends = (event: object, id = "1.1"): Given => [2, actor, event, id]
+const answered = (code: number, more: object = {}, id = "1.1"): Given =>
+  ends({ type: "request.answered", code, ...more }, id)
+const says = (event: object): Given => [2, actor, event, "replicaset:default/web"]
+const goesOn: Given = [3, actor, { type: "request.sent", verb: "create", resource: "pods", key: "default/" }, "1.9"]
+const unfounded = "no such request was answered"
+
+describe("a failure", () => {
+  const creation = sends("create", "pods")
+  const failed = (reason: string): Given => says({ type: "sync.failed", verb: "create", resource: "pods", reason })
+  const forbidden = answered(403, { reason: "Forbidden" })
+  it("is told by the reason that the client had", () => {
+    const unknown = ends({ type: "request.outcomeUnknown", reason: "timeout" })
+    expect(broken(told, [creation, forbidden, failed("Forbidden"), goesOn])).toBeUndefined()
+    expect(broken(told, [creation, answered(500), failed("500"), goesOn])).toBeUndefined()
+    expect(broken(told, [creation, unknown, failed("unknown"), goesOn])).toBeUndefined()
+    expect(broken(told, [ends({ type: "request.unreached" }), failed("unreachable"), goesOn])).toBeUndefined()
+    expect(broken(told, [creation, forbidden, failed("unknown")])).toContain(unfounded)
+  })
+  it("is neither invented nor kept back", () => {
+    expect(broken(told, [failed("unknown")])).toContain(unfounded)
+    expect(broken(told, [creation, forbidden, goesOn])).toContain("said nothing of its create pods")
+  })
+  it("is for a terminating namespace only where that is being deleted", () => {
+    const refusedIn = (meta: object) => broken(told, [new Commits().put(0, "namespaces",
+      { kind: "Namespace", metadata: { name: "default", uid: "n", ...meta }, spec: {}, status: {} }),
+    creation, forbidden, failed("NamespaceTerminating")])
+    expect(refusedIn({ deletionTimestamp: "1970-01-01T00:00:00Z" })).toBeUndefined()
+    expect(refusedIn({})).toContain(unfounded)
+  })
+})
+
+it("a write is told as what it was", () => {
+  const as = (what: object) => broken(told, [sends("update", "namespaces", { subresource: "finalize" }),
+    answered(200, { uid: "n", revision: 3 }), says({ type: "sync.wrote", verb: "update", resource: "namespaces",
+      subresource: "finalize", uid: "n", revision: 3, ...what })])
+  expect(as({})).toBeUndefined()
+  for (const other of [{ subresource: undefined }, { verb: "patch" }, { resource: "pods" }]) {
+    expect(as(other)).toContain(unfounded)
+  }
+})
+
+describe("a deletion", () => {
+  const deletes = (resource: string, id = "1.1") => [sends("delete", resource, {}, id), answered(200, {}, id)]
+  const pod = (phase: string): Given => new Commits().put(0, "pods", podOf("web", "u", {}, { phase }))
+  it("is told", () => {
+    expect(broken(told, [...deletes("jobs"), goesOn])).toContain("said nothing of its delete jobs")
+    expect(broken(told, [pod("Running"), ...deletes("pods"), goesOn])).toContain("said nothing of its delete pods")
+  })
+  it("need not be of a pod that has ended, nor once of one that was marked", () => {
+    const marks = [sends("patch", "pods", { subresource: "status" }, "1.0"), answered(200, { uid: "u" }, "1.0")]
+    const [mark, marked] = marks as [Given, Given]
+    const [one, oneEnds, two, twoEnds] = [...deletes("pods"), ...deletes("pods", "1.2")] as [Given, Given, Given, Given]
+    expect(broken(told, [pod("Failed"), one, oneEnds, goesOn])).toBeUndefined()
+    expect(broken(told, [pod("Running"), mark, one, marked, oneEnds, goesOn])).toBeUndefined()
+    expect(broken(told, [pod("Running"), mark, one, two, marked, oneEnds, twoEnds, goesOn])).toContain("said nothing")
+  })
 })

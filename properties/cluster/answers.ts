@@ -1,18 +1,17 @@
 /**
  * What a component says of an answer, and the answer itself: the one comes with the other, in the same instant. The
  * client tells of every request; the component that sent it tells what it made of it. Neither may stand alone, and at
- * rest nothing is left unanswered.
+ * rest nothing is left unanswered. Controllers tell of failures too, by the reason that their client was given.
  */
 import type { Event, Line } from "#model/events.ts"
-import { keyOf, resources } from "#model/kinds.ts"
+import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { mirrorKey, staticName } from "#model/objects/pod/static.ts"
+import { isOver } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import { type Ending, failureOf, isToldOf, type Sent } from "#properties/cluster/told.ts"
 import type { History } from "#properties/history.ts"
 import { always, eventually, needing, type Property } from "#properties/property.ts"
-
-type Sent = Extract<Event, { readonly type: "request.sent" }>
-type Answered = Extract<Event, { readonly type: "request.answered" }>
 
 const component = (actor: string): string => actor.slice(0, actor.indexOf("/"))
 const requestOf = ({ resource, subresource, verb }: Sent): string =>
@@ -20,7 +19,7 @@ const requestOf = ({ resource, subresource, verb }: Sent): string =>
 
 /** By component and request: what is said of its success. */
 const saidOfSuccess: Readonly<Record<string, (request: string) => Event["type"] | undefined>> = {
-  // Status of nodes and pods is written by controllers without keys; whoever deletes may be any of them.
+  // Status of nodes and pods is written by controllers without keys.
   "controller-manager": (request) => /^(update|patch) (nodes|pods)\/status/.test(request) ? undefined : "sync.wrote",
   "cloud-controller-manager": (request) =>
     request === "update nodes" || request.includes("services") ? "sync.wrote" : undefined,
@@ -29,60 +28,76 @@ const saidOfSuccess: Readonly<Record<string, (request: string) => Event["type"] 
     : request === "patch pods/status" ? "podStatus.posted" : undefined,
   scheduler: (request) => request === "create pods/binding" ? "podBinding.succeeded" : undefined
 }
-/** Of the others it is said only sometimes: a Node's taints are none of a key, its range of addresses is. */
-const mustBeSaid = (request: string): boolean => !request.startsWith("delete ") && request !== "patch nodes"
 /** What is never said without an answer. */
-const needsAnswer: ReadonlySet<string> = new Set(["sync.wrote", "nodeStatus.posted", "podStatus.posted",
+const needsAnswer: ReadonlySet<string> = new Set(["sync.wrote", "sync.failed", "nodeStatus.posted", "podStatus.posted",
   "podBinding.succeeded"])
 const needers = [...needsAnswer]
 /** Clients tell of no writes of Leases but deletions: whoever orphans what a Node had takes its Lease from it. */
-const isUntold = (event: Event): boolean =>
-  event.type === "sync.wrote" && event.resource === "leases" && !event.verb.startsWith("delete")
-
-/** The uid of which both speak, where both name one. */
-const uidOf = ({ entity, event }: Line): string | undefined => {
-  switch (event.type) {
-    case "sync.wrote":
-      return event.uid
-    case "podStatus.posted":
-      return event.mirror ?? entity
-    default:
-      return undefined
-  }
-}
+const isUntold = (event: Event): boolean => (event.type === "sync.wrote" || event.type === "sync.failed")
+  && event.resource === "leases" && !event.verb.startsWith("delete")
 
 interface Open {
   readonly line: Line
-  readonly answered: Answered
+  readonly ending: Ending
+  /** Absent: it never left its process. */
+  readonly sent: Sent | undefined
   readonly request: string
-  readonly key: string
   readonly said: Event["type"]
 }
 interface Asker {
   readonly sent: Map<string, Sent>
-  /** Successes of this instant of which nothing was said yet. */
+  /** By key: how often it has marked a pod, as who deletes one without a sync does first. */
+  readonly marked: Map<string, number>
+  /** What ended in this instant, and of which nothing was said yet. */
   open: Array<Open>
   /** Their instant. It stands still while the process is paused. */
   at_ms: number
   isPaused: boolean
 }
 
-/** A deletion names no uid unless it asks for one: it may meet who has taken the name since. */
-const hadTheName = (now: History["now"], uid: string, key: string): boolean => resources.some((resource) => {
-  const meant = now[resource].known(uid)
-  return meant !== undefined && keyOf(meant) === key
-})
+const fits = (history: History, { ending, said, sent }: Open, { at_ms, entity, event }: Line): boolean => {
+  if (said !== event.type) return false
+  if (event.type === "sync.wrote" || event.type === "sync.failed") return isToldOf(history, sent, ending, event, at_ms)
+  return event.type !== "podStatus.posted" || (ending.type === "request.answered"
+    && ending.uid === (event.mirror ?? entity) && ending.revision === event.revision)
+}
 
-const fits = (now: History["now"], open: Open, line: Line): boolean => {
-  if (open.said !== line.event.type) return false
-  const uid = uidOf(line)
-  const { event } = line
-  // A removal may be answered without the object, and nobody asks a deletion for its revision.
-  const isDeletion = event.type === "sync.wrote" && event.verb.startsWith("delete")
-  if (uid !== undefined && open.answered.uid !== uid && !(isDeletion && (open.answered.uid === undefined
-    || (open.request === `delete ${event.resource}` && hadTheName(now, uid, open.key))))) return false
-  return isDeletion || (event.type !== "podStatus.posted" && event.type !== "sync.wrote")
-    || open.answered.revision === event.revision
+/** A request has ended: what its component has to say of that is open. */
+const end = ({ marked, open, sent: all }: Asker, line: Line, ending: Ending): void => {
+  const sent = all.get(line.entity)
+  all.delete(line.entity)
+  if (sent === undefined) {
+    if (ending.type === "request.unreached") open.push({ line, ending, sent, request: "", said: "sync.failed" })
+    return
+  }
+  const [request, by] = [requestOf(sent), component(line.actor)]
+  const said = saidOfSuccess[by]?.(request)
+  if (failureOf(ending) !== undefined) {
+    if (said === "sync.wrote") open.push({ line, ending, sent, request, said: "sync.failed" })
+  } else if (said !== undefined) open.push({ line, ending, sent, request, said })
+  else if (by === "controller-manager" && request === "patch pods/status") {
+    marked.set(sent.key, (marked.get(sent.key) ?? 0) + 1)
+  }
+}
+
+/** The line says what was open; else why not. */
+const take = (history: History, { open }: Asker, line: Line): string | undefined => {
+  // What was never sent fits whatever is said to be unreachable, and need not be told.
+  let found = open.findIndex((one) => one.sent !== undefined && fits(history, one, line))
+  if (found < 0) found = open.findIndex((one) => fits(history, one, line))
+  if (found >= 0) return void open.splice(found, 1)
+  return `${line.actor} says ${line.event.type} of ${line.entity}, and no such request was answered in that instant`
+}
+
+/**
+ * The collector of pods and the eviction for taints have no syncs. Each marks a pod before it deletes it, unless it has
+ * ended; and it deletes by name, by a copy of any age (gc_controller.go, taint_eviction.go, v1.36).
+ */
+const isSwept = ({ now }: History, { marked }: Asker, key: string): boolean => {
+  const marks = marked.get(key) ?? 0
+  if (marks > 1) marked.set(key, marks - 1)
+  else marked.delete(key)
+  return marks > 0 || now.pods.history(key).some(({ object }) => object !== undefined && isOver(object))
 }
 
 /**
@@ -106,7 +121,8 @@ class Manifests {
 
 const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler", "processes"], always(
   "What a component says of an answer comes with that answer, and of every success it says so", [],
-  ({ now }) => {
+  (history) => {
+    const { now } = history
     const askers = new Map<string, Asker>()
     /** Static pods that were taken from the disk, or of which nothing is left; their mirrors may still be there. */
     const forgotten = new Set<string>()
@@ -119,6 +135,13 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
       return pod !== undefined && (now.pods.get(uid) === undefined
         || manifests.areNewerThan(pod, now.pods.first(uid)!.seq)
         || forgotten.has(pod.metadata.annotations?.[mirrorKey] ?? ""))
+    }
+    const mayGoUntold = (asker: Asker, { ending, line: { actor }, request, sent }: Open): boolean => {
+      // A Node's taints are none of a key, its range of addresses is.
+      if (sent === undefined || request === "patch nodes") return true
+      if (request === "delete pods") return isSwept(history, asker, sent.key)
+      if (request !== "patch pods/status" || ending.type !== "request.answered") return false
+      return isGone(ending.uid ?? "") || unwanted.get(actor, ending.uid ?? "") === true
     }
     return (line) => {
       const { actor, at_ms, entity, event } = line
@@ -139,11 +162,11 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
           return manifests.hear(line)
       }
       let asker = askers.get(actor)
-      if (asker === undefined) askers.set(actor, asker = { sent: new Map(), open: [], at_ms, isPaused: false })
+      if (asker === undefined) {
+        askers.set(actor, asker = { sent: new Map(), marked: new Map(), open: [], at_ms, isPaused: false })
+      }
       if (asker.at_ms !== at_ms) {
-        const silent = asker.open.find(({ answered, request }) => mustBeSaid(request)
-          && !(request === "patch pods/status"
-            && (isGone(answered.uid ?? "") || unwanted.get(actor, answered.uid ?? "") === true)))
+        const silent = asker.open.find((open) => !mayGoUntold(asker, open))
         asker.open = []
         asker.at_ms = at_ms
         if (silent !== undefined) {
@@ -157,21 +180,9 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
         asker.sent.set(entity, event)
         const going = event.verb === "delete" && event.resource === "pods" ? now.pods.named(event.key) : undefined
         if (going?.metadata.annotations?.[mirrorKey] !== undefined) unwanted.set(actor, going.metadata.uid, true)
-      } else if (event.type === "request.answered") {
-        const sent = asker.sent.get(entity)
-        asker.sent.delete(entity)
-        if (sent === undefined || event.reason !== undefined || event.code >= 300) return undefined
-        const request = requestOf(sent)
-        const said = saidOfSuccess[component(actor)]?.(request)
-        if (said !== undefined) asker.open.push({ line, answered: event, request, key: sent.key, said })
-      } else if (event.type === "request.outcomeUnknown") asker.sent.delete(entity)
-      else if (needsAnswer.has(event.type) && !isUntold(event)) {
-        const found = asker.open.findIndex((open) => fits(now, open, line))
-        if (found < 0) {
-          return `${actor} says ${event.type} of ${entity}, and no such request was answered in that instant`
-        }
-        asker.open.splice(found, 1)
-      }
+      } else if (event.type === "request.answered" || event.type === "request.outcomeUnknown"
+        || event.type === "request.unreached") end(asker, line, event)
+      else if (needsAnswer.has(event.type) && !isUntold(event)) return take(history, asker, line)
       return undefined
     }
   },
