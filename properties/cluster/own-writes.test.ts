@@ -142,3 +142,10 @@ describe("without users", () => {
       .toBeUndefined()
   })
 })
+
+it("who was chosen to be pushed out is written whatever its version by that scheduler alone", () => {
+  const chosen: Given = [0, "scheduler/0", { type: "preemption.began", victims: ["u"] }]
+  const by = (actor: string) => broken(conditional, [chosen, asked, sent(actor), answered(actor)])
+  expect(by("scheduler/0")).toBeUndefined()
+  expect(by("kubelet/n")).toContain("whatever version")
+})

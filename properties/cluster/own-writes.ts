@@ -171,15 +171,18 @@ const isRelease = (
 const isConditional = (history: History): (line: Line) => string | undefined => {
   const sent = new ByActor<Sent & { readonly seq: number }>()
   const told = new Set<string>()
-  const victims = new Set<string>()
+  /** By scheduler and uid. */
+  const victims = new ByActor<true>()
   const writers = new Writers(history)
   let areTold = false
   return (line) => {
     const { actor, at_ms, entity, event, seq } = line
     writers.hear(line)
-    if (event.type === "process.crashed" || event.type === "process.stopped") sent.forget(event.process)
-    else if (event.type === "write.requested") areTold = true
-    else if (event.type === "preemption.began") for (const uid of event.victims) victims.add(uid)
+    if (event.type === "process.crashed" || event.type === "process.stopped") {
+      sent.forget(event.process)
+      victims.forget(event.process)
+    } else if (event.type === "write.requested") areTold = true
+    else if (event.type === "preemption.began") for (const uid of event.victims) victims.set(actor, uid, true)
     else if (event.type === "write.done") told.add(`${event.uid} ${event.revision}`)
     else if (event.type === "request.sent") {
       const isMeant = event.resource === "pods" || (event.subresource === "status" && event.resource !== "nodes")
@@ -195,7 +198,7 @@ const isConditional = (history: History): (line: Line) => string | undefined => 
       return undefined
     }
     // Also another's answer: a write that changes nothing is answered with the revision that is there.
-    return told.has(`${event.uid} ${event.revision}`) || victims.has(event.uid ?? "") ||
+    return told.has(`${event.uid} ${event.revision}`) || victims.get(actor, event.uid ?? "") === true ||
       writers.isDoubtful(request, actor, event.uid ?? "", event.revision) ||
       isBinding(history, event.uid ?? "", event.revision) ||
       isRelease(history, request, event.uid ?? "", event.revision) ? undefined
