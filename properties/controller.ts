@@ -7,6 +7,7 @@ import { kinds, type Resource } from "#model/kinds.ts"
 import { saysSomethingNew } from "#properties/cluster/idle-writes.ts"
 import { asksAtOnce, expectsFirst } from "#properties/controller/at-once.ts"
 import { actsSoon, adoptsOrphans, comesToItsNumber, isTrueAtRest } from "#properties/controller/converge.ts"
+import { forgetsOnlyTheGone, heardByForgetting } from "#properties/controller/forgotten.ts"
 import { heardByLowered, lowersWhatFailed } from "#properties/controller/lowered.ts"
 import { neverOvershoots } from "#properties/controller/overshoot.ts"
 import {
@@ -16,7 +17,6 @@ import { keyIn, type Ruled } from "#properties/controller/ruled.ts"
 import { heardBySight, writesByItsSight } from "#properties/controller/sight.ts"
 import { failsForAReason, forgetsTheGone, looksForAReason, triesAgain } from "#properties/controller/syncs.ts"
 import { after, said } from "#properties/order.ts"
-import { anywhere } from "#properties/order/keys.ts"
 import { always, eventually, leadsTo, needing, type Property, sometimes } from "#properties/property.ts"
 import { heardByUnseen } from "#properties/controller/unseen.ts"
 import { heardByWaiting } from "#properties/controller/waiting.ts"
@@ -64,11 +64,8 @@ const owning = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>): Rea
     needing([of, owns, "times"],
       leadsTo(`${owned}s without a controller that ${name} selects are adopted`, [81], adoptsOrphans(ruled),
         [...changes, ...heardByWaiting])),
-    after({ name: `What is expected of ${name} is forgotten only when it is gone`, home: anywhere, stays: true,
-      first: said("object.deleted", ({ key, resource }) =>
-        resource === of ? `${ruled.queue}:${key.slice(`/registry/${of}/`.length)}` : undefined),
-      second: said("expectations.forgotten", (_, { entity }) =>
-        keyIn(ruled.queue, entity) === undefined ? undefined : entity) }),
+    always(`What is expected of ${name} is forgotten only when it is gone`, [], forgetsOnlyTheGone(ruled),
+      heardByForgetting(of)),
     always(`what ${name}'s controller expects is lowered by what failed and by what its informer shows`, [80],
       lowersWhatFailed(ruled), heardByLowered),
     leadsTo(`Who expects something of ${name} that is gone forgets it`, [], forgetsTheGone(ruled),
@@ -103,7 +100,7 @@ export const controllerPromises = <R extends Resource, W extends Resource>(
       `while nothing is wrong ${name} is as it should be within ten seconds`, [79], actsSoon(ruled), ["object."])),
     // Of others' controllers a take-over of the lease alone excuses.
     needing([of, owns, "leases", "times"], always(`${name} never creates more than it wants`, [80],
-      neverOvershoots(ruled), [...changes, "controllerManager.led", "sync.batchStarted", "sync.failed",
+      neverOvershoots(ruled), [...changes, "controllerManager.led", "sync.began", "sync.batchStarted", "sync.failed",
         "sync.wrote", "expectations.expired", "process.resumed", "reflector.listed", "reflector.reported", ...ends])),
     always(`${name} writes only what is lawful in what its informers showed`, [79, 80, 81], writesByItsSight(ruled),
       heardBySight),

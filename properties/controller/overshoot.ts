@@ -4,8 +4,8 @@
  * Legal exceptions, each until things have settled: another controller manager took over (its view may be behind,
  * and the old one's writes may still arrive); one that led was paused and goes on before it finds out that it does not
  * lead any more; a creation whose outcome was unknown (it is counted as failed and may exist), however late it arrives
- * (it may have lain before a member of etcd that was paused); as many as were under way when their process ended, which
- * a paused API server takes when it goes on; the expectations ran into their time-out; an orphan was
+ * (it may have lain before a member of etcd that was paused); as many as were under way for that very object when their
+ * process ended, which a paused API server takes when it goes on; the expectations ran out; an orphan was
  * adopted or came to life by other means; the number wanted was lowered while creations were under way, so the
  * most that was wanted lately counts, and what its controller is shown still, however old that is.
  */
@@ -44,22 +44,32 @@ class Wanted {
   }
 }
 
-/** Creations that nobody has heard of yet, by process and key; of those whose process has ended, by key alone. */
+/** Creations that nobody has heard of yet, by process and owner; of those whose process has ended, by owner alone. */
 class UnderWay {
+  /** By process and key: whom it looked at last. */
+  readonly #owners = new ByActor<string>()
   readonly #sent = new ByActor<number>()
   readonly #late = new Map<string, number>()
 
-  add(process: string, key: string, count: number): void {
-    this.#sent.set(process, key, (this.#sent.get(process, key) ?? 0) + count)
+  /** A line of a sync of that key. `isByUid`: what is made names its owner so, and not by the key. */
+  hear({ actor, event }: Line, key: string, isByUid: boolean): void {
+    if (event.type === "sync.began") this.#owners.set(actor, key, isByUid ? event.uid : key)
+    else if (event.type === "sync.batchStarted") this.#add(actor, key, event.size)
+    else if ("verb" in event && event.verb === "create") this.#add(actor, key, -1)
+  }
+  #add(process: string, key: string, count: number): void {
+    const owner = this.#owners.get(process, key) ?? key
+    this.#sent.set(process, owner, (this.#sent.get(process, owner) ?? 0) + count)
   }
   ended(process: string): void {
-    for (const [key, count] of this.#sent.of(process)) this.#late.set(key, (this.#late.get(key) ?? 0) + count)
+    for (const [owner, count] of this.#sent.of(process)) this.#late.set(owner, (this.#late.get(owner) ?? 0) + count)
     this.#sent.forget(process)
+    this.#owners.forget(process)
   }
   /** Was it one of these? */
-  takeLate(key: string): boolean {
-    const late = this.#late.get(key) ?? 0
-    if (late > 0) this.#late.set(key, late - 1)
+  takeLate(owner: string): boolean {
+    const late = this.#late.get(owner) ?? 0
+    if (late > 0) this.#late.set(owner, late - 1)
     return late > 0
   }
 }
@@ -103,14 +113,14 @@ export const neverOvershoots = <R extends Resource, W extends Resource>(ruled: R
         case "controllerManager.led":
           leading.add(actor)
           return undefined
+        case "sync.began":
         case "sync.batchStarted":
         case "sync.failed":
         case "sync.wrote":
         case "expectations.expired": {
           const key = keyIn(ruled.queue, entity)
           if (key === undefined) return undefined
-          if (event.type === "sync.batchStarted") underWay.add(actor, key, event.size)
-          else if (event.type !== "expectations.expired" && event.verb === "create") underWay.add(actor, key, -1)
+          underWay.hear(line, key, ruled.ownerOf === undefined)
           const isExcuse = event.type === "expectations.expired"
             || (event.type === "sync.failed" ? event.verb === "create" && event.reason === "unknown"
               : event.type === "sync.wrote" && event.verb === "patch")
@@ -139,7 +149,7 @@ export const neverOvershoots = <R extends Resource, W extends Resource>(ruled: R
       const key = object === undefined ? owner : keyOf(object)
       if (at_ms < (excusedUntil_ms.get(key) ?? 0)) return undefined
       const most = wanted.most(owner, at_ms)
-      if (active > most && (underWay.takeLate(key) || active <= mostShown(ruled, history, owner, shown))) {
+      if (active > most && (underWay.takeLate(owner) || active <= mostShown(ruled, history, owner, shown))) {
         return undefined
       }
       return active <= most ? kept : `${event.key} is number ${active} of ${key}, which wants ${most}`
