@@ -25,28 +25,39 @@ const mayRefuse = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean
 const mayForbid = ({ spec: { limits } }: LimitRange): boolean =>
   limits.some((item) => (["max", "min", "default", "maxLimitRequestRatio"] as const).some((bound) => bound in item))
 
-/** The namespaces that have or had a quota or a LimitRange, or lost an account, and since which line. */
+/**
+ * The namespaces that have or had a quota or a LimitRange, or lost an account, and between which lines. The next of
+ * that name begins anew, unless a fault has struck: back-offs are kept by name, and who is not shown that one has gone
+ * keeps its back-off for the next.
+ */
 export class Bounded implements Part {
-  readonly hears = ["object.created", "object.seen", "object.deleted"] as const
+  readonly hears = ["object.created", "object.seen", "object.deleted", "fault.injected"] as const
   readonly #moment: Moment
-  readonly #since = new Map<string, number>()
+  readonly #spans = new Map<string, Array<{ readonly since: number; until: number }>>()
+  #isUntouched = true
 
   constructor(moment: Moment) {
     this.#moment = moment
   }
 
   hear({ event, seq }: Line): void {
+    if (event.type === "fault.injected") this.#isUntouched = false
     if (!("object" in event)) return
+    if (event.type === "object.created" && event.resource === "namespaces" && this.#isUntouched) {
+      const last = this.#spans.get(event.object.metadata.name)?.at(-1)
+      if (last?.until === Infinity) last.until = seq
+    }
     const isBound = event.type === "object.deleted" ? event.resource === "serviceaccounts"
       : event.resource === "resourcequotas" || event.resource === "limitranges"
     if (!isBound) return
     const { namespace } = (event.object as ResourceQuota | LimitRange | ServiceAccount).metadata
-    if (!this.#since.has(namespace)) this.#since.set(namespace, seq)
+    const spans = this.#spans.get(namespace) ?? []
+    if (spans.at(-1)?.until !== Infinity) this.#spans.set(namespace, [...spans, { since: seq, until: Infinity }])
   }
 
   has(namespace: string | undefined): boolean {
-    const since = namespace === undefined ? undefined : this.#since.get(namespace)
-    return since !== undefined && since <= this.#moment.seq
+    const { seq } = this.#moment
+    return this.#spans.get(namespace ?? "")?.some(({ since, until }) => since <= seq && seq < until) === true
   }
 }
 

@@ -1,0 +1,27 @@
+/** Where a controller may have been refused, and has its back-off before it. */
+import { expect, it } from "vitest"
+import { refusals } from "#properties/controller/refused.ts"
+import { Commits, type Given, lined } from "#properties/hand-made.ts"
+import { History } from "#properties/history.ts"
+
+const thing = (kind: string, uid: string, metadata: object = {}) =>
+  ({ kind, metadata: { name: "shop", uid, ...metadata }, spec: {}, status: {} })
+const takesLonger = (given: ReadonlyArray<Given>): boolean => {
+  const history = new History()
+  const { longer_ms } = refusals(history)
+  for (const line of lined(given)) history.hear(line)
+  return longer_ms({ metadata: { namespace: "shop" } }) > 0
+}
+
+it("a quota that went with its namespace excuses nobody in the next of that name, unless a fault has struck", () => {
+  const commits = new Commits()
+  const quota = thing("ResourceQuota", "q", { namespace: "shop" })
+  const first = [commits.put(0, "namespaces", thing("Namespace", "n")), commits.put(0, "resourcequotas", quota),
+    commits.drop(1, "resourcequotas", quota)]
+  const next = [commits.drop(1, "namespaces", thing("Namespace", "n")),
+    commits.put(2, "namespaces", thing("Namespace", "m"))]
+  const fault: Given = [1, "world", { type: "fault.injected", fault: { type: "watch.hold", id: 1 } }]
+  expect(takesLonger(first)).toBe(true)
+  expect(takesLonger([...first, ...next])).toBe(false)
+  expect(takesLonger([...first, fault, ...next])).toBe(true)
+})
