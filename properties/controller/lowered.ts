@@ -4,7 +4,8 @@
  * Legal exceptions: what a terminating namespace does not take counts as made, and nothing shows it: the set goes with
  * it. What somebody else had deleted before it was expected to go may have been shown going already. And who adopts
  * a pod, deletes it and is then told only that it is gone was never shown whose it was.
- * Source: pkg/controller/replicaset/replica_set.go manageReplicas, addPod, updatePod, deletePod, v1.36.
+ * Source: pkg/controller/replicaset/replica_set.go manageReplicas, addPod, updatePod, deletePod, v1.36; the Job
+ * controller has the same.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
@@ -27,15 +28,17 @@ interface Expected {
   due_ms: number
 }
 
+type Expecting<R extends Resource, W extends Resource> = Pick<Ruled<R, W>, "of" | "owns" | "queue">
+
 class Lowered<R extends Resource, W extends Resource> {
-  readonly #ruled: Ruled<R, W>
+  readonly #ruled: Expecting<R, W>
   readonly #history: History
   readonly #open = new ByActor<Expected>()
   readonly #uids = new ByActor<string>()
   /** By actor: the revision up to which its informer had shown them. */
   readonly #shownTo = new Map<string, number>()
 
-  constructor(ruled: Ruled<R, W>, history: History) {
+  constructor(ruled: Expecting<R, W>, history: History) {
     this.#ruled = ruled
     this.#history = history
   }
@@ -143,7 +146,7 @@ export const heardByLowered = ["sync.began", "sync.wrote", "sync.failed", "sync.
   "reflector.listed", "reflector.reported", "process.crashed", "process.stopped", "process.paused"]
 
 /** "what … expects is lowered by what failed and by what its informer shows". */
-export const lowersWhatFailed = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>) =>
+export const lowersWhatFailed = <R extends Resource, W extends Resource>(ruled: Expecting<R, W>) =>
   (history: History): ((line: Line) => string | undefined) => {
     const lowered = new Lowered(ruled, history)
     return (line) => lowered.line(line)

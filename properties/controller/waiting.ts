@@ -1,5 +1,6 @@
 /** controller/waiting: keys for which a controller does nothing until its informers show what it wrote. */
 import type { Line } from "#model/events.ts"
+import { clockGrain_ms } from "#model/limits/client.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { backoff_ms } from "#model/work-queue.ts"
 import { ByActor } from "#properties/by-actor.ts"
@@ -13,9 +14,13 @@ export const heardByWaiting = ["expectations.", "sync.began", "sync.stale", "syn
 const sawOldCopies = ({ event }: Line): boolean => event.type === "sync.stale"
   || (event.type === "sync.failed" && event.verb === "patch" && event.reason === "Conflict")
 
+/** Its timer and the lines may read the clock a grain apart. */
+const givenUp_ms = expectationsTimeout_ms + clockGrain_ms
+
 export class Waiting {
   readonly #queue: string
-  readonly #keys = new ByActor<true>()
+  /** Since when, by its own clock. That it gives a wait up it says only when it next expects something. */
+  readonly #keys = new ByActor<{ readonly since_ms: number; isGivenUp: boolean }>()
   /**
    * After a look at old copies it is tried again with a back-off, which nothing that is shown cuts short. Until a sync
    * succeeds those looks count: whatever else fails next waits as long.
@@ -29,7 +34,7 @@ export class Waiting {
   }
 
   line(line: Line): void {
-    const { actor, entity, event } = line
+    const { actor, clock_ms, entity, event } = line
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       this.#keys.forget(event.process)
       this.#stale.forget(event.process)
@@ -42,19 +47,23 @@ export class Waiting {
       if (this.#stale.get(actor, key) === undefined) return
       this.#stale.set(actor, key, backoff_ms(this.#queue, event.failures))
     } else if (event.type === "sync.began") {
-      if (this.#keys.get(actor, key) === true) this.#looked.add(key)
+      const wait = this.#keys.get(actor, key)
+      if (wait !== undefined && clock_ms - wait.since_ms > givenUp_ms) wait.isGivenUp = true
+      if (wait?.isGivenUp === false) this.#looked.add(key)
       else this.#looked.delete(key)
-    } else if (event.type === "expectations.set") this.#keys.set(actor, key, true)
+    } else if (event.type === "expectations.set") this.#keys.set(actor, key, { since_ms: clock_ms, isGivenUp: false })
     else if (event.type.startsWith("expectations.")) this.#keys.take(actor, key)
   }
 
   /** How much longer it may take: what came and went while an informer had to list anew is never shown. */
   longer_ms(key: string): number {
-    return Math.max(this.isWaiting(key) ? expectationsTimeout_ms : 0, this.backOff_ms(key))
+    // Who has given it up has lost that time all the same.
+    for (const [, name] of this.#keys) if (name === key) return Math.max(expectationsTimeout_ms, this.backOff_ms(key))
+    return this.backOff_ms(key)
   }
-  /** It has not been shown yet what it did. */
+  /** It has not been shown yet what it did, and has not looked since its time for that was up. */
   isWaiting(key: string): boolean {
-    for (const [, name] of this.#keys) if (name === key) return true
+    for (const [, name, { isGivenUp }] of this.#keys) if (name === key && !isGivenUp) return true
     return false
   }
   /** How much longer it takes until somebody looks at it, whatever he waits for. */

@@ -17,6 +17,7 @@ import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import { madeForTheLiving } from "#properties/controller/dependents.ts"
+import { heardByLowered, lowersWhatFailed } from "#properties/controller/lowered.ts"
 import { Eyes, lag_ms, lately, revisionsLately } from "#properties/controller/recent.ts"
 import { refusals } from "#properties/controller/refused.ts"
 import { heardByWaiting } from "#properties/controller/waiting.ts"
@@ -334,6 +335,8 @@ export const properties: ReadonlyArray<Property> = [
     ["pods.created", "jobs.", "sync.wrote"])),
   always("a Job makes and gives up as many pods as it must by what its informers showed, and says what they showed", [],
     plansByItsSight, heardByPlans),
+  always("what a Job's controller expects is lowered by what failed and by what its informer shows", [80],
+    lowersWhatFailed({ of: "jobs", owns: "pods", queue: "job" }), heardByLowered),
   always("a Job's status is written only when it has something to say", [], saysNews, ["sync.wrote", "sync.failed"]),
   always("a Job that somebody else manages is left to him", [], leavesToOthers, ["sync.began"]),
   always("a Job that has too many pods gives up who is the least far", [], givesUpTheLeast, ["sync.planned"]),

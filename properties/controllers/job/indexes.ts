@@ -9,6 +9,7 @@
 import { isGoing } from "#model/api-server/life.ts"
 import { isIndexed } from "#model/controllers/job/laws.ts"
 import type { Line } from "#model/events.ts"
+import { keyOf } from "#model/kinds.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Job } from "#model/objects/job.ts"
@@ -139,16 +140,17 @@ const hasSucceeded = ({ status }: Pod): boolean => status.phase === "Succeeded"
 /** "… once at a time". */
 export const makesEachOnce = (history: History) => {
   const eyes = history.part(Eyes)
-  let unansweredAt_ms = -Infinity
+  /** By key: when one of its pods could last not be made, or nobody knew. */
+  const failedAt_ms = new Map<string, number>()
   return (line: Line): Said => {
-    const { at_ms, event } = line
+    const { at_ms, entity, event } = line
     if (event.type === "sync.failed") {
-      if (event.verb === "create" && event.resource === "pods") unansweredAt_ms = at_ms
+      if (event.verb === "create" && event.resource === "pods") failedAt_ms.set(entity, at_ms)
       return undefined
     }
     const change = committed(line, "pods")
     const job = change?.type === "object.created" ? jobOf(history, change.object) : undefined
-    if (job === undefined || !isIndexed(job) || at_ms - unansweredAt_ms < lag_ms
+    if (job === undefined || !isIndexed(job) || at_ms - (failedAt_ms.get(`job:${keyOf(job)}`) ?? -Infinity) < lag_ms
       || !eyes.areClear(line, job.metadata.uid)) return undefined
     const pod = change!.object
     const index = indexOf(pod)!

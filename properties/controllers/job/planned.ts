@@ -116,6 +116,8 @@ interface Open {
 export const heardByPlans = ["sync.", "expectations.", "reflector.listed", "reflector.reported", "process.crashed",
   "process.stopped"]
 
+type Stale = Extract<Line["event"], { readonly type: "sync.stale" }>
+
 /** What controllers have before their eyes, and what they are doing about it. */
 class Looks {
   readonly #history: History
@@ -126,6 +128,8 @@ class Looks {
   readonly #remembered = new Remembered()
   /** By key: the generation for which pods were missing when its back-off was not over. */
   readonly #waiting = new ByActor<number>()
+  /** By resource and key: the newest revision that it was answered with. */
+  readonly #wrote = new ByActor<number>()
 
   constructor(history: History) {
     this.#history = history
@@ -136,7 +140,9 @@ class Looks {
     const { actor, clock_ms, entity, event } = line
     this.#remembered.line(line)
     if (event.type === "process.crashed" || event.type === "process.stopped") {
-      for (const all of [this.#shown, this.#syncs, this.#expecting, this.#waiting]) all.forget(event.process)
+      for (const all of [this.#shown, this.#syncs, this.#expecting, this.#waiting, this.#wrote]) {
+        all.forget(event.process)
+      }
     } else if (event.type === "reflector.listed" || event.type === "reflector.reported") {
       if (entity === "jobs" || entity === "pods") this.#shown.set(actor, entity, event.resourceVersion)
     }
@@ -144,9 +150,18 @@ class Looks {
     if (event.type === "sync.began") this.#began(line, event.uid)
     else if (event.type === "sync.ended") this.#syncs.take(actor, entity)
     else if (event.type === "sync.stale" || event.type === "sync.failed") this.#waiting.take(actor, entity)
-    else if (event.type === "expectations.set") this.#expecting.set(actor, entity, clock_ms)
+    else if (event.type === "sync.wrote") {
+      const name = `${event.resource} ${entity}`
+      this.#wrote.set(actor, name, Math.max(this.#wrote.get(actor, name) ?? 0, event.revision ?? 0))
+    } else if (event.type === "expectations.set") this.#expecting.set(actor, entity, clock_ms)
     else if (event.type.startsWith("expectations.")) this.#expecting.take(actor, entity)
     return this.#syncs.get(actor, entity)
+  }
+  /** What is wrong about a look that it puts off. That its informer is behind what it names its chart asks. */
+  putOff({ actor, entity }: Line, { resource, shown, wrote }: Stale): string | undefined {
+    const [last = 0, now] = [this.#wrote.get(actor, `${resource} ${entity}`), this.#shown.get(actor, resource)]
+    return wrote <= last && shown === now ? undefined
+      : `${entity} is put off until ${resource} come from ${shown} to ${wrote}; it wrote at ${last}, and sees ${now}`
   }
   #began(line: Line, uid: string): void {
     const { actor, entity } = line
@@ -183,8 +198,9 @@ export const plansByItsSight = (history: History) => {
   const looks = new Looks(history)
   return (line: Line): Said => {
     const open = looks.hear(line)
-    if (open === undefined) return undefined
     const { entity, event } = line
+    if (event.type === "sync.stale" && keyIn("job", entity) !== undefined) return looks.putOff(line, event)
+    if (open === undefined) return undefined
     if (event.type === "sync.failed") open.hasFailed = true
     let wrong: string | undefined
     if (event.type === "sync.planned") {
@@ -196,6 +212,9 @@ export const plansByItsSight = (history: History) => {
       wrong = wrongPlan(open.sight, event, when)
     } else if (event.type === "sync.wrote") {
       if (event.resource === "pods" && event.verb === "create") open.made++
+      if (event.verb === "delete" && !open.deletes.includes(event.uid)) {
+        return `${entity} deletes ${event.uid}, whom it has not planned to give up`
+      }
       // It took somebody in, or let go of one.
       if (!open.isPlanned) looks.end(line)
       if (event.resource !== "jobs" || event.subresource !== "status") return undefined

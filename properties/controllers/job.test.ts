@@ -1,0 +1,79 @@
+/** Where what a Job's controller says of itself ends to excuse it. */
+import { describe, expect, it } from "vitest"
+import { expectationsTimeout_ms } from "#model/limits/controller.ts"
+import { properties } from "#properties/controllers/job.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+
+const actor = "controller-manager/0"
+const says = (at_ms: number, event: object, entity = "job:default/work"): Given => [at_ms, actor, event, entity]
+const jobOf = (spec: object = {}, status: object = {}) => ({ kind: "Job",
+  metadata: { name: "work", namespace: "default", uid: "j" },
+  spec: { backoffLimit: 0, template: {}, ...spec }, status })
+const ownerReferences = [{ kind: "Job", name: "work", uid: "j", controller: true }]
+const looks = (at_ms: number): Given => says(at_ms, { type: "sync.began", uid: "j" })
+const expects = [looks(1), says(1, { type: "expectations.set", creates: 1, deletes: 0 })]
+const made = says(2, { type: "sync.wrote", verb: "create", resource: "pods", uid: "u", revision: 3 })
+const shown = (at_ms: number, resourceVersion: number): Given =>
+  [at_ms, actor, { type: "reflector.reported", resource: "pods", resourceVersion }, "pods"]
+
+describe("a Job's wait", () => {
+  it("ends when its informer shows what it made", () => {
+    const promise = named(properties,
+      "what a Job's controller expects is lowered by what failed and by what its informer shows")
+    const commits = new Commits()
+    const lines = [commits.put(0, "jobs", jobOf()), ...expects,
+      commits.put(2, "pods", podOf("work-1", "u", {}, {}, { ownerReferences })), made,
+      says(3, { type: "sync.ended", outcome: "done" })]
+    expect(broken(promise, [...lines, says(9, { type: "expectations.met" }), shown(9, 3), shown(20, 3)]))
+      .toBeUndefined()
+    expect(broken(promise, [...lines, shown(9, 3), shown(20, 3)])).toContain("still waits")
+  })
+  it("puts no decision off once its time is up", () => {
+    const promise = named(properties, "a Job that counts what decides it is decided by the same write")
+    const countsAt = (at_ms: number) => {
+      const commits = new Commits()
+      return broken(promise, [commits.put(0, "jobs", jobOf()), ...expects, looks(at_ms),
+        commits.put(at_ms, "jobs", jobOf({}, { failed: 1 }))])
+    }
+    expect(countsAt(expectationsTimeout_ms)).toBeUndefined()
+    expect(countsAt(expectationsTimeout_ms + 1_000)).toContain("has failed for good, and goes on")
+  })
+})
+
+it("a look at a Job is put off only for what was written and is not shown", () => {
+  const promise = named(properties,
+    "a Job makes and gives up as many pods as it must by what its informers showed, and says what they showed")
+  const putOff = (wrote: number, seen: number) =>
+    broken(promise, [made, shown(3, seen), says(3, { type: "sync.stale", resource: "pods", wrote, shown: 2 })])
+  expect(putOff(3, 2)).toBeUndefined()
+  expect(putOff(4, 2)).toContain("is put off")
+  expect(putOff(3, 3)).toContain("is put off")
+})
+
+it("a Job deletes only whom it planned to", () => {
+  const promise = named(properties,
+    "a Job makes and gives up as many pods as it must by what its informers showed, and says what they showed")
+  const deletes = (uid: string) => {
+    const commits = new Commits()
+    return broken(promise, [commits.put(0, "jobs", jobOf({ parallelism: 1, completions: 2 })),
+      ...["u", "v"].map((one) => commits.put(0, "pods", podOf(one, one, {}, {}, { ownerReferences }))),
+      [1, actor, { type: "reflector.reported", resource: "jobs", resourceVersion: 4 }, "jobs"], shown(1, 4), looks(1),
+      says(1, { type: "sync.planned", creates: 0, deletes: ["u"], reports: true, acts: true }),
+      says(2, { type: "sync.wrote", verb: "delete", resource: "pods", uid })])
+  }
+  expect(deletes("u")).toBeUndefined()
+  expect(deletes("v")).toContain("has not planned")
+})
+
+it("a creation that failed excuses twins of that Job only", () => {
+  const promise = named(properties, "an index of a Job has one pod at a time, which knows how often it has failed")
+  const twinsAfter = (entity: string) => {
+    const commits = new Commits()
+    const annotations = { "batch.kubernetes.io/job-completion-index": "0" }
+    return broken(promise, [commits.put(0, "jobs", jobOf({ completionMode: "Indexed", completions: 2 })),
+      says(1, { type: "sync.failed", verb: "create", resource: "pods", reason: "unknown" }, entity),
+      ...["u", "v"].map((uid) => commits.put(2, "pods", podOf(uid, uid, {}, {}, { annotations, ownerReferences })))])
+  }
+  expect(twinsAfter("job:default/work")).toBeUndefined()
+  expect(twinsAfter("replicaset:default/web")).toContain("is made for index 0, which u has")
+})
