@@ -213,9 +213,15 @@ export class Eyes implements Part {
 
   /** What the owner and its own have been for a while is known, and nobody else has led meanwhile. */
   areClear(line: Line, owner: string, within_ms = lag_ms): boolean {
+    return this.areClearWithoutLook(line, owner, within_ms)
+      && !this.#copies.wereOld(owner, line.at_ms, this.#moment.seq)
+  }
+
+  /** The same of a write that follows from no controller's look, however long ago the last one was. */
+  areClearWithoutLook(line: Line, owner: string, within_ms = lag_ms): boolean {
     const { at_ms } = line
     return at_ms - this.askedAt_ms(line) <= lag_ms && at_ms - (this.#sights.get(owner) ?? -Infinity) >= within_ms
-      && !this.#copies.wereOld(owner, at_ms, this.#moment.seq) && this.areOpen(at_ms)
+      && this.areOpen(at_ms)
   }
 
   /** No informer has been cut off lately, and nobody else has led. Of who acts by timers, not by looks, that is all. */

@@ -63,7 +63,9 @@ const evictsWithAPermit = (history: History) => {
     const budgets = history.now.poddisruptionbudgets.by("namespace", namespace)
       .filter((budget) => covers(budget, change.previous))
     const [budget] = budgets
-    if (budget === undefined || budgets.length > 1 || !eyes.areClear(line, budget.metadata.uid)) return undefined
+    if (budget === undefined || budgets.length > 1) return undefined
+    // The API server takes the permit, by what it reads from etcd.
+    if (!eyes.areClearWithoutLook(line, budget.metadata.uid)) return undefined
     const { poddisruptionbudgets } = history.now
     const since_ms = poddisruptionbudgets.first(budget.metadata.uid)?.at_ms ?? line.at_ms
     const long_ms = within_ms(`${namespace}/${name}`, line.at_ms)

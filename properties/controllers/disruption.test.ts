@@ -1,0 +1,21 @@
+/** Evictions under a budget, on lines made by hand. */
+import { expect, it } from "vitest"
+import { properties } from "#properties/controllers/disruption.ts"
+import { broken, Commits, named, podOf } from "#properties/hand-made.ts"
+
+it("an eviction needs a permit, however long ago the budget's controller looked", () => {
+  const promise = named(properties, "who is ready and evicted under a budget has taken a permit of it")
+  const budgetOf = (status: object) => ({ kind: "PodDisruptionBudget",
+    metadata: { name: "web", namespace: "default", uid: "b" }, spec: { selector: {} }, status })
+  const pod = (...more: ReadonlyArray<object>) =>
+    podOf("web", "u", {}, { phase: "Running", conditions: [{ type: "Ready", status: "True" }, ...more] })
+  const evicted = (status: object) => {
+    const commits = new Commits()
+    return broken(promise, [commits.put(0, "poddisruptionbudgets", budgetOf({})), commits.put(0, "pods", pod()),
+      [1, "controller-manager/0", { type: "sync.began", uid: "b" }, "disruption:default/web"],
+      commits.put(60_000, "poddisruptionbudgets", budgetOf(status)),
+      commits.put(60_000, "pods", pod({ type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI" }))])
+  }
+  expect(evicted({ disruptedPods: { web: "1970-01-01T00:01:00Z" } })).toBeUndefined()
+  expect(evicted({})).toContain("gave no permit")
+})
