@@ -12,32 +12,38 @@ import type { Part } from "#properties/history.ts"
 const controllers = "kube-controller-manager"
 
 export class ScaledBy implements Part {
-  readonly hears = ["write.requested"] as const
+  readonly hears = ["write.requested", "object.created"] as const
   readonly #moment: Moment
   #heardSince = Infinity
-  /** By key: the line at which somebody else wrote it first. */
-  readonly #others = new Map<string, number>()
+  /** By key: the lines at which somebody else asked to write it. A name comes again with its template. */
+  readonly #others = new Map<string, Array<number>>()
+  /** By uid: the line at which it was made. */
+  readonly #made = new Map<string, number>()
 
   constructor(moment: Moment) {
     this.#moment = moment
   }
 
-  hear({ event, seq }: Line): void {
+  hear({ entity, event, seq }: Line): void {
+    if (event.type === "object.created") return void (event.resource === "replicasets" && this.#made.set(entity, seq))
     this.#heardSince = Math.min(this.#heardSince, seq)
     if (event.type !== "write.requested" || event.resource !== "replicasets" || event.agent === controllers) return
-    if (!this.#others.has(event.key)) this.#others.set(event.key, seq)
+    this.#others.set(event.key, [...this.#others.get(event.key) ?? [], seq])
   }
 
   controllers(set: ReplicaSet): boolean {
-    const { managedFields, name, namespace } = set.metadata
+    const { deletionTimestamp, managedFields, name, namespace, uid } = set.metadata
     if (managedFields !== undefined) {
       const owners = managedFields.filter(({ fieldsV1 }) =>
         (fieldsV1 as Readonly<Record<string, object>> | undefined)?.["f:spec"]?.hasOwnProperty("f:replicas") === true)
       return owners.length > 0 && owners.every(({ manager }) => manager === controllers)
     }
     const { seq } = this.#moment
+    // A write names its version; but a deletion that was asked for before it was made may have met it.
+    const since = deletionTimestamp === undefined ? this.#made.get(uid) ?? -1 : -1
+    const others = this.#others.get(`/registry/replicasets/${namespace}/${name}`) ?? []
     // Who adopts a set says its own size on it when it scales it.
     return this.#heardSince <= seq && noteOf(set, "desired-replicas") !== undefined
-      && (this.#others.get(`/registry/replicasets/${namespace}/${name}`) ?? Infinity) > seq
+      && !others.some((one) => since < one && one <= seq)
   }
 }

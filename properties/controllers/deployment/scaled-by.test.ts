@@ -1,0 +1,25 @@
+/** Whether only the controllers have scaled a set. */
+import { expect, it } from "vitest"
+import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
+import { Commits, type Given, lined } from "#properties/hand-made.ts"
+import { History } from "#properties/history.ts"
+
+const setOf = (uid: string) => ({ kind: "ReplicaSet", spec: {}, status: {}, metadata: { name: "web",
+  namespace: "default", uid, annotations: { "deployment.kubernetes.io/desired-replicas": "1" } } })
+const byUser: Given = [1, "api-server/0", { type: "write.requested", agent: "kubectl", verb: "update",
+  resource: "replicasets", key: "/registry/replicasets/default/web", expected: 2, uid: "" }]
+const isTheirs = (uid: string, given: ReadonlyArray<Given>): boolean => {
+  const history = new History()
+  const scaledBy = history.part(ScaledBy)
+  for (const line of lined(given)) history.hear(line)
+  return scaledBy.controllers(setOf(uid) as never)
+}
+
+it("what a user wrote to a set says nothing of the next of its name", () => {
+  const commits = new Commits()
+  const first = [commits.put(0, "replicasets", setOf("s")), byUser]
+  const next = [...first, commits.drop(1, "replicasets", setOf("s")), commits.put(1, "replicasets", setOf("t"))]
+  expect(isTheirs("s", first)).toBe(false)
+  expect(isTheirs("t", next)).toBe(true)
+  expect(isTheirs("t", [...next, byUser])).toBe(false)
+})
