@@ -36,3 +36,16 @@ it("an owner is unblocked by who wrote that, not by the collector that lets the 
   expect(broken(keeps, patches(false))).toContain("lets the owners of web go before it")
   expect(broken(keeps, patches(true))).toBeUndefined()
 })
+
+it("who gives a release up at a conflict has done so for the conflict, whatever it says", () => {
+  const promise = named(properties, "the release of an owner that others write to is tried again, three times at least")
+  const actor = "controller-manager/0"
+  const givesUpAt = (at_ms: number) => broken(promise, [new Commits().put(0, "pods", podOf("web", "u")),
+    [1, actor, { type: "garbageRelease.began", dependents: 0 }, "u"],
+    [1, actor, { type: "request.sent", verb: "patch", resource: "pods", key: "default/web" }, "1.1"],
+    [2, actor, { type: "sync.failed", verb: "patch", resource: "pods", uid: "u", reason: "Conflict" },
+      "garbage_collector_attempt_to_delete:u"],
+    [at_ms, actor, { type: "garbageRelease.failed", reason: "unreachable" }, "u"]])
+  expect(givesUpAt(2)).toContain("after 1 conflicts")
+  expect(givesUpAt(50)).toBeUndefined()
+})

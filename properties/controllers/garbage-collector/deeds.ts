@@ -185,23 +185,28 @@ export const heardByLettingGo = ["run.started", "object.", "sync.began", "sync.w
  * Source: pkg/controller/garbagecollector/operations.go removeFinalizer; client-go util/retry DefaultBackoff, v1.36.
  */
 export const triesAgain = (history: History): (line: Line) => Said => {
-  const releases = new ByActor<{ readonly key: string; tries: number }>()
-  return ({ actor, entity, event }) => {
+  const releases = new ByActor<{ readonly key: string; tries: number; refusedAt_ms?: number }>()
+  return ({ actor, at_ms, entity, event }) => {
     if (event.type === "process.crashed" || event.type === "process.stopped") releases.forget(event.process)
     else if (event.type === "garbageRelease.began") {
       const owner = find(history, entity)
       if (owner !== undefined) releases.set(actor, entity, { key: keyOf(owner), tries: 0 })
     } else if (event.type === "request.sent" && event.verb === "patch") {
       for (const [, release] of releases.of(actor)) if (release.key === event.key) release.tries++
+    } else if (event.type === "sync.failed" && event.reason === "Conflict") {
+      const release = releases.get(actor, keyIn(deletions, entity) ?? "")
+      if (release !== undefined) release.refusedAt_ms = at_ms
     } else if (event.type === "garbageRelease.ended") {
       const release = releases.take(actor, entity)
       return release !== undefined && release.tries > 1 ? kept : undefined
     } else if (event.type === "garbageRelease.failed") {
       const release = releases.take(actor, entity)
-      if (event.reason !== "Conflict" || release === undefined || release.tries >= releaseTries_max) return undefined
+      // Whatever it calls it: who tries again waits first, and what it reads may fail only then.
+      const isForConflict = event.reason === "Conflict" || release?.refusedAt_ms === at_ms
+      if (!isForConflict || release === undefined || release.tries >= releaseTries_max) return undefined
       return `${actor} gives ${release.key} up after ${release.tries} conflicts`
     }
     return undefined
   }
 }
-export const heardByTrying = ["garbageRelease.", "request.sent", ...ends]
+export const heardByTrying = ["garbageRelease.", "request.sent", "sync.failed", ...ends]
