@@ -48,6 +48,17 @@ describe("the collector", () => {
     for (const why of [takenAfter(105_000, 120_000), takenAfter(105_000, 280_000), takenAfter(0, 160_000),
       takenAfter(105_000, 160_000, "pods")]) expect(why).toContain("went 1000 ms ago")
   })
+  it("waits for a node that it knew before its watch stood still, however long that lasts", () => {
+    const takenAfter = (made_ms: number) => {
+      const commits = new Commits()
+      return broken(forces, [
+        commits.put(made_ms, "nodes", nodeOf("n")), commits.put(made_ms, "pods", podOf("web", "u", bound)),
+        hold(100_000, "fault.injected", "nodes"), commits.drop(600_000, "nodes", nodeOf("n")), deletes(601_000)
+      ].toSorted(([a], [b]) => a - b))
+    }
+    expect(takenAfter(105_000)).toBeUndefined()
+    expect(takenAfter(0)).toContain("went 1000 ms ago")
+  })
   it("takes a pod without a node only while it is being deleted", () => {
     const commits = new Commits()
     const pod = commits.put(0, "pods", podOf("web", "u"))

@@ -112,21 +112,10 @@ class Held {
       this.#holds.set(id, { ...event.fault, from_ms: at_ms, until_ms: Infinity })
     }
   }
-  #of(held: "nodes" | "pods") {
-    return [...this.#holds.values()].filter(({ resource = held }) => resource === held)
-  }
-  /**
-   * It misses each node that has come since: only its live GET finds them. For as long as the quarantine takes; who
-   * was found then goes a moment later.
-   */
-  hidesNodesAt(at_ms: number): boolean {
-    return this.#of("nodes").some(({ from_ms, until_ms }) =>
-      at_ms - from_ms >= absence_ms_min && at_ms <= until_ms + lag_ms)
-  }
   /** Until when a change of that time may be kept from it: a pod that went is chosen in each round anew. */
   hidesUntil(held: "nodes" | "pods", changed_ms: number): number {
-    return this.#of(held).reduce((hidden_ms, { from_ms, until_ms }) =>
-      from_ms <= hidden_ms + lag_ms ? Math.max(hidden_ms, until_ms) : hidden_ms, changed_ms)
+    return [...this.#holds.values()].reduce((hidden_ms, { from_ms, resource = held, until_ms }) =>
+      resource === held && from_ms <= hidden_ms + lag_ms ? Math.max(hidden_ms, until_ms) : hidden_ms, changed_ms)
   }
 }
 
@@ -158,11 +147,14 @@ export class Collectable {
     }
     const life = this.#lastLife(nodeName)
     if (life === undefined || at_ms - life.gone_ms >= absence_ms_min) return undefined
-    return this.#held.hidesNodesAt(at_ms) || this.#wasMissedLately(life.made_ms, at_ms) ? undefined
+    return this.#wasMissedLately(life.made_ms, at_ms) ? undefined
       : `its node ${nodeName} went ${Math.round(at_ms - life.gone_ms)} ms ago`
   }
 
-  /** A quarantine may end now that began while a held watch kept the node's coming from the collector. */
+  /**
+   * A quarantine may end now that began while a held watch kept the node's coming from the collector: only its live GET
+   * finds such a node, and one that went a moment before that takes its pods along.
+   */
   #wasMissedLately(made_ms: number, at_ms: number): boolean {
     const shown_ms = this.#held.hidesUntil("nodes", made_ms)
     return shown_ms > made_ms && at_ms - made_ms >= absence_ms_min &&
