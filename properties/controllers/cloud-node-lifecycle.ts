@@ -1,8 +1,8 @@
 /**
  * What the cloud-node-lifecycle controller promises: the Node of a machine that is no more goes, and no other does.
  *
- * Legal exceptions of 78: it may see an older state of the Node, which was not ready. What the cloud says is never
- * older than some seconds, and machines do not come back.
+ * Legal exceptions of 78: it may see an older state of the Node, which was not ready, until nothing has been wrong
+ * for long. What the cloud says is never older than some seconds, and machines do not come back.
  */
 import type { Line } from "#model/events.ts"
 import * as limits from "#model/limits/cloud-provider.ts"
@@ -11,6 +11,7 @@ import { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms, requestTimeout_ms } fr
 import type { Node } from "#model/objects/node.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { converge_ms } from "#properties/controller/converge.ts"
+import { notBygone } from "#properties/controllers/node-lifecycle/bygones.ts"
 import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
@@ -21,14 +22,14 @@ const prefix = "/registry/nodes/"
 
 const takesOnlyTheGone = (history: History) => {
   const machines = history.part(CloudMachines)
-  return ({ event }: Line): string | number | undefined => {
+  return ({ at_ms, event }: Line): string | number | undefined => {
     if (event.type !== "write.requested" || event.agent !== "cloud-controller-manager") return undefined
     if (event.verb !== "delete" || !event.key.startsWith(prefix)) return undefined
     const name = event.key.slice(prefix.length)
     if (machines.get(name)?.isThere === true) return `${name} is deleted, whose machine the cloud has`
-    const wasUnready = history.now.nodes.history(name).some(({ object }) =>
+    const wasUnready = notBygone(history, history.now.nodes.history(name), at_ms).some(({ object }) =>
       object !== undefined && readyOf(object) !== "True")
-    return wasUnready ? kept : `${name} is deleted, which was always ready`
+    return wasUnready ? kept : `${name} is deleted, which has been ready for long`
   }
 }
 

@@ -2,12 +2,14 @@
  * What the cloud-node controller promises: a machine's Node takes no pods before it is known what the cloud says of it,
  * and then it does.
  *
- * Legal exceptions: a pod that tolerates the taint, or that names its node, or that a user bound to it; and whoever
- * still saw an earlier Node of that name, which was initialised.
+ * Legal exceptions: a pod that tolerates the taint, or that names its node, or that a user's binding brings
+ * there; and whoever may still have seen an earlier Node of that name, which was initialised.
  */
 import { isUninitialised, lawfulStart } from "#model/controllers/cloud-node.ts"
+import { hasClaims } from "#model/controllers/volume-protection.ts"
 import * as limits from "#model/limits/cloud-provider.ts"
 import { retry_ms, tries_max, uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
+import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
@@ -15,6 +17,7 @@ import { converge_ms } from "#properties/controller/converge.ts"
 import { inVainHears, neverInVain } from "#properties/controller/in-vain.ts"
 import { keyIn } from "#properties/controller/ruled.ts"
 import { heardByTrying, onceTried } from "#properties/controller/waiting.ts"
+import { heardByUnanswered, notBygone, Unanswered } from "#properties/controllers/node-lifecycle/bygones.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
 import type { Line } from "#model/events.ts"
@@ -35,23 +38,27 @@ const tolerates = ({ spec: { tolerations = [] } }: Pod): boolean => tolerations.
   (key === uninitializedTaint || ((key ?? "") === "" && operator === "Exists"))
   && ((effect ?? "") === "" || effect === "NoSchedule"))
 
-const keepsPodsOff = ({ now }: History) => {
-  const boundByUsers = new Set<string>()
+const keepsPodsOff = (history: History) => {
+  const { now } = history
+  const ofUsers = new Unanswered<true>(history)
   return (line: Line): string | number | undefined => {
     const { actor, event } = line
-    if (event.type === "request.sent") {
-      if (event.subresource === "binding" && !actor.startsWith("scheduler/")) boundByUsers.add(event.key)
-      return undefined
+    ofUsers.hear(line)
+    if (event.type === "request.sent" && event.subresource === "binding" && !actor.startsWith("scheduler/")) {
+      ofUsers.sent(line, event.key, true)
     }
     const change = committed(line, "pods")
     if (change?.type !== "object.updated" || (change.previous.spec.nodeName ?? "") !== "") return undefined
     const { metadata: { name, namespace }, spec: { nodeName = "" } } = change.object
     const node = now.nodes.named(nodeName)
-    if (node === undefined || !isUninitialised(node) || tolerates(change.object)
-      || boundByUsers.has(`${namespace}/${name}`)) return undefined
-    const hadAnother = now.nodes.history(nodeName).some(({ object }) =>
-      object !== undefined && object.metadata.uid !== node.metadata.uid)
-    return hadAnother ? undefined : `${name} comes to ${nodeName}, of which the cloud has said nothing`
+    if (node === undefined || !isUninitialised(node) || tolerates(change.object)) return undefined
+    // Between the choice of a node and the binding a scheduler waits for volumes.
+    const seen = notBygone(history, now.nodes.history(nodeName), line.at_ms,
+      hasClaims(change.object) ? bindTimeout_ms : 0)
+    const hadAnother = seen.some(({ object }) =>
+      object !== undefined && object.metadata.uid !== node.metadata.uid && !isUninitialised(object))
+    return hadAnother || ofUsers.arrived(`${namespace}/${name}`, line.at_ms).length > 0 ? undefined
+      : `${name} comes to ${nodeName}, of which the cloud has said nothing`
   }
 }
 
@@ -115,7 +122,7 @@ export const properties: ReadonlyArray<Property> = [
   needing(["nodes", "cloud"], always("a Node begins to take pods with what the cloud knows of its machine", [77],
     startsAsKnown, ["nodes.updated"])),
   needing(["pods", "nodes"], always("no pod comes to a Node of which the cloud has said nothing", [77], keepsPodsOff,
-    ["pods.updated", "request.sent"])),
+    ["pods.updated", ...heardByUnanswered])),
   needing(["nodes", "cloud"], leadsTo("the Node of each machine of the cloud begins to take pods", [77],
     onceTried("cloud_node", comeToStart), ["nodes.", ...heardByTrying])),
   always("the cloud is asked only about Nodes of which it has said nothing", [], neverInVain("cloud_node", "nodes",

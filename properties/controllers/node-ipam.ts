@@ -3,7 +3,7 @@
  * long as the Node is there.
  *
  * Legal exceptions: nothing fences a leader, so what one had under way when another took over may arrive beside what
- * that one gives; when all ranges are taken a new Node waits.
+ * that one gives, once, and until nothing has been wrong for long; when all ranges are taken a new Node waits.
  * Source: pkg/controller/nodeipam/ipam/range_allocator.go, v1.36.
  */
 import { isGoing } from "#model/api-server/life.ts"
@@ -12,8 +12,8 @@ import type { Line } from "#model/events.ts"
 import { clusterCidr, nodeMaskSize } from "#model/limits/controllers/node-ipam.ts"
 import { overlap, parseRange, type Range } from "#model/objects/ip.ts"
 import type { Node } from "#model/objects/node.ts"
-import { ByActor } from "#properties/by-actor.ts"
 import { converge_ms } from "#properties/controller/converge.ts"
+import { heardByUnanswered, Unanswered } from "#properties/controllers/node-lifecycle/bygones.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, leadsTo, type Obligation, type Property, type Said, sometimes } from "#properties/property.ts"
 
@@ -32,26 +32,32 @@ const rangedBy = (line: Line): Node | undefined => {
 
 /** Patches of Nodes by whoever led before: they may still arrive. */
 class Late {
-  readonly #sent = new ByActor<{ readonly key: string; readonly term: number }>()
+  /** With the term of its sender. */
+  readonly #sent: Unanswered<number>
   readonly #terms = new Map<string, number>()
   #term = 0
 
-  line({ actor, entity, event }: Line): void {
+  constructor(history: History) {
+    this.#sent = new Unanswered(history)
+  }
+  line(line: Line): void {
+    const { actor, event } = line
+    this.#sent.hear(line)
     if (event.type === "controllerManager.led") this.#terms.set(actor, ++this.#term)
-    else if (event.type === "request.answered") this.#sent.take(actor, entity)
     else if (event.type === "request.sent" && event.resource === "nodes" && event.verb === "patch") {
       const term = this.#terms.get(actor)
-      if (term !== undefined) this.#sent.set(actor, entity, { key: event.key, term })
+      if (term !== undefined) this.#sent.sent(line, event.key, term)
     }
   }
-  has(name: string): boolean {
-    for (const [, , { key, term }] of this.#sent) if (term < this.#term && key.endsWith(name)) return true
-    return false
+  /** A patch has given that Node its range: whether it may have been one of these. */
+  gave(name: string, at_ms: number): boolean {
+    return this.#sent.arrived(name, at_ms).some((term) => term < this.#term)
   }
 }
 
-const isItsOwn = ({ now }: History) => {
-  const late = new Late()
+const isItsOwn = (history: History) => {
+  const { now } = history
+  const late = new Late(history)
   /** Uids of Nodes whose range an earlier leader may have given. */
   const doubtful = new Set<string>()
   return (line: Line): Said => {
@@ -59,7 +65,7 @@ const isItsOwn = ({ now }: History) => {
     const node = rangedBy(line)
     if (node === undefined) return undefined
     const { name, uid } = node.metadata
-    if (late.has(name)) doubtful.add(uid)
+    if (line.event.type === "object.updated" && late.gave(name, line.at_ms)) doubtful.add(uid)
     const cidrs = cidrsOf(node)
     const other = now.nodes.all().find((one) => one.metadata.uid !== uid && !doubtful.has(one.metadata.uid)
       && cidrsOf(one).some((theirs) => cidrs.some((own) => overlap(own, theirs))))
@@ -102,7 +108,7 @@ const comesToHaveOne = ({ now }: History) => {
 
 export const properties: ReadonlyArray<Property> = [
   always("no two Nodes have a range of pod addresses in common", [], isItsOwn,
-    ["nodes.", "request.sent", "request.answered", "controllerManager.led"]),
+    ["nodes.", ...heardByUnanswered, "controllerManager.led"]),
   always("a Node's range of pod addresses is a part of the cluster's", [], isOfTheCluster,
     ["nodes.", "controllerManager.led"]),
   leadsTo("a Node comes to have a range of pod addresses", [], comesToHaveOne,

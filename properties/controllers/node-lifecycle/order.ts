@@ -2,6 +2,7 @@
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import { noExecuteTaints, zoneLabel } from "#model/objects/taints.ts"
+import { notBygone, sinceStart } from "#properties/controllers/node-lifecycle/bygones.ts"
 import { after, said } from "#properties/order.ts"
 import { anywhere, registered } from "#properties/order/keys.ts"
 import { always, type Property } from "#properties/property.ts"
@@ -44,12 +45,13 @@ const zonesAreSeenWithTheirNodes = always("A zone is known from the first of its
 
 /** It need not have been this controller that added it: what is there already is not written again. */
 const taintsWereThere = always("A controller says that it tainted a node only when the node has had that taint", [],
-  ({ now }) => ({ actor, entity, event }) => {
+  (history) => ({ actor, at_ms, entity, event }) => {
     if (event.type !== "nodeTaint.added" && event.type !== "nodeTaint.swapped") return undefined
-    for (const { object } of now.nodes.history(entity)) {
+    const versions = sinceStart(history, history.now.nodes.history(entity), actor)
+    for (const { object } of notBygone(history, versions, at_ms)) {
       if (object !== undefined && noExecuteTaints(object).some(({ key }) => key === event.key)) return undefined
     }
-    return `${actor} says ${event.type} of ${entity} with ${event.key}, which no version of it has`
+    return `${actor} says ${event.type} of ${entity} with ${event.key}, which no version has that it can have seen`
   }, ["nodeTaint.added", "nodeTaint.swapped"])
 
 const nodeKey = (_event: object, { entity }: Line): string => `node-lifecycle:${entity}`

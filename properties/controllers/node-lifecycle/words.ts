@@ -4,9 +4,11 @@
  * addConditionAndDeletePod, taint_eviction.go; v1.36.
  */
 import type { Line } from "#model/events.ts"
+import type { OperationOf } from "#model/events/operations.ts"
 import { equal } from "#model/objects/equality.ts"
-import type { Node, NodeCondition } from "#model/objects/node.ts"
+import type { Node, NodeCondition, Taint } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { notBygone, sinceStart } from "#properties/controllers/node-lifecycle/bygones.ts"
 import { evictingKeys, mirroringTaints, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, needing, type Property, type Said } from "#properties/property.ts"
@@ -62,24 +64,33 @@ const conditionsSayOneOfThree = () => (line: Line): Said => {
 }
 
 /** Keys of somebody's domain that is not Kubernetes' own; the autoscaler's have none. */
-const ofUsers = ({ spec }: Node): ReadonlyArray<string> =>
-  (spec.taints ?? []).map(({ key }) => key).filter((key) => key.includes("/") && !key.includes("kubernetes.io/"))
+const ofUsers = ({ spec }: Node): ReadonlyArray<Taint> =>
+  (spec.taints ?? []).filter(({ key }) => key.includes("/") && !key.includes("kubernetes.io/"))
+
+type Tainting = OperationOf<"node.taint" | "node.avoid">
+const isAbout = (operation: Tainting, { effect, key }: Taint): boolean =>
+  operation.type === "node.taint" ? operation.key === key : effect === "PreferNoSchedule"
+
+/** A user writes on the version that was read: an operation that is over may bring the next change, no later one. */
 const usersTaintsStay = () => {
-  const asked = new Set<string>()
+  const removals = new Map<number, { readonly operation: Tainting; readonly isOver: boolean }>()
   return (line: Line): Said => {
     const { event } = line
-    if (event.type === "operation.invoked") {
+    if (event.type === "operation.invoked" || event.type === "operation.completed") {
       const { operation } = event
-      if ((operation.type === "node.taint" || operation.type === "node.avoid") && !operation.present) {
-        asked.add(operation.node)
-      }
+      if ((operation.type !== "node.taint" && operation.type !== "node.avoid") || operation.present) return undefined
+      if ("outcome" in event && event.outcome === "ok") removals.delete(operation.id)
+      else removals.set(operation.id, { operation, isOver: event.type === "operation.completed" })
       return undefined
     }
     const change = committed(line, "nodes")
-    if (change?.type !== "object.updated" || asked.has(change.object.metadata.name)) return undefined
+    if (change?.type !== "object.updated") return undefined
+    const asked = [...removals.values()].filter(({ operation }) => operation.node === change.object.metadata.name)
+    for (const { isOver, operation } of asked) if (isOver) removals.delete(operation.id)
     const after = ofUsers(change.object)
-    const gone = ofUsers(change.previous).find((key) => !after.includes(key))
-    return gone === undefined ? undefined : `${change.key} has lost the taint ${gone}, and no user took it away`
+    const gone = ofUsers(change.previous).find((taint) => after.every(({ key }) => key !== taint.key)
+      && !asked.some(({ operation }) => isAbout(operation, taint)))
+    return gone === undefined ? undefined : `${change.key} has lost the taint ${gone.key}, and no user took it away`
   }
 }
 
@@ -90,22 +101,30 @@ const isTold = ({ status }: Pod): boolean => status.conditions?.some(({ message,
   type === "DisruptionTarget" && said === "True" && (others.includes(reason)
     || (reason === "DeletionByTaintManager" && message === "Taint manager: deleting due to NoExecute taint"))) === true
 
+const hasOwner = ({ metadata }: Pod): boolean => (metadata.ownerReferences ?? []).length > 0
+
 const prefix = "/registry/pods/"
 /**
  * Of the controllers of the controller-manager only this one deletes by name, gracefully, a pod that never had an
- * owner, unless its namespace goes.
+ * owner, unless its namespace goes. It may be meant for an earlier pod of that name, while that is not bygone.
  */
-const evictedAreTold = ({ now }: History) => ({ event }: Line): Said => {
+const evictedAreTold = (history: History) => (line: Line): Said => {
+  const [{ now }, { event }] = [history, line]
   if (event.type !== "write.requested" || event.verb !== "delete" || event.resource !== "pods") return undefined
   if (event.agent !== "kube-controller-manager" || event.uid !== "" || event.grace !== undefined) return undefined
   const key = event.key.slice(prefix.length)
   // Whoever writes to one that is going may remove it with that.
-  if (now.pods.named(key) === undefined) return undefined
+  const pod = now.pods.named(key)
+  if (pod === undefined) return undefined
   const namespace = now.namespaces.named(key.slice(0, key.indexOf("/")))
-  const pods = [...now.pods.history(key)].flatMap(({ object }) => object ?? [])
-  const hasOwner = pods.some(({ metadata }) => (metadata.ownerReferences ?? []).length > 0)
-  if (hasOwner || namespace === undefined || namespace.metadata.deletionTimestamp !== undefined) return undefined
-  return pods.some(isTold) ? kept : `${key} is deleted, and no condition DisruptionTarget says why`
+  if (namespace === undefined || namespace.metadata.deletionTimestamp !== undefined) return undefined
+  const own = now.pods.versions(pod.metadata.uid).flatMap(({ object }) => object ?? [])
+  if (own.some(hasOwner)) return undefined
+  if (own.some(isTold)) return kept
+  const mayBeAnothers = notBygone(history, now.pods.history(key), line.at_ms).some(({ object }) =>
+    object !== undefined && now.pods.versions(object.metadata.uid).some((one) =>
+      one.object !== undefined && (hasOwner(one.object) || isTold(one.object))))
+  return mayBeAnothers ? undefined : `${key} is deleted, and no condition DisruptionTarget says why`
 }
 
 /** It goes by name, and of who is not there any more nothing is left to do. */
@@ -120,8 +139,8 @@ const evictionIsTrue = ({ now }: History) => ({ actor, entity, event }: Line): S
 }
 
 /**
- * By what is said of a taint that went: what the node must have been at some time, and before that. Where another had
- * its name the taint may have come to that one.
+ * By what is said of a taint that went: what the node must have been in a version that its controller can have
+ * seen, and before that. Where another had its name the taint may have come to that one.
  */
 const reasons: Readonly<Record<string, (node: Node | undefined, before: Node | undefined) => boolean>> = {
   ready: (node) => node !== undefined && readyOf(node) === "True",
@@ -131,11 +150,13 @@ const reasons: Readonly<Record<string, (node: Node | undefined, before: Node | u
     || (evictingKeys(node).length === 0 && before !== undefined && evictingKeys(before).length > 0),
   disruption: (node) => node !== undefined && readyOf(node) !== "True"
 }
-const clearedForAReason = ({ now }: History) => ({ actor, entity, event }: Line): Said => {
+const clearedForAReason = (history: History) => ({ actor, at_ms, entity, event }: Line): Said => {
   if (event.type !== "nodeTaint.cleared") return undefined
-  const versions = [...now.nodes.history(entity)].map(({ object }) => object)
+  const seen = sinceStart(history, history.now.nodes.history(entity), actor)
+  // That somebody has removed it is noticed only when the node needs it again.
+  const versions = [...event.why === "removed" ? seen : notBygone(history, seen, at_ms)].map(({ object }) => object)
   return versions.some((node, i) => reasons[event.why]?.(node, versions[i + 1]) === true) ? kept
-    : `${actor} says that the taints of ${entity} went for "${event.why}", which never was so`
+    : `${actor} says that the taints of ${entity} went for "${event.why}", which it cannot have seen`
 }
 
 export const words: ReadonlyArray<Property> = [
@@ -144,7 +165,7 @@ export const words: ReadonlyArray<Property> = [
   always("a taint that mirrors a condition has the time at which it was added", [], taintsHaveTimes, ["nodes.updated"]),
   always("a pod's condition is True, False or Unknown", [], conditionsSayOneOfThree, ["pods.updated"]),
   always("a user's taint stays until a user takes it away", [], usersTaintsStay,
-    ["nodes.updated", "operation.invoked"]),
+    ["nodes.updated", "operation.invoked", "operation.completed"]),
   needing(["requests", "pods", "namespaces"], always(
     "a pod that is evicted for a taint is told so before it is deleted", [75], evictedAreTold, ["write.requested"])),
   needing(["pods"], always("an eviction is said to be over only when its pod is on its way out, or gone", [],

@@ -1,0 +1,117 @@
+/** Where excuses end that go by the name of a Node or of a pod. */
+import { describe, expect, it } from "vitest"
+import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
+import { properties as cloudNode } from "#properties/controllers/cloud-node.ts"
+import { properties as cloudNodeLifecycle } from "#properties/controllers/cloud-node-lifecycle.ts"
+import { properties as nodeIpam } from "#properties/controllers/node-ipam.ts"
+import { properties as nodeLifecycle } from "#properties/controllers/node-lifecycle.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+
+const all = [...cloudNode, ...cloudNodeLifecycle, ...nodeIpam, ...nodeLifecycle]
+const play = (name: string, lines: (commits: Commits) => ReadonlyArray<Given>): string | undefined =>
+  broken(named(all, name), [[0, "world", { type: "run.started" }], ...lines(new Commits())])
+const fault: Given = [0, "world", { type: "fault.injected", fault: { type: "network.reset" } }]
+const [soon_ms, late_ms] = [20_000, 600_000]
+const manager = "controller-manager/0"
+const anew = (node: ReturnType<typeof nodeOf>) => ({ ...node, metadata: { ...node.metadata, uid: "anew" } })
+
+describe("an earlier leader's patch without an answer", () => {
+  const name = "no two Nodes have a range of pod addresses in common"
+  const range = { podCIDR: "10.244.0.0/24", podCIDRs: ["10.244.0.0/24"] }
+  const sent = (key: string): ReadonlyArray<Given> => [[0, manager, { type: "controllerManager.led" }],
+    [0, manager, { type: "request.sent", verb: "patch", resource: "nodes", key }, "1.1"]]
+  const replaced: Given = [1, "controller-manager/1", { type: "controllerManager.led" }]
+  const twice = (commits: Commits, at_ms: number, node = nodeOf("n")): ReadonlyArray<Given> => [
+    commits.put(at_ms, "nodes", nodeOf("other", "True", range)), commits.put(at_ms, "nodes", node),
+    commits.put(at_ms, "nodes", { ...node, spec: range })]
+
+  it("may give a range that is taken, until nothing has been wrong for long", () => {
+    expect(play(name, (commits) => [...sent("n"), replaced, ...twice(commits, soon_ms)])).toBeUndefined()
+    expect(play(name, (commits) => [fault, ...sent("n"), replaced, ...twice(commits, late_ms)])).toBeUndefined()
+    expect(play(name, (commits) => [...sent("n"), replaced, ...twice(commits, late_ms)])).toContain("while other has")
+  })
+  it("gives it to the Node that it names, once", () => {
+    expect(play(name, (commits) => [...sent("an"), replaced, ...twice(commits, soon_ms)])).toContain("while other has")
+    const ranged = nodeOf("n", "True", range)
+    expect(play(name, (commits) => [...sent("n"), commits.put(0, "nodes", nodeOf("n")), commits.put(0, "nodes", ranged),
+      commits.drop(0, "nodes", ranged), replaced, ...twice(commits, soon_ms, anew(nodeOf("n")))]))
+      .toContain("while other has")
+  })
+})
+
+describe("a pod comes to a Node of which the cloud has said nothing", () => {
+  const name = "no pod comes to a Node of which the cloud has said nothing"
+  const bare = nodeOf("n", "True", { taints: [{ key: uninitializedTaint, effect: "NoSchedule" }] })
+  const comes = (commits: Commits, at_ms: number, spec: object = {}): ReadonlyArray<Given> => [
+    commits.put(at_ms, "pods", podOf("web", "u", spec)),
+    commits.put(at_ms, "pods", podOf("web", "u", { ...spec, nodeName: "n" }))]
+
+  it("by a user's binding that is under way, not by one that is over", () => {
+    const binds: Given = [0, "user/0", { type: "request.sent", subresource: "binding", key: "default/web" }, "1.1"]
+    const after = (...lines: ReadonlyArray<Given>) =>
+      play(name, (commits) => [commits.put(0, "nodes", bare), binds, ...lines, ...comes(commits, soon_ms)])
+    expect(after()).toBeUndefined()
+    expect(after([1, "user/0", { type: "request.answered", code: 404 }, "1.1"])).toContain("has said nothing")
+  })
+  it("for an earlier one that took pods, while that may have been chosen", () => {
+    const after = (earlier: typeof bare, at_ms: number, spec?: object) => play(name, (commits) => [
+      commits.put(0, "nodes", earlier), commits.drop(1, "nodes", earlier), commits.put(2, "nodes", anew(bare)),
+      ...comes(commits, at_ms, spec)])
+    expect(after(nodeOf("n"), soon_ms)).toBeUndefined()
+    expect(after(nodeOf("n"), late_ms, { volumes: [{ persistentVolumeClaim: { claimName: "c" } }] })).toBeUndefined()
+    expect(after(nodeOf("n"), late_ms)).toContain("has said nothing")
+    expect(after(bare, soon_ms)).toContain("has said nothing")
+  })
+})
+
+const deletes = (at_ms: number, agent: string, resource: string, key: string): Given => [at_ms, "api-server/0",
+  { type: "write.requested", agent, verb: "delete", resource, key: `/registry/${resource}/${key}`, uid: "" }]
+
+it("a Node is not taken away for what it was long ago", () => {
+  const at = (at_ms: number) =>
+    play("a Node is taken away only if it is not ready and the cloud does not have its machine", (commits) => [
+      commits.put(0, "nodes", nodeOf("n", "False")), commits.put(1, "nodes", nodeOf("n")),
+      deletes(at_ms, "cloud-controller-manager", "nodes", "n")])
+  expect(at(soon_ms)).toBeUndefined()
+  expect(at(late_ms)).toContain("is deleted")
+})
+
+it("a pod is not evicted untold because one of its name had an owner long ago", () => {
+  const owned = podOf("web", "u", {}, {}, { ownerReferences: [{ uid: "set" }] })
+  const at = (at_ms: number) => play("a pod that is evicted for a taint is told so before it is deleted", (commits) => [
+    commits.put(0, "namespaces", { kind: "Namespace", metadata: { name: "default", uid: "d" }, spec: {}, status: {} }),
+    commits.put(0, "pods", owned), commits.drop(1, "pods", owned), commits.put(2, "pods", podOf("web", "v")),
+    deletes(at_ms, "kube-controller-manager", "pods", "default/web")])
+  expect(at(soon_ms)).toBeUndefined()
+  expect(at(late_ms)).toContain("no condition DisruptionTarget")
+})
+
+const unreachable = { key: "node.kubernetes.io/unreachable", effect: "NoExecute" }
+it.each([
+  ["A controller says that it tainted a node only when the node has had that taint",
+    { type: "nodeTaint.added", key: unreachable.key }],
+  ["a controller says why a node's NoExecute taints went", { type: "nodeTaint.cleared", why: "seen" }]
+])("%s: of what it can have seen", (name, event) => {
+  const at = (at_ms: number, ...between: ReadonlyArray<Given>) => play(name, (commits) => [
+    commits.put(0, "nodes", nodeOf("n", "True", { taints: [unreachable] })), commits.put(1, "nodes", nodeOf("n")),
+    ...between, [at_ms, manager, event, "n"]])
+  expect(at(soon_ms)).toBeUndefined()
+  expect(at(late_ms)).toContain("have seen")
+  expect(at(soon_ms, [2, manager, { type: "process.started", process: manager }])).toContain("have seen")
+})
+
+it("a user's removal takes the taint that it names, while it can still take effect", () => {
+  const tainted = nodeOf("n", "True", { taints: [{ key: "a.test/one", effect: "NoExecute" }] })
+  const after = (key: string, outcome?: string, isOvertaken = false) => {
+    const operation = { type: "node.taint", id: 1, node: "n", key, present: false }
+    return play("a user's taint stays until a user takes it away", (commits): ReadonlyArray<Given> => [
+      commits.put(0, "nodes", tainted), [1, "world", { type: "operation.invoked", operation }],
+      ...outcome === undefined ? [] : [[2, "world", { type: "operation.completed", operation, outcome }] as const],
+      ...isOvertaken ? [commits.put(3, "nodes", tainted)] : [], commits.put(4, "nodes", nodeOf("n"))])
+  }
+  expect(after("a.test/one", undefined, true)).toBeUndefined()
+  expect(after("a.test/one", "unknown")).toBeUndefined()
+  for (const why of [after("a.test/two"), after("a.test/one", "ok"), after("a.test/one", "unknown", true)]) {
+    expect(why).toContain("no user took it away")
+  }
+})
