@@ -17,6 +17,19 @@ const idles = (resource: string, listed_ms?: number): ReadonlyArray<Given> => {
     commits.put(40_000, "nodes", nodeOf("other"))]
 }
 
+it.each([["nodeHealth.writeFailed", "n"], ["retry.postponed", "node-lifecycle:n"]])(
+  "a leader is disturbed by its own %s only if its client was refused that", (type, entity) => {
+    const fails = (key: string, code: number) => {
+      const actor = "controller-manager/0"
+      return broken(mirrors, idles("pods", 1_010).toSpliced(-1, 0,
+        [2_000, actor, { type: "request.sent", verb: "patch", resource: "nodes", key }, "1.1"],
+        [2_010, actor, { type: "request.answered", code }, "1.1"], [2_010, actor, { type }, entity]))
+    }
+    expect(fails("n", 409)).toBeUndefined()
+    expect(fails("n", 200)).toContain("should have")
+    expect(fails("other", 409)).toContain("should have")
+  })
+
 it("a leader owes nothing while it waits for the first copies that its controller needs", () => {
   expect(broken(mirrors, idles("pods", 1_010))).toContain("should have [node.kubernetes.io/not-ready]")
   expect(broken(mirrors, idles("pods"))).toBeUndefined()

@@ -26,6 +26,9 @@ const slowAnswer_ms = 5_000 // ASSUMED
 const disturbances = ["elector.renewFailed", "elector.renewed", "request.outcomeUnknown", "request.unreached",
   "request.postponed", "reflector.failed", "reflector.expired", "reflector.watchEnded", "retry.postponed",
   "nodeHealth.writeFailed", "elector.lost", "elector.stopped"]
+/** Of the node controller's work queue, by the name of a node. */
+const queue = "node-lifecycle:"
+const anyNode = ""
 /** It does nothing before it has these, and a server that asks a dead member of etcd answers when it notices that. */
 const needed: ReadonlySet<string> = new Set(["nodes", "pods", "leases"])
 const processEnds = ["process.crashed", "process.stopped", "process.paused"]
@@ -40,6 +43,10 @@ class SteadyLeader {
   /** Whose watches stand still, by the fault: an API server's are those of all whom it serves. */
   readonly #held = new Map<number, string>()
   readonly #sent_ms = new Map<string, number>()
+  /** By request that is under way: the Node that it writes; of a pod's status `anyNode`. */
+  readonly #writes = new Map<string, string>()
+  /** The same of those that its client was refused. */
+  readonly #refused = new Set<string>()
 
   /** It waits for an answer: what it has not done yet may come right after. */
   get isWaiting(): boolean {
@@ -65,7 +72,9 @@ class SteadyLeader {
         this.#held.delete(event.fault.id)
         return
       default:
-        if (actor === this.#leader) this.#does(event.type, entity, at_ms)
+        if (actor !== this.#leader) return
+        this.#noteRefusal(entity, event)
+        if (!this.#isUnfounded(event.type, entity)) this.#does(event.type, entity, at_ms)
     }
   }
 
@@ -73,6 +82,24 @@ class SteadyLeader {
     this.#leader = actor
     this.since_ms = this.#isBehind() ? undefined : at_ms
     this.#sent_ms.clear()
+    this.#writes.clear()
+    this.#refused.clear()
+  }
+
+  #noteRefusal(request: string, event: Line["event"]): void {
+    if (event.type === "request.sent") {
+      if (event.resource === "nodes") this.#writes.set(request, event.key)
+      else if (event.resource === "pods" && event.subresource === "status") this.#writes.set(request, anyNode)
+    } else if (event.type === "request.answered") {
+      const node = this.#writes.get(request)
+      if (this.#writes.delete(request) && event.code >= 400) this.#refused.add(node!)
+    }
+  }
+  /** The node controller says that it failed with a node, and its client knows nothing of it. */
+  #isUnfounded(type: string, entity: string): boolean {
+    const node = type === "nodeHealth.writeFailed" ? entity
+      : type === "retry.postponed" && entity.startsWith(queue) ? entity.slice(queue.length) : undefined
+    return node !== undefined && !this.#refused.has(node) && !this.#refused.has(anyNode)
   }
 
   #isBehind(): boolean {
