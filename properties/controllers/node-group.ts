@@ -17,6 +17,7 @@ import {
 } from "#properties/controllers/node-group/drain.ts"
 import { heardByInTime, leavesNothingUndone } from "#properties/controllers/node-group/in-time.ts"
 import { orderablePodIsBound } from "#properties/controllers/node-group/orderable.ts"
+import { heardByOrders, ordersAsItSays } from "#properties/controllers/node-group/orders.ts"
 import { heardBySight, isIdleAsSeen, ordersWhatIsNeeded, read_ms } from "#properties/controllers/node-group/sight.ts"
 import type { History } from "#properties/history.ts"
 import { always, kept, leadsTo, type Property, sometimes } from "#properties/property.ts"
@@ -28,7 +29,7 @@ import { always, kept, leadsTo, type Property, sometimes } from "#properties/pro
 const neverTwoForOne = (history: History) => {
   const account = new Account()
   const shown = new ByActor<number>()
-  /** When each process stood still last: it goes on with what it had read before. */
+  /** When each process stood still last: it goes on with what it had read before, which ends with it. */
   const stood = new Map<string, { readonly from_ms: number; until_ms: number }>()
   return (line: Line): string | number | undefined => {
     const { actor, at_ms, entity, event } = line
@@ -37,7 +38,7 @@ const neverTwoForOne = (history: History) => {
     else if (event.type === "process.resumed") {
       const last = stood.get(event.process)
       if (last !== undefined) last.until_ms = at_ms
-    }
+    } else if (event.type === "process.crashed" || event.type === "process.stopped") stood.delete(event.process)
     const isShown = event.type === "reflector.reported" || event.type === "reflector.listed"
     if (isShown && (entity === "pods" || entity === "nodes")) shown.set(actor, entity, event.resourceVersion)
     if (event.type !== "nodeGroup.asked") return undefined
@@ -104,7 +105,9 @@ export const properties: ReadonlyArray<Property> = [
     orderablePodIsBound, [...heardByAccount, "pods.", "nodes."], true),
   always("no machine is ordered for a pod for which one is on its way", [], neverTwoForOne,
     [...heardByAccount, "reflector.listed", "reflector.reported", "nodeGroup.asked", "process.paused",
-      "process.resumed"]),
+      "process.resumed", "process.crashed", "process.stopped"]),
+  always("a group has the size that its controller says it asked for, and fails only as the cloud failed it", [],
+    ordersAsItSays, heardByOrders),
   always("nobody is left on a machine that is given back", [], leavesNobodyBehind, heardByAccount),
   always("no more machines run than the account may have", [], staysWithinQuota, heardByAccount),
   always("a group is asked for as many machines as the pods need that fit nowhere, and the one that helps most", [],

@@ -9,8 +9,10 @@ import type { Line } from "#model/events.ts"
 import * as limits from "#model/limits/controllers/node-group.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { Account, heardByAccount } from "#properties/cloud-provider/account.ts"
+import type { Version } from "#properties/history/kept.ts"
 import { committed, type History } from "#properties/history.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { kept } from "#properties/property.ts"
@@ -49,6 +51,16 @@ export const closesNodesOnly = ({ calm }: History) => {
   }
 }
 
+/** Of the versions of a name, the newest first, those that have been there since that line. */
+const versionsSince = <T>(versions: Iterable<Version<T>>, seq: number): ReadonlyArray<T | undefined> => {
+  const objects: Array<T | undefined> = []
+  for (const version of versions) {
+    objects.push(version.object)
+    if (version.seq < seq) break
+  }
+  return objects
+}
+
 /** Of one eviction after the other of the same pod. */
 interface Try {
   readonly request: string
@@ -56,11 +68,18 @@ interface Try {
   isDone: boolean
 }
 
+/**
+ * An eviction goes by name: it may strike the successor, elsewhere, of a pod that was found on the Node. Another leader
+ * may have opened the Node meanwhile, or a user made it anew.
+ */
 export const evictsPatiently = ({ calm, now }: History) => {
   /** By Node: since when it is drained. */
-  const drains = new ByActor<Pick<Line, "at_ms" | "clock_ms">>()
+  const drains = new ByActor<Pick<Line, "at_ms" | "clock_ms" | "seq">>()
+  const isFromClosed = (actor: string, key: string): boolean => [...drains.of(actor)].some(([name, { seq }]) =>
+    versionsSince(now.nodes.history(name), seq).some((node) => node !== undefined && isClosed(node))
+    && versionsSince(now.pods.history(key), seq).some((pod) => pod !== undefined && nodeOf(pod) === name))
   const tries = new ByActor<Try>()
-  return ({ actor, at_ms, clock_ms, entity, event }: Line): string | number | undefined => {
+  return ({ actor, at_ms, clock_ms, entity, event, seq }: Line): string | number | undefined => {
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
@@ -69,13 +88,17 @@ export const evictsPatiently = ({ calm, now }: History) => {
         return undefined
       case "idleNode.drained":
         tries.forget(actor)
-        drains.set(actor, entity, { at_ms, clock_ms })
+        drains.set(actor, entity, { at_ms, clock_ms, seq })
         return undefined
+      case "idleNode.kept":
+      case "idleNode.returned":
+        return void drains.take(actor, entity)
       case "request.answered":
         for (const [, one] of tries.of(actor)) if (one.request === entity && event.code < 300) one.isDone = true
         return undefined
       case "request.sent": {
-        if (event.subresource !== "eviction" || !drains.has(actor)) return undefined
+        if (event.subresource !== "eviction" || !actor.startsWith("cloud-controller-manager/")) return undefined
+        if (!isFromClosed(actor, event.key)) return `${event.key} is evicted, and its Node was not closed for that`
         const pod = now.pods.named(event.key)
         const since = pod === undefined ? undefined : drains.get(actor, nodeOf(pod))
         const last = tries.get(actor, event.key)
@@ -98,45 +121,69 @@ export const evictsPatiently = ({ calm, now }: History) => {
     }
   }
 }
-export const heardByEvictions = ["idleNode.drained", "request.sent", "request.answered", "process.crashed",
-  "process.stopped"]
+export const heardByEvictions = ["idleNode.drained", "idleNode.kept", "idleNode.returned", "request.sent",
+  "request.answered", "process.crashed", "process.stopped"]
+
+interface Drain extends Pick<Line, "clock_ms" | "seq"> {
+  /** Its writes to the Node, and its evictions. */
+  readonly requests: Set<string>
+  /** What its client was told of these. */
+  readonly refusals: Set<string>
+}
 
 /** How long it takes at least until there is such a reason, and whether it is there. */
 type Reason = readonly [least_ms: number, isThere: boolean]
 /** Why an idle machine is kept, where nothing is wrong. */
-const reasonsFor = ({ now }: History, name: string): Readonly<Record<string, Reason>> => {
+const reasonsFor = (
+  { now }: History, name: string, { refusals, seq }: Drain
+): Readonly<Record<string, Reason>> => {
   const pods = now.pods.by("node", name).filter((pod) => !isOver(pod))
   const tried_ms = limits.taintSettles_ms + limits.eviction_ms_max - limits.evictionRetry_ms
+  const hasTwoBudgets = (pod: Pod): boolean => now.poddisruptionbudgets.all().filter(({ metadata, spec }) =>
+    metadata.namespace === pod.metadata.namespace && isMeantBy(spec.selector, pod)).length > 1
   return {
     // By its budget.
-    TooManyRequests: [tried_ms, true],
+    TooManyRequests: [tried_ms, refusals.has("TooManyRequests")],
     // By two budgets: nobody evicts such a pod.
-    500: [tried_ms, pods.some((pod) => now.poddisruptionbudgets.all().filter(({ metadata, spec }) =>
-      metadata.namespace === pod.metadata.namespace && isMeantBy(spec.selector, pod)).length > 1)],
+    500: [tried_ms, refusals.has("500") && pods.some(hasTwoBudgets)],
     "a pod that nobody would replace": [limits.taintSettles_ms, pods.some((pod) => controllerOf(pod) === undefined)],
     "pods did not stop": [limits.taintSettles_ms + limits.grace_ms_max,
       pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)],
     // Others write it too.
-    Conflict: [0, true],
+    Conflict: [0, refusals.has("Conflict")],
     // A user may have made it anew since.
-    NotFound: [0, [...now.nodes.history(name)].some(({ object }) => object === undefined)]
+    NotFound: [0, versionsSince(now.nodes.history(name), seq).includes(undefined)]
   }
 }
 
-const longest_ms = limits.taintSettles_ms + limits.eviction_ms_max + limits.grace_ms_max + calls_ms
+export const longest_ms = limits.taintSettles_ms + limits.eviction_ms_max + limits.grace_ms_max + calls_ms
 
 export const endsForAReason = (history: History) => {
   const account = new Account()
-  const drains = new ByActor<number>()
+  const drains = new ByActor<Drain>()
   const growths = new ByActor<number>()
   return (line: Line): string | number | undefined => {
     account.hear(line)
-    const { actor, clock_ms, entity, event } = line
+    const { actor, clock_ms, entity, event, seq } = line
     switch (event.type) {
-      case "idleNode.drained": return void drains.set(actor, entity, clock_ms)
+      case "idleNode.drained":
+        return void drains.set(actor, entity, { clock_ms, seq, requests: new Set(), refusals: new Set() })
+      case "request.sent":
+        for (const [name, { requests }] of drains.of(actor)) {
+          const isOfIt = event.subresource === "eviction" || (event.resource === "nodes" && event.key === name)
+          if (isOfIt) requests.add(entity)
+        }
+        return undefined
+      case "request.answered":
+        for (const [, { refusals, requests }] of drains.of(actor)) {
+          if (requests.delete(entity) && event.code >= 400) refusals.add(event.reason ?? String(event.code))
+        }
+        return undefined
       case "nodeGroup.accepted": return void growths.set(actor, entity, clock_ms)
+      case "nodeGroup.completed": return void growths.take(actor, entity)
+      case "cloudManager.led": return void growths.forget(actor)
       case "nodeGroup.failed": {
-        const past_ms = clock_ms - (growths.get(actor, entity) ?? clock_ms)
+        const past_ms = clock_ms - (growths.take(actor, entity) ?? clock_ms)
         const isTrue = event.reason !== "timeout" || past_ms >= limits.provision_ms_max - slack_ms
         return event.reason !== "" && isTrue ? kept : `${entity} fails for "${event.reason}" after ${past_ms} ms`
       }
@@ -144,13 +191,15 @@ export const endsForAReason = (history: History) => {
         if ([...account.machines.values()].some(({ name, state }) => name === entity && state === "running")) {
           return `${entity} is given back, and its machine goes on`
         }
-        const past_ms = clock_ms - drains.get(actor, entity)!
+        const past_ms = clock_ms - drains.take(actor, entity)!.clock_ms
         return !history.calm.isUntouched || past_ms <= longest_ms ? kept : `${entity} was emptied for ${past_ms} ms`
       }
       case "idleNode.kept": {
-        if (!history.calm.isUntouched) return undefined
-        const past_ms = clock_ms - drains.get(actor, entity)!
-        const [least_ms, isThere] = reasonsFor(history, entity)[event.reason] ?? [0, false]
+        const drain = drains.take(actor, entity)!
+        // Its client tells of no reads, and the cloud of no calls that fail; a conflict only a write meets.
+        if (!history.calm.isUntouched && event.reason !== "Conflict") return undefined
+        const past_ms = clock_ms - drain.clock_ms
+        const [least_ms, isThere] = reasonsFor(history, entity, drain)[event.reason] ?? [0, false]
         return isThere && past_ms >= least_ms - slack_ms ? kept
           : `${entity} is kept for "${event.reason}" after ${past_ms} ms`
       }
@@ -158,7 +207,8 @@ export const endsForAReason = (history: History) => {
     }
   }
 }
-export const heardByEnds = [...heardByAccount, "nodeGroup.accepted", "nodeGroup.failed", "idleNode."]
+export const heardByEnds = [...heardByAccount, "nodeGroup.", "idleNode.", "cloudManager.led", "request.sent",
+  "request.answered"]
 
 /** When the last Node of that name went that a round cannot have missed: a briefer one may lie between two rounds. */
 const lastSeen_ms = ({ nodes }: History["now"], name: string): number => {
@@ -181,13 +231,14 @@ export const waitsForNodes = ({ calm, now }: History) => {
     const { group = "", name = "", since_ms = 0, state } = account.machines.get(entity) ?? {}
     const size = account.sizeOf(group)
     account.hear(line)
-    if (event.type !== "instance.stopping" || state !== "running" || emptied.size > 0 || !calm.isUntouched) {
+    if (event.type !== "instance.stopping" || state !== "running" || emptied.has(name) || !calm.isUntouched) {
       return undefined
     }
     if (now.nodes.named(name) !== undefined) return `${name} is given back, and its Node was not emptied`
     const past_ms = at_ms - Math.max(since_ms, lastSeen_ms(now, name))
     const least = account.cloud!.groups.find((one) => one.name === group)!.size_min
-    return past_ms >= limits.provision_ms_max && size > least ? kept
+    // The machine of a Node that is being emptied may have gone since the round read the size.
+    return past_ms >= limits.provision_ms_max && size + emptied.size > least ? kept
       : `${name} is given back ${past_ms} ms after its Node was there, and ${group} has ${size} machines`
   }
 }

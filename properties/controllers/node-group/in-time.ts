@@ -2,8 +2,8 @@
  * controllers/node-group/in-time: where nothing is wrong and nothing changes, three rounds leave nothing undone.
  *
  * No group is left alone for longer than its back-off; no machine is waited for that has come, or for ever; no Node is
- * closed that nobody empties, and none is idle for longer than it may be; no pod waits for which a machine could be
- * ordered.
+ * closed that nobody empties, none is emptied for ever, and none is idle for longer than it may be; no pod waits for
+ * which a machine could be ordered.
  * Source: cluster-autoscaler core/static_autoscaler.go RunOnce, each --scan-interval; clusterstate/clusterstate.go.
  */
 import { controllerOf } from "#model/controller.ts"
@@ -11,12 +11,13 @@ import { isUninitialised } from "#model/controllers/cloud-node.ts"
 import type { Line } from "#model/events.ts"
 import * as cloud from "#model/limits/cloud-provider.ts"
 import * as limits from "#model/limits/controllers/node-group.ts"
+import { requestTimeout_ms } from "#model/limits.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { Account, type Group, heardByAccount } from "#properties/cloud-provider/account.ts"
-import { isClosed } from "#properties/controllers/node-group/drain.ts"
+import { isClosed, longest_ms as drain_ms } from "#properties/controllers/node-group/drain.ts"
 import { Places } from "#properties/controllers/node-group/orderable.ts"
 import { isPlain, isWaiting, usedOn, utilizationOf } from "#properties/controllers/node-group/sight.ts"
 import { caughtUp_ms } from "#properties/history/bounds.ts"
@@ -27,6 +28,8 @@ import { add, fits, isMeantBy, isReady } from "#properties/scheduler/fit.ts"
 const rounds_ms = 3 * limits.scanInterval_ms + 5_000 // ASSUMED: and what it asks of the cloud.
 /** From the request for a machine until nobody waits for its Node any more. */
 const late_ms = cloud.provision_ms_max + limits.provision_ms_max + rounds_ms
+/** Its last eviction is put off by the server for as long as a request may take, and then waits for its answer. */
+const lastEviction_ms = 2 * requestTimeout_ms
 
 /** Of a group, or of a Node: what the leader said of it last. */
 interface Said {
@@ -66,7 +69,10 @@ class Rounds {
     const { calm } = this.#history
     const isCalm = calm.doClocksAgree && (calm.isUntouched || calm.wasWellFor(caughtUp_ms + rounds_ms, at_ms))
     const isQuiet = at_ms - Math.max(this.#changed_ms, this.#judged_ms) >= rounds_ms
-    if (this.#leader === undefined || !isQuiet || !isCalm || this.#isEmptyingOne) return undefined
+    if (this.#leader === undefined || !isCalm) return undefined
+    const emptied = [...this.#said].find(([, { state }]) => state === "draining")
+    if (emptied !== undefined) return this.#ofDrain(emptied[0], emptied[1].at_ms, at_ms)
+    if (!isQuiet) return undefined
     this.#judged_ms = at_ms
     const { groups } = this.#account.cloud
     const undone = groups.flatMap((group) => this.#ofGroup(group, at_ms) ?? this.#ofNodes(group, at_ms) ?? [])[0]
@@ -95,9 +101,6 @@ class Rounds {
     return rounds_ms + Math.max(this.#changed_ms, this.#ordered_ms + limits.delayAfterAdd_ms,
       isUntouched ? 0 : wellSince_ms + caughtUp_ms)
   }
-  get #isEmptyingOne(): boolean {
-    return [...this.#said.values()].some(({ state }) => state === "draining")
-  }
   #machinesOf({ name }: Group) {
     return [...this.#account.machines.values()].filter(({ group }) => group === name)
   }
@@ -111,6 +114,16 @@ class Rounds {
   }
   #hasSpare({ name, size_min }: Group): boolean {
     return this.#account.sizeOf(name) > size_min
+  }
+
+  /** Nothing else is asked meanwhile. Only for pods that are stopping it waits longer than it tries to evict. */
+  #ofDrain(name: string, since_ms: number, at_ms: number): string | undefined {
+    const { calm: { isUntouched, wellSince_ms = 0 }, now } = this.#history
+    const past_ms = at_ms - Math.max(since_ms, isUntouched ? 0 : wellSince_ms + caughtUp_ms)
+    const mayWait = at_ms - this.#changed_ms < rounds_ms
+      || now.pods.by("node", name).some((pod) => !isOver(pod) && pod.metadata.deletionTimestamp !== undefined)
+    return past_ms <= drain_ms - (mayWait ? 0 : limits.grace_ms_max) + lastEviction_ms + rounds_ms ? undefined
+      : `${this.#leader} empties ${name} since ${since_ms} ms, and comes to no end`
   }
 
   #ofGroup(group: Group, at_ms: number): string | undefined {

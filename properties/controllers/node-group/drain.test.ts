@@ -1,0 +1,94 @@
+/** What is said of a Node that is emptied is held against the Node, the client's lines and the time. */
+import { describe, expect, it } from "vitest"
+import { toBeDeletedTaint } from "#model/limits/controllers/node-group.ts"
+import { properties } from "#properties/controllers/node-group.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+
+const actor = "cloud-controller-manager/0"
+const cloud: ReadonlyArray<Given> = [
+  [0, "run", { type: "run.started", cloud: { groups: [{ name: "pool", size_min: 0, size_max: 2 }] } }],
+  [0, "cloud", { type: "instanceGroup.joined", size: 2 }, "pool"],
+  [0, "cloud", { type: "instance.joined", name: "n", group: "pool" }, "i-1"],
+  [0, "cloud", { type: "instance.joined", name: "other", group: "pool" }, "i-2"]
+]
+const closed = nodeOf("n", "True", { taints: [{ key: toBeDeletedTaint, effect: "NoSchedule" }] })
+const podOn = (nodeName: string, uid = "u", meta: object = {}) =>
+  podOf("web", uid, { nodeName }, {}, { ownerReferences: [{ uid: "set", controller: true }], ...meta })
+const drained: Given = [1_000, actor, { type: "idleNode.drained" }, "n", "draining"]
+const keptFor = (at_ms: number, reason: string): Given => [at_ms, actor, { type: "idleNode.kept", reason }, "n"]
+const evicts = (at_ms: number): Given =>
+  [at_ms, actor, { type: "request.sent", resource: "pods", subresource: "eviction", key: "default/web" }, "1.1"]
+const refused = (at_ms: number, code: number, reason: string): Given =>
+  [at_ms, actor, { type: "request.answered", code, reason }, "1.1"]
+
+describe("a pod is evicted", () => {
+  const promise = named(properties, "pods are evicted from a Node that is closed, and not in a hurry")
+  const play = (nodeName: string, then: (commits: Commits) => ReadonlyArray<Given>) => {
+    const commits = new Commits()
+    return broken(promise, [commits.put(0, "nodes", nodeOf("n")), commits.put(0, "pods", podOn(nodeName)),
+      ...then(commits), evicts(7_000)])
+  }
+  const closes = (commits: Commits): ReadonlyArray<Given> => [drained, commits.put(1_100, "nodes", closed)]
+
+  it("only from a Node that is being emptied, and was closed for that", () => {
+    expect(play("n", closes)).toBeUndefined()
+    for (const why of [play("n", () => [drained]), play("n", (commits) => [commits.put(1_100, "nodes", closed)]),
+      play("other", closes), play("n", (commits) => [...closes(commits), keptFor(2_000, "unknown")])]) {
+      expect(why).toContain("was not closed")
+    }
+  })
+  it("though the Node was opened by another meanwhile, or the name is its successor's", () => {
+    expect(play("n", (commits) => [...closes(commits), commits.put(2_000, "nodes", nodeOf("n"))])).toBeUndefined()
+    expect(play("n", (commits) => [...closes(commits), commits.drop(6_500, "pods", podOn("n")),
+      commits.put(6_600, "pods", podOn("other", "v"))])).toBeUndefined()
+  })
+})
+
+describe("an idle machine is kept", () => {
+  const promise = named(properties, "a group fails, and an idle machine is kept or given back, for a reason")
+
+  it("for a budget or a conflict only if its client was told so", () => {
+    const budget = keptFor(120_000, "TooManyRequests")
+    expect(broken(promise, [drained, evicts(7_000), refused(7_010, 429, "TooManyRequests"), budget])).toBeUndefined()
+    expect(broken(promise, [drained, budget])).toContain("is kept for")
+    const fault: Given = [0, "world", { type: "fault.injected", fault: { type: "network.reset" } }]
+    const patch: Given = [1_010, actor, { type: "request.sent", resource: "nodes", key: "n" }, "1.1"]
+    const conflict = keptFor(2_000, "Conflict")
+    expect(broken(promise, [fault, drained, patch, refused(1_020, 409, "Conflict"), conflict])).toBeUndefined()
+    expect(broken(promise, [fault, drained, conflict])).toContain("is kept for")
+  })
+  it("for a Node that is not found only if it was away meanwhile", () => {
+    const madeAnew = (at_ms: number) => {
+      const commits = new Commits()
+      return broken(promise, [commits.put(0, "nodes", nodeOf("n")), commits.drop(500, "nodes", nodeOf("n")),
+        commits.put(at_ms, "nodes", { ...nodeOf("n"), metadata: { name: "n", uid: "anew" } }), drained,
+        keptFor(2_000, "NotFound")].toSorted(([a], [b]) => a - b))
+    }
+    expect(madeAnew(1_500)).toBeUndefined()
+    expect(madeAnew(600)).toContain("is kept for")
+  })
+})
+
+it("emptying a Node frees its own machine, and no other", () => {
+  const promise = named(properties, "a machine that has no Node is given back only when one should have come long ago")
+  const stops = (id: string) =>
+    broken(promise, [...cloud, drained, [9_000, "cloud", { type: "instance.stopping" }, id]])
+  expect(stops("i-1")).toBeUndefined()
+  expect(stops("i-2")).toContain("other is given back")
+})
+
+it("a Node is not emptied for ever, and for long only while pods are stopping", () => {
+  const promise = named(properties, "where nothing changes a node group has nothing left to do")
+  const still = (at_ms: number, meta: object = {}) => {
+    const commits = new Commits()
+    const lease = { kind: "Lease", metadata: { name: "l", uid: "l" }, spec: {}, status: {} }
+    return broken(promise, [...cloud, [0, actor, { type: "cloudManager.led" }], commits.put(0, "leases", lease),
+      commits.put(0, "pods", podOn("n", "u", meta)), drained, commits.put(1_100, "nodes", closed),
+      commits.put(at_ms, "leases", lease)])
+  }
+  const stopping = { deletionTimestamp: "2026-01-01T00:00:00Z" }
+  expect(still(200_000)).toBeUndefined()
+  expect(still(400_000)).toContain("comes to no end")
+  expect(still(800_000, stopping)).toBeUndefined()
+  expect(still(1_000_000, stopping)).toContain("comes to no end")
+})

@@ -1,0 +1,72 @@
+/** What is said of an order is held against the cloud's own lines. */
+import { describe, expect, it } from "vitest"
+import { properties } from "#properties/controllers/node-group.ts"
+import { broken, type Given, named } from "#properties/hand-made.ts"
+
+const actor = "cloud-controller-manager/0"
+const cloud: ReadonlyArray<Given> = [
+  [0, "run", { type: "run.started", cloud: { groups: [{ name: "pool", size_min: 0, size_max: 5 }] } }],
+  [0, "cloud", { type: "instanceGroup.joined", size: 1 }, "pool"]
+]
+const asked = (size: number, at_ms = 1): Given => [at_ms, actor, { type: "nodeGroup.asked", size, by: 0 }, "pool"]
+const resized = (size: number): Given => [1, "cloud", { type: "instanceGroup.resized", size }, "pool"]
+const accepted: Given = [1, actor, { type: "nodeGroup.accepted" }, "pool"]
+const failed = (reason: string, at_ms = 1): Given => [at_ms, actor, { type: "nodeGroup.failed", reason }, "pool"]
+const trouble = (type: string): Given =>
+  [1, "world", { type, fault: { type: "cloud.trouble", id: 1, trouble: "throttling" } }]
+const requested: Given = [1, "cloud", { type: "instance.requested", name: "n", group: "pool" }, "i-1"]
+const ofProcess = (at_ms: number, type: string): Given => [at_ms, actor, { type, process: actor }]
+
+describe("an order", () => {
+  const promise = named(properties,
+    "a group has the size that its controller says it asked for, and fails only as the cloud failed it")
+  const play = (...lines: ReadonlyArray<Given>) => broken(promise, [...cloud, ...lines])
+
+  it("is for the size that the group gets", () => {
+    expect(play(asked(2), resized(2), accepted)).toBeUndefined()
+    expect(play(asked(1), accepted)).toBeUndefined()
+    expect(play(asked(2), accepted)).toContain("never had the size")
+    for (const why of [play(resized(2)), play(asked(2), resized(3)), play(asked(1), accepted, resized(1))]) {
+      expect(why).toContain("nobody has said")
+    }
+  })
+  it("may arrive once after its sender has given up, or ended", () => {
+    for (const end of [failed("unknown"), ofProcess(1, "process.crashed")]) {
+      const late = [trouble("fault.injected"), asked(2), end, resized(2)]
+      expect(play(...late)).toBeUndefined()
+      expect(play(...late, resized(2))).toContain("nobody has said")
+    }
+  })
+  it("is refused only as the cloud can have refused it", () => {
+    const [began, ended] = [trouble("fault.injected"), trouble("fault.ended")]
+    expect(play(began, asked(2), ended, failed("Throttling"))).toBeUndefined()
+    expect(play(asked(2), resized(2), asked(1), failed("InvalidSize"))).toBeUndefined()
+    for (const why of [play(began, ended, asked(2), failed("Throttling")), play(asked(2), failed("unknown")),
+      play(began, asked(2), failed("InternalError")), play(asked(2), failed("InvalidSize"))]) {
+      expect(why).toContain("nothing of the cloud shows")
+    }
+  })
+  it("fails later only for a machine that could not be made, not long ago", () => {
+    const unmade: ReadonlyArray<Given> = [requested, [1, "cloud", { type: "instance.failed" }, "i-1"]]
+    expect(play(...unmade, failed("no machine came", 10_000))).toBeUndefined()
+    for (const why of [play(failed("no machine came")), play(...unmade, failed("no machine came", 600_000)),
+      play(...unmade, failed("Throttling"))]) expect(why).toContain("nothing of the cloud shows")
+  })
+})
+
+it("an order times out only while it is waited for", () => {
+  const promise = named(properties, "a group fails, and an idle machine is kept or given back, for a reason")
+  const after = (...lines: ReadonlyArray<Given>) => broken(promise, [accepted, ...lines, failed("timeout", 600_000)])
+  expect(after()).toBeUndefined()
+  for (const type of ["nodeGroup.completed", "cloudManager.led"]) {
+    expect(after([2, actor, { type }, "pool"])).toContain("fails for")
+  }
+})
+
+it("what a process had read before it stood still does not excuse the next one", () => {
+  const promise = named(properties, "no machine is ordered for a pod for which one is on its way")
+  const after = (type: string) => broken(promise,
+    [...cloud, requested, ofProcess(2, "process.paused"), ofProcess(100_000, type), asked(3, 101_000)])
+  expect(after("process.resumed")).toBeUndefined()
+  expect(after("process.crashed")).toContain("1 are on their way")
+})
