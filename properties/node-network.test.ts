@@ -52,6 +52,27 @@ describe("a request", () => {
     expect(said(stays, [begin, changed.put(9, "services", service()),
       changed.put(10, "services", service({ internalTrafficPolicy: "Local" })), ...way])).toBeUndefined()
   })
+  it("stays there a while after the Service began to say so, unless its rules may be old", () => {
+    const play = (...more: ReadonlyArray<Given>) => {
+      const commits = new Commits()
+      return said(stays, [begin, commits.put(0, "services", service()),
+        commits.put(1, "services", service({ internalTrafficPolicy: "Local" })), ...more,
+        routed(60_000, "1.0", "i"), arrived(60_001, "1.0", "i", "p", "b")])
+    }
+    expect(play()).toMatch(/must stay on a/)
+    expect(play(fault)).toBeUndefined()
+    expect(play([2, "kube-proxy/a", { type: "proxier.syncFailed", reason: "" }, "a"])).toBeUndefined()
+  })
+  it("leaves it after a Node went only for an address that a slice had there", () => {
+    const play = (nodeName: string) => {
+      const commits = new Commits()
+      return said(stays, [begin, commits.put(1, "services", service({ internalTrafficPolicy: "Local" })),
+        commits.put(2, "nodes", nodeOf("a")), commits.put(3, "endpointslices", slice({ addresses: ["i"], nodeName })),
+        commits.drop(4, "nodes", nodeOf("a")), routed(50, "1.0", "i"), arrived(51, "1.0", "i", "p", "b")])
+    }
+    expect(play("a")).toBeUndefined()
+    expect(play("b")).toMatch(/must stay on a/)
+  })
 
   const keeps = "a client with session affinity keeps its pod as long as that is there"
   it("goes where the client's last one went", () => {
@@ -72,6 +93,19 @@ describe("a request", () => {
     expect(play(200, synced("i", "j"))).toMatch(/was with i and is sent to j/)
     // A new proxy's first table was older than the pod; the next one, of which no more is told here, had it again.
     expect(play(200, synced("j"))).toBeUndefined()
+  })
+  it("goes there too when the Service once had no affinity, but not across that time", () => {
+    const sticky = service({ sessionAffinity: "ClientIP", sessionAffinityConfig: { clientIP: { timeoutSeconds: 99 } } })
+    const play = (first_ms: number) => {
+      const commits = new Commits()
+      return said(keeps, [begin, commits.put(5, "services", sticky),
+        commits.put(10, "endpointslices", slice(endpoint("i", "p"), endpoint("j", "q"))),
+        commits.put(1_000, "services", service()), commits.put(2_000, "services", sticky),
+        routed(first_ms, "1.0", "i"), routed(60_000, "1.1", "j")].toSorted(([a], [b]) => a - b))
+    }
+    expect(play(50_000)).toMatch(/was with i and is sent to j/)
+    expect(play(500)).toBeUndefined()
+    expect(play(2_500)).toBeUndefined()
   })
 
   const none: ReadonlyArray<string> = []

@@ -3,56 +3,72 @@ import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { ServiceRule } from "#model/objects/service-rule.ts"
 import type { AnyObjects } from "#model/observed.ts"
+import { lag_ms } from "#properties/controller/recent.ts"
 import { committed } from "#properties/history.ts"
 import { memoryLost } from "#properties/kubelet/facts.ts"
 import { Backing, backingHears, serviceOfRule } from "#properties/node-network/backing.ts"
 import { comesTrue } from "#properties/node-network/premise.ts"
+import { Promptness, promptnessHears } from "#properties/node-network/reach.ts"
 import { always, type Always, kept, sometimes } from "#properties/property.ts"
 
 type Spec = AnyObjects["services"]["spec"]
 
-/** What all Services of a name had in common so far: rules may be those of any of them. */
+/** What a Service asks for by all rules that can be in force: they may be of what it, or another of its name, was. */
 class Settled {
   readonly #isSo: (spec: Spec) => boolean
-  readonly #names = new Map<string, boolean>()
-  constructor(isSo: (spec: Spec) => boolean) {
+  readonly #promptness: Promptness
+  /** By name: since when it is so; -Infinity: it never was otherwise; Infinity: it is not. */
+  readonly #since_ms = new Map<string, number>()
+  constructor(promptness: Promptness, isSo: (spec: Spec) => boolean) {
+    this.#promptness = promptness
     this.#isSo = isSo
   }
   hear(line: Line): void {
     const change = committed(line, "services")
     if (change === undefined) return
     const name = keyOf(change.object)
-    this.#names.set(name, this.#isSo(change.object.spec) && this.#names.get(name) !== false)
+    this.#since_ms.set(name,
+      this.#isSo(change.object.spec) ? Math.min(this.#since_ms.get(name) ?? -Infinity, line.at_ms) : Infinity)
   }
-  has(rule: string): boolean {
-    return this.#names.get(serviceOfRule(rule)) === true
+  has(rule: string, node: string, at_ms: number): boolean {
+    const since_ms = this.#since_ms.get(serviceOfRule(rule)) ?? Infinity
+    return since_ms === -Infinity || (at_ms - since_ms > lag_ms && this.#promptness.at(node, at_ms))
   }
 }
 
-const local: Always["make"] = () => {
-  const external = new Settled(({ externalTrafficPolicy }) => externalTrafficPolicy === "Local")
-  const internal = new Settled(({ internalTrafficPolicy }) => internalTrafficPolicy === "Local")
+const local: Always["make"] = (history) => {
+  const promptness = new Promptness(history)
+  const external = new Settled(promptness, ({ externalTrafficPolicy }) => externalTrafficPolicy === "Local")
+  const internal = new Settled(promptness, ({ internalTrafficPolicy }) => internalTrafficPolicy === "Local")
   const bound = new Map<string, string>()
-  /** A Node that is made anew has another range: where an address is may change. */
+  /** The range of a Node that went is given to another: an address that a slice has on one node may lead elsewhere. */
   let doNodesStay = true
+  const listed = new Set<string>()
   return (line) => {
-    const { entity, event } = line
+    const { at_ms, entity, event } = line
+    promptness.hear(entity, event.type)
     external.hear(line)
     internal.hear(line)
     if (event.type === "object.deleted" && event.resource === "nodes") doNodesStay = false
+    for (const { addresses, nodeName } of committed(line, "endpointslices")?.object.endpoints ?? []) {
+      listed.add(`${addresses[0]} ${nodeName}`)
+    }
     if (event.type === "connection.routed") {
-      const isBound = event.via === "clusterIP" ? internal.has(event.rule)
-        : !event.local && external.has(event.rule)
+      const isBound = event.via === "clusterIP" ? internal.has(event.rule, event.node, at_ms)
+        : !event.local && external.has(event.rule, event.node, at_ms)
       if (isBound) bound.set(entity, event.node)
     }
     if (event.type !== "connection.arrived") return undefined
     const node = bound.get(entity)
     bound.delete(entity)
-    if (node === undefined || !doNodesStay) return undefined
-    return node === event.node ? kept : `${entity} must stay on ${node} and reaches ${event.podUid} on ${event.node}`
+    if (node === undefined) return undefined
+    if (node === event.node) return kept
+    return !doNodesStay && listed.has(`${event.ip} ${node}`) ? undefined
+      : `${entity} must stay on ${node} and reaches ${event.podUid} on ${event.node}`
   }
 }
-const localHears = ["connection.routed", "connection.arrived", "services.", "nodes.deleted"]
+const localHears = ["connection.routed", "connection.arrived", "services.", "nodes.deleted", ...backingHears,
+  ...promptnessHears]
 
 interface Habit {
   readonly ip: string
@@ -67,7 +83,7 @@ const affinityOf = ({ sessionAffinity, sessionAffinityConfig }: Spec): number =>
 
 /**
  * Since when each Service has had its address: its successor of that name owes nobody anything, and while it has none
- * there is no rule, without which the kernel forgets who was with whom.
+ * there is no rule, without which the kernel forgets who was with whom; and so it does while there is no affinity.
  */
 class Addressed {
   readonly #since = new Map<string, number>()
@@ -75,7 +91,7 @@ class Addressed {
     const change = committed(line, "services")
     if (change === undefined || change.type === "object.deleted") return
     const isNew = change.type !== "object.updated"
-      || [change.previous, change.object].some(({ spec }) => spec.type === "ExternalName")
+      || [change.previous, change.object].some(({ spec }) => spec.type === "ExternalName" || affinityOf(spec) === 0)
     if (isNew) this.#since.set(keyOf(change.object), line.seq)
   }
   since(service: string): number | undefined {
@@ -96,22 +112,26 @@ const forgetMissing = (habits: Map<string, Habit>, rules: ReadonlyArray<ServiceR
   }
 }
 
-const affinity: Always["make"] = ({ now }) => {
+const affinity: Always["make"] = (history) => {
+  const { now } = history
   const backing = new Backing()
-  const affine = new Settled((spec) => affinityOf(spec) > 0)
+  const promptness = new Promptness(history)
+  const affine = new Settled(promptness, (spec) => affinityOf(spec) > 0)
   const addressed = new Addressed()
   /** By node: the kernel forgets with its memory; who starts anew may write an older table first. */
   const habits = new Map<string, Map<string, Habit>>()
   return (line) => {
     const { actor, at_ms, entity, event } = line
     backing.hear(line)
+    promptness.hear(entity, event.type)
     affine.hear(line)
     addressed.hear(line)
     if (event.type === "process.started") habits.delete(event.process.slice("kube-proxy/".length))
     if (memoryLost.includes(event.type)) habits.delete(actor.slice("machine/".length))
     if (event.type === "proxier.synced") forgetMissing(habits.get(entity) ?? new Map(), event.rules)
-    if (event.type !== "connection.routed" || !affine.has(event.rule)) return undefined
+    if (event.type !== "connection.routed") return undefined
     const { from, ip, node, port, rule } = event
+    if (!affine.has(rule, node, at_ms)) return void habits.get(node)?.delete(`${rule} ${from}`)
     const service = serviceOfRule(rule)
     let here = habits.get(node)
     if (here === undefined) habits.set(node, here = new Map())
@@ -130,7 +150,7 @@ const affinity: Always["make"] = ({ now }) => {
       : `${from} was with ${before.ip} and is sent to ${ip} by ${node}, though ${before.ip} still backs ${service}`
   }
 }
-const affinityHears = ["connection.routed", "process.started", "proxier.synced", ...memoryLost, "services.",
+const affinityHears = ["connection.routed", "process.started", ...promptnessHears, ...memoryLost, "services.",
   ...backingHears]
 
 export const policies = [
