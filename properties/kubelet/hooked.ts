@@ -20,12 +20,12 @@ const waitsForIt = (history: History) => {
   /** Their hooks are withdrawn. */
   const ending = new Condemned()
   return (line: Line): string | number | undefined => {
-    const { clock_ms, entity, event } = line
+    const { actor, clock_ms, entity, event } = line
     ending.hear(line)
     const isAsked = event.type === "probe.began"
     const uid = entity.split("/")[0]!
     const pod = isAsked ? history.now.pods.get(uid) : postedPod(history, line)
-    if (pod === undefined || pod.metadata.deletionTimestamp !== undefined || ending.has(uid)) return undefined
+    if (pod === undefined || pod.metadata.deletionTimestamp !== undefined || ending.has(actor, uid)) return undefined
     // So is that of a pod which somebody else has marked Failed, as the collector does before it deletes.
     if (isOver(pod)) return undefined
     if (!history.calm.isUntouched) return undefined

@@ -1,6 +1,7 @@
 /** A refusal is true of the node as its kubelet may see it, beside the pods that can be there. */
 import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { listed, manifestOf, ofKubelet } from "#properties/kubelet/hand-made.ts"
 import { refusals } from "#properties/kubelet/refusals.ts"
 
 const promise = named(refusals, "a kubelet refuses a pod only for a reason that is true at that moment")
@@ -28,6 +29,26 @@ describe("a refusal", () => {
       pod: "other", name: "c", attempt: 0 }, "c1"]
     expect(broken(promise, [...history(web, ended), runs, refuses("OutOfcpu")])).toBeUndefined()
     expect(broken(promise, [...history(web, other), refuses("OutOfmemory")])).toContain("OutOfmemory")
+  })
+  it("is judged beside a static pod, by its manifest, whether or not it has a mirror", () => {
+    const beside = (cpu: string) => {
+      const { started, written } = manifestOf({ resources: { requests: { cpu } } })
+      return broken(promise, [...history(web), ...written, started, refuses("OutOfcpu")])
+    }
+    expect(beside("600m")).toBeUndefined()
+    expect(beside("400m")).toContain("OutOfcpu")
+  })
+  it("of a static pod is judged like any other", () => {
+    const { refused, written } = manifestOf({ resources: { requests: { cpu: "1" } } })
+    expect(broken(promise, [...history(web), ...written, refused("OutOfcpu")])).toBeUndefined()
+    expect(broken(promise, [...history(), ...written, refused("OutOfcpu")])).toContain("OutOfcpu")
+    expect(broken(promise, [...history(), ...written, refused("NodeAffinity")])).toContain("NodeAffinity")
+  })
+  it("of what ran before its kubelet started, which is stopped as finished, needs some reason", () => {
+    const stops = [listed("nodes", 2), ofKubelet("podWorker.terminating", "u", { reason: "finished" })]
+    expect(broken(promise, [...history(web, podOf("other", "v", asking("600m"))), ...stops])).toBeUndefined()
+    expect(broken(promise, [...history(podOf("web", "u", asking("1"), { phase: "Failed" })), ...stops])).toBeUndefined()
+    expect(broken(promise, [...history(web), ...stops])).toContain("no reason for that is true")
   })
   it("for the node's labels is true of the node from what the kubelet was shown on", () => {
     const picky = podOf("web", "u", { ...asking("1"), nodeSelector: { zone: "a" } })

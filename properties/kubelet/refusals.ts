@@ -1,41 +1,44 @@
 /**
  * kubelet/refusals: a kubelet refuses a pod only for a reason that is true at that moment: its node, as it may see it,
- * does not suit the pod, or has no room beside the pods that can be there.
+ * does not suit the pod, or has no room beside the pods that can be there. So also when it stops, as finished, one
+ * that its predecessor ran: it says no reason then, and one must be true.
  * Source: pkg/kubelet/lifecycle/predicate.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { mirrorKey } from "#model/objects/pod/static.ts"
+import { isMirror, mirrorKey } from "#model/objects/pod/static.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
 import { Shortages } from "#properties/kubelet/evictions.ts"
 import { machineOf } from "#properties/kubelet/facts.ts"
-import { Statics } from "#properties/kubelet/static-pods.ts"
+import { Held, Told } from "#properties/kubelet/held.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
 import { always, kept, type Property, sometimes } from "#properties/property.ts"
 import { add, allocatableOf, selectsNode, type Sums } from "#properties/scheduler/fit.ts"
 
 /** Each node as its kubelet may see it: from what its informer has shown last until now. */
 class Views {
-  readonly #shown = new Map<string, number>()
+  readonly #told = new Told("nodes")
   readonly #nodes: History["now"]["nodes"]
 
   constructor({ now }: History) {
     this.#nodes = now.nodes
   }
-  hear({ actor, entity, event }: Line): void {
-    if (event.type === "process.started") this.#shown.delete(event.process)
-    else if (event.type === "reflector.listed" || event.type === "reflector.reported") {
-      if (entity.startsWith("nodes?")) this.#shown.set(actor, event.resourceVersion)
-    }
+  hear(line: Line): void {
+    this.#told.hear(line)
+  }
+  /** Its informer has not told of a Node: it may go by the one that it would register. */
+  mayHaveNone(kubelet: string): boolean {
+    const shown = this.#told.revision(kubelet) ?? -1
+    return this.#nodes.history(machineOf(kubelet)).find(({ revision }) => revision <= shown)?.object === undefined
   }
   *of(kubelet: string): Generator<Node> {
     // Before its informer shows the Node it goes by what it would register itself.
     // Of one that is gone it remembers the version that it read last, whichever that was.
     const isGone = this.#nodes.named(machineOf(kubelet)) === undefined
-    const shown = isGone ? -1 : this.#shown.get(kubelet) ?? -1
+    const shown = isGone ? -1 : this.#told.revision(kubelet) ?? -1
     for (const { object, revision } of this.#nodes.history(machineOf(kubelet))) {
       if (object !== undefined) yield object
       if (object !== undefined && revision <= shown) return
@@ -43,39 +46,29 @@ class Views {
   }
 }
 
-/** The pods that each kubelet works on and has not said to have stopped: one in a terminal phase may be among them. */
-class Held {
-  readonly #byKubelet = new ByActor<true>()
-
-  hear({ actor, entity, event }: Line): void {
-    if (event.type === "podWorker.started" || event.type === "podWorker.terminating") {
-      this.#byKubelet.set(actor, entity, true)
-    } else if (event.type === "podWorker.terminated" || event.type === "podWorker.forgotten") {
-      this.#byKubelet.take(actor, entity)
-    } else if (event.type === "process.started") this.#byKubelet.forget(event.process)
-  }
-  of(kubelet: string): ReadonlyArray<string> {
-    return Array.from(this.#byKubelet.of(kubelet), ([uid]) => uid)
-  }
-}
-
 /**
  * At most all that is bound there and has not ended, that runs there, and of what is bound there that which the kubelet
- * holds: one that has ended counts while it is being stopped (filterOutInactivePods, kubelet_pods.go v1.36).
+ * holds: one that has ended counts while it is being stopped (filterOutInactivePods, kubelet_pods.go v1.36). A static
+ * pod counts by its manifest, and its mirror not at all.
  */
-const mostUsed = ({ containers, now }: History, node: string, held: ReadonlyArray<string>, but: string): Sums => {
-  const uids = new Set(held.filter((uid) => now.pods.known(uid)?.spec.nodeName === node))
-  for (const pod of now.pods.by("node", node)) if (!isOver(pod)) uids.add(pod.metadata.uid)
+const mostUsed = (
+  { containers, now }: History, manifests: Manifests, node: string, held: ReadonlyArray<string>, but: string
+): Sums => {
+  const podOf = (uid: string): Pod | undefined => now.pods.known(uid) ?? manifests.get(uid)
+  const uids = new Set(held.filter((uid) => podOf(uid)?.spec.nodeName === node))
+  for (const pod of now.pods.by("node", node)) if (!isOver(pod) && !isMirror(pod)) uids.add(pod.metadata.uid)
   for (const { uid } of containers.onNode(node)) uids.add(uid)
   uids.delete(but)
   const used: Sums = new Map()
   for (const uid of uids) {
-    const pod = now.pods.known(uid)
+    const pod = podOf(uid)
     if (pod !== undefined) add(used, requestsOf(pod.spec), 1)
   }
   return used
 }
 
+const isChoosy = ({ spec }: Pod): boolean =>
+  spec.nodeSelector !== undefined || spec.affinity?.nodeAffinity !== undefined
 const isTrueOf = (reason: string, pod: Pod, node: Node, used: Sums): boolean => {
   if (reason === "NodeAffinity") return !selectsNode(pod, node)
   const resource = reason.slice("OutOf".length)
@@ -87,41 +80,47 @@ const refusesTruly = (history: History): (line: Line) => string | undefined => {
   const held = new Held()
   const shortages = new Shortages()
   const leaving = new Set<string>()
-  const statics = history.part(Statics)
+  const manifests = new Manifests()
   const views = new Views(history)
-  return (line) => {
-    held.hear(line)
-    shortages.hear(line)
-    if (line.event.type === "shutdown.began") leaving.add(line.actor)
-    else if (line.event.type === "process.started") leaving.delete(line.event.process)
-    views.hear(line)
-    const { actor, entity, event } = line
-    if (event.type !== "podWorker.rejected") return undefined
-    const pod = history.now.pods.known(entity)
-    // A static pod is in no store: its room is asked for like any other's.
-    if (event.isStatic === true) return undefined
-    if (pod === undefined) return `${actor} refuses ${event.pod} (${entity}), which is not committed`
-    if (event.reason === "NodeShutdown") {
-      return leaving.has(actor) ? undefined : `${actor} refuses ${event.pod} for a shutdown that nobody told it of`
-    }
-    if (event.reason === "Evicted") {
-      return shortages.refuses(actor, pod) ? undefined : `${actor} refuses ${event.pod} for a shortage that it has not`
-    }
+  /** Undefined: it is true. `isAsked`: the kubelet has read its Node anew, or could not. */
+  const whyNot = (reason: string, pod: Pod, kubelet: string, isAsked: boolean): string | undefined => {
+    if (reason === "NodeShutdown") return leaving.has(kubelet) ? undefined : "for a shutdown that nobody told it of"
+    if (reason === "Evicted") return shortages.refuses(kubelet, pod) ? undefined : "for a shortage that it has not"
+    const machine = machineOf(kubelet)
     // Without a Node it goes by the one that it would register, which lacks what others wrote on it.
-    if (event.reason === "NodeAffinity" && history.now.nodes.named(machineOf(actor)) === undefined) return undefined
-    // What a static pod asks for nobody knows before it has its mirror.
-    const mirrored = new Set(history.now.pods.by("node", machineOf(actor)).filter((one) => !isOver(one))
-      .map(({ metadata }) => metadata.annotations?.[mirrorKey]))
-    if (held.of(actor).some((uid) => statics.has(uid) && !mirrored.has(uid))) return undefined
-    const used = mostUsed(history, machineOf(actor), held.of(actor), entity)
+    const hasNone = history.now.nodes.named(machine) === undefined || (!isAsked && views.mayHaveNone(kubelet))
+    if (reason === "NodeAffinity" && hasNone && isChoosy(pod)) return undefined
+    const used = mostUsed(history, manifests, machine, held.of(kubelet), pod.metadata.uid)
     let seen = 0
-    for (const node of views.of(actor)) {
-      if (isTrueOf(event.reason, pod, node, used)) return undefined
+    for (const node of views.of(kubelet)) {
+      if (isTrueOf(reason, pod, node, used)) return undefined
       seen++
     }
-    return seen === 0 ? undefined
-      : `${actor} refuses ${event.pod} (${entity}) as ${event.reason}, which is true of none of the ${seen} versions ` +
-        "of its node that it may see"
+    return seen === 0 && reason !== "NodeAffinity" ? undefined
+      : `as ${reason}, which is true of none of the ${seen} versions of its node that it may see`
+  }
+  const wrongWith = ({ actor, entity, event }: Line): string | undefined => {
+    const isSilent = event.type === "podWorker.terminating" && event.reason === "finished" && !held.has(actor, entity)
+    if (event.type !== "podWorker.rejected" && !isSilent) return undefined
+    const pod = history.now.pods.known(entity) ?? manifests.get(entity)
+    if (pod === undefined) return `${actor} refuses ${entity}, which is not committed, and on no disk`
+    const refuses = `${actor} refuses ${pod.metadata.name} (${entity})`
+    if (event.type === "podWorker.rejected") {
+      // A static pod does not wait for the API.
+      const why = whyNot(event.reason, pod, actor, manifests.get(entity) === undefined)
+      return why && `${refuses} ${why}`
+    }
+    const lacks = Object.keys(requestsOf(pod.spec)).map((resource) => `OutOf${resource}`)
+    const isTrue = isOver(pod) || ["NodeShutdown", "Evicted", "NodeAffinity", ...lacks]
+      .some((reason) => whyNot(reason, pod, actor, false) === undefined)
+    return isTrue ? undefined : `${refuses}, which ran before it started, and no reason for that is true`
+  }
+  return (line) => {
+    const wrong = wrongWith(line)
+    for (const part of [held, shortages, manifests, views]) part.hear(line)
+    if (line.event.type === "shutdown.began") leaving.add(line.actor)
+    else if (line.event.type === "process.started") leaving.delete(line.event.process)
+    return wrong
   }
 }
 
@@ -169,7 +168,7 @@ const failsForItsNode = ({ calm, now }: History) => {
 
 export const refusals: ReadonlyArray<Property> = [
   always("a kubelet refuses a pod only for a reason that is true at that moment", [53], refusesTruly,
-    ["podWorker.", "shortage.", "shutdown.began", "process.started", "reflector.listed", "reflector.reported"]),
+    ["podWorker.", "shortage.", "shutdown.began", ...Told.hears, ...Manifests.hears]),
   always("a pod fails for its node's labels only if they do not suit it", [53], failsForItsNode,
     ["process.started", "podWorker.rejected", "podWorker.terminated", "pods.updated", "nodes."]),
   sometimes("a kubelet lets nobody in whom it would have to evict", () => ({ event }) =>

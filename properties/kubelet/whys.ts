@@ -1,73 +1,111 @@
 /**
- * kubelet/whys: a kubelet stops a pod for the reason that it says: somebody deleted it, it is gone from the API, or it
- * has to go for the good of others. And what its machine's disk wants no kubelet takes for left over, as one that has
- * just started might, as long as nothing but processes has failed.
- * Source: pkg/kubelet/pod_workers.go UpdatePod, kubelet.go HandlePodCleanups, v1.36.
+ * kubelet/whys: a kubelet stops a pod for the reason that it says: somebody deleted it, it is gone from the API or from
+ * its machine's disk, it has to go for the good of others, or it has done its work. And it takes for left over only
+ * what it can have missed: not what its informer has shown, nor what has stood on the disk since before it started.
+ *
+ * Legal exception: what its predecessor ran, and it refuses, it stops as finished; refusals.ts asks why.
+ * Source: pkg/kubelet/pod_workers.go UpdatePod, kubelet.go HandlePodCleanups, kubelet_pods.go getPhase, v1.36.
  */
 import type { Line } from "#model/events.ts"
-import { staticName, staticPod } from "#model/objects/pod/static.ts"
+import type { Container, Pod } from "#model/objects/pod.ts"
+import { initsOf, isSidecar } from "#model/objects/pod/roles.ts"
+import { isOver } from "#model/pod/phase.ts"
+import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
-import { Statics } from "#properties/kubelet/static-pods.ts"
+import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
+import { Held, Told } from "#properties/kubelet/held.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
 import { always, kept, type Property } from "#properties/property.ts"
 
 type Reason = Extract<Line["event"], { readonly type: "podWorker.terminating" }>["reason"]
 
-/** Whom kubelets have to end for others, by uid. */
+/** Whom each kubelet has to end for others, by uid. The next one knows nothing of that. */
 export class Condemned {
-  static readonly hears = ["podWorker.preempted", "shortage.evicted", "shutdown.advanced"] as const
-  readonly #all = new Set<string>()
+  static readonly hears = ["podWorker.preempted", "shortage.evicted", "shutdown.advanced", "process.started"] as const
+  readonly #all = new ByActor<true>()
 
-  hear({ event }: Line): void {
-    if (event.type === "podWorker.preempted") for (const uid of event.victims) this.#all.add(uid)
-    else if (event.type === "shortage.evicted") this.#all.add(event.podUid)
-    else if (event.type === "shutdown.advanced") for (const uid of event.pods) this.#all.add(uid)
+  hear({ actor, event }: Line): void {
+    if (event.type === "podWorker.preempted") for (const uid of event.victims) this.#all.set(actor, uid, true)
+    else if (event.type === "shortage.evicted") this.#all.set(actor, event.podUid, true)
+    else if (event.type === "shutdown.advanced") for (const uid of event.pods) this.#all.set(actor, uid, true)
+    else if (event.type === "process.started") this.#all.forget(event.process)
   }
-  has(uid: string): boolean {
-    return this.#all.has(uid)
+  has(kubelet: string, uid: string): boolean {
+    return this.#all.get(kubelet, uid) !== undefined
   }
 }
 
-/** What the disks of machines want, by uid, while all that anybody wrote there is certain to be on them. */
-class Wanted {
-  static readonly hears = ["operation.invoked", "operation.completed", "fault.injected"] as const
-  readonly #uidOf = new Map<string, string>()
-  #isCertain = true
+/** What has become of the containers of pods, by the word of runtimes and machines. */
+class Outcomes {
+  static readonly hears = ["container.created", "container.exited", "sandbox.stopped", ...memoryLost] as const
+  /** By id: its name in its pod. */
+  readonly #names = new Map<string, string>()
+  /** "<uid>/<name>" */
+  readonly #succeeded = new Set<string>()
+  readonly #failed = new Set<string>()
+  /** By machine: the pods of which a container was made, and whose sandboxes stand. */
+  readonly #begun = new ByActor<true>()
+  readonly #cutOff = new Set<string>()
 
-  hear({ event }: Line): void {
-    if (event.type === "fault.injected") this.#isCertain &&= event.fault.type.startsWith("process.")
-    if (event.type !== "operation.invoked" && event.type !== "operation.completed") return
-    const { operation } = event
-    if (operation.type !== "manifest.write" && operation.type !== "manifest.remove") return
-    const name = staticName(operation.name, operation.node)
-    this.#uidOf.delete(name)
-    if (event.type === "operation.completed" && event.outcome === "ok" && operation.type === "manifest.write") {
-      this.#uidOf.set(name, staticPod(operation, operation.node).metadata.uid)
+  hear({ actor, entity, event }: Line): void {
+    if (event.type === "container.created") {
+      this.#names.set(entity, event.name)
+      this.#begun.set(machineOf(actor), event.podUid, true)
+    } else if (event.type === "container.exited") {
+      const ends = event.exitCode === 0 ? this.#succeeded : this.#failed
+      ends.add(`${event.podUid}/${this.#names.get(entity)}`)
+    } else if (event.type === "sandbox.stopped") {
+      if (this.#begun.take(machineOf(actor), event.podUid)) this.#cutOff.add(event.podUid)
+    } else if (memoryLost.includes(event.type)) {
+      for (const [uid] of this.#begun.of(entity)) this.#cutOff.add(uid)
+      this.#begun.forget(entity)
     }
   }
-  has(uid: string): boolean {
-    return this.#isCertain && [...this.#uidOf.values()].includes(uid)
+  /** By its policy nothing of it is to run again. Who is to run once gets no second sandbox. */
+  isDone({ metadata: { uid }, spec }: Pod): boolean {
+    const hasSucceeded = ({ name }: Container): boolean => this.#succeeded.has(`${uid}/${name}`)
+    const hasFailed = ({ name }: Container): boolean => this.#failed.has(`${uid}/${name}`)
+    if (spec.restartPolicy !== "Never") return spec.restartPolicy === "OnFailure" && spec.containers.every(hasSucceeded)
+    return this.#cutOff.has(uid) || spec.containers.every((one) => hasSucceeded(one) || hasFailed(one))
+      || initsOf(spec).some((one) => !isSidecar(one) && hasFailed(one))
   }
 }
 
-const stopsForThat = (history: History) => {
-  const { now } = history
-  const statics = history.part(Statics)
+const stopsForThat = ({ now, processes }: History) => {
   const condemned = new Condemned()
-  const wanted = new Wanted()
-  const reasons: Readonly<Record<Reason, (uid: string) => boolean>> = {
-    deleted: (uid) => now.pods.known(uid)?.metadata.deletionTimestamp !== undefined,
-    removed: (uid) => statics.has(uid) || now.pods.get(uid) === undefined,
-    evicted: (uid) => condemned.has(uid),
-    orphan: (uid) => !wanted.has(uid),
-    finished: () => true
+  const manifests = new Manifests()
+  const outcomes = new Outcomes()
+  const held = new Held()
+  const told = new Told("pods")
+  const startOf = (kubelet: string): number => processes.get(kubelet)?.started ?? 0
+  /** Its list may be older than the pod's binding, as that of a server which lags (kubernetes#59848). */
+  const mayBeMissed = (uid: string, kubelet: string): boolean => {
+    if (manifests.get(uid) !== undefined) {
+      return (manifests.keptSince(uid, startOf(kubelet))?.since ?? Infinity) > startOf(kubelet)
+    }
+    const shown = told.revision(kubelet)
+    const bound = now.pods.versions(uid).find(({ object }) => object?.spec.nodeName === machineOf(kubelet))
+    return now.pods.get(uid) === undefined || bound === undefined || (shown !== undefined && shown < bound.revision)
   }
+  const reasons: Readonly<Record<Reason, (uid: string, kubelet: string) => boolean>> = {
+    deleted: (uid) => now.pods.known(uid)?.metadata.deletionTimestamp !== undefined,
+    removed: (uid, kubelet) =>
+      now.pods.get(uid) === undefined && manifests.keptSince(uid, startOf(kubelet)) === undefined,
+    evicted: (uid, kubelet) => condemned.has(kubelet, uid),
+    orphan: (uid, kubelet) => !held.has(kubelet, uid) && mayBeMissed(uid, kubelet),
+    finished: (uid, kubelet) => {
+      const pod = now.pods.known(uid) ?? manifests.get(uid)
+      return pod !== undefined && (!held.has(kubelet, uid) || isOver(pod) || outcomes.isDone(pod))
+    }
+  }
+  const parts = [condemned, manifests, outcomes, held, told]
   return (line: Line): string | number | undefined => {
-    condemned.hear(line)
-    wanted.hear(line)
     const { actor, entity, event } = line
-    if (event.type !== "podWorker.terminating") return undefined
-    return reasons[event.reason]?.(entity) === true ? kept
+    const said = event.type !== "podWorker.terminating" ? undefined
+      : reasons[event.reason]?.(entity, actor) === true ? kept
       : `${actor} stops ${entity} as "${event.reason}", which it is not`
+    for (const part of parts) part.hear(line)
+    return said
   }
 }
 
@@ -82,5 +120,5 @@ const writesOfWhatIs = ({ now }: History) => ({ event }: Line): string | number 
 export const whys: ReadonlyArray<Property> = [
   always("a kubelet tells the API only of pods that it has, or had", [], writesOfWhatIs, ["write.requested"]),
   always("a kubelet stops a pod for the reason that it says", [], stopsForThat,
-    ["podWorker.terminating", ...Condemned.hears, ...Wanted.hears])
+    [...new Set([...Held.hears, ...Condemned.hears, ...Manifests.hears, ...Outcomes.hears, ...Told.hears])])
 ]
