@@ -2,6 +2,8 @@
 import type { Line } from "#model/events.ts"
 import { slowSync_us_max, sync_us_max } from "#model/limits/hardware.ts"
 import type { PodCondition } from "#model/objects/pod.ts"
+import { staticPod } from "#model/objects/pod/static.ts"
+import { isOver } from "#model/pod/phase.ts"
 import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { Statics } from "#properties/kubelet/static-pods.ts"
 import { after, said } from "#properties/order.ts"
@@ -17,6 +19,11 @@ const statusesAgree = always("What a kubelet says that it posted is what the his
     // A write to a pod that nothing holds any more removes it (ShouldDeleteDuringUpdate in registry/generic/registry).
     if (written.object === undefined) return undefined
     const { status } = written.object
+    const versions = () => now.pods.versions(event.mirror ?? entity)
+    // Else it could say so of each, and have whatever phase it likes taken for another's.
+    const isShown = event.shown === undefined || versions().some(({ object, revision }) =>
+      revision < event.revision && object !== undefined && isOver(object) && object.status.phase === event.shown)
+    if (!isShown) return `${actor} says that ${entity} was ${event.shown} before ${event.revision}, which it was not`
     const ready = (status.conditions ?? []).some(isReady)
     return status.phase === event.phase && ready === event.ready ? undefined
       : `${actor} posted ${event.phase}, ready ${event.ready}, of ${entity}; revision ${event.revision} holds ` +
@@ -107,30 +114,40 @@ const usedStaysMounted = always("a volume is taken off a pod only when none of i
     }
   }, ["volume.unmounted", "machine.shutdownBegan", "machine.hung", "machine.unitsStarted"])
 
-/** Static pods wait for nobody. */
+/** It knows them when its informer has listed them. Static pods wait for nobody. */
 const knowsThemFirst = always("A kubelet works on no pod of the API before it knows those that are bound to its node",
   [], (history) => {
     const statics = history.part(Statics)
+    const listed = new Set<string>()
     const ready = new Set<string>()
     return ({ actor, entity, event }) => {
-      if (event.type === "process.started") ready.delete(event.process)
-      else if (event.type === "kubelet.synced") ready.add(actor)
+      if (event.type === "process.started") {
+        listed.delete(event.process)
+        return void ready.delete(event.process)
+      }
+      if (event.type === "reflector.listed") return event.resource === "pods" ? void listed.add(actor) : undefined
+      if (event.type === "kubelet.synced") {
+        return listed.has(actor) ? void ready.add(actor) : `${actor} says that it knows its pods, and has listed none`
+      }
       const uid = entity.split("/")[0]!
-      if (event.type === "process.started" || ready.has(actor) || statics.has(uid)) return undefined
+      if (ready.has(actor) || statics.has(uid)) return undefined
       return `${actor} works on ${uid} before it knows the pods of its node`
     }
   }, ["process.started", "kubelet.synced", "podWorker.started", "podWorker.rejected", "podWorker.terminating",
-    "containerStatus.found"])
+    "containerStatus.found", "reflector.listed"])
 
 /** Static pods are bound by their machine's disk. */
-const ofTheApi = (event: { readonly isStatic?: true }, line: Line): string | undefined =>
-  event.isStatic === true ? undefined : onOwnNode(event, line)
+const boundByDisk = said("operation.invoked", ({ operation }) => operation.type !== "manifest.write" ? undefined
+  : `static ${staticPod(operation, operation.node).metadata.uid} on ${operation.node}`)
+const asBound = (event: { readonly isStatic?: true }, line: Line): string =>
+  `${event.isStatic === true ? "static " : ""}${onOwnNode(event, line)}`
 
 export const order: ReadonlyArray<Property> = [
   knowsThemFirst,
   after({ name: "A kubelet works on a pod only when it is bound to its node", home: anywhere, stays: true,
-    first: boundAsCommitted,
-    second: { ...said("podWorker.started", ofTheApi), ...said("podWorker.rejected", ofTheApi) } }),
+    first: { ...boundAsCommitted, ...boundByDisk },
+    second: { ...said("podWorker.started", asBound), ...said("podWorker.rejected", asBound),
+      ...said("podWorker.preempted", asBound) } }),
   statusesAgree, terminatedIsDown, usedStaysMounted,
   after({ name: "A kubelet tells of a start that the runtime made, once, with the runtime's count", home: nodeOf,
     spends: true, stays: true,
