@@ -4,6 +4,7 @@
  * Source: pkg/kubelet/nodeshutdown/nodeshutdown_manager.go killPods, v1.36.
  */
 import type { Line } from "#model/events.ts"
+import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
 import { Working } from "#properties/kubelet/shutdown.ts"
 import { Statics } from "#properties/kubelet/static-pods.ts"
@@ -25,11 +26,12 @@ const goesOn = (history: History) => {
   /** By kubelet. */
   const turns = new Map<string, Turn>()
   /** Whose turn has been. */
-  const told = new Set<string>()
+  const told = new ByActor<true>()
   return (line: Line): string | number | undefined => {
     working.hear(line)
     const { actor, clock_ms, entity, event } = line
     const turn = turns.get(actor)
+    if (event.type === "process.started") told.forget(event.process)
     switch (event.type) {
       case "process.started":
       // Who stood still looks later.
@@ -49,10 +51,10 @@ const goesOn = (history: History) => {
         const isLate = turn !== undefined && turn.left.size === 0 && clock_ms - turn.free_ms > looks_ms
         if (isLate) return `${actor} goes on ${clock_ms - turn.free_ms} ms after the last of its pods has ended`
         if (event.type === "shutdown.allowed") {
-          const spared = working.of(actor).find((uid) => !told.has(uid) && !statics.has(uid))
+          const spared = working.of(actor).find((uid) => told.get(actor, uid) === undefined && !statics.has(uid))
           return spared === undefined ? kept : `${actor} lets its machine go down, and never told ${spared} to end`
         }
-        for (const uid of event.pods) told.add(uid)
+        for (const uid of event.pods) told.set(actor, uid, true)
         if (turn !== undefined) turns.set(actor, { left: new Set(event.pods), free_ms: clock_ms })
         return kept
       }

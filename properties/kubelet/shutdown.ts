@@ -3,8 +3,9 @@
  * worth. Source: pkg/kubelet/nodeshutdown/nodeshutdown_manager.go killPods, v1.36.
  */
 import type { Line } from "#model/events.ts"
+import { shutdownPeriods } from "#model/limits/kubelet.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { machineOf } from "#properties/kubelet/facts.ts"
+import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { Statics } from "#properties/kubelet/static-pods.ts"
 import { always, kept, type Property, sometimes } from "#properties/property.ts"
 
@@ -51,6 +52,9 @@ const waits = always("a machine that shuts down waits for its pods as long as th
     if (event.type === "podWorker.started") due.set(machine, entity, -Infinity)
     else if (event.type === "podWorker.finished" || event.type === "podWorker.forgotten") due.take(machine, entity)
     else if (event.type === "shutdown.advanced") {
+      if (!shutdownPeriods.some(({ grace_s, priority }) => priority === event.priority && grace_s === event.grace_s)) {
+        return `${actor} gives those of ${event.priority} ${event.grace_s} s, which is not how it is set up`
+      }
       for (const uid of event.pods) {
         // They were listed when the shutdown began: some have ended meanwhile.
         if (due.get(machine, uid) !== undefined) due.set(machine, uid, clock_ms + event.grace_s * 1000)
@@ -66,8 +70,42 @@ const waits = always("a machine that shuts down waits for its pods as long as th
   }
 }, ["shutdown.", "podWorker.", "process.started"])
 
+/**
+ * Legal exceptions: a kubelet holds its machine up only once it knows its pods; and one that stands still, or is ended
+ * by somebody else, may not get to say anything.
+ */
+const withItsMachine = always("a kubelet shuts down when its machine does, and only then", [], ({ processes }) => {
+  const goingDown = new Set<string>()
+  const synced = new Set<string>()
+  /** Kubelets that were asked, and have not begun. */
+  const asked = new Set<string>()
+  return ({ actor, entity, event }) => {
+    switch (event.type) {
+      case "kubelet.synced": return void synced.add(actor)
+      case "machine.shutdownBegan": {
+        const kubelet = `kubelet/${entity}`
+        if (synced.has(kubelet) && processes.get(kubelet)?.state === "running") asked.add(kubelet)
+        return void goingDown.add(entity)
+      }
+      case "shutdown.began":
+        asked.delete(actor)
+        return goingDown.has(machineOf(actor)) ? kept : `${actor} shuts down, and its machine does not`
+      case "process.started":
+        synced.delete(event.process)
+        return void asked.delete(event.process)
+      case "process.terminating": return void synced.delete(event.process)
+      case "fault.injected": return "process" in event.fault ? void asked.delete(event.fault.process) : undefined
+      case "process.paused": return void asked.delete(event.process)
+      case "process.stopped":
+        return asked.has(event.process) ? `${event.process} has ended with its machine, and told no pod` : undefined
+      default: return void goingDown.delete(entity)
+    }
+  }
+}, ["kubelet.synced", "machine.shutdownBegan", "shutdown.began", "process.started", "process.paused", "process.stopped",
+  "process.terminating", "fault.injected", ...memoryLost])
+
 export const shutdown: ReadonlyArray<Property> = [
-  least, waits,
+  least, waits, withItsMachine,
   sometimes("at a shutdown pods are stopped in two groups", () => {
     const groups = new Map<string, number>()
     return ({ actor, event }) => {

@@ -1,0 +1,42 @@
+/** A kubelet's shutdown against its machine's, on lines made by hand. */
+import { describe, expect, it } from "vitest"
+import { broken, type Given, named } from "#properties/hand-made.ts"
+import { kubeletStarts, ofKubelet, ofMachine } from "#properties/kubelet/hand-made.ts"
+import { pace } from "#properties/kubelet/pace.ts"
+import { shutdown } from "#properties/kubelet/shutdown.ts"
+
+const began = ofKubelet("shutdown.began", "n")
+const advanced = (grace_s: number): Given => ofKubelet("shutdown.advanced", "n", { priority: 0, grace_s, pods: ["u"] })
+
+describe("a kubelet's shutdown", () => {
+  const after = (...lines: ReadonlyArray<Given>) =>
+    broken(named(shutdown, "a kubelet shuts down when its machine does, and only then"), [kubeletStarts(), ...lines])
+  const goesDown = ofMachine("machine.shutdownBegan")
+  const process = (what: string): Given => ofMachine(`process.${what}`, { process: "kubelet/n" })
+  const synced = ofKubelet("kubelet.synced", "n")
+
+  it("begins only with that of its machine, in this boot", () => {
+    expect(after(goesDown, began)).toBeUndefined()
+    expect(after(began)).toContain("its machine does not")
+    expect(after(goesDown, ofMachine("machine.reset"), kubeletStarts(), began)).toContain("its machine does not")
+  })
+  it("is not left out by one that knows its pods, and runs", () => {
+    expect(after(synced, goesDown, process("stopped"))).toContain("told no pod")
+    expect(after(synced, goesDown, began, process("stopped"))).toBeUndefined()
+    expect(after(goesDown, synced, process("stopped"))).toBeUndefined()
+    expect(after(synced, process("paused"), goesDown, process("resumed"), process("stopped"))).toBeUndefined()
+    expect(after(synced, process("terminating"), goesDown, process("stopped"))).toBeUndefined()
+  })
+  it("grants the time that it is set up with", () => {
+    const promise = named(shutdown, "a machine that shuts down waits for its pods as long as they may take")
+    expect(broken(promise, [began, advanced(20)])).toBeUndefined()
+    expect(broken(promise, [began, advanced(0)])).toContain("not how it is set up")
+  })
+  it("forgets nobody whom only an earlier one has told to end", () => {
+    const promise = named(pace, "a machine that shuts down waits for nobody who has ended, and forgets nobody")
+    const first = [ofKubelet("podWorker.started", "u"), began, advanced(20)]
+    const allowed = ofKubelet("shutdown.allowed", "n")
+    expect(broken(promise, [...first, allowed])).toBeUndefined()
+    expect(broken(promise, [...first, kubeletStarts(), ...first.slice(0, 2), allowed])).toContain("never told u")
+  })
+})
