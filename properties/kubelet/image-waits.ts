@@ -1,6 +1,7 @@
 /**
  * kubelet/image-waits: while nothing has ever been wrong a pod waits for its images no longer than it has to: they are
  * pulled one after the other, and only those that are wanted; who has them starts, and who has to go does not wait.
+ * A pull has failed when the runtime says so.
  * Source: pkg/kubelet/images/image_manager.go, puller.go serialImagePuller, v1.36.
  */
 import type { Line } from "#model/events.ts"
@@ -9,9 +10,11 @@ import type { Pod } from "#model/objects/pod.ts"
 import { containerNamed, containersOf } from "#model/objects/pod/roles.ts"
 import { isCritical } from "#model/objects/pod/static.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { ByActor } from "#properties/by-actor.ts"
 import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import { machineOf } from "#properties/kubelet/facts.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
 import { Dues, isPlain, prompt_ms } from "#properties/kubelet/promptness.ts"
 import { always, kept, ours, type Property } from "#properties/property.ts"
 
@@ -117,14 +120,51 @@ class Waiting {
   }
 }
 
+interface Wish {
+  readonly isAlways: boolean
+  /** A kubelet hears a little later that a pod is gone. */
+  readonly until_ms: number
+}
+/** Who wants which image on which machine: pods that are bound there, and static ones that its kubelet works on. */
+class Wishes {
+  static readonly hears = ["pods.", "podWorker.started", "podWorker.forgotten", ...Manifests.hears] as const
+  readonly #manifests = new Manifests()
+  /** By machine and image, and by pod. */
+  readonly #all = new ByActor<Wish>()
+
+  hear(line: Line): void {
+    const { at_ms, entity, event } = line
+    this.#manifests.hear(line)
+    const change = committed(line, "pods")
+    const isWorker = event.type === "podWorker.started" || event.type === "podWorker.forgotten"
+    const pod = isWorker ? this.#manifests.get(entity) : change?.object
+    if (pod?.spec.nodeName === undefined) return
+    const isGone = event.type === "object.deleted" || event.type === "podWorker.forgotten"
+    // Somebody may have given it another image.
+    if (change?.type === "object.updated" && change.previous.spec !== pod.spec) {
+      this.#set(change.previous, at_ms + prompt_ms)
+    }
+    this.#set(pod, isGone ? at_ms + prompt_ms : Infinity)
+  }
+  #set({ metadata: { uid }, spec }: Pod, until_ms: number): void {
+    for (const { image, imagePullPolicy, name } of containersOf(spec)) {
+      this.#all.set(`${spec.nodeName} ${image}`, `${uid}/${name}`, { isAlways: imagePullPolicy === "Always", until_ms })
+    }
+  }
+  of(machine: string, image: string, at_ms: number): ReadonlyArray<Wish> {
+    const key = `${machine} ${image}`
+    for (const [who, { until_ms }] of [...this.#all.of(key)]) if (until_ms < at_ms) this.#all.take(key, who)
+    return Array.from(this.#all.of(key), ([, wish]) => wish)
+  }
+}
+
 const pullsInTurn = (history: History) => {
   const { calm, now } = history
   const images = new Images()
   const waiting = new Waiting(history, images)
-  /** By machine and image: somebody there wants it pulled each time. What a machine's disk wants nobody else knows. */
-  const everyTime = new Set<string>()
-  /** By machine and image: when a pod went that wanted it. */
-  const lost_ms = new Map<string, number>()
+  const wishes = new Wishes()
+  /** By machine and image: a pull has failed, and its kubelet has not said so. */
+  const failed = new Set<string>()
   /** By machine and image: how often it was pulled, but for runs that want it pulled each time. */
   const spare = new Map<string, number>()
   /** A cloud takes machines back, with all that is on them. */
@@ -132,24 +172,20 @@ const pullsInTurn = (history: History) => {
   const wrongWith = (line: Line): string | undefined => {
     const { actor, at_ms, entity, event } = line
     const machine = machineOf(actor)
-    const change = committed(line, "pods")
-    for (const { image, imagePullPolicy } of change === undefined ? [] : containersOf(change.object.spec)) {
-      const key = `${change!.object.spec.nodeName} ${image}`
-      if (imagePullPolicy === "Always") everyTime.add(key)
-      if (change!.type === "object.deleted") lost_ms.set(key, at_ms)
-    }
+    wishes.hear(line)
     if (event.type === "image.pullBegan") {
       const other = images.pulledOn(machine)
       if (other !== undefined) return `${machine} pulls ${entity} while it pulls ${other}`
-      if (everyTime.has(machine)) return undefined
-      if (images.has(machine, entity) && !everyTime.has(`${machine} ${entity}`)) {
+      const all = wishes.of(machine, entity, at_ms)
+      if (images.has(machine, entity) && !all.some(({ isAlways }) => isAlways)) {
         return `${machine} pulls ${entity}, which it has`
       }
-      const isWanted = at_ms - (lost_ms.get(`${machine} ${entity}`) ?? -Infinity) <= prompt_ms
-        || now.pods.by("node", machine).some(({ spec }) => containersOf(spec).some(({ image }) => image === entity))
-      return isWanted ? undefined : `${machine} pulls ${entity}, which nobody wants any more`
+      return all.length > 0 ? undefined : `${machine} pulls ${entity}, which nobody wants any more`
     }
-    if (event.type === "podWorker.started" && event.isStatic === true) everyTime.add(machine)
+    if (event.type === "image.pullFailed") failed.add(`${machine} ${entity}`)
+    if (event.type === "containerStatus.pullFailed" && !failed.delete(`${machine} ${event.image}`)) {
+      return `${actor} says that a pull of ${event.image} has failed, and its runtime does not`
+    }
     if (event.type === "image.pulled") spare.set(`${machine} ${entity}`, (spare.get(`${machine} ${entity}`) ?? 0) + 1)
     if (event.type !== "container.created") return undefined
     const pod = now.pods.known(event.podUid)
@@ -169,7 +205,6 @@ const pullsInTurn = (history: History) => {
 
 export const imageWaits: ReadonlyArray<Property> = [
   ours(always("while nothing has been wrong a pod waits for its images no longer than it has to", [56], pullsInTurn,
-    ["run.started", "kubelet.synced", "pods.", "leases.", "podWorker.started", "podWorker.rejected",
-      "container.created",
-      "containerStatus.pullFailed", ...Images.hears, ...Dues.hears]))
+    ["run.started", "kubelet.synced", "leases.", "podWorker.rejected", "container.created",
+      "containerStatus.pullFailed", ...Wishes.hears, ...Images.hears, ...Dues.hears]))
 ]
