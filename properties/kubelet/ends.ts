@@ -24,4 +24,22 @@ export class Ends {
 }
 export const ends = ["podWorker.terminating", "podWorker.forgotten"] as const
 
+/**
+ * Runs that a kubelet began after it had taken their pod up, and does not stop with that: whatever an earlier one has
+ * asked of a slow runtime, it did not know these.
+ */
+export class LaterRuns {
+  static readonly hears = ["podWorker.started", "podWorker.terminating", "container.started"] as const
+  readonly #byPod = new Map<string, Set<string>>()
+
+  hear({ actor, entity, event }: Line): void {
+    if (event.type === "podWorker.started") this.#byPod.set(keyOf(actor, entity), new Set())
+    else if (event.type === "podWorker.terminating") this.#byPod.delete(keyOf(actor, entity))
+    else if (event.type === "container.started") this.#byPod.get(keyOf(actor, event.podUid))?.add(entity)
+  }
+  has(actor: string, uid: string, id: string): boolean {
+    return this.#byPod.get(keyOf(actor, uid))?.has(id) === true
+  }
+}
+
 const keyOf = (actor: string, uid: string): string => `${machineOf(actor)} ${uid}`

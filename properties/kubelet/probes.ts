@@ -12,13 +12,14 @@ import { isActive } from "#model/pod/phase.ts"
 import { machineOf } from "#properties/faults.ts"
 import { committed, type History } from "#properties/history.ts"
 import { caughtUp_ms, noticed_ms, settled_ms } from "#properties/history/bounds.ts"
-import { Ends, ends } from "#properties/kubelet/ends.ts"
+import { Ends, ends, LaterRuns } from "#properties/kubelet/ends.ts"
 import { pauseOf } from "#properties/kubelet/hooks.ts"
 import { statusesOf } from "#properties/kubelet/facts.ts"
 import {
   containerOf, failsItsHook, isHookedForEver, isJudged, longestUnwell, type ProbeSpec, Programs, type Run, unwell,
   wellFrom
 } from "#properties/kubelet/programs.ts"
+import { Slowness } from "#properties/kubelet/slowness.ts"
 import { clockEvents, Clocks } from "#properties/leader-election/clocks.ts"
 import { always, kept, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
@@ -61,31 +62,31 @@ const startsFrom = ({ program }: Run, container: Container): number => {
 }
 
 const stops = ["container.stopping", "container.exited", "probe.failed", "process.crashed", "process.stopped",
-  "process.resumed", "fault.injected", ...ends] as const
+  "process.resumed", ...Slowness.hears, ...LaterRuns.hears, ...ends] as const
 
 const stopsForProbes = always(
   "a container of a pod that goes on is stopped only for a probe of its own that failed so often in a row", [51],
   (history) => {
     const programs = history.part(Programs)
     const ending = new Ends()
+    const later = new LaterRuns()
     const lost = new Map<string, number>()
     const resumed = new Map<string, number>()
     /** Told to stop without a reason, unless they were dead already: what is asked then fails with the program. */
     const accused = new Map<string, { readonly clock_ms: number; readonly message: string }>()
     const condemned = new Set<string>()
-    /** By machine: how slow its runtime has been. */
-    const slow = new Map<string, number>()
+    const slowness = new Slowness()
+    /** How slow its runtime has been in the life of that run. */
+    const slow_ms = (machine: string, { startedAt_ms }: Run): number =>
+      slowness.latency_ms(machine, startedAt_ms) / slowestClock
     /** How late the hook after the start of such a run may have been asked: by a slow runtime, or by who was frozen. */
-    const hookedLate_ms = (machine: string, { started_ms }: Run): number => Math.max(0, slow.get(machine) ?? 0,
-      ...["container-runtime", "kubelet"].map((one) => (resumed.get(`${one}/${machine}`) ?? -Infinity) - started_ms))
+    const hookedLate_ms = (machine: string, run: Run): number => Math.max(slow_ms(machine, run),
+      ...["container-runtime", "kubelet"].map((one) => (resumed.get(`${one}/${machine}`) ?? -Infinity)
+        - run.started_ms))
     return (line) => {
       const { actor, at_ms, clock_ms, entity, event } = line
-      if (event.type === "fault.injected") {
-        const { fault } = event
-        if (fault.type !== "runtime.slow") return undefined
-        slow.set(fault.machine, Math.max(slow.get(fault.machine) ?? 0, fault.latency_ms / slowestClock))
-        return undefined
-      }
+      slowness.hear(line)
+      later.hear(line)
       if (event.type === "probe.failed" && line.state === "condemned") condemned.add(event.id)
       if (event.type === "process.resumed") resumed.set(event.process, clock_ms)
       if (event.type === "process.crashed" || event.type === "process.stopped") lost.set(event.process, at_ms)
@@ -95,7 +96,8 @@ const stopsForProbes = always(
         return one === undefined ? undefined : event.finished_ms <= one.clock_ms ? kept : one.message
       }
       if (event.type !== "container.stopping") return ending.hear(line)
-      if (ending.since_ms(actor, event.podUid) !== undefined) return undefined
+      const isEnding = ending.since_ms(actor, event.podUid) !== undefined && !later.has(actor, event.podUid, entity)
+      if (isEnding) return undefined
       const run = programs.of(entity)
       const container = run && containerOf(history.now.pods.known(event.podUid), run.name)
       if (run === undefined || container === undefined) return undefined
@@ -104,7 +106,7 @@ const stopsForProbes = always(
       const wasResumed = (one: string): boolean =>
         (resumed.get(`${one}/${machineOf(actor)}`) ?? -Infinity) > run.started_ms
       const stoodStill = { kubelet: wasResumed("kubelet"),
-        runtime: slow.has(machineOf(actor)) || wasResumed("container-runtime") }
+        runtime: slow_ms(machineOf(actor), run) > 0 || wasResumed("container-runtime") }
       const { livenessProbe, startupProbe } = container
       const hasFailed = couldFail(run, container, startupProbe, 0, age_ms, stoodStill)
         || couldFail(run, container, livenessProbe, startsFrom(run, container), age_ms, stoodStill)

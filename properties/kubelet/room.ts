@@ -77,6 +77,8 @@ const runsWithinRoom = always("the pods that really run on a node ask for no mor
   const rejected = new Set<string>()
   return ({ actor, entity, event }) => {
     if (event.type === "podWorker.rejected") rejected.add(entity)
+    // The next kubelet may let it in, if the refusal never reached the API.
+    else if (event.type === "podWorker.started") rejected.delete(entity)
     if (event.type !== "container.started") return undefined
     const node = machineOf(actor)
     const running = new Set<Pod>()
@@ -88,7 +90,7 @@ const runsWithinRoom = always("the pods that really run on a node ask for no mor
     }
     return exceeded(history, node, running)
   }
-}, ["container.started", "podWorker.rejected"])
+}, ["container.started", "podWorker.rejected", "podWorker.started"])
 
 const admitsSoMany = always("a kubelet admits no more pods than maxPods", [54], ({ now }) => {
   const admitted = new Admitted()

@@ -84,6 +84,8 @@ class Watcher {
   readonly #looks: Readonly<Record<Resource, Look>>
   /** Who has to go and has not yet. */
   readonly #victims = new Set<string>()
+  /** Who has to go and is not being stopped yet, and since when. */
+  readonly #untold = new Map<string, number>()
   #waitsUntil_ms = 0
   #freeSince_ms: number
   #needSince_ms = Infinity
@@ -97,12 +99,14 @@ class Watcher {
 
   hear({ at_ms, entity, event, state }: Line): void {
     if (event.type === "podWorker.finished" && this.#victims.delete(entity)) this.#freeSince_ms = at_ms
+    if (event.type === "podWorker.terminating") this.#untold.delete(entity)
     if (!event.type.startsWith("shortage.")) return
     const look = this.#looks[entity.slice(entity.indexOf("/") + 1) as Resource]
     if (look.state !== state) look.stateSince_ms = at_ms
     look.state = state
     if (event.type !== "shortage.evicted") return
     this.#victims.add(event.podUid)
+    if (!this.#untold.has(event.podUid)) this.#untold.set(event.podUid, at_ms)
     this.#waitsUntil_ms = at_ms + this.#victims.size * limits.evictionCleanup_ms_max
   }
 
@@ -110,6 +114,9 @@ class Watcher {
   wrong({ at_ms }: Line, levels: Levels, pods: Candidates, said: (type: string) => boolean | undefined
   ): string | undefined {
     this.#wait(at_ms)
+    for (const [uid, since_ms] of this.#untold) {
+      if (at_ms - since_ms > prompt_ms) return `${uid} has to go since ${since_ms} ms, and nobody stops it`
+    }
     for (const resource of resources) {
       const look = this.#looks[resource]
       const level = levels.of(this.machine, resource, at_ms)

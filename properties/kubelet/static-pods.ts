@@ -6,10 +6,12 @@
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isMirror, mirrorKey, staticName, staticNamespace, staticPod } from "#model/objects/pod/static.ts"
+import { ByActor } from "#properties/by-actor.ts"
 import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Moment } from "#properties/history/kept.ts"
 import { machineOf, podKey, wasInformed } from "#properties/kubelet/facts.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
 import { always, eventually, kept, type Property, sometimes } from "#properties/property.ts"
 
 /** The uids of static pods, which no object of the API bears. */
@@ -71,50 +73,32 @@ const oneByName = always("a static pod starts only when the one that had its nam
   }
 }, ["container.started"])
 
-/** By the name of the pod. */
-const manifestsOf = () => {
-  const all = new Map<string, string>()
-  return {
-    all,
-    hear: ({ entity, event }: Line): void => {
-      if (event.type === "machine.diskReplaced") {
-        for (const [name, node] of all) if (node === entity) all.delete(name)
-      } else if (event.type === "operation.completed" && event.outcome === "ok") {
-        const { operation } = event
-        if (operation.type === "manifest.write") all.set(staticName(operation.name, operation.node), operation.node)
-        else if (operation.type === "manifest.remove") all.delete(staticName(operation.name, operation.node))
-      }
-    }
-  }
-}
-
 /**
  * A node without room refuses them: others are not evicted for their sake here. One that runs already is ended when the
- * next kubelet refuses it, which goes by a Node without labels until it has been shown its own.
+ * next kubelet refuses it, which goes by a Node without labels until it has been shown its own. A refusal
+ * is of one manifest by one kubelet: the next manifest, and the next kubelet, have to be refused anew.
  */
 const runsWhatIsWritten = eventually("at rest a machine runs the static pods of its disk, and each has its mirror", [],
   (history: History) => {
     const statics = history.part(Statics)
-    const { all, hear } = manifestsOf()
-    const refused = new Set<string>()
-    const names = new Map<string, string>()
+    const manifests = new Manifests()
+    /** Or done with. */
+    const refused = new ByActor<true>()
     return {
       line: (line) => {
-        hear(line)
-        const { entity, event } = line
-        if (event.type === "podWorker.rejected") refused.add(event.pod)
-        else if (event.type === "podWorker.started") {
-          refused.delete(event.pod)
-          if (event.isStatic === true) names.set(entity, event.pod)
-        } else if (event.type === "podWorker.terminating" && event.reason === "finished" && names.has(entity)) {
-          refused.add(names.get(entity)!)
-        }
+        manifests.hear(line)
+        const { actor, entity, event } = line
+        if (event.type === "process.started") refused.forget(event.process)
+        else if (event.type === "podWorker.started" || event.type === "podWorker.forgotten") refused.take(actor, entity)
+        else if (event.type === "podWorker.rejected"
+          || (event.type === "podWorker.terminating" && event.reason === "finished")) refused.set(actor, entity, true)
       },
       holds: () => {
         const { containers, now } = history
-        for (const [name, node] of all) {
+        const all = manifests.standing
+        for (const [name, { pod: { metadata: { uid }, spec: { nodeName: node = "" } } }] of all) {
           const owner = now.nodes.named(node)
-          if (owner === undefined || readyOf(owner) !== "True" || refused.has(name)) continue
+          if (owner === undefined || readyOf(owner) !== "True" || refused.get(`kubelet/${node}`, uid)) continue
           const key = podKey(staticNamespace, name)
           if (containers.ofPod(key).length === 0) return `${node} does not run ${name}, which its disk says is to run`
           const phase = now.pods.named(key)?.status.phase
@@ -125,8 +109,8 @@ const runsWhatIsWritten = eventually("at rest a machine runs the static pods of 
         return left === undefined ? undefined : `${left.pod} runs on ${left.node}, and no disk says that it is to`
       }
     }
-  }, ["operation.completed", "machine.diskReplaced", "podWorker.rejected", "podWorker.started",
-    "podWorker.terminating"])
+  }, [...Manifests.hears, "process.started", "podWorker.rejected", "podWorker.started", "podWorker.terminating",
+    "podWorker.forgotten"])
 
 /** The mirror is made as soon as there is a Node to own it (fastStaticPodsRegistration): one request. */
 const shows_ms = 10_000 // ASSUMED

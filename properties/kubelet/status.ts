@@ -1,10 +1,12 @@
 /** What a kubelet may report, against what really runs. */
 import type { Line } from "#model/events.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
 import { mirrorKey } from "#model/objects/pod/static.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
-import { committed } from "#properties/history.ts"
+import { committed, type History } from "#properties/history.ts"
 import { machineOf, statusesOf } from "#properties/kubelet/facts.ts"
 import { Renewed } from "#properties/kubelet/static-pods.ts"
 import { always, kept, needing, type Property } from "#properties/property.ts"
@@ -83,25 +85,59 @@ class Unconfirmed {
   }
 }
 
+/**
+ * Containers whose records were on a disk that is gone: they are counted on from what a kubelet is shown of their pod,
+ * which may be old, or from 0 in a static pod. That is over when the API has heard of a run on the new disk.
+ */
+class Unrecorded {
+  static readonly hears = ["machine.diskReplaced", "container.started"] as const
+  readonly #now: History["now"]
+  /** By "<uid in the API>/<name>": the line at which the disk was replaced. */
+  readonly #lost = new Map<string, number>()
+  /** By id: the line of its start. */
+  readonly #started = new Map<string, number>()
+
+  constructor({ now }: History) {
+    this.#now = now
+  }
+  hear({ entity, event, seq }: Line): void {
+    if (event.type === "container.started" && this.#lost.size > 0) this.#started.set(entity, seq)
+    if (event.type !== "machine.diskReplaced") return
+    for (const { metadata: { uid }, spec } of this.#now.pods.by("node", entity)) {
+      for (const { name } of containersOf(spec)) this.#lost.set(`${uid}/${name}`, seq)
+    }
+  }
+  /** Those of the pod that may go back in this version. */
+  take(pod: Pod): ReadonlyArray<string> {
+    return (this.#lost.size === 0 ? [] : statusesOf(pod)).flatMap(({ containerID = "", name }) => {
+      const key = `${pod.metadata.uid}/${name}`
+      const lost = this.#lost.get(key)
+      if (lost === undefined) return []
+      if ((this.#started.get(containerID) ?? -1) > lost) this.#lost.delete(key)
+      return [name]
+    })
+  }
+}
+
 const neverDecreases = "the restart count of a container never decreases"
-const restartsGrow = needing(["pods"], always(neverDecreases, [52], () => {
-  const newDisks = new Set<string>()
+const restartsGrow = needing(["pods"], always(neverDecreases, [52], (history) => {
+  const unrecorded = new Unrecorded(history)
   const unconfirmed = new Unconfirmed()
   const renewed = new Renewed()
   return (line) => {
     unconfirmed.hear(line)
     renewed.hear(line)
-    // The records of the runs were on the disk that is gone.
-    if (line.event.type === "machine.diskReplaced") newDisks.add(machineOf(line.actor))
+    unrecorded.hear(line)
     const change = committed(line, "pods")
     if (change?.type !== "object.updated") return undefined
     const { object: after, previous: before } = change
-    if (after.status === before.status || newDisks.has(after.spec.nodeName ?? "")) return undefined
+    if (after.status === before.status) return undefined
+    const lost = unrecorded.take(after)
     const { annotations, uid } = after.metadata
     for (const old of statusesOf(before)) {
       const now = statusesOf(after).find((status) => status.name === old.name)
       // The containers of a static pod bear its own uid, not its mirror's.
-      if (now !== undefined && now.restartCount < old.restartCount
+      if (now !== undefined && now.restartCount < old.restartCount && !lost.includes(old.name)
         && !unconfirmed.take(`${annotations?.[mirrorKey] ?? uid}/${old.name}`)) {
         return renewed.take(after) ? kept
           : `${after.metadata.name}/${old.name}: ${old.restartCount} restarts, then ${now.restartCount}`
@@ -109,7 +145,7 @@ const restartsGrow = needing(["pods"], always(neverDecreases, [52], () => {
     }
     return statusesOf(before).length > 0 ? kept : undefined
   }
-}, ["pods.updated", "machine.diskReplaced", ...Renewed.hears, ...Unconfirmed.hears]))
+}, ["pods.updated", ...Unrecorded.hears, ...Renewed.hears, ...Unconfirmed.hears]))
 
 const graceShrinks = always("the grace of a pod that is being stopped only decreases", [47], () => {
   const graces = new Map<string, number>()

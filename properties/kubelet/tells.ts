@@ -9,7 +9,9 @@ import { equal } from "#model/objects/equality.ts"
 import type { Container, PodSpec } from "#model/objects/pod.ts"
 import { containerNamed, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { inRun, programOf } from "#model/objects/programs.ts"
+import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
+import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { always, kept, type Property } from "#properties/property.ts"
 
 /** Somebody may have given it another image since its kubelet looked. */
@@ -44,15 +46,20 @@ const startsByPolicy = ({ now }: History) => ({ entity, event }: Line): string |
     : `${pod.metadata.name}/${name} is started as if its policy were ${event.policy}`
 }
 
+/** After a boot it has to be prepared anew. Before one, what a kubelet asked for may start when the next is there. */
 const preparesFirst = ({ now }: History) => {
-  const prepared = new Set<string>()
-  return ({ entity, event, state }: Line): string | number | undefined => {
-    if (event.type === "initialisation.advanced" && state === "initialised") prepared.add(entity)
+  /** By machine. */
+  const prepared = new ByActor<true>()
+  return ({ actor, entity, event, state }: Line): string | number | undefined => {
+    const machine = machineOf(actor)
+    if (event.type === "initialisation.advanced" && state === "initialised") prepared.set(machine, entity, true)
+    else if (memoryLost.includes(event.type)) prepared.forget(entity)
     if (event.type !== "container.started") return undefined
     const spec = now.pods.known(event.podUid)?.spec
     if (spec === undefined || initsOf(spec).length === 0) return undefined
     if (!spec.containers.some(({ name }) => name === event.name)) return undefined
-    return prepared.has(event.podUid) ? kept : `${event.pod}/${event.name} starts, and nobody has said that it may`
+    return prepared.get(machine, event.podUid) ? kept
+      : `${event.pod}/${event.name} starts, and nobody has said that it may`
   }
 }
 
@@ -94,7 +101,7 @@ export const tells: ReadonlyArray<Property> = [
   always("a container runs what its pod asks for", [], runsWhatIsAsked, ["container.created"]),
   always("a kubelet starts a container by its own restart policy", [], startsByPolicy, ["containerStatus.started"]),
   always("a kubelet says that a pod is prepared before its regular containers start", [], preparesFirst,
-    ["initialisation.advanced", "container.started"]),
+    ["initialisation.advanced", "container.started", ...memoryLost]),
   always("a kubelet finds nothing dead that ran when it began with the pod", [], seesWhatRuns,
     ["process.started", "container.started", "container.exited", "podWorker.", "containerStatus.found"])
 ]

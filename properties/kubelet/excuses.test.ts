@@ -1,0 +1,116 @@
+/** Where the excuses of kubelets end: with the manifest, the kubelet, the boot or the fault. On lines made by hand. */
+import { describe, expect, it } from "vitest"
+import { containerOf } from "#model/objects/programs.ts"
+import { broken, Commits, type Given, lined, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { History } from "#properties/history.ts"
+import { properties } from "#properties/kubelet.ts"
+import { kubeletStarts, manifestOf, ofKubelet, ofMachine, ofRuntime } from "#properties/kubelet/hand-made.ts"
+import type { Eventually } from "#properties/property.ts"
+
+const starts = (id: string, podUid: string, name = "c", at_ms = 0): Given =>
+  ofRuntime("container.started", id, { podUid, name, namespace: "default", pod: podUid }, at_ms)
+
+describe("a new disk", () => {
+  const promise = named(properties, "the restart count of a container never decreases")
+  const replaced = ofMachine("machine.diskReplaced")
+  const counting = () => {
+    const commits = new Commits()
+    return (restartCount: number, containerID?: string): Given => commits.put(0, "pods", podOf("p", "u",
+      { nodeName: "n", containers: [{ name: "c" }] },
+      { containerStatuses: [{ name: "c", restartCount, containerID }] }))
+  }
+  it("lets the restarts go back of who was there, until a run on it is told", () => {
+    const count = counting()
+    const lines = [count(5, "old"), replaced, count(2), starts("new", "u"), count(1, "new")]
+    expect(broken(promise, lines)).toBeUndefined()
+    expect(broken(promise, [...lines, count(0, "new")])).toContain("1 restarts, then 0")
+  })
+  it("is no excuse for who came later", () => {
+    const count = counting()
+    expect(broken(promise, [replaced, count(5), count(2)])).toContain("5 restarts, then 2")
+  })
+})
+
+describe("a refusal", () => {
+  it("lets a static pod off for that manifest and that kubelet", () => {
+    const name = "at rest a machine runs the static pods of its disk, and each has its mirror"
+    const atRest = (...given: ReadonlyArray<Given>) => {
+      const history = new History()
+      const { holds, line } = (properties.find((one) => one.name === name) as Eventually).make(history)
+      for (const one of lined([new Commits().put(0, "nodes", nodeOf("n")), ...given])) {
+        history.hear(one)
+        line!(one)
+      }
+      return holds()
+    }
+    const { refused, written } = manifestOf()
+    const lines = [...written, refused("OutOfcpu")]
+    expect(atRest(...lines)).toBeUndefined()
+    expect(atRest(...lines, kubeletStarts())).toContain("does not run agent-n")
+    expect(atRest(...lines, ...manifestOf({ image: "agent:2" }).written)).toContain("does not run agent-n")
+  })
+  it("keeps a pod from being counted until a kubelet lets it in", () => {
+    const promise = named(properties, "the pods that really run on a node ask for no more than it has")
+    const commits = new Commits()
+    const lines = [commits.put(0, "nodes", nodeOf("n", "True", {}, { allocatable: { cpu: "1", pods: "9" } })),
+      commits.put(0, "pods", podOf("p", "u", { containers: [{ name: "c", resources: { requests: { cpu: "2" } } }] })),
+      ofKubelet("podWorker.rejected", "u")]
+    expect(broken(promise, [...lines, starts("a", "u")])).toBeUndefined()
+    expect(broken(promise, [...lines, ofKubelet("podWorker.started", "u"), starts("a", "u")])).toContain("of cpu")
+  })
+})
+
+describe("that a pod is prepared", () => {
+  it("holds for the next kubelet, and not for the next boot", () => {
+    const promise = named(properties, "a kubelet says that a pod is prepared before its regular containers start")
+    const pod = podOf("p", "u", { initContainers: [{ name: "init" }], containers: [{ name: "c" }] })
+    const lines = [new Commits().put(0, "pods", pod), ofKubelet("initialisation.advanced", "u", {}, 0, "initialised")]
+    expect(broken(promise, [...lines, kubeletStarts(), starts("a", "u")])).toBeUndefined()
+    expect(broken(promise, [...lines, ofMachine("machine.reset"), starts("a", "u")])).toContain("nobody has said")
+  })
+})
+
+describe("a container is stopped without a probe", () => {
+  const promise = named(properties,
+    "a container of a pod that goes on is stopped only for a probe of its own that failed so often in a row")
+  const program = { kind: "server", stop_ms: 1, sickAfter_ms: 20_000 } as const
+
+  it("for an earlier kubelet that ended its pod, if that one knew it", () => {
+    const pod = new Commits().put(0, "pods", podOf("p", "u", { containers: [{ name: "c", ...containerOf(program) }] }))
+    const stopped = (...lines: ReadonlyArray<Given>) => broken(promise, [pod, ...lines,
+      ofRuntime("container.stopping", "a", { podUid: "u" }),
+      ofRuntime("container.exited", "a", { podUid: "u", finished_ms: 1 }, 1)])
+    const run = [ofRuntime("container.created", "a", { podUid: "u", name: "c", program }), starts("a", "u")]
+    const ending = ofKubelet("podWorker.terminating", "u")
+    const next = [kubeletStarts(), ofKubelet("podWorker.started", "u")]
+    expect(stopped(...run, ending, ...next)).toBeUndefined()
+    expect(stopped(ending, ...next, ...run)).toContain("no probe had failed")
+    expect(stopped(ending, ...next, ...run, ending)).toBeUndefined()
+  })
+  it("for a hook that was late, if its runtime was slow in the life of that run", () => {
+    const lifecycle = { postStart: { exec: { command: ["get", "/"] } } }
+    const container = { name: "c", ...containerOf(program), lifecycle }
+    const fault = { id: 1, type: "runtime.slow", machine: "n", latency_ms: 15_000 }
+    const stoppedAfter = (at_ms: number) => broken(promise, [
+      new Commits().put(0, "pods", podOf("p", "u", { containers: [container] })),
+      [0, "world", { type: "fault.injected", fault }], [1_000, "world", { type: "fault.ended", fault }],
+      ofRuntime("container.created", "a", { podUid: "u", name: "c", program }, at_ms), starts("a", "u", "c", at_ms),
+      ofRuntime("container.stopping", "a", { podUid: "u" }, at_ms + 21_000),
+      ofRuntime("container.exited", "a", { podUid: "u", finished_ms: at_ms + 22_000 }, at_ms + 22_000)
+    ])
+    expect(stoppedAfter(2_000)).toBeUndefined()
+    expect(stoppedAfter(100_000)).toContain("no probe had failed")
+  })
+})
+
+describe("who has to go for a shortage", () => {
+  it("is stopped soon", () => {
+    const promise = named(properties,
+      "a kubelet that nothing disturbs sees what its machine is short of, and ends pods until there is enough")
+    const lines = [ofKubelet("kubelet.synced", "n"),
+      ofKubelet("shortage.evicted", "n/pid", { podUid: "u" }, 0, "short")]
+    const later = ofKubelet("podWorker.started", "v", {}, 9_000)
+    expect(broken(promise, [...lines, ofKubelet("podWorker.terminating", "u"), later])).toBeUndefined()
+    expect(broken(promise, [...lines, later])).toContain("nobody stops it")
+  })
+})
