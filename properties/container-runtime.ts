@@ -10,6 +10,7 @@ import { images } from "#properties/container-runtime/images.ts"
 import { memory } from "#properties/container-runtime/memory.ts"
 import { order } from "#properties/container-runtime/order.ts"
 import { pullsByPolicy } from "#properties/container-runtime/pulls.ts"
+import { Struck } from "#properties/container-runtime/struck.ts"
 import { victims } from "#properties/container-runtime/victims.ts"
 import { Belated, belated } from "#properties/kubelet/belated.ts"
 import { Ends, ends } from "#properties/kubelet/ends.ts"
@@ -35,13 +36,11 @@ interface Stop {
 const killsAfterGrace = always("SIGKILL comes no earlier than the grace after SIGTERM", [46], () => {
   const stops = new Map<string, ReadonlyArray<Stop>>()
   const killed = new Set<string>()
-  const struck = new Set<string>()
-  return ({ actor, clock_ms, entity, event }) => {
+  const struck = new Struck()
+  return (line) => {
+    const { actor, clock_ms, entity, event } = line
+    struck.hear(line)
     switch (event.type) {
-      // The kernel kills them: nobody asked the runtime. It may hear of it late.
-      case "fault.injected":
-        if (event.fault.type === "containers.kill") struck.add(event.fault.machine)
-        return undefined
       // Nobody kills for who does not wait any more.
       case "process.crashed":
       case "process.stopped":
@@ -67,13 +66,13 @@ const killsAfterGrace = always("SIGKILL comes no earlier than the grace after SI
       }
       case "container.exited": {
         stops.delete(entity)
-        const isLawful = event.reason !== "killed" || killed.delete(entity) || struck.has(machineOf(actor))
+        const isLawful = event.reason !== "killed" || killed.delete(entity) || struck.has(machineOf(actor), entity)
         return isLawful ? undefined : `${event.pod}: container ${entity} was killed by nobody's right`
       }
       default: return undefined
     }
   }
-}, ["container.", "fault.injected", "process.crashed", "process.stopped"])
+}, ["container.", "fault.injected", "process."])
 
 const isProbed = ({ livenessProbe, startupProbe }: Container): boolean =>
   livenessProbe !== undefined || startupProbe !== undefined

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { pullsByPolicy } from "#properties/container-runtime/pulls.ts"
 import { broken, Commits, type Given, podOf } from "#properties/hand-made.ts"
+import { manifestOf } from "#properties/kubelet/hand-made.ts"
 import type { Always } from "#properties/property.ts"
 
 const image = (at_ms: number, what: string, name: string): Given =>
@@ -26,5 +27,28 @@ describe("a pull of an image that is present", () => {
   it("may not when the queue has stood empty, or has gone with its kubelet", () => {
     expect(pulledAgain(11_000, image(9_000, "pulled", "job"))).toContain("where it is present")
     expect(pulledAgain(9_000, starts(3_000, "kubelet"), image(9_000, "pulled", "job"))).toContain("where it is present")
+  })
+})
+
+describe("the reason for a pull", () => {
+  const after = (...lines: ReadonlyArray<Given>) => broken(pullsByPolicy as Always, lines)
+  const { started, uid, written } = manifestOf()
+  const forgotten: Given = [0, "kubelet/n", { type: "podWorker.forgotten" }, uid]
+  const late = image(200_000, "pullBegan", "agent:1")
+
+  it("is a static pod for its own image only", () => {
+    expect(after(...written, started, late)).toBeUndefined()
+    expect(after(...written, started, image(0, "pullBegan", "web"))).toContain("for nobody")
+  })
+  it("is nobody whom a kubelet has forgotten, or took with it, when the last call has run out", () => {
+    expect(after(...written, started, forgotten, late)).toContain("for nobody")
+    expect(after(...written, started, starts(0, "kubelet"), image(1_000, "pullBegan", "agent:1"))).toBeUndefined()
+    expect(after(...written, started, starts(0, "kubelet"), late)).toContain("for nobody")
+  })
+  it("may be such a one for as much longer as the runtime was frozen", () => {
+    const runtime = (at_ms: number, what: string): Given =>
+      [at_ms, "machine/n", { type: `process.${what}`, process: "container-runtime/n" }]
+    expect(after(...written, started, runtime(0, "paused"), forgotten, runtime(199_000, "resumed"), late))
+      .toBeUndefined()
   })
 })

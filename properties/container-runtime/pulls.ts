@@ -1,10 +1,11 @@
 /** Which images are pulled: those that a pod asks for, by its policy. */
 import type { Line } from "#model/events.ts"
-import { slowestClock } from "#model/limits/hardware.ts"
 import * as limits from "#model/limits/kubelet.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
-import { machineOf } from "#properties/kubelet/facts.ts"
-import { Statics } from "#properties/kubelet/static-pods.ts"
+import { ByActor } from "#properties/by-actor.ts"
+import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
+import { Slowness } from "#properties/kubelet/slowness.ts"
 import { always } from "#properties/property.ts"
 
 /**
@@ -13,34 +14,19 @@ import { always } from "#properties/property.ts"
  */
 export const pullRace_ms = 1_000 // ASSUMED
 
-interface Slowness {
-  readonly machine: string
-  readonly latency_ms: number
-  /** World time until which it may delay what was asked. */
-  until_ms: number
-}
 /**
  * From the answer that an image is not there to the pull: as long as a slow runtime takes to begin it, or as long as
  * the kubelet was frozen with that answer (EnsureImageExists, image_manager.go v1.36, asks once). Another's pull, of
  * the kubelet's predecessor, may have ended meanwhile.
  */
 export class Hesitations {
-  readonly #slow = new Map<string, Slowness>()
+  readonly #slowness = new Slowness()
   readonly #frozen = new Map<string, { readonly since_ms: number; until_ms: number }>()
 
-  hear({ at_ms, clock_ms, entity, event }: Line): void {
+  hear(line: Line): void {
+    const { clock_ms, event } = line
+    this.#slowness.hear(line)
     switch (event.type) {
-      case "fault.injected": {
-        const { fault } = event
-        if (fault.type === "runtime.slow") this.#slow.set(entity, { ...fault, until_ms: Infinity })
-        break
-      }
-      case "fault.ended": {
-        const slow = this.#slow.get(entity)
-        // A slow clock measures a latency that is longer in the time of the world.
-        if (slow !== undefined) slow.until_ms = at_ms + slow.latency_ms / slowestClock
-        break
-      }
       case "process.paused":
         this.#frozen.set(event.process, { since_ms: clock_ms, until_ms: Infinity })
         break
@@ -55,11 +41,7 @@ export class Hesitations {
   }
   /** The earliest time, by the node's clock, at which what its runtime does now may have been decided. */
   decided_ms(node: string, { at_ms, clock_ms }: Line): number {
-    let latency_ms = 0
-    for (const one of this.#slow.values()) {
-      if (one.machine === node && at_ms <= one.until_ms) latency_ms = Math.max(latency_ms, one.latency_ms)
-    }
-    const decided_ms = clock_ms - latency_ms
+    const decided_ms = clock_ms - this.#slowness.latency_ms(node, at_ms)
     const frozen = this.#frozen.get(`kubelet/${node}`)
     return frozen !== undefined && decided_ms - frozen.until_ms <= pullRace_ms ? Math.min(decided_ms, frozen.since_ms)
       : decided_ms
@@ -96,13 +78,45 @@ class Untold {
   }
 }
 
+/**
+ * The pods for which a kubelet may have asked. A slow runtime begins late what was asked for a pod that has gone since,
+ * or by a kubelet that has; and what was asked of it while it was frozen it hears only when it goes on.
+ */
+class Reasons {
+  /** By machine and uid: until when, by that machine's clock. */
+  readonly #until_ms = new ByActor<number>()
+  /** By process. */
+  readonly #frozenSince_ms = new Map<string, number>()
+
+  hear({ actor, clock_ms, entity, event }: Line): void {
+    const machine = machineOf(actor)
+    const lastCall_ms = clock_ms + limits.runtimeRequestTimeout_ms
+    if (event.type === "podWorker.started") this.#until_ms.set(machine, entity, Infinity)
+    else if (event.type === "podWorker.forgotten") this.#until_ms.set(machine, entity, lastCall_ms)
+    else if (memoryLost.includes(event.type)) this.#until_ms.forget(machine)
+    else if (event.type === "process.paused") this.#frozenSince_ms.set(event.process, clock_ms)
+    else if (event.type === "process.started" && event.process.startsWith("kubelet/")) {
+      this.#change(machine, (until_ms) => Math.min(until_ms, lastCall_ms))
+    } else if (event.type === "process.resumed" && event.process.startsWith("container-runtime/")) {
+      const since_ms = this.#frozenSince_ms.get(event.process) ?? clock_ms
+      this.#change(machine, (until_ms) => until_ms < since_ms ? until_ms : Math.max(until_ms, lastCall_ms))
+    }
+  }
+  #change(machine: string, change: (until_ms: number) => number): void {
+    for (const [uid, until_ms] of [...this.#until_ms.of(machine)]) this.#until_ms.set(machine, uid, change(until_ms))
+  }
+  /** Of a pull that was decided then. */
+  of(machine: string, decided_ms: number): ReadonlyArray<string> {
+    return [...this.#until_ms.of(machine)].flatMap(([uid, until_ms]) => until_ms < decided_ms ? [] : uid)
+  }
+}
+
 const isAskedFor = "an image is pulled only for a pod whose pull policy asks for it"
 export const pullsByPolicy = always(isAskedFor, [56], (history) => {
   const { now } = history
-  const statics = history.part(Statics)
+  const manifests = new Manifests()
   const present = new Map<string, number>()
-  /** Until when each pod may be the reason: a slow runtime begins late what was asked for a pod that has gone since. */
-  const byKubelet = new Map<string, Map<string, number>>()
+  const reasons = new Reasons()
   /** By node: since when one pull has followed another, when the last ended, and its image while it has not. */
   const chains = new Map<string, { readonly began_ms: number; readonly ended_ms: number; readonly image?: string }>()
   const hesitations = new Hesitations()
@@ -110,19 +124,12 @@ export const pullsByPolicy = always(isAskedFor, [56], (history) => {
   return (line) => {
     hesitations.hear(line)
     untold.hear(line)
+    manifests.hear(line)
+    reasons.hear(line)
     const { actor, clock_ms, entity, event } = line
     const node = machineOf(actor)
     const key = `${node} ${entity}`
     switch (event.type) {
-      case "podWorker.started": {
-        let here = byKubelet.get(node)
-        if (here === undefined) byKubelet.set(node, here = new Map())
-        here.set(entity, Infinity)
-        return undefined
-      }
-      case "podWorker.forgotten":
-        byKubelet.get(node)?.set(entity, clock_ms + limits.runtimeRequestTimeout_ms)
-        return undefined
       case "process.started": {
         // The queue is the kubelet's. A runtime takes with it only the pull that it was at.
         const machine = machineOf(event.process)
@@ -154,12 +161,9 @@ export const pullsByPolicy = always(isAskedFor, [56], (history) => {
           ? Math.min(chain.began_ms, decided_ms) : decided_ms
         chains.set(node, { began_ms, ended_ms: Infinity, image: entity })
         const isPresent = since_ms !== undefined && began_ms - since_ms > pullRace_ms
-        for (const [uid, until_ms] of byKubelet.get(node) ?? []) {
-          const pod = now.pods.known(uid)
-          // What a static pod asks for stands on the machine's disk alone.
-          if (statics.has(uid)) return undefined
-          if (until_ms < clock_ms) byKubelet.get(node)!.delete(uid)
-          else for (const { image, imagePullPolicy = "IfNotPresent" } of pod ? containersOf(pod.spec) : []) {
+        for (const uid of reasons.of(node, decided_ms)) {
+          const pod = now.pods.known(uid) ?? manifests.get(uid)
+          for (const { image, imagePullPolicy = "IfNotPresent" } of pod ? containersOf(pod.spec) : []) {
             if (image !== entity || imagePullPolicy === "Never") continue
             if (imagePullPolicy === "Always" || !isPresent) return undefined
           }
@@ -170,5 +174,5 @@ export const pullsByPolicy = always(isAskedFor, [56], (history) => {
       default: return undefined
     }
   }
-}, ["podWorker.started", "podWorker.forgotten", "image.", "machine.diskChanged", "machine.diskReplaced", "process.",
-  "fault.", "shortage.observed", "shortage.over"])
+}, ["podWorker.started", "podWorker.forgotten", "image.", "machine.diskChanged", ...Manifests.hears, "process.",
+  "fault.", "shortage.observed", "shortage.over", ...memoryLost])
