@@ -1,25 +1,26 @@
 /** Is the word of the accused taken anywhere without a reason? */
 import { describe, expect, it } from "vitest"
 import { byComponent, properties } from "#properties/all.ts"
-import { heldAgainst, ownLines, taken } from "#properties/testimony.ts"
+import { ownLines, words } from "#properties/testimony.ts"
+import { stated } from "#properties/testimony/stated.ts"
 
 /** The promises of a component that hear what it says itself. Who hears everything looks at it at rest only. */
 const hearing = (component: string): ReadonlyArray<string> => (byComponent[component] ?? [])
   .filter(({ hears, kind }) => kind !== "sometimes" && hears !== undefined && hears.some((beginning) =>
     ownLines[component]!.some((own) => own.startsWith(beginning) || beginning.startsWith(own))))
   .map(({ name }) => name)
+const listed = [...stated, ...words.flatMap(({ taken, unchecked }) => [taken, unchecked].flatMap(Object.keys))]
 
 describe("the word of the accused", () => {
-  it("is held against something wherever a component is judged by it", () => {
-    const heard = Object.keys(ownLines).filter((component) => hearing(component).length > 0)
-    expect(heard.toSorted()).toEqual(Object.keys(heldAgainst).toSorted())
+  it("is known of every component", () => {
+    expect(Object.keys(ownLines).toSorted()).toEqual(Object.keys(byComponent).toSorted())
   })
-  it("names components that there are", () => {
-    expect(Object.keys(ownLines).filter((component) => byComponent[component] === undefined)).toEqual([])
+  it("is accounted for by each promise that hears it (properties/testimony/)", () => {
+    expect(Object.keys(ownLines).flatMap(hearing).filter((name) => !listed.includes(name))).toEqual([])
   })
-  it("excuses only in promises that there are and that hear it", () => {
-    const all = new Set(Object.keys(ownLines).flatMap(hearing))
-    expect(Object.keys(taken).filter((name) => !all.has(name))).toEqual([])
+  it("is accounted for once, and of promises that there are", () => {
+    const names = new Set(properties.map(({ name }) => name))
+    expect(listed.filter((name) => !names.delete(name))).toEqual([])
   })
   it("is not taken for what the collector chose, nor for that every zone is lost", () => {
     expect(hearing("pod-garbage-collector-controller")).toEqual([])

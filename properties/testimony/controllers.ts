@@ -81,7 +81,9 @@ export const words: Words = {
     "a component writes a pod, or a status, only on the version that it has seen":
       "that a scheduler chose the pod as a victim, which frees it alone: whom it may push out is another promise",
     "what a ReplicaSet wants runs wherever it fits or a machine can be ordered, though machines die for good":
-      "that its controller waits for its writes, or saw old copies: held to its informers and its client's answers"
+      "that its controller waits for its writes, or saw old copies: held to its informers and its client's answers",
+    "without users a component writes one object at most 60 times a minute, unless others change":
+      "that a preemption failed, which grants one more write: a request of its own must have failed"
   },
   unchecked: {
     // controller
@@ -133,15 +135,7 @@ export const words: Words = {
     "A component asks only for what it said it would do, and as often":
       "that a controller acts in its own way, or a kubelet works on a pod: that grants any number; "
       + "only hot loops are bounded",
-    "without users a component writes one object at most 60 times a minute, unless others change":
-      "that a preemption failed, which grants one more write: no request says for which preemption it is"
-  }
-}
-
-/** These hear no line of their controller. They learn its word from a part of the history, or from its queue. */
-export const atSecondHand: Words = {
-  taken: {},
-  unchecked: {
+    // These hear no line of their controller. They learn its word from a part of the history, or from its queue.
     ...each([
       "a ReplicaSet's pods are made for one that exists, and after its template",
       "a Deployment's set is made for one that exists, and named after it",
@@ -154,9 +148,7 @@ export const atSecondHand: Words = {
       "a budget forgets a permit only when its pod goes, or has not gone in time",
       "a Job's pod is made for one that exists, and cannot go before it is counted",
       "a Job is over only when none of its pods is left",
-      "an index of a Job ends well or badly only when its pods did",
-      "an endpoint is ready only while its pod is, and tells what its pod is",
-      "a slice is made for a Service that exists, and named after it"
+      "an index of a Job ends well or badly only when its pods did"
     ], "that its last look is over ten seconds old, after which it is not judged: nothing else shows a look"),
     ...each([
       "a Deployment soon says that it is complete, or stands still",
