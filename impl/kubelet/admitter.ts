@@ -63,6 +63,10 @@ export class Admitter {
     return "later"
   }
 
+  /** It was told "later". */
+  has(uid: string): boolean {
+    return this.#waiting.has(uid) || this.#doubted.has(uid)
+  }
   forget(uid: string): void {
     this.#waiting.delete(uid)
     this.#doubted.delete(uid)

@@ -96,7 +96,8 @@ export class PodWorkers {
     this.#on.statuses.gone(pod.metadata.uid)
     this.#admitter.forget(pod.metadata.uid)
     const worker = this.#workers.get(pod.metadata.uid)
-    if (worker === undefined) return
+    // It may run although it was not let in yet.
+    if (worker === undefined) return this.onRuntimeChange(pod.metadata.uid)
     worker.isGone = true
     if (worker.state === "finished") return this.#forget(worker)
     this.#terminate(worker, "removed")
@@ -107,10 +108,14 @@ export class PodWorkers {
   cleanOrphans(): void {
     this.#knowsPods = true
     for (const uid of this.#on.runtime.uids()) {
-      if (this.#workers.has(uid) || !this.#on.parts.cleansOrphan(uid)) continue
+      if (!this.#isOrphan(uid)) continue
       if (this.presence.isAlive(uid)) this.#stopOrphan(uid)
       else this.#stopper.removeRemains(uid, () => this.#workers.has(uid))
     }
+  }
+  /** Who waits for its admission is none: upstream cleans up in the loop that admits, and so never in its midst. */
+  #isOrphan(uid: string): boolean {
+    return !this.#workers.has(uid) && !this.#admitter.has(uid) && this.#on.parts.cleansOrphan(uid)
   }
   #stopOrphan(uid: string): void {
     const worker = this.#create(uid, undefined)
@@ -128,9 +133,7 @@ export class PodWorkers {
   onRuntimeChange(uid: string): void {
     const worker = this.#workers.get(uid)
     // What a predecessor had asked for may be there only now, when its pod is gone (HandlePodCleanups).
-    if (worker === undefined && this.#knowsPods && this.#on.parts.cleansOrphan(uid) && this.presence.isAlive(uid)) {
-      return this.#stopOrphan(uid)
-    }
+    if (this.#knowsPods && this.#isOrphan(uid) && this.presence.isAlive(uid)) return this.#stopOrphan(uid)
     if (worker !== undefined) this.kick(worker)
   }
   /** The runtime is back: whatever failed without it is tried now. */
