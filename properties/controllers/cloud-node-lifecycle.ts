@@ -11,7 +11,7 @@ import { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms, requestTimeout_ms } fr
 import type { Node } from "#model/objects/node.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { converge_ms } from "#properties/controller/converge.ts"
-import { notBygone } from "#properties/controllers/node-lifecycle/bygones.ts"
+import { notBygone } from "#properties/controller/bygones.ts"
 import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import {

@@ -13,7 +13,7 @@ import { clusterCidr, nodeMaskSize } from "#model/limits/controllers/node-ipam.t
 import { overlap, parseRange, type Range } from "#model/objects/ip.ts"
 import type { Node } from "#model/objects/node.ts"
 import { converge_ms } from "#properties/controller/converge.ts"
-import { heardByUnanswered, Unanswered } from "#properties/controllers/node-lifecycle/bygones.ts"
+import { heardByUnanswered, Unanswered } from "#properties/controller/bygones.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, leadsTo, type Obligation, type Property, type Said, sometimes } from "#properties/property.ts"
 

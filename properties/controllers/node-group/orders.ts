@@ -8,7 +8,7 @@
 import type { Line } from "#model/events.ts"
 import { failedKept_ms } from "#model/limits/cloud-provider.ts"
 import { Account, heardByAccount } from "#properties/cloud-provider/account.ts"
-import { isBygone } from "#properties/controllers/node-lifecycle/bygones.ts"
+import { isBygone } from "#properties/controller/bygones.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 

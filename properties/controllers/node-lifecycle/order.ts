@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import { noExecuteTaints, zoneLabel } from "#model/objects/taints.ts"
-import { notBygone, sinceStart } from "#properties/controllers/node-lifecycle/bygones.ts"
+import { notBygone, sinceStart } from "#properties/controller/bygones.ts"
 import { after, said } from "#properties/order.ts"
 import { anywhere, registered } from "#properties/order/keys.ts"
 import { always, type Property } from "#properties/property.ts"

@@ -1,5 +1,5 @@
 /**
- * node-lifecycle/bygones: where an excuse by a name ends. Whoever sees an old copy, or has an old request under way,
+ * controller/bygones: where an excuse by a name ends. Whoever sees an old copy, or has an old request under way,
  * may take one object for another of its name; but not once nothing has been wrong for long. Where nobody tells of
  * faults it is never known that nothing is wrong, and nothing ends.
  */
