@@ -26,8 +26,8 @@ export interface Owner {
 export class Livelock extends Schema.TaggedError<Livelock>()("Livelock", {
   at_ms: Schema.Number,
   count: Schema.Number,
-  of: Schema.Literals(["steps", "lines"]),
-  /** Who ran in the last steps, or wrote the last lines, and how often, busiest first: "kubelet/worker-1 × 63". */
+  of: Schema.Literals(["steps", "lines", "messages"]),
+  /** Whose the last of them were, and how many, busiest first: "kubelet/worker-1 × 63". */
   running: Schema.Array(Schema.String)
 }) {
   override get message(): string {
@@ -47,8 +47,10 @@ const reach = 16
 /** Far above what fifteen thousand pods do in one second of virtual time (measured: 62,664 steps, 25,254 lines). */
 const stepsPerSecond_max = 2_000_000
 const linesPerSecond_max = 1_000_000
+/** Each is a step when it arrives; but a task that sends without end lets none arrive. */
+const messagesPerSecond_max = 1_000_000 // ASSUMED
 const second_us = 1_000_000
-/** The last steps or lines before their bound, over which a livelock names who ran. */
+/** The last steps, lines or messages before their bound, over which a livelock names who ran. */
 const sampled = 1_000
 
 const nothing: Task = () => {}
@@ -95,11 +97,12 @@ export class Kernel {
   readonly #choices: ReadonlyArray<number>
   readonly #bound: number
   #order = 0
-  /** Steps and lines of this second of virtual time, and where it ends. */
+  /** Steps, lines and messages of this second of virtual time, and where it ends. */
   #stepsNow = 0
   #linesNow = 0
+  #messagesNow = 0
   #secondEnds_us = second_us
-  /** A task was stopped in its midst for writing too much: the world ends with the next step. */
+  /** A task was stopped in its midst for writing or sending too much: the world ends with the next step. */
   #overrun: Livelock | undefined
   #sample: Record<Livelock["of"], Map<string, number>> | undefined
   // The run queue: three parallel rings.
@@ -200,13 +203,24 @@ export class Kernel {
     this.#secondEnds_us = time_us - time_us % second_us + second_us
     this.#stepsNow = 0
     this.#linesNow = 0
+    this.#messagesNow = 0
     this.#sample = undefined
   }
 
   /** A line was written. Throws into the task that wrote it when that has no end. */
   wroteLine(who: string): void {
     if (++this.#linesNow <= linesPerSecond_max - sampled) return
-    this.#overrun ??= this.#nearBound(who, "lines", this.#linesNow, linesPerSecond_max)
+    this.#mayOverrun(who, "lines", this.#linesNow, linesPerSecond_max)
+  }
+
+  /** The same of a message, be it lost. */
+  sentMessage(who: string): void {
+    if (++this.#messagesNow <= messagesPerSecond_max - sampled) return
+    this.#mayOverrun(who, "messages", this.#messagesNow, messagesPerSecond_max)
+  }
+
+  #mayOverrun(who: string, of: Livelock["of"], count: number, bound: number): void {
+    this.#overrun ??= this.#nearBound(who, of, count, bound)
     if (this.#overrun !== undefined) throw this.#overrun
   }
 
@@ -278,7 +292,7 @@ export class Kernel {
 
   /** Notes who it was; the livelock once the bound is reached. */
   #nearBound(who: string, of: Livelock["of"], count: number, bound: number): Livelock | undefined {
-    const sample = (this.#sample ??= { steps: new Map(), lines: new Map() })[of]
+    const sample = (this.#sample ??= { steps: new Map(), lines: new Map(), messages: new Map() })[of]
     sample.set(who, (sample.get(who) ?? 0) + 1)
     if (count < bound) return undefined
     const running = [...sample].sort((a, b) => b[1] - a[1]).slice(0, 8).map(([name, n]) => `${name} × ${n}`)

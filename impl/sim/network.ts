@@ -158,6 +158,7 @@ export class SimNetwork {
   // Datagrams.
 
   #send(from: Address, to: string, message: object, kind: string): void {
+    this.#kernel.sentMessage(from.name)
     const target = this.#addresses.get(to)
     if (target === undefined) return
     if (this.#freeze) deepFreeze(message)

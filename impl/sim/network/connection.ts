@@ -149,6 +149,8 @@ export class End implements Connection, Traveller {
   #post(frame: object | undefined, end: Reason | undefined, kind: string): void {
     if (this.#severed) return
     const { kernel } = this.owner
+    // Who is stopped for it still closes what it has open.
+    if (frame !== undefined) kernel.sentMessage(this.owner.name)
     const { link } = this.path
     const draws = this.path.kind(kind)
     let arrive_us = kernel.now_us + link.latency_us(draws)

@@ -1,8 +1,9 @@
 /** A component that never lets time go on, planted into a whole cluster: what do a run and a campaign make of it? */
-import { Effect } from "effect"
+import { Effect, Option } from "effect"
 import { describe, expect, it } from "vitest"
 import type { Parts } from "#impl/cluster.ts"
 import { Journal } from "#impl/journal.ts"
+import { Network } from "#impl/ports.ts"
 import { drawRun } from "#properties/harness/draw.ts"
 import { Run } from "#properties/harness/run.ts"
 import { campaign } from "#properties/harness/run/campaign.ts"
@@ -16,6 +17,10 @@ const circle = leading(Effect.forever(Effect.yieldNow))
 const chatter = leading(Journal.use(({ wrote }) => Effect.sync(() => {
   for (;;) wrote("work-queue.key", "chatter", { type: "key.added" }, "queued")
 })))
+// Its process has a network, though informers are not to ask for it.
+const flood = leading(Effect.map(Effect.serviceOption(Network), (network) => {
+  for (;;) Option.getOrThrow(network).send("nobody", {}, "flood")
+}))
 
 describe("a livelock", () => {
   it("of steps is left again and again, so that signals are heard, and ends as a crash that names who ran", () => {
@@ -25,6 +30,13 @@ describe("a livelock", () => {
     expect(left_ms.filter((at_ms) => at_ms === left_ms.at(-1)).length).toBeGreaterThan(10)
     expect(run.result()).toMatchObject({ verdict: "crash", broken: { message: expect.stringMatching(
       /^2000000 steps .* running: (controller-manager\/\d) × 1000\nlast lines:[^]*\1 controllerManager\.led/) } })
+  })
+
+  it("of messages within one task, which writes no line, ends as a crash that names who sent them", () => {
+    const run = new Run(input, { properties: [], parts: flood })
+    while (run.step());
+    expect(run.result()).toMatchObject({ verdict: "crash",
+      broken: { message: expect.stringMatching(/^1000000 messages .* running: controller-manager\/\d × 1000\n/) } })
   })
 
   it("of lines within one task is a campaign's verdict, and names who wrote them", async () => {
