@@ -16,9 +16,9 @@ import {
   unschedulableIsFlushed
 } from "#properties/scheduler/queue.ts"
 import {
-  forgottenAfterItsBinding, gatedIsNotTried, goingIsPassedOver, leavesTruly, neverIdle, returnsWithItsPlugins,
-  wokenByWhatHelps
+  forgottenAfterItsBinding, gatedIsNotTried, goingIsPassedOver, leavesTruly, neverIdle, returnsWithItsPlugins
 } from "#properties/scheduler/reasons.ts"
+import { wokenByWhatHelps } from "#properties/scheduler/hints.ts"
 import { keepsNodesForGood, nominationsEnd, pushesOutWhomItMay } from "#properties/scheduler/preemption.ts"
 import { boundPodsFit } from "#properties/scheduler/room.ts"
 import { countsAsOfItsRevision } from "#properties/scheduler/shown.ts"

@@ -23,6 +23,16 @@ export interface Version<T> {
   readonly object: T | undefined
 }
 
+/** Of versions, the newest first, those that have stood since some moment: down to the first that `isOlder`. */
+export function* backTo<T>(
+  versions: Iterable<Version<T>>, isOlder: (version: Version<T>) => boolean
+): Generator<Version<T>> {
+  for (const version of versions) {
+    yield version
+    if (isOlder(version)) return
+  }
+}
+
 /** All versions of one thing, the oldest first. */
 class Life<T> {
   readonly uid: string

@@ -32,3 +32,26 @@ describe("a pod that a node has come to fit", () => {
       [began("scheduler/0"), crashed]]) expect(sleepsOn(...before)).toContain("n fits it")
   })
 })
+
+describe.each([
+  ["other labels", { labels: { app: "web" } }], ["its mark", { deletionTimestamp: "1970-01-01T00:00:00Z" }]
+])("a pod beside one that has got %s", (_, meta) => {
+  const sleepsAfterCycleAt = (revision: number): string | undefined => {
+    const commits = new Commits()
+    const says = (at_ms: number, event: object, entity = "u"): Given => [at_ms, "scheduler/0", event, entity]
+    const term = { labelSelector: { matchLabels: { app: "db" } }, topologyKey: "zone" }
+    const away = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } }
+    return broken(promise, [commits.put(0, "pods", podOf("p", "u", away)),
+      commits.put(0, "pods", podOf("other", "o", { nodeName: "n" })),
+      commits.put(0, "pods", podOf("other", "o", { nodeName: "n" }, {}, meta)),
+      says(1, { type: "schedulerCache.confirmed", node: "n", requests: {} }, "o"),
+      says(2, { type: "scheduling.began", uid: "u", revision }),
+      [2, "scheduler/0", { type: "schedulingQueue.returned", plugins: ["NodeResourcesFit"] }, "u", "unschedulable"],
+      commits.put(3, "nodes", nodeOf("n", "True", {}, { allocatable: { pods: "2", cpu: "0", memory: "0" } })),
+      says(3, { type: "schedulerNode.changed", revision: commits.revision, allocatable: { pods: 2, cpu: 0, memory: 0 },
+        unschedulable: false, taints: [], labels: {} }, "n"),
+      says(4, { type: "schedulingQueue.popped", attempts: 1 }, "third")])
+  }
+  it("may sleep on while that may be unseen", () => expect(sleepsAfterCycleAt(3)).toBeUndefined())
+  it("may not once it was tried after that", () => expect(sleepsAfterCycleAt(4)).toContain("n fits it"))
+})

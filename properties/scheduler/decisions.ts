@@ -7,7 +7,7 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
 import { aroundDemands, isFirstOfKind, nobody } from "#properties/scheduler/around.ts"
-import { sameRecord, Snapshots } from "#properties/scheduler/snapshot.ts"
+import { podsSince, sameRecord, Snapshots } from "#properties/scheduler/snapshot.ts"
 import { selectsNode, type Sums } from "#properties/scheduler/fit.ts"
 
 /**
@@ -263,8 +263,8 @@ class WakeUps {
   }
 
   /**
-   * The pods around keep it off the node, or may: who is assumed may still turn out not to come, and new labels or
-   * marks may not have been seen.
+   * The pods around keep it off the node, or may: who is assumed may still turn out not to come, and labels or marks
+   * that are newer than its last cycle may not have been seen.
    */
   #isHeldOff(actor: string, pod: Pod, name: string): boolean {
     if (this.#snapshots.coming(actor, pod, Infinity)(name).length > 0) return true
@@ -273,8 +273,12 @@ class WakeUps {
     const node = around.nodes.find(({ metadata }) => metadata.name === name)
     if (node === undefined) return true
     const { pods } = this.#snapshots.of(actor)
-    const isNew = around.placed.some(({ pod: other }) => other.metadata.deletionTimestamp !== undefined ||
-      !sameRecord(usersLabels(this.#now.pods.first(other.metadata.uid)?.object), usersLabels(other)))
+    // Of one that is assumed the cache has the copy that was placed.
+    const looked = ({ metadata: { uid } }: Pod): number =>
+      pods.get(uid)?.isAssumed === true ? 0 : this.#looked.get(actor, pod.metadata.uid) ?? 0
+    const isNew = around.placed.some(({ pod: other }) => podsSince(this.#history, other, looked(other)).some((was) =>
+      (was.metadata.deletionTimestamp === undefined) !== (other.metadata.deletionTimestamp === undefined)
+        || !sameRecord(usersLabels(was), usersLabels(other))))
     const certain = around.placed.filter(({ pod: other }) => pods.get(other.metadata.uid)?.isAssumed === false)
     return isNew || [around, { ...around, placed: certain }].some((picture) =>
       Object.values(aroundDemands).some((of) => of(pod, picture)(node) !== undefined))

@@ -14,7 +14,7 @@ import { quantity } from "#model/objects/quantity.ts"
 import { annotationOf, claimsOf, selectedNode } from "#model/objects/volume-words.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
-import type { Version } from "#properties/history/kept.ts"
+import { backTo, type Version } from "#properties/history/kept.ts"
 import { kept, type Said } from "#properties/property.ts"
 import { shows_ms } from "#properties/scheduler/claims.ts"
 import { isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
@@ -70,13 +70,8 @@ export const givesWhatWillDo = (history: History): (line: Line) => Said => {
 }
 
 /** It is gone, or was at some time since. */
-const wasGone = (versions: Iterable<Version<unknown>>, since_ms: number): boolean => {
-  for (const { at_ms, object } of versions) {
-    if (object === undefined) return true
-    if (at_ms < since_ms) return false
-  }
-  return false
-}
+const wasGone = (versions: Iterable<Version<unknown>>, since_ms: number): boolean =>
+  [...backTo(versions, ({ at_ms }) => at_ms < since_ms)].some(({ object }) => object === undefined)
 
 /**
  * Who waits for its volumes is given up only when they cannot come any more, or do not for ten minutes. Judged while no

@@ -7,6 +7,7 @@ import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import { type Amounts, type Scored, scoredRequestsOf } from "#model/objects/requests.ts"
 import type { History } from "#properties/history.ts"
+import { backTo } from "#properties/history/kept.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { type Around, looksAround, nobody } from "#properties/scheduler/around.ts"
 import { add, allocatableOf, isWelcome, lacks, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
@@ -38,6 +39,11 @@ export const taintText = ({ key, value, effect }: { key: string; value?: string;
 
 export const sameRecord = (a: Readonly<Record<string, unknown>> = {}, b: Readonly<Record<string, unknown>>): boolean =>
   Object.keys({ ...a, ...b }).every((key) => a[key] === b[key])
+
+/** All that the pod has been since a revision: a scheduler that was shown that one has one of these. */
+export const podsSince = ({ now }: History, { metadata }: Pod, revision: number): ReadonlyArray<Pod> => [
+  ...backTo(now.pods.versions(metadata.uid).toReversed(), (one) => one.object !== undefined && one.revision <= revision)
+].flatMap(({ object }) => object === undefined ? [] : [object])
 
 const none: ReadonlyArray<never> = []
 const nothing: Scored = { cpu: 0, memory: 0 }
