@@ -54,6 +54,19 @@ describe("a failure", () => {
     expect(refusedIn({ deletionTimestamp: "1970-01-01T00:00:00Z" })).toBeUndefined()
     expect(refusedIn({})).toContain(unfounded)
   })
+  it("is for an earlier namespace of that name only until nothing has been wrong for long", () => {
+    const refusedAt = (at_ms: number) => {
+      const commits = new Commits()
+      const of = (meta: object) => ({ kind: "Namespace", metadata: { name: "default", ...meta }, spec: {}, status: {} })
+      const going = of({ uid: "n", deletionTimestamp: "1970-01-01T00:00:00Z" })
+      return broken(told, [[0, "world", { type: "fault.injected", fault: { type: "network.reset" } }],
+        commits.put(0, "namespaces", going), commits.drop(0, "namespaces", going),
+        commits.put(0, "namespaces", of({ uid: "m" })), [0, "world", { type: "phase.began", phase: "healed" }],
+        ...[creation, forbidden, failed("NamespaceTerminating")].map(([, ...line]): Given => [at_ms, ...line])])
+    }
+    expect(refusedAt(60_000)).toBeUndefined()
+    expect(refusedAt(600_000)).toContain(unfounded)
+  })
 })
 
 it("a write is told as what it was", () => {

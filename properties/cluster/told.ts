@@ -5,8 +5,10 @@
 import { isGoing } from "#model/api-server/life.ts"
 import type { Event } from "#model/events.ts"
 import { keyOf, resources } from "#model/kinds.ts"
-import { lag_ms, latelyNamed } from "#properties/controller/recent.ts"
+import { isBygone } from "#properties/controller/bygones.ts"
+import { lag_ms } from "#properties/controller/recent.ts"
 import type { History } from "#properties/history.ts"
+import { backTo } from "#properties/history/kept.ts"
 
 export type Sent = Extract<Event, { readonly type: "request.sent" }>
 export type Ending = Extract<Event,
@@ -29,11 +31,12 @@ const isNamed = ({ now }: History, uid: string, { key, resource }: Sent): boolea
 
 /**
  * The cause is in no line, only that it was forbidden. A server judges by its copy of the namespace, which may be of
- * any age once a fault has struck.
+ * any age from when a fault has struck until nothing has been wrong for long.
  */
-const wasTerminating = ({ calm, now }: History, { key }: Sent, at_ms: number): boolean =>
-  latelyNamed(now.namespaces, key.slice(0, key.indexOf("/")), at_ms, calm.isUntouched ? lag_ms : Infinity)
-    .some((namespace) => namespace !== undefined && isGoing(namespace))
+const wasTerminating = (history: History, { key }: Sent, at_ms: number): boolean =>
+  backTo(history.now.namespaces.history(key.slice(0, key.indexOf("/"))), (version) =>
+    history.calm.isUntouched ? at_ms - version.at_ms > lag_ms : isBygone(history, version.at_ms, at_ms))
+    .some(({ object }) => object !== undefined && isGoing(object))
 
 /** `sent` is absent of a request that never left its process: nobody tells what it was. */
 export const isToldOf = (

@@ -6,35 +6,27 @@
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { caughtUp_ms, settled_ms } from "#properties/history/bounds.ts"
-import type { Version } from "#properties/history/kept.ts"
+import { backTo, type Version } from "#properties/history/kept.ts"
 import type { History } from "#properties/history.ts"
 
 /** All informers know what there is, and what was begun on older copies is done or given up. */
 export const bygone_ms = caughtUp_ms + settled_ms
 
 /** Nobody acts any more on what was over at that time. `longer_ms`: somebody may lawfully take so much longer. */
-export const isBygone = ({ calm }: History, over_ms: number, at_ms: number, longer_ms = 0): boolean =>
+export const isBygone = ({ calm }: Pick<History, "calm">, over_ms: number, at_ms: number, longer_ms = 0): boolean =>
   at_ms - over_ms > bygone_ms + longer_ms && calm.wasWellFor(bygone_ms + longer_ms, at_ms)
 
 /** Of the versions of a name, the newest first, those that somebody may still act on. */
-export function* notBygone<T>(
+export const notBygone = <T>(
   history: History, versions: Iterable<Version<T>>, at_ms: number, longer_ms = 0
-): Generator<Version<T>> {
-  for (const version of versions) {
-    yield version
-    if (isBygone(history, version.at_ms, at_ms, longer_ms)) return
-  }
-}
+): Generator<Version<T>> => backTo(versions, (version) => isBygone(history, version.at_ms, at_ms, longer_ms))
 
 /** Of the same, those that a process can have been shown since it started: its first list is of the newest state. */
-export function* sinceStart<T>(
+export const sinceStart = <T>(
   { processes }: History, versions: Iterable<Version<T>>, process: string
-): Generator<Version<T>> {
+): Generator<Version<T>> => {
   const started = processes.get(process)?.started ?? -1
-  for (const version of versions) {
-    yield version
-    if (version.seq < started) return
-  }
+  return backTo(versions, ({ seq }) => seq < started)
 }
 
 export const heardByUnanswered = ["request.sent", "request.answered", "request.unreached"]

@@ -24,4 +24,10 @@ it("a quota that went with its namespace excuses nobody in the next of that name
   expect(takesLonger(first)).toBe(true)
   expect(takesLonger([...first, ...next])).toBe(false)
   expect(takesLonger([...first, fault, ...next])).toBe(true)
+  // And then until nothing has been wrong for longer than any back-off.
+  const healed: Given = [3, "world", { type: "phase.began", phase: "healed" }]
+  const later = (at_ms: number) => commits.put(at_ms, "namespaces", thing("Namespace", "o", { name: `${at_ms}` }))
+  expect(takesLonger([...first, fault, ...next, healed, later(600_000)])).toBe(true)
+  expect(takesLonger([...first, fault, ...next, later(3_000_000)])).toBe(true)
+  expect(takesLonger([...first, fault, ...next, healed, later(3_600_000)])).toBe(false)
 })

@@ -13,7 +13,9 @@ import type { LimitRange } from "#model/objects/limit-range.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import type { ServiceAccount } from "#model/objects/service-account.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { isBygone } from "#properties/controller/bygones.ts"
+import { Calm } from "#properties/history/calm.ts"
+import { latest, type Moment } from "#properties/history/kept.ts"
 import type { History, Part } from "#properties/history.ts"
 
 /** Of what a pod takes: what it asks for is not looked at, so that any bound of it may be one too many. */
@@ -25,32 +27,44 @@ const mayRefuse = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean
 const mayForbid = ({ spec: { limits } }: LimitRange): boolean =>
   limits.some((item) => (["max", "min", "default", "maxLimitRequestRatio"] as const).some((bound) => bound in item))
 
+/** Until a quota is counted anew, and who was refused in that queue, or in any, tries again. */
+const longestWait_ms = (queue = ""): number => syncPeriod_ms + (slowestRetry_ms[queue] ?? queueBackoff_max_ms)
+
 /**
  * The namespaces that have or had a quota or a LimitRange, or lost an account, and between which lines. The next of
  * that name begins anew, unless a fault has struck: back-offs are kept by name, and who is not shown that one has gone
- * keeps its back-off for the next.
+ * keeps its back-off for the next, until nothing has been wrong for longer than any lasts.
  */
 export class Bounded implements Part {
-  readonly hears = ["object.created", "object.seen", "object.deleted", "fault.injected"] as const
+  /** The history's own answers as of the line that promises hear, and parts are ahead of that. */
+  readonly #calm = new Calm(latest)
+  readonly hears = ["object.created", "object.seen", "object.deleted", ...this.#calm.hears] as const
   readonly #moment: Moment
   readonly #spans = new Map<string, Array<{ readonly since: number; until: number }>>()
-  #isUntouched = true
+  /** Those that are made anew and have had no bound since, and when. */
+  readonly #renewed_ms = new Map<string, number>()
 
   constructor(moment: Moment) {
     this.#moment = moment
   }
 
-  hear({ event, seq }: Line): void {
-    if (event.type === "fault.injected") this.#isUntouched = false
-    if (!("object" in event)) return
-    if (event.type === "object.created" && event.resource === "namespaces" && this.#isUntouched) {
-      const last = this.#spans.get(event.object.metadata.name)?.at(-1)
-      if (last?.until === Infinity) last.until = seq
+  hear(line: Line): void {
+    const { at_ms, event, seq } = line
+    if (!("object" in event)) return this.#calm.hear(line)
+    if (event.type === "object.created" && event.resource === "namespaces") {
+      const { name } = event.object.metadata
+      if (this.#spans.get(name)?.at(-1)?.until === Infinity) this.#renewed_ms.set(name, at_ms)
+    }
+    for (const [name, renewed_ms] of this.#renewed_ms) {
+      if (!this.#calm.isUntouched && !isBygone({ calm: this.#calm }, renewed_ms, at_ms, longestWait_ms())) continue
+      this.#renewed_ms.delete(name)
+      this.#spans.get(name)!.at(-1)!.until = seq
     }
     const isBound = event.type === "object.deleted" ? event.resource === "serviceaccounts"
       : event.resource === "resourcequotas" || event.resource === "limitranges"
     if (!isBound) return
     const { namespace } = (event.object as ResourceQuota | LimitRange | ServiceAccount).metadata
+    this.#renewed_ms.delete(namespace)
     const spans = this.#spans.get(namespace) ?? []
     if (spans.at(-1)?.until !== Infinity) this.#spans.set(namespace, [...spans, { since: seq, until: Infinity }])
   }
@@ -75,7 +89,7 @@ export interface Refusals {
 export const refusals = (history: History, queue = ""): Refusals => {
   const bounded = history.part(Bounded)
   const { now } = history
-  const longest_ms = syncPeriod_ms + (slowestRetry_ms[queue] ?? queueBackoff_max_ms)
+  const longest_ms = longestWait_ms(queue)
   /** What a member of etcd that stood still stores late may come after its namespace has gone, and stays there. */
   const isGoing = (namespace: string): boolean => {
     const [last] = now.namespaces.history(namespace)

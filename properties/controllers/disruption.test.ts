@@ -1,21 +1,33 @@
 /** Evictions under a budget, on lines made by hand. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/controllers/disruption.ts"
-import { broken, Commits, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+
+const promise = named(properties, "who is ready and evicted under a budget has taken a permit of it")
+const budgetOf = (status: object) => ({ kind: "PodDisruptionBudget",
+  metadata: { name: "web", namespace: "default", uid: "b" }, spec: { selector: {} }, status })
+const pod = (...more: ReadonlyArray<object>) =>
+  podOf("web", "u", {}, { phase: "Running", conditions: [{ type: "Ready", status: "True" }, ...more] })
+const target = { type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI" }
 
 it("an eviction needs a permit, however long ago the budget's controller looked", () => {
-  const promise = named(properties, "who is ready and evicted under a budget has taken a permit of it")
-  const budgetOf = (status: object) => ({ kind: "PodDisruptionBudget",
-    metadata: { name: "web", namespace: "default", uid: "b" }, spec: { selector: {} }, status })
-  const pod = (...more: ReadonlyArray<object>) =>
-    podOf("web", "u", {}, { phase: "Running", conditions: [{ type: "Ready", status: "True" }, ...more] })
   const evicted = (status: object) => {
     const commits = new Commits()
     return broken(promise, [commits.put(0, "poddisruptionbudgets", budgetOf({})), commits.put(0, "pods", pod()),
       [1, "controller-manager/0", { type: "sync.began", uid: "b" }, "disruption:default/web"],
-      commits.put(60_000, "poddisruptionbudgets", budgetOf(status)),
-      commits.put(60_000, "pods", pod({ type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI" }))])
+      commits.put(60_000, "poddisruptionbudgets", budgetOf(status)), commits.put(60_000, "pods", pod(target))])
   }
   expect(evicted({ disruptedPods: { web: "1970-01-01T00:01:00Z" } })).toBeUndefined()
   expect(evicted({})).toContain("gave no permit")
+})
+
+it("one that was asked for before the budget came, and never answered, needs none until it is bygone", () => {
+  const asked: Given = [0, "user", { type: "request.sent", subresource: "eviction", key: "default/web" }, "1.1"]
+  const evicted = (at_ms: number) => {
+    const commits = new Commits()
+    return broken(promise, [[0, "world", { type: "run.started" }], commits.put(0, "pods", pod()), asked,
+      commits.put(1_000, "poddisruptionbudgets", budgetOf({})), commits.put(at_ms, "pods", pod(target))])
+  }
+  expect(evicted(60_000)).toBeUndefined()
+  expect(evicted(600_000)).toContain("gave no permit")
 })

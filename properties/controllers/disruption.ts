@@ -15,6 +15,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruption-budget.ts"
 import { isReady } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import { isBygone } from "#properties/controller/bygones.ts"
 import { isReportedOn } from "#properties/controller/dependents.ts"
 import { heardByTrying, onceTried } from "#properties/controller/waiting.ts"
 import { Eyes, lag_ms, latePods, lately } from "#properties/controller/recent.ts"
@@ -45,7 +46,9 @@ const evictsWithAPermit = (history: History) => {
   const asked = new ByActor<{ readonly pod: string; readonly at_ms: number }>()
   const within_ms = (pod: string, at_ms: number): number => {
     let first_ms = at_ms - evicts_ms
-    for (const [, , one] of asked) if (one.pod === pod) first_ms = Math.min(first_ms, one.at_ms)
+    for (const [, , one] of asked) {
+      if (one.pod === pod && !isBygone(history, one.at_ms, at_ms)) first_ms = Math.min(first_ms, one.at_ms)
+    }
     return at_ms - first_ms
   }
   return (line: Line): Said => {

@@ -59,6 +59,18 @@ describe("the collector", () => {
     expect(takenAfter(105_000)).toBeUndefined()
     expect(takenAfter(0)).toContain("went 1000 ms ago")
   })
+  it("ends a quarantine in the short life of a node only if pods had named it lately", () => {
+    const takenAfter = (orphanGoes_ms: number) => {
+      const commits = new Commits()
+      const orphan = podOf("orphan", "o", bound)
+      return broken(forces, [[0, "world", { type: "run.started" }], commits.put(0, "pods", orphan),
+        commits.drop(orphanGoes_ms, "pods", orphan), commits.put(900_000, "nodes", nodeOf("n")),
+        commits.put(900_000, "pods", podOf("web", "u", bound)), commits.drop(910_000, "nodes", nodeOf("n")),
+        deletes(911_000)])
+    }
+    expect(takenAfter(890_000)).toBeUndefined()
+    expect(takenAfter(1_000)).toContain("went 1000 ms ago")
+  })
   it("takes a pod without a node only while it is being deleted", () => {
     const commits = new Commits()
     const pod = commits.put(0, "pods", podOf("web", "u"))

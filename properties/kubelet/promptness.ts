@@ -55,10 +55,12 @@ interface Due {
 }
 /** A kubelet makes one request about its pods after the other. */
 const turn_ms = 150 // ASSUMED
+/** What fails again and again while nothing is wrong is the kubelet's own doing. */
+const putOff_ms_max = 8 * retried_ms // ASSUMED
 const kinds = ["start", "stop", "go", "ready", "end"] as const
 /**
  * What kubelets owe to pods, by kind, and is late when it is still owed so long after. Whom an API server has refused
- * something, as two write one object at once, tries again a little later.
+ * something, as two write one object at once, tries again a little later; but not for ever.
  */
 export class Dues {
   static readonly hears = ["request.answered", "request.postponed", "request.outcomeUnknown", "request.unreached",
@@ -81,7 +83,8 @@ export class Dues {
       : (Dues.hears as ReadonlyArray<string>).includes(event.type)
     if (isRefused && actor.startsWith("kubelet/")) this.#excused_ms.set(actor, at_ms + retried_ms)
     for (const { allowed_ms, kubelet, since_ms, uid, what } of this.#open.values()) {
-      if (at_ms - Math.max(since_ms, this.#excused_ms.get(kubelet) ?? 0) > allowed_ms) {
+      const excused_ms = Math.min(this.#excused_ms.get(kubelet) ?? 0, since_ms + putOff_ms_max)
+      if (at_ms - Math.max(since_ms, excused_ms) > allowed_ms) {
         return `${uid} ${what} since ${since_ms} ms, at ${at_ms} ms`
       }
     }

@@ -12,7 +12,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { Account, heardByAccount } from "#properties/cloud-provider/account.ts"
-import type { Version } from "#properties/history/kept.ts"
+import { backTo, type Version } from "#properties/history/kept.ts"
 import { committed, type History } from "#properties/history.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { kept } from "#properties/property.ts"
@@ -52,14 +52,8 @@ export const closesNodesOnly = ({ calm }: History) => {
 }
 
 /** Of the versions of a name, the newest first, those that have been there since that line. */
-const versionsSince = <T>(versions: Iterable<Version<T>>, seq: number): ReadonlyArray<T | undefined> => {
-  const objects: Array<T | undefined> = []
-  for (const version of versions) {
-    objects.push(version.object)
-    if (version.seq < seq) break
-  }
-  return objects
-}
+const versionsSince = <T>(versions: Iterable<Version<T>>, seq: number): ReadonlyArray<T | undefined> =>
+  Array.from(backTo(versions, (version) => version.seq < seq), ({ object }) => object)
 
 /** Of one eviction after the other of the same pod. */
 interface Try {

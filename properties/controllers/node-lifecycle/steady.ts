@@ -5,6 +5,9 @@
  *
  * In the core and healed phases liveness.ts asks the same of every leader. Here a successor is held to what its
  * predecessor left half done while the faults go on, so that it counts even if the node comes back before they end.
+ *
+ * So a disturbance ends what is asked here for that term, and liveness.ts takes over. Only taking a stranger for
+ * reachable is then asked of nobody: it is tried once, on the first copy, and its error is dropped (monitorNodeHealth).
  */
 import type { Line } from "#model/events.ts"
 import { nodeMonitorPeriod_ms } from "#model/limits.ts"

@@ -8,8 +8,10 @@ import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.
 import { slowestClock } from "#model/limits/hardware.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { isBygone } from "#properties/controller/bygones.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
 import { committed, type History } from "#properties/history.ts"
+import { Course } from "#properties/history/course.ts"
 import type { Moment } from "#properties/history/kept.ts"
 
 /** The quarantine of 40 s at a clock that is a quarter too fast. */
@@ -51,25 +53,27 @@ export class Marked {
 class Missed {
   readonly hears = ["object.created", "object.updated", "object.deleted"] as const
   readonly #present = new Set<string>()
-  readonly #since = new Map<string, number>()
+  /** By a node's name: the uids of the pods that name it, and until when it was missed; infinite: it still is. */
+  readonly #names = new Map<string, { readonly pods: Set<string>; readonly until_ms: Course<number | undefined> }>()
 
   constructor(_moment: Moment) { /* asked about lines that are over */ }
   hear(line: Line): void {
-    const node = committed(line, "nodes")
-    if (node !== undefined) {
-      const { name } = node.object.metadata
-      if (node.type !== "object.deleted") return void this.#present.add(name)
-      this.#present.delete(name)
-      return this.#miss(name, line.seq)
-    }
-    const { nodeName = "" } = committed(line, "pods")?.object.spec ?? {}
-    if (nodeName !== "" && !this.#present.has(nodeName)) this.#miss(nodeName, line.seq)
+    const [node, pod] = [committed(line, "nodes"), committed(line, "pods")]
+    const name = node?.object.metadata.name ?? pod?.object.spec.nodeName ?? ""
+    if (name === "") return
+    let named = this.#names.get(name)
+    if (named === undefined) this.#names.set(name, named = { pods: new Set(), until_ms: new Course(undefined) })
+    const [changed, key] = node === undefined ? [named.pods, line.entity] : [this.#present, name]
+    if (line.event.type === "object.deleted") changed.delete(key)
+    else changed.add(key)
+    const { pods, until_ms } = named
+    // Also one that goes without pods: a collector may still be shown some.
+    if (!this.#present.has(name)) until_ms.set(line.seq, pods.size > 0 ? Infinity : line.at_ms)
+    else if (until_ms.newest === Infinity) until_ms.set(line.seq, line.at_ms)
   }
-  #miss(name: string, seq: number): void {
-    if (!this.#since.has(name)) this.#since.set(name, seq)
-  }
-  isMissedBefore(name: string, seq: number): boolean {
-    return (this.#since.get(name) ?? Infinity) < seq
+  /** As that stood before the line; undefined: it never was. */
+  until_ms(name: string, seq: number): number | undefined {
+    return this.#names.get(name)?.until_ms.at({ seq: seq - 1, revision: Infinity })
   }
 }
 
@@ -145,7 +149,7 @@ export class Collectable {
     if (present !== undefined && this.#stood.leastBetween(since_ms, at_ms) > comeBack_ms) {
       return `its node ${nodeName} exists`
     }
-    const life = this.#lastLife(nodeName)
+    const life = this.#lastLife(nodeName, at_ms)
     if (life === undefined || at_ms - life.gone_ms >= absence_ms_min) return undefined
     return this.#wasMissedLately(life.made_ms, at_ms) ? undefined
       : `its node ${nodeName} went ${Math.round(at_ms - life.gone_ms)} ms ago`
@@ -178,16 +182,16 @@ export class Collectable {
   }
 
   /** When a node came and went that had been there for longer than the collector's rounds can overlook. */
-  #lastLife(name: string): { readonly made_ms: number; readonly gone_ms: number } | undefined {
+  #lastLife(name: string, now_ms: number): { readonly made_ms: number; readonly gone_ms: number } | undefined {
     const { nodes } = this.#history.now
     let gone: { readonly at_ms: number; readonly seq: number } | undefined
     for (const { at_ms, object, seq } of nodes.history(name)) {
       if (object === undefined) gone = { at_ms, seq }
       else if (gone !== undefined) {
         const made_ms = nodes.first(object.metadata.uid)?.at_ms ?? 0
-        if (gone.at_ms - made_ms >= comeBack_ms || !this.#missed.isMissedBefore(name, gone.seq)) {
-          return { made_ms, gone_ms: gone.at_ms }
-        }
+        const missed_ms = this.#missed.until_ms(name, gone.seq)
+        if (gone.at_ms - made_ms >= comeBack_ms || missed_ms === undefined
+          || isBygone(this.#history, missed_ms, now_ms, lastQuarantine_ms)) return { made_ms, gone_ms: gone.at_ms }
         gone = undefined
       }
     }
