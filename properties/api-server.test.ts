@@ -1,7 +1,9 @@
 /** That an API server is to stop is its machine's word. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/api-server.ts"
-import { broken, type Given, named } from "#properties/hand-made.ts"
+import { broken, type Given, lined, named } from "#properties/hand-made.ts"
+import { History } from "#properties/history.ts"
+import type { LeadsTo } from "#properties/property.ts"
 
 it("an API server that keeps a signal to itself is held to it all the same", () => {
   const promise = named(properties, "an API server that was told to stop begins no read and no write")
@@ -11,4 +13,17 @@ it("an API server that keeps a signal to itself is held to it all the same", () 
   expect(broken(promise, [signal, reads(1_001)])).toContain("began read.requested")
   expect(broken(promise, [signal, [2_000, "api-server/0", { type: "apiServer.started" }], reads(3_000)]))
     .toBeUndefined()
+})
+
+it("an API server owes its readiness until its machine tells it to stop, whatever it says", () => {
+  const promise = properties.find(({ name }) => name.endsWith("or lost etcd, becomes ready")) as LeadsTo
+  const owes = (...then: ReadonlyArray<Given>): boolean => {
+    const { line, open } = promise.make(new History(), () => {})
+    for (const one of lined([[0, "api-server/0", { type: "apiServer.started" }], ...then])) line(one)
+    return [...open()].length > 0
+  }
+  expect(owes([1, "api-server/0", { type: "apiServer.draining" }])).toBe(true)
+  expect(owes([1, "api-server/0", { type: "apiServer.becameReady" }])).toBe(false)
+  const signal = { type: "process.terminating", process: "api-server/0" }
+  expect(owes([1, "machine/cp-0", signal, "api-server/0"])).toBe(false)
 })

@@ -22,7 +22,7 @@ const shutsDown = "that it shuts down: it must when its machine does, and only t
 
 /** Words that nothing keeps honest. */
 const failed = "that a request or a watch failed, which puts off all that it owes by a back-off: the failure is held "
-  + "against its server, but nothing says which requests it had to make, so that it may provoke one again and again"
+  + "against its server, but nothing says which requests it had to make, so that it may provoke two minutes of them"
 const condemned = "that a probe condemned a container, which excuses once: no line of the world tells what a program "
   + "was asked, and the word is held against the program only if the container is told to stop while its pod goes on"
 
