@@ -101,6 +101,20 @@ describe("a container is stopped without a probe", () => {
     expect(stoppedAfter(2_000)).toBeUndefined()
     expect(stoppedAfter(100_000)).toContain("no probe had failed")
   })
+  it("for a hook that its runtime died in, however often that dies again before the stop", () => {
+    const lifecycle = { postStart: { exec: { command: ["sleep", "3"] } } }
+    const container = { name: "c", ...containerOf(program), lifecycle }
+    const stoppedAfter = (...crashes_ms: ReadonlyArray<number>) => broken(promise, [
+      new Commits().put(0, "pods", podOf("p", "u", { containers: [container] })),
+      ofRuntime("container.created", "a", { podUid: "u", name: "c", program }), starts("a", "u"),
+      ...crashes_ms.map((at_ms): Given =>
+        [at_ms, "machine/n", { type: "process.crashed", process: "container-runtime/n" }]),
+      ofRuntime("container.stopping", "a", { podUid: "u" }, 25_000),
+      ofRuntime("container.exited", "a", { podUid: "u", finished_ms: 26_000 }, 26_000)
+    ])
+    expect(stoppedAfter(1_000, 11_000)).toBeUndefined()
+    expect(stoppedAfter(11_000)).toContain("no probe had failed")
+  })
 })
 
 describe("who has to go for a shortage", () => {

@@ -49,9 +49,8 @@ const couldFail = (
   const longest_ms = longestUnwell(run.program, spec, since_ms, age_ms + rounding_ms)
   return longest_ms > 0 && longest_ms >= least_ms
 }
-/** A command that runs after the start fails with the runtime through which it runs. */
-const mayLoseItsHook = ({ startedAt_ms }: Run, { lifecycle }: Container, late_ms: number, lostAt_ms = -Infinity
-): boolean =>
+/** A command that runs after the start fails with the runtime through which it runs; the stop may come long after. */
+const mayLoseItsHook = ({ startedAt_ms }: Run, { lifecycle }: Container, late_ms: number, lostAt_ms: number): boolean =>
   lifecycle?.postStart?.exec !== undefined && lostAt_ms >= startedAt_ms
   && lostAt_ms <= startedAt_ms + (late_ms + pauseOf(lifecycle.postStart) + stamp_ms) / slowestClock
 /** The age at which the startup probe lets the others begin. */
@@ -70,7 +69,7 @@ const stopsForProbes = always(
     const programs = history.part(Programs)
     const ending = new Ends()
     const later = new LaterRuns()
-    const lost = new Map<string, number>()
+    const lost = new Map<string, ReadonlyArray<number>>()
     const resumed = new Map<string, number>()
     /** Told to stop without a reason, unless they were dead already: what is asked then fails with the program. */
     const accused = new Map<string, { readonly clock_ms: number; readonly message: string }>()
@@ -89,7 +88,9 @@ const stopsForProbes = always(
       later.hear(line)
       if (event.type === "probe.failed" && line.state === "condemned") condemned.add(event.id)
       if (event.type === "process.resumed") resumed.set(event.process, clock_ms)
-      if (event.type === "process.crashed" || event.type === "process.stopped") lost.set(event.process, at_ms)
+      if (event.type === "process.crashed" || event.type === "process.stopped") {
+        lost.set(event.process, [...lost.get(event.process) ?? [], at_ms])
+      }
       if (event.type === "container.exited") {
         const one = accused.get(entity)
         accused.delete(entity)
@@ -112,7 +113,7 @@ const stopsForProbes = always(
         || couldFail(run, container, livenessProbe, startsFrom(run, container), age_ms, stoodStill)
       // What its kubelet does not tell of has not happened.
       const isDue = (hasFailed && condemned.has(entity)) || failsItsHook(run.program, container, late_ms)
-        || mayLoseItsHook(run, container, late_ms, lost.get(actor))
+        || lost.get(actor)?.some((lostAt_ms) => mayLoseItsHook(run, container, late_ms, lostAt_ms)) === true
       if (isDue) return kept
       const message = `${event.pod}/${run.name} is told to stop at an age of ${Math.round(age_ms)} ms; ` +
         "no probe had failed so often"
