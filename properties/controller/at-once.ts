@@ -35,8 +35,10 @@ export const asksAtOnce = ({ calm }: Pick<History, "calm">): (line: Line) => Sai
   /** Asked again for those that the server put off. */
   const again = new Map<string, number>()
   /** Notes it, and says how many of them were lately. */
-  const spend = (actor: string, at_ms: number, requests: number): number => {
+  const spend = (actor: string, at_ms: number, number: number): number => {
     const all = spent.get(actor) ?? []
+    // One that another controller's client has held back leaves with an older number.
+    const requests = Math.max(number, all.at(-1)?.requests ?? 0)
     const old = all.findLastIndex((one) => at_ms - one.at_ms >= refilled_ms)
     spent.set(actor, [...all.slice(Math.max(0, old)), { at_ms, requests }])
     return requests - (all[old]?.requests ?? 0)

@@ -33,6 +33,17 @@ describe("an expectation", () => {
     expect(broken(promise, [...lines, shown(9, 3), shown(20, 3)])).toContain("all was shown or had failed at 9 ms")
     expect(broken(promise, [...lines, met(9), shown(9, 3), shown(20, 3)])).toBeUndefined()
   })
+  it("of a deletion may stay if the pod was released before it went, though that was never told by itself", () => {
+    const deleted = (last: typeof owned) => {
+      const commits = new Commits()
+      return broken(promise, [commits.put(0, "replicasets", set), commits.put(0, "pods", owned), shown(0, 3),
+        says(1, { type: "sync.began", uid: "s" }), says(1, { type: "expectations.set", creates: 0, deletes: 1 }),
+        commits.put(2, "pods", last), commits.drop(2, "pods", last),
+        says(2, { type: "sync.wrote", verb: "delete", resource: "pods", uid: "u" }), ended, shown(9, 5), shown(20, 5)])
+    }
+    expect(deleted(podOf("web-1", "u"))).toBeUndefined()
+    expect(deleted(owned)).toContain("still waits")
+  })
   it("of a pod that went before it was shown may stay", () => {
     const commits = new Commits()
     const lines = [...begins(commits), commits.put(2, "pods", owned), wrote(3), ended, commits.drop(4, "pods", owned)]

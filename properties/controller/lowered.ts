@@ -3,7 +3,8 @@
  * of the others; else one failure stops it until its expectations are given up, five minutes later.
  * Legal exceptions: what a terminating namespace does not take counts as made, and nothing shows it: the set goes with
  * it. What somebody else had deleted before it was expected to go may have been shown going already. And who adopts
- * a pod, deletes it and is then told only that it is gone was never shown whose it was.
+ * a pod, deletes it and is then told only that it is gone was never shown whose it was; one that was released
+ * before it went is nobody's then.
  * Source: pkg/controller/replicaset/replica_set.go manageReplicas, addPod, updatePod, deletePod, v1.36; the Job
  * controller has the same.
  */
@@ -115,7 +116,9 @@ class Lowered<R extends Resource, W extends Resource> {
         expected.deleted.delete(uid)
         const last = object ?? this.#as(uid, before)
         this.#history.at(revision)
-        const wasItsOwn = last !== undefined && controllerOf(last)?.uid === expected.uid
+        const went = object ?? owned.versions(uid).findLast((version) => version.object !== undefined)?.object
+        const wasItsOwn = [last, went as ApiObject | undefined]
+          .every((one) => one !== undefined && controllerOf(one)?.uid === expected.uid)
         if (!wasItsOwn || this.#wentBefore(uid, expected.since_ms)) isKnown = false
       }
       if (!isKnown) this.#open.take(actor, entity)

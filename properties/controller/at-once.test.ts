@@ -1,0 +1,17 @@
+/** When a client has enough to spare for a whole batch, on lines made by hand. */
+import { expect, it } from "vitest"
+import { asksAtOnce } from "#properties/controller/at-once.ts"
+import { broken, type Given } from "#properties/hand-made.ts"
+import { always, type Always } from "#properties/property.ts"
+
+const promise = always("at once", [], asksAtOnce, ["request.sent", "sync."]) as Always
+const actor = "controller-manager/0"
+const sends = (at_ms: number, number: number): Given => [at_ms, actor, { type: "request.sent" }, `1.${number}`]
+
+it("a batch may wait after much was asked, also when an older request leaves in its instant", () => {
+  const halfAfter = (last: number) => broken(promise, [sends(0, 1), sends(9_990, last),
+    [10_000, actor, { type: "sync.batchStarted", size: 2 }, "replicaset:default/web"], sends(10_000, 3),
+    sends(10_050, last + 2)])
+  expect(halfAfter(60)).toBeUndefined()
+  expect(halfAfter(2)).toContain("asks for 1 of 2")
+})
