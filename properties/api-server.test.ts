@@ -19,7 +19,7 @@ it("an API server owes its readiness until its machine tells it to stop, whateve
   const promise = properties.find(({ name }) => name.endsWith("or lost etcd, becomes ready")) as LeadsTo
   const owes = (...then: ReadonlyArray<Given>): boolean => {
     const { line, open } = promise.make(new History(), () => {})
-    for (const one of lined([[0, "api-server/0", { type: "apiServer.started" }], ...then])) line(one)
+    for (const one of lined([[0, "api-server/0", { type: "apiServer.started" }], ...then])) line?.(one)
     return [...open()].length > 0
   }
   expect(owes([1, "api-server/0", { type: "apiServer.draining" }])).toBe(true)
