@@ -5,6 +5,7 @@
  */
 import { kinds, type Resource } from "#model/kinds.ts"
 import { saysSomethingNew } from "#properties/cluster/idle-writes.ts"
+import { claimsWhatItSaw, heardByAdoptions } from "#properties/controller/adoptions.ts"
 import { asksAtOnce, expectsFirst } from "#properties/controller/at-once.ts"
 import { actsSoon, adoptsOrphans, comesToItsNumber, isTrueAtRest } from "#properties/controller/converge.ts"
 import { forgetsOnlyTheGone, heardByForgetting } from "#properties/controller/forgotten.ts"
@@ -36,6 +37,8 @@ export const properties: ReadonlyArray<Property> = [
     ["sync.", "request.sent", "request.postponed", "run.started", "process.paused", ...ends]),
   always("who counts on what it does notes so before it does it", [80], expectsFirst,
     ["sync.", "expectations.", ...ends]),
+  always("an adoption or a release strikes only the very object that its controller saw", [81], claimsWhatItSaw,
+    heardByAdoptions),
   sometimes("a sync waits until the informers show what was written before", () => () => true, ["sync.stale"]),
   sometimes("what a controller has done is shown before it is answered", () => {
     const begun = new Set<string>()

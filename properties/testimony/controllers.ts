@@ -14,6 +14,8 @@ export const words: Words = {
     "A controller writes only for a key that one of its workers has":
       "that it writes: "
       + "its client's answers must be told, but for Nodes, pods' status, and pods that it marked or that ended",
+    "an adoption or a release strikes only the very object that its controller saw":
+      "that it made the patch: its client must have been answered so, and every answer must be told",
     // replicaset-controller
     "a ReplicaSet comes to have as many as it wants":
       "that it waits for its writes, saw old copies or met a conflict: held to its informers and its client's answers",

@@ -1,0 +1,35 @@
+/** An adoption or a release carries the uid that was seen. */
+import { describe, expect, it } from "vitest"
+import { properties } from "#properties/controller.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+
+const promise = named(properties, "an adoption or a release strikes only the very object that its controller saw")
+const actor = "controller-manager/0"
+
+describe.each([
+  ["pods", "Pod", "ReplicaSet", "replicaset:default/web"],
+  ["pods", "Pod", "Job", "job:default/web"],
+  ["replicasets", "ReplicaSet", "Deployment", "deployment:default/web"]
+])("%s (%s) of a %s", (resource, kind, ownerKind, key) => {
+  const object = (uid: string, isOwned: boolean) => ({ ...podOf("web-1", uid, {}, {},
+    { ownerReferences: isOwned ? [{ kind: ownerKind, name: "web", uid: "o", controller: true }] : [] }), kind })
+  const shows = (resourceVersion: number): Given =>
+    [1, actor, { type: "reflector.reported", resource, resourceVersion }, resource]
+  /** The sync sees "u"; the patch finds `struck` under the name, which the informer has shown by then. */
+  const claim = (isAdoption: boolean, struck: string) => {
+    const commits = new Commits()
+    const seen = object("u", !isAdoption)
+    return broken(promise, [commits.put(0, resource, seen), shows(2), [1, actor, { type: "sync.began", uid: "o" }, key],
+      ...struck === "u" ? []
+        : [commits.drop(1, resource, seen), commits.put(1, resource, object(struck, !isAdoption)), shows(4)],
+      commits.put(2, resource, object(struck, isAdoption)),
+      [3, actor, { type: "sync.wrote", verb: "patch", resource, uid: struck, revision: commits.revision }, key]])
+  }
+  it("are adopted and released as they were seen", () => {
+    expect([claim(true, "u"), claim(false, "u")]).toEqual([undefined, undefined])
+  })
+  it("are not in place of another that had the name", () => {
+    expect(claim(true, "v")).toContain("adopts web-1 (v)")
+    expect(claim(false, "v")).toContain("releases web-1 (v)")
+  })
+})
