@@ -160,14 +160,19 @@ const storyOf = (
   }
 }
 
+/** Made once: an Error costs more than a request that nobody takes, and in an outage all of them end so. */
+const unreachable = Effect.fail(new Unreachable({ address: "api-server" }))
+const unknown = {
+  timeout: Effect.fail(new OutcomeUnknown({ reason: "timeout" })),
+  "connection lost": Effect.fail(new OutcomeUnknown({ reason: "connection lost" }))
+}
+
 const fail = (answer: Answer, isMutation: boolean): Effect.Effect<never, ApiError> => {
   if (answer.type === "status") {
-    return isMutation && isServerTimeout(answer)
-      ? Effect.fail(new OutcomeUnknown({ reason: "timeout" }))
-      : Effect.fail(refused(answer.status))
+    return isMutation && isServerTimeout(answer) ? unknown.timeout : Effect.fail(refused(answer.status))
   }
-  if (answer.type === "unknown") return Effect.fail(new OutcomeUnknown({ reason: answer.reason }))
-  if (answer.type === "unsent") return Effect.fail(new Unreachable({ address: "api-server" }))
+  if (answer.type === "unknown") return unknown[answer.reason]
+  if (answer.type === "unsent") return unreachable
   return Effect.die(new Error(`client: an answer of type ${answer.type} does not fit its request`))
 }
 
@@ -233,16 +238,16 @@ class Requests {
   }
 
   watch(resource: Resource, options: WatchOptions): Effect.Effect<WatchStream, ApiError> {
-    return Effect.gen({ self: this }, function*() {
+    return Effect.suspend(() => {
       const id = this.#nextId++
-      const mailbox = this.#transport.openWatch(id)
-      const answer = yield* Requests.#call(this, id, { verb: "watch", resource, ...options }, requestTimeout_ms)
-      if (answer.type !== "watching") {
-        this.#transport.cancelWatch(id)
-        return yield* fail(answer, false)
-      }
-      const next: Effect.Effect<WatchMail> = mailbox.take
-      return { next, cancel: () => this.#transport.cancelWatch(id) }
+      const next: Effect.Effect<WatchMail> = this.#transport.openWatch(id).take
+      const cancel = (): void => this.#transport.cancelWatch(id)
+      const answered = Requests.#call(this, id, { verb: "watch", resource, ...options }, requestTimeout_ms)
+      return Effect.flatMap(answered, (answer) => {
+        if (answer.type === "watching") return Effect.succeed({ next, cancel })
+        cancel()
+        return fail(answer, false)
+      })
     })
   }
 }

@@ -220,48 +220,49 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
       return Effect.void
     }
     const sync = new Sync(this.#shared, this.#rule.queue, this.#rule.of, key, object)
-    return this.#look(sync).pipe(
+    return Reconciler.#look(this, sync).pipe(
       Effect.tap(() => Effect.sync(() => sync.ended("done"))),
       Effect.tapError(() => Effect.sync(() => sync.ended("failed"))))
   }
 
-  #look(sync: Sync<R>) {
-    return Effect.gen({ self: this }, function*() {
-      const { key, object } = sync
-      const mayAct = this.#expectations === undefined || this.#parts.mayAct(this.#expectations, key)
-      const owned = yield* this.#claimed(sync)
-      if (!this.#parts.looks(object, owned, this.#on.informers)) return
-      const { process } = this.#on
-      const began_ms = process.monotonic_ms()
-      const seen: Seen<R, W, P, M> = {
-        object, owned, mayAct, view: this.#on.informers, wall_ms: process.wall_ms(), parts: this.#parts,
-        memory: this.#memory
+  /** One generator function for all calls, as in client.ts. */
+  static readonly #look = Effect.fnUntraced(function*<R extends Resource, W extends Resource, P, M>(
+    self: Reconciler<R, W, P, M>, sync: Sync<R>
+  ) {
+    const { key, object } = sync
+    const mayAct = self.#expectations === undefined || self.#parts.mayAct(self.#expectations, key)
+    const owned = yield* self.#claimed(sync)
+    if (!self.#parts.looks(object, owned, self.#on.informers)) return
+    const { process } = self.#on
+    const began_ms = process.monotonic_ms()
+    const seen: Seen<R, W, P, M> = {
+      object, owned, mayAct, view: self.#on.informers, wall_ms: process.wall_ms(), parts: self.#parts,
+      memory: self.#memory
+    }
+    const { act, plan } = self.#rule
+    if (act !== undefined) {
+      const acted = yield* Effect.result(act(sync, seen, self.#on))
+      self.#againWhenExpired(key)
+      if (Result.isFailure(acted)) {
+        // It may have failed at what it had to read first.
+        if (!sync.hasBegun) sync.acts()
+        return yield* Effect.fail(acted.failure)
       }
-      const { act, plan } = this.#rule
-      if (act !== undefined) {
-        const acted = yield* Effect.result(act(sync, seen, this.#on))
-        this.#againWhenExpired(key)
-        if (Result.isFailure(acted)) {
-          // It may have failed at what it had to read first.
-          if (!sync.hasBegun) sync.acts()
-          return yield* Effect.fail(acted.failure)
-        }
-        this.#againAfter(key, acted.success, began_ms)
-        return
-      }
-      const { again_ms, status, writes } = plan(seen)
-      const foreseen = status?.()
-      if (writes.length > 0 || foreseen !== undefined) sync.plan(writes, foreseen !== undefined, false)
-      const done = writes.length === 0 ? Result.void : yield* Effect.result(sync.perform(writes))
-      // The status is written even when something could not be created or deleted.
-      const found = Result.isFailure(done) ? status?.(done.failure) : foreseen
-      if (found !== undefined) yield* sync.report(found)
-      this.#againWhenExpired(key)
-      // Also after a failure: its back-off may be long, and a pod becomes available meanwhile.
-      this.#againAfter(key, again_ms, began_ms)
-      if (Result.isFailure(done)) return yield* Effect.fail(done.failure)
-    })
-  }
+      self.#againAfter(key, acted.success, began_ms)
+      return
+    }
+    const { again_ms, status, writes } = plan(seen)
+    const foreseen = status?.()
+    if (writes.length > 0 || foreseen !== undefined) sync.plan(writes, foreseen !== undefined, false)
+    const done = writes.length === 0 ? Result.void : yield* Effect.result(sync.perform(writes))
+    // The status is written even when something could not be created or deleted.
+    const found = Result.isFailure(done) ? status?.(done.failure) : foreseen
+    if (found !== undefined) yield* sync.report(found)
+    self.#againWhenExpired(key)
+    // Also after a failure: its back-off may be long, and a pod becomes available meanwhile.
+    self.#againAfter(key, again_ms, began_ms)
+    if (Result.isFailure(done)) return yield* Effect.fail(done.failure)
+  })
 
   #againWhenExpired(key: string): void {
     const left_ms = this.#expectations?.expiresIn_ms(key)

@@ -161,53 +161,50 @@ class Elector {
     const { process } = this.#services
     for (;;) {
       const startedAt_ms = process.monotonic_ms()
-      const renewed = yield* this.#renewBy(startedAt_ms + renewDeadline_ms)
+      const renewed = yield* Elector.#renewBy(this, startedAt_ms + renewDeadline_ms)
       if (!renewed) return
       yield* Effect.sleep(retryPeriod_ms)
     }
   })
 
-  #renewBy(deadline_ms: number) {
-    return Effect.gen({ self: this }, function*() {
-      const { process } = this.#services
-      for (let failures = 0; ; failures++) {
-        const startedAt_ms = process.monotonic_ms()
-        const attempt = yield* this.#attemptUntil(deadline_ms)
-        const now_ms = process.monotonic_ms()
-        const took_ms = now_ms - startedAt_ms
-        if (attempt === true) {
-          if (failures > 0 || took_ms > slowRenewal_ms) this.#wrote({ type: "elector.renewed", took_ms }, "leading")
-          return true
-        }
-        if (failures === 0) this.#wrote({ type: "elector.renewFailed" }, "renewing")
-        if (attempt === undefined || now_ms >= deadline_ms) return false
-        const wait_ms = Math.max(0, retryPeriod_ms - took_ms)
-        if (now_ms + wait_ms >= deadline_ms) {
-          yield* Effect.sleep(deadline_ms - now_ms)
-          return false
-        }
-        yield* Effect.sleep(wait_ms)
+  /** One generator function for all calls, as in client.ts. */
+  static readonly #renewBy = Effect.fnUntraced(function*(self: Elector, deadline_ms: number) {
+    const { process } = self.#services
+    for (let failures = 0; ; failures++) {
+      const startedAt_ms = process.monotonic_ms()
+      const attempt = yield* Elector.#attemptUntil(self, deadline_ms)
+      const now_ms = process.monotonic_ms()
+      const took_ms = now_ms - startedAt_ms
+      if (attempt === true) {
+        if (failures > 0 || took_ms > slowRenewal_ms) self.#wrote({ type: "elector.renewed", took_ms }, "leading")
+        return true
       }
-    })
-  }
+      if (failures === 0) self.#wrote({ type: "elector.renewFailed" }, "renewing")
+      if (attempt === undefined || now_ms >= deadline_ms) return false
+      const wait_ms = Math.max(0, retryPeriod_ms - took_ms)
+      if (now_ms + wait_ms >= deadline_ms) {
+        yield* Effect.sleep(deadline_ms - now_ms)
+        return false
+      }
+      yield* Effect.sleep(wait_ms)
+    }
+  })
 
   /** The attempt is cut off at the deadline, as the context of client-go's poll does; undefined then. */
-  #attemptUntil(deadline_ms: number) {
-    return Effect.gen({ self: this }, function*() {
-      const { process } = this.#services
-      const cell = process.cell<boolean | undefined>()
-      const fiber = yield* Effect.forkChild(Effect.map(this.tryAcquireOrRenew, (isHeld) => {
-        if (!cell.isDone) cell.succeed(isHeld)
-      }))
-      const timer = process.after(Math.max(0, deadline_ms - process.monotonic_ms()), () => {
-        if (!cell.isDone) cell.succeed(undefined)
-      })
-      const result = yield* cell.await
-      timer.cancel()
-      if (result === undefined) yield* Fiber.interrupt(fiber)
-      return result
+  static readonly #attemptUntil = Effect.fnUntraced(function*(self: Elector, deadline_ms: number) {
+    const { process } = self.#services
+    const cell = process.cell<boolean | undefined>()
+    const fiber = yield* Effect.forkChild(Effect.map(self.tryAcquireOrRenew, (isHeld) => {
+      if (!cell.isDone) cell.succeed(isHeld)
+    }))
+    const timer = process.after(Math.max(0, deadline_ms - process.monotonic_ms()), () => {
+      if (!cell.isDone) cell.succeed(undefined)
     })
-  }
+    const result = yield* cell.await
+    timer.cancel()
+    if (result === undefined) yield* Fiber.interrupt(fiber)
+    return result
+  })
 
   readonly stop: Effect.Effect<void> = Effect.sync(() =>
     this.#wrote({ type: "elector.stopped", identity: this.#identity }, "stopped"))

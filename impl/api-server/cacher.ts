@@ -62,7 +62,7 @@ export class Cacher {
         const answer = yield* this.#client.request(
           { type: "range", key: prefix, prefix: true }, `range ${prefix}`,
           this.#process.monotonic_ms() + requestTimeout_ms
-        ).pipe(Effect.catchTag("EtcdFailed", () => Effect.undefined))
+        ).pipe(Effect.catch(() => Effect.undefined))
         if (answer?.type === "range") {
           this.#fill(answer.kvs.map((kv) => [kv.key, decode(kv)] as const), answer.revision)
           return

@@ -5,7 +5,7 @@
  * form is remembered with it: every server, cache and line shares one object. That is a pure memo, not shared state.
  */
 import type { KeyValue } from "#impl/ports/etcd.ts"
-import type { ApiObject, Resource } from "#model/kinds.ts"
+import { type ApiObject, type Resource, resources } from "#model/kinds.ts"
 
 /** What has objects under its name: the kinds that are served, and the ports that Services have. */
 export type Stored = Resource | "ranges"
@@ -19,8 +19,12 @@ export const compactionKey = "compact_rev_key"
 /** Whether an object stands under it. */
 export const isObjectKey = (key: string): boolean => key.startsWith(registry)
 const registryLength = registry.length
-export const resourceOf = (key: string): Resource =>
-  key.slice(registryLength, key.indexOf("/", registryLength)) as Resource
+/** A hundred listeners compare the name with theirs: a constant by its address, a piece of a key letter by letter. */
+const constants = new Map<string, Resource>(resources.map((resource) => [resource, resource]))
+export const resourceOf = (key: string): Resource => {
+  const name = key.slice(registryLength, key.indexOf("/", registryLength))
+  return constants.get(name) ?? name as Resource
+}
 
 export const withVersion = <O extends ApiObject>(object: O, revision: number): O =>
   ({ ...object, metadata: { ...object.metadata, resourceVersion: revision === 0 ? "" : String(revision) } })

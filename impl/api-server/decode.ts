@@ -84,12 +84,12 @@ const bytes: Clean = (value, path, problems) => {
 const wholeOrText = scalar((value) => typeof value === "string" || Number.isInteger(value), "intstr.IntOrString")
 const anything: Clean = (value) => value
 /** In UTC and cut off at the resolution, as Go writes it again. */
-const stamp = (pattern: RegExp, canonical: RegExp, write: (wall_ms: number) => string): Clean =>
+const stamp = (pattern: RegExp, isCanonical: (value: string) => boolean, write: (wall_ms: number) => string): Clean =>
   (value, path, problems) => {
     if (typeof value !== "string" || !pattern.test(value) || !isDayAndTime(value)) {
       return wrong(problems, path, value, "time.Time")
     }
-    return canonical.test(value) ? value : write(millisOf(value))
+    return isCanonical(value) ? value : write(millisOf(value))
   }
 
 const two = (value: string, at: number): number => (value.charCodeAt(at) - 48) * 10 + value.charCodeAt(at + 1) - 48
@@ -99,10 +99,11 @@ const isDayAndTime = (value: string): boolean => {
   return month >= 1 && month <= 12 && day >= 1 && day <= 31 && two(value, 11) < 24 && two(value, 14) < 60
     && two(value, 17) < 61
 }
-const time = stamp(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/, /^[^.]{19}Z$/, timeOf)
+const time = stamp(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/,
+  (value) => value[19] === "Z", timeOf)
 /** MicroTime is parsed with exactly six digits. */
 const microTime =
-  stamp(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}(Z|[+-]\d\d:\d\d)$/, /Z$/, microTimeOf)
+  stamp(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}(Z|[+-]\d\d:\d\d)$/, (value) => value[26] === "Z", microTimeOf)
 const quantity: Clean = (value, path, problems) => {
   const made = typeof value === "string" || typeof value === "number" ? canonical(String(value)) : undefined
   return made ?? wrong(problems, path, value, "resource.Quantity")

@@ -19,13 +19,12 @@ export class EtcdFailed extends Schema.TaggedError<EtcdFailed>()("EtcdFailed", {
 }) {}
 
 /** One for each, since to make an Error costs as much as the rest of the request; while nobody leads there are many. */
-const failures = new Map<string, EtcdFailed>()
+const failures = { none: new Map<string, EtcdFailed>(), unknown: new Map<string, EtcdFailed>() }
 const failure = (effect: EtcdFailed["effect"], code: string): EtcdFailed => {
-  const name = `${effect} ${code}`
-  const known = failures.get(name)
+  const known = failures[effect].get(code)
   if (known !== undefined) return known
   const made = new EtcdFailed({ effect, code })
-  failures.set(name, made)
+  failures[effect].set(code, made)
   return made
 }
 

@@ -36,5 +36,6 @@ export const groundTruth = (revision: number, change: StoreChange): TruthLine | 
   const event: EventOf<"object"> = value === undefined ? { type: "object.deleted", revision, resource, key, object }
     : before === undefined ? { type: "object.created", revision, resource, key, object }
     : { type: "object.updated", revision, resource, key, object, previous: before }
-  return { entity: object.metadata.uid, event, ...stateOf(object, value === undefined) }
+  const { chart, state } = stateOf(object, value === undefined)
+  return { entity: object.metadata.uid, event, chart, state }
 }

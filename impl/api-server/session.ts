@@ -94,18 +94,16 @@ export class Session implements Client {
     if (gate.isClosed) return this.#send(statusFrame(id, new ApiFailed({ status: shuttingDown })), request)
     const isCounted = request.verb !== "watch"
     if (isCounted) gate.entered()
-    process.fork(this.#answer(asked).pipe(
-      Effect.map((frame) => {
+    const answered = Effect.match(this.#answer(asked), {
+      onSuccess: (frame) => {
         if (frame !== undefined) this.#send(frame, request)
-      }),
-      Effect.catchTag("ApiFailed", (failure) => Effect.sync(() => {
+      },
+      onFailure: (failure) => {
         this.#wanted.delete(id)
         this.#send(statusFrame(id, failure), request)
-      })),
-      Effect.ensuring(Effect.sync(() => {
-        if (isCounted) gate.left()
-      }))
-    ))
+      }
+    })
+    process.fork(isCounted ? Effect.ensuring(answered, Effect.sync(() => gate.left())) : answered)
   }
 
   #answer(asked: Asked): Effect.Effect<ServerFrame | undefined, ApiFailed> {

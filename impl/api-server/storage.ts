@@ -10,7 +10,7 @@ import type { Answer, EtcdClient, EtcdFailed } from "#impl/api-server/etcd-clien
 import type { Parts } from "#impl/api-server/parts.ts"
 import { alreadyExists, ApiFailed, internalError, notFound, outcomeUnknown } from "#impl/api-server/status.ts"
 import type { Journal, StateOf } from "#impl/journal.ts"
-import type { KeyValue, Operation } from "#impl/ports/etcd.ts"
+import type { KeyValue, Operation, Request } from "#impl/ports/etcd.ts"
 import type { charts } from "#model/etcd.ts"
 import type { EventOf } from "#model/events.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
@@ -35,7 +35,6 @@ export interface Written<O = ApiObject> {
 }
 
 type KvEvent = EventOf<"kv">
-type KvInvoked = Extract<KvEvent, { readonly type: "kv.invoked" }>
 type State = StateOf<(typeof charts)["etcd.request"]>
 
 const failed = (failure: EtcdFailed): ApiFailed => new ApiFailed({
@@ -140,16 +139,13 @@ export class Storage {
 
   #read(key: string, deadline_ms: number): Effect.Effect<KeyValue | undefined, ApiFailed> {
     return Effect.suspend(() => {
-      const id = this.#invoked({ kind: "get", key, linearizable: true })
-      return this.#client.request({ type: "range", key }, `range ${key}`, deadline_ms).pipe(
-        Effect.tapError((failure) => Effect.sync(() => this.#unanswered(id, failure))),
-        Effect.mapError(failed),
-        Effect.map((answer) => {
-          const kv = answer.type === "range" ? answer.kvs[0] : undefined
-          this.#returned(id, "ok", answer.revision, kv?.modRevision ?? 0)
-          return kv
-        })
-      )
+      const id = this.#nextId()
+      this.#wrote(id, { type: "kv.invoked", id, kind: "get", key, linearizable: true }, "pending")
+      return this.#ask(id, { type: "range", key }, `range ${key}`, deadline_ms, (answer) => {
+        const kv = answer.type === "range" ? answer.kvs[0] : undefined
+        this.#returned(id, "ok", answer.revision, kv?.modRevision ?? 0)
+        return kv
+      })
     })
   }
 
@@ -174,15 +170,26 @@ export class Storage {
     deadline_ms: number, done: (revision: number) => Written
   ): Effect.Effect<Attempt, ApiFailed> {
     return Effect.suspend(() => {
-      const id = this.#invoked({ kind, key, expected, linearizable: true, ...(value === undefined ? {} : { value }) })
-      return this.#client.request({
+      const id = this.#nextId()
+      this.#wrote(id, value === undefined ? { type: "kv.invoked", id, kind, key, expected, linearizable: true }
+        : { type: "kv.invoked", id, kind, key, expected, linearizable: true, value }, "pending")
+      return this.#ask(id, {
         type: "txn", compare: this.#parts.compareRevision(key, expected), success: [operation],
         failure: [{ type: "range", key }]
-      }, `txn ${key}`, deadline_ms).pipe(
-        Effect.tapError((failure) => Effect.sync(() => this.#unanswered(id, failure))),
-        Effect.mapError(failed),
-        Effect.map((answer) => this.#attempted(id, kind, answer, done))
-      )
+      }, `txn ${key}`, deadline_ms, (answer) => this.#attempted(id, kind, answer, done))
+    })
+  }
+
+  #ask<A>(
+    id: string, request: Request, kind: string, deadline_ms: number, answered: (answer: Answer) => A
+  ): Effect.Effect<A, ApiFailed> {
+    return Effect.matchEffect(this.#client.request(request, kind, deadline_ms), {
+      onSuccess: (answer) => Effect.succeed(answered(answer)),
+      onFailure: (failure) => {
+        // A request that had no effect counts as unknown too: nothing was learnt of the key.
+        this.#wrote(id, { type: "kv.returned", id, outcome: "unknown", revision: 0 }, "unknown")
+        return Effect.fail(failed(failure))
+      }
     })
   }
 
@@ -197,18 +204,11 @@ export class Storage {
     return { type: "changed", current: kv === undefined ? undefined : decode(kv) }
   }
 
-  #invoked(event: Omit<KvInvoked, "type" | "id">): string {
-    this.#operations += 1
-    const id = `${this.#idPrefix}.${this.#operations}`
-    this.#wrote(id, { type: "kv.invoked", id, ...event }, "pending")
-    return id
+  #nextId(): string {
+    return `${this.#idPrefix}.${++this.#operations}`
   }
   #returned(id: string, outcome: "ok" | "failed", revision: number, modRevision: number): void {
     this.#wrote(id, { type: "kv.returned", id, outcome, revision, modRevision }, outcome)
-  }
-  /** A request that had no effect counts as unknown too: nothing was learnt of the key. */
-  #unanswered(id: string, _failure: EtcdFailed): void {
-    this.#wrote(id, { type: "kv.returned", id, outcome: "unknown", revision: 0 }, "unknown")
   }
   #wrote(id: string, event: KvEvent, state: State): void {
     this.#journal.wrote("etcd.request", id, event, state)

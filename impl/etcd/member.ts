@@ -73,13 +73,14 @@ export const drain = (member: Member): void => {
     member.wake.send(true)
   }
   applyCommitted(member)
-  for (const { id, index } of raft.readStates.splice(0)) member.onRead(id, index)
+  if (raft.readStates.length > 0) for (const { id, index } of raft.readStates.splice(0)) member.onRead(id, index)
   watchLeader(member)
   arm(member)
 }
 
 const flushFacts = (member: Member): void => {
   const facts = member.raft.facts
+  if (facts.length === 0) return
   member.raft.facts = []
   journalFacts(member, facts)
 }
@@ -87,7 +88,7 @@ const flushFacts = (member: Member): void => {
 /** What came while term and vote were on their way to the disk, and asks for nothing else to be there. */
 const flushDurableFacts = (member: Member): void => {
   const { raft } = member
-  if (raft.hardStateIsUnsynced) return
+  if (raft.hardStateIsUnsynced || raft.factsAfterSync.length === 0) return
   const facts = raft.factsAfterSync
   raft.factsAfterSync = []
   journalFacts(member, facts)
@@ -102,6 +103,7 @@ const journalFacts = (member: Member, facts: ReadonlyArray<Fact>): void => {
 
 const flushMessages = (member: Member): void => {
   const messages = member.raft.outbox
+  if (messages.length === 0) return
   member.raft.outbox = []
   deliver(member, messages)
 }
@@ -128,8 +130,8 @@ export const persist = (member: Member, wal: Wal): Effect.Effect<never> => Effec
       const hasData = needsSync(member.raft)
       const batch = takeBatch(member.raft)
       if (hasData) {
-        yield* wal.save({ type: "save", hardState: batch.hardState, entries: batch.entries })
-          .pipe(Effect.catchTag("DiskFailed", (failure) => fail(member, failure.reason)))
+        yield* Effect.catch(wal.save({ type: "save", hardState: batch.hardState, entries: batch.entries }),
+          (failure) => fail(member, failure.reason))
       }
       synced(member.raft, batch, member.process.monotonic_ms())
       journalFacts(member, batch.facts)
@@ -150,8 +152,9 @@ export const tellPersisted = (
     const { index, term } = entries[first]!
     const inTerm = acceptedIn[first]!
     while (next < entries.length && entries[next]!.term === term && acceptedIn[next] === inTerm) next++
-    journal.wrote("etcd.disk", process.name, { type: "entry.persisted", from: index, to: entries[next - 1]!.index, term,
-      ...(inTerm === term ? {} : { inTerm }), ...(isFound ? { found: true } : {}) }, "read")
+    const plain = { type: "entry.persisted", from: index, to: entries[next - 1]!.index, term } as const
+    const told = inTerm === term ? plain : { ...plain, inTerm }
+    journal.wrote("etcd.disk", process.name, isFound ? { ...told, found: true } : told, "read")
   }
 }
 

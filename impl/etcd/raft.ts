@@ -201,10 +201,11 @@ export const needsSync = (raft: Raft): boolean =>
   raft.hardStateIsDirty || raft.log.unstableFrom <= Log.lastIndex(raft.log)
 
 export const takeBatch = (raft: Raft): Batch => {
+  const { acceptedIn, entries } = Log.takeUnstable(raft.log)
   const batch: Batch = {
     hardState: { term: raft.term, vote: raft.vote, commit: raft.commit },
     hardStateChanged: raft.hardStateIsDirty,
-    ...Log.takeUnstable(raft.log), lastIndex: Log.lastIndex(raft.log), lastTerm: Log.lastTerm(raft.log),
+    entries, acceptedIn, lastIndex: Log.lastIndex(raft.log), lastTerm: Log.lastTerm(raft.log),
     messages: raft.outboxAfterSync, facts: raft.factsAfterSync
   }
   raft.hardStateIsDirty = false

@@ -11,6 +11,7 @@ import type { Connection } from "#impl/ports.ts"
 import type { ServerFrame, WatchEvent } from "#impl/ports/etcd.ts"
 import type { charts } from "#model/etcd.ts"
 import { since, type Revision, type Store } from "#impl/etcd/mvcc.ts"
+import { hasPrefix } from "#model/objects/prefix.ts"
 
 type WatchState = StateOf<(typeof charts)["etcd.watch"]>
 
@@ -71,8 +72,8 @@ export const open = (
 const none: ReadonlyArray<WatchEvent> = []
 /** Mostly there is one event, and nobody of another prefix wants it. */
 const matching = ({ events }: Revision, prefix: string): ReadonlyArray<WatchEvent> =>
-  events.length !== 1 ? events.filter(({ kv }) => kv.key.startsWith(prefix))
-    : events[0]!.kv.key.startsWith(prefix) ? events : none
+  events.length !== 1 ? events.filter(({ kv }) => hasPrefix(kv.key, prefix))
+    : hasPrefix(events[0]!.kv.key, prefix) ? events : none
 
 const saySent = (hub: Hub, watch: Watch, revision: number, events: ReadonlyArray<WatchEvent>): void =>
   say(hub, watch, { type: "etcdWatch.sent", revision, keys: events.map((event) => event.kv.key) }, "live")

@@ -85,13 +85,13 @@ export class Reflector<R extends Resource> {
     let needsCopy = true
     for (;;) {
       if (needsCopy) {
-        const copied = yield* this.#copy()
+        const copied = yield* Reflector.#copy(this)
         if (copied === undefined) continue
         stream = copied.stream
         needsCopy = false
       }
       if (stream === undefined) {
-        stream = yield* this.#open()
+        stream = yield* Reflector.#open(this)
         if (stream === undefined) continue
       }
       needsCopy = yield* this.#follow(stream)
@@ -99,39 +99,36 @@ export class Reflector<R extends Resource> {
     }
   })
 
-  #copy() {
-    return Effect.gen({ self: this }, function*() {
-      const atLeast = this.#watchVersion
-      this.#wrote({ type: "reflector.listStarted", resource: this.#resource, atLeast: Number(atLeast) }, "listing")
-      const { client } = this.#services
-      const result = yield* Effect.result(
-        this.#parts.firstCopy(client, this.#resource, this.#selectors, atLeast, this.#timeout_s()))
-      if (Result.isFailure(result)) {
-        const reason = reasonOf(result.failure)
-        yield* this.#fail("list", reason, isExpired(reason) || reason === "Timeout")
-        return undefined
-      }
-      const copy = result.success
-      this.#replace(copy)
-      return copy
-    })
-  }
-
-  #open() {
-    return Effect.gen({ self: this }, function*() {
-      const result = yield* Effect.result(this.#services.client.watch(this.#resource, {
-        ...this.#selectors, resourceVersion: this.#watchVersion, allowWatchBookmarks: true,
-        timeoutSeconds: this.#timeout_s()
-      }))
-      if (Result.isSuccess(result)) {
-        this.#wrote({ type: "reflector.watched", resourceVersion: Number(this.#watchVersion) }, "watching")
-        return result.success
-      }
-      // Whatever a server says of the place to go on from, it says in the stream.
-      yield* this.#fail("watch", reasonOf(result.failure), false)
+  /** One generator function for all calls, as in client.ts: in an outage there are many. */
+  static readonly #copy = Effect.fnUntraced(function*<R extends Resource>(self: Reflector<R>) {
+    const atLeast = self.#watchVersion
+    self.#wrote({ type: "reflector.listStarted", resource: self.#resource, atLeast: Number(atLeast) }, "listing")
+    const { client } = self.#services
+    const result = yield* Effect.result(
+      self.#parts.firstCopy(client, self.#resource, self.#selectors, atLeast, self.#timeout_s()))
+    if (Result.isFailure(result)) {
+      const reason = reasonOf(result.failure)
+      yield* self.#fail("list", reason, isExpired(reason) || reason === "Timeout")
       return undefined
-    })
-  }
+    }
+    const copy = result.success
+    self.#replace(copy)
+    return copy
+  })
+
+  static readonly #open = Effect.fnUntraced(function*<R extends Resource>(self: Reflector<R>) {
+    const result = yield* Effect.result(self.#services.client.watch(self.#resource, {
+      ...self.#selectors, resourceVersion: self.#watchVersion, allowWatchBookmarks: true,
+      timeoutSeconds: self.#timeout_s()
+    }))
+    if (Result.isSuccess(result)) {
+      self.#wrote({ type: "reflector.watched", resourceVersion: Number(self.#watchVersion) }, "watching")
+      return result.success
+    }
+    // Whatever a server says of the place to go on from, it says in the stream.
+    yield* self.#fail("watch", reasonOf(result.failure), false)
+    return undefined
+  })
 
   /** Reads the stream to its end. True when only a new copy can follow. */
   #follow(stream: WatchStream) {

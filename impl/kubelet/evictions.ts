@@ -72,16 +72,15 @@ export class Evictions {
   /** All that are above limits of their own; else, where the node lacks something, one pod. */
   #look(workers: PodWorkers): ReadonlyArray<Pod> {
     const running = workers.presence.running()
-    const above = running.flatMap(({ pod }) => this.#evictOverfull(workers, pod))
+    const above = running.flatMap((pod) => this.#evictOverfull(workers, pod))
     const scarce = this.#scarce
     if (above.length > 0 || scarce === undefined) return above
     const held = this.#on.machine.memoryByPod()
-    const uses: Readonly<Record<Resource, (one: Pod, containers: number) => number>> = {
+    const uses: Readonly<Record<Resource, (one: Pod) => number>> = {
       memory: ({ metadata: { uid } }) => held.get(uid) ?? 0, disk: (pod) => this.#diskOf(pod),
-      pid: (_pod, containers) => containers
+      pid: ({ metadata: { uid } }) => workers.presence.containersRunning(uid)
     }
-    const victims = firstToGo(names[scarce], running.map(({ containers, pod }) =>
-      ({ pod, used: uses[scarce](pod, containers) })))
+    const victims = firstToGo(names[scarce], running.map((pod) => ({ pod, used: uses[scarce](pod) })))
     for (const victim of victims) this.#evict(workers, scarce, victim)
     return victims
   }

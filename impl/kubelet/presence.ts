@@ -46,10 +46,15 @@ export class Presence {
     return pods
   }
 
-  /** Those that are to run on, with how many of their containers run. */
-  running(): ReadonlyArray<{ readonly pod: Pod; readonly containers: number }> {
-    return [...this.#workers.values()].filter(({ state }) => state === "syncing").map(({ pod, uid }) => ({ pod: pod!,
-      containers: [...this.#runtime.view(uid).containers.values()].filter(({ state }) => state === "running").length }))
+  /** Those that are to run on. */
+  running(): ReadonlyArray<Pod> {
+    const pods: Array<Pod> = []
+    for (const { pod, state } of this.#workers.values()) if (state === "syncing") pods.push(pod!)
+    return pods
+  }
+  /** How many of its containers run. */
+  containersRunning(uid: string): number {
+    return [...this.#runtime.view(uid).containers.values()].filter(({ state }) => state === "running").length
   }
   /** Whether its containers are to run. */
   isWanted(uid: string): boolean {

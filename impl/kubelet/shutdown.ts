@@ -53,7 +53,7 @@ export class Shutdown {
 
   #stopAll(workers: PodWorkers): Effect.Effect<void> {
     return Effect.gen({ self: this }, function*() {
-      const pods = workers.presence.running().map(({ pod }) => pod).filter((pod) => !isStatic(pod))
+      const pods = workers.presence.running().filter((pod) => !isStatic(pod))
       for (const [index, { grace_s, priority }] of shutdownPeriods.entries()) {
         const group = pods.filter((pod) => periodOf(pod) === index).map(({ metadata: { uid } }) => uid)
         if (group.length === 0) continue

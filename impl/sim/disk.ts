@@ -7,6 +7,7 @@ import { Effect } from "effect"
 import { DiskFailed, type DiskRecord } from "#impl/ports.ts"
 import type { Chance, Stream } from "#impl/sim/draws.ts"
 import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
+import { suspension } from "#impl/sim/suspension.ts"
 import * as limits from "#model/limits/hardware.ts"
 
 export type DiskState = "ok" | "slow" | "full" | "readonly" | "io"
@@ -94,7 +95,7 @@ export class MachineDisk {
   }
 
   #sync(name: string, owner: ProcessScheduler): Effect.Effect<void, DiskFailed> {
-    return Effect.callback<void, DiskFailed>((resume) => {
+    return suspension<void, DiskFailed>((resume) => {
       const file = this.#open(name)
       const era = this.#era
       const { records } = file
@@ -116,6 +117,7 @@ export class MachineDisk {
         }
         owner.schedule(() => resume(Effect.void))
       })
+      return () => {}
     })
   }
 

@@ -29,12 +29,6 @@ export class Heap<A extends Scheduled> {
     this.#up(this.#entries.length, entry)
   }
 
-  shift(): A | undefined {
-    const first = this.#entries[0]
-    if (first !== undefined) this.remove(first)
-    return first
-  }
-
   remove(entry: A): void {
     const i = entry.index
     entry.index = -1

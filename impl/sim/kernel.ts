@@ -1,5 +1,5 @@
 /**
- * The kernel of virtual time: a heap of timers and one run queue. Time is counted in whole microseconds.
+ * The kernel of virtual time: heaps of timers and one run queue. Time is counted in whole microseconds.
  *
  * Two sorts of timed work. A task without an owner belongs to the world and runs directly at its instant (a message
  * arrives, a fault strikes). A task with an owner belongs to a process and goes through the run queue, where a
@@ -53,6 +53,9 @@ const second_us = 1_000_000
 /** The last steps, lines or messages before their bound, over which a livelock names who ran. */
 const sampled = 1_000
 
+/** What is due within this time is mostly a message or a disk. Any value gives the same runs. */
+const soon_us = 20_000 // ASSUMED
+
 const nothing: Task = () => {}
 const ring = <A>(size: number, empty: A): Array<A> => Array.from({ length: size }, () => empty)
 
@@ -74,8 +77,11 @@ class Timer implements Scheduled {
   }
   /** One that has gone off may still wait in the run queue, for minutes if its process stands still. */
   cancel(): void {
-    if (this.index >= 0) this.#heap.remove(this)
+    if (this.index >= 0) this.leave()
     else this.task = nothing
+  }
+  leave(): void {
+    this.#heap.remove(this)
   }
 }
 export type { Timer }
@@ -91,7 +97,9 @@ export class Kernel {
   #nextChoiceAt: number
   /** The seq of the last journalled line on this causal thread. */
   cause = noCause
-  readonly #timers = new Heap<Timer>()
+  /** Most timers go off at once: among the others each would climb the whole heap, and leave it by its whole depth. */
+  readonly #soon = new Heap<Timer>()
+  readonly #later = new Heap<Timer>()
   /** Some of them may be of owners that are dead. */
   #hasStray = false
   readonly #choices: ReadonlyArray<number>
@@ -126,7 +134,7 @@ export class Kernel {
 
   get timersArmed(): number {
     this.#sweep()
-    return this.#timers.size
+    return this.#soon.size + this.#later.size
   }
 
   /** Runs a task of the world at the instant, before anything of that instant that was scheduled later. */
@@ -141,9 +149,21 @@ export class Kernel {
 
   #arm(time_us: number, task: Task, owner: Owner | undefined): Timer {
     const time = time_us > this.now_us ? time_us : this.now_us
-    const timer = new Timer(this.#timers, time, this.#order++, task, owner, this.cause)
-    this.#timers.push(timer)
+    const heap = time - this.now_us <= soon_us ? this.#soon : this.#later
+    const timer = new Timer(heap, time, this.#order++, task, owner, this.cause)
+    heap.push(timer)
     return timer
+  }
+
+  #first(): Timer | undefined {
+    const soon = this.#soon.first
+    const later = this.#later.first
+    if (soon === undefined || later === undefined) return soon ?? later
+    return soon.time_us < later.time_us || (soon.time_us === later.time_us && soon.order < later.order) ? soon : later
+  }
+  #rebuild(keep: (timer: Timer) => boolean): void {
+    this.#soon.rebuild(keep)
+    this.#later.rebuild(keep)
   }
 
   /** Puts a task at the end of the run queue. */
@@ -162,12 +182,12 @@ export class Kernel {
   #sweep(): void {
     if (!this.#hasStray) return
     this.#hasStray = false
-    this.#timers.rebuild(({ owner }) => owner?.dead !== true)
+    this.#rebuild(({ owner }) => owner?.dead !== true)
   }
 
   /** Gives every timer of the owners a new time: a clock changed its rate. */
   retime(concerns: (owner: Owner) => boolean, time_us: (timer: Timer) => number): void {
-    this.#timers.rebuild((timer) => {
+    this.#rebuild((timer) => {
       if (timer.owner !== undefined && concerns(timer.owner)) timer.time_us = Math.max(time_us(timer), this.now_us)
       return true
     })
@@ -183,14 +203,14 @@ export class Kernel {
       this.#drain(stop)
       if (this.steps >= stop) return false
       this.#sweep()
-      let next = this.#timers.first
+      let next = this.#first()
       if (next === undefined || next.time_us > until_us) break
       if (next.time_us !== this.now_us) this.#goTo(next.time_us)
       do {
-        this.#timers.shift()
+        next.leave()
         if (next.owner === undefined) this.#runWorld(next)
         else if (!next.owner.dead) this.enqueue(next, next.owner, next.cause)
-        next = this.#timers.first
+        next = this.#first()
       } while (next !== undefined && next.time_us === this.now_us)
     }
     if (until_us > this.now_us) this.#goTo(until_us)

@@ -11,7 +11,9 @@ export class SimMailbox<A> implements Mailbox<A> {
   readonly #owner: ProcessScheduler
   #values: Array<A | undefined> = []
   #causes: Array<number> = []
+  /** What waits stands between these two: arrays that are emptied would have to grow anew with each value. */
   #head = 0
+  #tail = 0
   #waiter: ((effect: Effect.Effect<A>) => void) | undefined
   #waking = false
 
@@ -20,12 +22,12 @@ export class SimMailbox<A> implements Mailbox<A> {
   }
 
   get size(): number {
-    return this.#values.length - this.#head
+    return this.#tail - this.#head
   }
 
   readonly send = (value: A): void => {
-    this.#values.push(value)
-    this.#causes.push(this.#owner.kernel.cause)
+    this.#values[this.#tail] = value
+    this.#causes[this.#tail++] = this.#owner.kernel.cause
     if (this.#waiter !== undefined && !this.#waking) {
       this.#waking = true
       this.#owner.schedule(this.#wake)
@@ -61,13 +63,11 @@ export class SimMailbox<A> implements Mailbox<A> {
     const value = this.#values[this.#head] as A
     this.#owner.kernel.cause = this.#causes[this.#head]!
     this.#values[this.#head++] = undefined
-    if (this.#head === this.#values.length) {
-      this.#values.length = 0
-      this.#causes.length = 0
-      this.#head = 0
-    } else if (this.#head >= 1_024 && this.#head * 2 >= this.#values.length) {
-      this.#values = this.#values.slice(this.#head)
-      this.#causes = this.#causes.slice(this.#head)
+    if (this.#head === this.#tail) this.#head = this.#tail = 0
+    else if (this.#head >= 1_024 && this.#head * 2 >= this.#tail) {
+      this.#values = this.#values.slice(this.#head, this.#tail)
+      this.#causes = this.#causes.slice(this.#head, this.#tail)
+      this.#tail -= this.#head
       this.#head = 0
     }
     return value

@@ -3,11 +3,12 @@
  * reach each other; between machines a fault may block either direction, slow it or lose packets.
  */
 import { Effect } from "effect"
-import { type Connection, ConnectionRefused, DialTimedOut, type Socket } from "#impl/ports.ts"
+import type { Connection, ConnectionRefused, DialTimedOut, Socket } from "#impl/ports.ts"
 import { deepFreeze } from "#impl/sim/freeze.ts"
 import type { Chance } from "#impl/sim/draws.ts"
-import type { Kernel, Timer } from "#impl/sim/kernel.ts"
+import type { Kernel } from "#impl/sim/kernel.ts"
 import { End, type Hold, type Wire } from "#impl/sim/network/connection.ts"
+import { Dial } from "#impl/sim/network/dial.ts"
 import { Link, Path } from "#impl/sim/network/link.ts"
 import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import * as limits from "#model/limits/hardware.ts"
@@ -246,79 +247,5 @@ export class SimNetwork {
       return this.#parts.reachable(address.machine) ? [address] : []
     })
     return healthy[this.#chance.stream("network/balancer", `${from.name}→${to}`).below(healthy.length)]
-  }
-}
-
-/** One call of connect(2): SYNs are repeated until something answers or the time is over. */
-class Dial {
-  readonly #kernel: Kernel
-  readonly #owner: ProcessScheduler
-  readonly #resume: (result: Effect.Effect<Connection, ConnectionRefused | DialTimedOut>) => void
-  readonly #address: string
-  readonly #syn: (dial: Dial) => boolean
-  readonly #deadline_us: number
-  #timer: Timer | undefined
-  #end: End | undefined
-  #attempt = 0
-
-  constructor(
-    kernel: Kernel, owner: ProcessScheduler,
-    resume: (result: Effect.Effect<Connection, ConnectionRefused | DialTimedOut>) => void, address: string,
-    syn: (dial: Dial) => boolean
-  ) {
-    this.#kernel = kernel
-    this.#owner = owner
-    this.#resume = resume
-    this.#address = address
-    this.#syn = syn
-    this.#deadline_us = kernel.now_us + limits.dialTimeout_ms * 1_000
-  }
-
-  knock(attempt: number): void {
-    this.#attempt = attempt
-    if (this.#owner.dead || this.#syn(this)) return
-    this.knockAgain()
-  }
-
-  /** When the next SYN is due, if there is time for one. */
-  knockAgain(): void {
-    const start_us = this.#deadline_us - limits.dialTimeout_ms * 1_000
-    for (;;) {
-      const retry_ms = limits.synRetries_ms[this.#attempt]
-      if (retry_ms === undefined) break
-      this.#attempt++
-      const at_us = start_us + retry_ms * 1_000
-      if (at_us < this.#kernel.now_us) continue
-      this.#timer = this.#kernel.at(at_us, () => this.knock(this.#attempt))
-      return
-    }
-    this.#timer = this.#kernel.at(Math.max(this.#deadline_us, this.#kernel.now_us), () => this.#timedOut())
-  }
-
-  answer(at_us: number, task: () => void, end?: End): void {
-    this.#end = end
-    this.#timer = this.#kernel.at(at_us, task)
-  }
-
-  refused(): void {
-    const address = this.#address
-    this.#owner.schedule(() => this.#resume(Effect.fail(new ConnectionRefused({ address }))))
-  }
-  connected(end: End): void {
-    this.#owner.schedule(() => {
-      // From here on the connection is the caller's to close.
-      this.#end = undefined
-      this.#resume(Effect.succeed(end))
-    })
-  }
-  #timedOut(): void {
-    const address = this.#address
-    this.#owner.schedule(() => this.#resume(Effect.fail(new DialTimedOut({ address }))))
-  }
-
-  /** The caller gave up. What was established meanwhile is closed. */
-  cancel(): void {
-    this.#timer?.cancel()
-    this.#end?.close()
   }
 }

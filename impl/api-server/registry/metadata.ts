@@ -5,6 +5,7 @@
  * Deviates: managedFields are not kept.
  * Source: apiserver registry/rest/{meta,create,update}.go.
  */
+import type { Types } from "effect"
 import type { Draws } from "#impl/ports.ts"
 import { type ApiObject, type Generations, kinds, type Resource } from "#model/kinds.ts"
 import type { GivenMeta, ObjectMeta } from "#model/objects/metadata.ts"
@@ -44,13 +45,13 @@ export const metaForUpdate = (existing: ObjectMeta, given: GivenMeta): ObjectMet
     managedFields: _managed, namespace: _namespace, selfLink: _self, uid = existing.uid, ...rest } = given
   const { creationTimestamp, generation, name, resourceVersion } = existing
   const end = existing.deletionTimestamp ?? deletionTimestamp
-  return kept(existing, {
-    ...rest, name, creationTimestamp, uid, resourceVersion,
-    ...(existing.namespace === undefined ? {} : { namespace: existing.namespace }),
-    ...(generation === undefined ? {} : { generation }),
-    ...(end === undefined ? {} : { deletionTimestamp: end }),
-    ...(deletionGracePeriodSeconds === undefined ? {} : { deletionGracePeriodSeconds })
-  })
+  // `rest` is a copy already, and each write comes this way.
+  const next: Types.Mutable<ObjectMeta> = Object.assign(rest, { name, creationTimestamp, uid, resourceVersion })
+  if (existing.namespace !== undefined) next.namespace = existing.namespace
+  if (generation !== undefined) next.generation = generation
+  if (end !== undefined) next.deletionTimestamp = end
+  if (deletionGracePeriodSeconds !== undefined) next.deletionGracePeriodSeconds = deletionGracePeriodSeconds
+  return kept(existing, next)
 }
 
 /** Without metadata but for the labels. */

@@ -9,20 +9,10 @@
 import type { Connection, ConnectionHandler, Socket } from "#impl/ports.ts"
 import type { Timer } from "#impl/sim/kernel.ts"
 import type { Path, Traveller } from "#impl/sim/network/link.ts"
+import { type Parcel, Parcels, type Reason } from "#impl/sim/network/parcels.ts"
 import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import { http2PingTimeout_ms, http2ReadIdle_ms } from "#model/limits.ts"
 import * as limits from "#model/limits/hardware.ts"
-
-export type Reason = "reset" | "closed" | "timeout"
-
-/** What is under way or waits in the inbox: a frame, or how the stream ended. */
-interface Parcel {
-  readonly frame: object | undefined
-  readonly end: Reason | undefined
-  readonly kind: string
-  arrive_us: number
-  readonly cause: number
-}
 
 /** Which frames wait outside of a process, by the kind under which they were sent. */
 export type Hold = (frame: object, kind: string) => boolean
@@ -50,15 +40,13 @@ export class End implements Connection, Traveller {
   readonly #wire: Wire
   readonly #socket: Socket
   #handler: ConnectionHandler | undefined
-  #outbox: Array<Parcel> = []
-  #outHead = 0
+  readonly #outbox = new Parcels()
   #outTimer: Timer | undefined
   #lastArrive_us = 0
   #severed = false
   /** The process knows that it is over. */
   #told = false
-  #inbox: Array<Parcel> = []
-  #inHead = 0
+  readonly #inbox = new Parcels()
   /** Has arrived, and is kept from the process by a fault. */
   #held: Array<Parcel> = []
   #lastHeard_us: number
@@ -79,7 +67,7 @@ export class End implements Connection, Traveller {
 
   readonly handle = (handler: ConnectionHandler): void => {
     this.#handler = handler
-    for (let i = this.#inHead; i < this.#inbox.length; i++) this.owner.schedule(this.#receive)
+    for (let parcel = this.#inbox.first; parcel !== undefined; parcel = parcel.next) this.owner.schedule(this.#receive)
   }
 
   readonly send = (frame: object, kind: string): void => {
@@ -132,18 +120,18 @@ export class End implements Connection, Traveller {
   }
 
   linkFreed(blocked_us: number): void {
-    if (this.#outHead === this.#outbox.length) return
+    const { first } = this.#outbox
+    if (first === undefined) return
     const { kernel } = this.owner
     const draws = this.path.kind("retransmission")
     const wait_us = Math.floor(draws.unit() * Math.min(blocked_us, limits.retransmission_ms_max * 1_000))
     const resume_us = kernel.now_us + this.path.link.latency_us(draws) + wait_us
-    for (let i = this.#outHead; i < this.#outbox.length; i++) {
-      const parcel = this.#outbox[i]!
+    for (let parcel: Parcel | undefined = first; parcel !== undefined; parcel = parcel.next) {
       if (parcel.arrive_us < resume_us) parcel.arrive_us = resume_us
     }
     if (this.#lastArrive_us < resume_us) this.#lastArrive_us = resume_us
     this.#outTimer?.cancel()
-    this.#outTimer = kernel.at(this.#outbox[this.#outHead]!.arrive_us, this.#arrive)
+    this.#outTimer = kernel.at(first.arrive_us, this.#arrive)
   }
 
   #post(frame: object | undefined, end: Reason | undefined, kind: string): void {
@@ -157,7 +145,7 @@ export class End implements Connection, Traveller {
     if (link.loss > 0 && !link.loopback) arrive_us += this.#resending_us(draws.second / 4_294_967_296)
     if (arrive_us <= this.#lastArrive_us) arrive_us = this.#lastArrive_us
     this.#lastArrive_us = arrive_us
-    this.#outbox.push({ frame, end, kind, arrive_us, cause: kernel.cause })
+    this.#outbox.push({ frame, end, kind, arrive_us, cause: kernel.cause, next: undefined })
     if (this.#outTimer === undefined && !link.blocked) this.#outTimer = kernel.at(arrive_us, this.#arrive)
   }
 
@@ -179,18 +167,9 @@ export class End implements Connection, Traveller {
     const { kernel } = this.owner
     const { other } = this
     const outbox = this.#outbox
-    while (this.#outHead < outbox.length && outbox[this.#outHead]!.arrive_us <= kernel.now_us) {
-      const parcel = outbox[this.#outHead]!
-      outbox[this.#outHead++] = undefined as never
-      other.#accept(parcel)
-    }
-    if (this.#outHead === outbox.length) {
-      outbox.length = 0
-      this.#outHead = 0
-      if (!this.isOpen) this.#settle()
-    } else {
-      this.#outTimer = kernel.at(outbox[this.#outHead]!.arrive_us, this.#arrive)
-    }
+    while (outbox.first !== undefined && outbox.first.arrive_us <= kernel.now_us) other.#accept(outbox.shift()!)
+    if (outbox.first !== undefined) this.#outTimer = kernel.at(outbox.first.arrive_us, this.#arrive)
+    else if (!this.isOpen) this.#settle()
   }
 
   #accept(parcel: Parcel): void {
@@ -223,13 +202,8 @@ export class End implements Connection, Traveller {
 
   /** A task of the owner: the next parcel, on its sender's causal thread. */
   readonly #receive = (): void => {
-    if (this.#inHead === this.#inbox.length) return
-    const parcel = this.#inbox[this.#inHead]!
-    this.#inbox[this.#inHead++] = undefined as never
-    if (this.#inHead === this.#inbox.length) {
-      this.#inbox.length = 0
-      this.#inHead = 0
-    }
+    const parcel = this.#inbox.shift()
+    if (parcel === undefined) return
     this.owner.kernel.cause = parcel.cause
     if (parcel.end === undefined) {
       if (this.isOpen) this.#handler!.frame(parcel.frame)
@@ -250,7 +224,8 @@ export class End implements Connection, Traveller {
     this.isOpen = false
     this.#keepAlive?.cancel()
     this.#settle()
-    this.#inbox.push({ frame: undefined, end: reason, kind: "close", arrive_us: 0, cause: this.owner.kernel.cause })
+    this.#inbox.push({ frame: undefined, end: reason, kind: "close", arrive_us: 0, cause: this.owner.kernel.cause,
+      next: undefined })
     if (this.#handler !== undefined) this.owner.schedule(this.#receive)
   }
 
@@ -294,8 +269,7 @@ export class End implements Connection, Traveller {
   }
 
   #dropOutbox(): void {
-    this.#outbox.length = 0
-    this.#outHead = 0
+    this.#outbox.clear()
     this.#outTimer?.cancel()
     this.#outTimer = undefined
   }
@@ -303,6 +277,6 @@ export class End implements Connection, Traveller {
   /** Closed and with nothing left to send: the link need not know it any more. */
   #settle(): void {
     this.#wire.forget(this)
-    if (this.#outHead === this.#outbox.length) this.path.link.travellers.delete(this)
+    if (this.#outbox.first === undefined) this.path.link.travellers.delete(this)
   }
 }

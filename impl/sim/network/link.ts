@@ -59,8 +59,6 @@ export class Path {
   readonly link: Link
   readonly #kinds = new Map<string, Stream>()
   readonly #draws: (kind: string) => Stream
-  #lastKind = ""
-  #last: Stream | undefined
 
   constructor(from: string, to: string, link: Link, draws: (kind: string) => Stream) {
     this.from = from
@@ -70,11 +68,8 @@ export class Path {
   }
 
   kind(kind: string): Stream {
-    if (kind === this.#lastKind) return this.#last!
     let found = this.#kinds.get(kind)
     if (found === undefined) this.#kinds.set(kind, found = this.#draws(kind))
-    this.#lastKind = kind
-    this.#last = found
     return found
   }
 }
