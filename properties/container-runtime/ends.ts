@@ -108,6 +108,7 @@ const toldAtOnce = always("a runtime that runs tells at once that a container ha
     const { at_ms, entity, event } = line
     if (!calm.doClocksAgree) return undefined
     for (const [id, due_ms] of due) {
+      if (at_ms <= due_ms + told_ms) continue
       const since_ms = Math.max(due_ms, up.get(runs.all.get(id)!.runtime) ?? Infinity)
       if (at_ms > since_ms + told_ms) return `container ${id} ended at ${due_ms} ms`
     }

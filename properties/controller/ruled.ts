@@ -71,7 +71,7 @@ export const changeOf = ({ event }: Line): Change | undefined => {
 
 /** "default/web" of "replicaset:default/web"; undefined for another queue. */
 export const keyIn = (queue: string, entity: string): string | undefined =>
-  entity.startsWith(queue) && entity[queue.length] === ":" ? entity.slice(queue.length + 1) : undefined
+  entity[queue.length] === ":" && entity.startsWith(queue) ? entity.slice(queue.length + 1) : undefined
 
 /** Of the garbage collector's queues: its keys are uids, and it asks live before it begins a sync. */
 export const isCollectors = (entity: string): boolean => entity.startsWith("garbage_collector_")

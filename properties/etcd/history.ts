@@ -1,5 +1,6 @@
 /** What several of etcd's promises look at: the committed history, the members that are up, the watches as served. */
 import type { Line } from "#model/events.ts"
+import { hasPrefix } from "#model/objects/prefix.ts"
 import { ByActor } from "#properties/by-actor.ts"
 
 export interface Revision {
@@ -68,7 +69,7 @@ export class History {
   }
   #isUnder(position: number, prefix: string): boolean {
     const keys = this.#keys[position]!
-    return typeof keys === "string" ? keys.startsWith(prefix) : keys.some((key) => key.startsWith(prefix))
+    return typeof keys === "string" ? hasPrefix(keys, prefix) : keys.some((key) => hasPrefix(key, prefix))
   }
 }
 

@@ -3,6 +3,7 @@
  * watches. A change is sent to the watches that are in step together with its entry, before the next one.
  */
 import type { Line } from "#model/events.ts"
+import { hasPrefix } from "#model/objects/prefix.ts"
 import { always, type Property } from "#properties/property.ts"
 import { Latest } from "#traces/latest.ts"
 
@@ -26,7 +27,8 @@ class Members {
   /** The keys of the newest revisions: nothing is asked of a member that is further behind. */
   readonly #keys = new Latest<number, Array<string>>(remembered_max)
 
-  hear({ actor, at_ms, entity, event }: Line): string | undefined {
+  hear(line: Line): string | undefined {
+    const { actor, event } = line
     switch (event.type) {
       case "object.created":
       case "object.updated":
@@ -46,7 +48,7 @@ class Members {
         return undefined
       default: {
         const member = this.#members.get(actor)
-        return member === undefined ? undefined : this.#says(member, { actor, at_ms, entity, event } as Line)
+        return member === undefined ? undefined : this.#says(member, line)
       }
     }
   }
@@ -96,7 +98,7 @@ class Members {
     const keys = this.#keys.get(applied)
     if (keys === undefined) return undefined
     for (const [name, { inStep, next, prefix }] of watches) {
-      if (inStep && next <= applied && keys.some((key) => key.startsWith(prefix))) {
+      if (inStep && next <= applied && keys.some((key) => hasPrefix(key, prefix))) {
         return `${actor} applied revision ${applied} and did not send it to ${name}`
       }
     }

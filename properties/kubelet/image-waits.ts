@@ -24,21 +24,21 @@ const looks_ms = syncErrorBackOff_ms * (1 + syncErrorJitter)
 /** What each machine has of images, and which one it pulls. */
 class Images {
   static readonly hears = ["image.pullBegan", "image.pulled", "image.pullFailed", "image.removed"] as const
-  readonly #present = new Set<string>()
+  readonly #present = new ByActor<true>()
   readonly #pulled = new Map<string, string>()
 
   hear({ actor, entity, event }: Line): void {
     const machine = machineOf(actor)
     if (event.type === "image.pullBegan") this.#pulled.set(machine, entity)
     else if (event.type === "image.pullFailed") this.#pulled.delete(machine)
-    else if (event.type === "image.removed") this.#present.delete(`${machine} ${entity}`)
+    else if (event.type === "image.removed") this.#present.take(machine, entity)
     else if (event.type === "image.pulled") {
       this.#pulled.delete(machine)
-      this.#present.add(`${machine} ${entity}`)
+      this.#present.set(machine, entity, true)
     }
   }
   has(machine: string, image: string): boolean {
-    return this.#present.has(`${machine} ${image}`)
+    return this.#present.get(machine, image) === true
   }
   /** Which one is on its way. */
   pulledOn(machine: string): string | undefined {

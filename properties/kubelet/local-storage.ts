@@ -30,6 +30,9 @@ export class Filled {
       this.#all.set(owner, event.records * record_bytes)
     } else if (event.type === "directory.lost") this.#all.delete(this.#owners.get(entity) ?? "")
   }
+  get isEmpty(): boolean {
+    return this.#all.size === 0
+  }
   /** Of its directories the one that holds more than it may; a limit of 0 is none. */
   beyond({ metadata: { uid }, spec: { volumes = [] } }: Pod): string | undefined {
     return volumes.find(({ emptyDir, name }) =>

@@ -7,6 +7,7 @@ import type { Line } from "#model/events.ts"
 import * as limits from "#model/limits/kubelet.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { Holders } from "#properties/container-runtime/memory.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import type { History } from "#properties/history.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { isSpared, Shortages } from "#properties/kubelet/evictions.ts"
@@ -74,7 +75,7 @@ interface Look {
 
 /** Whom a kubelet has let in: may one have to go, and does one have to, whatever the machine has? */
 interface Candidates {
-  readonly some: boolean
+  readonly some: () => boolean
   readonly overfull: boolean
 }
 
@@ -131,7 +132,7 @@ class Watcher {
         return `${this.machine} says ${conditions[resource]} ${isTold}, and its kubelet calls it ${String(look.state)}`
       }
     }
-    const isInNeed = pods.overfull || (pods.some && resources.some((one) => this.#looks[one].state === "short"))
+    const isInNeed = pods.overfull || (resources.some((one) => this.#looks[one].state === "short") && pods.some())
     this.#needSince_ms = isInNeed ? Math.min(this.#needSince_ms, at_ms) : Infinity
     // When somebody has gone it looks again at once.
     const within_ms = this.#needSince_ms < this.#freeSince_ms ? prompt_ms : look_ms
@@ -160,9 +161,11 @@ const isMinded = (history: History) => {
   const watchers = new Map<string, Watcher>()
   const filled = new Filled()
   const candidates = (kubelet: string): Candidates => {
-    const pods = working.of(kubelet).flatMap((uid) => now.pods.known(uid) ?? [])
-      .filter((pod) => !isSpared(statics, pod))
-    return { some: pods.length > 0, overfull: pods.some((pod) => filled.beyond(pod) !== undefined) }
+    const any = (is: (pod: Pod) => boolean): boolean => working.of(kubelet).some((uid) => {
+      const pod = now.pods.known(uid)
+      return pod !== undefined && is(pod) && !isSpared(statics, pod)
+    })
+    return { some: () => any(() => true), overfull: !filled.isEmpty && any((pod) => filled.beyond(pod) !== undefined) }
   }
   return (line: Line): string | number | undefined => {
     const { actor, at_ms, event } = line

@@ -37,10 +37,9 @@ const underCalm = (name: string, invariants: Invariants, owes: Owes): Property =
       const { at_ms } = line
       disturbance.hear(line)
       if (changesWhoIsReady(line)) zones.hear(line, now)
+      if (at_ms - asked_ms < nodeMonitorPeriod_ms || !disturbance.isOver(at_ms)) return undefined
       const leader = holders.of("kube-controller-manager", at_ms)
-      if (leader === undefined || at_ms - asked_ms < nodeMonitorPeriod_ms || !disturbance.isOver(at_ms)) {
-        return undefined
-      }
+      if (leader === undefined) return undefined
       asked_ms = at_ms
       for (const node of now.nodes.all()) {
         const owed = owes(node, now, zones)

@@ -55,8 +55,8 @@ interface Hearer {
 interface Audience {
   readonly wants: Property["hears"]
   readonly hearers: Array<Hearer>
-  /** The first so many are of this batch: an array that is emptied would have to grow anew each time. */
-  readonly lines: Array<Line>
+  /** Of lines in the batch. The first so many count: an array that is emptied would have to grow anew each time. */
+  readonly places: Array<number>
   count: number
 }
 
@@ -102,7 +102,7 @@ export class Monitors {
         continue
       }
       const made = property.make(this.#history, this.#giveUp(property))
-      if (made.line !== undefined) this.#seat(property, place, (line) => made.line!(line))
+      if (made.line !== undefined) this.#seat(property, place, made.line.bind(made))
       if ("open" in made) this.#waiting.push({ property: property as Waiting["property"], open: () => made.open() })
       else this.#resting.push({ property, place, holds: () => made.holds() })
     }
@@ -117,7 +117,7 @@ export class Monitors {
     const hearer = { property, place, hear, done: false }
     const audience = this.#audiences.get(key)
     if (audience !== undefined) audience.hearers.push(hearer)
-    else this.#audiences.set(key, { wants: property.hears, hearers: [hearer], lines: [], count: 0 })
+    else this.#audiences.set(key, { wants: property.hears, hearers: [hearer], places: [], count: 0 })
   }
 
   /** What broke at these lines: the earliest first, then in the properties' order. */
@@ -130,26 +130,27 @@ export class Monitors {
       const audiences = this.#audiencesOf(line.event)
       for (let j = 0; j < audiences.length; j++) {
         const audience = audiences[j]!
-        audience.lines[audience.count++] = line
+        audience.places[audience.count++] = i
       }
     }
     const said: Array<Said> = []
     for (const audience of this.#audiences.values()) {
       if (audience.count === 0) continue
-      for (const hearer of audience.hearers) if (!hearer.done) this.#tell(hearer, audience, said)
+      for (const hearer of audience.hearers) if (!hearer.done) this.#tell(hearer, audience, lines, said)
       audience.count = 0
     }
     if (lines.length > 0) this.#history.asOf(lines[lines.length - 1]!)
     return said.sort((a, b) => a.broken.line.seq - b.broken.line.seq || a.place - b.place).map(({ broken }) => broken)
   }
 
-  #tell(hearer: Hearer, { count, lines }: Audience, into: Array<Said>): void {
+  #tell(hearer: Hearer, { count, places }: Audience, lines: ReadonlyArray<Line>, into: Array<Said>): void {
     const { property, place } = hearer
     let i = 0
     try {
       for (; i < count; i++) {
-        this.#history.asOf(lines[i]!)
-        const said = hearer.hear(lines[i]!)
+        const line = lines[places[i]!]!
+        this.#history.asOf(line)
+        const said = hearer.hear(line)
         if (said === undefined || said === false) continue
         if (typeof said === "number") {
           this.#premises[place]! += said
@@ -157,14 +158,13 @@ export class Monitors {
         }
         // It has said it: the same breach at the next line is no news.
         hearer.done = true
-        const line = lines[i]!
         if (said === true) this.reached.add(property.name)
         else into.push({ place, broken: { ...this.#broken("safety", property, said, line.at_ms), line } })
         return
       }
     } catch (error) {
       hearer.done = true
-      const line = lines[i]!
+      const line = lines[places[i]!]!
       const message = `${property.name}: ${textOf(error)}`
       into.push({ place, broken: { kind: "crash", property: "a monitor failed", invariants: [], message,
         at_ms: line.at_ms, line } })
@@ -172,23 +172,23 @@ export class Monitors {
   }
 
   #audiencesOf(event: Line["event"]): ReadonlyArray<Audience> {
-    if (!isChange(event)) return this.#audiencesIn(this.#byType, event.type, [event.type])
-    const { resource, type } = event
+    const { type } = event
+    const known = this.#byType.get(type)
+    if (known !== undefined) return known
+    if (!isChange(event)) return this.#findAudiences(this.#byType, type, [type])
+    const { resource } = event
     let byType = this.#byResource.get(resource)
     if (byType === undefined) this.#byResource.set(resource, byType = new Map())
-    return this.#audiencesIn(byType, type, [type, type.replace("object", resource)])
+    return byType.get(type) ?? this.#findAudiences(byType, type, [type, type.replace("object", resource)])
   }
 
   /** Whoever wants to hear of one of the names. */
-  #audiencesIn(
+  #findAudiences(
     known: Map<string, ReadonlyArray<Audience>>, type: string, names: ReadonlyArray<string>
   ): ReadonlyArray<Audience> {
-    let found = known.get(type)
-    if (found === undefined) {
-      found = [...this.#audiences.values()].filter(({ wants }) => wants === undefined ||
-        wants.some((beginning) => names.some((name) => name.startsWith(beginning))))
-      known.set(type, found)
-    }
+    const found = [...this.#audiences.values()].filter(({ wants }) => wants === undefined ||
+      wants.some((beginning) => names.some((name) => name.startsWith(beginning))))
+    known.set(type, found)
     return found
   }
 
