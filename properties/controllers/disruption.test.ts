@@ -1,5 +1,7 @@
 /** Evictions under a budget, on lines made by hand. */
 import { expect, it } from "vitest"
+import { epoch_ms } from "#model/limits.ts"
+import { timeOf } from "#model/objects/time.ts"
 import { properties } from "#properties/controllers/disruption.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
 
@@ -30,4 +32,24 @@ it("one that was asked for before the budget came, and never answered, needs non
   }
   expect(evicted(60_000)).toBeUndefined()
   expect(evicted(600_000)).toContain("gave no permit")
+})
+
+it("a permit for a pod that was going already is forgotten by a copy that shows it going, and by no older one", () => {
+  const says = named(properties,
+    "a budget's status says how many of its pods were healthy at some revision not long ago")
+  const budget = (status: object) => ({ ...budgetOf({ observedGeneration: 1, ...status }),
+    metadata: { ...budgetOf({}).metadata, generation: 1 }, spec: { selector: {}, minAvailable: 1 } })
+  const going = (...more: ReadonlyArray<object>) =>
+    ({ ...pod(...more), metadata: { ...pod().metadata, deletionTimestamp: timeOf(epoch_ms + 90_000) } })
+  const counted = (expectedPods: number) => {
+    const commits = new Commits()
+    const at_ms = 60_000
+    return broken(says, [commits.put(0, "poddisruptionbudgets", budget({})), commits.put(0, "pods", pod()),
+      commits.put(at_ms, "pods", podOf("b", "v")), commits.put(at_ms, "pods", going()),
+      commits.put(at_ms, "poddisruptionbudgets", budget({ disruptedPods: { web: timeOf(epoch_ms + at_ms) } })),
+      commits.put(at_ms, "pods", podOf("c", "w")), commits.put(at_ms, "pods", going(target)),
+      commits.put(at_ms, "poddisruptionbudgets", budget({ currentHealthy: 0, expectedPods }))])
+  }
+  expect([counted(3), counted(2)]).toEqual([undefined, undefined])
+  expect(counted(1)).toContain("it was not so lately")
 })

@@ -48,7 +48,9 @@ export function* forgotten(
     if (taken === undefined || at_ms + epoch_ms - millisOf(stamp) >= expires_ms) continue
     let goneSince: number | undefined
     for (const version of pods.history(`${object.metadata.namespace}/${name}`)) {
-      if (version.revision <= taken.revision) {
+      // An eviction takes a permit for the pod as it read it: that may have begun to go since.
+      const wasGoing = goneSince !== undefined && version.object?.metadata.deletionTimestamp !== undefined
+      if (version.revision <= taken.revision && !wasGoing) {
         // One that the controller may never have seen has no permit for it, gone or not.
         const made_ms = version.object === undefined ? at_ms : pods.first(version.object.metadata.uid)?.at_ms ?? at_ms
         if (at_ms - made_ms <= lag_ms) goneSince = undefined
