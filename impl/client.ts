@@ -17,6 +17,7 @@ import type { EventOf } from "#model/events.ts"
 import { clientRetries_max } from "#model/limits/client.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import type { ApiObject, GivenObject, GivenObjects, Objects, Resource } from "#model/kinds.ts"
+import { slashed, spaced } from "#model/objects/joining.ts"
 import type { Binding, GivenContainer } from "#model/objects/pod.ts"
 import type { Scale } from "#model/objects/scale.ts"
 
@@ -112,7 +113,7 @@ type Mutation = Extract<Request, { readonly verb: "create" | "update" | "patch" 
 const nameOf = (request: Request): string =>
   "name" in request ? request.name : "object" in request ? request.object.metadata?.name ?? "" : ""
 const kindOf = (request: Request): string =>
-  `${request.verb} ${request.resource}/${request.namespace ?? ""}/${nameOf(request)}`
+  slashed(spaced(request.verb, request.resource), slashed(request.namespace ?? "", nameOf(request)))
 
 /** 429 and every 5xx that says when to come back; client-go rest/with_retry.go checkWait. */
 const retryAfter_s = (answer: Answer): number | undefined =>

@@ -13,6 +13,7 @@ import * as records from "#impl/container-runtime/records.ts"
 import { done, perform, type CallFailed, type Context } from "#impl/container-runtime/service.ts"
 import { RuntimeState } from "#impl/container-runtime/state.ts"
 import { type Disk, Draws, ImageRegistry, Machine, Network, Process, type Connection } from "#impl/ports.ts"
+import { spaced } from "#model/objects/joining.ts"
 import { amount } from "#model/objects/quantity.ts"
 import { NodeVolumes } from "#impl/ports/storage.ts"
 import { NodeNetwork } from "#impl/ports/node-network.ts"
@@ -84,7 +85,7 @@ class Server {
   #call(connection: Connection, stops: Map<number, () => void>, id: number, call: Call): void {
     const { endings, process, state } = this.#context
     const answer = (answer: Answer) =>
-      connection.send({ type: "answer", id, answer } satisfies RuntimeFrame, `answer ${call.verb}`)
+      connection.send({ type: "answer", id, answer } satisfies RuntimeFrame, spaced("answer", call.verb))
     if (call.verb === "stopContainer") {
       const container = state.content.containers.get(call.id)
       if (container?.state !== "running") return answer(done)

@@ -19,8 +19,8 @@ export interface Mailbox<A> {
 /** Set once, what comes later changes nothing; any number of waiters, resumed through the run queue of the owner. */
 export interface Cell<A, E = never> {
   readonly isDone: boolean
-  readonly succeed: (value: A) => void
-  readonly fail: (error: E) => void
+  succeed(value: A): void
+  fail(error: E): void
   readonly await: Effect.Effect<A, E>
 }
 

@@ -23,6 +23,7 @@ import {
 import { type GivenCSINode, guaranteedCSINode, type CSINode } from "#model/objects/csi-node.ts"
 import { type GivenConfigMap, guaranteedConfigMap, type ConfigMap } from "#model/objects/config-map.ts"
 import { type GivenSecret, guaranteedSecret, type Secret } from "#model/objects/secret.ts"
+import { slashed } from "#model/objects/joining.ts"
 import { guaranteedJob, type GivenJob, type Job } from "#model/objects/job.ts"
 import { guaranteedDeployment, type Deployment, type GivenDeployment } from "#model/objects/deployment.ts"
 import { guaranteedLease, type GivenLease, type Lease } from "#model/objects/lease.ts"
@@ -280,4 +281,4 @@ export const resourceOfKind = (apiVersion: string, kind: string): Resource | und
 /** "namespace/name", or "name" for a cluster-scoped object: the key of stores and work queues. */
 export const keyOf = ({ metadata: { name, namespace } }: {
   readonly metadata: { readonly name: string; readonly namespace?: string }
-}): string => namespace === undefined ? name : `${namespace}/${name}`
+}): string => namespace === undefined ? name : slashed(namespace, name)

@@ -18,6 +18,7 @@ import type { EventOf } from "#model/events.ts"
 import { etcdDialBackoff_ms, progressRequestPeriod_ms, waitForRevision_ms } from "#model/limits/api-server.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
+import { spaced } from "#model/objects/joining.ts"
 
 type State = StateOf<(typeof charts)["api-server.watchCache"]>
 
@@ -60,7 +61,7 @@ export class Cacher {
       const prefix = prefixOf(this.resource)
       while (true) {
         const answer = yield* this.#client.request(
-          { type: "range", key: prefix, prefix: true }, `range ${prefix}`,
+          { type: "range", key: prefix, prefix: true }, spaced("range", prefix),
           this.#process.monotonic_ms() + requestTimeout_ms
         ).pipe(Effect.catch(() => Effect.undefined))
         if (answer?.type === "range") {
@@ -75,7 +76,7 @@ export class Cacher {
   /** etcd's revision now: what a consistent read must not be older than. */
   currentRevision(deadline_ms: number): Effect.Effect<number, EtcdFailed> {
     const key = prefixOf(this.resource)
-    return this.#client.request({ type: "range", key, limit: 1 }, `range ${key}`, deadline_ms)
+    return this.#client.request({ type: "range", key, limit: 1 }, spaced("range", key), deadline_ms)
       .pipe(Effect.map((answer) => answer.revision))
   }
 

@@ -6,13 +6,14 @@
  */
 import type { KeyValue } from "#impl/ports/etcd.ts"
 import { type ApiObject, type Resource, resources } from "#model/kinds.ts"
+import { joining, slashed } from "#model/objects/joining.ts"
 
 /** What has objects under its name: the kinds that are served, and the ports that Services have. */
 export type Stored = Resource | "ranges"
-export const prefixOf = (resource: Resource): string => `/registry/${resource}/`
+const under = joining((resource, rest) => `/registry/${resource}/${rest}`)
+export const prefixOf = (resource: Resource): string => under(resource, "")
 export const keyFor = (resource: Stored, namespace: string | undefined, name: string): string =>
-  namespace === undefined || namespace === "" ? `/registry/${resource}/${name}`
-    : `/registry/${resource}/${namespace}/${name}`
+  under(resource, namespace === undefined || namespace === "" ? name : slashed(namespace, name))
 const registry = "/registry/"
 /** The key by which API servers agree on who compacts etcd; compact.go, v1.36. */
 export const compactionKey = "compact_rev_key"

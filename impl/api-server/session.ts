@@ -22,6 +22,7 @@ import type { charts } from "#model/api-server.ts"
 import type { EventOf } from "#model/events.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
+import { spaced } from "#model/objects/joining.ts"
 import { hasScale, type Scale, scaleOf } from "#model/objects/scale.ts"
 
 type State = StateOf<(typeof charts)["api-server.write"]>
@@ -85,7 +86,7 @@ export class Session implements Client {
   }
 
   #send(frame: ServerFrame, request: Request): void {
-    this.connection.send(frame, `${request.verb} ${request.resource}`)
+    this.connection.send(frame, spaced(request.verb, request.resource))
   }
 
   #requested(asked: Asked): void {

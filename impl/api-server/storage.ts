@@ -14,6 +14,7 @@ import type { KeyValue, Operation, Request } from "#impl/ports/etcd.ts"
 import type { charts } from "#model/etcd.ts"
 import type { EventOf } from "#model/events.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
+import { spaced } from "#model/objects/joining.ts"
 import type { Status } from "#model/objects/status.ts"
 
 /** What to do with an object as it is now. Plain code: it runs once per attempt. */
@@ -74,7 +75,7 @@ export class Storage {
   /** All of a kind at etcd's latest revision. */
   list(resource: Resource, deadline_ms: number): Effect.Effect<ReadonlyArray<ApiObject>, ApiFailed> {
     const key = prefixOf(resource)
-    return this.#client.request({ type: "range", key, prefix: true }, `range ${key}`, deadline_ms).pipe(
+    return this.#client.request({ type: "range", key, prefix: true }, spaced("range", key), deadline_ms).pipe(
       Effect.mapError(failed), Effect.map((answer) => answer.type === "range" ? answer.kvs.map(decode) : []))
   }
 
@@ -141,7 +142,7 @@ export class Storage {
     return Effect.suspend(() => {
       const id = this.#nextId()
       this.#wrote(id, { type: "kv.invoked", id, kind: "get", key, linearizable: true }, "pending")
-      return this.#ask(id, { type: "range", key }, `range ${key}`, deadline_ms, (answer) => {
+      return this.#ask(id, { type: "range", key }, spaced("range", key), deadline_ms, (answer) => {
         const kv = answer.type === "range" ? answer.kvs[0] : undefined
         this.#returned(id, "ok", answer.revision, kv?.modRevision ?? 0)
         return kv
@@ -176,7 +177,7 @@ export class Storage {
       return this.#ask(id, {
         type: "txn", compare: this.#parts.compareRevision(key, expected), success: [operation],
         failure: [{ type: "range", key }]
-      }, `txn ${key}`, deadline_ms, (answer) => this.#attempted(id, kind, answer, done))
+      }, spaced("txn", key), deadline_ms, (answer) => this.#attempted(id, kind, answer, done))
     })
   }
 

@@ -53,8 +53,8 @@ const second_us = 1_000_000
 /** The last steps, lines or messages before their bound, over which a livelock names who ran. */
 const sampled = 1_000
 
-/** What is due within this time is mostly a message or a disk. Any value gives the same runs. */
-const soon_us = 20_000 // ASSUMED
+/** What is due within this time is mostly a message, a disk or raft's heartbeat. Any value gives the same runs. */
+const soon_us = 150_000 // ASSUMED
 
 const nothing: Task = () => {}
 const ring = <A>(size: number, empty: A): Array<A> => Array.from({ length: size }, () => empty)

@@ -2,7 +2,7 @@
  * Mailboxes and one-shot cells. Waking goes through the run queue of the owner, so a chain of wake-ups never nests,
  * a dead owner is never woken, and the waiter continues the causal thread of the sender.
  */
-import { Effect, Exit } from "effect"
+import { type Effect, Exit } from "effect"
 import type { Cell, Mailbox } from "#impl/ports.ts"
 import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import { suspension } from "#impl/sim/suspension.ts"
@@ -36,7 +36,13 @@ export class SimMailbox<A> implements Mailbox<A> {
 
   readonly poll = (): A | undefined => (this.size > 0 ? this.#shift() : undefined)
 
-  readonly take: Effect.Effect<A> = Effect.suspend(() => (this.size > 0 ? Effect.succeed(this.#shift()) : this.#wait))
+  readonly take = suspension<A>((resume) => {
+    if (this.#waiter !== undefined) throw new Error(`a mailbox of ${this.#owner.name} has two takers`)
+    this.#waiter = resume
+    return () => {
+      if (this.#waiter === resume) this.#waiter = undefined
+    }
+  }, () => this.size > 0 ? Exit.succeed(this.#shift()) : undefined)
 
   /** A value is taken only here, so a waiter that was interrupted after it was woken loses none. */
   readonly #wake = (): void => {
@@ -46,18 +52,6 @@ export class SimMailbox<A> implements Mailbox<A> {
     this.#waiter = undefined
     waiter(Exit.succeed(this.#shift()))
   }
-
-  readonly #wait = suspension<A>((resume) => {
-    if (this.#waiter !== undefined) throw new Error(`a mailbox of ${this.#owner.name} has two takers`)
-    this.#waiter = resume
-    if (this.size > 0 && !this.#waking) {
-      this.#waking = true
-      this.#owner.schedule(this.#wake)
-    }
-    return () => {
-      if (this.#waiter === resume) this.#waiter = undefined
-    }
-  })
 
   #shift(): A {
     const value = this.#values[this.#head] as A
@@ -87,24 +81,24 @@ export class SimCell<A, E> implements Cell<A, E> {
     return this.#result !== undefined
   }
 
-  readonly succeed = (value: A): void => this.#done(Exit.succeed(value))
-  readonly fail = (error: E): void => this.#done(Exit.fail(error))
+  succeed(value: A): void {
+    this.#done(Exit.succeed(value))
+  }
+  fail(error: E): void {
+    this.#done(Exit.fail(error))
+  }
 
-  readonly await: Effect.Effect<A, E> = Effect.suspend(() => this.#result ?? this.#wait)
-
-  readonly #wait = suspension<A, E>((resume) => {
-    this.#waiters.push(resume)
+  readonly await = suspension<A, E>((resume) => {
+    this.#waiters = this.#waiters.length === 0 ? [resume] : [...this.#waiters, resume]
     return () => {
-      const i = this.#waiters.indexOf(resume)
-      if (i >= 0) this.#waiters.splice(i, 1)
+      if (this.#result === undefined) this.#waiters = this.#waiters.filter((other) => other !== resume)
     }
-  })
+  }, () => this.#result)
 
   #done(result: Exit.Exit<A, E>): void {
     if (this.#result !== undefined) return
     this.#result = result
-    const waiters = this.#waiters
+    for (const resume of this.#waiters) this.#owner.schedule(() => resume(result))
     this.#waiters = []
-    for (const resume of waiters) this.#owner.schedule(() => resume(result))
   }
 }

@@ -13,11 +13,19 @@ interface Waiting {
 /** Begins to wait, and returns what to do when the fiber waits no longer (resumed or interrupted). */
 type Register<A, E> = (resume: (result: Effect.Effect<A, E>) => void) => () => void
 
-type Suspended = Effect.Effect<unknown, unknown> & { readonly register: Register<unknown, unknown> }
+/** What is there already, so that nobody has to wait. */
+type Poll<A, E> = () => Effect.Effect<A, E> | undefined
+
+type Suspended = Effect.Effect<unknown, unknown> & {
+  readonly register: Register<unknown, unknown>
+  readonly poll: Poll<unknown, unknown> | undefined
+}
 
 const prototype = Effectable.Prototype<Suspended>({
   label: "Suspension",
   evaluate(fiber: Fiber.Fiber<unknown, unknown>) {
+    const ready = this.poll?.()
+    if (ready !== undefined) return ready
     const waiting = fiber as unknown as Waiting
     let waits = true
     const leave = this.register((result) => {
@@ -33,8 +41,9 @@ const prototype = Effectable.Prototype<Suspended>({
 })
 
 /** `resume` must be called later, never by `register` itself; after `leave` it does nothing. */
-export const suspension = <A, E = never>(register: Register<A, E>): Effect.Effect<A, E> => {
+export const suspension = <A, E = never>(register: Register<A, E>, poll?: Poll<A, E>): Effect.Effect<A, E> => {
   const effect = Object.create(prototype)
   effect.register = register
+  effect.poll = poll
   return effect
 }

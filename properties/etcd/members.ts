@@ -8,6 +8,7 @@ import { always, type Property } from "#properties/property.ts"
 import { Latest } from "#traces/latest.ts"
 
 interface Watch {
+  readonly name: string
   readonly prefix: string
   /** It has seen all that was applied: whatever comes next is sent at once. */
   inStep: boolean
@@ -66,8 +67,8 @@ class Members {
         return event.revision === applied ? undefined : this.#unsent(member, actor)
       case "etcdWatch.opened":
         if (event.revision !== applied) return `${actor} opens a watch at ${event.revision} and has applied ${applied}`
-        watches.set(entity, { prefix: event.prefix, inStep: event.startRevision === 0 || event.startRevision > applied,
-          next: Math.max(event.startRevision, event.revision + 1) })
+        watches.set(entity, { name: entity, prefix: event.prefix, next: Math.max(event.startRevision, applied + 1),
+          inStep: event.startRevision === 0 || event.startRevision > applied })
         return undefined
       case "etcdWatch.progressed":
         return event.revision === applied ? undefined
@@ -97,9 +98,11 @@ class Members {
   #unsent({ applied, watches }: Member, actor: string): string | undefined {
     const keys = this.#keys.get(applied)
     if (keys === undefined) return undefined
-    for (const [name, { inStep, next, prefix }] of watches) {
-      if (inStep && next <= applied && keys.some((key) => hasPrefix(key, prefix))) {
-        return `${actor} applied revision ${applied} and did not send it to ${name}`
+    for (const key of keys) {
+      for (const { inStep, name, next, prefix } of watches.values()) {
+        if (inStep && next <= applied && hasPrefix(key, prefix)) {
+          return `${actor} applied revision ${applied} and did not send it to ${name}`
+        }
       }
     }
     return undefined

@@ -1,0 +1,25 @@
+import fc from "fast-check"
+import { expect, it } from "vitest"
+import { joining } from "#model/objects/joining.ts"
+
+const join = (first: string, second: string): string => `${first}/${second}`
+
+it("answers what its function does, whatever was asked before", () => {
+  const part = fc.constantFrom("", "a", "b", "a/", "/b")
+  fc.assert(fc.property(fc.array(fc.tuple(part, part)), (asked) => {
+    const joined = joining(join)
+    expect(asked.map((parts) => joined(...parts))).toEqual(asked.map((parts) => join(...parts)))
+  }))
+})
+
+it("makes a text once, until it has made very many others", () => {
+  let made = 0
+  const joined = joining((first, second) => {
+    if (second === "often") made++
+    return join(first, second)
+  })
+  for (let i = 0; i < 3; i++) joined("a", "often")
+  expect(made).toBe(1)
+  for (let i = 0; i < 100_000; i++) joined("a", String(i))
+  expect([joined("a", "often"), made]).toEqual(["a/often", 2])
+})
