@@ -6,6 +6,7 @@
  * Exit codes: 0 held, 1 safety, 2 liveness, 3 conformance, 4 crash or nondeterminism of Plimsoll itself, 5 unknown,
  * 64 usage or bad input.
  */
+import "#properties/harness/run/v8.ts"
 import "#impl/sim/plain-fibers.ts"
 // Not from the package's index, which loads 850 modules more at every start.
 import * as NodeServices from "@effect/platform-node/NodeServices"

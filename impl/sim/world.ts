@@ -145,9 +145,11 @@ export class World {
     this.kernel.at(Math.round(at_ms * 1_000), task)
   }
 
-  /** At its own time, or now when that has passed, but never before the machines are up. */
-  inject(fault: Fault): void {
-    const begin = (): void => this.#faults.begin(fault)
+  /** At its own time, or now when that has passed, but never before the machines are up. `mayStrike` is asked then. */
+  inject(fault: Fault, mayStrike: () => boolean = () => true): void {
+    const begin = (): void => {
+      if (mayStrike()) this.#faults.begin(fault)
+    }
     if (!this.#started || fault.at_ms > this.kernel.now_us / 1_000) this.at(fault.at_ms, begin)
     else begin()
   }

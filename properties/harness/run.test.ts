@@ -54,6 +54,24 @@ describe("a run", () => {
     expect(result.rested).toBe(true)
   })
 
+  describe("loses the disk of a member of etcd", () => {
+    const topology = { ...withFaults.topology, etcds: 3 }
+    const lose = { id: 1, type: "disk.lose", machine: "cp-1" } as const
+    const lost = (fault: Fault): number => run(
+      { seed: 1, topology, swarm: [], operations: [], choices: [], faults: [fault], safety_ms: 20_000, core_ms: 0,
+        healed_ms: 0 }, { properties: [] }).counts.faults["disk.lose"] ?? 0
+
+    it("at its time, when the others have their logs by then", () => {
+      expect(lost({ ...lose, at_ms: 10_000 })).toBe(1)
+    })
+    it("at its line, though the promises have not heard of those logs yet", () => {
+      expect(lost({ ...lose, at_ms: 0, upon: { actor: "etcd", event: "raft.elected", nth: 1, delay_ms: 0 } })).toBe(1)
+    })
+    it("not while no other has one: nobody would ever have a majority", () => {
+      expect(lost({ ...lose, at_ms: 0 })).toBe(0)
+    })
+  })
+
   it("stops at the line that breaks a promise, and later for one that never comes true", { timeout: 60_000 }, () => {
     let last: Line | undefined
     const noPods = always("no pod exists", [], () => ({ event }) =>

@@ -17,7 +17,7 @@ import { endsMajority, frozenAfter, legal, survivableCore } from "#properties/ha
 import { Moments, struckAt } from "#properties/harness/run/moments.ts"
 import { Monitors, textOf, type Broken, type Owed } from "#properties/harness/run/monitors.ts"
 import { Shells } from "#properties/harness/run/shells.ts"
-import { Noted } from "#properties/harness/run/noted.ts"
+import { Members, Noted } from "#properties/harness/run/noted.ts"
 import type { Property } from "#properties/property.ts"
 import { controlPlane, decodeRunInput, type RunInput } from "#properties/harness/draw/run-input.ts"
 import { user, type Report } from "#properties/harness/users.ts"
@@ -81,8 +81,10 @@ const sliceSteps_max = 100_000 // ASSUMED: about a fifth of a second; signals ar
 const lastLines = 5 // ASSUMED
 const restSlice_ms = 5_000 // ASSUMED: how often the promises of rest are asked; each asking may cost the store's size.
 const leastDelay_ms = 0.001 // A task of the world's own, after the line's.
-/** Lines after which all listen; how far a run goes on after a breach. */
-export const batch = 500 // ASSUMED: more gains little.
+/** Lines after which all listen, at most. No run depends on it, but for how far it goes on after a breach. */
+export const batch = 2_000 // ASSUMED: 4 % faster than 500; more gains little.
+/** Short runs, as the shrinker's are, would go on for longer than they took to break. */
+const firstBatch = 500 // ASSUMED
 const longestBoot_ms = 300_000 // ASSUMED: a boot after the reset of a management controller takes 273 s.
 const users = 3
 const usersMachine = "user"
@@ -97,6 +99,7 @@ export class Run {
   readonly #judge: Judge | undefined
   readonly #moments = new Moments()
   readonly #noted = new Noted()
+  readonly #members = new Members()
   /** Where somebody asks for Services. */
   readonly #shells: Shells
   readonly #hasTraffic: boolean
@@ -249,8 +252,8 @@ export class Run {
 
   #inject(fault: Fault): void {
     if (fault.at_ms > this.#input.safety_ms || this.#phase !== "safety") return
-    if (endsMajority(fault, this.#input.topology, (store) => this.#noted.isOut(store))) return
-    this.#cluster.world.inject(frozenAfter(fault, this.#input.safety_ms))
+    this.#cluster.world.inject(frozenAfter(fault, this.#input.safety_ms),
+      () => !endsMajority(fault, this.#input.topology, (store) => this.#members.isOut(store)))
   }
 
   /** What is promised counts from the last boot among the healed: nothing is overdue while one is under way. */
@@ -272,7 +275,7 @@ export class Run {
     const { world } = this.#cluster
     const { topology } = this.#input
     const members = controlPlane(topology).slice(0, topology.etcds)
-    const out = new Set(members.filter((machine) => this.#noted.isOut(machine)))
+    const out = new Set(members.filter((machine) => this.#members.isOut(machine)))
     const { machines, frozen } = survivableCore(topology, world.faultsInForce, out, this.#noted.gone)
     this.#core = machines
     this.#coreLostMember = (members.length - out.size) * 2 <= members.length
@@ -346,7 +349,8 @@ export class Run {
     this.#unheard.push(line)
     if (this.#hasTraffic) this.#shells.hear(line)
     if (this.#phase === "safety") this.#moments.hear(line)
-    if (this.#unheard.length >= batch) this.#hear()
+    this.#members.hear(line)
+    if (this.#unheard.length >= Math.min(batch, Math.max(firstBatch, this.#noted.lines / 2))) this.#hear()
   }
 
   /** Properties and charts hear what was written since. Nobody listens any more once all is decided. */

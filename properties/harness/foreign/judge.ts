@@ -20,7 +20,7 @@ import type { Property } from "#properties/property.ts"
 /** Nothing is written but leases, heartbeats and Events for so long: whoever had something to do has done it. */
 const rest_ms = 1_000 // ASSUMED: a sync and its write take milliseconds; in 26 recordings all was done by then.
 const ofOurs = "Plimsoll's own run: it holds where code takes no time"
-const batch = 500 // ASSUMED: as in a run.
+const batch = 500 // ASSUMED: as in a short run.
 
 export interface Options {
   readonly charts: Readonly<Record<string, AnyStateMachine>>

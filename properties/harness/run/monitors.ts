@@ -53,7 +53,6 @@ interface Hearer {
 }
 /** Those who want the same events, and what they have not heard yet. */
 interface Audience {
-  readonly wants: Property["hears"]
   readonly hearers: Array<Hearer>
   /** Of lines in the batch. The first so many count: an array that is emptied would have to grow anew each time. */
   readonly places: Array<number>
@@ -87,6 +86,8 @@ export class Monitors {
   readonly #premises: Array<number>
   readonly #history: History
   readonly #audiences = new Map<string, Audience>()
+  /** By the beginnings of the names that they want. */
+  readonly #byBeginning = new Map<string, Array<Audience>>()
   readonly #waiting: Array<Waiting> = []
   readonly #resting: Array<Resting> = []
   readonly #byType = new Map<string, ReadonlyArray<Audience>>()
@@ -116,8 +117,14 @@ export class Monitors {
     const key = property.hears?.join() ?? ""
     const hearer = { property, place, hear, done: false }
     const audience = this.#audiences.get(key)
-    if (audience !== undefined) audience.hearers.push(hearer)
-    else this.#audiences.set(key, { wants: property.hears, hearers: [hearer], places: [], count: 0 })
+    if (audience !== undefined) return void audience.hearers.push(hearer)
+    const made: Audience = { hearers: [hearer], places: [], count: 0 }
+    this.#audiences.set(key, made)
+    for (const beginning of property.hears ?? [""]) {
+      const others = this.#byBeginning.get(beginning)
+      if (others === undefined) this.#byBeginning.set(beginning, [made])
+      else others.push(made)
+    }
   }
 
   /** What broke at these lines: the earliest first, then in the properties' order. */
@@ -186,8 +193,13 @@ export class Monitors {
   #findAudiences(
     known: Map<string, ReadonlyArray<Audience>>, type: string, names: ReadonlyArray<string>
   ): ReadonlyArray<Audience> {
-    const found = [...this.#audiences.values()].filter(({ wants }) => wants === undefined ||
-      wants.some((beginning) => names.some((name) => name.startsWith(beginning))))
+    const wanting = new Set(this.#byBeginning.get(""))
+    for (const name of names) {
+      for (let end = 1; end <= name.length; end++) {
+        for (const audience of this.#byBeginning.get(name.slice(0, end)) ?? []) wanting.add(audience)
+      }
+    }
+    const found = [...wanting]
     known.set(type, found)
     return found
   }

@@ -34,7 +34,7 @@ describe("charts and properties", () => {
     for (const [kind, score] of Object.entries(scores)) {
       expect(score.caught / liesOf(score), kind).toBeGreaterThan(0.8)
     }
-  }, 60_000)
+  })
   it("refuse to measure on a trace that is a lie already", () => {
     const lines = honestTrace(3)
     const at = lines.findIndex(({ event }) => event.type === "entry.applied")

@@ -50,7 +50,7 @@ const byCharts = (lines: ReadonlyArray<Line>, { charts }: Options): string | und
   return undefined
 }
 
-const batch = 500 // ASSUMED: most lies are told off early; as in a run.
+const batch = 500 // ASSUMED: most lies are told off early.
 
 /** Properties judge the trace while it lasts, promises at its end if it reached the healed phase. */
 const byProperties = (lines: ReadonlyArray<Line>, { properties }: Options): string | undefined => {
