@@ -89,9 +89,10 @@ export class SimCell<A, E> implements Cell<A, E> {
   }
 
   readonly await = suspension<A, E>((resume) => {
-    this.#waiters = this.#waiters.length === 0 ? [resume] : [...this.#waiters, resume]
+    this.#waiters.push(resume)
     return () => {
-      if (this.#result === undefined) this.#waiters = this.#waiters.filter((other) => other !== resume)
+      const i = this.#waiters.indexOf(resume)
+      if (i >= 0) this.#waiters.splice(i, 1)
     }
   }, () => this.#result)
 

@@ -17,7 +17,7 @@ import { endsMajority, frozenAfter, legal, survivableCore } from "#properties/ha
 import { Moments, struckAt } from "#properties/harness/run/moments.ts"
 import { Monitors, textOf, type Broken, type Owed } from "#properties/harness/run/monitors.ts"
 import { Shells } from "#properties/harness/run/shells.ts"
-import { Members, Noted } from "#properties/harness/run/noted.ts"
+import { Membership, Noted } from "#properties/harness/run/noted.ts"
 import type { Property } from "#properties/property.ts"
 import { controlPlane, decodeRunInput, type RunInput } from "#properties/harness/draw/run-input.ts"
 import { user, type Report } from "#properties/harness/users.ts"
@@ -99,7 +99,7 @@ export class Run {
   readonly #judge: Judge | undefined
   readonly #moments = new Moments()
   readonly #noted = new Noted()
-  readonly #members = new Members()
+  readonly #membership = new Membership()
   /** Where somebody asks for Services. */
   readonly #shells: Shells
   readonly #hasTraffic: boolean
@@ -253,7 +253,7 @@ export class Run {
   #inject(fault: Fault): void {
     if (fault.at_ms > this.#input.safety_ms || this.#phase !== "safety") return
     this.#cluster.world.inject(frozenAfter(fault, this.#input.safety_ms),
-      () => !endsMajority(fault, this.#input.topology, (store) => this.#members.isOut(store)))
+      () => !endsMajority(fault, this.#input.topology, (store) => this.#membership.isOut(store)))
   }
 
   /** What is promised counts from the last boot among the healed: nothing is overdue while one is under way. */
@@ -275,7 +275,7 @@ export class Run {
     const { world } = this.#cluster
     const { topology } = this.#input
     const members = controlPlane(topology).slice(0, topology.etcds)
-    const out = new Set(members.filter((machine) => this.#members.isOut(machine)))
+    const out = new Set(members.filter((machine) => this.#membership.isOut(machine)))
     const { machines, frozen } = survivableCore(topology, world.faultsInForce, out, this.#noted.gone)
     this.#core = machines
     this.#coreLostMember = (members.length - out.size) * 2 <= members.length
@@ -349,7 +349,7 @@ export class Run {
     this.#unheard.push(line)
     if (this.#hasTraffic) this.#shells.hear(line)
     if (this.#phase === "safety") this.#moments.hear(line)
-    this.#members.hear(line)
+    this.#membership.hear(line)
     if (this.#unheard.length >= Math.min(batch, Math.max(firstBatch, this.#noted.lines / 2))) this.#hear()
   }
 

@@ -32,7 +32,7 @@ export class Noted {
 }
 
 /** Hears each line as it is written: whether a fault may strike must not depend on when the promises listen. */
-export class Members {
+export class Membership {
   /** Machines whose disk was lost, or whose member of etcd stays out, whatever is healed. */
   readonly #lost = new Set<string>()
   /** Machines whose member of etcd has a log. One that was stopped before it had one asks all its peers first. */
