@@ -1,0 +1,26 @@
+import { expect, it } from "vitest"
+import { alone, wrongVictim } from "#model/controllers/replica-set/ranking.ts"
+import { examplePod } from "#model/objects/examples.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { timeOf } from "#model/objects/time.ts"
+
+const now_ms = 1_000_000_000
+const ready = (name: string, for_ms: number, restartCount: number): Pod => examplePod(
+  { name, createdAt_ms: now_ms - 100_000 }, { nodeName: "n" },
+  {
+    phase: "Running",
+    conditions: [{ type: "Ready", status: "True", lastTransitionTime: timeOf(now_ms - for_ms) }],
+    containerStatuses: [{ name: "main", state: {}, lastState: {}, ready: true, restartCount, image: "i", imageID: "" }]
+  })
+const [steady, shaky] = [ready("a", 8_000, 0), ready("c", 8_000, 3)]
+const ofSteady = (...others: ReadonlyArray<Pod>): string | undefined =>
+  wrongVictim([steady, shaky, ...others], new Set([steady.metadata.uid]), now_ms, alone)
+
+it("of two that became ready together, the one that restarted more often goes first", () => {
+  expect(ofSteady()).toMatch(/spares c, which restarted more often/)
+  expect(ofSteady(ready("b", 90_000, 0))).toMatch(/spares c, which restarted more often/)
+})
+
+it("unless a third of their age closes a circle: c before a by restarts, a before b and b before c by uid", () => {
+  expect(ofSteady(ready("b", 6_000, 0))).toBeUndefined()
+})
