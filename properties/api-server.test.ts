@@ -1,11 +1,11 @@
-/** That an API server is to stop is its machine's word. */
+/** The machine's events, not the API server's own, determine when it was told to stop. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/api-server.ts"
 import { broken, type Given, lined, named } from "#properties/hand-made.ts"
 import { History } from "#properties/history.ts"
 import type { LeadsTo } from "#properties/property.ts"
 
-it("an API server that keeps a signal to itself is held to it all the same", () => {
+it("an API server that does not report SIGTERM must still stop serving", () => {
   const promise = named(properties, "api-server.no-requests-after-shutdown")
   const signal: Given = [1_000, "machine/cp-0", { type: "process.terminating", process: "api-server/0" }]
   const reads = (at_ms: number): Given => [at_ms, "api-server/0", { type: "read.requested" }]
@@ -15,7 +15,7 @@ it("an API server that keeps a signal to itself is held to it all the same", () 
     .toBeUndefined()
 })
 
-it("an API server owes its readiness until its machine tells it to stop, whatever it says", () => {
+it("an API server must become ready until its machine signals it to stop, whatever it reports", () => {
   const promise = properties.find(({ id }) => id === "api-server.becomes-ready") as LeadsTo
   const owes = (...then: ReadonlyArray<Given>): boolean => {
     const { line, open } = promise.make(new History(), () => {})

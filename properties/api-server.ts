@@ -10,7 +10,7 @@ import { serviceProperties } from "#properties/api-server/services.ts"
 import { servingProperties } from "#properties/api-server/serving.ts"
 import { always, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
-/** Dials, four lists and their retries after etcd has a leader again; ASSUMED generous. */
+/** Allows for dials, four lists and their retries after etcd has a leader again; ASSUMED generous. */
 const ready_ms = 60_000
 
 const isEnd = (type: string): boolean =>
@@ -30,7 +30,7 @@ const readiness = leadsTo("api-server.becomes-ready",
     }
   }, ["apiServer.", "process."])
 
-/** A request that came in the same instant was in already. Its machine tells of the signal, whatever it says itself. */
+/** A request in the same instant was already accepted. The machine reports the signal, whatever the server does. */
 const closed = always("api-server.no-requests-after-shutdown",
   "an API server that received SIGTERM begins no new read or write", [], () => {
     const since_ms = new Map<string, number>()
@@ -38,7 +38,7 @@ const closed = always("api-server.no-requests-after-shutdown",
       if (event.type === "process.terminating") since_ms.set(event.process, at_ms)
       else if (event.type === "apiServer.draining") since_ms.set(actor, since_ms.get(actor) ?? at_ms)
       else if (event.type === "apiServer.started") since_ms.delete(actor)
-      else if (at_ms > (since_ms.get(actor) ?? Infinity)) return `${actor} began ${event.type} ${entity}`
+      else if (at_ms > (since_ms.get(actor) ?? Infinity)) return `${actor} began ${event.type} ${entity} after SIGTERM`
       return undefined
     }
   }, ["process.terminating", "apiServer.started", "apiServer.draining", "read.requested", "write.requested"])

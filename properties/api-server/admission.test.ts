@@ -1,4 +1,4 @@
-/** Quotas, LimitRanges and scales over the wire: what is let in, charged, written or refused, and in which words. */
+/** Quotas, LimitRanges and scale requests: what is admitted, charged, written or rejected, and with which message. */
 import { expect, it } from "vitest"
 import { play } from "#properties/harness/differential/play.ts"
 
@@ -8,7 +8,7 @@ interface Asked {
   readonly path: string
   readonly body: Body | undefined
   readonly code: number
-  /** The refusal, or what the answer must have. */
+  /** The expected rejection, or the fields that the response must have. */
   readonly answer: string | Body
 }
 const inDefault = "/api/v1/namespaces/default"
@@ -17,7 +17,7 @@ const ask = (method: string, what: string, body: Body | undefined, code: number,
 
 const reasons: Readonly<Record<number, string>> = { 403: "Forbidden", 404: "NotFound", 409: "Conflict" }
 const at_ms = Date.UTC(2026, 0, 1)
-/** Of each request what was otherwise than said. */
+/** Returns the requests whose response differs from the expected one. */
 const parted = (asked: ReadonlyArray<Asked>): ReadonlyArray<string> =>
   play(asked.map(({ answer, body, code, method, path }, i) => ({
     at_ms: at_ms + i * 100, why: "", method, path, accept: "", body, code, warning: "", by: "",
@@ -25,7 +25,7 @@ const parted = (asked: ReadonlyArray<Asked>): ReadonlyArray<string> =>
     answer: typeof answer === "string" ? { kind: "Status", message: answer, reason: reasons[code], code } : answer
   }))).flatMap(({ differs, recorded, sameWords }) => [
     ...(sameWords === false ? [`${recorded.path}: other words`] : []),
-    // Only what is said here is asked.
+    // Compare only the fields that the expectation lists.
     ...differs.filter((text) => !text.includes("theirs nothing")).map((text) => `${recorded.path} ${text}`)
   ])
 
@@ -35,19 +35,19 @@ const pod = (name: string, requests?: Body, limits?: Body): Body => ({ apiVersio
   metadata: { name }, spec: { containers: [{ name: "c", image: "nginx", resources: { requests, limits } }] } })
 const quota = (hard: Body, more: Body = {}): Body =>
   ({ apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "q" }, spec: { hard, ...more } })
-/** As its controller would, when nothing is there. */
+/** Writes the status that the quota controller would write for an empty namespace. */
 const counted = (hard: Body, used: Body): Asked =>
   ask("PATCH", "resourcequotas/q/status", { status: { hard, used } }, 200)
 const service = (name: string, type: string): Body => ({ apiVersion: "v1", kind: "Service", metadata: { name },
   spec: { type, ports: [{ port: 80 }] } })
 
-it("charges a quota before a pod is written, and refuses the one too many", () => {
+it("charges a quota before a pod is written, and rejects the pod that exceeds it", () => {
   const hard = { pods: "2", "requests.memory": "100Mi" }
   const used = (pods: string, memory: string) => ask("GET", "resourcequotas/q", undefined, 200,
     { status: { hard, used: { pods, "requests.memory": memory } } })
   expect(parted([
     account, ask("POST", "resourcequotas", quota(hard), 201),
-    // Nobody has counted yet, so nothing is charged.
+    // Usage has not been calculated yet, so nothing is charged.
     ask("POST", "pods", pod("a", { memory: "10Mi" }), 201),
     counted(hard, { pods: "1", "requests.memory": "10Mi" }),
     ask("POST", "pods", pod("b"), 403,
@@ -62,7 +62,7 @@ it("charges a quota before a pod is written, and refuses the one too many", () =
   ])).toEqual([])
 })
 
-it("charges only what the quota is about, and nobody while its use is unknown", () => {
+it("charges only what the quota covers, and nothing while its usage is unknown", () => {
   const hard = { pods: "1" }
   expect(parted([
     account, ask("POST", "resourcequotas", quota(hard, { scopes: ["BestEffort"] }), 201), counted(hard, { pods: "0" }),
@@ -74,7 +74,7 @@ it("charges only what the quota is about, and nobody while its use is unknown", 
   ])).toEqual([])
 })
 
-it("charges a Service for its type, also when that changes, and any object for being there", () => {
+it("charges a Service by its type, also when that changes, and counts objects of any kind", () => {
   const hard = { "services.nodeports": "1", "count/serviceaccounts": "1" }
   expect(parted([
     ask("POST", "resourcequotas", quota(hard), 201),
@@ -88,7 +88,7 @@ it("charges a Service for its type, also when that changes, and any object for b
   ])).toEqual([])
 })
 
-it("gives containers what their LimitRange says, and holds them to it", () => {
+it("applies a LimitRange's defaults to containers and enforces its limits", () => {
   const range = { apiVersion: "v1", kind: "LimitRange", metadata: { name: "r" }, spec: { limits: [
     { type: "Container", max: { cpu: "1" }, min: { cpu: "100m" }, default: { cpu: "400m" },
       defaultRequest: { cpu: "200m" } },
@@ -107,7 +107,7 @@ it("gives containers what their LimitRange says, and holds them to it", () => {
   ])).toEqual([])
 })
 
-it("writes the scale of a Deployment to the Deployment, on the client's condition", () => {
+it("writes a Deployment's scale to the Deployment, with the client's precondition", () => {
   const web = "/apis/apps/v1/namespaces/default/deployments"
   const [labels, scale] = [{ app: "web" }, `${web}/web/scale`]
   const scaled = (replicas: number, metadata: Body = {}): Body =>

@@ -1,6 +1,6 @@
 /**
- * Our API server on its etcd, alone, against a real kube-apiserver 1.36.3: every recorded request of a kind of today
- * whose feature exists here is answered alike: code, reason, causes and object.
+ * Compares the simulated API server and its etcd with a real kube-apiserver 1.36.3. Every recorded request for a
+ * supported kind and feature gets the same response: code, reason, causes and object.
  */
 import { describe, expect, it } from "vitest"
 import { play, type Verdict } from "#properties/harness/differential/play.ts"
@@ -9,7 +9,7 @@ import { agrees } from "#properties/harness/differential/report.ts"
 import { resources } from "#model/kinds.ts"
 import { fullAuditLogs } from "#traces/fixtures/real.ts"
 
-/** By the end of the path and the writer: why ours may part from it. */
+/** By path suffix and client: why the simulated server may diverge. */
 const explained: ReadonlyArray<{ readonly path: string; readonly why: string; readonly because: string }> = [{
   path: "/apis/apps/v1/namespaces/default/replicasets/or-d5579844f", why: "generic-garbage-collector",
   because: "Kubernetes takes the last finalizer in one step and removes the object in another, "
@@ -22,9 +22,9 @@ const explained: ReadonlyArray<{ readonly path: string; readonly why: string; re
 const isExplained = ({ recorded }: Verdict): boolean =>
   explained.some(({ path, why }) => recorded.path.startsWith(path) && recorded.why.endsWith(why))
 
-/** No node of a recorded cluster had a driver of storage. */
+/** No node of a recorded cluster had a storage driver. */
 const unasked: ReadonlyArray<string> = ["csinodes"]
-/** Nobody was asked about them but by the cluster itself. */
+/** Only the cluster's own components made requests for these. */
 const onlyInLogs: ReadonlyArray<string> = ["ipaddresses", "servicecidrs"]
 
 const ofToday = (verdicts: ReadonlyArray<Verdict>): ReadonlyArray<Verdict> =>
@@ -34,7 +34,7 @@ const told = ({ differs, recorded }: Verdict): string =>
 const unexplained = (verdicts: ReadonlyArray<Verdict>): ReadonlyArray<string> =>
   verdicts.filter((one) => !agrees(one) && !isExplained(one)).map(told)
 
-describe("our API server answers as a real one", () => {
+describe("the simulated API server responds like a real one", () => {
   it("to 3,245 requests over all kinds", () => {
     const verdicts = ofToday(play(answers()))
     expect(unexplained(verdicts)).toEqual([])
@@ -54,7 +54,7 @@ describe("our API server answers as a real one", () => {
   })
 })
 
-it("tells when an answer is another one", () => {
+it("detects a response that differs", () => {
   const recorded = {
     at_ms: Date.UTC(2026, 0, 1), why: "made up", method: "POST", path: "/api/v1/namespaces", type: "", accept: "",
     body: { apiVersion: "v1", kind: "Namespace", metadata: { name: "here" } }, code: 201, warning: "", by: "",

@@ -1,4 +1,4 @@
-/** Committed changes of objects, as the ground truth tells them. */
+/** Helpers for the events that record committed changes to objects. */
 import type { EventOf, Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { always, type Invariants, type Property, type Said } from "#properties/property.ts"
@@ -12,7 +12,7 @@ export const isObject = (event: Line["event"]): event is ObjectEvent => event.ty
 export const at = ({ key, revision }: { readonly key: string; readonly revision: number }): string =>
   `${key} at revision ${revision}`
 
-/** A property of single committed writes of an object over itself. */
+/** Builds a property that checks each committed update against the object's previous version. */
 export const ofUpdates = (
   id: string, says: string, invariants: Invariants,
   wrong: (object: ApiObject, before: ApiObject, event: Updated) => Said

@@ -1,6 +1,6 @@
 /**
- * What an object is stays what it is, and each write has a revision of its own. Of every kind, also those that only a
- * recorded cluster has.
+ * An object's identity never changes, and each write has its own revision. Applies to every kind, including those that
+ * only a recorded cluster has.
  * Source: apimachinery api/validation/objectmeta.go (ValidateObjectMetaUpdate), apis/meta/v1/types.go (ObjectMeta);
  * etcd: one transaction, one revision, and an API server writes one key in each.
  */
@@ -30,7 +30,7 @@ const keepsItself = () => ({ event }: Line): Said => {
       + String(now.metadata[lost])
 }
 
-/** Of another version of its group it may be told, of another kind not. */
+/** An object may appear in another version of its group, but not as another kind. */
 const isOfItsKind = () => ({ event }: Line): Said => {
   if (!isChange(event)) return undefined
   const kind = kindOf(event.resource as ObservedResource)
@@ -52,7 +52,7 @@ const groupOf = (apiVersion: string): string => {
   return slash < 0 ? "" : apiVersion.slice(0, slash)
 }
 
-/** Of these only the listed are valid, wherever in a spec they stand. Source: apis/core and apis/apps validation. */
+/** The valid values of these fields, wherever they occur in a spec. Source: apis/core and apis/apps validation. */
 const enumerations: Readonly<Record<string, ReadonlySet<unknown>>> = {
   imagePullPolicy: new Set(["Always", "IfNotPresent", "Never"]),
   restartPolicy: new Set(["Always", "OnFailure", "Never"]),
@@ -83,7 +83,7 @@ const isValid = () => ({ event }: Line): Said => {
   return wrong === undefined ? kept : `${event.key} was created with ${wrong}`
 }
 
-/** Fields of a spec that validation lets nobody change, by kind. */
+/** The immutable spec fields, by resource. */
 const frozen: Readonly<Record<string, ReadonlyArray<string>>> = {
   deployments: ["selector"], replicasets: ["selector"], daemonsets: ["selector"],
   statefulsets: ["selector", "serviceName", "podManagementPolicy", "volumeClaimTemplates"],
@@ -114,15 +114,15 @@ const oneAtATime = () => {
     // Events may be stored in an etcd of their own.
     if (event.resource === "events") return undefined
     const { revision } = event
-    if (revision === last) return `${event.key} was written at revision ${revision}, as another was`
+    if (revision === last) return `${event.key} was written at revision ${revision}, which another change already has`
     last = revision
     return kept
   }
 }
 
-/** What these kinds' controllers say; a kubelet, or who stands in for one, may say it anew at another time. */
+/** Kinds whose conditions a controller writes. A kubelet, or a stand-in for one, may rewrite the time. */
 const timed: ReadonlySet<string> = new Set(["deployments", "replicasets", "statefulsets", "daemonsets", "jobs"])
-/** A time that is told of a condition is that of its last turn. Source: the controllers' Set…Condition. */
+/** lastTransitionTime changes only with a transition. Source: the controllers' Set…Condition. */
 const turnsInTime = () => ({ event }: Line): Said => {
   if (event.type !== "object.updated" || !timed.has(event.resource)) return undefined
   const [now, before] = [conditionsOf(event.object), conditionsOf(event.previous)]
@@ -131,16 +131,16 @@ const turnsInTime = () => ({ event }: Line): Said => {
   for (const one of now) {
     const was = before.find(({ type }) => type === one.type)
     if (was === undefined || was.status !== one.status || one.lastTransitionTime === was.lastTransitionTime) continue
-    // What was never said may be said now.
+    // A time that was unset may be set now.
     if (was.lastTransitionTime === undefined || was.lastTransitionTime === null) continue
     if (was.reason !== one.reason) continue
-    return `${event.key} at revision ${event.revision}: ${one.type} was ${was.status} and is, `
-      + `and turned at ${one.lastTransitionTime}, not ${was.lastTransitionTime}`
+    return `${event.key} at revision ${event.revision}: ${one.type} stayed ${was.status}, `
+      + `but its lastTransitionTime changed from ${was.lastTransitionTime} to ${one.lastTransitionTime}`
   }
   for (const one of now) if (one.lastTransitionTime !== undefined) count++
   return count === 0 ? undefined : count
 }
-/** A node's lease is its node's, if it is anybody's. Source: kubelet util/nodelease.go (SetNodeOwnerFunc). */
+/** A node Lease has no owner but its Node. Source: kubelet util/nodelease.go (SetNodeOwnerFunc). */
 const isItsNodes = () => ({ event }: Line): Said => {
   if (!isChange(event) || !event.key.startsWith("/registry/leases/kube-node-lease/")) return undefined
   const { name, ownerReferences } = (event.object as unknown as Thing).metadata
@@ -150,13 +150,13 @@ const isItsNodes = () => ({ event }: Line): Said => {
   return other === undefined ? kept : `${event.key} is owned by ${String(other["kind"])} ${String(other["name"])}`
 }
 
-/** With the last finalizer an object may go at once, but only one that was to go. */
+/** Removing the last finalizer may remove the object in the same write, but only if it was terminating. */
 const goesWhenAsked = () => ({ event }: Line): Said => {
   if (event.type !== "object.deleted") return undefined
   const { deletionTimestamp, finalizers } = (event.object as unknown as Thing).metadata
   const held = (finalizers ?? []) as ReadonlyArray<string>
   return held.length === 0 ? undefined : deletionTimestamp !== undefined ? kept
-    : `${event.key} was removed with ${held.join()}, and nobody had asked it to go`
+    : `${event.key} was removed with the finalizers ${held.join()} but without a deletionTimestamp`
 }
 interface Condition {
   readonly type: string

@@ -1,5 +1,5 @@
 /**
- * What is removed goes as it was last: a removal tells the state before it, at its own revision. Source: apiserver
+ * A deletion event carries the object's last state, at the deletion's own revision. Source: apiserver
  * storage/etcd3/event.go (the previous value of a deleted key), v1.36.
  */
 import type { Line } from "#model/events.ts"
@@ -21,7 +21,7 @@ const goesAsItWas = ({ now }: History) => (line: Line): Said => {
   const before = now[event.resource].before(line)?.object as Thing | undefined
   if (before === undefined) return undefined
   return equal(unversioned(before), unversioned(event.object as unknown as Thing)) ? kept
-    : `${event.key} was removed in another state than it was in`
+    : `${event.key} has a deletion event that differs from its last committed state`
 }
 
 export const lastStateProperties: ReadonlyArray<Property> = [

@@ -1,14 +1,14 @@
-/** api-server/namespaces: 34: nothing is created in a namespace that is going or gone. */
+/** Invariant 34: no object is created in a terminating or missing namespace. */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { History } from "#properties/history.ts"
 import { always, needing, type Property } from "#properties/property.ts"
 
-/** An API server's cache learns of a deletion. */
+/** The time for an API server's cache to observe a deletion. */
 const learns_ms = 5_000 // ASSUMED
-const well_ms = 150_000 // ASSUMED: as of what controllers do soon
+const well_ms = 150_000 // ASSUMED: as in controller/converge.ts
 
-/** 34, while nothing is wrong. */
+/** Invariant 34, in a fault-free cluster. */
 const takesNothing = () => ({ calm, now }: History): (line: Line) => string | undefined => {
   const goingAt_ms = new Map<string, number>()
   return ({ at_ms, event }) => {
@@ -20,9 +20,9 @@ const takesNothing = () => ({ calm, now }: History): (line: Line) => string | un
     const { namespace } = (event.object as ApiObject).metadata
     if (namespace === undefined || !calm.wasWellFor(well_ms, at_ms)) return undefined
     const its = now.namespaces.named(namespace)
-    if (its === undefined) return `${event.key} is created in a namespace that is not there`
+    if (its === undefined) return `${event.key} was created in a namespace that does not exist`
     return at_ms - (goingAt_ms.get(its.metadata.uid) ?? at_ms) <= learns_ms ? undefined
-      : `${event.key} is created in a namespace that is being deleted`
+      : `${event.key} was created in a terminating namespace`
   }
 }
 

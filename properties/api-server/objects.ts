@@ -15,13 +15,13 @@ const specOf = (object: ApiObject): unknown => ("spec" in object ? object.spec :
 const statusOf = (object: ApiObject): unknown => ("status" in object ? object.status : undefined)
 const withoutVersion = (object: ApiObject): object =>
   ({ ...object, metadata: { ...object.metadata, resourceVersion: "" } })
-/** What differs mostly, the spec or the status, is compared before anything is copied. */
+/** Compares the spec and status first, since they usually differ, before it copies anything. */
 const isUnchanged = (object: ApiObject, before: ApiObject): boolean =>
   equal(specOf(object), specOf(before)) && equal(statusOf(object), statusOf(before)) &&
   equal(withoutVersion(object), withoutVersion(before))
 const finalizersOf = (object: ApiObject): ReadonlyArray<string> => object.metadata.finalizers ?? []
 
-/** What a binding leaves as it is: it clears the nomination, and says that the pod is scheduled. */
+/** The status without what a binding changes: nominatedNodeName and the PodScheduled condition. */
 const withoutScheduled = (object: ApiObject): unknown => {
   if (object.kind !== "Pod") return statusOf(object)
   const { nominatedNodeName: _nominated, conditions = [], ...status } = object.status
@@ -45,7 +45,7 @@ const lostUpdates = needing(["objects", "requests", "versions"], always("api-ser
       if (write === undefined || event.type !== "write.done" || event.revision === write.expected) return undefined
       const change = changes.at(event.revision)
       if (change?.key === write.key && change.before === write.expected) return kept
-      return `${write.key} was to be written on revision ${write.expected}; revision ${event.revision} wrote `
+      return `${write.key} had the precondition resourceVersion ${write.expected}; revision ${event.revision} wrote `
         + (change === undefined ? "nothing" : `${change.key} on ${change.before}`)
     }
   }, ["write."]))
@@ -62,7 +62,7 @@ const preconditions = always("api-server.delete-honors-uid-precondition",
       const deletion = deletions.take(actor, entity)
       const change = deletion === undefined ? undefined : changes.at(event.revision)
       return deletion === undefined ? undefined : event.uid === deletion.uid && change?.uid === deletion.uid ? kept
-        : `${deletion.key} was to be deleted with uid ${deletion.uid}; revision ${event.revision} changed `
+        : `${deletion.key} was deleted with the precondition uid ${deletion.uid}; revision ${event.revision} changed `
           + (change?.uid ?? event.uid)
     }
   }, ["write."])
@@ -118,17 +118,17 @@ const uids = always("api-server.uid-unique", "a UID is assigned only once, and a
  * the object as it stands. Source: apiserver registry/generic/registry/store.go deletionFinalizersForGarbageCollection.
  */
 const ofCollector: ReadonlyArray<string> = [orphanFinalizer, foregroundFinalizer]
-/** A request is answered, or given up by its server, in that time. */
-const request_ms = requestTimeout_ms + 30_000 // ASSUMED: and what lies between.
+/** A request gets a response, or its server abandons it, within this time. */
+const request_ms = requestTimeout_ms + 30_000 // ASSUMED: 30 s for delays in between.
 
 const finalizers = needing(["objects", "requests", "servers"], always("api-server.finalizers-block-removal",
   "an object that has finalizers is not removed", [21], () => {
-    /** The version of the object whose last finalizer a server was about to take. */
+    /** By uid: the versions from which a server was about to remove the last finalizer. */
     const emptied = new Map<string, Set<number>>()
     const last = new Map<string, number>()
     const asked_ms = new Map<string, number>()
     const deletions = new ByActor<string>()
-    /** By key: its server has given a deletion up, or died: a member of etcd that stood still may yet carry it out. */
+    /** The keys whose deletion a server abandoned or exited during. A paused etcd member may still commit it. */
     const doubtful = new Set<string>()
     return ({ actor, at_ms, entity, event }: Line) => {
       if (event.type === "write.requested") {
@@ -171,7 +171,7 @@ const finalizers = needing(["objects", "requests", "servers"], always("api-serve
     }
   }, ["object.", "finalizers.", "write.", "process.crashed", "process.stopped"]))
 
-/** A Service that is of another type by now has no balancer to tell of (dropTypeDependentFields). */
+/** Changing a Service's type clears its load balancer status (dropTypeDependentFields). */
 const losesItsBalancer = (object: ApiObject, before: ApiObject): boolean =>
   object.kind === "Service" && before.kind === "Service" && before.spec.type === "LoadBalancer"
   && object.spec.type !== "LoadBalancer" && equal(object.status, { ...before.status, loadBalancer: {} })
@@ -181,7 +181,7 @@ export const objectProperties: ReadonlyArray<Property> = [
   lostUpdates,
   ofUpdates("api-server.no-op-write-not-committed", "a write that changes nothing is not committed",
     [16], (object, before, event) =>
-      isUnchanged(object, before) ? `${at(event)} is what was there before` : kept),
+      isUnchanged(object, before) ? `${at(event)} was committed without a change` : kept),
   names,
   uids,
   preconditions,
@@ -191,7 +191,7 @@ export const objectProperties: ReadonlyArray<Property> = [
       if (before.deletionTimestamp === undefined) return undefined
       const [graceNow = Infinity, graceBefore = Infinity] =
         [now.deletionGracePeriodSeconds, before.deletionGracePeriodSeconds]
-      // A shorter grace that would have ended before now ends now, which may be later than what was said.
+      // A shorter grace period that would already have ended ends now, which may be after the old timestamp.
       const isKept = now.deletionTimestamp !== undefined && (graceNow < graceBefore ||
         (graceNow === graceBefore && now.deletionTimestamp === before.deletionTimestamp))
       return isKept ? kept : `${at(event)}: deletion ${before.deletionTimestamp} (grace `
@@ -203,24 +203,25 @@ export const objectProperties: ReadonlyArray<Property> = [
       if (before.metadata.deletionTimestamp === undefined) return undefined
       const added = finalizersOf(object)
         .filter((finalizer) => !finalizersOf(before).includes(finalizer) && !ofCollector.includes(finalizer))
-      return added.length === 0 ? kept : `${at(event)} got ${added.join(", ")}`
+      return added.length === 0 ? kept : `${at(event)} gained the finalizers ${added.join(", ")} while terminating`
     }),
   ofUpdates("api-server.generation-tracks-spec",
     "metadata.generation increases exactly when the spec changes or deletion begins", [23], (object, before, event) => {
       const generation = before.metadata.generation
-      // Others count what is not their spec.
+      // These kinds also count changes outside the spec.
       const counted = generationsOf(event.resource)
       if (counted === "content" || counted === "annotations" || counted === undefined) return undefined
       const isFirstDelete = before.metadata.deletionTimestamp === undefined
         && object.metadata.deletionTimestamp !== undefined
       if (generation === undefined) {
-        return object.metadata.generation === undefined ? kept : `${at(event)}: a generation where none is counted`
+        return object.metadata.generation === undefined ? kept : `${at(event)}: has a generation, expected none`
       }
-      // A binding is written past the strategy that counts.
+      // A binding bypasses the update strategy that increments the generation.
       const isCounted = isFirstDelete || (counted === "spec" && !equal(specOf(object), specOf(before))
         && !isBinding(object, before))
       return object.metadata.generation === generation + (isCounted ? 1 : 0) ? kept
-        : `${at(event)}: generation ${generation} became ${object.metadata.generation}`
+        : `${at(event)}: generation ${generation} became ${object.metadata.generation}, ` +
+          `expected ${generation + (isCounted ? 1 : 0)}`
     }),
   always("api-server.observed-generation-not-ahead",
     "status.observedGeneration is never ahead of metadata.generation", [23], (history) => (line) => {
@@ -232,13 +233,13 @@ export const objectProperties: ReadonlyArray<Property> = [
       return isCarriedOver || mayReportOnNamesake(history, line) ? undefined
         : `${at(event)}: observedGeneration is ${observedGeneration}, but generation is only ${generation}`
     }, ["object.updated"]),
-  // A binding writes the node's name and that it is scheduled, in one step.
+  // A binding writes spec.nodeName and the PodScheduled condition in one step.
   ofUpdates("api-server.spec-and-status-separate", "a write changes the spec or the status, never both",
     [24], (object, before, event) => {
       if (equal(specOf(object), specOf(before)) || losesItsBalancer(object, before)) return undefined
       const isSame = isBinding(object, before) ? equal(withoutScheduled(object), withoutScheduled(before))
         : equal(statusOf(object), statusOf(before))
-      return isSame ? kept : `${at(event)} changed both`
+      return isSame ? kept : `${at(event)} changed both its spec and its status`
     }),
   always("api-server.single-controller-reference", "an object has at most one controller reference",
     [81], () => ({ event }) => {
@@ -247,6 +248,6 @@ export const objectProperties: ReadonlyArray<Property> = [
         controller === true)
       const controllers = owners?.length ?? 0
       return controllers === 0 ? undefined : controllers === 1 ? kept
-        : `${at(event)} has ${owners!.map(({ uid }) => uid).join(" and ")}`
+        : `${at(event)} has the controllers ${owners!.map(({ uid }) => uid).join(" and ")}`
     }, ["object.seen", "object.created", "object.updated"])
 ]

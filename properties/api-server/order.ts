@@ -1,4 +1,4 @@
-/** What goes before what in an API server: its start, its caches, what it is asked and what it asks of etcd. */
+/** Ordering rules of an API server: its start, its watch caches, the requests that it serves and its etcd requests. */
 import { waitForRevision_ms } from "#model/limits/api-server.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { resources } from "#model/kinds.ts"
@@ -6,11 +6,11 @@ import { after, atOnce, inTime, said } from "#properties/order.ts"
 import { anywhere, clockLeeway, itself, processOf } from "#properties/order/keys.ts"
 import { always, ours, type Property } from "#properties/property.ts"
 
-/** Kept by hand: what etcd answers is half of a run's lines. */
+/** A custom monitor, for speed: etcd responses make up half of a run's events. */
 const answersFollowEtcd = ours(always("api-server.write-response-matches-etcd",
   "an API server responds to a write with the result that etcd has just returned", [], () => {
     const heard_ms = new Map<string, number>()
-    /** Paused in the midst of that instant: it stands still. */
+    /** The processes that were paused in that instant, which continues when they resume. */
     const held = new Set<string>()
     return ({ actor, at_ms, entity, event }) => {
       if (event.type === "process.paused") {
@@ -19,7 +19,7 @@ const answersFollowEtcd = ours(always("api-server.write-response-matches-etcd",
         if (held.delete(event.process)) heard_ms.set(event.process, at_ms)
       } else if (event.type === "kv.returned") heard_ms.set(actor, at_ms)
       else if (heard_ms.get(actor) !== at_ms) {
-        return `${actor} says ${event.type} of ${entity}, and etcd had told it nothing in that instant`
+        return `${actor} emitted ${event.type} for ${entity} without an etcd response in the same instant`
       }
       return undefined
     }
@@ -27,7 +27,7 @@ const answersFollowEtcd = ours(always("api-server.write-response-matches-etcd",
 
 const conditional = (verb: string): boolean => verb === "update" || verb === "patch" || verb === "delete"
 const isTold = (resource: string): boolean => resource !== "leases"
-/** One world's whole traffic is one home: a server does not name the process that asked, only its agent. */
+/** The whole cluster is one home, because a server records only the user agent, not the requesting process. */
 const askedBeforeServed = after({
   id: "api-server.write-served-once", says: "an API server handles only writes that a client sent, each at most once",
   home: anywhere, spends: true,
@@ -48,12 +48,12 @@ const numbersRise = always("api-server.etcd-requests-sequential",
       const number = numberOf(event.id)
       const before = last.get(actor) ?? 0
       last.set(actor, number)
-      return number > before ? undefined : `${actor} asks ${event.id} after number ${before}`
+      return number > before ? undefined : `${actor} sent etcd request ${event.id} after number ${before}`
     }
   }, ["kv.invoked", "process.crashed", "process.stopped"])
 
 const bound = (): number => requestTimeout_ms * clockLeeway
-/** Who learns the revision in the last moment still waits for the cache, before it finds that its time is up. */
+/** A list that learns its revision just before the timeout still waits for the watch cache. */
 const boundOfLists = (): number => (requestTimeout_ms + waitForRevision_ms) * clockLeeway
 const answersInTime: ReadonlyArray<Property> = [
   inTime({ id: "api-server.write-completes", says: "an API server completes every write that it begins",

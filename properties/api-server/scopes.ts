@@ -1,6 +1,6 @@
 /**
- * What a list or watch should contain, worked out from the ground truth alone: per scope, the changes in order and the
- * state after each. Matching is written anew here, so that the server's own cannot hide its mistakes.
+ * Computes what a list or watch must contain from committed changes alone: per scope, the changes in order and the
+ * state after each. Selector matching is reimplemented here so that it cannot share the server's bugs.
  */
 import { digested, emptyDigest } from "#model/events/digest.ts"
 import type { Line } from "#model/events.ts"
@@ -17,7 +17,7 @@ export interface Scope {
   readonly labelSelector?: string
 }
 
-/** What selectors can ask of an object. */
+/** The fields of an object that selectors can test. */
 interface Traits {
   readonly name: string
   readonly namespace: string
@@ -41,7 +41,7 @@ interface Entry {
   readonly revision: number
   readonly now: Traits | undefined
   readonly before: Traits | undefined
-  /** Of everything in the log's own scope after this entry. */
+  /** The number of objects in the log's scope after this entry, and the sum of their versions. */
   readonly count: number
   readonly versions: number
 }
@@ -77,12 +77,12 @@ const matching = ({ fieldSelector = "", labelSelector = "", namespace = "" }: Sc
   return (traits) => wanted.every((holds) => holds(traits))
 }
 
-/** What each kubelet watches has a log of its own: else each would go through what happens to all others. */
+/** Each kubelet's scope has its own log. Otherwise every kubelet's cursor would scan the changes of all others. */
 const own: Readonly<Record<string, RegExp>> = {
   pods: /^spec\.nodeName==?([^,=!]+)$/, nodes: /^metadata\.name==?([^,=!]+)$/
 }
 
-/** Heard once, for all promises of lists and watches. */
+/** Shared by all properties of lists and watches. */
 export class Scopes {
   readonly hears = ["object.created", "object.updated", "object.deleted"] as const
   readonly #moment: Moment
@@ -99,7 +99,7 @@ export class Scopes {
     const old = this.#current.get(key)
     const before = old?.traits
     const traits = event.type === "object.deleted" ? undefined : traitsOf(event.object as ApiObject)
-    // Mostly nothing of them changes: then one record is enough.
+    // These fields rarely change, so reuse the previous record.
     const now = equal(traits, before) ? before : traits
     const removed = old?.revision ?? 0
     if (now === undefined) this.#current.delete(key)
@@ -130,7 +130,7 @@ export class Scopes {
     return log
   }
 
-  /** A reader of the scope that stands after `revision`. */
+  /** A cursor in the scope, positioned after `revision`. */
   cursor(scope: Scope, revision: number): Cursor {
     const node = own[scope.resource]?.exec(scope.fieldSelector ?? "")?.[1]
     const log = this.#log(node === undefined ? scope.resource : `${scope.resource}@${node}`)
@@ -155,14 +155,14 @@ export class Cursor {
     this.#position = positionAfter(log.entries, revision, moment)
   }
 
-  /** The state at the cursor; undefined when the scope is too fine for the logs to tell. */
+  /** The state at the cursor; undefined if the scope is narrower than any log. */
   state(): { readonly count: number; readonly versions: number } | undefined {
     if (!this.#isWhole) return undefined
     const entry = this.#log.entries[this.#position - 1]
     return { count: entry?.count ?? 0, versions: entry?.versions ?? 0 }
   }
 
-  /** What a watch must have delivered from here up to `revision`; moves on to there. */
+  /** Returns what a watch must have delivered from here up to `revision`, and moves the cursor there. */
   advance(revision: number): { readonly events: number; readonly digest: number } {
     let events = 0
     let digest = emptyDigest
@@ -180,7 +180,7 @@ export class Cursor {
   }
 }
 
-/** It is of that revision or an earlier one, and was committed by then. */
+/** True if the entry is at or before the revision, and was committed by that moment. */
 const isUpTo = (entry: Entry, revision: number, { seq }: Moment): boolean =>
   entry.revision <= revision && entry.seq <= seq
 

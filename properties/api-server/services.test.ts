@@ -1,4 +1,4 @@
-/** Where the excuse for two Services with one address or port ends. */
+/** Checks the limits of the exemption for two Services that share an address or port. */
 import { describe, expect, it } from "vitest"
 import { serviceProperties } from "#properties/api-server/services.ts"
 import { broken, Commits, type Given, named } from "#properties/hand-made.ts"
@@ -20,7 +20,7 @@ describe.each([
     take: (commits: Commits) => commits.put(0, "ranges", range(30_007)),
     free: (commits: Commits) => commits.put(late_ms, "ranges", range()) }
 ])("$what", ({ free, spec, take }) => {
-  /** "+a1": the Service a comes, with the uid a1; "-a1": it goes. */
+  /** "+a1" creates the Service a with the uid a1; "-a1" deletes it. */
   const said = (...steps: ReadonlyArray<string>) => {
     const commits = new Commits()
     return broken(promise, steps.map((step): Given => step === "taken" ? take(commits)
@@ -28,13 +28,13 @@ describe.each([
       : commits[step[0] === "+" ? "put" : "drop"](late_ms, "services", objectOf(step[1]!, step.slice(1), spec))))
   }
 
-  it("that was freed before its Service came may be another's too, and then a third's", () => {
+  it("that was freed before its Service committed may go to a second Service, and then to a third", () => {
     expect(said("taken", "freed", "+b1", "+a1", "-b1", "+c1")).toBeUndefined()
   })
-  it("is shared for one late write, not for ever", () => {
+  it("may be shared for one late write, but not forever", () => {
     expect(said("taken", "freed", "+b1", "+a1", "-b1", "-a1", "+b2", "+a2")).toContain("both have")
   })
-  it("that a former Service of that name had for long excuses nobody", () => {
+  it("that an earlier Service with that name held for long gives no exemption", () => {
     expect(said("taken", "+a1", "-a1", "freed", "+b1", "+a2")).toContain("both have")
   })
 })

@@ -1,8 +1,8 @@
 /**
- * api-server/services: addresses and ports that Services have belong to nobody else, and are given back.
+ * No two Services share a cluster IP or node port, and both are eventually released.
  *
- * Legal exception: etcd may carry a write out long after its server gave it up; by then the repair has freed the
- * address or the port, and somebody else may have it.
+ * Exemption: etcd may commit a write long after its server abandoned it. By then the repair loop has freed the address
+ * or port, and another Service may have it.
  * Source: invariant 102; kubernetes pkg/registry/core/service/ipallocator/controller/repairip.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
@@ -20,24 +20,24 @@ import {
 
 const addressesOf = ({ clusterIPs = [], type }: Service["spec"]): ReadonlyArray<string> =>
   type === "ExternalName" ? [] : clusterIPs.filter((ip) => ip !== "None" && ip !== "")
-/** A port of the nodes once, whatever its protocols. */
+/** The Service's node ports, each once regardless of protocol. */
 const portsOf = ({ healthCheckNodePort = 0, ports = [] }: Service["spec"]): ReadonlyArray<number> =>
   [...new Set([...ports.map(({ nodePort = 0 }) => nodePort), healthCheckNodePort])].filter((port) => port !== 0)
-/** Those that an allocation names. */
+/** The ports that an allocation lists. */
 const portsIn = (range: unknown): ReadonlyArray<number> => (range as { readonly data: ReadonlyArray<number> }).data
 const parentOf = ({ spec: { parentRef: { name, namespace } } }: IPAddress): string => `${namespace}/${name}`
 
-/** What a Service has, and the names under which it is taken: a port by its number, an address with its parent. */
+/** A Service's addresses and ports, each with its allocation key: the port number, or the address and its parent. */
 const holdingsOf = (service: Service): ReadonlyArray<readonly [what: string, taking: string]> => [
   ...addressesOf(service.spec).map((ip) => [`the address ${ip}`, `${ip} ${keyOf(service)}`] as const),
   ...portsOf(service.spec).map((port) => [`the port ${port} of the nodes`, String(port)] as const)
 ]
 
-/** What was taken for a Service and freed before there was one, which may come yet: each is good for one write. */
+/** Tracks allocations that were freed before their Service committed, which it still may. Each exempts one write. */
 class Leaks {
   readonly #history: History
   readonly #left = new Map<string, number>()
-  /** Infinity: somebody has had it since. */
+  /** When each allocation was made; Infinity if a Service has used it since. */
   readonly #taken_ms = new Map<string, number>()
   #ports: ReadonlyArray<number> = []
 
@@ -61,7 +61,7 @@ class Leaks {
   }
   #take(taking: string, at_ms: number): void {
     if (this.#taken_ms.has(taking)) return
-    // The repair takes what a Service has already.
+    // The repair loop also allocates what a Service already has.
     const isHad = this.#history.now.services.all().flatMap(holdingsOf).some(([, one]) => one === taking)
     this.#taken_ms.set(taking, isHad ? Infinity : at_ms)
   }
@@ -74,7 +74,7 @@ class Leaks {
   used(taking: string): void {
     if (this.#taken_ms.has(taking)) this.#taken_ms.set(taking, Infinity)
   }
-  /** False: none is left. */
+  /** Returns false if no exemption is left. */
   spend(taking: string): boolean {
     const left = this.#left.get(taking) ?? 0
     if (left > 0) this.#left.set(taking, left - 1)
@@ -82,10 +82,10 @@ class Leaks {
   }
 }
 
-/** 102. */
+/** Invariant 102. */
 const belongsToOne = (history: History) => {
   const leaks = new Leaks(history)
-  /** "<uid> <what>" of who has shared it: when the other goes it is given back, and a third may take it. */
+  /** "<uid> <what>" of each Service that has shared one. Deleting the other frees it, so a third may take it. */
   const sharers = new Set<string>()
   return (line: Line): Said => {
     leaks.hear(line)
@@ -110,7 +110,7 @@ const belongsToOne = (history: History) => {
   }
 }
 
-/** The ports that are allocated, and when each was last given back. */
+/** The allocated ports, and when each was last released. */
 class Ports {
   taken: ReadonlySet<number> = new Set()
   readonly freed_ms = new Map<number, number>()
@@ -121,15 +121,15 @@ class Ports {
     this.taken = new Set(event.type === "object.deleted" ? [] : portsIn(event.object))
     for (const port of before) if (!this.taken.has(port)) this.freed_ms.set(port, at_ms)
   }
-  /** At some time since then. */
+  /** True if the port was allocated at some time since then. */
   wereTakenSince(port: number, since_ms: number): boolean {
     return this.taken.has(port) || (this.freed_ms.get(port) ?? -1) >= since_ms
   }
 }
 
 /**
- * A user that asks for a port and is refused: somebody had it while the request was under way. Who asks for an address
- * too may be refused that, also for lack of a range.
+ * A request for a node port is rejected only if the port was allocated while it was in flight. A request that also
+ * names an address is skipped: it may be rejected for that, or for lack of a range.
  */
 const isRefusedRightly = () => {
   const ports = new Ports()
@@ -148,18 +148,18 @@ const isRefusedRightly = () => {
     if (event.outcome !== "Invalid") return undefined
     const asksForPort = nodePort !== undefined && (kind === "NodePort" || kind === "LoadBalancer")
     return asksForPort && ports.wereTakenSince(nodePort, began_ms.get(id) ?? at_ms)
-      ? kept : `Service ${name} was refused, though nobody had port ${nodePort ?? "any"}`
+      ? kept : `Service ${name} was rejected, although its node port (${nodePort ?? "any"}) was free`
   }
 }
 
-/** Two rounds of the repair, the grace between them, on a slow clock; and whoever does it may have to come back. */
+/** Two repair runs and the grace period between them on a slow clock, plus a restart of the repairing server. */
 const repaired_ms = (leakGrace_ms + 2 * systemNamespaces_ms + requestTimeout_ms) / slowestClock + settled_ms
 
-/** What is taken, and what Services have, is one. */
+/** The allocations eventually match what the Services have. */
 const isGivenBack = ({ now }: History) => {
   const ports = new Ports()
   let open = new Map<string, Obligation>()
-  /** Each difference, by what it is about. */
+  /** Yields a description of each difference. */
   const differences = function*(): Generator<string> {
     const services = now.services.all()
     const used = new Set<string>()
@@ -171,7 +171,7 @@ const isGivenBack = ({ now }: History) => {
     }
     for (const address of now.ipaddresses.all()) {
       const [ip, parent] = [address.metadata.name, parentOf(address)]
-      // Of two that have it, as after a write that came late, it stays with one (repairip.go syncService).
+      // If two Services share it after a late write, the allocation stays with one (repairip.go syncService).
       if (!used.has(`${ip} ${parent}`)) yield `the address ${ip}, taken for ${parent}`
     }
     const usedPorts = new Set(services.flatMap(({ spec }) => portsOf(spec)))

@@ -12,13 +12,13 @@ interface Reading {
   readonly committed: number
 }
 
-/** Follows lists from their arrival to their answer. */
+/** Tracks lists from their arrival to their response. */
 const ofLists = ["object.", "read.", "process."]
 class Readings {
   readonly #open = new Map<string, Map<string, Reading>>()
   #newest = 0
 
-  /** The list that this line answers. */
+  /** Returns the list that this event serves, if any. */
   hear({ actor, entity, event }: Line): Reading | undefined {
     if (isObject(event)) this.#newest = event.revision
     else if (event.type === "read.requested") {
@@ -57,8 +57,9 @@ const lists: ReadonlyArray<Property> = [
         if (reading === undefined || line.event.type !== "read.served") return undefined
         const { asked, mode } = reading.request
         const { revision } = line.event
-        return mode === "exact" ? (revision === asked ? undefined : `${about(reading)} at ${asked} shows ${revision}`)
-          : revision >= asked ? undefined : `${about(reading)} from ${asked} on shows ${revision}`
+        return mode === "exact" ? (revision === asked ? undefined
+          : `${about(reading)} at exactly ${asked} returned revision ${revision}`)
+          : revision >= asked ? undefined : `${about(reading)} at ${asked} or later returned revision ${revision}`
       }
     }, ofLists),
   always("api-server.list-expired-only-if-compacted",
@@ -75,7 +76,7 @@ const lists: ReadonlyArray<Property> = [
           asked.delete(name)
           if (revision === undefined || event.type === "read.served" || event.reason !== "Expired") return undefined
           return revision < compacted ? undefined
-            : `${actor} takes revision ${revision} for expired; what went was compacted up to ${compacted}`
+            : `${actor} rejected revision ${revision} as expired, but compaction has only reached ${compacted}`
         }
         return undefined
       }
@@ -101,7 +102,7 @@ interface Watching {
   readonly cursor: Cursor
 }
 
-/** Follows watches, each with a cursor in what it should deliver. */
+/** Tracks watches, each with a cursor in the changes that it must deliver. */
 const ofWatches = ["serverWatch.", "process."]
 class Watchings {
   readonly #scopes: Scopes
@@ -158,7 +159,7 @@ const watches: ReadonlyArray<Property> = [
         const due = watching.cursor.advance(event.revision)
         if (due.events === event.events && due.digest === event.digest) return undefined
         return `${watching.agent} was sent ${event.events} changes of ${watching.resource} up to revision `
-          + `${event.revision}; ${due.events} were due` + (due.events === event.events ? ", and others" : "")
+          + `${event.revision}, expected ${due.events}` + (due.events === event.events ? " different ones" : "")
       }
     }, ofWatches)
 ]
