@@ -1,4 +1,4 @@
-/** The promises of a whole run: nothing panics, a survivable core works alone, and the run is worth its time. */
+/** Properties of a whole run: nothing panics, a healthy core works on its own, and the run exercises something. */
 import type { Line } from "#model/events.ts"
 import { properties as answers } from "#properties/cluster/answers.ts"
 import { hotLoops } from "#properties/cluster/hot-loops.ts"
@@ -9,7 +9,7 @@ import { properties as seats } from "#properties/cluster/seats.ts"
 import { committed } from "#properties/history.ts"
 import { always, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
 
-/** A keep-alive (45 s), a dial (30 s), a reflector's back-off (30 s) and the take-over of a lease (15 s) fit in. */
+/** Allows for a keep-alive (45 s), a dial (30 s), a reflector's backoff (30 s) and a Lease takeover (15 s). */
 const coreWorks_ms = 130_000 // ASSUMED
 
 const nodeLeases = "/kube-node-lease/"
@@ -18,9 +18,9 @@ const noPanic = () => ({ event }: Line): string | undefined =>
   event.type === "process.crashed" && event.reason.startsWith("panic") ? `${event.process}: ${event.reason}` : undefined
 
 /**
- * From the healing of the core on: the leases of the controllers' leaders and of each of its nodes are renewed, which
- * needs a leader of etcd, an API server, and clients that have found their way to it. A node's lease belongs to its
- * Node: while there is none, as after a deletion until the kubelet starts anew, nobody owes it.
+ * Once the core is healed, the leader election Leases and the Lease of each of its nodes are renewed. That requires an
+ * etcd leader, an API server, and clients that have reconnected to it. A node's Lease belongs to its Node, so no
+ * renewal is due while the Node is missing, as after a deletion until the kubelet restarts.
  */
 const coreWorks = () => {
   const nodes = new Set<string>()

@@ -1,4 +1,4 @@
-/** What a component says of an answer, on lines made by hand. */
+/** Checks on synthetic events what a component reports about a response. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/cluster/answers.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
@@ -6,7 +6,7 @@ import { broken, Commits, type Given, named, podOf } from "#properties/hand-made
 const told = named(properties,
   "cluster.reported-outcome-matches-response")
 
-it("a deletion may meet the next pod of the name that was meant, and no pod of another name", () => {
+it("a deletion may hit a later pod with the intended name, but no pod with another name", () => {
   const commits = new Commits()
   const [first, next, other] = [podOf("web", "first"), podOf("web", "next"), podOf("db", "other")]
   const past = [commits.put(0, "pods", first), commits.drop(0, "pods", first), commits.put(0, "pods", next),
@@ -35,7 +35,7 @@ describe("a failure", () => {
   const creation = sends("create", "pods")
   const failed = (reason: string): Given => says({ type: "sync.failed", verb: "create", resource: "pods", reason })
   const forbidden = answered(403, { reason: "Forbidden" })
-  it("is told by the reason that the client had", () => {
+  it("is reported with the reason that the client received", () => {
     const unknown = ends({ type: "request.outcomeUnknown", reason: "timeout" })
     expect(broken(told, [creation, forbidden, failed("Forbidden"), goesOn])).toBeUndefined()
     expect(broken(told, [creation, answered(500), failed("500"), goesOn])).toBeUndefined()
@@ -43,18 +43,18 @@ describe("a failure", () => {
     expect(broken(told, [ends({ type: "request.unreached" }), failed("unreachable"), goesOn])).toBeUndefined()
     expect(broken(told, [creation, forbidden, failed("unknown")])).toContain(unfounded)
   })
-  it("is neither invented nor kept back", () => {
+  it("is neither invented nor omitted", () => {
     expect(broken(told, [failed("unknown")])).toContain(unfounded)
     expect(broken(told, [creation, forbidden, goesOn])).toContain("said nothing of its create pods")
   })
-  it("is for a terminating namespace only where that is being deleted", () => {
+  it("is NamespaceTerminating only if the namespace is terminating", () => {
     const refusedIn = (meta: object) => broken(told, [new Commits().put(0, "namespaces",
       { kind: "Namespace", metadata: { name: "default", uid: "n", ...meta }, spec: {}, status: {} }),
     creation, forbidden, failed("NamespaceTerminating")])
     expect(refusedIn({ deletionTimestamp: "1970-01-01T00:00:00Z" })).toBeUndefined()
     expect(refusedIn({})).toContain(unfounded)
   })
-  it("is for an earlier namespace of that name only until nothing has been wrong for long", () => {
+  it("may refer to an earlier namespace with that name only until the cluster has long been fault-free", () => {
     const refusedAt = (at_ms: number) => {
       const commits = new Commits()
       const of = (meta: object) => ({ kind: "Namespace", metadata: { name: "default", ...meta }, spec: {}, status: {} })
@@ -69,7 +69,7 @@ describe("a failure", () => {
   })
 })
 
-it("a write is told as what it was", () => {
+it("a write is reported as the request that it was", () => {
   const as = (what: object) => broken(told, [sends("update", "namespaces", { subresource: "finalize" }),
     answered(200, { uid: "n", revision: 3 }), says({ type: "sync.wrote", verb: "update", resource: "namespaces",
       subresource: "finalize", uid: "n", revision: 3, ...what })])
@@ -82,11 +82,11 @@ it("a write is told as what it was", () => {
 describe("a deletion", () => {
   const deletes = (resource: string, id = "1.1") => [sends("delete", resource, {}, id), answered(200, {}, id)]
   const pod = (phase: string): Given => new Commits().put(0, "pods", podOf("web", "u", {}, { phase }))
-  it("is told", () => {
+  it("must be reported", () => {
     expect(broken(told, [...deletes("jobs"), goesOn])).toContain("said nothing of its delete jobs")
     expect(broken(told, [pod("Running"), ...deletes("pods"), goesOn])).toContain("said nothing of its delete pods")
   })
-  it("need not be of a pod that has ended, nor once of one that was marked", () => {
+  it("need not be reported for a finished pod, nor once for a marked pod", () => {
     const marks = [sends("patch", "pods", { subresource: "status" }, "1.0"), answered(200, { uid: "u" }, "1.0")]
     const [mark, marked] = marks as [Given, Given]
     const [one, oneEnds, two, twoEnds] = [...deletes("pods"), ...deletes("pods", "1.2")] as [Given, Given, Given, Given]

@@ -1,7 +1,7 @@
 /**
- * What a component says of an answer, and the answer itself: the one comes with the other, in the same instant. The
- * client tells of every request; the component that sent it tells what it made of it. Neither may stand alone, and at
- * rest nothing is left unanswered. Controllers tell of failures too, by the reason that their client was given.
+ * A response and the component's report of it occur together, in the same instant. The client emits an event for every
+ * request, and the sending component reports the outcome. Neither may occur alone, and at quiescence no request is
+ * pending. Controllers also report failures, with the reason that their client received.
  */
 import { Iterable } from "effect"
 import type { Event, Line } from "#model/events.ts"
@@ -18,9 +18,9 @@ const component = (actor: string): string => actor.slice(0, actor.indexOf("/"))
 const requestOf = ({ resource, subresource, verb }: Sent): string =>
   `${verb} ${resource}${subresource === undefined ? "" : `/${subresource}`}`
 
-/** By component and request: what is said of its success. */
+/** By component and request: the event that reports its success. */
 const saidOfSuccess: Readonly<Record<string, (request: string) => Event["type"] | undefined>> = {
-  // Status of nodes and pods is written by controllers without keys.
+  // Node and pod status is written by controllers that emit no sync events.
   "controller-manager": (request) => /^(update|patch) (nodes|pods)\/status/.test(request) ? undefined : "sync.wrote",
   "cloud-controller-manager": (request) =>
     request === "update nodes" || request.includes("services") ? "sync.wrote" : undefined,
@@ -29,29 +29,31 @@ const saidOfSuccess: Readonly<Record<string, (request: string) => Event["type"] 
     : request === "patch pods/status" ? "podStatus.posted" : undefined,
   scheduler: (request) => request === "create pods/binding" ? "podBinding.succeeded" : undefined
 }
-/** What is never said without an answer. */
+/** The events that always require a response. */
 const needsAnswer: ReadonlySet<string> = new Set(["sync.wrote", "sync.failed", "nodeStatus.posted", "podStatus.posted",
   "podBinding.succeeded"])
 const needers = [...needsAnswer]
-/** Clients tell of no writes of Leases but deletions: whoever orphans what a Node had takes its Lease from it. */
+/**
+ * Clients emit no events for Lease writes other than deletions, but orphaning a Node's dependents patches its Lease.
+ */
 const isUntold = (event: Event): boolean => (event.type === "sync.wrote" || event.type === "sync.failed")
   && event.resource === "leases" && !event.verb.startsWith("delete")
 
 interface Open {
   readonly line: Line
   readonly ending: Ending
-  /** Absent: it never left its process. */
+  /** Undefined if the request was never sent. */
   readonly sent: Sent | undefined
   readonly request: string
   readonly said: Event["type"]
 }
 interface Asker {
   readonly sent: Map<string, Sent>
-  /** By key: how often it has marked a pod, as who deletes one without a sync does first. */
+  /** By key: how often it has marked the pod. Controllers without syncs mark a pod before they delete it. */
   readonly marked: Map<string, number>
-  /** What ended in this instant, and of which nothing was said yet. */
+  /** The requests that ended in this instant and have not been reported yet. */
   open: Array<Open>
-  /** Their instant. It stands still while the process is paused. */
+  /** Their instant, which does not advance while the process is paused. */
   at_ms: number
   isPaused: boolean
 }
@@ -63,7 +65,7 @@ const fits = (history: History, { ending, said, sent }: Open, { at_ms, entity, e
     && ending.uid === (event.mirror ?? entity) && ending.revision === event.revision)
 }
 
-/** A request has ended: what its component has to say of that is open. */
+/** Records that a request ended, so that its component must now report it. */
 const end = ({ marked, open, sent: all }: Asker, line: Line, ending: Ending): void => {
   const sent = all.get(line.entity)
   all.delete(line.entity)
@@ -81,18 +83,18 @@ const end = ({ marked, open, sent: all }: Asker, line: Line, ending: Ending): vo
   }
 }
 
-/** The line says what was open; else why not. */
+/** Matches the event with an unreported request, or returns the violation. */
 const take = (history: History, { open }: Asker, line: Line): string | undefined => {
-  // What was never sent fits whatever is said to be unreachable, and need not be told.
+  // An unsent request matches any "unreachable" report and need not be reported, so try it last.
   let found = open.findIndex((one) => one.sent !== undefined && fits(history, one, line))
   if (found < 0) found = open.findIndex((one) => fits(history, one, line))
   if (found >= 0) return void open.splice(found, 1)
-  return `${line.actor} says ${line.event.type} of ${line.entity}, and no such request was answered in that instant`
+  return `${line.actor} emitted ${line.event.type} for ${line.entity} without a matching response in that instant`
 }
 
 /**
- * The collector of pods and the eviction for taints have no syncs. Each marks a pod before it deletes it, unless it has
- * ended; and it deletes by name, by a copy of any age (gc_controller.go, taint_eviction.go, v1.36).
+ * The pod garbage collector and taint eviction have no syncs. Each marks a pod before deleting it, unless the pod has
+ * finished, and deletes by name from a cache of any age (gc_controller.go, taint_eviction.go, v1.36).
  */
 const isSwept = ({ now }: History, { marked }: Asker, key: string): boolean => {
   const marks = marked.get(key) ?? 0
@@ -102,8 +104,8 @@ const isSwept = ({ now }: History, { marked }: Asker, key: string): boolean => {
 }
 
 /**
- * When the manifest of a static pod was last changed, by the pod's name. While the runtime is busy with it, or it ends
- * already, its kubelet does not say that it goes.
+ * When each static pod's manifest last changed, by pod name. The kubelet reports no termination while the runtime is
+ * busy with the pod, or if the pod is already terminating.
  */
 class Manifests {
   readonly #changed = new Map<string, number>()
@@ -114,7 +116,7 @@ class Manifests {
     if (operation.type !== "manifest.write" && operation.type !== "manifest.remove") return
     this.#changed.set(staticName(operation.name, operation.node), seq)
   }
-  /** The pod is a mirror that was made before. */
+  /** True if the pod is a mirror pod that was created before its manifest last changed. */
   areNewerThan({ metadata: { annotations, name } }: Pod, made: number): boolean {
     return annotations?.[mirrorKey] !== undefined && (this.#changed.get(name) ?? -1) > made
   }
@@ -125,12 +127,12 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
   "a component reports a request's outcome when the response arrives, and reports every success", [], (history) => {
     const { now } = history
     const askers = new Map<string, Asker>()
-    /** Static pods that were taken from the disk, or of which nothing is left; their mirrors may still be there. */
+    /** Static pods whose manifest was removed or that were cleaned up. Their mirror pods may still exist. */
     const forgotten = new Set<string>()
-    /** Mirrors that a kubelet has asked to be deleted: it says nothing more of them, whatever is answered later. */
+    /** The mirror pods that a kubelet has asked to delete. It reports no later response for them. */
     const unwanted = new ByActor<true>()
     const manifests = new Manifests()
-    /** Of pods that are gone a kubelet has nothing to say any more: their deletion may overtake the last answer. */
+    /** A kubelet reports nothing for a deleted pod, and the deletion may overtake the last response. */
     const isGone = (uid: string): boolean => {
       const pod = now.pods.known(uid)
       return pod !== undefined && (now.pods.get(uid) === undefined
@@ -138,7 +140,7 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
         || forgotten.has(pod.metadata.annotations?.[mirrorKey] ?? ""))
     }
     const mayGoUntold = (asker: Asker, { ending, line: { actor }, request, sent }: Open): boolean => {
-      // A Node's taints are none of a key, its range of addresses is.
+      // Node taint patches belong to no sync, although podCIDR patches do.
       if (sent === undefined || request === "patch nodes") return true
       if (request === "delete pods") return isSwept(history, asker, sent.key)
       if (request !== "patch pods/status" || ending.type !== "request.answered") return false
@@ -171,7 +173,7 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
         asker.open = []
         asker.at_ms = at_ms
         if (silent !== undefined) {
-          return `${actor} said nothing of its ${silent.request}, answered in line ${silent.line.seq}`
+          return `${actor} did not report its ${silent.request}, which ended at line ${silent.line.seq}`
         }
       }
       const isTaken = event.type === "podWorker.terminating" && event.reason === "removed"
@@ -191,7 +193,7 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
     "process.stopped", "process.paused", "process.resumed", "operation.invoked"]
 ))
 
-/** What each component must have said before it asks, and the key under which both are known. */
+/** The events that each component must emit before a request, and the key that matches them. */
 type Reasons = (line: Line, podOf: (uid: string) => string) => {
   readonly gives?: readonly [reason: string, count: number]
   readonly takes?: string
@@ -202,11 +204,11 @@ const reasonsOf: Readonly<Record<string, Reasons>> = {
     if (event.type === "sync.batchStarted") return { gives: ["create", event.size] }
     if (event.type === "key.taken") return { gives: [entity, Infinity] }
     const key = entity.slice(entity.indexOf(":") + 1)
-    // That pods could not be made or deleted stands in the status, and no plan could know it (ReplicaFailure).
+    // A failed creation or deletion causes a status write (ReplicaFailure) that no plan could foresee.
     if (event.type === "sync.failed" && (event.verb === "create" || event.verb === "delete")) {
       return { gives: [`report ${key}`, 2] }
     }
-    // Once more after a failure.
+    // Allow one retry of the status write.
     if (event.type === "sync.planned") {
       return { gives: [`report ${key}`, event.acts ? Infinity : event.reports ? 2 : 0] }
     }
@@ -214,20 +216,20 @@ const reasonsOf: Readonly<Record<string, Reasons>> = {
   },
   kubelet: ({ entity, event }, podOf) => {
     if (event.type === "kubelet.registered") return { gives: ["node", Infinity] }
-    // A static pod has a name before anybody has committed it.
+    // A static pod has a name before it is committed.
     if (event.type === "podWorker.started" || event.type === "podWorker.rejected") {
       return { gives: [`${event.namespace}/${event.pod}`, Infinity] }
     }
     return event.type.startsWith("podWorker.") ? { gives: [podOf(entity), Infinity] } : {}
   }
 }
-/** Made without batches, by who plans no creations but acts. */
+/** The resources that are created without batches, by syncs that plan `acts` instead of creations. */
 const unbatched: ReadonlySet<string> = new Set(["endpointslices", "replicasets", "persistentvolumes",
   "storageclasses", "volumeattachments"])
 const reasonFor = (sent: Sent, actor: string): string | undefined => {
   if (component(actor) === "controller-manager" && sent.resource !== "nodes") {
     if (sent.verb === "create") return unbatched.has(sent.resource) ? undefined : "create"
-    // Who binds a claim says so in the status of its volume too.
+    // Binding a claim also updates the status of its volume.
     if (sent.verb === "update" && sent.subresource === "status" && sent.resource !== "pods"
       && sent.resource !== "persistentvolumes") return `report ${sent.key}`
   }
@@ -249,7 +251,7 @@ const requestsHaveReasons = always("cluster.requests-match-plan",
   "a component sends only the requests that it planned, and no more often than planned", [], ({ now }) => {
     const reasons = new Map<string, Map<string, number>>()
     const waiting = new ByActor<true>()
-    /** Static pods are committed under other uids; the next kubelet may end one that it never began. */
+    /** A static pod's mirror has another uid, and a restarted kubelet may terminate one that it never started. */
     const statics = new Map<string, string>()
     const podOf = (uid: string): string => {
       const pod = now.pods.known(uid)
@@ -273,7 +275,7 @@ const requestsHaveReasons = always("cluster.requests-match-plan",
         const reason = reasonFor(event, actor)
         if (reason === undefined) return undefined
         const left = mine.get(reason) ?? 0
-        if (left < 1) return `${actor} sends ${requestOf(event)} of ${event.key} without a reason`
+        if (left < 1) return `${actor} sent ${requestOf(event)} for ${event.key} without having planned it`
         mine.set(reason, left - 1)
       } else {
         const { gives, takes } = rules(line, podOf)
@@ -286,7 +288,7 @@ const requestsHaveReasons = always("cluster.requests-match-plan",
   ["request.sent", "request.postponed", "podBinding.began", "sync.batchStarted", "sync.planned", "sync.failed",
     "key.taken", "key.done", "kubelet.registered", "podWorker.", "process.crashed", "process.stopped"])
 
-/** Longer than anything takes when nothing is wrong, and than a dead connection takes to be noticed. ASSUMED. */
+/** Longer than any request takes in a fault-free cluster. ASSUMED. */
 const settled_ms = 10_000
 const begins: ReadonlySet<string> = new Set(["kv.invoked", "write.requested", "read.requested", "request.sent"])
 const nothingIsLeftOpen = eventually("cluster.no-pending-requests",
@@ -307,7 +309,7 @@ const nothingIsLeftOpen = eventually("cluster.no-pending-requests",
       },
       holds: () => {
         for (const [, , { actor, at_ms, entity, event, seq }] of open) {
-          if (now_ms - at_ms > settled_ms) return `line ${seq}, ${event.type} of ${actor} ${entity}, is unanswered`
+          if (now_ms - at_ms > settled_ms) return `line ${seq}, ${event.type} of ${actor} ${entity}, has no response`
         }
         return undefined
       }

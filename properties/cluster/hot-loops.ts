@@ -1,13 +1,16 @@
 /**
- * cluster/hot-loops: no hot loop: as long as no user does anything a component writes one object a few times a minute
- * at most, whatever fails, and once more for each change of another: a status may follow a hundred pods. Creations have
- * no object yet; Leases are written on purpose. Legal exception: two of one component that lead at once and see
- * different clocks write against each other until the old one learns (which is promised apart): each of its writes
- * allows one. Who has lost a watch, and waits before it lists anew, goes by an old picture, and whoever knows better
- * undoes what it does (a mirror pod of a Node that is gone); so does who keeps its watch, and is told nothing on it, as
- * by a server whose member of etcd stands still. A preemptor whose victims could not be deleted is tried at
- * once, without a back-off (prepareCandidateAsync activates it): while deletions fail at once, that is a hot loop.
- * A new Node is written twenty times in each look while its copy is old (cloud-provider UpdateNodeSpecBackoff).
+ * No hot loops: while users are idle, a component writes one object only a bounded number of times a minute, whatever
+ * fails, plus once for each change to another object (a status may follow a hundred pods). Creations have no object
+ * yet, and Leases are rewritten on purpose.
+ *
+ * Exemptions:
+ * - Two leaders of one component with different clocks overwrite each other until the old one stops, which another
+ * property checks. Each write of one permits one of the other.
+ * - A component that lost a watch acts on a stale cache until it relists, and other components undo its writes, such as
+ * a mirror pod of a deleted Node. The same holds for a silent watch on a server whose etcd member is paused.
+ * - A preemptor whose victims could not be deleted is retried without backoff (prepareCandidateAsync activates it),
+ * which is a hot loop while deletions fail immediately.
+ * - A new Node is written twenty times per sync while the cache is stale (cloud-provider UpdateNodeSpecBackoff).
  */
 import type { Line } from "#model/events.ts"
 import { reflectorBackoff_max_ms } from "#model/limits/client.ts"
@@ -15,30 +18,30 @@ import { ByActor } from "#properties/by-actor.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { always, type Property } from "#properties/property.ts"
 
-/** So much at once, too. A key that fails again and again is tried 14 times in its first minute (5 ms, doubled). */
+/** Also the burst size. A key that keeps failing is tried 14 times in its first minute (5 ms, doubling). */
 const perMinute = 60 // ASSUMED: 100 runs keep to 24; an eviction whose writes fail is tried five times each 5 s.
 
-/** What a conflict over a Node costs a cloud's manager: the 14 looks of a first minute are within the bound. */
-const conflictOverNode = 1 / 5 // ASSUMED: 14 looks of 20 tries then count as 56 writes.
+/** The cost of a Node conflict for the cloud controller manager, so that a first minute's 14 syncs fit the bound. */
+const conflictOverNode = 1 / 5 // ASSUMED: 14 syncs of 20 attempts then count as 56 writes.
 
-/** An informer lists anew after that back-off at most, which its jitter may double. */
+/** The longest backoff before an informer relists, doubled by jitter. */
 const blind_ms = 2 * reflectorBackoff_max_ms
 
-/** A bucket that time fills, and the changes of other objects. */
+/** A token bucket that is refilled by time and by changes to other objects. */
 interface Bucket {
   left: number
   at_ms: number
   others: number
-  /** How many operations users had begun: each fills all buckets. */
+  /** The number of user operations so far. Each one refills all buckets. */
   operations: number
 }
 
 const componentOf = (actor: string): string => actor.slice(0, actor.indexOf("/"))
 
-/** What a kubelet mirrors as of its Node, which is gone, and which its informer still shows. */
+/** Detects mirror pods that a kubelet creates for a deleted Node that is still in its informer cache. */
 class Orphans {
   readonly #now: History["now"]
-  /** By kubelet: the revision up to which it was shown Nodes. */
+  /** By kubelet: the revision of its Node cache. */
   readonly #shown = new Map<string, number>()
 
   constructor({ now }: History) {
@@ -65,7 +68,7 @@ const isBounded = (history: History): (line: Line) => string | undefined => {
   const changes = new Map<string, number>()
   let all = 0
   let operations = 0
-  /** The object of each request under way. */
+  /** The object of each request in flight. */
   const sent = new ByActor<string>()
   /** How often each process of a component has written an object, by component and object. */
   const written = new Map<string, Map<string, number>>()
@@ -78,7 +81,7 @@ const isBounded = (history: History): (line: Line) => string | undefined => {
   }
   /** By actor: its informers that have no watch. */
   const blind = new ByActor<true>()
-  /** By object: when somebody who is blind wrote it last. */
+  /** By object: when a component without a watch last wrote it. */
   const mistaken = new Map<string, number>()
   const isMistaken = (object: string, at_ms: number): boolean => at_ms - (mistaken.get(object) ?? -Infinity) < blind_ms
   const answered = (actor: string, object: string): void => {

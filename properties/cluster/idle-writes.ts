@@ -1,9 +1,9 @@
 /**
- * Components say what is new: a write that changes nothing costs the API server as much as one that does.
+ * Components write only changes: a no-op write costs the API server as much as any other.
  *
- * Only writes that were made on the object's present version are judged (by their resourceVersion): whoever sees that
- * version and writes it again has nothing to say. Source: updateReplicaSetStatus in replica_set_utils.go, updatePod in
- * schedule_one.go (UpdatePodCondition tells whether anything changed), v1.36.
+ * Only writes whose resourceVersion is the object's current version are checked, because their sender knew that nothing
+ * would change. Source: updateReplicaSetStatus in replica_set_utils.go, updatePod in schedule_one.go
+ * (UpdatePodCondition reports whether anything changed), v1.36.
  */
 import type { Line } from "#model/events.ts"
 import type { Resource } from "#model/kinds.ts"
@@ -17,8 +17,8 @@ interface Write {
 }
 
 /**
- * After a conflict, or an answer that was lost, the present version is written without another look. Source: its single
- * GET/PUT retry. Who stands still in between goes on with it afterwards.
+ * After a conflict or a lost response, the status is written to the current version without comparing again. Source:
+ * its single GET/PUT retry. A process that is paused in between continues the retry when it resumes.
  */
 const blind_ms = 60_000
 
@@ -27,9 +27,9 @@ export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: Histor
   const sent = new ByActor<string>()
   const blindAt_ms = new Map<string, number>()
   const pausedAt_ms = new Map<string, number>()
-  /** Who asks, and who is asked: a server that stood still carries out what it was sent before. */
+  /** The sender and the API server. A paused server handles its pending requests when it resumes. */
   const isBetween = (component: string): boolean => of.endsWith(component) || component === "api-server"
-  /** Of whoever had the key last: 0 if nobody ever had. */
+  /** The last revision of any object with the key; 0 if there never was one. */
   const latestOf = (key: string): number => {
     for (const { revision } of now[kind].history(key.slice(`/registry/${kind}/`.length))) return revision
     return 0
@@ -76,7 +76,7 @@ export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: Histor
         const write = requests.take(actor, entity)
         if (write === undefined || event.revision > write.latest) return undefined
         return at_ms - (blindAt_ms.get(write.key) ?? -Infinity) <= blind_ms ? undefined
-          : `${write.agent} writes ${write.key} again as it stands at revision ${event.revision}`
+          : `${write.agent} rewrote ${write.key} without a change at revision ${event.revision}`
       }
       default:
         return undefined

@@ -1,6 +1,6 @@
 /**
- * Nobody knows what is not committed yet: whatever revision a line names has been reached, and what an answer says of
- * an object is what the history says of it. Judged on ground truth, the lines of actor "etcd".
+ * No component observes uncommitted state: every revision that an event reports has been reached, and a response names
+ * a version that the history has. Checked against the events of the actor "etcd".
  */
 import type { Event, Line } from "#model/events.ts"
 import { resources } from "#model/kinds.ts"
@@ -9,7 +9,7 @@ import { always, type Property } from "#properties/property.ts"
 /** The store begins at revision 1, without any change. */
 const firstRevision = 1
 
-/** The revisions that a line claims to have seen. What was asked for, or is to come, is no such claim. */
+/** The revision that an event claims to have observed. Requested and future revisions do not count. */
 const claimed = (event: Event): number => {
   switch (event.type) {
     case "serverWatch.opened":
@@ -29,7 +29,7 @@ const claimed = (event: Event): number => {
 }
 const isCommitted = ({ actor }: Line): boolean => actor === "etcd"
 
-const nobodyKnowsTheFuture = always("cluster.cited-revision-committed",
+const citedRevisionsAreCommitted = always("cluster.cited-revision-committed",
   "no component reports a revision that has not been committed", [], () => {
     let newest = firstRevision
     return (line) => {
@@ -37,8 +37,8 @@ const nobodyKnowsTheFuture = always("cluster.cited-revision-committed",
       const revision = claimed(event)
       if (isCommitted(line)) newest = Math.max(newest, revision)
       else if (revision > newest) {
-        return `${line.actor} says ${event.type} with revision ${revision} while the newest is ${newest}`
-      } else if (revision < 0) return `${line.actor} says ${event.type} with revision ${revision}`
+        return `${line.actor} emitted ${event.type} with revision ${revision} while the newest is ${newest}`
+      } else if (revision < 0) return `${line.actor} emitted ${event.type} with revision ${revision}`
       return undefined
     }
   },
@@ -51,7 +51,7 @@ const answersNameVersions = always("cluster.response-version-existed",
     const { revision, uid } = event
     if (uid === undefined || revision === undefined) return undefined
     return resources.some((resource) => now[resource].written(uid, revision) !== undefined) ? undefined
-      : `${actor} says ${event.type} of ${uid} at revision ${revision}, which it never had`
+      : `${actor} emitted ${event.type} for ${uid} at revision ${revision}, which it never had`
   }, ["request.answered", "write.done"])
 
-export const properties: ReadonlyArray<Property> = [nobodyKnowsTheFuture, answersNameVersions]
+export const properties: ReadonlyArray<Property> = [citedRevisionsAreCommitted, answersNameVersions]

@@ -1,6 +1,6 @@
 /**
- * Controllers act on what is, not on how often they are told: the same cluster ends in the same state when every event
- * reaches its handlers twice, or late, or both. Invariant 110.
+ * Controllers are level-triggered: the cluster reaches the same state if every event reaches its handlers twice, late,
+ * or both. Invariant 110.
  */
 import { Effect } from "effect"
 import { expect, it } from "vitest"
@@ -54,7 +54,7 @@ const set: GivenReplicaSet = {
   }
 }
 
-/** A set of four on three workers, scaled to five; a worker loses power for good. What stands after 8 minutes. */
+/** Four replicas on three workers are scaled to five, and a worker loses power. Returns the state after 8 minutes. */
 const outcome = (informers: Shared): object => {
   const objects = new Map<string, Pod | Node | ReplicaSet>()
   const listen = ({ event }: Line): void => {
@@ -96,7 +96,7 @@ const outcome = (informers: Shared): object => {
   }
 }
 
-it("ends in the same state however often and late controllers are told", () => {
+it("reaches the same state however often and late controllers receive events", () => {
   const once = outcome(defaultParts.informers)
   expect(once).toMatchObject({ active: 5, ready: 5, activeOnDead: 0 })
   expect(outcome(repeatedly(defaultParts.informers))).toEqual(once)

@@ -1,4 +1,4 @@
-/** The checker itself: small histories by hand, and random ones of a register that is right or wrong on purpose. */
+/** Tests the checker on small fixed histories, and on random ones of a correct or deliberately wrong register. */
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Event, Line } from "#model/events.ts"
@@ -28,7 +28,7 @@ const ok = (revision: number, modRevision?: number): Returned =>
 const failed = (revision: number, modRevision: number): Returned => ({ outcome: "failed", revision, modRevision })
 const unknown: Returned = { outcome: "unknown", revision: 0 }
 
-describe("lawful", () => {
+describe("valid", () => {
   it.each<[string, ReadonlyArray<Step>]>([
     ["one after the other", [["0a", create], ["0a", ok(2, 2)], ["1b", get], ["1b", ok(2, 2)], ["0c", remove(2)],
       ["0c", ok(3)], ["1d", get], ["1d", ok(5, 0)]]],
@@ -46,7 +46,7 @@ describe("lawful", () => {
   ])("%s", (_, steps) => expect(check(steps)).toEqual([]))
 })
 
-describe("unlawful", () => {
+describe("invalid", () => {
   it.each<[string, ReadonlyArray<Step>]>([
     ["a stale read", [["0a", create], ["0a", ok(2, 2)], ["1b", get], ["1b", ok(1, 0)]]],
     ["a stale value at a fresh revision", [["0a", create], ["0a", ok(2, 2)], ["1b", get], ["1b", ok(3, 0)]]],
@@ -70,7 +70,7 @@ describe("unlawful", () => {
   ])("%s", (_, steps) => expect(check(steps)).not.toEqual([]))
 })
 
-/** A real register, served at a random moment of each operation; `stale` lets some reads look at an old state. */
+/** A real register that serves each operation at a random moment. `stale` lets some reads return an old state. */
 const run = (choices: ReadonlyArray<number>, stale: boolean): ReadonlyArray<Step> => {
   const steps: Array<Step> = []
   const past = [{ mod: 0, revision: 1 }]
@@ -110,12 +110,12 @@ const run = (choices: ReadonlyArray<number>, stale: boolean): ReadonlyArray<Step
 
 describe("random histories", () => {
   const choices = fc.array(fc.nat(1_000), { minLength: 100, maxLength: 400, size: "max" })
-  it("of a register that works are linearizable", () => {
+  it("of a correct register are linearizable", () => {
     fc.assert(fc.property(choices, (drawn) => {
       expect(check(run(drawn, false))).toEqual([])
     }), { numRuns: 300, seed: 5 })
   })
-  it("of one that answers from the past are not", () => {
+  it("of a register with stale reads are not", () => {
     let found = 0
     fc.assert(fc.property(choices, (drawn) => {
       if (check(run(drawn, true)).length > 0) found++
@@ -124,7 +124,7 @@ describe("random histories", () => {
   })
 })
 
-it("says which key it gave up, once, and claims nothing of it any more", () => {
+it("reports once which key it gave up on, and stops checking that key", () => {
   const lines = linesOf([["0a", create], ["1b", get], ["0a", unknown], ["1b", ok(7, 6)], ["1c", update(6)],
     ["1c", failed(8, 6)]])
   const monitors = new Monitors([linearizable(1)])

@@ -1,7 +1,7 @@
 /**
- * Operations on keys, as etcd's client saw them, are linearizable: each appears to happen at one moment between its
- * beginning and its answer, on the state that the ones before it left. Operations without an answer may happen at any
- * later moment, or never. Serializable reads promise none of this and are left out.
+ * The key operations of etcd's clients are linearizable: each appears to take effect at one moment between its
+ * invocation and its response. An operation without a response may take effect at any later moment, or never.
+ * Serializable reads have no such guarantee and are ignored.
  */
 import { Few } from "#model/objects/few.ts"
 import type { Line } from "#model/events.ts"
@@ -11,7 +11,7 @@ import {
 } from "#properties/cluster/linearizability/search.ts"
 import { always, sometimes, type Always, type GiveUp, type Property } from "#properties/property.ts"
 
-/** Configurations of one window beyond which the key is given up: nothing is claimed about it any more. */
+/** The most configurations searched in one window. Beyond that the key is inconclusive and no longer checked. */
 const budget = 100_000
 
 type Invoked = Extract<Line["event"], { readonly type: "kv.invoked" }>
@@ -25,7 +25,7 @@ interface Key {
   configurations: ReadonlyArray<Configuration>
   window: Array<Known>
   under_way: number
-  /** The highest revision answered in closed windows. */
+  /** The highest revision in any response of a closed window. */
   floor: number
   isGivenUp: boolean
   unknown: Array<Unknown>
@@ -39,7 +39,7 @@ const isWrite = (op: Invoked): boolean => op.kind === "put" || op.kind === "txn"
 const kindOf = (op: Invoked, outcome: "ok" | "failed"): Known["kind"] => outcome === "failed" ? "failed"
   : op.kind === "delete" ? "delete" : isWrite(op) ? "write" : "read"
 
-/** Follows the pending operations; `done` gets each with its answer, undefined when there will be none. */
+/** Tracks pending operations. `done` receives each with its response, or undefined if there will be none. */
 const follow = (
   begun: (pending: Pending) => void,
   done: (pending: Pending, answer: Returned | undefined, seq: number) => string | undefined
@@ -79,7 +79,7 @@ const close = (
   if (verdict.type === "violation") return `${name}: ${verdict.reason}`
   if (verdict.type === "outOfBudget") {
     key.isGivenUp = true
-    giveUp?.(`${name}: ${configurations_max} configurations do not decide its history`)
+    giveUp?.(`${name}: its history is inconclusive after ${configurations_max} configurations`)
   } else key.configurations = verdict.configurations
   for (const { revision } of key.window) key.floor = Math.max(key.floor, revision)
   key.window = []
@@ -97,11 +97,11 @@ const answered = (
     returned })
 }
 
-/** `configurations_max`: beyond so many of one window a key is given up, and said to be. */
+/** A key whose window needs more than `configurations_max` configurations is reported as inconclusive. */
 export const linearizable = (configurations_max: number): Always =>
   always("cluster.keys-linearizable", "operations on each etcd key are linearizable", [2], (_history, giveUp) => {
     const keys = new Map<string, Key>()
-    /** The revisions of all known changes, of any key: each changes one. */
+    /** The revisions of all known changes, across keys. Each revision changes one key. */
     const known = new Set<number>()
     let ids = 0
     return follow(

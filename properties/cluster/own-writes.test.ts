@@ -1,4 +1,4 @@
-/** Whose conditions a component writes, on which version; and no hot loop. */
+/** Checks which conditions a component writes and on which version, and that it has no hot loop. */
 import { describe, expect, it } from "vitest"
 import { hotLoops } from "#properties/cluster/hot-loops.ts"
 import { ownWrites } from "#properties/cluster/own-writes.ts"
@@ -34,20 +34,20 @@ describe("a status write", () => {
       .toContain("condition x/gate")
     expect(broken(keeps, write("user/0", both, pod()))).toBeUndefined()
   })
-  it("is made on the version that was seen", () => {
+  it("is made on the observed version", () => {
     expect(broken(conditional, [sent("kubelet/n"), asked, done, answered("kubelet/n")])).toBeUndefined()
     expect(broken(conditional, [sent("kubelet/n"), asked, done, answered("kubelet/n", 4)]))
       .toContain("whatever version")
     expect(broken(conditional, [sent("kubelet/n"), answered("kubelet/n")])).toBeUndefined()
   })
-  it("that changes nothing is answered with the revision that is there, which its writer may hear of later", () => {
+  it("that changes nothing returns the current revision, possibly before its writer gets a response", () => {
     const both = [sent("controller-manager/0"), asked, done, sent("kubelet/n")]
     const later = [answered("kubelet/n"), answered("controller-manager/0")]
     expect(broken(conditional, [...both, ...later])).toBeUndefined()
     expect(broken(conditional, [...both, answered("kubelet/n"), answered("controller-manager/0", 4)]))
       .toContain("controller-manager/0 writes")
   })
-  it("that changes nothing is answered with what a user has written meanwhile", () => {
+  it("that changes nothing returns what a user has written meanwhile", () => {
     const meanwhile = (...others: ReadonlyArray<Given>) => {
       const commits = new Commits()
       const labelled = podOf("web", "u", { nodeName: "n" }, {}, { labels: { a: "b" } })
@@ -60,7 +60,7 @@ describe("a status write", () => {
       .toContain("controller-manager/0 writes")
     expect(broken(conditional, meanwhile())).toContain("controller-manager/0 writes")
   })
-  it("that changes nothing is answered with the version by which an eviction asked the pod to go", () => {
+  it("that changes nothing returns the version in which an eviction deleted the pod", () => {
     const answeredAt = (meta: object) => {
       const commits = new Commits()
       return broken(conditional, [commits.put(0, "pods", pod()), asked, sent("controller-manager/0"),
@@ -69,7 +69,7 @@ describe("a status write", () => {
     expect(answeredAt({ deletionTimestamp: "1970-01-01T00:00:30Z", deletionGracePeriodSeconds: 30 })).toBeUndefined()
     expect(answeredAt({ annotations: { a: "b" } })).toContain("controller-manager/0 writes")
   })
-  it("that changes nothing is answered with what stores without a majority had kept for minutes", () => {
+  it("that changes nothing returns a write that etcd without a quorum delayed for minutes", () => {
     const late = (...between: ReadonlyArray<(commits: Commits) => Given>) => {
       const commits = new Commits()
       const first = commits.put(0, "pods", pod(condition("Initialized", "False")))
@@ -79,7 +79,7 @@ describe("a status write", () => {
         [200_002, ...answered("controller-manager/0", commits.revision).slice(1)] as never])
     }
     expect(late()).toBeUndefined()
-    // Its server would have had to try it on this one, for which it had no time left, unless it had not begun.
+    // Its server had no time left to retry it on this version, unless it had not started on it yet.
     const another = (commits: Commits): Given => [150_000, ...commits.put(0, "pods",
       pod(condition("Initialized", "False"), condition("Ready"))).slice(1)] as never
     expect(late(another)).toContain("Initialized")
@@ -93,27 +93,27 @@ describe("without users", () => {
   const writes = (count: number, each_ms: number): ReadonlyArray<Given> =>
     Array.from({ length: count }, (_, i) => [i * each_ms, "kubelet/n", { type: "request.sent", verb: "patch",
       resource: "pods", subresource: "status", key: "default/web", timeout_ms: 60_000 }, `1.${i}`])
-  it("a component does not write an object over and over", () => {
+  it("a component does not write an object repeatedly", () => {
     expect(broken(noLoop, writes(200, 100))).toContain("kubelet/n writes pods/default/web")
     expect(broken(noLoop, writes(1_000, 1_000))).toBeUndefined()
   })
-  it("what it follows may change", () => {
+  it("changes to other objects permit more writes", () => {
     const commits = new Commits()
     const changes = (name: string) => writes(200, 100).flatMap((write): ReadonlyArray<Given> =>
       [commits.put(write[0], "pods", podOf(name, name)), write])
     expect(broken(noLoop, changes("other"))).toBeUndefined()
     expect(broken(noLoop, changes("web"))).toContain("nothing else changes")
   })
-  it("a rival of the same component may be answered, another component may not", () => {
+  it("writes by another leader of the same component permit more, but those of another component do not", () => {
     const duel = (rival: string) => writes(200, 100).flatMap(([at_ms, actor, event, entity]): ReadonlyArray<Given> =>
       [[at_ms, actor, event, entity], [at_ms, rival, event, entity],
         [at_ms, rival, { type: "request.answered", code: 200, uid: "u", revision: 3 }, entity]])
     expect(broken(noLoop, duel("kubelet/m").filter(([, actor]) => actor === "kubelet/n"))).toContain("kubelet/n writes")
     expect(broken(noLoop, duel("scheduler/0"))).toContain("nothing else changes")
-    // Both write without end here, and only one of them is told of the other's success.
+    // Both write endlessly here, and only one of them observes the other's success.
     expect(broken(noLoop, duel("kubelet/m"))).toContain("kubelet/m writes")
   })
-  it("a kubelet may mirror a pod over and over for a Node that is gone, until it is shown that", () => {
+  it("a kubelet may keep recreating a mirror pod for a deleted Node until it observes the deletion", () => {
     const commits = new Commits()
     const node = nodeOf("n")
     const { uid } = node.metadata
@@ -126,7 +126,7 @@ describe("without users", () => {
     expect(broken(noLoop, [...begin, gone, shown(1_000), ...writes(200, 100)])).toContain("kubelet/n writes")
     expect(broken(noLoop, [...begin, shown(1), ...writes(200, 100)])).toContain("kubelet/n writes")
   })
-  it("a cloud's manager may meet twenty conflicts over a Node in each look, but backs off between its looks", () => {
+  it("the cloud controller manager may get twenty Node conflicts per sync, but backs off between syncs", () => {
     const conflicts = (actor: string, count: number) => Array.from({ length: count }, (_, i): ReadonlyArray<Given> => [
       [i * 50, actor, { type: "request.sent", verb: "update", resource: "nodes", key: "n", timeout_ms: 60_000 }, "1.1"],
       [i * 50, actor, { type: "request.answered", code: 409, reason: "Conflict" }, "1.1"]
@@ -135,7 +135,7 @@ describe("without users", () => {
     expect(broken(noLoop, conflicts("cloud-controller-manager/0", 25 * 20))).toContain("writes nodes/n")
     expect(broken(noLoop, conflicts("controller-manager/0", 4 * 20))).toContain("writes nodes/n")
   })
-  it("a user's doing counts anew", () => {
+  it("a user operation resets the count", () => {
     const asks: Given = [1_000, "world", { type: "operation.invoked", operation: {} }]
     const many = writes(50, 10)
     expect(broken(noLoop, [...many, asks, ...many.map(([at_ms, ...rest]): Given => [at_ms + 1_000, ...rest])]))
@@ -143,7 +143,7 @@ describe("without users", () => {
   })
 })
 
-it("who was chosen to be pushed out is written whatever its version by that scheduler alone", () => {
+it("a preemption victim may be written unconditionally, but only by the scheduler that chose it", () => {
   const chosen: Given = [0, "scheduler/0", { type: "preemption.began", victims: ["u"] }]
   const by = (actor: string) => broken(conditional, [chosen, asked, sent(actor), answered(actor)])
   expect(by("scheduler/0")).toBeUndefined()

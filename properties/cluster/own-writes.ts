@@ -1,8 +1,8 @@
 /**
- * cluster/own-writes: a component writes a pod, or a status, only on the version that it has seen, so that it can touch
- * no other of the same name and lose nobody's word; and of the conditions it changes its own.
+ * A component writes a pod or a status only on top of the version that it observed, so that it neither hits another
+ * object with the same name nor overwrites another client's change. It changes only its own conditions.
  *
- * Who wrote a version is told by the client that was answered with it.
+ * A version's writer is identified by the client that received it in a response.
  * Source: status_manager.go syncPod and mergePodStatus, types/pod_status.go PodConditionsByKubelet,
  * nodestatus/setters.go, schedule_one.go updatePod, node_lifecycle_controller.go, taint_eviction.go, gc_controller.go,
  * v1.36.
@@ -17,7 +17,7 @@ import type { History } from "#properties/history.ts"
 import { always, type Property, sometimes } from "#properties/property.ts"
 
 const heartbeats = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"]
-/** By component, of pods and of nodes: the conditions that it writes. */
+/** By component and resource: the conditions that the component writes. */
 const own: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<string>>>>> = {
   kubelet: { nodes: heartbeats,
     pods: ["PodScheduled", "PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready", "DisruptionTarget"]
@@ -28,14 +28,14 @@ const own: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<string>
 const componentOf = (actor: string): string => actor.slice(0, actor.indexOf("/"))
 
 type Sent = Extract<Line["event"], { readonly type: "request.sent" }>
-/** A deletion may be answered with what another has just written. */
+/** Excludes deletions, whose response may be a version that another client has just written. */
 const isWrite = ({ verb }: Sent): boolean => verb === "update" || verb === "patch"
 
 interface Conditioned {
   readonly status?: { readonly conditions?: ReadonlyArray<{ readonly type: string }> }
 }
 
-/** A condition of another's that the write changed, brought or took. */
+/** Returns the type of another component's condition that the write changed, added or removed. */
 const othersChanged = (
   before: Conditioned, after: Conditioned, types: ReadonlyArray<string>
 ): string | undefined => {
@@ -49,20 +49,20 @@ const othersChanged = (
 interface Writer {
   readonly actor: string
   readonly since_ms: number
-  /** Absent: it has not been answered yet. */
+  /** Undefined while there is no response. */
   readonly revision?: number
 }
-/** On a slow clock: then its server has given it up, and tries it on no later version. */
+/** The request timeout on a slow clock. After it the server does not retry the write on a later version. */
 const givenUp_ms = requestTimeout_ms * clockLeeway
 /**
- * Who may have written a version beside the one who was answered with it: a patch that changes nothing is answered with
- * what is there, and another's may have come in between. Stores without a majority keep one for minutes, and carry it
- * out on the version for which it was made; a server that stood still begins with what it was sent before.
+ * Tracks which other clients may have written a version. A no-op patch returns the current version, which another
+ * client may just have written. etcd without a quorum can delay a write for minutes and then commit it on the version
+ * that it was made for. A paused server handles its pending requests when it resumes.
  */
 class Writers {
   readonly #now: History["now"]
   readonly #byKey = new Map<string, Map<string, Writer>>()
-  /** When a server last went on. */
+  /** When a server last resumed. */
   #resumed_ms = -Infinity
 
   constructor({ now }: History) {
@@ -80,7 +80,7 @@ class Writers {
     }
     all.set(`${writer.actor} ${request}`, writer)
   }
-  /** Who was refused has written nothing. */
+  /** A rejected request has written nothing. */
   answered(request: Sent, name: string, writer: Writer, revision: number | undefined): void {
     if (revision === undefined) this.#byKey.get(`${request.resource} ${request.key}`)?.delete(`${writer.actor} ${name}`)
     else this.note(request, name, { ...writer, revision })
@@ -96,7 +96,7 @@ class Writers {
   }
 }
 
-/** A scheduler's, which its server tells of nobody's version. */
+/** True if the revision is a scheduler's binding, for which the server reports no precondition. */
 const isBinding = (history: History, uid: string, revision: number): boolean =>
   history.at(revision).pods.get(uid)?.spec.nodeName !== history.at(revision - 1).pods.get(uid)?.spec.nodeName
 
@@ -122,7 +122,7 @@ const keepsOthers = (history: History): (line: Line) => string | undefined => {
     const versions = now[request!.resource as Resource].versions(event.uid)
     const place = versions.findLastIndex(({ revision }) => revision === event.revision)
     const [before, after] = [versions[place - 1], versions[place]]
-    // What was there before it was asked for is not its doing.
+    // A version that was committed before the request is not its result.
     if (before?.object === undefined || after?.object === undefined || after.seq < request!.seq) return undefined
     const type = othersChanged(before.object as Conditioned, after.object as Conditioned, types)
     return type === undefined || writers.isDoubtful(request!, actor, event.uid, event.revision!)
@@ -131,19 +131,19 @@ const keepsOthers = (history: History): (line: Line) => string | undefined => {
   }
 }
 
-/** Of its owners some went, or are blocked no more: a strategic patch names just those (garbagecollector/patch.go). */
+/** True if owners were only removed or unblocked. A strategic patch names just those (garbagecollector/patch.go). */
 const areFreed = ({ metadata: before }: ApiObject, { metadata: after }: ApiObject): boolean => {
   const { ownerReferences: had = [] } = before
   return (after.ownerReferences ?? []).every((owner) => had.some((one) => equal(one, owner)
     || (owner.blockOwnerDeletion === false && equal({ ...one, blockOwnerDeletion: false }, owner))))
 }
-/** To go, or sooner: a deletion does that, or an eviction, and nobody's patch can (rest/update.go BeforeUpdate). */
+/** True if deletion began or its grace period shrank, which no patch can cause (rest/update.go BeforeUpdate). */
 const isAsked = (before: ApiObject | undefined, { metadata: after }: ApiObject): boolean => before !== undefined
   && (before.metadata.deletionTimestamp !== after.deletionTimestamp
     || before.metadata.deletionGracePeriodSeconds !== after.deletionGracePeriodSeconds)
 /**
- * Finalizers or owners went, and nothing else changed: a Job lets its pods go so (removeTrackingFinalizerPatch), and
- * the garbage collector takes them from their owners. Or nothing was written at all.
+ * True if the write only removed finalizers or owners, as a Job does to release its pods (removeTrackingFinalizerPatch)
+ * and the garbage collector does, or if it changed nothing.
  */
 const isRelease = (
   { now }: History, { resource, seq, subresource }: Sent & { readonly seq: number }, uid: string, revision: number
@@ -154,19 +154,19 @@ const isRelease = (
   const rest = ({ metadata, ...object }: ApiObject) => ({ ...object, metadata:
     { ...metadata, finalizers: undefined, ownerReferences: undefined, resourceVersion: undefined } })
   if (after !== undefined && versions[place]!.seq < seq) return true
-  // Another has written the status meanwhile, which this request cannot.
+  // Another client wrote the status meanwhile. This request cannot have done that.
   const isOthers = subresource === undefined && before !== undefined && after !== undefined
     && before.metadata.generation === after.metadata.generation
     && equal({ ...rest(before), status: undefined }, { ...rest(after), status: undefined })
   if (isOthers || (after !== undefined && isAsked(before, after))) return true
-  // The last finalizer of what is being deleted takes the object with it.
+  // Removing the last finalizer of a terminating object removes the object.
   return before !== undefined && (after === undefined || (areFreed(before, after) && equal(rest(before), rest(after))))
 }
 
 /**
- * What is not conditional its server does not tell as such. A kubelet's patch of its Node's status is none: it is
- * merged by the types of conditions (PatchNodeStatus, component-helpers/node/util/status.go, v1.36). Nor is the mark
- * that a scheduler sets on those whom it pushes out (framework/preemption/executor.go), which names their uid.
+ * A server emits write events only for conditional writes. Two writes are unconditional by design: a kubelet's Node
+ * status patch, which is merged by condition type (PatchNodeStatus, component-helpers/node/util/status.go, v1.36), and
+ * a scheduler's mark on its preemption victims, which names their uid (framework/preemption/executor.go).
  */
 const isConditional = (history: History): (line: Line) => string | undefined => {
   const sent = new ByActor<Sent & { readonly seq: number }>()
@@ -197,12 +197,12 @@ const isConditional = (history: History): (line: Line) => string | undefined => 
     if (request === undefined || !areTold || event.revision === undefined || own[componentOf(actor)] === undefined) {
       return undefined
     }
-    // Also another's answer: a write that changes nothing is answered with the revision that is there.
+    // Another client's write counts too, because a no-op write returns the current revision.
     return told.has(`${event.uid} ${event.revision}`) || victims.get(actor, event.uid ?? "") === true ||
       writers.isDoubtful(request, actor, event.uid ?? "", event.revision) ||
       isBinding(history, event.uid ?? "", event.revision) ||
       isRelease(history, request, event.uid ?? "", event.revision) ? undefined
-      : `${actor} writes ${request.resource} ${request.key} at revision ${event.revision} whatever version it has`
+      : `${actor} wrote ${request.resource} ${request.key} at revision ${event.revision} without a precondition`
   }
 }
 const hears = ["request.sent", "request.answered", "process.crashed", "process.stopped", "process.resumed"]

@@ -1,12 +1,12 @@
-/** Only what runs speaks, and what runs goes on. */
+/** Only running processes emit events, and no process exits without a reason. */
 import { always, type Property } from "#properties/property.ts"
 
-/** Machines, the history and the world speak without a process of that name. */
+/** Machines, the history and the simulator emit events without a process of that name. */
 const hasProcess = (actor: string): boolean =>
   actor.includes("/") && !actor.startsWith("machine/") && !actor.startsWith("network/") &&
     !actor.startsWith("storage/")
 
-const onlyWhatRunsSpeaks = always("cluster.inactive-process-silent",
+const inactiveProcessesAreSilent = always("cluster.inactive-process-silent",
   "a process that is stopped or paused emits no event", [], () => {
     const running = new Set<string>()
     return ({ actor, event }) => {
@@ -21,15 +21,16 @@ const onlyWhatRunsSpeaks = always("cluster.inactive-process-silent",
           running.delete(event.process)
           return undefined
         default:
-          return running.has(actor) || !hasProcess(actor) ? undefined : `${actor} says ${event.type} and does not run`
+          return running.has(actor) || !hasProcess(actor) ? undefined
+            : `${actor} emitted ${event.type} while it was not running`
       }
     }
   })
 
-/** Who gives up says what for: a lease that was lost, a file that cannot be read. All others go on until stopped. */
-const goesOn = always("cluster.no-unexpected-exit", "no process exits by itself without an error",
+/** A process that exits by itself gives a reason, such as a lost Lease or an unreadable file. */
+const noUnexpectedExit = always("cluster.no-unexpected-exit", "no process exits by itself without an error",
   [], () => ({ event }) =>
-    event.type === "process.crashed" && event.reason === "exited" ? `${event.process} has ended` : undefined,
+    event.type === "process.crashed" && event.reason === "exited" ? `${event.process} exited by itself` : undefined,
   ["process.crashed"])
 
-export const properties: ReadonlyArray<Property> = [onlyWhatRunsSpeaks, goesOn]
+export const properties: ReadonlyArray<Property> = [inactiveProcessesAreSilent, noUnexpectedExit]

@@ -1,6 +1,6 @@
 /**
- * The conditions of rest: each holds at the end of a run with two pods and no fault, and each says what is wrong when
- * the lines of that run are doctored. One without its lie here fails the test.
+ * Each quiescence property holds at the end of a fault-free run with two pods, and reports a violation when that run's
+ * trace is mutated. A property without a mutation here fails the test.
  */
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
@@ -23,7 +23,7 @@ const input: RunInput = {
 const lines: Array<Line> = []
 const { verdict } = run(input, { properties: [], patient: true, record: (line) => lines.push(line) })
 const end_ms = lines.at(-1)!.at_ms
-/** What is about other objects is asked of a run that has them. */
+/** Properties of other objects are checked on a run that has such objects. */
 const others: Array<Line> = []
 const { capacity, zone } = worker("")
 const cloud = { groups: [{ name: "workers", zone, capacity, size_min: 2, size_max: 2 }], quota: 2 }
@@ -59,24 +59,24 @@ const of = (beginning: string, entity?: string): Which => (line) =>
 const change = (resource: string): Which => ({ event }) => "resource" in event && event.resource === resource
   && event.type.startsWith("object.")
 const without = (which: Which): Lie => (told) => told.filter((line) => !which(line))
-/** The last of them is left out. */
+/** Drops the last matching event. */
 const withoutLast = (which: Which): Lie => (told) => {
   const last = told.findLast(which)
   return told.filter((line) => line !== last)
 }
-/** The last of them says something else of what was committed. */
+/** Changes the committed object in the last matching event. */
 const altered = (which: Which, alter: (object: any) => object): Lie => (told) => {
   const last = told.findLast(which)!
   const event = last.event as { readonly object: object }
   const lie = { ...last, event: { ...event, object: alter(event.object) } } as Line
   return told.map((line) => line === last ? lie : line)
 }
-/** The last of them comes with the last line. */
+/** Moves the last matching event to the end of the trace. */
 const late = (which: Which): Lie => (told) => {
   const last = told.findLast(which)!
   return [...told.filter((line) => line !== last), { ...last, at_ms: end_ms, seq: told.at(-1)!.seq + 1 }]
 }
-/** Of each that runs on. */
+/** The containers that keep running. */
 const ended: Lie = (told) => told.flatMap((line) => line.event.type !== "container.started" ? [line]
   : [line, { ...line, seq: line.seq + 0.5, event:
     { ...line.event, type: "container.exited", exitCode: 0, finished_ms: 0, reason: "exited" } }])
@@ -210,8 +210,8 @@ const liesOfOthers: typeof lies = {
 
 const conditions = properties.filter(({ kind }) => kind === "eventually")
 
-describe("at rest", () => {
-  it("each condition has its lie", () => {
+describe("at quiescence", () => {
+  it("each property has a mutation", () => {
     expect(verdict).toBe("held")
     expect(Object.keys({ ...lies, ...liesOfOthers }).toSorted()).toEqual(conditions.map(({ id }) => id).toSorted())
   })
@@ -228,22 +228,22 @@ describe("memory pressure", () => {
   const taints = [{ key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" }]
   const pressed = (spec: object = { taints }) => hand.nodeOf("n", "True", spec,
     { conditions: [{ type: "Ready", status: "True" }, { type: "MemoryPressure", status: "True" }], capacity })
-  /** The Node changes after 1,000 s, with the last line. */
+  /** The Node changes after 1,000 s, in the last event. */
   const unrest = (nodeName: string, went_ms?: number, changed = pressed(), args = leaks) => {
     const commits = new hand.Commits()
     const pod = hand.podOf("web", "u", { nodeName, containers: [{ name: "main", image: "web", args }] })
     return says(rests, hand.lined([commits.put(0, "nodes", hand.nodeOf("n")), commits.put(0, "pods", pod),
       ...went_ms === undefined ? [] : [commits.drop(went_ms, "pods", pod)], commits.put(1e6, "nodes", changed)]))
   }
-  it("is no unrest where pods can use up the memory, or could within the transition period", () => {
+  it("is exempt if pods can use up the memory, or could within the transition period", () => {
     expect(unrest("n")).toBeUndefined()
     expect(unrest("n", 700_000)).toBeUndefined()
     expect(unrest("n", undefined, pressed(), ["--memory-mib=7500"])).toBeUndefined()
   })
-  it("is unrest where they leave enough", () => {
+  it("is a violation if they leave enough memory", () => {
     expect(unrest("n", undefined, pressed(), ["--memory-mib=7000"])).toContain("node n was updated")
   })
-  it("is unrest on another node, long after that pod, and with any other change", () => {
+  it("is a violation on another node, long after that pod, and with any other change", () => {
     expect(unrest("m")).toContain("node n was updated")
     expect(unrest("n", 500_000)).toContain("node n was updated")
     expect(unrest("n", undefined, pressed({ taints, unschedulable: true }))).toContain("node n was updated")

@@ -1,10 +1,9 @@
 /**
- * The promises of a cluster at rest: nothing is written but leases, and what is desired is what is.
+ * Properties of a quiescent cluster: only Leases are written, and the actual state is the desired state.
  *
- * Judged on the committed history. Legal exceptions: heartbeats of nodes; the taints that dead nodes get one after the
- * other, in a large zone with one token in 100 s; what a container does of its own accord (it ends, crashes, cannot be
- * pulled) and what follows from it, which is back-off at work and no unrest of the cluster; the pressure that comes and
- * goes on a node with those who use up its memory.
+ * Checked on the committed history. Exemptions: node heartbeats; the rate-limited tainting of dead nodes (one token per
+ * 100 s in a large zone); a container that exits, crashes or cannot be pulled, and the resulting backoff cycle; and
+ * memory pressure that comes and goes with the pods that cause it.
  */
 import type { Line } from "#model/events.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
@@ -24,46 +23,46 @@ import { eventually, needing, sometimes, type Property } from "#properties/prope
 import { containersOf, initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
 import { memoryOf, portsOf, programOf } from "#model/objects/programs.ts"
 
-/** Nothing has been written for so long: longer than every period but resyncs, which write nothing at rest. */
+/** The required time without writes. Longer than every period except resyncs, which write nothing at quiescence. */
 const quiet_ms = 60_000 // ASSUMED
-/** A container ended by itself: its room is free, others are scheduled and started, their sets count anew. */
+/** After a container exits by itself, other pods are scheduled and started, and their ReplicaSets are updated. */
 const consequence_ms = 60_000 // ASSUMED: scheduling, pulling and starting, with a back-off in between.
 const written = ["object.", "run.started"] as const
-/** The quarantine of a node that is gone, a round before it and one after it, on a slow clock. */
+/** A deleted node's quarantine, plus a pod GC period before and after it, on a slow clock. */
 const collected_ms = (quarantine_ms + 2 * podGcPeriod_ms) / slowestClock
 
 const ends: ReadonlySet<string> = new Set(["crasher", "job"])
 
-/** Its probes may say something else of it later, and stop it again and again. */
-const isMoody = (container: Container): boolean => {
+/** True if the container's probe results may change later and restart it repeatedly. */
+const mayRestartLater = (container: Container): boolean => {
   const { answer_ms, hangAfter_ms, memory_mib, ready_ms, sickAfter_ms } = programOf(container) ?? {}
-  // It may be killed for its memory again and again.
+  // It may be OOM-killed repeatedly.
   return memory_mib !== undefined || (answer_ms ?? hangAfter_ms ?? ready_ms ?? sickAfter_ms) !== undefined
     && (container.livenessProbe ?? container.readinessProbe ?? container.startupProbe) !== undefined
 }
 
-/** An init container that never succeeds is tried for ever; one that does is soon forgotten. */
+/** An init container that never succeeds is retried forever. */
 const failsForEver = (container: Container): boolean => {
   const { exitCode = 0, kind } = programOf(container) ?? {}
   return exitCode !== 0 || kind === "crasher"
 }
 
-/** Where two want the same port the second ends, again and again: of many such pods there is always one that does. */
-const isCrowded = (containers: ReadonlyArray<Container>): boolean => {
+/** True if two containers want the same port, so that the second keeps exiting. Among many such pods one always is. */
+const hasPortConflict = (containers: ReadonlyArray<Container>): boolean => {
   const ports = containers.flatMap((container) => portsOf(programOf(container) ?? { kind: "job" }))
   return new Set(ports).size < ports.length
 }
 
-/** Does something of its own accord, for ever or later: ends, crashes, or waits for an image that may never come. */
+/** True if the pod keeps changing by itself: it exits, crashes, or waits for an image that may never come. */
 export const livesItsOwnLife = (spec: PodSpec, pod?: Pod): boolean =>
-  lastingOf(spec).some((container) => ends.has(programOf(container)?.kind ?? "") || isMoody(container)
-    || failsItsHook(programOf(container) ?? { kind: "job" }, container)) || isCrowded(lastingOf(spec)) ||
+  lastingOf(spec).some((container) => ends.has(programOf(container)?.kind ?? "") || mayRestartLater(container)
+    || failsItsHook(programOf(container) ?? { kind: "job" }, container)) || hasPortConflict(lastingOf(spec)) ||
   initsOf(spec).some((container) => !isSidecar(container) && failsForEver(container)) ||
   [...pod?.status.containerStatuses ?? [], ...pod?.status.initContainerStatuses ?? []].some(({ state }) =>
     state.waiting?.reason === "ErrImagePull" || state.waiting?.reason === "ImagePullBackOff" ||
       state.waiting?.reason === "ErrImageNeverPull")
 
-/** Kinds of which the status, or all, tells of pods. */
+/** The resources whose status or content reflects pods. */
 const tellsOfPods: ReadonlySet<string> = new Set(["deployments", "jobs", "endpointslices", "poddisruptionbudgets"])
 
 
@@ -88,26 +87,26 @@ const withoutMemoryPressure = (node: Node): Node => {
   }
 }
 
-/** What its programs come to hold at most: without end if one leaks. */
-const hunger_bytes = (spec: PodSpec): number => containersOf(spec).reduce((sum, container) => {
+/** The most memory that the pod's programs use; Infinity if one leaks. */
+const peakMemory_bytes = (spec: PodSpec): number => containersOf(spec).reduce((sum, container) => {
   const program = programOf(container)
   return program === undefined ? sum : (program.leaks_mib ?? 0) > 0 ? Infinity : sum + memoryOf(program, 0)
 }, 0)
 
-/** The pods that use memory, and their nodes: pressure outlasts its cause by the transition period, on a slow clock. */
-class Hungry {
+/** Tracks the pods that use memory, by node. Pressure outlasts its cause by the transition period, on a slow clock. */
+class MemoryUsers {
   readonly #pods = new Map<string, { readonly node: string; readonly bytes: number; readonly until_ms: number }>()
 
   hear({ object, type }: Committed<"pods">, at_ms: number): void {
     const { metadata: { uid }, spec } = object
     if (spec.nodeName === undefined || (this.#pods.get(uid)?.until_ms ?? Infinity) < Infinity) return
-    const bytes = hunger_bytes(spec)
+    const bytes = peakMemory_bytes(spec)
     if (bytes === 0) return
     const isGone = type === "object.deleted" || isOver(object)
     const until_ms = isGone ? at_ms + pressureTransitionPeriod_ms / slowestClock + consequence_ms : Infinity
     this.#pods.set(uid, { node: spec.nodeName, bytes, until_ms })
   }
-  /** Only the pressure has changed, and together they can use up what the Node has. */
+  /** True if only the memory pressure changed, and the Node's pods together can use up its memory. */
   explains(before: Node, after: Node, at_ms: number): boolean {
     const held_bytes = [...this.#pods.values()]
       .filter(({ node, until_ms }) => node === after.metadata.name && at_ms <= until_ms)
@@ -119,41 +118,41 @@ class Hungry {
 
 const comesToRest = () => {
   let now_ms = 0
-  let excusedUntil_ms = -1
+  let exemptUntil_ms = -1
   let last: { readonly at_ms: number; readonly what: string } | undefined
   const ownLives = new Set<string>()
-  const hungry = new Hungry()
+  const memoryUsers = new MemoryUsers()
   let hasGroups = false
-  const isExcused = (line: Line): boolean => {
+  const isExempt = (line: Line): boolean => {
     const node = committed(line, "nodes")
     if (node !== undefined) {
-      // Groups of nodes grow and shrink with what such pods need.
+      // Node groups scale up and down with the needs of such pods.
       if (hasGroups && ownLives.size > 0) return true
       return node.type === "object.updated" &&
         (isHeartbeat(node.previous, node.object) || isTainting(node.previous, node.object)
-          || hungry.explains(node.previous, node.object, line.at_ms))
+          || memoryUsers.explains(node.previous, node.object, line.at_ms))
     }
     const set = committed(line, "replicasets")
     if (set !== undefined && livesItsOwnLife(set.object.spec.template.spec)) return true
     const pod = committed(line, "pods")
-    if (pod !== undefined) hungry.hear(pod, line.at_ms)
+    if (pod !== undefined) memoryUsers.hear(pod, line.at_ms)
     if (pod !== undefined && hasItsOwnLife(pod, line.at_ms)) return true
     if (ownLives.size > 0 && isChange(line.event) && tellsOfPods.has(line.event.resource)) return true
-    return !isChange(line.event) || line.event.resource === "leases" || line.at_ms <= excusedUntil_ms
+    return !isChange(line.event) || line.event.resource === "leases" || line.at_ms <= exemptUntil_ms
   }
   const hasItsOwnLife = ({ object, type }: Committed<"pods">, at_ms: number): boolean => {
     const { uid } = object.metadata
     if (!livesItsOwnLife(object.spec, object) && !ownLives.has(uid)) return false
     if (type === "object.deleted") ownLives.delete(uid)
     else ownLives.add(uid)
-    if (isOver(object)) excusedUntil_ms = at_ms + consequence_ms
+    if (isOver(object)) exemptUntil_ms = at_ms + consequence_ms
     return true
   }
   return {
     line: (line: Line) => {
       now_ms = line.at_ms
       if (line.event.type === "run.started") hasGroups = line.event.cloud !== undefined
-      if (!isExcused(line)) last = { at_ms: line.at_ms, what: whatOf(line) }
+      if (!isExempt(line)) last = { at_ms: line.at_ms, what: whatOf(line) }
     },
     holds: () => last === undefined || now_ms - last.at_ms >= quiet_ms ? undefined
       : `${last.what} at ${(last.at_ms / 1000).toFixed(1)} s, ${Math.round(now_ms - last.at_ms)} ms before the end`
@@ -165,12 +164,12 @@ const whatOf = ({ event }: Line): string => {
   return `${event.resource.slice(0, -1)} ${event.key.slice(event.key.indexOf("/", 10) + 1)} was ${event.type.slice(7)}`
 }
 
-/** Per replica set: the pods that it controls and that count; and pods that should be gone. */
+/** Every ReplicaSet has its desired active pods, and no pod that should be removed is still terminating. */
 const desiredIsActual = (history: History) => {
   const { now } = history
   const { isRefused } = refusals(history)
   let now_ms = 0
-  /** Only its kubelet lets it go, which may be dead; of a node that is gone the collector does so, in its own time. */
+  /** True if the removal may still be pending: the kubelet may be dead, or the Node's quarantine may not be over. */
   const isHeld = (nodeName = ""): boolean => {
     const node = now.nodes.named(nodeName)
     if (node !== undefined) return readyOf(node) !== "True"
@@ -195,8 +194,8 @@ const desiredIsActual = (history: History) => {
           .filter((pod) => pod.metadata.deletionTimestamp === undefined && !isOver(pod)).length
         const name = `replica set ${metadata.name}`
         const isShort = actual < spec.replicas && isRefused({ metadata, status })
-        if (actual !== spec.replicas && !isShort) return `${name} has ${actual} pods and wants ${spec.replicas}`
-        if (status.replicas !== actual) return `${name} says it has ${status.replicas} of its ${actual} pods`
+        if (actual !== spec.replicas && !isShort) return `${name} has ${actual} pods, expected ${spec.replicas}`
+        if (status.replicas !== actual) return `${name} has status.replicas ${status.replicas}, expected ${actual}`
       }
       return count
     }

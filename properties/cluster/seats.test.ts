@@ -1,4 +1,4 @@
-/** A machine dies for good while the core works alone: its pods come to run elsewhere, or somebody is to blame. */
+/** A machine fails permanently in the core phase. Its pods must run elsewhere, or a property is violated. */
 import { describe, expect, it } from "vitest"
 import type { Parts } from "#impl/cluster.ts"
 import type { RunInput } from "#properties/harness/draw/run-input.ts"
@@ -12,7 +12,7 @@ const input: RunInput = {
   topology: { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1,
     workers: ["worker-1", "worker-2"].map((name) => ({ name, zone, capacity })),
     cloud: { groups: [{ name: "pool", zone, capacity, size_min: 1, size_max: 4 }], quota: 4 } },
-  // One for each machine, and one for whom a machine must be ordered. Nobody evicts them: only the cloud knows better.
+  // One pod per machine, and one that needs a new machine. No taint evicts them: only the cloud reveals the loss.
   operations: [{ id: 1, at_ms: 10_000, type: "replicaSet.create", name: "web-0", replicas: 3, template: {
     containers: [{ name: "main", image: "web:1", resources: { requests: { cpu: "1500m" } } }],
     tolerations: [{ operator: "Exists", effect: "NoExecute" }]
@@ -25,7 +25,7 @@ const broken = (parts: Parts = {}): readonly [string | undefined, string | undef
   return [found?.kind, found?.message]
 }
 
-describe("what a ReplicaSet wants runs, though its machine dies in the core phase", () => {
+describe("a ReplicaSet's pods run although their machine fails in the core phase", () => {
   it("holds", () => expect(broken()).toEqual([undefined, undefined]))
   it.each<[string, Parts, RegExp]>([
     ["nobody orders machines", { cloud: { nodeGroup: { sizeOf: ({ size }) => size } } }, /waits/],

@@ -1,11 +1,11 @@
 /**
- * "Every pod that fits somewhere, or would fit on a machine that a node group can still order, is eventually scheduled
- * and runs", while machines die for good: asked of each place that a ReplicaSet has to fill.
+ * Every pod that fits on a node, or on a machine that a node group can still add, is eventually scheduled and runs,
+ * even while machines fail permanently. Checked for each replica of a ReplicaSet.
  *
- * That takes everybody in turn: who sees that the machine is gone, who takes its Node and its pods away, who makes new
- * ones, who orders a machine, who places and who starts them. Each has promises of its own; here none may wait for
- * another. Legal exceptions: pods that end or fail of their own accord, or may be refused; machines that are there and
- * not well, which others judge.
+ * This needs every component in turn: to detect the lost machine, remove its Node and pods, create replacements, add a
+ * machine, and schedule and start the pods. Each has its own properties; this one checks that none waits for another.
+ * Exemptions: pods that exit or fail by themselves or may be rejected, and machines that exist but are unhealthy, which
+ * other properties cover.
  */
 import type { Line } from "#model/events.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
@@ -23,13 +23,13 @@ import type { History } from "#properties/history.ts"
 import { leadsTo, type Obligation, type Property } from "#properties/property.ts"
 import { isReady, nodeOf } from "#properties/scheduler/fit.ts"
 
-/** The machine is seen to be gone, its Node and pods go, a group ends its back-off, a machine comes and boots. */
+/** Allows for detecting the loss, removing the Node and its pods, a group's backoff, and a new machine's boot. */
 const filled_ms = 600_000 // ASSUMED
 
 const ownerOf = ({ metadata: { ownerReferences = [] } }: Pod): string =>
   ownerReferences.find(({ controller }) => controller === true)?.uid ?? ""
 
-/** Nobody orders a machine for what matters least. */
+/** No machine is added for a gated pod or one of very low priority. */
 const mayBePlaced = ({ priority = 0, schedulingGates = [] }: PodSpec): boolean =>
   schedulingGates.length === 0 && priority >= priority_min
 
@@ -39,7 +39,7 @@ const seatsAreFilled = (history: History) => {
   const machines = history.part(CloudMachines)
   const { isRefused, longer_ms } = refusals(history, "replicaset")
   const waiting = new Waiting("replicaset")
-  /** By the set's uid. */
+  /** By ReplicaSet uid. */
   const since = new Map<string, Line>()
   let frozen: ReadonlyArray<string> = []
   let last: Line | undefined
@@ -47,11 +47,11 @@ const seatsAreFilled = (history: History) => {
   const isJudged = ({ metadata, spec: { replicas, template } }: ReplicaSet): boolean =>
     metadata.deletionTimestamp === undefined && replicas > 0 && !isRefused({ metadata })
     && !livesItsOwnLife(template.spec) && mayBePlaced(template.spec)
-  /** What it waits for, if somebody owes it that. */
+  /** Describes what the pod is waiting for, if some component must provide it. */
   const lacks = (pod: Pod): string | undefined => {
     const on = nodeOf(pod)
     const { name } = pod.metadata
-    // One that it took over may be of another kind.
+    // An adopted pod may differ from the template.
     if (on === "" && !mayBePlaced(pod.spec)) return undefined
     if (on === "") return places.isOnNode(pod) || places.groupFor(pod) !== undefined ? `${name} waits` : undefined
     const node = now.nodes.named(on)
@@ -77,13 +77,13 @@ const seatsAreFilled = (history: History) => {
       last = line
       if (line.event.type === "phase.began") frozen = line.event.frozen
       if (places.givesStrangerBack(line)) since.clear()
-      // What was on its way there begins anew.
+      // The deadline restarts for the ReplicaSets that had pods on that machine.
       if (line.event.type === "machine.vanished") {
         for (const pod of now.pods.by("node", line.entity)) since.delete(ownerOf(pod))
       }
     },
     *open(): Generator<Obligation> {
-      // Pods that seem to be new get no machine: by a clock that is behind they always do.
+      // The autoscaler ignores very new pods, and to a clock that is behind they always look new.
       if (!places.hasCloud || !history.calm.doClocksAgree) return
       const longest_ms = filled_ms + (places.hasStranger() ? provision_ms_max : 0)
       for (const set of now.replicasets.all()) {

@@ -1,6 +1,6 @@
 /**
- * cluster/told: whether what a controller says of a write is what its client says of the request: the same verb,
- * resource and name, and the same end.
+ * Checks that a controller's report of a write matches its client's events for the request: the same verb, resource,
+ * name and outcome.
  */
 import { Iterable } from "effect"
 import { isGoing } from "#model/api-server/life.ts"
@@ -16,14 +16,14 @@ export type Ending = Extract<Event,
   { readonly type: "request.answered" | "request.outcomeUnknown" | "request.unreached" }>
 type Told = Extract<Event, { readonly type: "sync.wrote" | "sync.failed" }>
 
-/** In the word that controllers have for it; undefined: it succeeded. */
+/** The failure reason as controllers report it; undefined if the request succeeded. */
 export const failureOf = (ending: Ending): string | undefined =>
   ending.type === "request.outcomeUnknown" ? "unknown" : ending.type === "request.unreached" ? "unreachable"
     : ending.reason ?? (ending.code >= 300 ? `${ending.code}` : undefined)
 
 const nameIn = (key: string): string => key.slice(key.indexOf("/") + 1)
 
-/** Undefined: nothing is remembered of it. A request names no uid unless it asks for one. */
+/** True if the object has the request's name; undefined if the history lacks it. Most requests carry no uid. */
 const isNamed = ({ now }: History, uid: string, { key, resource }: Sent): boolean | undefined => {
   const kept = resources.find((one) => one === resource)
   const meant = kept === undefined ? undefined : now[kept].known(uid)
@@ -31,21 +31,21 @@ const isNamed = ({ now }: History, uid: string, { key, resource }: Sent): boolea
 }
 
 /**
- * The cause is in no line, only that it was forbidden. A server judges by its copy of the namespace, which may be of
- * any age from when a fault has struck until nothing has been wrong for long.
+ * Events show only Forbidden, not its cause. The server decides from its cached namespace, which may be of any age from
+ * the first fault until the cluster has long been fault-free.
  */
 const wasTerminating = (history: History, { key }: Sent, at_ms: number): boolean =>
   Iterable.some(backTo(history.now.namespaces.history(key.slice(0, key.indexOf("/"))), (version) =>
     history.calm.isUntouched ? at_ms - version.at_ms > lag_ms : isBygone(history, version.at_ms, at_ms)),
   ({ object }) => object !== undefined && isGoing(object))
 
-/** `sent` is absent of a request that never left its process: nobody tells what it was. */
+/** `sent` is undefined for a request that was never sent, whose details no event records. */
 export const isToldOf = (
   history: History, sent: Sent | undefined, ending: Ending, told: Told, at_ms: number
 ): boolean => {
   if (sent === undefined) return told.type === "sync.failed" && told.reason === failureOf(ending)
   if (told.verb !== sent.verb || told.resource !== sent.resource || told.subresource !== sent.subresource) return false
-  // Who deletes a collection tells for whom.
+  // For a deletecollection, the reported uid is that of the object being synced.
   const isMeant = (): boolean | undefined =>
     told.uid === undefined || told.verb === "deletecollection" || isNamed(history, told.uid, sent)
   if (told.type === "sync.failed") {
@@ -55,6 +55,6 @@ export const isToldOf = (
   }
   if (ending.type !== "request.answered") return false
   if (!told.verb.startsWith("delete")) return ending.uid === told.uid && ending.revision === told.revision
-  // A removal may be answered without the object, or meet who has taken the name since; nobody asks for its revision.
+  // A deletion may return no object, or hit a later object with the same name. Its revision is not compared.
   return ending.uid === told.uid || (isMeant() ?? ending.uid === undefined)
 }

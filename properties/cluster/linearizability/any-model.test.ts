@@ -1,4 +1,4 @@
-/** The search over any model against an oracle that tries every order, and on histories that are wider than that. */
+/** Compares the generic search with an oracle that tries every order, and runs it on histories too wide for that. */
 import { describe, expect, it } from "vitest"
 import { search } from "#properties/cluster/linearizability/any-model.ts"
 import { bent, isLegal, served, type Kind, type Play } from "#properties/cluster/linearizability/test-oracle.ts"
@@ -10,7 +10,7 @@ const verdict = (play: Play, budget = 100_000) => {
 }
 
 describe.each<Kind>(["register", "list", "transactions"])("small histories of a %s", (kind) => {
-  it("are judged as by an oracle that tries everything", () => {
+  it("get the same verdict as from an exhaustive oracle", () => {
     const counts = { legal: 0, illegal: 0 }
     for (let seed = 1; seed <= 4_000; seed++) {
       const whole = served(kind, seed, 3 + seed % 5, 1 + seed % 4, seed % 3 === 0 ? 2 : 8)
@@ -37,7 +37,7 @@ describe("wide histories", () => {
       }
       expect(verdicts).toEqual({ linearizable: seeds })
     })
-  it.each<Kind>(["register", "list", "transactions"])("of a %s with one answer bent are decided", (kind) => {
+  it.each<Kind>(["register", "list", "transactions"])("of a %s with one corrupted response are decided", (kind) => {
     const verdicts: Record<string, number> = {}
     for (let seed = 1; seed <= 200; seed++) {
       const { type } = verdict(bent(served(kind, seed, 60, 6), seed), 1_000_000)

@@ -1,36 +1,36 @@
 /**
- * Linearizability of one object whose answers carry no revision, whatever the object is: its states are numbers, and a
- * model says what an operation leaves of each. (search.ts has the case where revisions order what was answered.)
+ * Checks the linearizability of any object whose responses carry no revision. States are numbers, and a model gives the
+ * state after each operation. (search.ts handles responses that are ordered by revision.)
  *
- * As Lowe's just-in-time search: the answers are gone through in their order; an operation takes effect no sooner than
- * an answer demands it. A configuration is what the object holds, which operations have taken effect before their
- * answer came, and which of unknown outcome ever did. Of those that do the same one is tried: the one whose answer
- * comes first, and one of unknown outcome only after these. A read takes effect as soon as it can. And a configuration
- * in which fewer of unknown outcome were used up makes one with more of them needless.
+ * This is Lowe's just-in-time search: it processes responses in order, and an operation takes effect only when a
+ * response requires it. A configuration consists of the object's state, the pending operations that have taken effect,
+ * and the operations of unknown outcome that have. Of equivalent operations only one is tried: the one with the
+ * earliest response, and one of unknown outcome last. A read takes effect as early as it can. A configuration that has
+ * used fewer operations of unknown outcome subsumes one that has used more.
  */
 import { groupBy } from "#properties/group-by.ts"
 
 export interface Operation {
-  /** What it does and what it answered, as the model's number: two with the same one are interchangeable. */
+  /** The model's number for the operation and its result. Operations with the same number are interchangeable. */
   readonly what: number
   readonly invoked: number
-  /** Undefined: no answer came. It took effect at some moment after `invoked`, or will, or never. */
+  /** Undefined if no response came. The operation then takes effect at any time after `invoked`, or never. */
   readonly answered: number | undefined
 }
 export interface Model {
   readonly initial: number
-  /** What it leaves; undefined: it cannot have happened here. */
+  /** Returns the next state, or undefined if the operation is impossible in this state. */
   readonly step: (state: number, what: number) => number | undefined
-  /** It changes nothing, wherever it happens. (A write of what is there already may be needed for later.) */
+  /** True if the operation changes no state. (A write of the current value may still matter later.) */
   readonly isRead: (what: number) => boolean
 }
 
 export type Verdict<O extends Operation> =
   | { readonly type: "linearizable"; readonly configurations: number }
   | { readonly type: "violation"
-    /** The first answer that nothing explains: the history up to it is the shortest that is not linearizable. */
+    /** The first unexplained response. The history up to it is the shortest prefix that is not linearizable. */
     readonly answer: O
-    /** What the object can have held since the answers before it. */
+    /** The states that the object can have had after the earlier responses. */
     readonly states: ReadonlyArray<number>
     readonly configurations: number }
   | { readonly type: "outOfBudget"; readonly answered: number }
@@ -38,9 +38,9 @@ export type Verdict<O extends Operation> =
 interface Configuration {
   readonly at: number
   readonly state: number
-  /** Slots of those that took effect and are not answered yet. */
+  /** The slots of the operations that have taken effect and have no response yet. */
   readonly done: bigint
-  /** How many of each kind of unknown outcome took effect. */
+  /** For each kind of operation of unknown outcome, how many have taken effect. */
   readonly used: ReadonlyArray<number>
 }
 
@@ -49,7 +49,7 @@ interface Answered<O extends Operation> {
   readonly slot: bigint
 }
 
-/** The answers in their order, each with all that is under way at it, earliest answer first. */
+/** The responses in order, each with the operations pending at that time, earliest response first. */
 const answersOf = <O extends Operation>(operations: ReadonlyArray<O>) => {
   const known = operations.filter(({ answered }) => answered !== undefined).sort((a, b) => a.answered! - b.answered!)
   const begun = [...known].sort((a, b) => a.invoked - b.invoked)
@@ -70,7 +70,7 @@ const answersOf = <O extends Operation>(operations: ReadonlyArray<O>) => {
   })
 }
 
-/** Those of unknown outcome, by what they do. */
+/** The operations of unknown outcome, grouped by what they do. */
 const unknownOf = (operations: ReadonlyArray<Operation>) =>
   [...groupBy(operations.filter(({ answered }) => answered === undefined), ({ what }) => what)]
     .map(([what, all]) => ({ what, invoked: all.map(({ invoked }) => invoked).sort((a, b) => a - b) }))
@@ -128,7 +128,7 @@ export const search = <O extends Operation>(
       visit({ ...now, at: now.at + 1, done: done & ~own.slot })
       continue
     }
-    // The last that is put there is tried first: the answer itself, then the others, then what is unknown.
+    // The stack pops in reverse: the responding operation first, then other pending ones, then unknown ones.
     unknown.forEach(({ invoked, what }, i) => {
       const count = now.used[i]!
       if (open.has(what) || !(invoked[count]! < own.op.answered!)) return

@@ -1,4 +1,4 @@
-/** The search against an oracle that tries everything, and on histories that are wider than an oracle can try. */
+/** Compares the search with an exhaustive oracle, and runs it on histories too wide for the oracle. */
 import { describe, expect, it } from "vitest"
 import {
   beginning, search, type Configuration, type Known, type Unknown
@@ -9,7 +9,7 @@ interface History {
   readonly unknown: ReadonlyArray<Unknown>
 }
 
-/** A small generator of our own, so that a history is its seed's. */
+/** A small seeded generator, so that a seed determines its history. */
 const dice = (seed: number) => {
   let state = seed >>> 0
   return (below: number): number => {
@@ -24,7 +24,7 @@ const writes = (known: ReadonlyArray<Known>): ReadonlySet<number> =>
 
 const changes = (op: Known, mod: number): boolean => op.kind === "write" || (op.kind === "delete" && mod !== 0)
 
-/** What a known operation leaves of a key at `mod` in a store at `now`; undefined: its answer is not that. */
+/** Applies a known operation to a key at `mod` in a store at `now`. Undefined if its response does not match. */
 const step = (op: Known, mod: number, now: number): number | undefined => {
   if (op.revision < now || (changes(op, mod) && op.revision === now)) return undefined
   const isMet = op.expected === undefined || op.expected === mod
@@ -35,7 +35,7 @@ const step = (op: Known, mod: number, now: number): number | undefined => {
   return !isMet ? undefined : op.kind === "write" ? op.revision : 0
 }
 
-/** Every order that time allows, every moment and every free revision for what is unknown. */
+/** Tries every order that real time allows, and every moment and free revision for unknown operations. */
 const isLegal = ({ known, unknown }: History): boolean => {
   const taken = writes(known)
   const last = Math.max(0, ...known.map(({ revision }) => revision))
@@ -63,7 +63,7 @@ const budget = 100_000
 const verdict = (history: History) =>
   search(begin(history), history.known, 0, writes(history.known), budget).type
 
-/** What a real register answers to `size` operations, `width` of them under way at most; `gap`: of other keys. */
+/** A real register's responses to `size` operations, at most `width` at once. `gap` adds other keys' revisions. */
 const served = (seed: number, size: number, width: number, gap: number): History => {
   const roll = dice(seed)
   const known: Array<Known> = []
@@ -107,7 +107,7 @@ const served = (seed: number, size: number, width: number, gap: number): History
   return { known, unknown }
 }
 
-/** One answer is changed: a revision, or what was found. */
+/** Corrupts one response: its revision, or what it found. */
 const bent = (history: History, seed: number): History => {
   const roll = dice(seed)
   const at = roll(history.known.length)
@@ -117,7 +117,7 @@ const bent = (history: History, seed: number): History => {
 }
 
 describe("small histories", () => {
-  it("are judged as an oracle judges that tries everything", () => {
+  it("get the same verdict as from an exhaustive oracle", () => {
     const counts = { legal: 0, illegal: 0 }
     for (let seed = 1; seed <= 10_000; seed++) {
       const whole = served(seed, 3 + seed % 4, 1 + seed % 4, 3)
@@ -136,7 +136,7 @@ describe("small histories", () => {
 })
 
 describe("wide histories", () => {
-  it("of sixteen at a time with unknown outcomes are decided, and lawful ones held", () => {
+  it("with sixteen concurrent operations and unknown outcomes are decided, and valid ones hold", () => {
     const verdicts: Record<string, number> = {}
     for (let seed = 1; seed <= 1_000; seed++) {
       const one = verdict(served(seed, 60, 16, 4))
@@ -144,7 +144,7 @@ describe("wide histories", () => {
     }
     expect(verdicts).toEqual({ linearizable: 1_000 })
   })
-  it("with one answer bent are decided", () => {
+  it("with one corrupted response are decided", () => {
     const verdicts: Record<string, number> = {}
     for (let seed = 1; seed <= 1_000; seed++) {
       const one = verdict(bent(served(seed, 60, 16, 4), seed))

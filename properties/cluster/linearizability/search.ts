@@ -1,26 +1,26 @@
 /**
- * Linearizability of one key, as a search (Wing and Gong; Lowe's memory of visited configurations).
+ * Checks the linearizability of one key by search (Wing and Gong, with Lowe's cache of visited configurations).
  *
- * A configuration is what the key holds and which operations of unknown outcome may still take effect. Answers carry
+ * A configuration is the key's state and the operations of unknown outcome that may still take effect. Responses carry
  * the store's revision, which orders the known operations, so the search branches only where an unknown one may have
- * slipped in. What an unknown one wrote has a revision that nobody saw: between the one before it and that of the next
- * answer, and none that a known change has. Of unknown operations that demand the same and could happen now, one is
- * tried, since what could happen now can happen later as well; and a configuration with fewer of them left is no use
- * beside one with more. A budget bounds the rest: beyond it the key is undecided.
+ * taken effect. An unknown write has an unobserved revision: between the previous one and that of the next response,
+ * and different from every known change. Of unknown operations with the same condition only one is tried, since the
+ * others can still happen later. A configuration with more unknown operations left subsumes one with fewer. A budget
+ * bounds the rest; beyond it the key is inconclusive.
  */
 
 export interface Known {
   readonly kind: "write" | "delete" | "read" | "failed"
-  /** The mod revision that it demands (absent: none), e.g. of a compare-and-swap; 0: the key is absent. */
+  /** The mod revision that its condition requires, if it has one. 0 requires the key to be absent. */
   readonly expected: number | undefined
-  /** What it read, or what the failed condition found; undefined: not told. */
+  /** The mod revision that it read, or that its failed condition found; undefined if not reported. */
   readonly modRevision: number | undefined
-  /** The store's revision at its answer: its own one for what changed the store. */
+  /** The store's revision in the response. For a change, that is the change's own revision. */
   readonly revision: number
   readonly invoked: number
   readonly returned: number
 }
-/** No answer came: it took effect at some moment after `invoked`, or will, or never. */
+/** An operation without a response. It takes effect at any time after `invoked`, or never. */
 export interface Unknown {
   readonly id: number
   readonly kind: "write" | "delete"
@@ -28,11 +28,11 @@ export interface Unknown {
   readonly invoked: number
 }
 export interface Configuration {
-  /** 0: absent; -1: written by an unknown operation, at a revision from `from` to `until` that nobody has seen yet. */
+  /** 0: absent. -1: written by an unknown operation, at an unobserved revision from `from` to `until`. */
   readonly mod: number
   readonly from: number
   readonly until: number
-  /** And none of these: a condition that demanded one of them failed. */
+  /** The revisions that are ruled out, because a condition that required them failed. */
   readonly isnt: ReadonlyArray<number>
   /** The store's revision is at least this one. */
   readonly least: number
@@ -54,7 +54,7 @@ const describe = (op: Known): string => {
   return `${op.kind}${condition} answered${found} at revision ${op.revision}`
 }
 
-/** The revisions of all known changes: an unseen one is none of them. */
+/** The revisions of all known changes. An unobserved revision is none of them. */
 type Revisions = ReadonlySet<number>
 
 const mayBe = ({ mod, from, until, isnt }: Configuration, seen: number, known: Revisions): boolean =>
@@ -67,7 +67,7 @@ const freeAfter = (revision: number, known: Revisions): number => {
   return free
 }
 
-/** After an answer at `revision`: what was unseen has no later one. `seen`: what the key turned out to hold. */
+/** The configuration after a response at `revision`, which caps an unobserved one. `seen` is the key's new state. */
 const after = (
   { mod, from, until, isnt, least, unknown }: Configuration, known: Revisions, revision: number, seen = mod, own = false
 ): Configuration | undefined => {
@@ -78,7 +78,7 @@ const after = (
   return undefined
 }
 
-/** A condition that demanded `expected` failed, and nobody said what it found. */
+/** Applies a failed condition on `expected` whose response did not say what it found. */
 const not = (now: Configuration, expected: number, revision: number, known: Revisions): Configuration | undefined => {
   if (now.mod === expected) return undefined
   return after(mayBe(now, expected, known) ? { ...now, isnt: [...now.isnt, expected] } : now, known, revision)
@@ -87,10 +87,10 @@ const not = (now: Configuration, expected: number, revision: number, known: Revi
 const holdsNow = (now: Configuration, expected: number | undefined, known: Revisions): boolean =>
   expected === undefined || mayBe(now, expected, known)
 
-/** What the operation leaves, or undefined when it cannot happen here. */
+/** Returns the next configuration, or undefined if the operation is impossible here. */
 const apply = (now: Configuration, op: Known, known: Revisions): Configuration | undefined => {
   const { expected, modRevision, revision } = op
-  // What it found is older than what it made; what it found at its own revision is what made that.
+  // The revision that a condition matches must be older than the revision that the operation creates.
   const isMet = holdsNow(now, expected, known) && (expected === undefined || expected < revision)
   switch (op.kind) {
     case "write":
@@ -108,19 +108,19 @@ const apply = (now: Configuration, op: Known, known: Revisions): Configuration |
   }
 }
 
-/** The unknown operation takes effect now; one that demands an unseen revision shows what that was. */
+/** Applies the unknown operation now. A condition on an unobserved revision determines that revision. */
 const happened = (now: Configuration, op: Unknown, known: Revisions): Configuration | undefined => {
   if (!holdsNow(now, op.expected, known)) return undefined
   const unknown = now.unknown.filter((other) => other !== op)
   const least = Math.max(now.least, op.expected ?? 0)
-  // A delete of nothing changes nothing: it may as well never happen.
+  // Deleting an absent key changes nothing, which is the same as never taking effect.
   if (op.kind === "delete" && now.mod === 0) return undefined
   const own = freeAfter(least, known)
   return op.kind === "delete" ? { mod: 0, from: 0, until: 0, isnt: [], least: own, unknown }
     : { mod: unseen, from: own, until: Infinity, isnt: [], least: own, unknown }
 }
 
-/** Revisions never come back: what demands one that has passed is dead. */
+/** Drops the unknown operations whose condition requires a revision that has passed. */
 const stillPossible = (now: Configuration): Configuration => {
   const isDead = ({ expected }: Unknown): boolean => expected !== undefined && expected > 0 &&
     expected <= now.least && expected !== now.mod && !(now.mod === unseen && expected >= now.from)
@@ -130,8 +130,9 @@ const stillPossible = (now: Configuration): Configuration => {
 const demandOf = ({ kind, expected }: Unknown): string => `${kind[0]!}${expected ?? ""}`
 
 /**
- * By revision. What made a revision goes before what only looked at it, or found nothing to delete: of the deletes
- * answered with a revision that no write has, one may have made it, unless another answer of it came before it began.
+ * Sorts by revision. The operation that created a revision precedes those that only read it or found nothing to delete.
+ * If no write has a revision, one of the deletes with it may have created it, unless another response with that
+ * revision came before the delete began.
  */
 const inOrder = (window: ReadonlyArray<Known>): ReadonlyArray<Known> => {
   const sorted = [...window].sort((a, b) => a.revision - b.revision || a.invoked - b.invoked)
@@ -148,7 +149,7 @@ const inOrder = (window: ReadonlyArray<Known>): ReadonlyArray<Known> => {
   return sorted
 }
 
-/** Revision order is the only order possible; returns what contradicts it. */
+/** Revision order is the only possible order. Describes what contradicts it, if anything. */
 const disorder = (sorted: ReadonlyArray<Known>, floor: number): string | undefined => {
   let before: Known | undefined
   for (const op of sorted) {
@@ -169,12 +170,12 @@ const disorder = (sorted: ReadonlyArray<Known>, floor: number): string | undefin
   return undefined
 }
 
-/** Configurations that were visited, and the best of each kind: those with the most unknown operations left. */
+/** The visited configurations, keeping for each state those with the most unknown operations left. */
 class Visited {
   size = 0
   readonly #left = new Map<string, Array<ReadonlyArray<number>>>()
 
-  /** False when one that can do all that this one can was there before. */
+  /** Returns false if an earlier configuration subsumes this one. */
   isNew(at: number, { mod, from, until, isnt, least, unknown }: Configuration): boolean {
     const key = `${at}|${mod}|${from}|${until}|${isnt.join()}|${least}`
     const ids = unknown.map(({ id }) => id)
@@ -187,7 +188,7 @@ class Visited {
   }
 }
 
-/** The usual case, without a search: one operation, and nothing unknown. Undefined: it does not fit, say why. */
+/** The fast path for one operation and no unknown ones. Undefined leaves the explanation to the full search. */
 const oneByOne = (start: Configuration, op: Known, floor: number, known: Revisions): Verdict | undefined => {
   if (op.revision < floor || (op.kind === "write" && op.revision === floor)) return undefined
   const left = apply(start, op, known)
@@ -195,8 +196,8 @@ const oneByOne = (start: Configuration, op: Known, floor: number, known: Revisio
 }
 
 /**
- * Checks a window of operations that begins and ends with none (of known outcome) under way. `start`: all that the
- * key may hold; `floor`: the highest revision answered before; `known`: revisions of all known changes.
+ * Checks a window of operations that begins and ends with no operation of known outcome pending. `start` has the key's
+ * possible configurations, `floor` is the highest earlier revision, and `known` the revisions of known changes.
  */
 export const search = (
   start: ReadonlyArray<Configuration>, window: ReadonlyArray<Known>, floor: number, known: Revisions, budget: number
@@ -208,7 +209,7 @@ export const search = (
   const sorted = inOrder(window)
   const wrong = disorder(sorted, floor)
   if (wrong !== undefined) return { type: "violation", reason: wrong }
-  /** The first answer from here on: what began after it cannot take effect here. */
+  /** The earliest response from each position on. An operation that began after it cannot take effect there. */
   const firstAnswer: Array<number> = Array.from({ length: sorted.length + 1 }, () => Infinity)
   for (let i = sorted.length - 1; i >= 0; i--) firstAnswer[i] = Math.min(firstAnswer[i + 1]!, sorted[i]!.returned)
   const ends: Array<Configuration> = []
@@ -225,7 +226,7 @@ export const search = (
     const { at, now } = stack.pop()!
     furthest = Math.max(furthest, at)
     if (at === sorted.length) {
-      // What has not happened by now can happen later: no need to try it before anything shows it.
+      // The remaining unknown operations can still happen later, so try them only when a response requires it.
       ends.push(now)
       continue
     }
@@ -242,5 +243,5 @@ export const search = (
   if (ends.length > 0) return { type: "linearizable", configurations: ends }
   const holds = [...new Set(start.map(({ mod }) => mod === unseen ? "an unseen revision" : `mod revision ${mod}`))]
   return { type: "violation", reason: `${describe(sorted[furthest]!)}, but the key held ${
-    furthest === 0 ? holds.join(" or ") : `what this left: ${describe(sorted[furthest - 1]!)}`}` }
+    furthest === 0 ? holds.join(" or ") : `the result of: ${describe(sorted[furthest - 1]!)}`}` }
 }

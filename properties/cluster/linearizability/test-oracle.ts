@@ -1,6 +1,6 @@
 /**
- * For tests: histories of a store that works, of one with an answer bent, and an oracle that tries every order. It
- * shares nothing with the search and its models but the words for steps.
+ * For tests: histories of a correct store, histories with one corrupted response, and an oracle that tries every order.
+ * It shares only the `Step` type with the search and its models.
  */
 import type { Operation } from "#properties/cluster/linearizability/any-model.ts"
 import type { Step } from "#properties/cluster/linearizability/transactions.ts"
@@ -8,7 +8,7 @@ import type { Step } from "#properties/cluster/linearizability/transactions.ts"
 export type Done = Omit<Operation, "what"> & { readonly steps: ReadonlyArray<Step> }
 export type Play = ReadonlyArray<Done>
 
-/** A small generator of our own, so that a history is its seed's. */
+/** A small seeded generator, so that a seed determines its history. */
 const dice = (seed: number) => {
   let state = seed >>> 0
   return (below: number): number => {
@@ -17,7 +17,7 @@ const dice = (seed: number) => {
   }
 }
 
-/** Applies the steps to what is there, as a store does; undefined: a read saw something else. */
+/** Applies the steps to the store. Returns undefined if a read does not match. */
 const applied = (store: ReadonlyMap<string, ReadonlyArray<string>>, steps: ReadonlyArray<Step>) => {
   const next = new Map(store)
   for (const step of steps) {
@@ -32,7 +32,7 @@ const applied = (store: ReadonlyMap<string, ReadonlyArray<string>>, steps: Reado
   return next
 }
 
-/** Every order that time allows; of those without an answer every choice of which happened. */
+/** Tries every order that real time allows, and every subset of the operations without a response. */
 export const isLegal = (operations: Play): boolean => {
   const go = (left: Play, store: ReadonlyMap<string, ReadonlyArray<string>>): boolean => {
     const known = left.filter(({ answered }) => answered !== undefined)
@@ -47,7 +47,7 @@ export const isLegal = (operations: Play): boolean => {
 }
 
 export type Kind = "register" | "list" | "transactions"
-/** What is asked for; an answer is what the store held when it was served. */
+/** Generates a request. Its response is what the store holds when it is served. */
 const asked = (kind: Kind, roll: (below: number) => number, id: number): ReadonlyArray<Step> => {
   const one = (key: string): Step => {
     if (kind === "register") {
@@ -61,7 +61,7 @@ const asked = (kind: Kind, roll: (below: number) => number, id: number): Readonl
     : Array.from({ length: 1 + roll(2) }, (_, i) => one(["x", "y"][(i + roll(2)) % 2]!))
 }
 
-/** A store that works, served at one moment of each operation; `width` of them under way. One of `lost` answers is. */
+/** A correct store's history, with at most `width` concurrent operations. One in `lost` responses is lost. */
 export const served = (kind: Kind, seed: number, size: number, width: number, lost = 8): Play => {
   const roll = dice(seed)
   const store = new Map<string, ReadonlyArray<string>>()
@@ -105,7 +105,7 @@ export const served = (kind: Kind, seed: number, size: number, width: number, lo
   return done
 }
 
-/** One read saw something else. */
+/** Corrupts the result of one read. */
 export const bent = (play: Play, seed: number): Play => {
   const roll = dice(seed)
   const reads = play.filter(({ answered, steps }) =>

@@ -1,15 +1,14 @@
 /**
- * A model for any-model.ts: an object of some keys, each a register or a list that grows; an operation is a transaction
- * of reads, writes, compare-and-swaps and appends that happens at one moment. One key and one step make the plain
- * register.
+ * A model for any-model.ts: a set of keys, each a register or an append-only list. An operation is an atomic
+ * transaction of reads, writes, compare-and-swaps and appends. One key and one step give a plain register.
  *
- * What a list held at each moment is told by the longest that anybody read: every list that was read is a beginning of
- * it, so an element in it was appended at its place, and one that is not in it came after all that is. What a list
- * holds is thus a number, how many of the longest it has, and appends need not be tried in every order.
+ * The longest read of a list determines its contents at every moment, because every other read must be a prefix of it.
+ * An element in it was appended at its position, and any other element after all of those. A list's state is thus just
+ * a prefix length, and appends need not be tried in every order.
  */
 import type { Model } from "#properties/cluster/linearizability/any-model.ts"
 
-/** Values are text, alike if and only if they are equal. Absent: a key that nobody wrote. */
+/** Values are strings that are equal exactly when the values are. Undefined is a key that was never written. */
 export type Step =
   | { readonly type: "read"; readonly key: string; readonly holds: string | undefined }
   | { readonly type: "readList"; readonly key: string; readonly holds: ReadonlyArray<string> }
@@ -17,12 +16,12 @@ export type Step =
   | { readonly type: "cas"; readonly key: string; readonly from: string | undefined; readonly to: string | undefined }
   | { readonly type: "append"; readonly key: string; readonly element: string }
 
-/** Of what nobody wrote, and of the empty list. */
+/** The state of an unwritten register, and of the empty list. */
 const nothing = 0
-/** Of a list that is no beginning of the longest. */
+/** The state of a list that is not a prefix of the longest. */
 const never = -1
 
-/** A step, with the key's place and numbers for what keys hold. */
+/** A step with its key replaced by an index and its values by numbers. */
 type Compiled =
   | { readonly type: "read" | "write"; readonly at: number; readonly held: number }
   | { readonly type: "cas"; readonly at: number; readonly from: number; readonly to: number }
@@ -41,7 +40,7 @@ export class Transactions implements Model {
   readonly initial = 0
   readonly #keys: ReadonlyArray<string>
   readonly #longest: ReadonlyMap<string, ReadonlyArray<string>>
-  /** What a register may hold, as text. */
+  /** The values that a register may hold, by number. */
   readonly #held: Array<string> = ["nil"]
   readonly #heldBy = new Map<string, number>()
   readonly #states: Array<ReadonlyArray<number>>
@@ -50,7 +49,7 @@ export class Transactions implements Model {
   readonly #whatBy = new Map<string, number>()
   readonly #left = new Map<string, number | undefined>()
 
-  /** `all`: what every operation of the history does. `initial`: what every register holds at first. */
+  /** `all` has the steps of every operation in the history. `initial` is the initial value of every register. */
   constructor(all: ReadonlyArray<ReadonlyArray<Step>>, initial?: string) {
     this.#longest = longestOf(all)
     this.#keys = [...new Set(all.flat().map(({ key }) => key))].sort()
@@ -59,7 +58,7 @@ export class Transactions implements Model {
     this.#stateBy.set(first.join(), 0)
   }
 
-  /** The number of what these steps do. */
+  /** Returns the number that identifies these steps. */
   whatOf(steps: ReadonlyArray<Step>): number {
     const key = JSON.stringify(steps)
     const before = this.#whatBy.get(key)
@@ -131,7 +130,7 @@ export class Transactions implements Model {
           break
         case "append":
           if (now < step.longest.length && step.longest[now] !== step.element) return undefined
-          // What comes after all that was read is seen by nobody: it does not matter what and how much.
+          // Elements after the longest read are never observed, so their values and count do not matter.
           held[step.at] = Math.min(now, step.longest.length) + 1
       }
     }
