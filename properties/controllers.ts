@@ -1,4 +1,4 @@
-/** The controllers that the controller manager hosts, by the name under which it starts each: a new one is a line. */
+/** The properties of each controller, keyed by the name under which the controller manager starts it. */
 import { properties as deployment, situations as deployments } from "#properties/controllers/deployment.ts"
 import { properties as attachDetach } from "#properties/controllers/attach-detach.ts"
 import { properties as persistentVolume } from "#properties/controllers/persistent-volume.ts"
@@ -33,7 +33,7 @@ export const controllers: Readonly<Record<string, ReadonlyArray<Property>>> = {
   "resourcequota-controller": [...resourceQuota, ...quotas]
 }
 
-/** Those that run only where there is storage. */
+/** The controllers that run only in clusters with storage. */
 export const controllersOfStorage: Readonly<Record<string, ReadonlyArray<Property>>> = {
   "persistentvolume-binder-controller": persistentVolume,
   "persistentvolume-attach-detach-controller": attachDetach,

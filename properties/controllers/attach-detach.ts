@@ -1,6 +1,6 @@
 /**
- * What the controller that attaches and detaches promises, beside what volumes themselves show (properties/storage/):
- * at rest a node knows of just what is attached to it.
+ * Properties of the attach/detach controller: at quiescence a Node's status lists exactly its attached volumes.
+ * properties/storage/ has the properties of the volumes themselves.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { uniqueNameOf } from "#model/objects/volume-words.ts"
@@ -19,13 +19,13 @@ const nodesAreTold = eventually("attach-detach.volumes-attached-converges",
         const own = attachments.filter(({ spec, status }) => spec.nodeName === name && status.attached)
         if (own.some(isChanging)) continue
         if (own.length !== volumesAttached.length) {
-          return `${name} names ${volumesAttached.length} volumes, ${own.length} are attached to it`
+          return `${name} lists ${volumesAttached.length} volumes in volumesAttached, expected ${own.length}`
         }
         for (const { spec: { source: { persistentVolumeName = "" } } } of own) {
           const volume = now.persistentvolumes.named(persistentVolumeName)
           const unique = volume === undefined ? undefined : uniqueNameOf(volume)
           if (unique !== undefined && volumesAttached.every((one) => one.name !== unique)) {
-            return `${name} does not name ${unique}, which is attached to it`
+            return `${name} does not list the attached volume ${unique} in volumesAttached`
           }
         }
       }

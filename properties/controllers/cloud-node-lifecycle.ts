@@ -1,8 +1,8 @@
 /**
- * What the cloud-node-lifecycle controller promises: the Node of a machine that is no more goes, and no other does.
+ * Properties of the cloud node lifecycle controller: it deletes a Node exactly when its machine no longer exists.
  *
- * Legal exceptions of 78: it may see an older state of the Node, which was not ready, until nothing has been wrong
- * for long. What the cloud says is never older than some seconds, and machines do not come back.
+ * Exemption from invariant 78: the controller may act on an older, unready state of the Node until the cluster has long
+ * been fault-free. Cloud responses are at most a few seconds stale, and a deleted machine never returns.
  */
 import { Iterable } from "effect"
 import type { Line } from "#model/events.ts"
@@ -28,14 +28,14 @@ const takesOnlyTheGone = (history: History) => {
     if (event.type !== "write.requested" || event.agent !== "cloud-controller-manager") return undefined
     if (event.verb !== "delete" || !event.key.startsWith(prefix)) return undefined
     const name = event.key.slice(prefix.length)
-    if (machines.get(name)?.isThere === true) return `${name} is deleted, whose machine the cloud has`
+    if (machines.get(name)?.isThere === true) return `${name} was deleted, but its machine still exists`
     const wasUnready = Iterable.some(notBygone(history, history.now.nodes.history(name), at_ms), ({ object }) =>
       object !== undefined && readyOf(object) !== "True")
-    return wasUnready ? kept : `${name} is deleted, which has been ready for long`
+    return wasUnready ? kept : `${name} was deleted, but has long been Ready`
   }
 }
 
-/** The provider sees it, the node controller gives the Node up, and the next round finds it; each may start anew. */
+/** The provider detects the loss, the Node is marked unreachable, and the next poll finds it. Each may restart. */
 export const nodeGoes_ms = limits.loss_ms_max + 2 * (nodeMonitorGracePeriod_ms + nodeMonitorPeriod_ms) + converge_ms
 
 const theGoneGo = (history: History) => {
@@ -52,12 +52,12 @@ const theGoneGo = (history: History) => {
 
 const isMarked = (node: Node | undefined): boolean =>
   node?.spec.taints?.some(({ key }) => key === shutdownTaint) === true
-/** Between the cloud's answer and the write that follows from it. */
+/** The longest delay between the cloud's response and the resulting write. */
 const late_ms = 2 * requestTimeout_ms
-/** They carry that out: whoever of them stood still goes on with what the cloud had said before. */
+/** The processes that handle that write. After a pause they continue with the cloud's earlier response. */
 const isBetween = (process: string): boolean => /^(cloud-controller-manager|api-server)\//.test(process)
 const marksTheSwitchedOff = () => {
-  /** Until when each machine was off; infinite: it is. */
+  /** Until when each machine was powered off; Infinity if it still is. */
   const offUntil_ms = new Map<string, number>()
   const pausedAt_ms = new Map<string, number>()
   return (line: Line): string | number | undefined => {
@@ -78,7 +78,7 @@ const marksTheSwitchedOff = () => {
     if (change?.type !== "object.updated" || !isMarked(change.object) || isMarked(change.previous)) return undefined
     const { name } = change.object.metadata
     return (offUntil_ms.get(name) ?? 0) >= at_ms - late_ms ? kept
-      : `${name} is marked as shut down, and was on for ${late_ms} ms`
+      : `${name} got the shutdown taint, but its machine has been on for more than ${late_ms} ms`
   }
 }
 
@@ -99,7 +99,7 @@ export const properties: ReadonlyArray<Property> = [
         const { nodes } = history.now
         const wrong = nodes.all().find((node) => readyOf(node) === "True" && isMarked(node)
           && !changedBeforeEnd(history, nodes, node.metadata.uid, period_ms + reaction_ms))
-        return wrong === undefined ? undefined : `${wrong.metadata.name} is ready, and marked as shut down`
+        return wrong === undefined ? undefined : `${wrong.metadata.name} is Ready but has the shutdown taint`
       }
     }), ["nodes."])),
   sometimes("cloud-node-lifecycle.shutdown-taint-added",

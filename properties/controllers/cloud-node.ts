@@ -1,9 +1,9 @@
 /**
- * What the cloud-node controller promises: a machine's Node takes no pods before it is known what the cloud says of it,
- * and then it does.
+ * Properties of the cloud node controller: a Node accepts pods only after it is initialized with the cloud's data, and
+ * it is eventually initialized.
  *
- * Legal exceptions: a pod that tolerates the taint, or that names its node, or that a user's binding brings
- * there; and whoever may still have seen an earlier Node of that name, which was initialised.
+ * Exemptions: a pod that tolerates the taint, sets nodeName itself or is bound by a user; and a scheduler that may
+ * still have observed an earlier, initialized Node with the same name.
  */
 import { Iterable } from "effect"
 import { isUninitialised, lawfulStart } from "#model/controllers/cloud-node.ts"
@@ -31,7 +31,7 @@ const startsAsKnown = (history: History) => {
     const { object: node, previous } = change
     if (isUninitialised(node)) return undefined
     const why = lawfulStart(previous, node, machines.get(node.metadata.name))
-    return why === undefined ? kept : `${node.metadata.name} begins to take pods, ${why}`
+    return why === undefined ? kept : `${node.metadata.name} lost the uninitialized taint, ${why}`
   }
 }
 
@@ -53,19 +53,19 @@ const keepsPodsOff = (history: History) => {
     const { metadata: { name, namespace }, spec: { nodeName = "" } } = change.object
     const node = now.nodes.named(nodeName)
     if (node === undefined || !isUninitialised(node) || tolerates(change.object)) return undefined
-    // Between the choice of a node and the binding a scheduler waits for volumes.
+    // The scheduler waits for volumes between choosing a node and binding the pod.
     const seen = notBygone(history, now.nodes.history(nodeName), line.at_ms,
       hasClaims(change.object) ? bindTimeout_ms : 0)
     const hadAnother = Iterable.some(seen, ({ object }) =>
       object !== undefined && object.metadata.uid !== node.metadata.uid && !isUninitialised(object))
     return hadAnother || ofUsers.arrived(`${namespace}/${name}`, line.at_ms).length > 0 ? undefined
-      : `${name} comes to ${nodeName}, of which the cloud has said nothing`
+      : `${name} was bound to ${nodeName}, which is not initialized`
   }
 }
 
 /**
- * What the cloud does not have is deleted, if it is not ready. Who was told nothing while the cloud had troubles asks
- * again after a back-off, which may last as long as those did.
+ * Nodes without a machine are exempt: they are deleted once they are not ready. After cloud errors the controller
+ * retries with a backoff that may last as long as the outage did.
  */
 const comeToStart = (history: History) => {
   const machines = history.part(CloudMachines)
@@ -87,35 +87,35 @@ const comeToStart = (history: History) => {
 
 interface Writing {
   readonly tries: number
-  /** Why the last one failed; undefined: it did not. */
+  /** The reason that the last attempt failed; undefined if it succeeded. */
   readonly reason: string | undefined
   readonly clock_ms: number
 }
 const nothing: Writing = { tries: 0, reason: undefined, clock_ms: 0 }
-const slack_ms = 2 // Of two readings of a clock in whole ms.
+const slack_ms = 2 // Allows for two clock readings rounded to whole ms.
 
 /** Source: RetryOnConflict with UpdateNodeSpecBackoff in syncNode, node_controller.go, v1.36. */
 const triesAfterConflicts = () => {
   const writings = new ByActor<Writing>()
   return ({ actor, clock_ms, entity, event }: Line): string | number | undefined => {
     const name = keyIn("cloud_node", entity)
-    if (entity.startsWith(":")) return `${actor} does not say for which queue it works`
+    if (entity.startsWith(":")) return `${actor} emitted a sync event without a queue name`
     if (name === undefined) return undefined
     if (event.type === "sync.began") writings.take(actor, entity)
     const { clock_ms: last_ms, reason, tries } = writings.get(actor, entity) ?? nothing
     if (event.type === "sync.ended") {
       return event.outcome === "done" || reason !== "Conflict" || tries === tries_max ? undefined
-        : `${actor} gives ${name} up after ${tries} conflicts`
+        : `${actor} gave up on ${name} after ${tries} conflicts, expected ${tries_max} attempts`
     }
     if (event.type !== "sync.wrote" && event.type !== "sync.failed") return undefined
     if (event.verb !== "update" || event.resource !== "nodes") {
-      return `${actor} initialises ${name} by an ${event.verb} of ${event.resource}`
+      return `${actor} initialized ${name} with ${event.verb} on ${event.resource}, expected update on nodes`
     }
     writings.set(actor, entity,
       { tries: tries + 1, reason: event.type === "sync.failed" ? event.reason : undefined, clock_ms })
     if (tries === 0) return undefined
     return reason === "Conflict" && tries < tries_max && clock_ms - last_ms >= retry_ms - slack_ms ? kept
-      : `${actor} writes ${name} again ${clock_ms - last_ms} ms after ${reason ?? "it did"}, ${tries} times by now`
+      : `${actor} updated ${name} again ${clock_ms - last_ms} ms after ${reason ?? "a success"} (attempt ${tries + 1})`
   }
 }
 
@@ -131,7 +131,7 @@ export const properties: ReadonlyArray<Property> = [
     onceTried("cloud_node", comeToStart), ["nodes.", ...heardByTrying])),
   always("cloud-node.queries-only-uninitialized-nodes", "the cloud node controller works only on uninitialized Nodes",
     [], neverInVain("cloud_node", "nodes",
-    (node) => isUninitialised(node) ? undefined : "takes pods already"), inVainHears),
+    (node) => isUninitialised(node) ? undefined : "is already initialized"), inVainHears),
   always("cloud-node.conflict-retries-bounded",
     "the cloud node controller retries a Node update only after a conflict, at most 20 times", [],
     triesAfterConflicts, ["sync.began", "sync.wrote", "sync.failed", "sync.ended"]),

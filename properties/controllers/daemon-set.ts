@@ -1,8 +1,8 @@
 /**
- * What the DaemonSet controller promises, on committed objects alone: a recorded cluster has DaemonSets.
+ * Properties of the DaemonSet controller. They use committed objects alone, to check recorded clusters.
  *
- * It acts on copies that are a little old. Legal exceptions: a second pod while it surges; one that two leaders made,
- * until the younger is deleted; a node that comes, goes or is tainted meanwhile.
+ * The controller acts on slightly stale caches. Exemptions: a second pod during a surge; a duplicate created by two
+ * leaders, until the younger pod is deleted; a node that is added, removed or tainted meanwhile.
  * Source: pkg/controller/daemon/daemon_controller.go (podsShouldBeOnNode, nodeShouldRunDaemonPod,
  * updateDaemonSetStatus), util/daemonset_util.go (AddOrUpdateDaemonPodTolerations, GetTargetNodeName), v1.36;
  * invariant 87.
@@ -31,7 +31,7 @@ const isSurging = ({ spec }: DaemonSet): boolean => {
   return surge !== 0 && surge !== "0%"
 }
 
-/** The node that it was made for: it is bound to that one, or to be. */
+/** The node that the pod is bound to, or is pinned to by node affinity. */
 const targetOf = ({ spec }: Pod): string | undefined => {
   const { nodeSelectorTerms = [] } = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? {}
   const named = nodeSelectorTerms.flatMap(({ matchFields = [] }) => matchFields)
@@ -46,10 +46,10 @@ const setOf = ({ now }: History, pod: Pod): DaemonSet | undefined => {
   return reference?.kind === "DaemonSet" ? now.daemonsets.get(reference.uid) : undefined
 }
 
-/** No copy is so old that the other pod is not in it. */
+/** Every cache is assumed to contain a pod that is this old. */
 const old_ms = 60_000 // ASSUMED
 
-/** 87, of who acts on its own copy. */
+/** Invariant 87, for a controller that acts on its own cache. */
 const makesNoSecond = (history: History) => {
   const eyes = history.part(Eyes)
   return (line: Line): Said => {
@@ -63,15 +63,15 @@ const makesNoSecond = (history: History) => {
     const { pods } = history.now
     const other = podsFor(history, set.metadata.uid, node).find(({ metadata: { uid } }) => uid !== line.entity
       && line.at_ms - (pods.since(uid, (a, b) => isActive(a) === isActive(b))?.at_ms ?? line.at_ms) > old_ms)
-    return other === undefined ? kept : `${change.object.metadata.name} was made for ${node}, where `
-      + `${other.metadata.name} has been for a while`
+    return other === undefined ? kept : `${change.object.metadata.name} was created for ${node}, where `
+      + `${other.metadata.name} has been active for more than ${old_ms} ms`
   }
 }
 
-/** A new leader, its informers, a sync. */
+/** Allows for a new leader, its informers and a sync. */
 const prunes_ms = 60_000 // ASSUMED
 
-/** 87, whoever made them. */
+/** Invariant 87, regardless of which client created the pods. */
 const prunesTheSecond = (history: History) => {
   const open = new Map<string, Obligation>()
   return {
@@ -93,14 +93,14 @@ const prunesTheSecond = (history: History) => {
   }
 }
 
-/** What every pod of a DaemonSet tolerates. */
+/** The tolerations that every DaemonSet pod has. */
 const tolerated = (hostNetwork: boolean): ReadonlyArray<Toleration> => [
   ...["not-ready", "unreachable"].map((key) => [key, "NoExecute"]),
   ...["disk-pressure", "memory-pressure", "pid-pressure", "unschedulable",
     ...(hostNetwork ? ["network-unavailable"] : [])].map((key) => [key, "NoSchedule"])
 ].map(([key, effect]) => ({ key: `node.kubernetes.io/${key}`, operator: "Exists", effect }) as Toleration)
 
-/** A pod is to be there, or may stay if it is. */
+/** `is`: the node should have a pod. `stays`: an existing pod may remain. */
 const runsOn = ({ spec: { template } }: DaemonSet, { metadata, spec }: Node): { is: boolean; stays: boolean } => {
   const { affinity, hostNetwork, nodeName, nodeSelector = {}, tolerations = [] } = template.spec ?? {}
   const { labels = {}, name } = metadata
@@ -116,7 +116,7 @@ const runsOn = ({ spec: { template } }: DaemonSet, { metadata, spec }: Node): { 
   return { is: fits && untolerated.length === 0, stays }
 }
 
-/** The newest of its revisions is the one that it rolls to; pods say of which they are. */
+/** Tests whether a pod's labels match the newest ControllerRevision, which is the target of the rollout. */
 const isUpdated = ({ now }: History, set: DaemonSet): ((pod: Pod) => boolean) | undefined => {
   const [newest] = now.controllerrevisions.by("owner", set.metadata.uid).toSorted((a, b) => b.revision - a.revision)
   if (newest === undefined) return undefined
@@ -126,7 +126,7 @@ const isUpdated = ({ now }: History, set: DaemonSet): ((pod: Pod) => boolean) | 
     || (generation !== undefined && labels[count] === generation)
 }
 
-/** By node: whoever is there, and whether somebody should be. Who has ended and is being deleted is there no more. */
+/** Computes the status counts, node by node. Ignores pods that have both finished and been deleted. */
 const figuresOf = (
   set: DaemonSet, nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>, isOfNow: ((pod: Pod) => boolean) | undefined
 ): Readonly<Record<string, number>> => {
@@ -152,7 +152,7 @@ const isSaid = ({ status }: DaemonSet, figures: Readonly<Record<string, number>>
   Object.entries(figures).every(([field, figure]) =>
     ((status as unknown as Readonly<Record<string, unknown>>)[field] ?? 0) === figure)
 
-/** What it says is what its pods and the nodes were, each at one revision, those that its copies had come to. */
+/** The status matches the pods at one recent revision and the nodes at one recent revision. */
 const saysWhatWas = (history: History) => {
   const eyes = history.part(Eyes)
   return (line: Line): Said => {
@@ -165,7 +165,7 @@ const saysWhatWas = (history: History) => {
     const before = history.at(Number(change.previous.metadata.resourceVersion)).nodes.all()
     const all = new Set([...nodes.all(), ...before].map((node) => node.metadata.uid))
     const isLate = (version: { readonly at_ms: number }): boolean => line.at_ms - version.at_ms <= lag_ms
-    // What matters of a node changes seldom.
+    // A node's spec and labels rarely change.
     const ofNodes = new Set([change.revision, ...[...all].flatMap((uid) => {
       const last = nodes.since(uid, (a, b) => equal(a.spec, b.spec) && equal(a.metadata.labels, b.metadata.labels))
       return last !== undefined && isLate(last) ? [last.revision - 1] : []
@@ -176,7 +176,7 @@ const saysWhatWas = (history: History) => {
       const pods = history.at(revision).pods.by("owner", line.entity)
       if (seen.some((there) => isSaid(change.object, figuresOf(change.object, there, pods, isOfNow)))) return kept
     }
-    return `${metadata.name} says ${JSON.stringify(status)}, which its pods and nodes have not been lately`
+    return `${metadata.name} has status ${JSON.stringify(status)}, matching no recent state of its pods and nodes`
   }
 }
 
@@ -191,7 +191,7 @@ const wrongPods = (history: History, set: DaemonSet, isRefused: boolean): string
   }
   return undefined
 }
-/** A pod that failed is deleted, and made anew after a back-off; one that terminates is waited for. */
+/** The controller deletes a failed pod and recreates it after a backoff, and waits for a terminating pod. */
 const isHindered = ({ now }: History, { metadata }: DaemonSet, node: string): boolean =>
   now.pods.by("owner", metadata.uid).some((pod) => targetOf(pod) === node && !isActive(pod))
 
@@ -199,7 +199,7 @@ const wrongAtRest = (history: History, set: DaemonSet, isRefused: boolean): stri
   const pods = history.now.pods.by("owner", set.metadata.uid)
   const figures = figuresOf(set, history.now.nodes.all(), pods, isUpdated(history, set))
   return wrongPods(history, set, isRefused) ?? (isSaid(set, figures) ? undefined
-    : `says ${JSON.stringify(set.status)}; there are ${JSON.stringify(figures)}`)
+    : `has status ${JSON.stringify(set.status)}, expected ${JSON.stringify(figures)}`)
 }
 const isTrueAtRest = (history: History) => {
   const { isRefused } = refusals(history)
@@ -217,14 +217,14 @@ const isTrueAtRest = (history: History) => {
   }
 }
 
-/** Selected, named after it, for one node, and of a template that it has had. */
+/** A new pod matches the selector, is named after the DaemonSet, targets one node and has a revision hash. */
 const wrongPod = (owner: unknown, object: unknown): string | undefined => {
   const [set, pod] = [owner as DaemonSet, object as Pod]
   const { labels = {}, name } = pod.metadata
   if (!name.startsWith(`${set.metadata.name}-`)) return `${name} is not named after its DaemonSet`
   if (!isSelected(set.spec.selector, pod)) return `${name} is not selected by its DaemonSet`
-  if (targetOf(pod) === undefined) return `${name} was made for no node`
-  return labels["controller-revision-hash"] === undefined ? `${name} does not say of which template it is` : undefined
+  if (targetOf(pod) === undefined) return `${name} targets no node`
+  return labels["controller-revision-hash"] === undefined ? `${name} lacks controller-revision-hash` : undefined
 }
 
 const ofPods = ["daemonsets", "pods", "leases", "times"] as const

@@ -1,10 +1,10 @@
 /**
- * What the Deployment controller promises, on committed objects alone: a recorded cluster has Deployments. Of our own
- * each write is held against what its informers showed (deployment/sight.ts).
+ * Properties of the Deployment controller. They use committed objects alone, so that recorded clusters can be checked.
+ * In simulated runs deployment/sight.ts also compares each write with the informer caches.
  *
- * It acts on copies that are a little old, and counts by them. Legal exceptions: who else scales its sets (told by
- * managedFields; where these are stripped nothing is judged), a Deployment that was scaled or changed meanwhile, pods
- * that fail of themselves, a change of the leader.
+ * The controller acts on slightly stale caches. Exemptions: another client scaled the ReplicaSets (managedFields show
+ * this; if they are stripped, the check is skipped), the Deployment was scaled or changed meanwhile, pods failed on
+ * their own, or the leader changed.
  * Source: pkg/controller/deployment/{rolling,recreate,sync}.go, util/deployment_util.go, v1.36; invariants 82, 83.
  */
 import { controllerOf, isSelected } from "#model/controller.ts"
@@ -36,8 +36,8 @@ import {
 } from "#properties/property.ts"
 
 /**
- * One of its sets has missed a size that the others were told of: each gets its share by what it remembers, and who is
- * to grow may do so before another gives up as much (sync.go scale, util getReplicaSetFraction).
+ * True if one ReplicaSet missed a scaling event that the others received. Each is scaled in proportion to its own
+ * annotations, so one may grow before another shrinks (sync.go scale, util getReplicaSetFraction).
  */
 const isUneven = (change: Committed<"replicasets">, sets: ReadonlyArray<ReplicaSet>): boolean => {
   if (change.type !== "object.updated" || change.previous.spec.replicas === 0) return false
@@ -47,9 +47,10 @@ const isUneven = (change: Committed<"replicasets">, sets: ReadonlyArray<ReplicaS
 }
 
 /**
- * A set that it took over remembers no size: its share is by the pods that the Deployment's status tells of, which may
- * be far fewer, so that it grows where all are to shrink (util getReplicaSetFraction, GetReplicaSetProportion). Shares
- * are given only while it is paused, or when a set remembers another size (sync.go isScalingEvent).
+ * True if an adopted ReplicaSet without size annotations is scaled proportionally. Its share is then based on the
+ * Deployment's status.replicas, which may be far lower, so it can grow when all should shrink (util
+ * getReplicaSetFraction, GetReplicaSetProportion). Proportional scaling applies only while the Deployment is paused or
+ * a ReplicaSet has a different desired-replicas annotation (sync.go isScalingEvent).
  */
 const isGuessed = (history: History, deployment: Deployment, change: Committed<"replicasets">, at_ms: number) => {
   const { replicasets } = history.now
@@ -62,7 +63,7 @@ const isGuessed = (history: History, deployment: Deployment, change: Committed<"
     (set) => set.spec.replicas > 0 && (noteOf(set, "desired-replicas") ?? size) !== size))
 }
 
-/** 82. `max-replicas` is what the controller took for the limit when it scaled the set. */
+/** Invariant 82. The `max-replicas` annotation is the limit that the controller used when it scaled the ReplicaSet. */
 const staysWithinSurge = (history: History) => {
   const eyes = history.part(Eyes)
   const scaledBy = history.part(ScaledBy)
@@ -76,24 +77,24 @@ const staysWithinSurge = (history: History) => {
     const sets = history.now.replicasets.by("owner", deployment.metadata.uid)
     if (!sets.every((set) => scaledBy.controllers(set)) || isUneven(change, sets)
       || isGuessed(history, deployment, change, line.at_ms)) return undefined
-    // Of the others it may not have seen yet what they were scaled up to.
+    // The controller may not have observed the scale-up of the other ReplicaSets yet.
     const total = sum(sets.map(({ metadata: { uid }, spec }) => uid === line.entity ? spec.replicas
       : Math.min(...[...lately(history.now.replicasets, uid, line.at_ms)].map((one) => one?.spec.replicas ?? 0))))
     return total <= limit ? kept : `${change.object.metadata.name} was scaled up to ${change.object.spec.replicas}: `
-      + `the sets of ${deployment.metadata.name} ask for ${total} pods, ${limit} are allowed`
+      + `the ReplicaSets of ${deployment.metadata.name} request ${total} pods, expected at most ${limit}`
   }
 }
 
-/** 82. An old set gives up only who is unavailable, or whom the Deployment can do without. */
+/** Invariant 82. An old ReplicaSet loses only pods that are unavailable or that maxUnavailable permits. */
 const keepsEnoughAvailable = (history: History) => {
   const eyes = history.part(Eyes)
   const scaledBy = history.part(ScaledBy)
-  /** One that it rolls out, or rolled out a moment ago. */
+  /** True if it is, or recently was, the Deployment's new ReplicaSet. */
   const isNew = ({ metadata: { uid } }: Deployment, set: ReplicaSet, at_ms: number): boolean =>
     [...lately(history.now.deployments, uid, at_ms)].some((one) => one !== undefined && isOf(one, set))
   /**
-   * The most that it had available in the last while, as far as it still asks for them: of an old set with more its
-   * controller waits until they are gone, of the new one it counts them all (rolling.go reconcileOldReplicaSets).
+   * The ReplicaSet's highest recent availableReplicas. For an old one this is capped at spec.replicas, because the
+   * controller waits for its surplus pods to go. For the new one all count (rolling.go reconcileOldReplicaSets).
    */
   const availableOf = (deployment: Deployment, set: ReplicaSet, at_ms: number): number => Math.min(
     isNew(deployment, set, at_ms) ? Infinity : set.spec.replicas,
@@ -109,17 +110,17 @@ const keepsEnoughAvailable = (history: History) => {
       || !isSteady(history, deployment, line.at_ms, ["strategy"])) return undefined
     const sets = history.now.replicasets.by("owner", deployment.metadata.uid)
     const wanted = deployment.spec.replicas ?? 1
-    // Where the Deployment itself is scaled all sets give up their share; while it is paused, when it takes one over.
+    // All ReplicaSets shrink proportionally when the Deployment is scaled, or adopts one while it is paused.
     const isScaling = [change.previous, ...sets].some((set) => (noteOf(set, "desired-replicas") ?? wanted) !== wanted)
       || wasPaused(history, deployment, line.at_ms)
     if (isScaling || !scaledBy.controllers(change.object)) return undefined
     if (isOf(deployment, change.object)) {
       return newest(deployment, sets) !== change.object || change.object.spec.replicas >= wanted
         || !isSteady(history, deployment, line.at_ms, ["replicas", "template"]) ? undefined
-        : `${change.object.metadata.name} is the new one, and was scaled down to ${change.object.spec.replicas}`
+        : `${change.object.metadata.name} is the new ReplicaSet but was scaled down to ${change.object.spec.replicas}`
     }
     if (!sets.every((set) => scaledBy.controllers(set))) return undefined
-    // Who is not available may always go. Of this set it saw the last version: its update names that revision.
+    // Unavailable pods may always be removed. The update's precondition shows that the controller saw `previous`.
     const { at_ms } = line
     if (change.object.spec.replicas >= (change.previous.status.availableReplicas ?? 0)) return kept
     const available = sum(sets.map((set) => Math.min(availableOf(deployment, set, at_ms),
@@ -127,16 +128,16 @@ const keepsEnoughAvailable = (history: History) => {
     const needed = wanted - maxUnavailableOf(deployment)
     return available >= needed ? kept : `${change.object.metadata.name} was scaled down to `
       + `${change.object.spec.replicas}: ${available} pods of ${deployment.metadata.name} stay available, `
-      + `${needed} are needed`
+      + `expected at least ${needed}`
   }
 }
 
-/** What a Deployment that is scaled has anyway gets its new size at once (sync.go isScalingEvent, scale). */
+/** When a Deployment is scaled, its active ReplicaSets are resized at once (sync.go isScalingEvent, scale). */
 const isScaled = (change: Committed<"replicasets">): boolean => change.type === "object.updated"
   && change.previous.spec.replicas > 0
   && noteOf(change.previous, "desired-replicas") !== noteOf(change.object, "desired-replicas")
 
-/** 83. It may have old pods again with a set that it takes over. */
+/** Invariant 83. Adopting a ReplicaSet may give the Deployment old pods again. */
 const recreatesInTurn = (history: History) => {
   const eyes = history.part(Eyes)
   const scaledBy = history.part(ScaledBy)
@@ -157,22 +158,22 @@ const recreatesInTurn = (history: History) => {
     const old = others.flatMap(({ metadata }) => pods.by("owner", metadata.uid))
       .find((pod) => !isOver(pod) && isShown(pod))
     return old === undefined ? kept
-      : `${change.object.metadata.name} is to have ${change.object.spec.replicas} pods while `
-        + `${old.metadata.name} is there`
+      : `${change.object.metadata.name} was scaled up to ${change.object.spec.replicas} pods while `
+        + `the old pod ${old.metadata.name} has not terminated`
   }
 }
 
-/** A set's revision is the last one at some time, and never an earlier one. */
+/** A ReplicaSet's revision only increases, and revision-history records the previous value. */
 const revisionsRise = (): (line: Line) => Said => (line) => {
   const change = committed(line, "replicasets")
   if (change?.type !== "object.updated" || controllerOf(change.object)?.kind !== "Deployment") return undefined
   const [before, after] = [revisionOf(change.previous), revisionOf(change.object)]
-  // Only a user takes it away.
+  // Only a user removes the annotation.
   if (before === 0 || after === 0 || before === after) return undefined
   const { annotations = {}, name } = change.object.metadata
   const remembers = annotations[`${prefix}revision-history`]?.split(",").at(-1) === `${before}`
-  return after <= before ? `${name} was of revision ${before} and is of ${after}`
-    : remembers ? kept : `${name} is of revision ${after} and does not remember that it was of ${before}`
+  return after <= before ? `${name} went back from revision ${before} to ${after}`
+    : remembers ? kept : `${name} has revision ${after}, but its revision-history does not end with ${before}`
 }
 
 const isSaid = ({ status }: Deployment, figures: Readonly<Record<string, number>>): boolean =>
@@ -180,8 +181,8 @@ const isSaid = ({ status }: Deployment, figures: Readonly<Record<string, number>
     ((status as Readonly<Record<string, unknown>>)[field] ?? 0) === figure)
 
 /**
- * Those that became its own since, as they were then: it knows them from its own write, whatever its copy shows, and
- * though they may be gone again.
+ * The ReplicaSets that the Deployment gained after that revision, as they were then. The controller knows them from its
+ * own writes, whatever its cache holds, and even if they have since been deleted.
  */
 const takenSince = (
   { now: { replicasets } }: History, uid: string, revision: number, at_ms: number
@@ -197,8 +198,8 @@ const takenSince = (
   })
 
 /**
- * What it says is what its sets were at one revision, the one that its copy had come to; of the new set it may know
- * more, since it has just written that.
+ * The status matches the ReplicaSets at one recent revision. The controller may know a newer state of the new
+ * ReplicaSet, which it has just written.
  */
 const saysWhatWas = (history: History) => {
   const eyes = history.part(Eyes)
@@ -225,7 +226,7 @@ const saysWhatWas = (history: History) => {
       if (fresh.some((set) => isSaid(object, figuresOf(object, [...others, set])))) return kept
     }
     const { conditions: _, ...figures } = object.status
-    return `${object.metadata.name} says ${JSON.stringify(figures)}, which its sets have not been lately`
+    return `${object.metadata.name} has status ${JSON.stringify(figures)}, matching no recent state of its ReplicaSets`
   }
 }
 /** At the end of a recording: its new ReplicaSet cannot be created, or Recreate still waits for old pods to stop. */
@@ -239,32 +240,35 @@ const wrongAtRest = (history: History, deployment: Deployment): string | undefin
   const sets = history.now.replicasets.by("owner", metadata.uid)
   for (const [field, figure] of Object.entries(figuresOf(deployment, sets))) {
     const said = (status as Readonly<Record<string, unknown>>)[field] ?? 0
-    if (said !== figure) return `says ${field} ${String(said)}; its sets have ${figure}`
+    if (said !== figure) return `has ${field} ${String(said)}, expected ${figure} from its ReplicaSets`
   }
   if (spec.paused === true) {
     const surplus = forgettable({ deployment, sets })
-    return surplus === undefined ? undefined : `is paused, and keeps ${surplus.metadata.name} beyond its limit`
+    return surplus === undefined ? undefined : `is paused and keeps ${surplus.metadata.name} beyond its history limit`
   }
   if (isStuckInScaling(deployment, sets)) return undefined
   const current = sets.filter((set) => isOf(deployment, set))
   if (current.length === 0) {
     const hasFailed = conditionOf(status.conditions, "Progressing")?.status === "False"
-    return hasFailed || mayLackNewSet(history, deployment, sets) ? undefined : "has no set of its template"
+    return hasFailed || mayLackNewSet(history, deployment, sets) ? undefined : "has no ReplicaSet for its template"
   }
   const revision = metadata.annotations?.[`${prefix}revision`]
-  if (Number(revision) !== Math.max(...current.map(revisionOf))) return `says revision ${revision}`
+  if (Number(revision) !== Math.max(...current.map(revisionOf))) {
+    return `has revision ${revision}, expected ${Math.max(...current.map(revisionOf))}`
+  }
   const wanted = spec.replicas ?? 1
   const asked = sum(sets.map((set) => set.spec.replicas))
   const isComplete = newest(deployment, sets)?.status.availableReplicas === wanted
-  if (isComplete && asked !== wanted) return `wants ${wanted} pods; its sets ask for ${asked}`
+  if (isComplete && asked !== wanted) return `has ReplicaSets that request ${asked} pods, expected ${wanted}`
   const old = sets.filter((set) => !isOf(deployment, set) && set.metadata.deletionTimestamp === undefined)
   const kept_max = spec.revisionHistoryLimit ?? Infinity
-  if (isComplete && old.length > kept_max) return `keeps ${old.length} old sets; ${kept_max} are enough`
+  if (isComplete && old.length > kept_max) return `keeps ${old.length} old ReplicaSets, expected at most ${kept_max}`
   const least = wanted - maxUnavailableOf(deployment)
-  return isRolling(deployment) && asked < least ? `needs ${least} pods; its sets ask for ${asked}` : undefined
+  return isRolling(deployment) && asked < least
+    ? `has ReplicaSets that request ${asked} pods, expected at least ${least}` : undefined
 }
 
-/** "at rest …": its status is true, and it has what it wants unless its pods do not come up. */
+/** At quiescence the status is correct, and the desired replicas are requested unless pods fail to become ready. */
 const isTrueAtRest = (history: History) => ({
   holds: (): Said => {
     let held = 0

@@ -1,4 +1,4 @@
-/** Evictions under a budget, on lines made by hand. */
+/** Checks evictions under a PodDisruptionBudget, on synthetic events. */
 import { expect, it } from "vitest"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
@@ -12,7 +12,7 @@ const pod = (...more: ReadonlyArray<object>) =>
   podOf("web", "u", {}, { phase: "Running", conditions: [{ type: "Ready", status: "True" }, ...more] })
 const target = { type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI" }
 
-it("an eviction needs a permit, however long ago the budget's controller looked", () => {
+it("an eviction needs a disruptedPods entry, however long ago the controller synced", () => {
   const evicted = (status: object) => {
     const commits = new Commits()
     return broken(promise, [commits.put(0, "poddisruptionbudgets", budgetOf({})), commits.put(0, "pods", pod()),
@@ -23,7 +23,7 @@ it("an eviction needs a permit, however long ago the budget's controller looked"
   expect(evicted({})).toContain("gave no permit")
 })
 
-it("one that was asked for before the budget came, and never answered, needs none until it is bygone", () => {
+it("an unanswered eviction that predates the budget needs no entry until the exemption expires", () => {
   const asked: Given = [0, "user", { type: "request.sent", subresource: "eviction", key: "default/web" }, "1.1"]
   const evicted = (at_ms: number) => {
     const commits = new Commits()
@@ -34,7 +34,7 @@ it("one that was asked for before the budget came, and never answered, needs non
   expect(evicted(600_000)).toContain("gave no permit")
 })
 
-it("a permit for a pod that was going already is forgotten by a copy that shows it going, and by no older one", () => {
+it("a terminating pod's entry is removed only by a sync that has observed the termination", () => {
   const says = named(properties,
     "disruption.status-matches-recent-pods")
   const budget = (status: object) => ({ ...budgetOf({ observedGeneration: 1, ...status }),

@@ -1,9 +1,10 @@
 /**
- * What the disruption controller and evictions promise, on committed objects alone: a recorded cluster has budgets.
+ * Properties of the disruption controller and of evictions. They use committed objects alone, so that recorded clusters
+ * can be checked. A "permit" is a pod's entry in status.disruptedPods.
  *
- * Legal exceptions: an eviction of a pod that is not ready, is going already, or is under no budget or several, takes
- * no permit; deletions, preemption, taints and kubelets pass budgets by. Where a budget's pods have controllers whose
- * scale is not known here its numbers are not judged.
+ * Exemptions: evicting a pod that is not ready, is already terminating, or is covered by no PodDisruptionBudget or by
+ * several needs no permit. Deletions, preemption, taints and kubelets bypass budgets. A budget's counts are not checked
+ * if the scale of its pods' controllers is unknown.
  * Source: pkg/controller/disruption/disruption.go; registry/core/pod/storage/eviction.go, v1.36;
  * invariants 103, 104.
  */
@@ -34,16 +35,16 @@ const isEvicted = ({ status }: Pod): boolean => {
   return said?.status === "True" && said.reason === "EvictionByEvictionAPI"
 }
 
-/** From the look for a budget to the deletion, where nobody tells since when the eviction is asked for. */
+/** The time from the budget lookup to the deletion, for traces that do not show when the eviction was requested. */
 const evicts_ms = 1_000 // ASSUMED
 
 /**
- * 103, 104. The permit is written before the pod is; between the two the budget may be made, or come to cover it. That
- * takes as long as the eviction: a member of etcd, or the server, may stand still meanwhile.
+ * Invariants 103 and 104. The permit is written before the pod. Between the two writes the budget may be created or
+ * start to cover the pod. That window lasts as long as the eviction, during which etcd or the server may be paused.
  */
 const evictsWithAPermit = (history: History) => {
   const eyes = history.part(Eyes)
-  /** By request: evictions that nobody has answered. */
+  /** By request: the evictions without a response. */
   const asked = new ByActor<{ readonly pod: string; readonly at_ms: number }>()
   const within_ms = (pod: string, at_ms: number): number => {
     let first_ms = at_ms - evicts_ms
@@ -68,7 +69,7 @@ const evictsWithAPermit = (history: History) => {
       .filter((budget) => covers(budget, change.previous))
     const [budget] = budgets
     if (budget === undefined || budgets.length > 1) return undefined
-    // The API server takes the permit, by what it reads from etcd.
+    // The API server takes the permit based on a read from etcd, not on a controller's cache.
     if (!eyes.areClearWithoutLook(line, budget.metadata.uid)) return undefined
     const { poddisruptionbudgets } = history.now
     const since_ms = poddisruptionbudgets.first(budget.metadata.uid)?.at_ms ?? line.at_ms
@@ -77,14 +78,14 @@ const evictsWithAPermit = (history: History) => {
     const wasCovered = [...lately(history.now.pods, line.entity, line.at_ms, long_ms)]
       .every((pod) => pod !== undefined && covers(budget, pod))
     if (!wasCovered) return undefined
-    // By a clock that is far ahead its permit is forgotten at once, and the pod is written later.
+    // A controller whose clock is far ahead expires the permit at once, before the pod is written.
     const versions = [...lately(poddisruptionbudgets, budget.metadata.uid, line.at_ms, Math.max(lag_ms, long_ms))]
     return versions.some((one) => ownValue(one?.status.disruptedPods, name) !== undefined) ? kept
-      : `${name} was evicted; ${budget.metadata.name} gave no permit for it`
+      : `${name} was evicted without an entry in the disruptedPods of ${budget.metadata.name}`
   }
 }
 
-/** What it says is what its pods were at one revision, the one that its copy had come to. */
+/** The status matches the pods at one recent revision. */
 const saysWhatWas = (history: History) => {
   const eyes = history.part(Eyes)
   return (line: Line): Said => {
@@ -96,7 +97,7 @@ const saysWhatWas = (history: History) => {
       && expectedPods === previous.status.expectedPods)) return undefined
     const disrupted = previous.status.disruptedPods ?? {}
     const counts = typeof object.spec.minAvailable === "number"
-    // 104. Who forgets a permit has seen that its pod goes, and counts by nothing that is older.
+    // Invariant 104. A controller that removes a permit has observed the pod terminating, so its view is no older.
     const since = Math.max(0, ...[...forgotten(history, change, line.at_ms)].map(({ goneSince = 0 }) => goneSince))
     for (const revision of latePods(history, change.revision, line.at_ms)) {
       if (revision < since) continue
@@ -104,15 +105,15 @@ const saysWhatWas = (history: History) => {
         .filter((pod) => covers(object, pod))
       const ready = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined && isReady(pod))
       const least = ready.filter(({ metadata: { name } }) => ownValue(disrupted, name) === undefined).length
-      // A permit that nobody used is forgotten after a while.
+      // An unused permit expires after a while.
       if ((currentHealthy ?? 0) >= least && (currentHealthy ?? 0) <= ready.length
         && (!counts || expectedPods === pods.length)) return kept
     }
-    return `${object.metadata.name} says that ${currentHealthy} of ${expectedPods} are healthy; it was not so lately`
+    return `${object.metadata.name} reports ${currentHealthy} of ${expectedPods} pods healthy, matching no recent state`
   }
 }
 
-/** 103: whoever takes a permit leaves enough, as the status tells. */
+/** Invariant 103: according to the status, each eviction leaves enough healthy pods. */
 const leavesEnough = (): (line: Line) => Said => (line) => {
   const change = committed(line, "poddisruptionbudgets")
   if (change?.type !== "object.updated") return undefined
@@ -122,13 +123,13 @@ const leavesEnough = (): (line: Line) => Said => (line) => {
   const permits = (before.currentHealthy ?? 0) - (before.desiredHealthy ?? 0)
   return (before.disruptionsAllowed ?? 0) >= taken.length && permits >= taken.length
     && before.observedGeneration === change.previous.metadata.generation ? kept
-    : `${change.object.metadata.name} lets ${taken.join()} go: ${before.currentHealthy} are healthy, `
-      + `${before.desiredHealthy} must be, ${before.disruptionsAllowed} may go`
+    : `${change.object.metadata.name} allowed evicting ${taken.join()} with currentHealthy ${before.currentHealthy}, `
+      + `desiredHealthy ${before.desiredHealthy} and disruptionsAllowed ${before.disruptionsAllowed}`
 }
 
 /**
- * 104. What was counted before a permit was taken does not replace it. The controller knows no permit of a pod that its
- * informer does not show (buildDisruptedPodMap).
+ * Invariant 104. A status computed before a permit was taken must not overwrite it. The controller drops the permit of
+ * a pod that is not in its informer cache (buildDisruptedPodMap).
  */
 const keepsPermits = (history: History) => {
   const eyes = history.part(Eyes)
@@ -138,7 +139,7 @@ const keepsPermits = (history: History) => {
     for (const { goneSince, name } of forgotten(history, change, line.at_ms)) {
       if (goneSince !== undefined) continue
       return !eyes.areClear(line, line.entity) ? undefined
-        : `${change.object.metadata.name} forgets the permit of ${name}, who is there`
+        : `${change.object.metadata.name} removed ${name} from disruptedPods, but that pod is not terminating`
     }
     return kept
   }
@@ -147,7 +148,7 @@ const keepsPermits = (history: History) => {
 const coveredIn = ({ pods }: Stored, budget: Budget): ReadonlyArray<Pod> =>
   pods.by("namespace", budget.metadata.namespace).filter((pod) => covers(budget, pod))
 
-/** Of the controllers of these pods, together; undefined: one is not known here. */
+/** The total scale of these pods' controllers, or undefined if one of them is unknown. */
 const scaleOf = ({ now }: Pick<History, "now">, pods: ReadonlyArray<Pod>): number | undefined => {
   const scales = new Map<string, number>()
   for (const pod of pods) {
@@ -162,7 +163,7 @@ const scaleOf = ({ now }: Pick<History, "now">, pods: ReadonlyArray<Pod>): numbe
   }
   return [...scales.values()].reduce((total, one) => total + one, 0)
 }
-/** How many it counts on, and how many of them must be healthy. */
+/** Computes expectedPods and desiredHealthy. */
 const demandOf = (history: History, { spec }: Budget, pods: ReadonlyArray<Pod>) => {
   const { maxUnavailable, minAvailable } = spec
   if (maxUnavailable === undefined && typeof minAvailable === "number") {
@@ -179,43 +180,44 @@ const wrongAtRest = (history: History, budget: Budget): string | undefined => {
   const { conditions, currentHealthy = 0, desiredHealthy = 0, disruptedPods = {}, disruptionsAllowed = 0,
     expectedPods = 0, observedGeneration } = budget.status
   const { generation } = budget.metadata
-  if (observedGeneration !== generation) return `says nothing of generation ${generation}`
+  if (observedGeneration !== generation) return `has observedGeneration ${observedGeneration}, expected ${generation}`
   const pods = coveredIn(history.now, budget)
   const demand = demandOf(history, budget, pods)
   if (demand === undefined) return undefined
   const healthy = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined && isReady(pod)
     && ownValue(disruptedPods, pod.metadata.name) === undefined).length
-  if (currentHealthy !== healthy) return `says that ${currentHealthy} are healthy; there are ${healthy}`
-  if (expectedPods !== demand.expected) return `expects ${expectedPods} pods; there are ${demand.expected}`
-  if (desiredHealthy !== demand.desired) return `demands ${desiredHealthy} healthy pods; it is to be ${demand.desired}`
+  if (currentHealthy !== healthy) return `has currentHealthy ${currentHealthy}, expected ${healthy}`
+  if (expectedPods !== demand.expected) return `has expectedPods ${expectedPods}, expected ${demand.expected}`
+  if (desiredHealthy !== demand.desired) return `has desiredHealthy ${desiredHealthy}, expected ${demand.desired}`
   const allowed = expectedPods === 0 ? 0 : Math.max(0, healthy - demand.desired)
-  if (disruptionsAllowed !== allowed) return `allows ${disruptionsAllowed} evictions; it is to be ${allowed}`
-  return isTrue(conditions, "DisruptionAllowed") === (allowed > 0) ? undefined : "says otherwise in its condition"
+  if (disruptionsAllowed !== allowed) return `has disruptionsAllowed ${disruptionsAllowed}, expected ${allowed}`
+  return isTrue(conditions, "DisruptionAllowed") === (allowed > 0) ? undefined
+    : `has a DisruptionAllowed condition that contradicts disruptionsAllowed ${allowed}`
 }
-const seen_changes = 30 // ASSUMED: those of a few milliseconds
+const seen_changes = 30 // ASSUMED: the changes within a few milliseconds
 
 const isOfJob = (pod: Pod): boolean => controllerOf(pod)?.kind === "Job"
-/** Of a Job nobody can say how many pods it asks for. */
+/** A Job has no scale subresource. */
 const unscalable = "jobs.batch does not implement the scale subresource"
-/** While no fault has struck only a controller that has no scale, or is gone, keeps a budget from being counted. */
+/** Before any fault, a sync fails only if a pod's controller is missing or has no scale subresource. */
 const failsForAReason = (history: History) => (line: Line): Said => {
   const change = committed(line, "poddisruptionbudgets")
   if (change?.type !== "object.updated" || !history.calm.isUntouched || !hasFailed(change.object)
     || hasFailed(change.previous)) return undefined
   const { name } = change.object.metadata
   const { message, reason } = change.object.status.conditions!.find(({ type }) => type === "DisruptionAllowed")!
-  // What it looked at was so a few changes ago: a set may have been made anew meanwhile.
+  // The cache may be a few changes behind, and a ReplicaSet may have been recreated since.
   for (let revision = change.revision - 1; revision > change.revision - seen_changes; revision--) {
     const then = history.at(revision)
     const pods = coveredIn(then, change.object)
     if (scaleOf({ now: then }, pods) !== undefined) continue
     return reason === "SyncFailed" && (!pods.every(isOfJob) || message === unscalable) ? kept
-      : `${name} could not be counted for ${reason}: ${message}; its pods are of Jobs`
+      : `${name} failed to sync with ${reason}: ${message}; expected SyncFailed: ${unscalable}`
   }
-  return `${name} could not be counted; the controllers of its pods are there`
+  return `${name} failed to sync, although the controllers of its pods exist`
 }
 
-/** Whoever asks for the scale of a Job's pods cannot be answered. */
+/** True if the budget needs the scale of a Job, which cannot be read. */
 const cannotBeCounted = ({ now }: History, budget: Budget): boolean =>
   (budget.spec.maxUnavailable !== undefined || typeof budget.spec.minAvailable === "string")
     && now.pods.by("namespace", budget.metadata.namespace).some((pod) => covers(budget, pod) && isOfJob(pod))
@@ -226,7 +228,7 @@ const isTrueAtRest = (history: History) => ({
     for (const budget of history.now.poddisruptionbudgets.all()) {
       if (budget.metadata.deletionTimestamp !== undefined) continue
       if (!hasFailed(budget) && cannotBeCounted(history, budget)) {
-        return `${budget.metadata.namespace}/${budget.metadata.name} was counted; Jobs have no scale`
+        return `${budget.metadata.namespace}/${budget.metadata.name} synced successfully, but Jobs have no scale`
       }
       if (hasFailed(budget)) continue
       const wrong = wrongAtRest(history, budget)

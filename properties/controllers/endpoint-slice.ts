@@ -1,9 +1,9 @@
 /**
- * What the EndpointSlice controller promises: where a Service's traffic may go is what its pods are. Slices that
- * somebody else manages (mirrored ones, the API servers' own) promise nothing here.
+ * Properties of the EndpointSlice controller: a Service's endpoints match its pods. Slices with another manager
+ * (mirrored ones and those of the API servers) are not checked.
  *
- * It acts on copies that are a little old. Legal exceptions: publishNotReadyAddresses; a Service whose selector was
- * taken away keeps its slices; a pod whose node is not known is left out; those of endpoint-slice/truth.ts.
+ * The controller acts on slightly stale caches. Exemptions: publishNotReadyAddresses; a Service whose selector was
+ * removed keeps its slices; a pod whose node is unknown is omitted; and those in endpoint-slice/truth.ts.
  * Source: pkg/controller/endpointslice/endpointslice_controller.go; endpointslice/{utils,reconciler}.go, v1.36;
  * invariants 98, 99, 100.
  */
@@ -39,13 +39,13 @@ const tellsOfPods = (history: History) => {
     let held = 0
     for (const endpoint of endpointsOf(change.object)) {
       const { name, uid = "" } = endpoint.targetRef ?? {}
-      // Of who stands there as before nothing new is said.
+      // An unchanged endpoint was checked when it was written.
       if (before.some((other) => JSON.stringify(other) === JSON.stringify(endpoint))) continue
-      if (now.pods.known(uid) === undefined) return `${change.object.metadata.name} tells of ${name}, which never was`
+      if (now.pods.known(uid) === undefined) return `${change.object.metadata.name} lists ${name}, which never existed`
       if (!services.some((service) => wasLately(now.pods, uid, line.at_ms, (pod) =>
         wrongEndpoint(endpoint, service, pod) === undefined))) {
-        return `${change.object.metadata.name} says ${JSON.stringify(endpoint.conditions)} of ${name} at `
-          + `${endpoint.addresses.join()}, which it has not been lately`
+        return `${change.object.metadata.name} has conditions ${JSON.stringify(endpoint.conditions)} for ${name} at `
+          + `${endpoint.addresses.join()}, matching no recent state of that pod`
       }
       const nodes = latelyNamed(now.nodes, endpoint.nodeName ?? "", line.at_ms)
       if (![...nodes].some((node) => isInZone(endpoint, node))) return `${name} is not in the zone ${endpoint.zone}`
@@ -61,23 +61,24 @@ const isSmall = (): (line: Line) => Said => (line) => {
   const change = committed(line, "endpointslices")
   if (change === undefined || change.type === "object.deleted" || !isManaged(change.object)) return undefined
   const count = endpointsOf(change.object).length
-  return count <= endpoints_max ? kept : `${change.object.metadata.name} has ${count} endpoints`
+  return count <= endpoints_max ? kept
+    : `${change.object.metadata.name} has ${count} endpoints, expected at most ${endpoints_max}`
 }
 
-/** What is wrong with the Service as of the line that is heard. */
+/** Describes what is wrong with the Service's slices as of the current event. */
 const wrongNow = ({ now }: History, service: Service): string | undefined => {
   const { namespace, uid } = service.metadata
-  // That somebody takes the owner away changes no generation, by which alone the controller would notice it.
+  // Removing an ownerReference does not change the generation, so the controller does not notice it.
   const isDisowned = (slice: EndpointSlice): boolean => controllerOf(slice) === undefined
     && controllerOf(now.endpointslices.first(slice.metadata.uid)!.object!)?.uid === uid
-  // What somebody has taken from its manager is nobody's business; what was never its manager's was badly made.
+  // Ignore a slice whose managed-by label was removed. One that never had the label was created wrongly.
   const slices = now.endpointslices.by("namespace", namespace).filter((slice) => isManaged(slice)
     ? serviceKeyOf(slice) === keyOf(service)
     : controllerOf(slice)?.uid === uid && !isManaged(now.endpointslices.first(slice.metadata.uid)!.object!))
   const stranger = slices.find((slice) => controllerOf(slice)?.uid !== uid && !isDisowned(slice))
   return stranger === undefined ? wrongSlices(service, {
     slices, pods: now.pods.by("namespace", namespace), hasNode: (name) => now.nodes.named(name) !== undefined
-  }) : `has ${stranger.metadata.name}, which was made for another`
+  }) : `has ${stranger.metadata.name}, which was created for another owner`
 }
 
 const isTrueAtRest = (history: History) => ({
@@ -93,14 +94,14 @@ const isTrueAtRest = (history: History) => ({
   }
 })
 
-/** Nothing that was wrong makes a request fail any more. */
+/** After this long, no earlier fault can make a request fail. */
 const well_ms = 150_000 // ASSUMED: as in controller/converge.ts
-/** A slice that others changed is looked at after a second; then come a few requests, and a failure or two. */
+/** A slice that another client changed is synced after 1 s. Also allows for a few requests and a retry or two. */
 const acts_ms = 10_000 // ASSUMED
 
 /**
- * Pods whose node came back under its name: who looks is not told of nodes, and after enough failures the next look
- * comes in a quarter of an hour (maxSyncBackOff).
+ * True if a pod's Node was recreated with the same name. Node events trigger no sync, and after enough failures the
+ * next retry comes a quarter of an hour later (maxSyncBackOff).
  */
 const isOnReturned = ({ now }: History, { metadata: { namespace } }: Service): boolean =>
   now.pods.by("namespace", namespace).some(({ metadata, spec }) => {
@@ -109,15 +110,15 @@ const isOnReturned = ({ now }: History, { metadata: { namespace } }: Service): b
   })
 
 /**
- * Wrong in another way is another wait: of several pods that come and go one may always be the next. Who was not shown
- * what it wrote tries again after a back-off, and what it wrote wakes nobody when it is shown (ShouldSync).
+ * Each distinct mismatch has its own deadline, since with pod churn some mismatch may always exist. A sync on a stale
+ * cache is retried with backoff, and observing the controller's own write triggers no sync (ShouldSync).
  */
 const isTrueSoon = (history: History) => {
   const { calm, now } = history
   const heard: ReadonlySet<string> = new Set(["services", "endpointslices", "pods", "nodes"])
   /** By uid, oldest first. */
   const wrong = new Map<string, { readonly what: string; readonly since_ms: number }>()
-  /** By the Service's key: until when its controller waits. */
+  /** By the Service's key: when its backoff ends. */
   const waits = new Map<string, number>()
   const look = (service: Service, at_ms: number): void => {
     const { namespace, uid } = service.metadata
@@ -160,7 +161,7 @@ const wrongSlice = (owner: unknown, made: unknown): string | undefined => {
     : `${slice.metadata.name} is not named after its Service`
 }
 
-/** Of slices as they are committed. */
+/** Builds a `sometimes` property over committed changes to EndpointSlices. */
 const slicesSometimes = (
   id: string, says: string, isSo: (change: Committed<"endpointslices">, history: History) => boolean
 ): Property => sometimes(id, says, (history) => (line) => {
@@ -215,7 +216,7 @@ export const properties: ReadonlyArray<Property> = [
   ...situations
 ]
 
-/** What a watch shows of any cluster; of a run of ours the first of those above says it, with more at hand. */
+/** Properties that a watch of any cluster can check. In simulated runs the first property above covers them. */
 export const shown: ReadonlyArray<Property> = [
   needing(["services", "endpointslices", "times"], always("endpoint-slice.slice-has-owner",
     "an EndpointSlice is created for an existing Service and is named after it",

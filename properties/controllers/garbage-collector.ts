@@ -1,9 +1,9 @@
 /**
- * What the garbage collector promises: what nobody owns is collected, and nothing else; who is deleted in the
- * foreground goes after those that block it, who leaves orphans goes after it was taken from them.
+ * Properties of the garbage collector: it collects exactly the objects without a live owner. An owner in foreground
+ * deletion is removed after its blocking dependents, and an orphaning owner after their references to it.
  *
- * Legal exceptions: an owner of a kind that nobody knows keeps its dependents for ever, and so does one in a namespace
- * that a cluster-scoped object names; what the informers have not shown yet does not block, and is not orphaned.
+ * Exemptions: an owner of an unknown kind keeps its dependents forever, as does a namespaced owner of a cluster-scoped
+ * object. A dependent that the informers have not observed yet neither blocks nor is orphaned.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
@@ -15,25 +15,25 @@ import { type Dependent, holds, Owned, ownersOf, type Thing } from "#properties/
 import { committed, type History, isChange } from "#properties/history.ts"
 import { always, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
-/** A new leader, its informers, and the last of its back-offs, which is as long as all before it. */
+/** Allows for a new leader, its informers, and the last backoff, which is as long as all earlier ones together. */
 const collects_ms = 300_000 // ASSUMED
 
 /**
- * "what nobody owns is collected": it has owners, and none that keeps it. An owner that waits for others, and not for
- * it, may keep it for as long as it waits: a new leader looks after those alone that block it.
+ * True if the object has owners but none that keeps it. An owner in foreground deletion may keep a non-blocking
+ * dependent for as long as it waits for others, because a new leader processes only the blocking ones.
  */
-const isNobodys = (owned: Owned, { object }: Dependent): boolean => ownersOf(object).every((owner) => {
+const isOwnerless = (owned: Owned, { object }: Dependent): boolean => ownersOf(object).every((owner) => {
   const standing = owned.standing(owner, object)
   return standing === "gone"
     || (standing === "waiting" && owner.blockOwnerDeletion === true && !owned.isOverlooked(owner, object))
 })
-/** "… loses those that are gone": one of a kind that nobody knows keeps them all. */
+/** True if the object has both a deleted and a live owner. An owner of an unknown kind preserves all references. */
 const isHalfOwned = (owned: Owned, { object }: Dependent): boolean => {
   const standings = ownersOf(object).map((owner) => owned.standing(owner, object))
   return standings.includes("gone") && standings.includes("staying") && !standings.includes("unknown")
 }
 
-/** Nobody is long in a state in which the collector has something to do. */
+/** No object stays for long in a state in which `isDue` requires the collector to act. */
 const tidies = (isDue: (owned: Owned, one: Dependent) => boolean) => (history: History) => {
   const owned = new Owned(history)
   const isOpen = (one: Dependent): boolean => !isGoing(one.object) && isDue(owned, one)
@@ -57,23 +57,23 @@ const tidies = (isDue: (owned: Owned, one: Dependent) => boolean) => (history: H
   }
 }
 
-/** Nobody but the collector holds it. */
+/** True if only the collector's finalizers keep the object. */
 const isFree = ({ metadata: { deletionGracePeriodSeconds = 0, finalizers = [] } }: Thing): boolean =>
   deletionGracePeriodSeconds === 0 && finalizers.every((one) => one === orphanFinalizer || one === foregroundFinalizer)
 
 /**
- * "who waits for the collector is let go", unless one that blocks it is going, as long as that takes, or stays for an
- * owner of a kind that nobody knows.
+ * The collector eventually removes its finalizer, unless a blocking dependent is still terminating, however long that
+ * takes, or is kept by an owner of an unknown kind.
  */
 const letsGo = () => (history: History) => {
   const owned = new Owned(history)
   const waiting = new Map<string, Thing>()
   /**
-   * Whoever was let go once and waits anew: a collector that has not watched between takes it for the same waiting, and
-   * does nothing (deletionStartsWithFinalizer, graph_builder.go, v1.36).
+   * The owners whose finalizer was already removed once. If it is added again, a collector that missed the state in
+   * between sees no change and does nothing (deletionStartsWithFinalizer, graph_builder.go, v1.36).
    */
   const letGoOnce = new Set<string>()
-  /** In a circle all wait for the collector, and nobody holds anybody. */
+  /** In an ownership cycle all objects wait for the collector, so none counts as held by another. */
   const isHeld = (uid: string, owner: Thing, asked = new Set<string>()): boolean => {
     if (holds(owner, orphanFinalizer)) return false
     asked.add(uid)
@@ -109,10 +109,10 @@ const letsGo = () => (history: History) => {
   }
 }
 
-/** Each of its requests is answered or given up within a minute, and it tries a few times. */
+/** Each request completes or times out within a minute, and there are a few attempts. */
 const released_ms = 300_000 // ASSUMED
 
-/** "a release … comes to an end": the collector says how it went, unless it dies. */
+/** The collector reports the outcome of each finalizer removal, unless its process exits. */
 const saysHowItWent = () => {
   const open = new Map<string, Obligation>()
   return {
@@ -159,7 +159,7 @@ export const properties: ReadonlyArray<Property> = [
     "the garbage collector retries the removal of an owner's finalizer at least three times on conflict",
     [95], triesAgain, heardByTrying),
   needing(["objects", "times"], leadsTo("garbage-collector.ownerless-object-collected",
-    "an object whose owners are all gone is eventually deleted", [94], tidies(isNobodys), ["run.started", "object."])),
+    "an object whose owners are all gone is eventually deleted", [94], tidies(isOwnerless), ["run.started", "object."])),
   needing(["objects", "times"], leadsTo("garbage-collector.dangling-reference-removed",
     "an object that still has an owner eventually loses its references to deleted owners", [94], tidies(isHalfOwned),
     ["run.started", "object."])),

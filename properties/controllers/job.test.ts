@@ -1,4 +1,4 @@
-/** Where what a Job's controller says of itself ends to excuse it. */
+/** Checks the limits of the exemptions that rely on the Job controller's own events. */
 import { describe, expect, it } from "vitest"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { properties } from "#properties/controllers/job.ts"
@@ -16,8 +16,8 @@ const made = says(2, { type: "sync.wrote", verb: "create", resource: "pods", uid
 const shown = (at_ms: number, resourceVersion: number): Given =>
   [at_ms, actor, { type: "reflector.reported", resource: "pods", resourceVersion }, "pods"]
 
-describe("a Job's wait", () => {
-  it("ends when its informer shows what it made", () => {
+describe("a Job's wait for expectations", () => {
+  it("ends when its informer observes the creation", () => {
     const promise = named(properties,
       "job.expectations-lowered-correctly")
     const commits = new Commits()
@@ -28,7 +28,7 @@ describe("a Job's wait", () => {
       .toBeUndefined()
     expect(broken(promise, [...lines, shown(9, 3), shown(20, 3)])).toContain("still waits")
   })
-  it("puts no decision off once its time is up", () => {
+  it("does not postpone a decision after it has expired", () => {
     const promise = named(properties, "job.outcome-written-with-counts")
     const countsAt = (at_ms: number) => {
       const commits = new Commits()
@@ -40,7 +40,7 @@ describe("a Job's wait", () => {
   })
 })
 
-it("a look at a Job is put off only for what was written and is not shown", () => {
+it("a Job's sync is postponed only for a write that has not been observed", () => {
   const promise = named(properties,
     "job.sync-matches-cache")
   const putOff = (wrote: number, seen: number) =>
@@ -50,7 +50,7 @@ it("a look at a Job is put off only for what was written and is not shown", () =
   expect(putOff(3, 3)).toContain("is put off")
 })
 
-it("a Job deletes only whom it planned to", () => {
+it("a Job deletes only the pods that it planned to delete", () => {
   const promise = named(properties,
     "job.sync-matches-cache")
   const deletes = (uid: string) => {
@@ -65,7 +65,7 @@ it("a Job deletes only whom it planned to", () => {
   expect(deletes("v")).toContain("has not planned")
 })
 
-it("a creation that failed excuses twins of that Job only", () => {
+it("a failed creation exempts duplicate pods of that Job only", () => {
   const promise = named(properties, "job.one-pod-per-index")
   const twinsAfter = (entity: string) => {
     const commits = new Commits()

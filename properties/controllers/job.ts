@@ -1,9 +1,9 @@
 /**
- * What the Job controller promises, on committed objects alone: a recorded cluster has Jobs. That its program runs once
- * is not promised (91).
+ * Properties of the Job controller. They use committed objects alone, so that recorded clusters can be checked.
+ * Kubernetes does not guarantee that a Job's program runs only once (91).
  *
- * It acts on copies that are a little old. Legal exceptions: who else makes, deletes or lets go of its pods, a Job that
- * was changed meanwhile, a change of the leader, and policies that leave failed pods out of the count.
+ * The controller acts on slightly stale caches. Exemptions: another client created, deleted or released the pods, the
+ * Job changed meanwhile, the leader changed, or a policy excludes failed pods from the count.
  * Source: pkg/controller/job/job_controller.go (manageJob, trackJobStatusAndRemoveFinalizers, enactJobFinished,
  * deleteJobPods), v1.36; invariants 88, 89, 90.
  */
@@ -45,29 +45,31 @@ import {
   always, eventually, kept, leadsTo, needing, ours, type Property, type Said, sometimes
 } from "#properties/property.ts"
 
-/** 88, 89: "what leaves the list is counted, once". */
+/** Invariants 88 and 89: a pod that leaves uncountedTerminatedPods is counted exactly once. */
 const countsWhatLeaves = (): (line: Line) => Said => (line) => {
   const change = committed(line, "jobs")
   if (change?.type !== "object.updated" || isForeign(change.object)) return undefined
   const { object, previous } = change
   let left = 0
   const empty = (["active", "failed", "succeeded"] as const).find((as) => object.status[as] === 0)
-  if (empty !== undefined) return `${object.metadata.name} says that 0 are ${empty}, where Kubernetes says nothing`
+  if (empty !== undefined) return `${object.metadata.name} has status.${empty} 0, expected the field to be omitted`
   for (const as of ["failed", "succeeded"] as const) {
     if (as === "succeeded" && isIndexed(object)) continue
     const gone = uncountedOf(previous, as).filter((uid) => !uncountedOf(object, as).includes(uid)).length
     const more = (object.status[as] ?? 0) - (previous.status[as] ?? 0)
-    if (gone !== more) return `${object.metadata.name} counts ${more} more as ${as}; ${gone} left its list of uncounted`
+    if (gone !== more) {
+      return `${object.metadata.name} raised status.${as} by ${more}, but ${gone} pods left uncountedTerminatedPods`
+    }
     left += gone
   }
   const { completedIndexes, succeeded = 0 } = object.status
   if (isIndexed(object) && succeeded !== indexesIn(completedIndexes).length) {
-    return `${object.metadata.name} counts ${succeeded} indexes as completed; it names ${completedIndexes}`
+    return `${object.metadata.name} has status.succeeded ${succeeded}, but completedIndexes is ${completedIndexes}`
   }
   return left > 0 ? kept : undefined
 }
 
-/** 88: "comes to the list when it has ended". */
+/** Invariant 88: a pod is added to uncountedTerminatedPods only after it has terminated. */
 const listsWhoEnded = ({ now }: History) => (line: Line): Said => {
   const change = committed(line, "jobs")
   if (change?.type !== "object.updated" || isForeign(change.object)) return undefined
@@ -78,16 +80,16 @@ const listsWhoEnded = ({ now }: History) => (line: Line): Said => {
       const pod = uncountedOf(previous, as).includes(uid) ? undefined : now.pods.known(uid)
       if (pod === undefined) continue
       const { metadata: { name }, status: { phase } } = pod
-      // Who was seen going counts as failed, and may come to a good end on the way.
+      // A pod that was observed terminating counts as failed, even if it then succeeds.
       const wasGoing = now.pods.versions(uid).some((one) =>
         one.object !== undefined && isGoing(one.object) && one.object.status.phase !== "Succeeded")
       const hasEnded = as === "succeeded" ? phase === "Succeeded"
         : phase === "Failed" || wasGoing || isFailing(object)
-      // Who deletes the Job without its pods may have taken it from them meanwhile.
+      // Deleting the Job with the Orphan policy may have removed the ownerReference since.
       const wasIts = now.pods.versions(uid).some((one) =>
         one.object !== undefined && controllerOf(one.object)?.uid === object.metadata.uid)
       if (!hasEnded || !wasIts) {
-        return `${object.metadata.name} is about to count ${name} as ${as}; it is ${phase}`
+        return `${object.metadata.name} lists ${name} in uncountedTerminatedPods.${as}, but its phase is ${phase}`
       }
       held++
     }
@@ -95,10 +97,13 @@ const listsWhoEnded = ({ now }: History) => (line: Line): Said => {
   return held > 0 ? held : undefined
 }
 
-/** 88: "is let go of when it was counted". The last finalizer may go with the pod; who is deleted has failed. */
+/**
+ * Invariant 88: a pod loses the finalizer only after it was listed. Removing the last finalizer may remove the pod in
+ * the same write. A deleted pod counts as failed.
+ */
 const countsBeforeItLetsGo = (history: History) => {
   const eyes = history.part(Eyes)
-  /** Whom it meant to give up: one that was made twice, after an answer that never came, goes uncounted too. */
+  /** The pods that the controller planned to delete. A duplicate created after a lost response is not counted. */
   const givenUp = new Set<string>()
   return (line: Line): Said => {
     if (line.event.type === "sync.planned") {
@@ -114,20 +119,21 @@ const countsBeforeItLetsGo = (history: History) => {
     if (job === undefined || isFinished(job) || hasPolicy(job) || job.metadata.deletionTimestamp !== undefined
       || !eyes.areClear(line, job.metadata.uid)) return undefined
     const versions = [...lately(history.now.jobs, job.metadata.uid, line.at_ms)].filter((one) => one !== undefined)
-    // Whoever is one too many goes uncounted.
+    // A surplus pod is not counted.
     const isSteady = versions.every(({ spec }) => spec.parallelism === job.spec.parallelism
       && spec.suspend === job.spec.suspend && spec.completions === job.spec.completions)
-    // Nor does an index that is not asked for any more, however late its pod ends.
+    // Neither is a pod whose index is now out of range, however late it finishes.
     if (!isSteady || job.spec.suspend === true || !isAskedFor(job, before)) return undefined
     const { annotations = {}, name, uid } = before.metadata
-    // Who still runs when a Job succeeds, or is given up, is let go uncounted, and may end on the way.
+    // A pod that still runs when the Job succeeds or deletes it is released uncounted, and may finish meanwhile.
     const mayHaveRun = [...lately(history.now.pods, uid, line.at_ms)].some((one) => one !== undefined && !isOver(one))
     if (mayHaveRun && (givenUp.has(uid) || isTrue(job.status.conditions, "SuccessCriteriaMet"))) return undefined
     const index = annotations["batch.kubernetes.io/job-completion-index"]
     const isCounted = versions.some((one) => uncountedOf(one, "failed").includes(uid)
       || uncountedOf(one, "succeeded").includes(uid)
       || (index !== undefined && indexesIn(one.status.completedIndexes).includes(Number(index))))
-    return isCounted ? kept : `${name} (${before.status.phase}) was let go; ${job.metadata.name} never listed it`
+    return isCounted ? kept
+      : `${name} (${before.status.phase}) lost its finalizer, but ${job.metadata.name} never listed it`
   }
 }
 
@@ -137,12 +143,12 @@ const mostOf = ({ spec, status }: Job): number => {
     : Math.min(parallelism, Math.max(0, completions - (status.succeeded ?? 0)))
 }
 /**
- * As far as committed objects tell: no more than any version that may have been before its eyes asks for.
- * Legal exception: one of which it was never answered whether it was made.
+ * A Job has no more active pods than some recent version of it requests.
+ * Exemption: a creation whose outcome is unknown.
  */
 const makesNoneTooMany = (history: History) => {
   const eyes = history.part(Eyes)
-  /** By key: when such an answer last failed to come. */
+  /** By key: when a creation last had an unknown outcome. */
   const unsure = new Map<string, number>()
   return (line: Line): Said => {
     const { at_ms, entity, event } = line
@@ -158,18 +164,18 @@ const makesNoneTooMany = (history: History) => {
     const most = Math.max(...[...lately(history.now.jobs, job.metadata.uid, line.at_ms)]
       .map((one) => one === undefined || one.spec.suspend === true || isFinished(one) ? 0 : mostOf(one)))
     return active <= most ? kept
-      : `${change!.object.metadata.name} is pod ${active} that is active; ${job.metadata.name} asks for ${most}`
+      : `${change!.object.metadata.name} is active pod ${active} of ${job.metadata.name}, expected at most ${most}`
   }
 }
 
-/** Those that it has just made too. */
+/** status.active may include pods that the sync has just created. */
 const isActiveSaid = (said: number, there: number, most: number): boolean =>
   said >= there && said <= Math.max(there, most)
 
-/** As long as it deletes nobody it says who was active, ready and ending at one revision. */
+/** Unless the controller is deleting pods, active, ready and terminating match the pods at one recent revision. */
 const saysWhatWas = (history: History) => {
   const eyes = history.part(Eyes)
-  /** By key: when it last meant to give pods up. One too many may go at once, and still be said to be ending. */
+  /** By key: when it last planned deletions. A surplus pod may be removed at once and still count as terminating. */
   const gaveUp = new Map<string, number>()
   return (line: Line): Said => {
     if (line.event.type === "sync.planned") {
@@ -197,12 +203,12 @@ const saysWhatWas = (history: History) => {
         return kept
       }
     }
-    return `${name} says that ${status.active} are active, ${status.ready} ready and ${status.terminating} ending, as `
-      + "they have not been lately"
+    return `${name} reports ${status.active} active, ${status.ready} ready and ${status.terminating} terminating, `
+      + "matching no recent state of its pods"
   }
 }
 
-/** 90. */
+/** Invariant 90: a Job finishes only after all its pods have terminated. */
 const endsWhenAllEnded = (history: History) => {
   const eyes = history.part(Eyes)
   const { pods } = history.now
@@ -213,9 +219,9 @@ const endsWhenAllEnded = (history: History) => {
     const left = pods.by("owner", line.entity).find((pod) =>
       !isOver(pod) && line.at_ms - (pods.first(pod.metadata.uid)?.at_ms ?? line.at_ms) > lag_ms)
     if (left === undefined) return kept
-    // One that came late may not be shown to it yet.
+    // The controller may not have observed a pod that was created late.
     return !eyes.areClear(line, line.entity) ? undefined
-      : `${change.object.metadata.name} is over while ${left.metadata.name} is not`
+      : `${change.object.metadata.name} finished before its pod ${left.metadata.name} terminated`
   }
 }
 
@@ -227,7 +233,7 @@ const wrongPod = (owner: unknown, object: unknown, line: Line, history: History)
   if (!isIndexed(job) && !name.startsWith(`${job.metadata.name}-`.slice(0, generatedName_max))) {
     return `${name} is not named after its Job`
   }
-  if (!isTracked(pod)) return `${name} could go before it is counted`
+  if (!isTracked(pod)) return `${name} lacks the job-tracking finalizer`
   const isLabelled = labels["batch.kubernetes.io/controller-uid"] === job.metadata.uid
     && labels["batch.kubernetes.io/job-name"] === job.metadata.name
   return isLabelled ? wrongIndex(job, pod) ?? lacksOfTemplate(job, pod, line, history)
@@ -235,21 +241,21 @@ const wrongPod = (owner: unknown, object: unknown, line: Line, history: History)
 }
 
 /**
- * Suspending it took its start time, without which no Job may end: its controller is refused until it is resumed. Only
- * who never had anything to do is spared (kubernetes/kubernetes#132144; see RejectFinishedJobWithoutStartTime in
- * pkg/registry/batch/job/strategy.go, v1.36).
+ * Suspending the Job cleared its startTime, without which it cannot finish, so the status is rejected until it is
+ * resumed. Only a Job with zero completions is exempt (kubernetes/kubernetes#132144; see
+ * RejectFinishedJobWithoutStartTime in pkg/registry/batch/job/strategy.go, v1.36).
  */
 const isRefusedItsEnd = ({ spec, status }: Job): boolean =>
   spec.suspend === true && spec.completions !== 0 && status.startTime === undefined
 
 /**
- * Nor is a Job complete before it was started: who ends it by a clock that is an hour behind the one that stamped its
- * start is refused for as long (RejectCompletionTimeBeforeStartTime).
+ * A Job cannot complete before its startTime. If the controller's clock is an hour behind the one that set startTime,
+ * the status is rejected for that long (RejectCompletionTimeBeforeStartTime).
  */
 const isTooEarly = ({ calm }: History, { status }: Job): boolean =>
   !calm.doClocksAgree && isTrue(status.conditions, "SuccessCriteriaMet")
 
-/** After a failure it may wait before it makes more. */
+/** A Job may have too few pods during the backoff after a failure. */
 const wrongAtRest = (history: History, job: Job, isRefused: boolean): string | undefined => {
   const { now } = history
   const { spec, status } = job
@@ -257,43 +263,44 @@ const wrongAtRest = (history: History, job: Job, isRefused: boolean): string | u
   const active = pods.filter(isActive)
   const { active: said = 0, failed = 0, ready = 0, succeeded = 0 } = status
   if (isFinished(job)) {
-    // A creation that was never answered may be done late, and nobody looks at a Job that is over (syncJob).
+    // A creation without a response may commit late, and the controller does not sync a finished Job (syncJob).
     const over_ms = now.jobs.versions(job.metadata.uid)
       .find((version) => version.object !== undefined && isFinished(version.object))!.at_ms
     const left = active.find(({ metadata: { uid } }) => (now.pods.first(uid)?.at_ms ?? 0) < over_ms - lag_ms)
-    if (left !== undefined) return `is over, and has ${left.metadata.name}`
-    // An elastic Job may be given more to complete when it is decided.
+    if (left !== undefined) return `is finished but has the active pod ${left.metadata.name}`
+    // The completions of an elastic Job may be raised after its outcome is decided.
     const { object, revision } = now.jobs.versions(job.metadata.uid)
       .find((version) => version.object !== undefined && isDecided(version.object))!
     const { completions } = object!.spec
     return isTrue(status.conditions, "Complete") && spec.successPolicy === undefined && completions !== undefined
       && succeeded < completions && !hasEnough(object!, history.at(revision).pods.by("owner", job.metadata.uid))
-      ? `is complete with ${succeeded} of ${completions}` : undefined
+      ? `is Complete with ${succeeded} of ${completions} completions` : undefined
   }
   if (isDecided(job) && pods.every(isOver)) {
     return isRefusedItsEnd(job) || isTooEarly(history, job) ? undefined
-      : "is decided, none of its pods is left, and it is not over"
+      : "has an interim condition and no running pods, but is neither Complete nor Failed"
   }
   if (spec.suspend === true) {
-    return active.length > 0 ? `is suspended, and has ${active[0]!.metadata.name}`
-      : isTrue(status.conditions, "Suspended") && status.startTime === undefined ? undefined : "is suspended unsaid"
+    return active.length > 0 ? `is suspended but has the active pod ${active[0]!.metadata.name}`
+      : isTrue(status.conditions, "Suspended") && status.startTime === undefined ? undefined
+        : "is suspended but lacks the Suspended condition or still has a startTime"
   }
-  if (isTrue(status.conditions, "Suspended")) return "says that it is suspended, and is not"
-  if (status.startTime === undefined) return "was never started"
-  if (said !== active.length) return `says that ${said} are active; there are ${active.length}`
+  if (isTrue(status.conditions, "Suspended")) return "has the Suspended condition but is not suspended"
+  if (status.startTime === undefined) return "has no startTime"
+  if (said !== active.length) return `has status.active ${said}, expected ${active.length}`
   const up = active.filter(isReady).length
-  if (ready !== up) return `says that ${ready} are ready; there are ${up}`
-  if (isOverLimit(job, active)) return "has failed too often, and goes on"
+  if (ready !== up) return `has status.ready ${ready}, expected ${up}`
+  if (isOverLimit(job, active)) return "has exceeded its backoffLimit but has not failed"
   const wants = spec.completions === undefined && succeeded > 0 ? active.length : mostOf(job)
-  // A failure that is ignored is in no number, and one of an index only when that is made anew. Their back-offs count
-  // from stamps, which may be of a clock that is far ahead.
+  // Ignored failures appear in no count, and per-index failures only once the pod is replaced. Their backoffs count
+  // from timestamps, which may come from a clock that is far ahead.
   const isUnsaid = ignoresFailures(job) || spec.backoffLimitPerIndex !== undefined
   const mayLack = isRefused || failed > 0 || uncountedOf(job, "failed").length > 0
     || (isUnsaid && !history.calm.doClocksAgree)
     || (isUnsaid && podChangedBeforeEnd(history, "owner", job.metadata.uid, podBackOff_ms_max + reaction_ms))
     || (spec.podReplacementPolicy === "Failed" && awaitsTermination(history, job.metadata.uid))
   return active.length === wants || (mayLack && active.length < wants) ? undefined
-    : `has ${active.length} active pods and wants ${wants}`
+    : `has ${active.length} active pods, expected ${wants}`
 }
 const isTrueAtRest = (history: History) => {
   const { isRefused } = refusals(history)

@@ -1,6 +1,6 @@
 /**
- * What the namespace controller promises: a namespace goes with all that is in it, pods first, and not before it is
- * empty. What is created while API servers disagree about its phase may outlive it.
+ * Properties of the namespace controller: it deletes a namespace's content, pods first, and finalizes the namespace
+ * only when it is empty. An object created while API servers disagree about the namespace's phase may outlive it.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
@@ -25,10 +25,10 @@ const namespaceOf = ({ event }: Line): string | undefined => {
   return event.resource === "namespaces" ? name : namespace
 }
 
-/** A new leader and its informers, 5 s before the look, half of the longest grace, a minute between two failures. */
+/** Allows for a new leader and its informers, 5 s before the sync, half the longest grace period and a 60 s retry. */
 const goesOn_ms = 300_000 // ASSUMED
 
-/** What is being deleted and held by finalizers, or by its kubelet, is waited for; nothing else is. */
+/** The controller waits only for terminating objects that a finalizer or a kubelet still holds. */
 const goesOn = () => (history: History) => {
   const changed = new Map<string, Line>()
   const waits = (inside: ReadonlyArray<Inside>): boolean => {
@@ -56,12 +56,13 @@ const goesOn = () => (history: History) => {
 }
 const isHeldByContent = ({ spec }: Namespace): boolean => spec.finalizers?.includes(contentFinalizer) === true
 
-/** Nothing that was wrong makes a request fail any more. */
+/** After this long, no earlier fault can make a request fail. */
 const well_ms = 150_000 // ASSUMED: as in controller/converge.ts
 
 /**
- * "pods first", "not before it is empty": of what was there when the sync began, and still is. Whoever cannot delete or
- * list the pods goes on with the rest (deleteAllContent), so their order is judged while nothing is wrong.
+ * Pods are deleted first and the namespace last, considering the objects that existed throughout the sync. If listing
+ * or deleting pods fails, the controller continues with the other content (deleteAllContent), so pod order is checked
+ * only in a fault-free cluster.
  */
 const emptiesInOrder = () => (history: History): (line: Line) => string | undefined => {
   const seen = new ByActor<ReadonlySet<string>>()
@@ -81,8 +82,8 @@ const emptiesInOrder = () => (history: History): (line: Line) => string | undefi
     const left = contentOf(history, namespace).find(({ kind, metadata }) =>
       before?.has(metadata.uid) === true && (isLast || kind === "Pod"))
     return left === undefined ? undefined
-      : `${actor} ${isLast ? `lets ${namespace} go` : `deletes ${event.resource} in ${namespace}`}, where `
-        + `${left.kind} ${keyOf(left)} was all the time`
+      : `${actor} ${isLast ? `finalized ${namespace}` : `deleted ${event.resource} in ${namespace}`}, although `
+        + `${left.kind} ${keyOf(left)} existed throughout the sync`
   }
 }
 

@@ -1,4 +1,4 @@
-/** A machine without a Node is waited for, from when a round last can have seen one. */
+/** The controller waits for a machine's Node, counted from when an iteration could last have observed one. */
 import { describe, expect, it } from "vitest"
 import { provision_ms_max } from "#model/limits/controllers/node-group.ts"
 import { properties } from "#properties/controllers/node-group.ts"
@@ -6,7 +6,7 @@ import { broken, Commits, type Given, named, nodeOf } from "#properties/hand-mad
 
 const waits = named(properties, "node-group.unregistered-machine-timeout")
 
-/** The machine runs from 0, has a Node in each of the spans, and is given back then. */
+/** The machine runs from time 0, has a Node during each of the spans, and is then removed. */
 const givenBack = (at_ms: number, ...spans: ReadonlyArray<readonly [came_ms: number, went_ms?: number]>) => {
   const commits = new Commits()
   const lives = spans.flatMap(([came_ms, went_ms], life): ReadonlyArray<Given> => {
@@ -23,17 +23,17 @@ const givenBack = (at_ms: number, ...spans: ReadonlyArray<readonly [came_ms: num
   ])
 }
 
-describe("a machine that is given back without being emptied", () => {
+describe("a machine that is removed without a drain", () => {
   it("has no Node", () => {
     expect(givenBack(provision_ms_max, [3_000])).toContain("was not emptied")
   })
-  it("was waited for since it came, or since its Node went", () => {
+  it("has had the full wait since it was created or since its Node was deleted", () => {
     expect(givenBack(provision_ms_max - 1)).toBeDefined()
     expect(givenBack(provision_ms_max)).toBeUndefined()
     expect(givenBack(provision_ms_max + 59_999, [3_000, 60_000])).toBeDefined()
     expect(givenBack(provision_ms_max + 60_000, [3_000, 60_000])).toBeUndefined()
   })
-  it("may have had a Node between two rounds, which excuses nothing before it", () => {
+  it("is not given a longer wait by a Node that existed only between two iterations", () => {
     expect(givenBack(provision_ms_max, [3_000, 8_000])).toBeUndefined()
     expect(givenBack(provision_ms_max + 30_000, [3_000, 60_000], [90_000, 95_000])).toBeDefined()
     expect(givenBack(provision_ms_max + 60_000, [3_000, 60_000], [90_000, 95_000])).toBeUndefined()

@@ -1,9 +1,9 @@
 /**
- * What the controller of node groups promises: machines for pods that fit nowhere, never two for one need, and nobody
- * is left on a machine that it gives back.
+ * Properties of the node group controller (the cluster autoscaler): it adds machines for unschedulable pods, never
+ * twice for the same need, and drains a machine before it removes it.
  *
- * Legal exceptions: what it reads of the cloud may be some seconds old; a scheduler that has not seen that a Node is
- * about to go may send pods there yet.
+ * Exemptions: its reads from the cloud may be a few seconds stale, and a scheduler that has not observed the taint may
+ * still bind pods to a Node that is being removed.
  */
 import { Iterable } from "effect"
 import { provision_ms_max } from "#model/limits/controllers/node-group.ts"
@@ -24,13 +24,13 @@ import type { History } from "#properties/history.ts"
 import { always, kept, leadsTo, type Property, sometimes } from "#properties/property.ts"
 
 /**
- * Each machine that is on its way takes whoever an empty machine of its group would take. So when somebody is left, it
- * has one of the others already: there are never more of both than pods that wait.
+ * Each pending machine is assumed to take the pods that fit on an empty machine of its group. If a pod is left over,
+ * each pending machine already has one, so requested plus pending machines never exceed the pending pods.
  */
 const neverTwoForOne = (history: History) => {
   const account = new Account()
   const shown = new ByActor<number>()
-  /** When each process stood still last: it goes on with what it had read before, which ends with it. */
+  /** Each process's last pause. After resuming it acts on what it had read before, unless it exits. */
   const stood = new Map<string, { readonly from_ms: number; until_ms: number }>()
   return (line: Line): string | number | undefined => {
     const { actor, at_ms, entity, event } = line
@@ -49,21 +49,21 @@ const neverTwoForOne = (history: History) => {
     const last = stood.get(actor)
     const readAt_ms = last !== undefined && at_ms - last.until_ms < read_ms ? last.from_ms - read_ms : at_ms - read_ms
     const coming = [...account.machines.values()].filter(({ group, name, since_ms, state }) => {
-      // Of whom no Node has come for too long nobody waits for it any more.
+      // The autoscaler stops waiting for a machine whose Node has not registered in time.
       if (group !== entity || state === "leaving" || since_ms > readAt_ms
         || at_ms - since_ms > provision_ms_max) return false
-      // Somebody may have deleted the Node, and the group does not know yet.
+      // The Node may have been deleted without the autoscaler having noticed yet.
       return [history.now, history.at(shown.get(actor, "nodes") ?? 0)].every(({ nodes }) => {
         const node = nodes.named(name)
         return node === undefined || isUninitialised(node)
       })
     }).length
     return event.by + coming <= waiting ? kept
-      : `${actor} asks for ${event.by} more in ${entity}, where ${coming} are on their way, and ${waiting} pods wait`
+      : `${actor} requested ${event.by} more machines in ${entity} with ${coming} pending, for only ${waiting} pods`
   }
 }
 
-/** When its Node began to go; the newest version comes first. */
+/** The event at which the Node last got the to-be-deleted taint. `versions` are newest first. */
 const markedSince = (versions: ReturnType<History["now"]["nodes"]["history"]>) => {
   let since: number | undefined
   for (const { object, seq } of versions) {
@@ -73,19 +73,19 @@ const markedSince = (versions: ReturnType<History["now"]["nodes"]["history"]>) =
   return since
 }
 
-const leavesNobodyBehind = ({ now }: History) => {
+const drainsBeforeRemoval = ({ now }: History) => {
   const account = new Account()
   return (line: Line): string | number | undefined => {
     account.hear(line)
     if (line.event.type !== "instance.stopping") return undefined
     const { name } = account.machines.get(line.entity)!
-    // Without a Node it was emptied by nobody: its pods are pod-gc's.
+    // A machine without a Node is not drained. The pod garbage collector removes its pods.
     const marked_seq = now.nodes.named(name) === undefined ? undefined : markedSince(now.nodes.history(name))
     if (marked_seq === undefined) return undefined
     const left = now.pods.by("node", name).find((pod) => !isOver(pod)
       && Iterable.some(now.pods.history(keyOf(pod)), ({ object, seq }) => seq < marked_seq
         && object?.spec.nodeName === name && object.metadata.uid === pod.metadata.uid))
-    return left === undefined ? kept : `${name} is given back with ${keyOf(left)} on it`
+    return left === undefined ? kept : `${name} was removed with ${keyOf(left)} still on it`
   }
 }
 
@@ -114,7 +114,7 @@ export const properties: ReadonlyArray<Property> = [
     "the sizes and failures that the autoscaler reports for a node group match the cloud's", [],
     ordersAsItSays, heardByOrders),
   always("node-group.drained-before-removal", "a machine is removed only after its Node has been drained",
-    [], leavesNobodyBehind, heardByAccount),
+    [], drainsBeforeRemoval, heardByAccount),
   always("node-group.account-limit-respected", "the number of running machines never exceeds the account's quota",
     [], staysWithinQuota, heardByAccount),
   always("node-group.scale-up-size-correct",

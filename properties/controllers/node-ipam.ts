@@ -1,9 +1,9 @@
 /**
- * What the node-ipam controller promises: each Node comes to have a range of pod addresses, which is its own for as
- * long as the Node is there.
+ * Properties of the node IPAM controller: each Node is eventually assigned a podCIDR, which no other Node gets while it
+ * exists.
  *
- * Legal exceptions: nothing fences a leader, so what one had under way when another took over may arrive beside what
- * that one gives, once, and until nothing has been wrong for long; when all ranges are taken a new Node waits.
+ * Exemptions: leaders are not fenced, so a former leader's in-flight patch may commit once alongside the new leader's
+ * allocations, until the cluster has long been fault-free. A new Node waits if all CIDRs are taken.
  * Source: pkg/controller/nodeipam/ipam/range_allocator.go, v1.36.
  */
 import { isGoing } from "#model/api-server/life.ts"
@@ -23,16 +23,16 @@ const whole = parseRange(clusterCidr)!
 const cidrsOf = (node: Node): ReadonlyArray<Range> =>
   rangesOf(node).map(parseRange).filter((cidr) => cidr !== undefined)
 
-/** A Node that has a range since this line. */
+/** The Node that this event assigns a podCIDR to, if any. */
 const rangedBy = (line: Line): Node | undefined => {
   const change = committed(line, "nodes")
   if (change === undefined || change.type === "object.deleted" || rangesOf(change.object).length === 0) return undefined
   return change.type === "object.updated" && rangesOf(change.previous).length > 0 ? undefined : change.object
 }
 
-/** Patches of Nodes by whoever led before: they may still arrive. */
+/** Tracks the Node patches of former leaders that may still commit. */
 class Late {
-  /** With the term of its sender. */
+  /** Each request is stored with its sender's term. */
   readonly #sent: Unanswered<number>
   readonly #terms = new Map<string, number>()
   #term = 0
@@ -49,7 +49,7 @@ class Late {
       if (term !== undefined) this.#sent.sent(line, event.key, term)
     }
   }
-  /** A patch has given that Node its range: whether it may have been one of these. */
+  /** Call when a patch assigns the Node its podCIDR. Returns true if a former leader may have sent it. */
   gave(name: string, at_ms: number): boolean {
     return this.#sent.arrived(name, at_ms).some((term) => term < this.#term)
   }
@@ -58,7 +58,7 @@ class Late {
 const isItsOwn = (history: History) => {
   const { now } = history
   const late = new Late(history)
-  /** Uids of Nodes whose range an earlier leader may have given. */
+  /** The uids of the Nodes whose podCIDR a former leader may have assigned. */
   const doubtful = new Set<string>()
   return (line: Line): Said => {
     late.line(line)
@@ -79,10 +79,10 @@ const isOfTheCluster = () => (line: Line): Said => {
   if (node === undefined) return undefined
   const isOne = cidrsOf(node).some((own) => own.prefix === nodeMaskSize && overlap(own, whole))
   return isOne && rangesOf(node).length === 1 ? kept
-    : `${node.metadata.name} gets ${rangesOf(node).join()}, which is no part of ${clusterCidr} of its size`
+    : `${node.metadata.name} gets ${rangesOf(node).join()}, expected one /${nodeMaskSize} within ${clusterCidr}`
 }
 
-/** "… comes to have a range": who is being deleted gets none any more (syncNode). */
+/** Every Node is eventually assigned a podCIDR, except a terminating one (syncNode). */
 const comesToHaveOne = ({ now }: History) => {
   const since = new Map<string, Obligation>()
   let isHosted = false

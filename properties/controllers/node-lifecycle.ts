@@ -1,4 +1,4 @@
-/** What the node controller promises: patience with nodes, and an end to it. Invariants 71-76. */
+/** Properties of the node lifecycle controller: grace periods, taints and evictions. Invariants 71-76. */
 import { liveness } from "#properties/controllers/node-lifecycle/liveness.ts"
 import { patience } from "#properties/controllers/node-lifecycle/patience.ts"
 import { rest } from "#properties/controllers/node-lifecycle/rest.ts"

@@ -1,4 +1,4 @@
-/** What the controller of volumes and claims promises: whoever can be bound is, and at rest nothing is half done. */
+/** Properties of the PersistentVolume controller: claims that can be bound are, and no binding stays incomplete. */
 import { isGoing } from "#model/api-server/life.ts"
 import { holderOf } from "#model/controllers/persistent-volume.ts"
 import type { Line } from "#model/events.ts"
@@ -64,7 +64,7 @@ const nothingIsHalfBound = eventually("persistent-volume.binding-bidirectional",
     }
   }), ["persistentvolumes.", "persistentvolumeclaims."])
 
-/** Of a volume that was free: the claim that it is given to, if that waits for its first consumer. */
+/** The WaitForFirstConsumer claim that this event binds an available volume to, if any. */
 const givenTo = ({ now }: History, line: Line): Claim | undefined => {
   const change = committed(line, "persistentvolumes")
   if (change?.type !== "object.updated" || change.previous.spec.claimRef !== undefined) return undefined
@@ -76,7 +76,7 @@ const givenTo = ({ now }: History, line: Line): Claim | undefined => {
 const waitsForConsumer = always("persistent-volume.delayed-binding-waits-for-pod",
   "a WaitForFirstConsumer claim is bound to an available volume only after a pod uses the claim", [61], (history) => {
     const { now } = history
-    /** By uid: of two claims of one name each is claimed, or not, for itself. */
+    /** By uid, so that two claims with the same name are tracked separately. */
     const claimed = new Set<string>()
     return (line) => {
       const { entity, event } = line
@@ -84,7 +84,7 @@ const waitsForConsumer = always("persistent-volume.delayed-binding-waits-for-pod
       for (const key of pod === undefined ? [] : claimsOf(pod)) {
         claimed.add(now.persistentvolumeclaims.named(key)?.metadata.uid ?? "")
       }
-      // Its scheduler was not shown yet that the pod has gone, or which claim has that name by now.
+      // The scheduler may not have observed yet that the pod was deleted, or which claim has that name now.
       const binding = event.type === "podBinding.began" ? now.pods.known(entity) : undefined
       for (const key of binding === undefined ? [] : claimsOf(binding)) {
         for (const { object } of now.persistentvolumeclaims.history(key)) claimed.add(object?.metadata.uid ?? "")
@@ -94,13 +94,13 @@ const waitsForConsumer = always("persistent-volume.delayed-binding-waits-for-pod
       const claim = givenTo(history, line)
       if (claim === undefined) return undefined
       return claimed.has(claim.metadata.uid) ? kept
-        : `${claim.metadata.name} is given ${entity}, and no pod has claimed it yet`
+        : `${claim.metadata.name} was bound to ${entity} before any pod used it`
     }
   }, ["persistentvolumes.", "persistentvolumeclaims.", "pods.", "podBinding.began"])
 const isClaimedNow = ({ now }: History, key: string): boolean =>
   now.pods.all().some((pod) => claimsOf(pod).includes(key))
 
-/** bindClaimToVolume, updateClaimStatus (pv_controller.go): both say who chose, and what there is to be had. */
+/** bindClaimToVolume and updateClaimStatus (pv_controller.go) record what chose the volume and what it offers. */
 const saysWhatItHas = needing(["persistentvolumeclaims", "persistentvolumes"], always(
   "persistent-volume.claim-status-matches-volume",
   "a claim that becomes Bound reports its volume's capacity and access modes, and a Lost claim reports neither",
@@ -110,11 +110,11 @@ const saysWhatItHas = needing(["persistentvolumeclaims", "persistentvolumes"], a
       if (change?.type !== "object.updated") return undefined
       const { object: { metadata: { name }, spec, status: { accessModes, capacity, phase } }, previous } = change
       if (phase === previous.status.phase) return undefined
-      if (phase === "Lost") return accessModes ?? capacity ? `${name} is Lost, and still says what it had` : kept
+      if (phase === "Lost") return accessModes ?? capacity ? `${name} is Lost but has accessModes or capacity` : kept
       const volume = now.persistentvolumes.named(spec.volumeName ?? "")?.spec
       if (phase !== "Bound" || volume === undefined) return undefined
       return equal(accessModes, volume.accessModes) && equal(capacity, volume.capacity) ? kept
-        : `${name} says ${JSON.stringify({ accessModes, capacity })}, and ${spec.volumeName} is another`
+        : `${name} reports ${JSON.stringify({ accessModes, capacity })}, which differs from ${spec.volumeName}`
     }, ["persistentvolumeclaims.updated"]))
 
 const saysWhoChose = always("persistent-volume.bound-by-controller-annotated",
@@ -128,10 +128,10 @@ const saysWhoChose = always("persistent-volume.bound-by-controller-annotated",
       if (!isNamed || annotationOf(previous, boundByController) !== undefined) return undefined
       const wasChosen = previous.spec.volumeName === undefined
       return (annotationOf(object, boundByController) !== undefined) === wasChosen ? kept
-        : `${object.metadata.name} was bound, and ${wasChosen ? "does not say" : "says"} that the controller chose`
+        : `${object.metadata.name} ${wasChosen ? "lacks" : "wrongly has"} the bound-by-controller annotation`
     }, ["persistentvolumeclaims.updated"])
 
-/** syncVolume. Who is bound past the controller may wait for it for ever. */
+/** syncVolume. A binding that bypasses the controller may wait for it forever. */
 const saysWhoseItIs = eventually("persistent-volume.phase-converges",
   "at quiescence a volume's phase (Available, Bound or Released) matches the state of its claim", [61], (history) => ({
     holds: () => {

@@ -1,4 +1,4 @@
-/** The collector is judged by committed pods and nodes, whatever it says of its choice. */
+/** The collector is checked against committed pods and nodes, whatever reason it reports. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/controllers/pod-gc.ts"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
@@ -16,7 +16,7 @@ const hold = (at_ms: number, type: string, resource = "pods"): Given =>
 const marked = podOf("web", "u", bound, { phase: "Failed",
   conditions: [{ type: "DisruptionTarget", status: "True", reason: "DeletionByPodGC" }] })
 
-/** The pod is bound at 0; its node is there, or goes at that time. */
+/** The pod is bound at time 0. Its node either stays or is deleted at the given time. */
 const history = (goes_ms: number | undefined, ...then: ReadonlyArray<(commits: Commits) => Given>) => {
   const commits = new Commits()
   const lines = [commits.put(0, "nodes", nodeOf("n")), commits.put(0, "pods", podOf("web", "u", bound))]
@@ -25,7 +25,7 @@ const history = (goes_ms: number | undefined, ...then: ReadonlyArray<(commits: C
 }
 
 describe("the collector", () => {
-  it("may not take a pod of a node that exists, whatever it says", () => {
+  it("may not collect a pod whose node exists, whatever it reports", () => {
     expect(broken(forces, history(undefined, () => chosen, () => deletes(300_000)))).toContain("its node n exists")
     expect(broken(marks, history(undefined, (commits) => commits.put(300_000, "pods", marked)))).toContain("n exists")
   })
@@ -34,7 +34,7 @@ describe("the collector", () => {
     expect(broken(forces, history(300_000, () => deletes(341_000)))).toBeUndefined()
     expect(broken(marks, history(300_000, (commits) => commits.put(341_000, "pods", marked)))).toBeUndefined()
   })
-  it("ends a quarantine that began while it was not shown the node, however shortly before the node went", () => {
+  it("may end a quarantine that began before it observed the node, however soon the node was deleted", () => {
     const takenAfter = (made_ms: number, gone_ms: number, resource = "nodes") => {
       const commits = new Commits()
       return broken(forces, [
@@ -44,11 +44,11 @@ describe("the collector", () => {
       ].toSorted(([a], [b]) => a - b))
     }
     expect(takenAfter(105_000, 160_000)).toBeUndefined()
-    // Before any can have ended; after the last; of a node that it knew; when it was the pods that were held.
+    // Before any quarantine can have ended; after the last; for a known node; and with the pod watch stalled.
     for (const why of [takenAfter(105_000, 120_000), takenAfter(105_000, 280_000), takenAfter(0, 160_000),
       takenAfter(105_000, 160_000, "pods")]) expect(why).toContain("went 1000 ms ago")
   })
-  it("waits for a node that it knew before its watch stood still, however long that lasts", () => {
+  it("waits for a node that it observed before its watch stalled, however long the stall lasts", () => {
     const takenAfter = (made_ms: number) => {
       const commits = new Commits()
       return broken(forces, [
@@ -59,7 +59,7 @@ describe("the collector", () => {
     expect(takenAfter(105_000)).toBeUndefined()
     expect(takenAfter(0)).toContain("went 1000 ms ago")
   })
-  it("ends a quarantine in the short life of a node only if pods had named it lately", () => {
+  it("ends a quarantine within a short-lived node's life only if pods recently referred to it", () => {
     const takenAfter = (orphanGoes_ms: number) => {
       const commits = new Commits()
       const orphan = podOf("orphan", "o", bound)
@@ -71,14 +71,14 @@ describe("the collector", () => {
     expect(takenAfter(890_000)).toBeUndefined()
     expect(takenAfter(1_000)).toContain("went 1000 ms ago")
   })
-  it("takes a pod without a node only while it is being deleted", () => {
+  it("collects an unscheduled pod only while it is terminating", () => {
     const commits = new Commits()
     const pod = commits.put(0, "pods", podOf("web", "u"))
     expect(broken(forces, [pod, deletes(1_000)])).toContain("not being deleted")
     const going = podOf("web", "u", {}, {}, { deletionTimestamp: "2026-01-01T00:00:00Z" })
     expect(broken(forces, [pod, commits.put(10, "pods", going), deletes(1_000)])).toBeUndefined()
   })
-  it("may strike who bears the name of one that it took, not whoever bears it later", () => {
+  it("may hit a pod that reuses a collected pod's name, but not one that reuses it much later", () => {
     const commits = new Commits()
     const lines = [commits.put(0, "pods", podOf("web", "u", { nodeName: "gone" })),
       commits.drop(1_000, "pods", podOf("web", "u", { nodeName: "gone" })), commits.put(1_000, "nodes", nodeOf("n")),
@@ -86,7 +86,7 @@ describe("the collector", () => {
     expect(broken(forces, [...lines, deletes(2_000)])).toBeUndefined()
     expect(broken(forces, [...lines, deletes(600_000)])).toContain("its node n exists")
   })
-  it("strikes at a pod that has gone for as long as its watch of pods stands still, and no longer", () => {
+  it("may delete an already removed pod only while its pod watch is stalled", () => {
     const commits = new Commits()
     const pod = podOf("web", "u", { nodeName: "gone" })
     const [came, went] = [commits.put(0, "pods", pod), commits.drop(60_000, "pods", pod)]
@@ -97,7 +97,7 @@ describe("the collector", () => {
       expect(broken(forces, [...lines, deletes(600_000)])).toContain("no such pod")
     }
   })
-  it("is the only component beside the kubelet that may", () => {
+  it("is the only component besides the kubelet that may force-delete", () => {
     expect(broken(forces, history(300_000, () => deletes(400_000, "kube-scheduler")))).toContain("it never may")
     expect(broken(forces, history(undefined, () => deletes(400_000, "kubectl")))).toBeUndefined()
   })

@@ -1,4 +1,4 @@
-/** What the pod garbage collector promises. What it may take is worked out from committed pods and nodes. */
+/** Properties of the pod garbage collector. Which pods it may collect is derived from committed pods and nodes. */
 import type { Line } from "#model/events.ts"
 import { becomesMarked, Collectable } from "#properties/controllers/pod-gc/collectable.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -9,7 +9,7 @@ import {
 
 const prefix = "/registry/pods/"
 
-/** 40's exception is for pods whose node is gone, and has been for the quarantine. */
+/** The exception in invariant 40 covers pods whose Node has been absent for the whole quarantine. */
 const marksCollectable = (history: History): (line: Line) => Said => {
   const collectable = new Collectable(history)
   return (line) => {
@@ -19,22 +19,22 @@ const marksCollectable = (history: History): (line: Line) => Said => {
   }
 }
 
-/** 111. Agents: kubelets name their node's, users are kubectl; of the controller manager only its collector may. */
+/** Invariant 111, by user agent. Of the controller manager's controllers, only the pod garbage collector may. */
 const onlyTheyForce = (history: History): (line: Line) => Said => {
   const collectable = new Collectable(history)
   return ({ at_ms, event }) => {
     if (event.type !== "write.requested" || event.verb !== "delete" || event.resource !== "pods") return undefined
     if (event.grace !== 0) return undefined
     const { agent, key } = event
-    // Kubelets (or who plays them) and users bear other names.
+    // Kubelets, including stand-ins, and users (kubectl) have other user agents.
     if (!agent.startsWith("kube-")) return kept
     const why = agent === "kube-controller-manager" ? collectable.whyNotNamed(key.slice(prefix.length), at_ms)
-      : "it never may"
+      : "that component may never force-delete"
     return why === undefined ? kept : `${agent} force deleted ${key}: ${why}`
   }
 }
 
-/** Deleted before it was bound, and held by a finalizer: the collector marks it Failed, so that nobody waits for it. */
+/** The collector marks an unbound, terminating pod with a finalizer as Failed, so that nothing waits for it. */
 const mark_ms = 120_000 // ASSUMED: a new leader, its informers, a round of 20 s, and once more after a conflict.
 
 const marksUnscheduled = (): { line: (line: Line) => number; open: () => Iterable<Obligation> } => {
@@ -55,12 +55,12 @@ const marksUnscheduled = (): { line: (line: Line) => number; open: () => Iterabl
   }
 }
 
-/** Quarantine, rounds and GET, under a new leader, and once more after a failure. */
+/** Allows for the quarantine, the GC periods and the GET, under a new leader, and once more after a failure. */
 const collect_ms = 400_000 // ASSUMED
 
-/** What a finalizer holds is waited for; all else that names a node that is not there is left to the collector. */
+/** The collector removes every pod whose Node does not exist, unless a finalizer holds the pod. */
 const collectsOrphans = (history: History): { line: (line: Line) => number; open: () => Iterable<Obligation> } => {
-  /** Since when a node is gone, and since when a pod names its node. */
+  /** When each node was deleted. `bound` has when each pod was bound. */
   const gone = new Map<string, Line>()
   const bound = new Map<string, Line>()
   return {

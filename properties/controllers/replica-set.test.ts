@@ -1,4 +1,4 @@
-/** What excuses a ReplicaSet's controller excuses it for one set, not for all of a name. */
+/** An exemption of the ReplicaSet controller applies to one ReplicaSet, not to all with that name. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/controllers/replica-set.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
@@ -8,7 +8,7 @@ const says = (event: object): Given => [1, actor, event, "replicaset:default/web
 const setOf = (uid: string) => ({ kind: "ReplicaSet", metadata: { name: "web", namespace: "default", uid },
   spec: { replicas: 0, selector: {}, template: { metadata: {} } }, status: {} })
 
-it("what is expected of a set is forgotten when it is gone, or at first for the one before it", () => {
+it("expectations are deleted with their ReplicaSet, or initially for its predecessor", () => {
   const promise = named(properties, "replica-set.expectations-kept-until-deletion")
   const commits = new Commits()
   const expects = (uid: string) => [says({ type: "sync.began", uid }), says({ type: "expectations.set", creates: 1 })]
@@ -22,7 +22,7 @@ it("what is expected of a set is forgotten when it is gone, or at first for the 
   expect(broken(promise, [...next, forgets, ...expects("t"), forgets])).toContain("which is there")
 })
 
-it("a creation that outlives its process is one too many of that set only", () => {
+it("a creation that outlives its process exempts a surplus pod of that ReplicaSet only", () => {
   const promise = named(properties, "replica-set.no-excess-creations")
   const madeFor = (uid: string) => {
     const commits = new Commits()

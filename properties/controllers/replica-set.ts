@@ -1,6 +1,6 @@
 /**
- * What the ReplicaSet controller promises. More than spec.replicas processes may run: terminating pods do not count.
- * A ReplicaSet that is gone promises nothing: its pods are the garbage collector's.
+ * Properties of the ReplicaSet controller. More than spec.replicas pods may run, because terminating pods do not count.
+ * A deleted ReplicaSet has no obligations: the garbage collector handles its pods.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { lawful, selects } from "#model/controllers/replica-set.ts"
@@ -24,7 +24,7 @@ const hasTemplatesLabels = (pod: Pod, { spec }: ReplicaSet): boolean =>
   Object.entries(spec.template.metadata.labels ?? {}).every(([key, value]) => pod.metadata.labels?.[key] === value)
 const waits = ({ spec }: ReplicaSet): boolean => (spec.minReadySeconds ?? 0) > 0
 
-/** World time at which a pod that is ready has been so for long enough. */
+/** The simulated time at which a ready pod becomes available. */
 const due_ms = ({ spec }: ReplicaSet, pod: Pod): number =>
   readySince_ms(pod) - epoch_ms + (spec.minReadySeconds ?? 0) * 1_000
 
@@ -49,15 +49,15 @@ function isEnded({ status: { phase } }: Pod): boolean {
   return phase === "Succeeded" || phase === "Failed"
 }
 
-/** A sync, its status, and what stands before it. */
+/** Allows for a sync, its status write, and the work queued ahead of it. */
 const tells_ms = 10_000 // ASSUMED
 
-/** One that is adopted may have been ready before. */
+/** An adopted pod may have been ready earlier, so its deadline counts from the adoption. */
 const availableInTime = (): (line: Line) => string | undefined => {
   const census = new Census(replicaSet)
-  /** Sets that ask for some time. */
+  /** The ReplicaSets that have minReadySeconds. */
   const slow = new Set<string>()
-  /** By pod: its present controller, and since when. */
+  /** By pod: its current controller, and since when. */
   const since = new Map<string, { readonly owner: string; readonly at_ms: number }>()
   let isCalm = true
   const isDue = (pod: Pod, set: ReplicaSet, at_ms: number): boolean => isActive(pod) && isReady(pod) &&

@@ -1,10 +1,9 @@
 /**
- * What quotas and LimitRanges promise: who lets something in charges for it first, and no further than is allowed; the
- * controller says what there is; pods are within their limits.
+ * Properties of ResourceQuotas and LimitRanges: admission charges a quota first and only within its hard limits, the
+ * controller reports the actual usage, and pods are within their limits.
  *
- * Legal exceptions: a count gives free what was charged and is not there yet, or not shown to the controller: then more
- * can come than `hard` allows, until it counts again; what was there before its quota; a creation that failed stays
- * charged until then.
+ * Exemptions: a recalculation frees charges for objects that are not yet stored or observed, so usage can exceed `hard`
+ * until the next one; objects may predate their quota; a failed creation stays charged until the next recalculation.
  * Source: kubernetes.io, "Resource Quotas", "Limit Ranges"; apiserver plugin/resourcequota/controller.go;
  * pkg/controller/resourcequota/resource_quota_controller.go, v1.36; invariant 33.
  */
@@ -30,7 +29,7 @@ import {
 const queue = "resourcequota_primary"
 const isGoing = ({ metadata }: ResourceQuota): boolean => metadata.deletionTimestamp !== undefined
 
-/** The first of the names that it says otherwise; names that are not told here are passed over. */
+/** Describes the first entry of status.used that is out of range. Unsupported resource names are skipped. */
 const wrongIn = (
   { status: { used = {} } }: ResourceQuota, rangeOf: (name: string) => Range | undefined
 ): string | undefined => {
@@ -38,7 +37,7 @@ const wrongIn = (
     const range = rangeOf(name)
     const said = unitsOf(name, text)
     if (range === undefined || (said >= range.least && said <= range.most)) continue
-    return `says that ${text} of ${name} are used; it is ${range.least === range.most ? "" : `${range.least} to `}`
+    return `reports ${text} of ${name} used, expected ${range.least === range.most ? "" : `${range.least} to `}`
       + range.most
   }
   return undefined
@@ -48,13 +47,13 @@ interface Look {
   readonly at_ms: number
   readonly shown: ReadonlyMap<string, number>
 }
-/** The revision in whose place this one was written. */
+/** The revision of the version that this write replaced. */
 const overwritten = ({ now }: History, uid: string, revision: number): number => {
   const versions = now.resourcequotas.versions(uid)
   return versions[versions.findLastIndex((version) => version.revision === revision) - 1]?.revision ?? 0
 }
 
-/** Each kind as far as its informer had come when the look began: what was charged since then is not written over. */
+/** Usage reflects each informer cache at the start of the sync, and never overwrites a later charge. */
 const saysWhatItSaw = (history: History) => {
   const shown = new ByActor<number>()
   const looks = new ByActor<Look>()
@@ -79,19 +78,19 @@ const saysWhatItSaw = (history: History) => {
         if (quota === undefined) return undefined
         const over = overwritten(history, event.uid, event.revision!)
         if (over > (look!.shown.get("resourcequotas") ?? 0)) {
-          return `${keyOf(quota)} is written over revision ${over}, which its controller was not shown`
+          return `${keyOf(quota)} was overwritten at revision ${over}, which the controller had not observed`
         }
         const when = { at_ms: look!.at_ms, late_ms: 0, doClocksAgree: history.calm.doClocksAgree }
         const wrong = wrongIn(quota, (name) =>
           usageIn(history.at(look!.shown.get(takersOf(name) ?? "") ?? 0), quota, name, when))
-        return wrong === undefined ? kept : `${keyOf(quota)} ${wrong}, as its controller was shown`
+        return wrong === undefined ? kept : `${keyOf(quota)} ${wrong} from the controller's caches`
       }
       default: return undefined
     }
   }
 }
 
-/** A new leader after 21 s, its informers, a back-off in between. */
+/** Allows 21 s for a new leader, plus time for its informers and a backoff. */
 const counts_ms = 60_000 // ASSUMED
 const isCounted = ({ spec, status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
   Object.entries(spec.hard ?? {}).every(([name, bound]) => takersOf(name) === undefined
@@ -121,7 +120,7 @@ const mayBeUnrecorded = ({ end_ms, now }: History, name: string): boolean => {
   return end_ms !== undefined && resource !== undefined && resource !== "pods" && now[resource].all().length === 0
 }
 
-/** What came while nobody counted is counted with the next period. */
+/** A change that no sync has counted is counted at the next resync. */
 const isTrueAtRest = (history: History) => {
   let at_ms = 0
   return {
@@ -147,9 +146,9 @@ const isTrueAtRest = (history: History) => {
   }
 }
 
-/** An API server's cache learns of a range. */
+/** The time for an API server's cache to observe a LimitRange. */
 const learns_ms = 5_000 // ASSUMED
-const well_ms = 150_000 // ASSUMED: as of what controllers do soon
+const well_ms = 150_000 // ASSUMED: as in controller/converge.ts
 const wrongPod = ({ spec }: Pod, { spec: { limits } }: LimitRange): string | undefined => {
   for (const { max = {}, min = {}, type } of limits) {
     if (type !== "Container") continue
@@ -157,10 +156,10 @@ const wrongPod = ({ spec }: Pod, { spec: { limits } }: LimitRange): string | und
       const [requests, most] = [resources?.requests ?? {}, resources?.limits ?? {}]
       const tooMuch = Object.keys(max).find((name) => most[name] === undefined
         || quantity(most[name]) > quantity(max[name]!))
-      if (tooMuch !== undefined) return `${container} may take more ${tooMuch} than ${max[tooMuch]}`
+      if (tooMuch !== undefined) return `${container} has no ${tooMuch} limit within the maximum ${max[tooMuch]}`
       const tooLittle = Object.keys(min).find((name) => requests[name] === undefined
         || quantity(requests[name]) < quantity(min[name]!))
-      if (tooLittle !== undefined) return `${container} asks for less ${tooLittle} than ${min[tooLittle]}`
+      if (tooLittle !== undefined) return `${container} requests less ${tooLittle} than ${min[tooLittle]}`
     }
   }
   return undefined

@@ -1,8 +1,8 @@
 /**
- * What the controller of routes promises: the cloud knows where each Node's pods are, and each Node says so.
+ * Properties of the route controller: the cloud has a route for each Node's podCIDR, and the Node reports that.
  *
- * Legal exceptions: a Node that somebody made by hand has no machine to which anything could be sent; and where groups
- * of nodes never rest one has always just come or gone.
+ * Exemptions: a user-created Node has no machine to route to, and with continuous autoscaling some Node has always just
+ * been added or removed.
  */
 import { condition } from "#model/limits/controllers/route.ts"
 import type { Line } from "#model/events.ts"
@@ -10,7 +10,7 @@ import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import type { History } from "#properties/history.ts"
 import { eventually, type Property, sometimes } from "#properties/property.ts"
 
-/** Its next round, which may have other Nodes to see to before. */
+/** Allows for the next reconciliation, which may handle other Nodes first. */
 const routes_ms = 60_000 // ASSUMED: the period is 10 s
 
 const nodesAreRouted = (history: History) => {
@@ -19,7 +19,7 @@ const nodesAreRouted = (history: History) => {
   let hasCloud = false
   let now_ms = 0
   const { nodes } = history.now
-  /** It came or went so lately that the controller may not have got to it. */
+  /** True if the Node was created or deleted so recently that the controller may not have handled it. */
   const isNews = (uid: string): boolean => {
     const [first, last] = [nodes.first(uid), nodes.versions(uid).at(-1)]
     const since_ms = last?.object === undefined ? last?.at_ms : first?.at_ms
@@ -38,17 +38,18 @@ const nodesAreRouted = (history: History) => {
       let count = 0
       for (const { metadata: { name, uid }, spec: { podCIDR }, status } of nodes.all()) {
         if (podCIDR === undefined || machines.get(name)?.isThere !== true) continue
-        // Whoever made it: a Node that is made anew may get the range that it had.
+        // Accept a route made for any Node with this name: a recreated Node may get the same podCIDR.
         const route = [...routes].find(([, { node, range }]) => node === name && range === podCIDR)
         if (route !== undefined) left.delete(route[0])
         if (isNews(uid)) continue
-        if (route === undefined) return `nothing that goes to ${podCIDR} comes to ${name}`
+        if (route === undefined) return `${name} has no route for its podCIDR ${podCIDR}`
         const said = status.conditions?.find(({ type }) => type === condition)
-        if (said?.status !== "False") return `${name} does not say that its pods can be reached`
+        if (said?.status !== "False") return `${name} has a route, but its ${condition} condition is not False`
         count++
       }
       const leaked = [...left].find((uid) => !isNews(uid))
-      return leaked === undefined ? count : `${routes.get(leaked)!.range} is sent to ${routes.get(leaked)!.node}`
+      return leaked === undefined ? count
+        : `the stale route from ${routes.get(leaked)!.range} to ${routes.get(leaked)!.node} remains`
     }
   }
 }

@@ -1,4 +1,4 @@
-/** What the ServiceAccount controller promises: a pod that names no account finds one. */
+/** Properties of the ServiceAccount controller: every namespace has a default ServiceAccount for its pods. */
 import { isDefault, lawful } from "#model/controllers/service-account.ts"
 import { controllerPromises } from "#properties/controller.ts"
 import type { Ruled } from "#properties/controller/ruled.ts"

@@ -1,9 +1,9 @@
 /**
- * What the controller of load balancers promises: each Service that asks for one has it, and none is left of a Service
- * that is gone or asks no more.
+ * Properties of the service controller: each Service of type LoadBalancer has a load balancer, and none remains for a
+ * Service that was deleted or changed its type.
  *
- * Legal exceptions: nothing fences calls to the cloud. One that was under way when its sender ended is not excused: a
- * call takes less than a second, a lease fifteen; but who stood still may call when another leads (Overruled).
+ * Exemption: cloud calls are not fenced, so a paused leader may make one after another has taken over (Overruled). A
+ * call in flight when its sender exited is not exempt: it takes under a second, and a Lease lasts fifteen.
  */
 import { balancerOf, isBalanced, isHost } from "#model/controllers/service.ts"
 import { cleanupFinalizer } from "#model/limits/controllers/service.ts"
@@ -38,21 +38,21 @@ const balancersAreTheirs = ({ now }: History) => {
         if (overruled.has(balancerOf(service))) continue
         if (balancer === undefined) return `${name} has no balancer`
         if (balancer.hosts.join() !== hosts.join()) {
-          return `${name} is sent to ${balancer.hosts.join()}, not ${hosts.join()}`
+          return `${name} has the load balancer hosts ${balancer.hosts.join()}, expected ${hosts.join()}`
         }
         const check = service.spec.externalTrafficPolicy === "Local" ? service.spec.healthCheckNodePort : undefined
-        if (balancer.check !== check) return `${name} is checked at ${balancer.check}, not at ${check}`
-        if (service.status.loadBalancer.ingress?.[0]?.ip !== balancer.ip) return `${name} does not say ${balancer.ip}`
+        if (balancer.check !== check) return `${name} has health check port ${balancer.check}, expected ${check}`
+        if (service.status.loadBalancer.ingress?.[0]?.ip !== balancer.ip) return `${name} lacks the IP ${balancer.ip}`
         count++
       }
       const leaked = [...left].find((name) => !overruled.has(name))
-      return leaked === undefined ? count : `${leaked} is nobody's balancer`
+      return leaked === undefined ? count : `${leaked} is a load balancer without a Service`
     }
   }
 }
 
-/** Whoever has been shown that a Service is being deleted wants no finalizer of it: it would be refused for ever. */
-const holdsNobodyBack = neverInVain("service_lb", "services", ({ metadata: { deletionTimestamp, finalizers } }) =>
+/** A controller that has observed the Service terminating must not add a finalizer, which would always be rejected. */
+const skipsFinalizedServices = neverInVain("service_lb", "services", ({ metadata: { deletionTimestamp, finalizers } }) =>
   deletionTimestamp !== undefined && finalizers?.includes(cleanupFinalizer) !== true
     ? "is being deleted and has no balancer" : undefined)
 
@@ -61,7 +61,7 @@ export const properties: ReadonlyArray<Property> = [
     "at quiescence each Service of type LoadBalancer has its load balancer, and no other load balancer remains", [],
     balancersAreTheirs, ["run.started", ...heardByOverruled]),
   always("service.no-sync-of-finalized-service",
-    "the service controller does nothing for a terminating Service that has no load balancer", [22], holdsNobodyBack,
+    "the service controller does nothing for a terminating Service that has no load balancer", [22], skipsFinalizedServices,
     inVainHears),
   sometimes("service.load-balancer-created", "a Service gets a load balancer", () => () => true, ["balancer.ensured"]),
   sometimes("service.deletion-waited-for-load-balancer",

@@ -1,9 +1,9 @@
 /**
- * What the StatefulSet controller promises, on committed objects alone: a recorded cluster has StatefulSets.
+ * Properties of the StatefulSet controller. They use committed objects alone, to check recorded clusters.
  *
- * It acts on copies that are a little old. Legal exceptions: who else makes and deletes its pods, a set that was
- * changed meanwhile, a change of the leader. Who deleted a pod is not seen: in which order pods are taken away (85) is
- * not judged.
+ * The controller acts on slightly stale caches. Exemptions: another client created or deleted the pods, the StatefulSet
+ * changed meanwhile, or the leader changed. Committed objects do not show which client deleted a pod, so the order of
+ * deletions (85) is not checked.
  * Source: pkg/controller/statefulset/{stateful_set_control,stateful_set_utils}.go, v1.36; invariants 84, 86.
  */
 import { isGoing } from "#model/api-server/life.ts"
@@ -25,21 +25,21 @@ import {
   alsoReading, always, eventually, kept, leadsTo, needing, type Property, type Said, sometimes
 } from "#properties/property.ts"
 
-/** Its labels say what its name says, and its ordinal is one of those that were wanted. */
+/** A new pod's labels match its name, and its ordinal was recently desired. */
 const wrongPod = (owner: unknown, object: unknown, { at_ms }: Line, { now }: History): string | undefined => {
   const [set, pod] = [owner as StatefulSet, object as Pod]
   const { labels = {}, name } = pod.metadata
   const ordinal = ordinalOf(pod, set)
   if (ordinal === undefined) return `${name} is not named after its StatefulSet and an ordinal`
   if (labels["statefulset.kubernetes.io/pod-name"] !== name
-    || labels["apps.kubernetes.io/pod-index"] !== String(ordinal)) return `${name} is labelled as another`
+    || labels["apps.kubernetes.io/pod-index"] !== String(ordinal)) return `${name} has wrong identity labels`
   if (!isSelected(set.spec.selector, pod)) return `${name} is not selected by its StatefulSet`
   const isWanted = [...lately(now.statefulsets, set.metadata.uid, at_ms)].some((one) => one !== undefined
     && ordinal >= startOf(one) && ordinal < startOf(one) + (one.spec.replicas ?? 1))
-  return isWanted ? undefined : `${name} is beyond the ${set.spec.replicas ?? 1} that its StatefulSet wants`
+  return isWanted ? undefined : `${name} has an ordinal outside the ${set.spec.replicas ?? 1} desired replicas`
 }
 
-/** 84. */
+/** Invariant 84: pods are created in order. */
 const startsInOrder = (history: History) => {
   const eyes = history.part(Eyes)
   return (line: Line): Said => {
@@ -52,13 +52,13 @@ const startsInOrder = (history: History) => {
     for (let before = startOf(set!); before < ordinal; before++) {
       const wasUp = [...latelyNamed(history.now.pods, nameOf(set!, before), line.at_ms)]
         .some((one) => one !== undefined && isUp(one) && !isGoing(one))
-      if (!wasUp) return `${pod!.metadata.name} was made while ${nameOf(set!, before)} was not up`
+      if (!wasUp) return `${pod!.metadata.name} was created before ${nameOf(set!, before)} was Running and Ready`
     }
     return ordinal > startOf(set!) ? kept : undefined
   }
 }
 
-/** 86. */
+/** Invariant 86: a pod mounts the claims that are named after it. */
 const mountsItsClaims = (history: History) => (line: Line): Said => {
   const { pod, set } = made(line, history) ?? {}
   if (pod === undefined || (set!.spec.volumeClaimTemplates ?? []).length === 0) return undefined
@@ -80,7 +80,7 @@ const figuresOf = ({ status }: StatefulSet, pods: ReadonlyArray<Pod>): Readonly<
     updatedReplicas: stay.filter((pod) => revisionOf(pod) === status.updateRevision).length
   }
 }
-/** What it says is what its pods were at one revision, the one that its copy had come to. */
+/** The status matches the pods at one recent revision. */
 const saysWhatWas = (history: History) => {
   const eyes = history.part(Eyes)
   return (line: Line): Said => {
@@ -96,14 +96,14 @@ const saysWhatWas = (history: History) => {
         history.at(revision).pods.by("owner", line.entity))
       if (status.replicas === replicas && (status.readyReplicas ?? 0) === readyReplicas
         && (status.updatedReplicas ?? 0) === updatedReplicas
-        // Whom it has just deleted counts no more.
+        // A pod that the sync has just deleted no longer counts.
         && [currentReplicas, currentReplicas! - 1].includes(status.currentReplicas ?? 0)) return kept
     }
-    return `${name} says ${JSON.stringify(status)}, which its pods have not been lately`
+    return `${name} has status ${JSON.stringify(status)}, matching no recent state of its pods`
   }
 }
 
-/** An ordered set makes no more while one is not up. */
+/** An OrderedReady StatefulSet creates no further pods while one is not Running and Ready. */
 const wrongPods = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | undefined => {
   const [start, wanted] = [startOf(set), set.spec.replicas ?? 1]
   const there = new Map(pods.map((pod) => [ordinalOf(pod, set), pod]))
@@ -115,7 +115,7 @@ const wrongPods = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | undefin
   const surplus = pods.find((pod) => (ordinalOf(pod, set) ?? start) >= start + wanted)
   return surplus === undefined ? undefined : `still has ${surplus.metadata.name}, and wants ${wanted}`
 }
-/** All are up: none is of an older revision than its strategy leaves. */
+/** Once all pods are ready, none has an older revision than the update strategy permits. */
 const wrongRevision = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | undefined => {
   const { type, rollingUpdate } = set.spec.updateStrategy ?? {}
   if (type === "OnDelete" || !pods.every(isUp)) return undefined
@@ -124,13 +124,13 @@ const wrongRevision = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | und
     (ordinalOf(pod, set) ?? 0) >= partition && revisionOf(pod) !== set.status.updateRevision)
   if (old !== undefined) return `leaves ${old.metadata.name} at revision ${revisionOf(old)}`
   return partition > startOf(set) || set.status.currentRevision === set.status.updateRevision ? undefined
-    : `says that its revision is ${set.status.currentRevision}`
+    : `has currentRevision ${set.status.currentRevision}, expected ${set.status.updateRevision}`
 }
 const wrongAtRest = (history: History, set: StatefulSet, isRefused: boolean): string | undefined => {
   const pods = history.now.pods.by("owner", set.metadata.uid)
   for (const [field, figure] of Object.entries(figuresOf(set, pods))) {
     const said = (set.status as Readonly<Record<string, unknown>>)[field] ?? 0
-    if (said !== figure) return `says ${field} ${String(said)}; there are ${figure}`
+    if (said !== figure) return `has ${field} ${String(said)}, expected ${figure}`
   }
   const isWaiting = isRefused || pods.some(isGoing)
     || awaitsAvailability(history, set.metadata.uid, set.spec.minReadySeconds)

@@ -1,6 +1,6 @@
 /**
- * What is promised of Jobs with a ttlSecondsAfterFinished: they stay for so long after their end, and then they go.
- * Legal exceptions: clocks that disagree, since one component stamps the end and another counts from it.
+ * Properties of the TTL controller: a finished Job is kept for ttlSecondsAfterFinished and then deleted.
+ * Exemption: clock skew, because one component timestamps the end and another counts from it.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { expiresAt_ms } from "#model/controllers/ttl-after-finished.ts"
@@ -22,8 +22,8 @@ const staysForItsTime = needing(["jobs", "times"], always(
     if (job?.object === undefined) return undefined
     const due_ms = expiresAt_ms(job.object)
     const name = keyIn(queue, entity)!
-    if (due_ms === undefined) return `${name} has not finished, or stays for ever`
-    return due_ms - epoch_ms <= at_ms ? kept : `${name} would have been due at ${due_ms - epoch_ms} ms`
+    if (due_ms === undefined) return `${name} was deleted, but has not finished or has no TTL`
+    return due_ms - epoch_ms <= at_ms ? kept : `${name} was deleted before its TTL expired at ${due_ms - epoch_ms} ms`
   }, ["sync.wrote"]))
 
 const goesInTime = needing(["jobs", "times"], leadsTo(

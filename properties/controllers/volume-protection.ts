@@ -1,6 +1,5 @@
 /**
- * What the protection of claims and volumes promises: that it ends. That it holds as long as somebody uses them stands
- * in properties/storage/bytes.ts.
+ * Claim and volume protection eventually ends. properties/storage/bytes.ts checks that it lasts while they are in use.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { isUsedBy } from "#model/controllers/volume-protection.ts"
@@ -12,7 +11,7 @@ const unusedGoes = eventually("volume-protection.unused-claim-removed",
       const going = now.persistentvolumeclaims.all().filter(isGoing)
       const left = going.find(({ metadata: { name, namespace } }) =>
         !now.pods.by("namespace", namespace).some((pod) => isUsedBy(namespace, name, pod)))
-      return left === undefined ? going.length : `${left.metadata.name} is deleted, used by nobody, and there`
+      return left === undefined ? going.length : `${left.metadata.name} is terminating and unused, but remains`
     }
   }), ["persistentvolumeclaims.", "pods."])
 

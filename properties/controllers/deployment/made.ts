@@ -1,6 +1,6 @@
 /**
- * controllers/deployment/made: a Deployment's sets as they are made, noted, scaled and forgotten, worked out anew from
- * what its controller saw.
+ * Recomputes, from the controller's caches, how a Deployment's ReplicaSets must be created, annotated, scaled and
+ * cleaned up.
  * Source: pkg/controller/deployment/sync.go (getNewReplicaSet, scaleReplicaSet, cleanupDeployment),
  * util/deployment_util.go (SetNewReplicaSetAnnotations, SetReplicasAnnotations), v1.36; kubernetes.io, "Deployments",
  * section "Clean up Policy".
@@ -13,7 +13,7 @@ import { isComplete } from "#properties/controllers/deployment/progress.ts"
 import { isRolling, newest, prefix, revisionOf } from "#properties/controllers/deployment/sets.ts"
 import { byAge, isHeld, roomFor, sizesOf, surgeOf } from "#properties/controllers/deployment/sizes.ts"
 
-/** What its controller knows of it. */
+/** The Deployment and its ReplicaSets as the controller has observed them. */
 export interface View {
   readonly deployment: Deployment
   readonly sets: ReadonlyArray<ReplicaSet>
@@ -21,7 +21,7 @@ export interface View {
 type Texts = Readonly<Record<string, string>>
 
 const hash = "pod-template-hash"
-/** Each of these is about the object that has it. */
+/** The annotations that are not copied from a Deployment to its ReplicaSet. */
 const ownNotes: ReadonlySet<string> = new Set(["kubectl.kubernetes.io/last-applied-configuration",
   "deprecated.deployment.rollback.to",
   ...["revision", "revision-history", "desired-replicas", "max-replicas"].map((name) => prefix + name)])
@@ -39,7 +39,7 @@ const othersOf = ({ deployment, sets }: View): ReadonlyArray<ReplicaSet> => {
 }
 const nextRevision = (view: View): number => 1 + Math.max(0, ...othersOf(view).map(revisionOf))
 
-/** Who was of an earlier revision remembers it. */
+/** A ReplicaSet that gets a new revision records the old one in revision-history. */
 const revisionNotes = (set: ReplicaSet, revision: number): Texts => {
   if (revisionOf(set) >= revision) return {}
   const history = ["revision-history", "revision"].flatMap((name) => set.metadata.annotations?.[prefix + name] ?? [])
@@ -47,7 +47,7 @@ const revisionNotes = (set: ReplicaSet, revision: number): Texts => {
     ...history.length === 0 ? {} : { [`${prefix}revision-history`]: history.join() } }
 }
 
-/** Without what the API server says of it. */
+/** The object without the fields that the API server sets. */
 const written = ({ metadata, spec }: Pick<ReplicaSet, "metadata" | "spec">): object => {
   const { creationTimestamp: _, generation: __, managedFields: ___, resourceVersion: ____, uid: _____, ...rest } =
     metadata
@@ -73,18 +73,18 @@ const madeFor = (view: View, named: string): object => {
   }
 }
 
-/** What is not as it should be about a set that it makes. */
+/** Describes what is wrong with a newly created ReplicaSet, if anything. */
 export const wrongCreation = (view: View, set: ReplicaSet): string | undefined => {
   const { deployment, sets } = view
   const isDue = !isGoing(deployment) && !isHeld(deployment, sets) && newest(deployment, sets) === undefined
     && (isRolling(deployment) || sets.every(({ spec }) => spec.replicas === 0))
-  if (!isDue) return "is made, and nothing asks for it"
+  if (!isDue) return "was created although no new ReplicaSet was needed"
   const named = set.metadata.labels?.[hash] ?? ""
   return equal(written(set), madeFor(view, named)) ? undefined
-    : `is made as ${JSON.stringify(written(set))}, not as ${JSON.stringify(madeFor(view, named))}`
+    : `was created as ${JSON.stringify(written(set))}, expected ${JSON.stringify(madeFor(view, named))}`
 }
 
-/** What it should say as the new set. */
+/** The ReplicaSet with the annotations and minReadySeconds that it must have as the new ReplicaSet. */
 const asNewest = (view: View, set: ReplicaSet): object => {
   const notes = { ...handedOn(view.deployment), ...revisionNotes(set, nextRevision(view)) }
   return written({ metadata: { ...set.metadata, annotations: { ...set.metadata.annotations, ...notes } },
@@ -96,7 +96,7 @@ export const isNoted = (view: View): boolean => {
   return current === undefined || equal(written(current), asNewest(view, current))
 }
 
-/** The newest is noted, any is scaled. Whoever goes scales nobody. */
+/** An update annotates the new ReplicaSet or scales any of them. A terminating Deployment scales none. */
 export const wrongChange = (view: View, before: ReplicaSet, after: ReplicaSet): string | undefined => {
   const { deployment, sets } = view
   const { metadata: { annotations = {}, uid }, spec } = before
@@ -107,12 +107,12 @@ export const wrongChange = (view: View, before: ReplicaSet, after: ReplicaSet): 
   const sizes = isGoing(deployment) ? [] : sizesOf(deployment, sets).get(uid) ?? []
   const lawful = [...isNewest ? [asNewest(view, before)] : [], ...sizes.map(scaled).map(written)]
   return lawful.some((one) => equal(written(after), one)) ? undefined
-    : `becomes ${JSON.stringify(written(after))}, not one of ${JSON.stringify(lawful)}`
+    : `was updated to ${JSON.stringify(written(after))}, expected one of ${JSON.stringify(lawful)}`
 }
 
 /**
- * One that was to get another size in this sync and did not. Who recreates waits for the old pods, and a rolling update
- * for an old set that has more pods than it was told to have.
+ * Returns a ReplicaSet that this sync should have scaled but did not. Recreate waits for the old pods, and a rolling
+ * update waits for an old ReplicaSet that has more available pods than spec.replicas.
  */
 export const unscaled = ({ deployment, sets }: View, done: ReadonlyMap<string, number>): ReplicaSet | undefined => {
   const current = newest(deployment, sets)
@@ -128,7 +128,7 @@ export const unscaled = ({ deployment, sets }: View, done: ReadonlyMap<string, n
   })
 }
 
-/** Old sets are kept for a roll-back, so many as the Deployment says: these are more. */
+/** The old ReplicaSets beyond revisionHistoryLimit. */
 const surplusOf = (view: View): ReadonlyArray<ReplicaSet> => {
   const others = othersOf(view).filter((set) => !isGoing(set))
     .toSorted((a, b) => revisionOf(a) - revisionOf(b) || byAge(a, b))
@@ -138,12 +138,12 @@ const isIdle = ({ metadata, spec, status }: ReplicaSet): boolean =>
   spec.replicas === 0 && status.replicas === 0 && (status.observedGeneration ?? 0) >= metadata.generation
 export const forgettable = (view: View): ReplicaSet | undefined => surplusOf(view).find(isIdle)
 
-/** They go when it is complete, or paused. */
+/** Old ReplicaSets are cleaned up only when the rollout is complete or paused. */
 export const wrongRemoval = (view: View, uid: string, hasScaled: boolean): string | undefined => {
   const { deployment, sets } = view
   const isDue = deployment.spec.paused === true
     || (!isHeld(deployment, sets) && isComplete(deployment) && !(isRolling(deployment) && hasScaled))
   const chosen = surplusOf(view).find(({ metadata }) => metadata.uid === uid)
-  if (isGoing(deployment) || !isDue || chosen === undefined) return "is deleted, and is to be kept"
-  return isIdle(chosen) ? undefined : "is deleted, and has pods"
+  if (isGoing(deployment) || !isDue || chosen === undefined) return "was deleted but should have been kept"
+  return isIdle(chosen) ? undefined : "was deleted but still has pods"
 }

@@ -1,8 +1,8 @@
 /**
- * controllers/deployment/progress: what a Deployment says of its roll-out. The status is written on the condition of
- * what it was, so what it said before is what its controller went by.
+ * Checks a Deployment's Progressing condition. A status write is conditional on the resourceVersion, so the previous
+ * status is the one that the controller used.
  *
- * Legal exceptions: one that is paused, stuck in scaling, or without a deadline says nothing of its progress.
+ * Exemptions: a Deployment that is paused, stuck in scaling or has no deadline does not report progress.
  * Source: pkg/controller/deployment/progress.go, util/deployment_util.go (DeploymentComplete, DeploymentProgressing,
  * DeploymentTimedOut), v1.36.
  */
@@ -21,14 +21,14 @@ const toldAt_ms = (deployment: Deployment): number => {
   return lastUpdateTime === undefined || lastUpdateTime === null ? 0 : millisOf(lastUpdateTime)
 }
 
-/** These are said of its set, or of itself where it has none. */
+/** The messages for these reasons name the new ReplicaSet, or the Deployment if it has none. */
 const rollOut: ReadonlyArray<string> = ["NewReplicaSetAvailable", "ReplicaSetUpdated", "ProgressDeadlineExceeded"]
 
 export const isComplete = ({ metadata: { generation }, spec, status }: Deployment): boolean =>
   status.observedGeneration === generation
   && [status.replicas, status.updatedReplicas, status.availableReplicas].every((one) => (one ?? 0) === spec.replicas)
 
-/** More pods are new, ready or available, or fewer are old. */
+/** True if more pods are updated, ready or available, or fewer are old. */
 export const hasMoved = ({ status: before }: Deployment, { status: now }: Deployment): boolean => {
   const old = ({ replicas = 0, updatedReplicas = 0 }: Deployment["status"]): number => replicas - updatedReplicas
   return old(now) < old(before) || (["updatedReplicas", "readyReplicas", "availableReplicas"] as const)
@@ -46,29 +46,30 @@ export const tellsItsProgress = () => (line: Line): Said => {
   const { name } = object.metadata
   const { progressDeadlineSeconds = unlimited_s } = object.spec
   if (before === undefined && progressDeadlineSeconds === unlimited_s) {
-    return `${name} has no deadline, and says ${now.reason ?? ""} of its progress`
+    return `${name} has no progress deadline but has a Progressing condition with reason ${now.reason ?? ""}`
   }
   // "ReplicaSet "shop-6657c67694" is progressing."
   if (rollOut.includes(now.reason ?? "") && now.message?.includes(`"${name}`) !== true) {
-    return `${name} says ${now.reason} of "${now.message}"`
+    return `${name} reports ${now.reason} with a message about another object: "${now.message}"`
   }
   switch (now.reason) {
     case "NewReplicaSetAvailable":
-      return isComplete(object) ? kept : `${name} says that its roll-out is complete, and it is not`
+      return isComplete(object) ? kept : `${name} reports NewReplicaSetAvailable, but its rollout is incomplete`
     case "ReplicaSetUpdated":
-      return hasMoved(previous, object) && !isComplete(object) ? kept : `${name} says that it rolls on, and it does not`
+      return hasMoved(previous, object) && !isComplete(object) ? kept
+        : `${name} reports ReplicaSetUpdated, but its rollout is complete or has not progressed`
     case "ProgressDeadlineExceeded":
       return !hasMoved(previous, object) && toldAt_ms(object) >= toldAt_ms(previous) + progressDeadlineSeconds * 1_000
-        ? kept : `${name} says that it stands still, and not for ${progressDeadlineSeconds} s`
+        ? kept : `${name} reports ProgressDeadlineExceeded, but progressed within ${progressDeadlineSeconds} s`
     default:
       return undefined
   }
 }
 
-/** A sync, a status, a retry, and the second that it adds. */
+/** Allows for a sync, a status write, a retry, and the second that the controller adds to the deadline. */
 const tells_ms = 60_000 // ASSUMED: a new leader may come first
 
-/** World time from which on it should say something else; undefined: it has said all. */
+/** The simulated time at which the condition must change, or undefined if no change is due. */
 const dueSince_ms = (deployment: Deployment, at_ms: number): number | undefined => {
   const { metadata, spec: { paused, progressDeadlineSeconds = unlimited_s } } = deployment
   const reason = progressOf(deployment)?.reason
@@ -79,7 +80,7 @@ const dueSince_ms = (deployment: Deployment, at_ms: number): number | undefined 
   return reason === "ProgressDeadlineExceeded" ? undefined
     : toldAt_ms(deployment) - epoch_ms + progressDeadlineSeconds * 1_000
 }
-/** "… soon says". */
+/** A Deployment eventually reports that its rollout is complete or has exceeded its deadline. */
 export const isSoonTold: LeadsTo["make"] = ({ calm, now }) => {
   const open = new Map<string, Obligation>()
   const mayBeStuck = (uid: string): boolean => {

@@ -1,4 +1,4 @@
-/** Whether only the controllers have scaled a set. */
+/** Checks whether only the controller manager has scaled a ReplicaSet. */
 import { expect, it } from "vitest"
 import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import { Commits, type Given, lined } from "#properties/hand-made.ts"
@@ -15,7 +15,7 @@ const isTheirs = (uid: string, given: ReadonlyArray<Given>): boolean => {
   return scaledBy.controllers(setOf(uid) as never)
 }
 
-it("what a user wrote to a set says nothing of the next of its name", () => {
+it("a user's write to a ReplicaSet does not affect a later one with the same name", () => {
   const commits = new Commits()
   const first = [commits.put(0, "replicasets", setOf("s")), byUser]
   const next = [...first, commits.drop(1, "replicasets", setOf("s")), commits.put(1, "replicasets", setOf("t"))]

@@ -1,7 +1,6 @@
 /**
- * controllers/deployment/scaled-by: whether nobody but the controllers has set how many pods a Deployment's set is to
- * have. managedFields tell it, where there are any; our own cluster writes none, and there each write is heard. Where
- * neither is known it is not said of any set.
+ * Determines whether only the controller manager has set a ReplicaSet's spec.replicas. It uses managedFields if they
+ * exist. The simulated cluster has none, but emits an event for each write. With neither, the answer is false.
  */
 import type { Line } from "#model/events.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
@@ -15,9 +14,9 @@ export class ScaledBy implements Part {
   readonly hears = ["write.requested", "object.created"] as const
   readonly #moment: Moment
   #heardSince = Infinity
-  /** By key: the lines at which somebody else asked to write it. A name comes again with its template. */
+  /** By key: the events at which another client requested a write. A name recurs when its template does. */
   readonly #others = new Map<string, Array<number>>()
-  /** By uid: the line at which it was made. */
+  /** By uid: the event that created it. */
   readonly #made = new Map<string, number>()
 
   constructor(moment: Moment) {
@@ -39,10 +38,10 @@ export class ScaledBy implements Part {
       return owners.length > 0 && owners.every(({ manager }) => manager === controllers)
     }
     const { seq } = this.#moment
-    // A write names its version; but a deletion that was asked for before it was made may have met it.
+    // An update names a resourceVersion, but a deletion requested before the creation may have hit this object.
     const since = deletionTimestamp === undefined ? this.#made.get(uid) ?? -1 : -1
     const others = this.#others.get(`/registry/replicasets/${namespace}/${name}`) ?? []
-    // Who adopts a set says its own size on it when it scales it.
+    // The controller annotates an adopted ReplicaSet only when it scales it.
     return this.#heardSince <= seq && noteOf(set, "desired-replicas") !== undefined
       && !others.some((one) => since < one && one <= seq)
   }

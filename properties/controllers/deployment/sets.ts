@@ -1,4 +1,4 @@
-/** controllers/deployment/sets: a Deployment's ReplicaSets, as far as its promises ask. */
+/** Queries about a Deployment's ReplicaSets that its properties share. */
 import { controllerOf } from "#model/controller.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -16,24 +16,24 @@ export const noteOf = ({ metadata }: ReplicaSet, name: string): number | undefin
 export const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((total, one) => total + one, 0)
 export const revisionOf = (set: ReplicaSet): number => noteOf(set, "revision") ?? 0
 
-/** The template of the set, without what tells it from others. */
+/** True if the templates are equal, ignoring pod-template-hash. */
 export const isOf = ({ spec: { template } }: Deployment, { spec }: ReplicaSet): boolean => {
   const { "pod-template-hash": _, ...labels } = spec.template.metadata.labels ?? {}
   return equal({ ...spec.template, metadata: { ...spec.template.metadata, labels } },
     { ...template, metadata: { ...template.metadata, labels: template.metadata?.labels ?? {} } })
 }
 
-/** Of several sets of its template the oldest is the one that it rolls out. */
+/** The new ReplicaSet: the oldest of those that have the Deployment's template. */
 export const newest = (deployment: Deployment, sets: ReadonlyArray<ReplicaSet>): ReplicaSet | undefined => {
   const age = ({ metadata }: ReplicaSet): string => `${metadata.creationTimestamp} ${metadata.name}`
   return sets.filter((set) => isOf(deployment, set)).sort((a, b) => age(a) < age(b) ? -1 : 1)[0]
 }
 
 /**
- * Taken for one that is being scaled, for good: a set that has pods remembers another size than the Deployment wants,
- * and what scaling does about it is nothing. With one such set because it is as large already, with several because
- * only a rolling update spreads a size over them. Nothing is rolled out meanwhile (kubernetes/kubernetes#138036; the
- * sets come with several sizes when a Deployment takes over what another has left).
+ * True if every sync treats the Deployment as being scaled, yet changes nothing: an active ReplicaSet has a different
+ * desired-replicas annotation, and scaling is a no-op. With one active ReplicaSet that is because it already has the
+ * right size; with several, because only a rolling update scales proportionally. No rollout proceeds meanwhile
+ * (kubernetes/kubernetes#138036). The annotations differ when a Deployment adopts another's ReplicaSets.
  */
 export const isStuckInScaling = (deployment: Deployment, sets: ReadonlyArray<ReplicaSet>): boolean => {
   const wanted = deployment.spec.replicas ?? 1
@@ -47,19 +47,19 @@ export const isStuckInScaling = (deployment: Deployment, sets: ReadonlyArray<Rep
   return !isSaturated && !isRolling(deployment)
 }
 
-/** The Deployment of a set that was written, if it is a live one. */
+/** The Deployment that controls the ReplicaSet, if it exists and is not terminating. */
 export const deploymentOf = ({ now }: History, set: ReplicaSet): Deployment | undefined => {
   const reference = controllerOf(set)
   const deployment = reference?.kind === "Deployment" ? now.deployments.get(reference.uid) : undefined
   return deployment?.metadata.deletionTimestamp === undefined ? deployment : undefined
 }
-/** It has been as it is, in what counts here, for as long as a copy may be old. */
+/** True if these spec fields have not changed within the allowed cache lag. */
 export const isSteady = (
   { now }: History, { metadata, spec }: Deployment, at_ms: number, fields: ReadonlyArray<keyof Deployment["spec"]>
 ): boolean => [...lately(now.deployments, metadata.uid, at_ms)].every((one) =>
   one === undefined || fields.every((field) => equal(one.spec[field], spec[field])))
 
-/** While it is paused it gives the last set that it has its size at once, whoever else is there (sync.go sync). */
+/** A paused Deployment scales its latest ReplicaSet to full size at once, regardless of others (sync.go sync). */
 export const wasPaused = ({ now }: History, { metadata }: Deployment, at_ms: number): boolean =>
   [...lately(now.deployments, metadata.uid, at_ms)].some((one) => one?.spec.paused === true)
 
@@ -67,7 +67,7 @@ export const grows = (change: Committed<"replicasets">): boolean => change.type 
   ? change.object.spec.replicas > 0
   : change.type === "object.updated" && change.object.spec.replicas > change.previous.spec.replicas
 
-/** What its status says of its sets, in the order in which it is looked at. */
+/** The status counts that follow from the ReplicaSets, in the order in which they are checked. */
 export const figuresOf = (
   deployment: Deployment, sets: ReadonlyArray<ReplicaSet>
 ): Readonly<Record<string, number>> => {

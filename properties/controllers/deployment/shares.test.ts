@@ -1,4 +1,4 @@
-/** What is said of how the sets of a Deployment share its size, in histories made by hand. */
+/** Checks proportional scaling on synthetic histories. */
 import { describe, expect, it } from "vitest"
 import { sharesItsSize } from "#properties/controllers/deployment/shares.ts"
 import { broken, Commits, type Given } from "#properties/hand-made.ts"
@@ -12,7 +12,7 @@ const deployment = (replicas: number) => ({
   spec: { replicas, strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
     template: templateOf("new") }
 })
-/** `size`: of its Deployment, as it was told of it; nobody has told one that was just adopted. */
+/** `size` is the desired-replicas annotation. A newly adopted ReplicaSet has none. */
 const set = (uid: string, replicas: number, size: number | undefined) => ({
   kind: "ReplicaSet", status: { replicas },
   metadata: {
@@ -25,11 +25,11 @@ const set = (uid: string, replicas: number, size: number | undefined) => ({
 })
 type Told = readonly [at_ms: number, uid: string, replicas: number, size: number | undefined]
 
-/** The Deployment gets its second size at 50 s. */
+/** The Deployment is scaled at 50 s. */
 const saidOf = (sizes: readonly [number, number], told: ReadonlyArray<Told>): string | undefined => {
   const commits = new Commits()
   const put = ([at_ms, ...of]: Told): Given => commits.put(at_ms, "replicasets", set(...of))
-  // From then on it is heard who scales them.
+  // From here on the trace shows which client scales them.
   const heard = { type: "write.requested", resource: "replicasets", agent: "kube-controller-manager", key: "" }
   return broken(promise, [
     [1_000, "api-server/0", heard],
@@ -38,18 +38,18 @@ const saidOf = (sizes: readonly [number, number], told: ReadonlyArray<Told>): st
   ])
 }
 
-describe("sets that share a size", () => {
+describe("proportionally scaled ReplicaSets", () => {
   const before: ReadonlyArray<Told> = [[2_000, "1", 4, 4], [3_000, "2", 1, 4]]
-  it("get as much of it as they had", () => {
+  it("keep their proportions", () => {
     expect(saidOf([4, 8], [...before, [50_100, "1", 7, 8], [50_200, "2", 2, 8]])).toBeUndefined()
     expect(saidOf([4, 8], [...before, [50_100, "1", 5, 8], [50_200, "2", 4, 8]])).toContain("had 4 pods and gets 1")
     expect(saidOf([4, 8], [...before, [50_100, "1", 7, 8], [50_200, "2", 1, 8]])).toContain("share 8 pods")
   })
-  it("may have had another one in the eyes of who had not seen yet how many they had", () => {
+  it("may get other shares if the controller had not observed their latest sizes", () => {
     const late: Told = [48_000, "1", 3, 4]
     expect(saidOf([4, 8], [...before, late, [50_100, "1", 5, 8], [50_200, "2", 4, 8]])).toBeUndefined()
   })
-  it("get too much where one that was adopted cannot give up as much", () => {
+  it("exceed the total if an adopted one cannot shrink enough", () => {
     const adopted: ReadonlyArray<Told> = [[2_000, "1", 1, 1], [3_000, "2", 1, 1], [4_000, "3", 4, undefined]]
     const shared: ReadonlyArray<Told> = [[50_100, "3", 0, 4], [50_200, "1", 3, 4], [50_300, "2", 3, 4]]
     expect(saidOf([1, 4], [...adopted, ...shared])).toBeUndefined()

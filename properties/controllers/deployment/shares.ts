@@ -1,5 +1,5 @@
 /**
- * controllers/deployment/shares: while there are several sets with pods they share the Deployment's size.
+ * Proportional scaling: several active ReplicaSets share the Deployment's replicas.
  * Source: pkg/controller/deployment/sync.go (scale), v1.36; kubernetes.io, "Deployments", section "Proportional
  * scaling".
  */
@@ -18,21 +18,21 @@ const limitOf = (set: ReplicaSet): number => sizeOf(set) === 0 ? 0 : noteOf(set,
 
 interface Share {
   readonly set: ReplicaSet
-  /** Before its Deployment had this size. */
+  /** Its state before the Deployment was scaled to this size. */
   readonly was: ReplicaSet
-  /** Since when it had asked for so many pods by then. */
+  /** Since when it had had the spec.replicas in `was`. */
   readonly since_ms: number
   readonly toldAt_ms: number
 }
-/** The largest first; of equals who is newer where there are more to give, who is older where there are fewer. */
+/** Largest first. Ties go to the newer ReplicaSet when scaling up, and to the older when scaling down. */
 const byTurn = (change: number) => (a: Share, b: Share): number => {
   const [ofA, ofB] = [a, b].map(({ set }) => createdAt_ms(set.metadata))
   return b.was.spec.replicas - a.was.spec.replicas || (change > 0 ? ofB! - ofA! : ofA! - ofB!)
 }
 /**
- * None goes further than its share but the first, who goes at least as far, and has what is left over. Who was told of
- * that size before its Deployment had another in between has missed that one: where it began nobody can say. Nor can
- * they where one had just got more pods or fewer: who shared them may not have seen that yet.
+ * No ReplicaSet changes by more than its share, except the first, which changes at least that much and takes the
+ * remainder. The check is skipped if a ReplicaSet missed an intermediate size of the Deployment, so that its starting
+ * point is unknown, or was scaled so recently that the controller may not have observed it.
  */
 const wrongShare = (
   { now }: History, { metadata: { uid }, spec: { replicas } }: Deployment, sets: ReadonlyArray<ReplicaSet>
@@ -59,27 +59,30 @@ const wrongShare = (
     const moved = set.spec.replicas - was.spec.replicas
     const isFair = turn > 0 ? moved >= Math.min(0, share) && moved <= Math.max(0, share)
       : change > 0 ? moved >= Math.min(share, change) : moved <= Math.max(share, change)
-    if (!isFair) return `${set.metadata.name} had ${was.spec.replicas} pods and gets ${moved} of ${change} more`
+    if (!isFair) {
+      return `${set.metadata.name} had ${was.spec.replicas} pods and got ${moved} of a change of ${change}; ` +
+        `its proportional share is ${share}`
+    }
   }
   return undefined
 }
 
 /**
- * The first gives up what the others get too much, but no more than it has: one that was adopted remembers no size, and
- * has no share of its own.
+ * The first ReplicaSet absorbs the others' excess, but cannot go below zero. An adopted ReplicaSet has no size
+ * annotations and thus no share of its own.
  */
 const hasGivenUpAll = (
   { now }: History, { metadata: { uid } }: Deployment, size: number | undefined
 ): boolean => now.replicasets.by("owner", uid).some((set) => set.spec.replicas === 0 && sizeOf(set) === size)
 
 /**
- * When the last of them is told of the new size they ask for as many pods as may be there at once. Where the new set
- * has all that is wanted the others just end.
+ * Once the last ReplicaSet is annotated with the new size, together they request replicas plus maxSurge. If the new
+ * ReplicaSet is saturated, the others are simply scaled to zero.
  */
 export const sharesItsSize = (history: History) => {
   const eyes = history.part(Eyes)
   const scaledBy = history.part(ScaledBy)
-  /** Sets that were told of their Deployment's size by who may have had old copies. */
+  /** The ReplicaSets that were scaled by a controller whose caches may have been too stale. */
   const vague = new Set<string>()
   return (line: Line): Said => {
     const change = committed(line, "replicasets")
@@ -104,7 +107,7 @@ export const sharesItsSize = (history: History) => {
     const limit = limitOf(object)
     if (asked > limit && hasGivenUpAll(history, deployment, size)) return undefined
     if (asked !== limit) {
-      return `${deployment.metadata.name} is of size ${size}; its sets share ${asked} pods, and could ${limit}`
+      return `${deployment.metadata.name} has ${size} replicas; its ReplicaSets request ${asked}, expected ${limit}`
     }
     return all.some(({ metadata }) => vague.has(metadata.uid)) ? kept : wrongShare(history, deployment, all) ?? kept
   }

@@ -1,10 +1,9 @@
 /**
- * controllers/deployment/sight: what its informers showed when it looked is known, and with it all that a Deployment's
- * controller writes in that sync: what its sets are made and changed to, which of them go, and each word of its status.
- * That may be old, but it is true.
+ * The informer caches at the start of a sync determine every write of the Deployment controller: how ReplicaSets are
+ * created, updated and deleted, and the exact status. The caches may be stale, but held a real state.
  *
- * Legal exceptions: after a refusal nothing more is said of that sync, but for what a Deployment says of its new set
- * that could not be made.
+ * Exemption: after a rejected write the rest of the sync is not checked, except for the status that reports a failure
+ * to create the new ReplicaSet.
  * Source: pkg/controller/deployment/{sync,rolling,recreate,progress}.go, v1.36.
  */
 import { controllerOf, isSelected } from "#model/controller.ts"
@@ -22,16 +21,16 @@ import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
 interface Open {
-  /** The Deployment that it saw: its sets get their share by what that said. */
+  /** The Deployment at the start of the sync. Proportional scaling uses its status. */
   readonly seen: Deployment
   view: View
-  /** The revision of the sets that it saw. */
+  /** The revision of the ReplicaSet cache. */
   readonly setsAt: number
   made: ReplicaSet | undefined
   hasNoted: boolean
-  /** By uid: how many pods it told them to have. */
+  /** By uid: the spec.replicas that the sync wrote. */
   readonly scaled: Map<string, number>
-  /** Why it could not make its set. */
+  /** The reason that creating the ReplicaSet failed. */
   refusal: string | undefined
 }
 type Wrote = Extract<EventOf<"sync">, { readonly type: "sync.wrote" }>
@@ -51,17 +50,17 @@ const isTold = (deployment: Deployment, told: Pick<Deployment, "metadata" | "sta
 
 const wrongStatus = (open: Open, after: Deployment): string | undefined => {
   const { refusal, view: { deployment: before, sets } } = open
-  if (after.metadata.resourceVersion === before.metadata.resourceVersion) return "says again what it has said"
+  if (after.metadata.resourceVersion === before.metadata.resourceVersion) return "wrote an unchanged status"
   const time = timeOf(before, after)
   const lawful = refusal !== undefined ? [nextRefused(before, refusal, after, time)]
     : [false, ...mayBeLate(before, time) ? [true] : []].map((isLate) => nextTold(open.view, open, time, isLate))
   open.view = { deployment: after, sets }
   open.made = undefined
   return lawful.some((one) => isTold(after, one)) ? undefined
-    : `says ${JSON.stringify(after.status)}, not ${JSON.stringify(lawful.map(({ status }) => status))}`
+    : `wrote status ${JSON.stringify(after.status)}, expected ${JSON.stringify(lawful.map(({ status }) => status))}`
 }
 
-/** Whom it takes in it knows as it was before. */
+/** The controller continues with the cached state of a ReplicaSet that it adopts. */
 const wrongSet = (history: History, open: Open, { revision = 0, uid, verb }: Wrote): string | undefined => {
   const { deployment, sets } = open.view
   if (verb === "delete") return wrongRemoval(open.view, uid, open.scaled.size > 0)
@@ -94,53 +93,53 @@ const wrote = (history: History, open: Open, event: Wrote): Said => {
   return wrong === undefined ? kept : `${name} ${wrong}`
 }
 
-/** While nothing has gone wrong it asks for what is lawful, of what is there, and nobody is in its way but others. */
+/** Before any fault, the controller sends only valid requests for existing objects, and never conflicts with itself. */
 const wrongRefusal = (
   history: History, open: Open, { reason, resource, uid = "", verb }: Failed
 ): string | undefined => {
   const { metadata } = open.view.deployment
   if (!history.calm.isUntouched) return undefined
-  if (reason === "Invalid" || reason === "BadRequest") return `asks for ${resource} that nobody may have: ${reason}`
+  if (reason === "Invalid" || reason === "BadRequest") return `sent an invalid write of ${resource}: ${reason}`
   if (verb === "update" && reason === "NotFound" && history.now.replicasets.get(uid) !== undefined) {
-    return "does not find a set that is there"
+    return "got NotFound for a ReplicaSet that exists"
   }
   const isOwn = resource === "deployments" && reason === "Conflict"
     && history.now.deployments.get(metadata.uid)?.metadata.resourceVersion === metadata.resourceVersion
-  return isOwn ? "is in the way of its own status" : undefined
+  return isOwn ? "got a Conflict with its own status write" : undefined
 }
 
-/** A set that stands in the way is another's: its own have other names, but for one hash in four thousand million. */
+/** A colliding ReplicaSet belongs to another owner. The Deployment's own collide only once in 2^32 hashes. */
 const isInTheWay = (history: History, { setsAt, view: { deployment: { metadata } } }: Open): boolean =>
   [history.now, history.at(setsAt)].some(({ replicasets }) => replicasets.by("namespace", metadata.namespace)
     .some((set) => set.metadata.name.startsWith(`${metadata.name}-`) && controllerOf(set)?.uid !== metadata.uid))
 
-/** It tells why it has no new set; if that was there already, and its own, it goes on with it. */
+/** The controller reports why the creation failed. If the ReplicaSet exists and is its own, it carries on with it. */
 const refused = (history: History, open: Open, event: Wrote): Said => {
   const after = history.now.deployments.written(event.uid, event.revision ?? 0)?.object
   const { metadata: { name }, status: { collisionCount } } = open.view.deployment
   if (open.refusal !== "AlreadyExists") return wrote(history, open, event)
   if (after === undefined || after.status.collisionCount === collisionCount) return undefined
-  return history.calm.isUntouched && !isInTheWay(history, open) ? `${name} counts a collision, and nobody is in its way`
+  return history.calm.isUntouched && !isInTheWay(history, open) ? `${name} counted a collision that did not occur`
     : wrote(history, open, event)
 }
 
-/** Neither of another's set nor of a namespace that goes does it say anything. */
+/** A failed creation must be reported, unless it was a name collision or the namespace is terminating. */
 const silent = ({ refusal, view: { deployment } }: Open): string | undefined => {
   const reason = deployment.status.conditions?.find(({ type }) => type === "Progressing")?.reason
   return refusal === undefined || refusal === "AlreadyExists" || refusal === "NamespaceTerminating"
     || !measures(deployment) || reason === "ReplicaSetCreateError" ? undefined
-    : `cannot make its set (${refusal}), and does not say so`
+    : `failed to create its ReplicaSet (${refusal}) but did not report ReplicaSetCreateError`
 }
 
 const unsaid = (open: Open): string | undefined => {
   const { hasNoted, refusal, scaled, seen, view: { deployment, sets } } = open
   if (refusal !== undefined) return undefined
-  if (!hasNoted && !isNoted(open.view)) return "leaves its new set without its notes"
+  if (!hasNoted && !isNoted(open.view)) return "did not annotate its new ReplicaSet"
   const unlike = unscaled({ deployment: seen, sets }, scaled)
-  if (unlike !== undefined) return `leaves ${unlike.metadata.name}, which is to have more pods, or fewer`
+  if (unlike !== undefined) return `should have scaled ${unlike.metadata.name} but did not`
   const left = nextTold(open.view, open, timeOf(deployment, deployment), false)
   return isTold(deployment, left) ? undefined
-    : `is left saying ${JSON.stringify(deployment.status)}; its sets tell ${JSON.stringify(left.status)}`
+    : `ended its sync with status ${JSON.stringify(deployment.status)}, expected ${JSON.stringify(left.status)}`
 }
 
 export const heardBySight = ["sync.", "reflector.listed", "reflector.reported", "process.crashed", "process.stopped"]

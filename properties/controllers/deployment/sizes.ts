@@ -1,5 +1,5 @@
 /**
- * controllers/deployment/sizes: how many pods each set of a Deployment is to have, worked out anew from what there was.
+ * Recomputes the spec.replicas that each of a Deployment's ReplicaSets must get.
  * Source: pkg/controller/deployment/{rolling,recreate,sync}.go, util/deployment_util.go NewRSNewReplicas,
  * GetReplicaSetProportion, FindActiveOrLatest, v1.36.
  */
@@ -10,7 +10,7 @@ import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isRolling, newest, noteOf, sum } from "#properties/controllers/deployment/sets.ts"
 
 type Sets = ReadonlyArray<ReplicaSet>
-/** By the set's uid; a set that is not there stays as it is. Several: they follow each other within one look. */
+/** By uid. A ReplicaSet without an entry is unchanged. Several sizes are written in order within one sync. */
 type Sizes = ReadonlyMap<string, ReadonlyArray<number>>
 
 const wantedBy = ({ spec }: Deployment): number => spec.replicas ?? 1
@@ -21,7 +21,7 @@ const available = (sets: Sets): number => sum(sets.map(({ status }) => status.av
 const age = ({ metadata }: ReplicaSet): string => `${metadata.creationTimestamp} ${metadata.name}`
 export const byAge = (a: ReplicaSet, b: ReplicaSet): number => age(a) < age(b) ? -1 : 1
 
-/** Of a set that has so many now; what is new begins with none. */
+/** The size that the new ReplicaSet may grow to from `has` replicas, which is 0 at creation. */
 export const roomFor = (deployment: Deployment, sets: Sets, has: number): number => {
   const wanted = wantedBy(deployment)
   if (!isRolling(deployment)) return wanted
@@ -29,7 +29,7 @@ export const roomFor = (deployment: Deployment, sets: Sets, has: number): number
   return free <= 0 ? has : Math.min(wanted, has + free)
 }
 
-/** Each gets its part of what is added or taken away, as it was in size; the first, what is left over. */
+/** Distributes the change in proportion to size. The first ReplicaSet takes the remainder. */
 const shared = (deployment: Deployment, active: Sets): Sizes => {
   const wanted = wantedBy(deployment)
   const most = wanted === 0 ? 0 : wanted + surgeOf(deployment)
@@ -50,7 +50,7 @@ const shared = (deployment: Deployment, active: Sets): Sizes => {
     [metadata.uid, [turn === 0 ? Math.max(0, sizes[0]! + change - moved) : sizes[turn]!]]))
 }
 
-/** Where somebody changed how many there are to be, or nobody rolls anything out. */
+/** The sizes after a scaling event, or while the Deployment is paused. */
 const rescaled = (deployment: Deployment, sets: Sets, current: ReplicaSet | undefined): Sizes => {
   const wanted = wantedBy(deployment)
   const active = sets.filter(({ spec }) => spec.replicas > 0)
@@ -64,7 +64,7 @@ const rescaled = (deployment: Deployment, sets: Sets, current: ReplicaSet | unde
   return isRolling(deployment) ? shared(deployment, active) : new Map()
 }
 
-/** Of those in turn as many as each may lose, and no more than that in all. */
+/** Scales down oldest first, each by at most `may` and all together by at most `most`. */
 const lessened = (sets: Sets, most: number, may: (set: ReplicaSet) => number): Sets => {
   let left = Math.max(0, most)
   return sets.toSorted(byAge).map((set) => {
@@ -73,7 +73,7 @@ const lessened = (sets: Sets, most: number, may: (set: ReplicaSet) => number): S
     return { ...set, spec: { ...set.spec, replicas: set.spec.replicas - less } }
   })
 }
-/** First goes who does not work, then who is not needed any more. */
+/** Removes unhealthy replicas first, then those that minimum availability does not need. */
 const givenUp = (deployment: Deployment, old: Sets, current: ReplicaSet): Sizes => {
   const least = wantedBy(deployment) - maxUnavailableOf(deployment)
   const missing = current.spec.replicas - (current.status.availableReplicas ?? 0)
@@ -84,7 +84,7 @@ const givenUp = (deployment: Deployment, old: Sets, current: ReplicaSet): Sizes 
   return new Map(well.map(({ metadata: { uid }, spec }, i) => [uid, [spec.replicas, needed[i]!.spec.replicas]]))
 }
 
-/** Nothing is rolled out while it is paused, nor while a set that has pods remembers another size. */
+/** No rollout proceeds while the Deployment is paused or an active ReplicaSet has a different desired-replicas. */
 export const isHeld = (deployment: Deployment, sets: Sets): boolean => {
   const wanted = wantedBy(deployment)
   return deployment.spec.paused === true

@@ -1,6 +1,6 @@
 /**
- * controllers/deployment/told: what a Deployment has to say next, worked out anew from its sets and from what it said.
- * The status is written on the condition of what it was.
+ * Recomputes a Deployment's next status from its ReplicaSets and its previous status. A status write is conditional on
+ * the resourceVersion, so the previous status is known.
  * Source: pkg/controller/deployment/sync.go (checkPausedConditions, getNewReplicaSet, calculateStatus), progress.go,
  * util/deployment_util.go (SetDeploymentCondition), v1.36.
  */
@@ -25,7 +25,7 @@ const saying = (
   type: string, status: string, reason: string, message: string, time: string
 ): Condition => ({ type, status, reason, message, lastUpdateTime: time, lastTransitionTime: time })
 
-/** What says the same stays, unless it is news each time; since when something is so stays as long as it is. */
+/** Sets a condition. An equal one is kept unless `isNews`. lastTransitionTime changes only with the status. */
 const including = (conditions: Conditions = [], told: Condition, isNews = false): Conditions => {
   const before = of(conditions, told.type)
   const isSo = before?.status === told.status
@@ -37,10 +37,10 @@ const saidAlso = (deployment: Deployment, told: Condition): Told => ({
   metadata: deployment.metadata,
   status: { ...deployment.status, conditions: including(deployment.status.conditions, told) } as Deployment["status"]
 })
-/** Where nobody asks for a deadline nothing is said of progress. */
+/** A Deployment without a progress deadline reports no progress. */
 export const measures = ({ spec }: Deployment): boolean => spec.progressDeadlineSeconds !== unlimited_s
 
-/** How the roll-out goes. `isLate`: there has been no progress for too long. */
+/** Updates the Progressing condition. `isLate` means that the progress deadline has passed. */
 const withProgress = (
   before: Deployment, after: Deployment, who: string, time: string, isLate: boolean
 ): Conditions => {
@@ -61,14 +61,14 @@ const withProgress = (
     ? including(conditions, say("False", "ProgressDeadlineExceeded", "has timed out progressing.")) : conditions
 }
 
-/** The new set's comes first. */
+/** Copies the first ReplicaFailure condition. The new ReplicaSet comes first in `sets`. */
 const withFailure = (conditions: Conditions, sets: ReadonlyArray<ReplicaSet>): Conditions => {
   const failure = sets.flatMap(({ status }) => status.conditions ?? []).find(({ type }) => type === "ReplicaFailure")
   if (failure === undefined) return conditions.filter(({ type }) => type !== "ReplicaFailure")
   return including(conditions, { ...failure, lastUpdateTime: failure.lastTransitionTime } as Condition)
 }
 
-/** Its numbers are those of its sets; none is said that is nought, but for those who end. */
+/** The status counts come from the ReplicaSets. Zero counts are omitted, except terminatingReplicas. */
 const report = ({ deployment, sets }: View, time: string, isLate: boolean): Told => {
   const { metadata, spec, status: { collisionCount, conditions } } = deployment
   const { terminatingReplicas, ...figures } = figuresOf(deployment, sets)
@@ -90,15 +90,15 @@ const report = ({ deployment, sets }: View, time: string, isLate: boolean): Told
   return { metadata, status: { ...status, conditions: all } as Deployment["status"] }
 }
 
-/** What a sync has done so far, as far as the next status depends on it. */
+/** The actions of the sync so far that affect the next status. */
 export interface Done {
-  /** The set that it made, and has not told of yet. */
+  /** The ReplicaSet that the sync created and has not reported yet. */
   readonly made: ReplicaSet | undefined
-  /** It changed what stands on its new set: of that it tells the next time. */
+  /** True if the sync updated the new ReplicaSet's annotations. The next sync reports that. */
   readonly hasNoted: boolean
 }
 
-/** First that it is paused, or goes on; then which set is its new one; then how it is. */
+/** The writes come in this order: paused or resumed, then the new ReplicaSet, then the counts and conditions. */
 export const nextTold = (view: View, { hasNoted, made }: Done, time: string, isLate: boolean): Told => {
   const { deployment, sets } = view
   const { metadata, spec: { paused = false }, status } = deployment
@@ -121,7 +121,7 @@ export const nextTold = (view: View, { hasNoted, made }: Done, time: string, isL
     : { metadata: { ...metadata, annotations }, status: said.status }
 }
 
-/** It could not make its set: another has that name, or it says why. */
+/** The status after a failed creation: a higher collisionCount, or a ReplicaSetCreateError condition. */
 export const nextRefused = (deployment: Deployment, reason: string, after: Deployment, time: string): Told => {
   const { metadata, status } = deployment
   if (reason === "AlreadyExists") {
@@ -132,13 +132,13 @@ export const nextRefused = (deployment: Deployment, reason: string, after: Deplo
   return saidAlso(deployment, saying("Progressing", "False", "ReplicaSetCreateError", isTold ? message : "", time))
 }
 
-/** When it said so, by its own clock; what it left as it was tells nothing. */
+/** The time of the write by the controller's clock, taken from a condition that changed. */
 export const timeOf = ({ status: before }: Deployment, { status: after }: Deployment): string => {
   const own = (after.conditions ?? []).filter(({ type }) => type === "Available" || type === "Progressing")
   const news = own.find((one) => !(before.conditions ?? []).some((other) => equal(one, other)))
   return (news ?? of(before.conditions, "Progressing"))?.lastUpdateTime ?? ""
 }
-/** It may have waited long enough by then: a stamp is a whole second. */
+/** True if the deadline may have passed by then. Timestamps are truncated to seconds. */
 export const mayBeLate = ({ spec, status }: Deployment, time: string): boolean => {
   const { lastUpdateTime } = of(status.conditions, "Progressing") ?? {}
   return typeof lastUpdateTime === "string" && time !== ""

@@ -1,8 +1,8 @@
 /**
- * controllers/disruption/permits: what becomes of the permits that evictions took. 104.
+ * Invariant 104: checks when the permits of evictions (the entries in status.disruptedPods) are removed.
  *
- * Legal exceptions: a permit that nobody used for two minutes, by clocks that agree; a pod that the budget no longer
- * has to do with, or that is so young that the controller may not have seen it.
+ * Exemptions: a permit that was unused for two minutes, by synchronized clocks; a pod that the budget no longer covers,
+ * or that is so new that the controller may not have observed it.
  */
 import { conditionOf } from "#model/api-server/status-laws.ts"
 import { isSelected } from "#model/controller.ts"
@@ -16,26 +16,26 @@ import { lag_ms, lately } from "#properties/controller/recent.ts"
 import type { Committed, History } from "#properties/history.ts"
 import type { LeadsTo, Obligation } from "#properties/property.ts"
 
-/** No selector selects nobody; an empty one everybody. */
+/** An absent selector matches no pod, and an empty one matches every pod. */
 export const covers = ({ metadata: { namespace }, spec: { selector } }: Budget, pod: Pod): boolean =>
   selector !== undefined && pod.metadata.namespace === namespace
   && (((selector.matchExpressions ?? []).length === 0 && Object.keys(selector.matchLabels ?? {}).length === 0)
     || isSelected(selector, pod))
 
-/** An error of its controller allows nobody to go: it says so, and its numbers are old. */
+/** After a failed sync the budget allows no evictions, reports SyncFailed and keeps its old counts. */
 export const hasFailed = (budget: unknown): boolean =>
   conditionOf((budget as Budget).status.conditions, "DisruptionAllowed")?.reason === "SyncFailed"
 
-/** DeletionTimeout, less what stamps leave out. */
+/** DeletionTimeout, less the precision that timestamps lose. */
 const expires_ms = 118_000
 
 type Updated = Extract<Committed<"poddisruptionbudgets">, { readonly type: "object.updated" }>
 interface Forgotten {
   readonly name: string
-  /** The revision from which on the pod went; undefined: it is still there. */
+  /** The revision at which the pod began terminating; undefined if it has not. */
   readonly goneSince: number | undefined
 }
-/** The permits that this change of a budget drops, but for those that it may. */
+/** Yields the permits that this change removes, except the exempt ones. */
 export function* forgotten(
   history: History, { object, previous }: Pick<Updated, "object" | "previous">, at_ms: number
 ): Generator<Forgotten> {
@@ -45,14 +45,14 @@ export function* forgotten(
     if (ownValue(now, name) !== undefined || !history.calm.doClocksAgree) continue
     const taken = poddisruptionbudgets.versions(object.metadata.uid)
       .find((version) => version.object?.status.disruptedPods?.[name] === stamp)
-    // Its time is that of the look for it: a member of etcd that stands still writes it later.
+    // The timestamp is that of the budget lookup. A paused etcd member may commit it later.
     if (taken === undefined || at_ms + epoch_ms - millisOf(stamp) >= expires_ms) continue
     let goneSince: number | undefined
     for (const version of pods.history(`${object.metadata.namespace}/${name}`)) {
-      // An eviction takes a permit for the pod as it read it: that may have begun to go since.
+      // An eviction takes a permit for the pod as it read it. The pod may have begun terminating since.
       const wasGoing = goneSince !== undefined && version.object?.metadata.deletionTimestamp !== undefined
       if (version.revision <= taken.revision && !wasGoing) {
-        // One that the controller may never have seen has no permit for it, gone or not.
+        // The controller drops the permit of a pod that it has not observed, whether or not it is terminating.
         const made_ms = version.object === undefined ? at_ms : pods.first(version.object.metadata.uid)?.at_ms ?? at_ms
         if (at_ms - made_ms <= lag_ms) goneSince = undefined
         break
@@ -67,10 +67,10 @@ export function* forgotten(
   }
 }
 
-/** A new leader after 21 s, its informers. */
+/** Allows 21 s for a new leader, plus time for its informers. */
 const counts_ms = 60_000 // ASSUMED
 
-/** "… soon forgotten": who has a permit goes within two minutes, or counts again. */
+/** A permit is eventually removed: its pod terminates within two minutes, or counts as healthy again. */
 export const isSoonForgotten: LeadsTo["make"] = ({ calm }) => {
   const open = new Map<string, Obligation>()
   return {
@@ -80,7 +80,7 @@ export const isSoonForgotten: LeadsTo["make"] = ({ calm }) => {
       const isJudged = event.type !== "object.deleted" && !hasFailed(object)
       const stamps = isJudged ? Object.values(status.disruptedPods ?? {}) : []
       if (stamps.length === 0) return void open.delete(entity)
-      // The oldest of them.
+      // The oldest permit sets the deadline.
       const since_ms = Math.min(...stamps.map(millisOf)) - epoch_ms
       const before = open.get(entity)
       if (before?.since_ms === since_ms) return 0

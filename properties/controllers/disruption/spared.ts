@@ -1,8 +1,8 @@
 /**
- * controllers/disruption/spared: who was to be disrupted, and was not, is told so: its condition DisruptionTarget is
- * taken back after two minutes, and not before.
+ * If a pod was marked for disruption but not deleted, its DisruptionTarget condition is reset after two minutes, and no
+ * sooner.
  *
- * Legal exceptions: what a kubelet says of the pods that it ends itself stays; of who has ended nothing is said.
+ * Exemptions: a condition that the kubelet sets on a pod that it terminates stays, and finished pods are ignored.
  * Source: pkg/controller/disruption/disruption.go syncStalePodDisruption, v1.36.
  */
 import type { Line } from "#model/events.ts"
@@ -28,10 +28,10 @@ export const isToldInTime = ({ calm }: History) => (line: Line): Said => {
   if (status === undefined || status === "True") return undefined
   const after_ms = sinceOf(change.object) - sinceOf(change.previous)
   return after_ms >= staleCondition_ms && isWaiting(change.previous) && status === "False" ? kept
-    : `${change.object.metadata.name} is not to be disrupted any more after ${after_ms} ms`
+    : `${change.object.metadata.name} had its DisruptionTarget condition wrongly reset after ${after_ms} ms`
 }
 
-/** A new leader after 21 s, its informers. */
+/** Allows 21 s for a new leader, plus time for its informers. */
 const tells_ms = 60_000 // ASSUMED
 
 export const isSoonTold: LeadsTo["make"] = ({ calm }) => {

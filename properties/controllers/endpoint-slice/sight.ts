@@ -1,12 +1,11 @@
 /**
- * endpoint-slice/sight: what a look at a Service writes is what its informers showed when it began, and a look that
- * ends well leaves slices that tell of each pod once (98, 99, 100), each as far as that controller can know.
+ * A Service's sync writes what the informer caches held when it began, and a successful sync leaves slices that list
+ * each pod once (invariants 98, 99, 100), as far as the controller can know. It writes only after the caches include
+ * its earlier writes, or it would repeat them.
  *
- * It writes only when they show what it wrote before, or it would write the same again.
- *
- * Nobody takes its word: the informers say what they show, the history says what that was and what was written.
- * Legal exceptions: in a namespace that is being deleted nothing is created, and the rest of that look is left out; a
- * Service that is being deleted gets no more slices.
+ * The check does not trust the controller: informers report their revisions, and the history has what was written.
+ * Exemptions: creations fail in a terminating namespace, and the rest of that sync is not checked; a terminating
+ * Service gets no more slices.
  */
 import { controllerOf } from "#model/controller.ts"
 import {
@@ -33,35 +32,35 @@ const looksAt: ReadonlySet<string> = new Set(["services", "pods", "nodes", "endp
 
 type Answer = Extract<EventOf<"sync">, { readonly type: "sync.wrote" }>
 
-/** A look, with what the informers showed as it began. */
+/** A sync, with the contents of the informer caches when it began. */
 interface Look {
   readonly service: Service
   readonly pods: ReadonlyArray<Pod>
   readonly selected: ReadonlyArray<Pod>
-  /** What the look before saw of the pods; undefined: there was none, as far as anybody knows, or it failed. */
+  /** The pods' readiness timestamps in the previous sync; undefined if there is no known one, or it failed. */
   readonly last: Stamps | undefined
-  /** By uid: the slices as they were. */
+  /** By uid: the slices at the start of the sync. */
   readonly before: ReadonlyMap<string, EndpointSlice>
-  /** By name: those of the pods. */
+  /** By name: the nodes of the pods. */
   readonly nodes: ReadonlyMap<string, Node | undefined>
-  /** By uid: as they stand after its writes. */
+  /** By uid: the slices after the sync's writes. */
   readonly slices: Map<string, EndpointSlice>
-  /** The revision at which the slices were shown. */
+  /** The revision of the EndpointSlice cache. */
   readonly shown: number
-  /** What it wrote is all that it wanted to. */
+  /** True if the sync made every write that it intended. */
   isWhole: boolean
-  /** The last revision at which it wrote. */
+  /** The revision of the sync's last write. */
   wrote: number
 }
 
 class Looks {
   readonly #history: History
-  /** By resource. */
+  /** The revision of each informer cache, by resource. */
   readonly #shown = new ByActor<number>()
   readonly #looks = new ByActor<Look>()
-  /** By uid of the Service: the last revision at which the process wrote one of its slices before this look. */
+  /** By Service uid: the revision of the process's last slice write before this sync. */
   readonly #own = new ByActor<number>()
-  /** By uid of the Service: what the last look at it saw of its pods, and the slices that it left. */
+  /** By Service uid: the pod timestamps that the last sync observed, and the slices that it left. */
   readonly #last = new ByActor<{ readonly stamps: Stamps; readonly slices: Iterable<string> }>()
   #endpoints_max = endpoints_max
 
@@ -109,7 +108,7 @@ class Looks {
 
   #began(actor: string, entity: string, key: string, uid: string): Said {
     const service = this.#at(actor, "services").services.get(uid)
-    if (service === undefined || keyOf(service) !== key) return `${actor} looks at ${key}, which it was not shown`
+    if (service === undefined || keyOf(service) !== key) return `${actor} synced ${key}, which is not in its cache`
     const { namespace } = service.metadata
     const slices = this.#at(actor, "endpointslices").endpointslices.by("namespace", namespace).filter((slice) =>
       isManaged(slice) && serviceKeyOf(slice) === key && slice.metadata.deletionTimestamp === undefined)
@@ -117,7 +116,7 @@ class Looks {
     const { nodes } = this.#at(actor, "nodes")
     const before = new Map(slices.map((slice) => [slice.metadata.uid, slice]))
     const last = this.#last.take(actor, uid)
-    // What a slice said that others deleted was told: a look that had nothing to write has seen to that.
+    // If another client deleted a slice, a sync without writes may have run since, so the last sync is unknown.
     const isKnown = last !== undefined && [...last.slices].every((slice) => before.has(slice))
     this.#looks.set(actor, entity, {
       service, before, last: isKnown ? last.stamps : undefined, selected: pods.filter((pod) => selects(service, pod)),
@@ -133,17 +132,16 @@ class Looks {
     const { service, shown } = this.#looks.get(actor, entity)!
     const own = this.#own.get(actor, service.metadata.uid) ?? 0
     return own <= shown ? undefined
-      : `${actor} writes for ${keyOf(service)} by what was at revision ${shown}, and had written at ${own}`
+      : `${actor} wrote for ${keyOf(service)} from a cache at revision ${shown}, before its own write at ${own}`
   }
 
   #wrote(look: Look, { resource, revision, uid, verb }: Answer): Said {
     const { last, nodes, pods, selected, service, slices } = look
     const key = keyOf(service)
-    if (resource !== "endpointslices") return `the look at ${key} writes ${resource}`
-    if (!isTended(service)) return `the look at ${key} writes, and others see to its slices`
+    if (resource !== "endpointslices") return `the sync of ${key} wrote ${resource}, expected endpointslices`
+    if (!isTended(service)) return `the sync of ${key} wrote, but the controller does not manage its slices`
     const end = this.#history.now.endpointslices.versions(uid).at(-1)
-    // One that is being deleted goes with the write that takes away the last of its finalizers: what it was to say is
-    // told nowhere until its end is heard of.
+    // The write that removes a terminating slice's last finalizer deletes it, so its content is never stored.
     const isLost = verb !== "delete" && end?.object === undefined && end?.revision === revision
     if (isLost) look.isWhole = false
     if (verb === "delete" || isLost) {
@@ -152,34 +150,36 @@ class Looks {
       return undefined
     }
     const slice = this.#history.now.endpointslices.written(uid, revision!)?.object
-    if (slice === undefined) return `the look at ${key} says that it wrote ${uid} at ${revision}, which nobody did`
+    if (slice === undefined) return `the sync of ${key} reported an uncommitted write of ${uid} at ${revision}`
     const before = slices.get(uid)
-    // It goes by generations: a stamp alone makes no new one (endpointslice_tracker.go StaleSlices). Its update names
-    // no version, so another leader may have made that generation, by writing the same a moment before.
+    // Staleness is tracked by generation, which a timestamp alone does not change (endpointslice_tracker.go
+    // StaleSlices). The update has no resourceVersion, so another leader may have produced that generation with the
+    // same write.
     const { generation } = slice.metadata
     const made = this.#history.now.endpointslices.versions(uid)
       .find(({ object }) => object?.metadata.generation === generation)
     if (before?.metadata.generation !== generation) look.wrote = Math.max(look.wrote, made?.revision ?? revision!)
     slices.set(uid, slice)
     const { name } = slice.metadata
-    if (controllerOf(slice)?.uid !== service.metadata.uid) return `${name} is written for ${key}, and is another's`
+    if (controllerOf(slice)?.uid !== service.metadata.uid) return `${name} is not owned by its Service ${key}`
     if (!equal(slice.metadata.labels, labelsWanted(service))) {
-      return `${name} has the labels ${JSON.stringify(slice.metadata.labels)}`
+      return `${name} has the labels ${JSON.stringify(slice.metadata.labels)}, ` +
+        `expected ${JSON.stringify(labelsWanted(service))}`
     }
-    if (isIdle(look.before.get(uid), slice)) return `${name} is written anew, and says what it said`
+    if (isIdle(look.before.get(uid), slice)) return `${name} was rewritten without a change`
     const mistimed = !this.#history.calm.isUntouched ? undefined
       : wrongTrigger(this.#history, slice, service, selected, last, look.before.values())
     if (mistimed !== undefined) return `${name} ${mistimed}`
     const count = endpointsOf(slice).length
     if (count > Math.max(this.#endpoints_max, before === undefined ? 0 : endpointsOf(before).length)) {
-      return `${name} has ${count} endpoints`
+      return `${name} has ${count} endpoints, expected at most ${this.#endpoints_max}`
     }
     for (const endpoint of endpointsOf(slice)) {
       const pod = pods.find(({ metadata }) => metadata.uid === endpoint.targetRef?.uid)
       const node = nodes.get(endpoint.nodeName ?? "")
-      const wrong = pod === undefined ? "which it was not shown"
+      const wrong = pod === undefined ? "the pod is not in the cache"
         : wrongEndpoint(endpoint, service, pod) ?? (isInZone(endpoint, node) ? undefined : `zone ${endpoint.zone}`)
-      if (wrong !== undefined) return `${name} says of ${endpoint.targetRef?.name}: ${wrong}`
+      if (wrong !== undefined) return `${name} has a wrong endpoint for ${endpoint.targetRef?.name}: ${wrong}`
     }
     return kept
   }
@@ -190,13 +190,13 @@ class Looks {
     if (outcome === "failed" || !isWhole) return undefined
     this.#last.set(actor, service.metadata.uid, { stamps: stampsOf(selected), slices: [...slices.keys()] })
     const stranger = [...slices.values()].find((slice) => controllerOf(slice)?.uid !== service.metadata.uid)
-    if (stranger !== undefined) return `after a look at ${keyOf(service)} ${stranger.metadata.name} is another's`
+    if (stranger !== undefined) return `${keyOf(service)} kept ${stranger.metadata.name}, which it does not own`
     const wrong = wrongSlices(service, {
       pods, slices: [...slices.values()], hasNode: (name) => nodes.get(name) !== undefined
     })
-    if (wrong !== undefined) return `after a look that went well ${keyOf(service)} ${wrong}`
+    if (wrong !== undefined) return `after a successful sync ${keyOf(service)} ${wrong}`
     const wasted = waste(service.metadata.uid, before, slices, this.#endpoints_max)
-    return wasted === undefined ? kept : `the look at ${keyOf(service)} ${wasted}`
+    return wasted === undefined ? kept : `the sync of ${keyOf(service)} ${wasted}`
   }
 }
 

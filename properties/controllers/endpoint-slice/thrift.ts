@@ -1,9 +1,9 @@
 /**
- * endpoint-slice/thrift: a look at a Service writes little, since each slice that is written goes to every node. An
- * endpoint stays where it is, nothing is moved only to fill slices, and a new slice is not made where another has room.
+ * A sync minimizes its writes, because every written slice is sent to every node. Endpoints stay in their slice, none
+ * is moved just to fill a slice, and no slice is created while another has capacity.
  *
  * Source: kubernetes.io, "EndpointSlices", "Distribution of EndpointSlices"; endpointslice/reconciler.go finalize,
- * v1.36: a slice that would go makes place for one that would come.
+ * v1.36: a slice that would be deleted is reused for one that would be created.
  */
 import { controllerOf } from "#model/controller.ts"
 import { endpointsOf, portsTold } from "#model/controllers/endpoint-slice/endpoints.ts"
@@ -20,8 +20,8 @@ const isAlike = (a: EndpointSlice, b: EndpointSlice): boolean =>
   a.addressType === b.addressType && portsTold(a) === portsTold(b)
 
 /**
- * It says of the same pods the same as before: nobody needed to be told. The slice that says that nobody is there may
- * be put in its own place, when others go: only of a single one it is asked whether it is that already.
+ * True if the write changed nothing. An empty placeholder slice may be rewritten when other slices are deleted, because
+ * the controller checks for an existing placeholder only if there is a single slice.
  */
 export const isIdle = (before: EndpointSlice | undefined, after: EndpointSlice): boolean => before !== undefined
   && endpointsOf(after).length > 0 && equal(endpointsOf(before), endpointsOf(after)) && isAlike(before, after)
@@ -41,19 +41,19 @@ const moved = (before: Slices, after: Slices): string | undefined => {
   return undefined
 }
 
-/** What a look has done in vain, by the slices as it was shown them and as it left them; undefined: nothing. */
+/** Describes an unnecessary write, given the slices before and after the sync, or returns undefined. */
 export const waste = (owner: string, before: Slices, after: Slices, endpoints_max: number): string | undefined => {
   const made = [...after].filter(([uid]) => !before.has(uid)).map(([, slice]) => slice)
   const gone = [...before].filter(([uid]) => !after.has(uid)).map(([, slice]) => slice)
   for (const slice of made) {
     const heir = gone.find((one) => controllerOf(one)?.uid === owner && one.addressType === slice.addressType)
-    if (heir !== undefined) return `deletes ${heir.metadata.name} and makes ${slice.metadata.name}`
+    if (heir !== undefined) return `deletes ${heir.metadata.name} and creates ${slice.metadata.name} in one sync`
     const count = endpointsOf(slice).length
-    // As many as fill a slice get one of their own.
+    // Enough endpoints to fill a slice get a new one.
     if (count >= endpoints_max) continue
     const roomy = [...before.keys()].map((uid) => after.get(uid)).find((one) => one !== undefined
       && isAlike(one, slice) && endpointsOf(one).length + count <= endpoints_max)
-    if (roomy !== undefined) return `makes ${slice.metadata.name} while ${roomy.metadata.name} has room`
+    if (roomy !== undefined) return `creates ${slice.metadata.name} while ${roomy.metadata.name} has capacity`
   }
   return moved(before, after)
 }

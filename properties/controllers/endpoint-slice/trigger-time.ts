@@ -1,10 +1,10 @@
 /**
- * endpoint-slice/trigger-time: a slice says since when what it says has been so, by the first change of a pod, or of
- * the Service, that nobody had looked at. Whoever programs networks measures by it how late they are.
+ * Checks a slice's last-change-trigger-time annotation: the earliest change to a pod or the Service that no sync had
+ * processed. Proxies use it to measure network programming latency.
  *
  * Source: k8s.io/api/core/v1 EndpointsLastChangeTriggerTime; endpointslice/util/trigger_time_tracker.go, v1.36.
- * Looks that write nothing are not heard of, and each forgets what the ones before it have seen: where that may
- * matter nothing is said. Nor is it after a look that failed, which has seen what it did not tell.
+ * Syncs without writes emit no events, yet each replaces the tracked state; the check is skipped where that may matter.
+ * It is also skipped after a failed sync, which consumed changes without publishing them.
  */
 import { Iterable } from "effect"
 import { endpointsOf } from "#model/controllers/endpoint-slice/endpoints.ts"
@@ -17,22 +17,22 @@ import type { History } from "#properties/history.ts"
 
 const annotation = "endpoints.kubernetes.io/last-change-trigger-time"
 
-/** When it last became ready, or ceased to be: RFC 3339 of a second, which compares as a text. */
+/** The last transition of the Ready condition, in RFC 3339 to the second, which sorts as a string. */
 const stampOf = ({ status: { conditions = [] } }: Pod): string =>
   conditions.find(({ type }) => type === "Ready")?.lastTransitionTime ?? ""
-/** By name: what a look has seen of the pods that the Service selects. */
+/** By name: the timestamps that a sync observed for the Service's pods. */
 export type Stamps = ReadonlyMap<string, string>
 export const stampsOf = (pods: ReadonlyArray<Pod>): Stamps =>
   new Map(pods.map((pod) => [pod.metadata.name, stampOf(pod)]))
 
-/** Nobody can have seen that stamp before: all that had this name were stamped earlier as long as it was otherwise. */
+/** True if no sync can have observed this timestamp: every other state under this name has an earlier one. */
 const isNew = ({ now }: History, pod: Pod): boolean => {
   const stamp = stampOf(pod)
   return stamp !== "" && !Iterable.some(now.pods.history(keyOf(pod)), ({ object }) => object !== undefined
     && (object.metadata.uid !== pod.metadata.uid || isReady(object) !== isReady(pod)) && stampOf(object) >= stamp)
 }
 
-/** `last`: of the look before by the same process; `told`: what the slices said before this one. */
+/** `last` is from the same process's previous sync. `told` has the slices before this sync. */
 export const wrongTrigger = (
   history: History, slice: EndpointSlice, service: Service, pods: ReadonlyArray<Pod>, last: Stamps | undefined,
   told: Iterable<EndpointSlice>
@@ -41,7 +41,7 @@ export const wrongTrigger = (
   if (since !== undefined) {
     const isFresh = pods.some((pod) => stampOf(pod) === since && since > (last?.get(pod.metadata.name) ?? ""))
     return isFresh || (last === undefined && since === service.metadata.creationTimestamp) ? undefined
-      : `says that it is so since ${since}, when nothing came to be so`
+      : `has trigger time ${since}, which matches no new change to a pod or the Service`
   }
   if (last === undefined) return undefined
   const before = [...told].flatMap(endpointsOf)
@@ -49,5 +49,5 @@ export const wrongTrigger = (
     && isNew(history, pod)
     && endpointsOf(slice).some(({ targetRef }) => targetRef?.uid === pod.metadata.uid)
     && !before.some(({ conditions, targetRef }) => targetRef?.uid === pod.metadata.uid && conditions.serving === true))
-  return untold === undefined ? undefined : `does not say since when ${untold.metadata.name} is ready`
+  return untold === undefined ? undefined : `has no trigger time, although ${untold.metadata.name} became ready`
 }

@@ -1,8 +1,8 @@
 /**
- * endpoint-slice/truth: what is wrong with a Service's slices, given all that there is.
+ * Compares a Service's slices with a given set of pods and nodes.
  *
- * Legal exceptions: of a pod whose node is not there nothing needs to be said; nobody tells the controller that a pod
- * which was not ready has ended, so it may stand there as one that does not serve.
+ * Exemptions: a pod whose node does not exist may be omitted. No sync is triggered when an unready pod finishes, so it
+ * may stay listed as not serving.
  */
 import {
   endpointsOf, isManaged, isTended, isWanted, portsTold, portsWanted, wrongEndpoint
@@ -18,7 +18,7 @@ export interface Surroundings {
   readonly hasNode: (name: string) => boolean
 }
 
-/** 99: each pod once, where its ports are; nobody else. Undefined: so it is. */
+/** Invariant 99: the slices list each pod once, with its ports, and no other pod. Returns undefined if they do. */
 export const wrongSlices = (service: Service, { hasNode, pods, slices }: Surroundings): string | undefined => {
   if (slices.length === 0) return "has no EndpointSlice"
   const byUid = new Map(pods.map((pod) => [pod.metadata.uid, pod]))

@@ -1,4 +1,4 @@
-/** Whose doing it is that an object has lost an owner, on lines made by hand. */
+/** Checks on synthetic events which writer is held responsible when an object loses an owner. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/controllers/garbage-collector.ts"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
@@ -6,7 +6,7 @@ import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/h
 const keeps = named(properties,
   "garbage-collector.live-owner-respected")
 
-it("an owner that is there is lost by who wrote that, not by who wrote next", () => {
+it("the loss of a live owner is attributed to the write that removed it, not to the next write", () => {
   const ownerReferences = [{ apiVersion: "v1", kind: "Node", name: "n", uid: "node-n" }]
   const [actor, key] = ["controller-manager/0", "garbage_collector_attempt_to_delete:u"]
   const patches = (othersBefore: number): ReadonlyArray<Given> => {
@@ -21,7 +21,7 @@ it("an owner that is there is lost by who wrote that, not by who wrote next", ()
   expect(broken(keeps, patches(1))).toBeUndefined()
 })
 
-it("an owner is unblocked by who wrote that, not by the collector that lets the object go meanwhile", () => {
+it("unblocking an owner is attributed to that write, not to the collector's concurrent finalizer removal", () => {
   const ownerReferences = [{ apiVersion: "v1", kind: "Node", name: "n", uid: "node-n", blockOwnerDeletion: true }]
   const [actor, key] = ["controller-manager/0", "garbage_collector_attempt_to_delete:u"]
   const patches = (isOrphanedFirst: boolean): ReadonlyArray<Given> => {
@@ -37,7 +37,7 @@ it("an owner is unblocked by who wrote that, not by the collector that lets the 
   expect(broken(keeps, patches(true))).toBeUndefined()
 })
 
-it("who gives a release up at a conflict has done so for the conflict, whatever it says", () => {
+it("abandoning a finalizer removal at a conflict counts as a conflict, whatever reason is reported", () => {
   const promise = named(properties, "garbage-collector.finalizer-removal-retried")
   const actor = "controller-manager/0"
   const givesUpAt = (at_ms: number) => broken(promise, [new Commits().put(0, "pods", podOf("web", "u")),

@@ -1,8 +1,8 @@
 /**
- * garbage-collector/deeds: what the collector does is lawful in what was committed when it began to, and for what it
- * sees in its informers alone, in what these showed. Invariants 94, 95, 96.
+ * Invariants 94, 95 and 96: each action of the garbage collector is justified by the committed state when its sync
+ * began or, where it relies on informers alone, by their caches.
  *
- * It says that a sync began and what it wrote; of everything else nobody takes its word.
+ * The check trusts the collector only for when a sync began and what it wrote.
  * Source: pkg/controller/garbagecollector/garbagecollector.go attemptToDeleteItem, processDeletingDependentsItem,
  * attemptToOrphanWorker, v1.36.
  */
@@ -23,7 +23,7 @@ const deletions = "garbage_collector_attempt_to_delete"
 const orphanings = "garbage_collector_attempt_to_orphan"
 const ends = ["process.crashed", "process.stopped"]
 
-/** The object of that uid, whatever it is. */
+/** The object with that uid, of any kind. */
 const find = ({ now }: History, uid: string): Thing | undefined => {
   for (const resource of resources) {
     const object = now[resource].known(uid)
@@ -32,7 +32,7 @@ const find = ({ now }: History, uid: string): Thing | undefined => {
   return undefined
 }
 
-/** What it was at that revision; undefined: it was not there. */
+/** The object at that revision, or undefined if it did not exist. */
 const asOf = (history: History, uid: string, revision: number): Thing | undefined => {
   const resource = resources.find((one) => history.now[one].known(uid) !== undefined)
   return resource === undefined ? undefined : history.at(revision)[resource].get(uid)
@@ -40,22 +40,22 @@ const asOf = (history: History, uid: string, revision: number): Thing | undefine
 const blocks = (object: Thing): boolean => ownersOf(object).some((owner) => owner.blockOwnerDeletion === true)
 const names = (object: Thing, { uid }: OwnerReference): boolean => ownersOf(object).some((owner) => owner.uid === uid)
 
-/** It has, or had at some time, that finalizer. */
+/** True if the object has or ever had that finalizer. */
 const hasHeld = ({ now }: History, uid: string, finalizer: string): boolean => resources.some((resource) =>
   (now[resource].versions(uid) as ReadonlyArray<Version<Thing>>).some(({ object }) =>
     object !== undefined && holds(object, finalizer)))
 
 /**
- * "… only what no owner keeps": all are gone or wait for it. An owner that waited a moment ago is being deleted for
- * good.
+ * The collector deletes an object only if every owner is deleted or waiting for it. An owner that was once in
+ * foreground deletion counts as deleted.
  */
 export const collectsWhatNobodyOwns = (history: History): (line: Line) => Said => {
   const owned = new Owned(history)
-  /** Of each sync: the owners that kept its object when it began, and the object. */
+  /** For each sync: its object, and the owners that kept the object when the sync began. */
   const keepers = new ByActor<{
     readonly object: Thing; readonly owners: ReadonlyArray<OwnerReference>; readonly isInACircle: boolean
   }>()
-  /** One that depends on it waits for its own dependents. */
+  /** True if one of the object's dependents is itself in foreground deletion. */
   const isInACircle = (uid: string): boolean =>
     owned.of(uid).some(({ object }) => isGoing(object) && holds(object, foregroundFinalizer))
   return (line) => {
@@ -64,13 +64,13 @@ export const collectsWhatNobodyOwns = (history: History): (line: Line) => Said =
     if (event.type === "process.crashed" || event.type === "process.stopped") keepers.forget(event.process)
     if (event.type === "garbage.deleted") {
       return event.policy !== "Foreground" || hasHeld(history, entity, foregroundFinalizer) ? undefined
-        : `${actor} says that ${find(history, entity)?.metadata.name} goes after its dependents, and has not asked so`
+        : `${actor} reported a Foreground deletion of ${find(history, entity)?.metadata.name} that it did not request`
     }
     const uid = keyIn(deletions, entity)
     if (uid === undefined) return undefined
     if (event.type === "sync.began") {
       const object = find(history, uid)
-      if (object === undefined) return `${actor} collects ${uid}, which never was`
+      if (object === undefined) return `${actor} synced ${uid}, which never existed`
       const owners = ownersOf(object).filter((owner) => {
         const standing = owned.standing(owner, object)
         return standing === "unknown" || (standing === "staying" && !hasHeld(history, owner.uid, foregroundFinalizer))
@@ -82,31 +82,31 @@ export const collectsWhatNobodyOwns = (history: History): (line: Line) => Said =
     if (event.type !== "sync.wrote" || kept_ === undefined || event.uid !== uid) return undefined
     const { metadata: { name } } = kept_.object
     if (event.verb === "delete") {
-      return kept_.owners.length === 0 ? kept : `${actor} collects ${name}, which ${kept_.owners[0]!.name} owns`
+      return kept_.owners.length === 0 ? kept : `${actor} deleted ${name}, which ${kept_.owners[0]!.name} owns`
     }
-    // Its own write counts, not what others do around it: a user, or an owner that goes without its dependents.
+    // Consider only the collector's own write, not concurrent ones by a user or for an orphaning owner.
     const { revision } = event
     const before = (revision === undefined ? undefined : asOf(history, uid, revision - 1)) ?? kept_.object
     const after = revision === undefined ? find(history, uid)! : asOf(history, uid, revision) ?? before
     const isUnblocked = blocks(before) && !blocks(after) && kept_.owners.length === 0
     if (isUnblocked && history.calm.isUntouched && !kept_.isInACircle && !isInACircle(uid)) {
-      return `${actor} lets the owners of ${name} go before it, and it is in no circle`
+      return `${actor} cleared blockOwnerDeletion on ${name}, which is not in an ownership cycle`
     }
     const lost = kept_.owners.find((owner) => names(before, owner) && !names(after, owner)
       && !hasHeld(history, owner.uid, orphanFinalizer))
-    return lost === undefined ? kept : `${actor} takes ${name} from ${lost.name}, which is there`
+    return lost === undefined ? kept : `${actor} removed the live owner ${lost.name} from ${name}`
   }
 }
 export const heardByCollecting = ["run.started", "object.", "sync.began", "sync.wrote", "garbage.deleted", ...ends]
 
-/** Those that stood in the way when the sync began, as far as the informers had shown them. */
+/** A finalizer removal, with the blocking dependents that the informers had observed when the sync began. */
 interface Release {
   readonly finalizer: string
   readonly began_ms: number
   readonly blocking: ReadonlyArray<Dependent>
 }
 
-/** Whose finalizer went with the collector's own: its write removed the object, which somebody else still held. */
+/** Returns another finalizer that the collector's write dropped, thereby removing the object, if there is one. */
 const takenFromOthers = (
   { now }: History, uid: string, finalizer: string, revision: number | undefined
 ): string | undefined => {
@@ -114,14 +114,14 @@ const takenFromOthers = (
     const versions = now[resource].versions(uid) as ReadonlyArray<Version<Thing>>
     if (versions.at(-1)?.object !== undefined || versions.length === 0) continue
     const written = versions.find((version) => version.revision === revision)?.object
-    // It was there after that write: somebody else removed it then.
+    // The object survived that write, so another client removed it.
     if (written !== undefined && !holds(written, finalizer)) return undefined
     return versions.at(-2)?.object?.metadata.finalizers?.find((one) => one !== finalizer)
   }
   return undefined
 }
 
-/** "an owner is let go only when …": in what the informers showed at the beginning. */
+/** The collector removes its finalizer only when no dependent in its caches at the start of the sync blocks it. */
 export const letsGoInTime = (queue: "foreground" | "orphan") => (history: History): (line: Line) => Said => {
   const [name, finalizer] = queue === "foreground" ? [deletions, foregroundFinalizer] : [orphanings, orphanFinalizer]
   const owned = new Owned(history)
@@ -157,20 +157,21 @@ export const letsGoInTime = (queue: "foreground" | "orphan") => (history: Histor
         const uid = keyIn(name, entity)
         if (release === undefined || event.verb !== "patch" || event.uid !== uid) return undefined
         const resource = resources.find((one) => history.now[one].get(uid!) !== undefined)
-        // In a circle it takes itself out of the way of others, and stays. Who has lost its last finalizer is gone.
+        // In a cycle the patch only unblocks other owners, and the finalizer stays. Without finalizers the object is
+        // gone.
         if (resource !== undefined && holds(history.now[resource].get(uid!) as Thing, finalizer)) return undefined
         releases.take(actor, entity)
         const holder = takenFromOthers(history, uid!, finalizer, event.revision)
-        if (holder !== undefined) return `${actor} lets go what ${holder} holds`
-        // Its own controller, which has not seen the deletion, may give back what was taken.
+        if (holder !== undefined) return `${actor} removed an object that still had the finalizer ${holder}`
+        // The owner's controller may not have observed the deletion, and may restore a removed reference.
         const left = release.blocking.find(({ object, resource }) => {
           const versions = history.now[resource].versions(object.metadata.uid) as ReadonlyArray<Version<Thing>>
-          // Also the one that stood when it began: what had been taken before is taken once more, and changes nothing.
+          // Include the version at the start of the sync: removing an already removed reference writes nothing.
           return versions.filter((_, i) => (versions[i + 1]?.at_ms ?? Infinity) >= release.began_ms)
             .every((version) => version.object !== undefined && ownersOf(version.object).some(isInTheWay(uid!)))
         })
         return left === undefined ? kept
-          : `${actor} lets ${find(history, uid!)!.metadata.name} go before ${left.object.metadata.name}`
+          : `${actor} finalized ${find(history, uid!)!.metadata.name} before its dependent ${left.object.metadata.name}`
       }
       default:
         return undefined
@@ -181,7 +182,8 @@ export const heardByLettingGo = ["run.started", "object.", "sync.began", "sync.w
   "reflector.reported", ...ends]
 
 /**
- * "… is tried again": only the finalizer is taken, so who wrote meanwhile is no reason to give up.
+ * A finalizer removal is retried on conflict. It changes only the finalizer, so a concurrent write is no reason to give
+ * up.
  * Source: pkg/controller/garbagecollector/operations.go removeFinalizer; client-go util/retry DefaultBackoff, v1.36.
  */
 export const triesAgain = (history: History): (line: Line) => Said => {
@@ -201,10 +203,10 @@ export const triesAgain = (history: History): (line: Line) => Said => {
       return release !== undefined && release.tries > 1 ? kept : undefined
     } else if (event.type === "garbageRelease.failed") {
       const release = releases.take(actor, entity)
-      // Whatever it calls it: who tries again waits first, and what it reads may fail only then.
+      // Ignore the reported reason here: a retry waits first, so its read cannot fail in the same instant.
       const isForConflict = event.reason === "Conflict" || release?.refusedAt_ms === at_ms
       if (!isForConflict || release === undefined || release.tries >= releaseTries_max) return undefined
-      return `${actor} gives ${release.key} up after ${release.tries} conflicts`
+      return `${actor} gave up on ${release.key} after ${release.tries} conflicts, expected ${releaseTries_max} tries`
     }
     return undefined
   }

@@ -1,8 +1,8 @@
 /**
- * garbage-collector/owned: who names whom as an owner, and whether that owner is one, by committed objects alone.
+ * The ownership graph, and the state of each referenced owner, from committed objects alone.
  *
- * Source: kubernetes.io, "Owners and Dependents": an owner is cluster-scoped or of the same namespace, and is meant by
- * kind, name and uid together.
+ * Source: kubernetes.io, "Owners and Dependents": an owner is cluster-scoped or in the same namespace, and is
+ * identified by kind, name and uid together.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
@@ -15,7 +15,7 @@ import { Eyes } from "#properties/controller/recent.ts"
 import { type History, isChange } from "#properties/history.ts"
 import type { Version } from "#properties/history/kept.ts"
 
-/** Any object, as far as owners go. */
+/** The fields of an object that ownership depends on. */
 export interface Thing {
   readonly metadata: {
     readonly name: string
@@ -29,19 +29,20 @@ export interface Thing {
   }
 }
 /**
- * What an owner is to its dependent. staying: it is there. waiting: it is deleted in the foreground. gone: it is not
- * there, or another than the reference says. unknown: of a kind that nobody knows, or not heard of.
+ * The state of an owner for its dependent.
+ * staying: it exists. waiting: it is in foreground deletion. gone: it does not exist, or does not match the reference.
+ * unknown: its kind is unknown, or the trace never mentions it.
  */
 export type Standing = "staying" | "waiting" | "gone" | "unknown"
 
 export const holds = ({ metadata }: Thing, finalizer: string): boolean =>
   metadata.finalizers?.includes(finalizer) === true
 export const ownersOf = ({ metadata }: Thing): ReadonlyArray<OwnerReference> => metadata.ownerReferences ?? none
-/** It came when the owner was being deleted already. To the second, as their times are. */
+/** True if the dependent was created after the owner's deletion began, to the second. */
 const isStampedAfter = (dependent: Thing, { metadata }: Thing): boolean =>
   metadata.deletionTimestamp !== undefined && createdAt_ms(dependent.metadata)
     >= millisOf(metadata.deletionTimestamp) - (metadata.deletionGracePeriodSeconds ?? 0) * 1000
-/** Who came a moment before may be shown to the collector after it. */
+/** The collector may observe a dependent after the owner's deletion if it was created this shortly before. */
 const moment_ms = 1_000 // ASSUMED
 const none: ReadonlyArray<never> = []
 const isSame = (a: ReadonlyArray<OwnerReference>, b: ReadonlyArray<OwnerReference>): boolean =>
@@ -59,9 +60,9 @@ export class Owned {
   readonly #eyes: Eyes
   readonly #dependents = new Map<string, Dependent>()
   readonly #byOwner = new Map<string, Set<string>>()
-  /** When something of an owner, or of a dependent of its, has changed last. */
+  /** By uid: the last change to the object or to one of its dependents. */
   readonly #changed = new Map<string, Line>()
-  /** The whole history is heard, from the first object on: who was never there is not there. */
+  /** True if the trace starts with an empty cluster, so that an owner that never appeared does not exist. */
   #isWhole = false
 
   constructor(history: History) {
@@ -76,7 +77,7 @@ export class Owned {
     const before = this.#dependents.get(uid)
     const object = event.object as unknown as Thing
     const owners = event.type === "object.deleted" ? none : ownersOf(object)
-    // Nearly all changes are of objects that nobody waits for.
+    // Nearly all changes are to objects that neither have owners nor are terminating.
     if (before === undefined && owners.length === 0 && event.type === "object.updated" && !isGoing(object)) return
     this.#changed.set(uid, line)
     if (before !== undefined && isSame(ownersOf(before.object), owners)) {
@@ -116,9 +117,9 @@ export class Owned {
   }
 
   /**
-   * It came when its owner was waiting for others already, or was shown to the collector after that, whose watch was
-   * cut off. Nobody looks at it before the owner is looked at again, which is when one of those is gone. Source:
-   * garbagecollector/graph_builder.go processGraphChanges, v1.36.
+   * True if the dependent was created after its owner entered foreground deletion, or was observed after that because
+   * of a watch outage. The collector processes it only at the owner's next sync, when another blocking dependent is
+   * removed. Source: garbagecollector/graph_builder.go processGraphChanges, v1.36.
    */
   isOverlooked({ apiVersion, kind, uid }: OwnerReference, object: Thing): boolean {
     const resource = anyResourceOf(apiVersion, kind)
@@ -134,8 +135,8 @@ export class Owned {
   }
 
   /**
-   * How long after that time the collector may leave it alone: each look at it has failed while it named an owner of a
-   * kind that nobody knows, and to lose an owner wakes nobody. The back-off began before it lost that owner. Source:
+   * How long after that time the object may still be in backoff. Every sync failed while it had an owner of an unknown
+   * kind, and removing that reference triggers no sync. The backoff began before the removal. Source:
    * garbagecollector.go attemptToDeleteWorker, v1.36.
    */
   backOff_ms({ object, resource }: Dependent, since_ms: number): number {
@@ -145,7 +146,7 @@ export class Owned {
     return last < 0 ? 0 : Math.max(0, (versions[last + 1]?.at_ms ?? since_ms) + queueBackoff_max_ms - since_ms)
   }
 
-  /** Two servers may have stamped them, whose clocks disagree: where all was heard it is known when that was. */
+  /** Timestamps may come from servers with different clocks, so use event times if the trace is complete. */
   #cameAfter(object: Thing, resource: KeptResource, owner: Thing): boolean {
     const { now } = this.#history
     const made = now[this.#dependents.get(object.metadata.uid)?.resource ?? resource].first(object.metadata.uid)
@@ -159,7 +160,7 @@ export class Owned {
     const resource = anyResourceOf(apiVersion, kind)
     if (!isKept(resource)) return "unknown"
     const isNamespaced = kindOf(resource)!.namespaced
-    // It does not say where its owner is: nobody ever finds out.
+    // The reference has no namespace, so the owner can never be resolved.
     if (isNamespaced && metadata.namespace === undefined) return "unknown"
     const view = this.#history.now[resource]
     const owner = view.get(uid) as Thing | undefined

@@ -1,8 +1,8 @@
 /**
- * controllers/job/done: a Job is done when its programs are. What a program does is known of our own cluster alone.
+ * A Job finishes when its programs exit. Only the simulated cluster knows what a program does.
  *
- * Legal exceptions: a pod that fits nowhere, and a program that fails or is stopped again and again: between two runs
- * of it nothing is at work.
+ * Exemptions: an unschedulable pod, and a program that keeps failing or being stopped, since nothing runs between its
+ * attempts.
  */
 import { isFinished } from "#model/controllers/job/laws.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -12,7 +12,7 @@ import { isForeign } from "#properties/controllers/job/said.ts"
 import type { History } from "#properties/history.ts"
 import type { Said } from "#properties/property.ts"
 
-/** The container that ends by itself and, as the API says, has not yet. */
+/** The name of a container that exits by itself and, according to the pod's status, is still running. */
 const atWork = ({ spec, status }: Pod): string | undefined => spec.containers.find((container) => {
   const { exitCode = 0, kind } = programOf(container) ?? {}
   return kind === "job" && exitCode === 0
@@ -28,7 +28,7 @@ export const areDone = ({ now }: History) => ({
       if (isFinished(job)) continue
       for (const pod of now.pods.by("owner", job.metadata.uid)) {
         const working = isActive(pod) ? atWork(pod) : undefined
-        if (working !== undefined) return `${working} of ${pod.metadata.name} has not come to its end`
+        if (working !== undefined) return `container ${working} of ${pod.metadata.name} is still running`
       }
     }
     return held

@@ -1,6 +1,6 @@
 /**
- * controllers/job/given-up: of pods that are too many a Job gives up who is the least far, and whom it gives up did not
- * fail. Indexes come first where there are any: nothing is said of them here.
+ * A Job with too many pods deletes the least advanced first, and does not count them as failed. Indexed Jobs order by
+ * index first, and are not checked here.
  * Source: pkg/controller/job/job_controller.go activePodsForRemoval, deleteJobPods; controller_utils.go ActivePods,
  * v1.36.
  */
@@ -19,7 +19,7 @@ import { isDecided } from "#properties/controllers/job/verdict.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
-const settles_ms = 1_000 // ASSUMED: until its informer shows a change, while nothing is wrong
+const settles_ms = 1_000 // ASSUMED: the time for an informer to observe a change in a fault-free cluster
 
 export const givesUpTheLeast = ({ calm, now }: History) => ({ at_ms, entity, event }: Line): Said => {
   if (event.type !== "sync.planned" || !entity.startsWith("job:") || event.deletes.length === 0
@@ -34,23 +34,24 @@ export const givesUpTheLeast = ({ calm, now }: History) => ({ at_ms, entity, eve
 }
 
 /**
- * While a Job goes on, the finalizer of whom it gives up goes before the pod does; else it would be a failure. One that
- * ends gives up all, and says that it ends only when each deletion was taken, and all was shown that it did before.
+ * While a Job is running, the controller removes a pod's finalizer before deleting it, or it would count as failed. A
+ * Job that is finishing deletes all its pods, and reports its outcome only after every deletion was accepted and its
+ * expectations are satisfied.
  */
 export const countsNoneItGaveUp = (history: History) => {
-  /** By actor and sync: whose end will have to be counted. What another has under way is no part of it. */
+  /** By actor and sync: a pod that was deleted with its finalizer. Other processes' syncs are separate. */
   const held = new ByActor<Pod>()
-  /** Syncs that could not delete all that they meant to. */
+  /** The syncs in which a deletion failed. */
   const failing = new ByActor<true>()
   const waiting = new Waiting("job")
   return (line: Line): Said => {
     const { actor, entity, event } = line
     waiting.line(line)
     const key = keyIn("job", entity)
-    // Others delete its pods too: the collector, when the Job is going.
+    // The garbage collector also deletes pods, when the Job is terminating.
     if (key === undefined) return undefined
     if (event.type === "sync.began") {
-      // Who was stopped between the deletions and the decision has forgotten why, and may see no reason any more.
+      // A controller that stopped between the deletions and the status write may no longer find a reason to finish.
       held.take(actor, key)
       failing.take(actor, key)
     } else if (event.type === "sync.failed" && event.verb === "delete") failing.set(actor, key, true)
@@ -60,13 +61,13 @@ export const countsNoneItGaveUp = (history: History) => {
       const pod = now.pods.known(event.uid)
       if (pod === undefined || jobOf(history, pod) === undefined) return undefined
       if (!isTracked(pod)) return kept
-      // Who stood still hears of it when his successor has counted the pod.
+      // A paused controller may get the response after its successor has counted the pod.
       return void (now.pods.get(event.uid) === undefined || held.set(actor, key, pod))
     }
     if (event.resource !== "jobs" || event.subresource !== "status") return undefined
     const pod = held.take(actor, key)
     const job = pod === undefined ? undefined : now.jobs.written(event.uid, event.revision!)?.object
     return job === undefined || isDecided(job) || failing.get(actor, key) === true || waiting.waitedAtLook(key)
-      ? undefined : `${job.metadata.name} gave up ${pod!.metadata.name}, and goes on; it will count as failed`
+      ? undefined : `${job.metadata.name} deleted ${pod!.metadata.name} with its finalizer, so it will count as failed`
   }
 }

@@ -1,6 +1,6 @@
 /**
- * controllers/job/goes-on: a Job that lacks pods gets them. After a failure it may wait: 10 s, and twice as long with
- * each further one, up to ten minutes; a new leader has forgotten that and is earlier.
+ * A Job with too few pods eventually gets them. After a failure it may back off for 10 s, doubling with each further
+ * failure up to ten minutes. A new leader has lost that state and acts sooner.
  * Source: kubernetes.io, "Jobs", pod backoff failure policy; job_controller.go MaxJobPodFailureBackOff, v1.36.
  */
 import { isTrue } from "#model/api-server/status-laws.ts"
@@ -21,7 +21,7 @@ import type { LeadsTo, Obligation } from "#properties/property.ts"
 
 const decided = ["Complete", "Failed", "SuccessCriteriaMet", "FailureTarget"] as const
 
-/** How many it should have, if it has to do with pods at all now, and this controller with it. */
+/** The desired number of pods; 0 if the Job is not running or has another manager. */
 const wantsOf = (job: Job): number => {
   const { metadata, spec, status } = job
   const isDecided = decided.some((type) => isTrue(status.conditions, type))
@@ -35,21 +35,21 @@ const wantsOf = (job: Job): number => {
 export const getsItsPods: LeadsTo["make"] = (history: History) => {
   const waiting = new Waiting("job")
   const { isRefused, longer_ms } = refusals(history, "job")
-  /** By Job: its pods that have failed. */
+  /** By Job: its failed pods. */
   const failures = new Map<string, Set<string>>()
   const open = new Map<string, Obligation & { readonly failed: number }>()
-  /** Nothing new could come when they were asked about last: from then on it begins anew. */
+  /** The Jobs whose creations were rejected at the last poll. Their deadline restarts when that ends. */
   const refused = new Set<string>()
   let last: Line | undefined
   const look = (uid: string, { at_ms, seq }: Line): number => {
     const job = history.now.jobs.get(uid)
     const pods = job === undefined ? [] : history.now.pods.by("owner", uid).filter((pod) => !isOver(pod))
-    // One that is on its way out may have to be gone first.
+    // Count terminating pods too: the Job may wait for them before it replaces them.
     if (job === undefined || isRefused(job) || pods.length >= wantsOf(job)) {
       open.delete(uid)
       return 0
     }
-    // Failures that its policy ignores are in no count, and yet it waits after them.
+    // Failures that the pod failure policy ignores appear in no count, but still cause a backoff.
     const all = Math.max(job.status.failed ?? 0, failures.get(uid)?.size ?? 0)
     const before = open.get(uid)
     if (before?.failed === all) return 0
@@ -76,14 +76,14 @@ export const getsItsPods: LeadsTo["make"] = (history: History) => {
     open: function*() {
       for (const uid of open.keys()) {
         const job = history.now.jobs.get(uid)!
-        // Others may have come meanwhile.
+        // Other pods may have used up the quota since.
         if (isRefused(job)) {
           refused.add(uid)
           continue
         }
         if (refused.delete(uid)) open.set(uid, { ...open.get(uid)!, since_ms: last!.at_ms, seq: last!.seq })
         const { failed, ...owed } = open.get(uid)!
-        // A back-off counts from stamps: by clocks that disagree it may last as long as they are apart.
+        // The backoff counts from timestamps, so clock skew can extend it by that skew.
         if (failed > 0 && !history.calm.doClocksAgree) continue
         yield { ...owed, within_ms: owed.within_ms + waiting.longer_ms(keyOf(job)) + longer_ms(job) }
       }

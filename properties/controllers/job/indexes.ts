@@ -1,8 +1,8 @@
 /**
- * controllers/job/indexes: an Indexed Job has one pod for each index at a time, which knows its index, and, where
- * failures count by index, how often that has failed.
+ * An Indexed Job has one pod per index at a time. The pod is annotated with its index and, under backoffLimitPerIndex,
+ * with the index's failure count.
  *
- * Legal exceptions: a change of the leader; a creation that was never answered, and may have been done.
+ * Exemptions: a leader change, and a creation without a response that may have committed.
  * Source: kubernetes.io, "Jobs", sections "Completion mode", "Backoff limit per index"; pkg/controller/job
  * indexed_job_utils.go (firstPendingIndexes, getNewIndexFailureCounts), v1.36.
  */
@@ -24,22 +24,22 @@ import { ruleOf } from "#properties/controllers/job/verdict.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
-/** What a pod has to be told of its index; undefined: it is. */
+/** Describes what is wrong with the pod's index metadata, or returns undefined. */
 export const wrongIndex = (job: Job, pod: Pod): string | undefined => {
   const { metadata: { labels = {}, name }, spec } = pod
   const index = indexOf(pod)
-  if (!isIndexed(job)) return index === undefined ? undefined : `${name} has an index of a Job that knows none`
+  if (!isIndexed(job)) return index === undefined ? undefined : `${name} has an index, but its Job is not Indexed`
   if (index === undefined) return `${name} has no index`
   const hasCount = numberOf(pod, failureNote) !== undefined
   if (hasCount !== (job.spec.backoffLimitPerIndex !== undefined) || numberOf(pod, ignoredNote) === 0) {
-    return `${name} ${hasCount ? "tells" : "does not tell"} how often its index has failed`
+    return `${name} has ${hasCount ? "unexpected" : "missing or invalid"} index failure count annotations`
   }
   return name.startsWith(`${job.metadata.name.slice(0, 40)}`) && name.includes(`-${index}-`)
     && labels[indexNote] === `${index}` && spec.hostname === `${job.metadata.name}-${index}` ? undefined
-    : `${name} is of index ${index}, and not named after it or labelled so`
+    : `${name} has index ${index}, but its name, label or hostname does not match`
 }
 
-/** Written where failures count by index; the second one only when there is something to count. */
+/** Set under backoffLimitPerIndex; the second only if it is not zero. */
 const failureNote = "batch.kubernetes.io/job-index-failure-count"
 const ignoredNote = "batch.kubernetes.io/job-index-ignored-failure-count"
 
@@ -51,15 +51,15 @@ const failuresOf = (pod: Pod): Failures => ({
   counted: numberOf(pod, failureNote) ?? 0,
   ignored: numberOf(pod, ignoredNote) ?? 0
 })
-/** After this pod has failed too. */
+/** The index's failure counts once this pod has failed too. */
 const failuresAfter = (job: Job, pod: Pod): Failures => {
   const { counted, ignored } = failuresOf(pod)
   return ruleOf(job, pod)?.action === "Ignore" ? { counted, ignored: ignored + 1 } : { counted: counted + 1, ignored }
 }
 
 /**
- * Of several that have failed before the first was let go the last one counts, by the stamps of their nodes: by clocks
- * that disagree it may be any (getPodsWithDelayedDeletionPerIndex).
+ * If several pods failed before the first lost its finalizer, the last one by its node's timestamps counts. With clock
+ * skew that may be any of them (getPodsWithDelayedDeletionPerIndex).
  */
 const wrongFailures = (
   job: Job, pod: Pod, before: ReadonlyArray<Pod>, doClocksAgree: boolean
@@ -69,28 +69,28 @@ const wrongFailures = (
   const most = Math.max(0, ...all.map(({ counted, ignored }) => counted + ignored))
   const { backoffLimitPerIndex = 0 } = job.spec
   if (said.counted > backoffLimitPerIndex) {
-    return `${pod.metadata.name} is made after ${said.counted} failures of its index; ${backoffLimitPerIndex} may be`
+    return `${pod.metadata.name} was created after ${said.counted} index failures (limit ${backoffLimitPerIndex})`
   }
   const isRight = (said.counted + said.ignored === most || (!doClocksAgree && all.length > 0))
     && (all.length === 0 || all.some(({ counted, ignored }) => counted === said.counted && ignored === said.ignored))
-  return isRight ? undefined : `${pod.metadata.name} says that its index has failed ${said.counted} times, and `
-    + `${said.ignored} times for reasons that do not count; it has failed ${most} times in all`
+  return isRight ? undefined : `${pod.metadata.name} records ${said.counted} counted and `
+    + `${said.ignored} ignored failures of its index, expected ${most} in total`
 }
 
 /**
- * Who has failed is kept for the next one of its index to know of it, and no longer. Of a recorded cluster nobody knows
- * that nothing was wrong.
+ * A failed pod keeps its finalizer only until its replacement has inherited the failure count. Not checked on
+ * recordings, which never prove that no fault occurred.
  */
 const keepsTooMany = (pod: Pod, before: ReadonlyArray<Pod>, { calm }: History): string | undefined => {
   const held = before.filter(isTracked).length
   return held < 2 || !calm.isUntouched || calm.wellSince_ms === undefined ? undefined
-    : `${held} pods were kept for ${pod.metadata.name} to know of them`
+    : `${held} pods still had their finalizer when ${pod.metadata.name} replaced them, expected at most 1`
 }
 
 const stamps_ms = 1_000 // Whole seconds.
 /**
- * After a failure an index waits as a whole Job does, also when its controller was replaced meanwhile: its pods tell of
- * it. Who is deleted counts as failed from then on, and ends later.
+ * An index backs off after a failure like a whole Job, even across a leader change, because its pods record the
+ * failures. A deleted pod counts as failed from its deletion, before it terminates.
  */
 const isTooEarly = (
   job: Job, pod: Pod, before: ReadonlyArray<Pod>, { calm, now }: History, at_ms: number
@@ -98,18 +98,18 @@ const isTooEarly = (
   const { counted, ignored } = failuresOf(pod)
   const last = before.filter((one) => isTracked(one) && one.status.phase === "Failed" && !isGoing(one)
     && equal(failuresAfter(job, one), { counted, ignored }))
-  // How its containers ended may be known only after it has failed: its kubelet was away.
+  // If the kubelet was unreachable, container statuses may arrive after the pod has failed.
   const ends = last.flatMap(({ metadata: { uid } }) => now.pods.versions(uid)
     .flatMap(({ object }) => object?.status.phase === "Failed" ? [endOf_ms(object)] : []))
   const waited_ms = epoch_ms + at_ms - Math.min(...ends)
   return !calm.doClocksAgree || ends.length === 0 || waited_ms + stamps_ms >= backOffAfter_ms(counted + ignored)
-    ? undefined : `${pod.metadata.name} is made ${waited_ms} ms after failure ${counted + ignored} of its index`
+    ? undefined : `${pod.metadata.name} was created ${waited_ms} ms after failure ${counted + ignored} of its index`
 }
 
 /**
- * "… only when its pods did": one has come to a good end, or the last one has failed, too often or in a way that is
- * final. Who was seen going counts as failed, and may come to a good end on the way, or lose its owner: long ago, where
- * its controller has old copies.
+ * An index is completed only if one of its pods succeeded, and failed only if its last pod exceeded the limit or
+ * matched a FailIndex rule. A pod that was observed terminating counts as failed, although it may then succeed or lose
+ * its owner, possibly long before if the controller's cache is stale.
  */
 export const endsIndexes = (history: History) => {
   const eyes = history.part(Eyes)
@@ -128,7 +128,7 @@ export const endsIndexes = (history: History) => {
         history.at(revision).pods.by("owner", line.entity).some((pod) => indexOf(pod) === index && is(pod))))
       if (wrong !== undefined) {
         return !eyes.areClear(line, line.entity) ? undefined
-          : `${object.metadata.name} has ${wrong} in its ${field}; its pods did not end so`
+          : `${object.metadata.name} has ${wrong} in its ${field}, but no pod of that index ended that way`
       }
       ended += fresh.length
     }
@@ -137,10 +137,10 @@ export const endsIndexes = (history: History) => {
 }
 const hasSucceeded = ({ status }: Pod): boolean => status.phase === "Succeeded"
 
-/** "… once at a time". */
+/** An index has one active pod at a time. */
 export const makesEachOnce = (history: History) => {
   const eyes = history.part(Eyes)
-  /** By key: when one of its pods could last not be made, or nobody knew. */
+  /** By key: when a pod creation last failed or had an unknown outcome. */
   const failedAt_ms = new Map<string, number>()
   return (line: Line): Said => {
     const { at_ms, entity, event } = line
@@ -156,17 +156,17 @@ export const makesEachOnce = (history: History) => {
     const index = indexOf(pod)!
     const versions = [...lately(history.now.jobs, job.metadata.uid, at_ms)].filter((one) => one !== undefined)
     if (index >= Math.max(...versions.map(({ spec }) => spec.completions ?? 0))) {
-      return `${pod.metadata.name} is of index ${index}; ${job.metadata.name} asks for ${job.spec.completions}`
+      return `${pod.metadata.name} has index ${index}, but ${job.metadata.name} has ${job.spec.completions} completions`
     }
-    // Whoever asked for fewer meanwhile has forgotten it, and begins it anew.
+    // If completions were lowered and raised again, the index was forgotten and starts over.
     if (versions.every(({ status }) =>
       indexesIn(status.completedIndexes).includes(index) || indexesIn(status.failedIndexes).includes(index))) {
-      return `${pod.metadata.name} is made for index ${index}, which has ended`
+      return `${pod.metadata.name} was created for index ${index}, which has already finished`
     }
     const before = history.now.pods.by("owner", job.metadata.uid)
       .filter((one) => indexOf(one) === index && one.metadata.uid !== line.entity)
     const twin = before.find(isActive)
-    if (twin !== undefined) return `${pod.metadata.name} is made for index ${index}, which ${twin.metadata.name} has`
+    if (twin !== undefined) return `${pod.metadata.name} duplicates index ${index} of ${twin.metadata.name}`
     return (job.spec.backoffLimitPerIndex === undefined ? undefined
       : wrongFailures(job, pod, before, history.calm.doClocksAgree) ?? isTooEarly(job, pod, before, history, at_ms)
         ?? keepsTooMany(pod, before, history)) ?? kept

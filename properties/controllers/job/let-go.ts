@@ -1,5 +1,5 @@
 /**
- * controllers/job/let-go: the finalizer of a Job's pod goes when the pod is counted, or when nobody will count it.
+ * A Job's pod loses the job-tracking finalizer once it is counted, or once no Job will count it.
  * Source: pkg/controller/job/job_controller.go (trackJobStatusAndRemoveFinalizers, syncOrphanPod), v1.36.
  */
 import { controllerOf } from "#model/controller.ts"
@@ -13,12 +13,12 @@ import { type History, isChange } from "#properties/history.ts"
 import { Informed } from "#properties/history/informed.ts"
 import { kept, type LeadsTo, type Obligation, type Said } from "#properties/property.ts"
 
-/** A new leader, or the longest back-off of a key; a status and a patch. */
+/** Allows for a new leader or a key's longest backoff, plus a status write and a patch. */
 const counts_ms = retry_ms_max + 30_000 // ASSUMED
 
 /**
- * A creation that was never answered may be done late, and nobody looks at a Job that is over (syncJob). Who had not
- * ended by then was not known either.
+ * True if the pod did not exist or had not terminated when the Job finished. A creation without a response may commit
+ * late, and the controller does not sync a finished Job (syncJob).
  */
 const cameTooLate = (history: History, pod: string, job: string): boolean => {
   const over = history.now.jobs.versions(job).find(({ object }) => object !== undefined && isFinished(object))
@@ -27,8 +27,8 @@ const cameTooLate = (history: History, pod: string, job: string): boolean => {
 }
 
 /**
- * "… is counted and let go". Of a Job that is gone its pods are let go by and by; one that came when its Job was over
- * already keeps its finalizer until the Job goes.
+ * A terminated pod is eventually counted and loses its finalizer. The pods of a deleted Job are released gradually. A
+ * pod created after its Job finished keeps the finalizer until the Job is deleted.
  */
 export const isLetGo: LeadsTo["make"] = (history) => {
   const open = new Map<string, Obligation & { readonly job: string }>()
@@ -51,7 +51,7 @@ export const isLetGo: LeadsTo["make"] = (history) => {
   }
 }
 
-/** It has no controller any more, or is on its way out while its Job is gone or over. */
+/** True if the pod has no controller, or is terminating while its Job is deleted or finished. */
 const isAbandoned = ({ now }: History, pod: Pod): boolean => {
   const owner = controllerOf(pod)
   if (owner === undefined) return true
@@ -59,8 +59,8 @@ const isAbandoned = ({ now }: History, pod: Pod): boolean => {
   return owner.kind === "Job" && pod.metadata.deletionTimestamp !== undefined && (job === undefined || isFinished(job))
 }
 /**
- * Its Job went and another got the name while the controller had no watch: what it is shown then is a Job that changed
- * (updateJob), and it looks for no orphans until something happens to the pod.
+ * True if the pod's Job was replaced by one with the same name during a watch outage. The controller then observes an
+ * update (updateJob), and does not look for orphans until the pod changes.
  */
 const isOverlooked = ({ now }: History, uid: string, shown_ms: number): boolean => {
   const versions = now.pods.versions(uid)
@@ -73,7 +73,7 @@ const isOverlooked = ({ now }: History, uid: string, shown_ms: number): boolean 
   }
   return false
 }
-/** "… can go". */
+/** A pod that no Job will count eventually loses its finalizer. */
 export const canGoAlone: LeadsTo["make"] = (history) => {
   const open = new Map<string, Obligation>()
   const informed = history.part(Informed)
@@ -96,10 +96,10 @@ export const canGoAlone: LeadsTo["make"] = (history) => {
   }
 }
 
-/** Its pods and its status are none of this controller's. Source: job_controller.go managedByExternalController. */
+/** The controller ignores externally managed Jobs. Source: job_controller.go managedByExternalController. */
 export const leavesToOthers = ({ now }: History) => ({ entity, event }: Line): Said => {
   if (event.type !== "sync.began" || !entity.startsWith("job:")) return undefined
   const job = now.jobs.known(event.uid)
   return job === undefined || !isForeign(job) ? kept
-    : `${job.metadata.name} is managed by ${job.spec.managedBy}, and the Job controller looks after it`
+    : `${job.metadata.name} is managed by ${job.spec.managedBy}, but the Job controller synced it`
 }

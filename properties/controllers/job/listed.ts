@@ -1,8 +1,8 @@
 /**
- * controllers/job/listed: whom a Job is about to count, of those that its controller saw: each that has ended, by its
- * end, and no other; but of one that fails all who still run fail with it. Of an Indexed Job good ends are indexes.
+ * Checks which of the observed pods a Job adds to uncountedTerminatedPods: exactly the terminated ones, each under its
+ * outcome. A failing Job also lists its running pods as failed. An Indexed Job records successes as indexes.
  *
- * Nothing is said where failures count by index: who has failed waits for a successor there.
+ * Jobs with backoffLimitPerIndex are not checked, because a failed pod waits for its replacement there.
  * Source: pkg/controller/job/job_controller.go trackJobStatusAndRemoveFinalizers, v1.36.
  */
 import { isIndexed } from "#model/controllers/job/laws.ts"
@@ -19,8 +19,8 @@ import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
 /**
- * Of the first status that it writes then. `mayAct`: it had been shown what it did before; else it may not end yet, and
- * those who run do not fail.
+ * Checks the sync's first status write. `mayAct` is true if the expectations were satisfied; otherwise the Job may not
+ * finish yet, and its running pods do not fail.
  */
 export const wrongList = ({ job, news, pods }: Sight, written: Job, mayAct: boolean): string | undefined => {
   if (job.spec.backoffLimitPerIndex !== undefined || pods.length >= uncounted_max
@@ -39,7 +39,7 @@ export const wrongList = ({ job, news, pods }: Sight, written: Job, mayAct: bool
     const odd = [...missing, ...fresh.filter((uid) => !wanted[as].has(uid))][0]
     const pod = pods.find(({ metadata }) => metadata.uid === odd)
     if (odd !== undefined) {
-      return `${missing.includes(odd) ? "leaves out" : "lists"} ${pod?.metadata.name ?? odd} as ${as}; it was `
+      return `${missing.includes(odd) ? "leaves out" : "lists"} ${pod?.metadata.name ?? odd} as ${as}; its phase was `
         + `${pod?.status.phase}`
     }
   }
@@ -47,9 +47,8 @@ export const wrongList = ({ job, news, pods }: Sight, written: Job, mayAct: bool
 }
 
 /**
- * "… has something to say": no status is written that is there already, and none that nobody may write. While nothing
- * has gone wrong; who suspends a Job may take its start from it, without which it cannot end, and may have resumed it
- * when that is heard.
+ * Before any fault, the controller never writes an unchanged or invalid status. Exemption: suspending a Job may clear
+ * its startTime, without which it cannot finish, and the Job may be resumed before the response arrives.
  */
 export const saysNews = ({ calm, now }: History) => {
   /** By key: the revision at which its status was last written. */
@@ -59,10 +58,10 @@ export const saysNews = ({ calm, now }: History) => {
       || event.subresource !== "status" || !entity.startsWith("job:") || !calm.isUntouched) return undefined
     if (event.type === "sync.failed") {
       const mayLackStart = wasLately(now.jobs, event.uid ?? "", at_ms, ({ spec }) => spec.suspend === true)
-      return event.reason === "Invalid" && !mayLackStart ? `${entity}: its status is not valid` : undefined
+      return event.reason === "Invalid" && !mayLackStart ? `${entity}: its status was rejected as invalid` : undefined
     }
     const before = written.get(actor, entity)
     written.set(actor, entity, event.revision!)
-    return before === event.revision ? `${entity}: its status is written again as it is` : kept
+    return before === event.revision ? `${entity}: its status was written without a change` : kept
   }
 }

@@ -1,9 +1,9 @@
 /**
- * controllers/job/patience: after a failure a Job waits before it makes more pods: ten seconds from the end of the last
- * one that it heard of, and twice as long with each further one.
+ * After a failure a Job backs off before it creates more pods: 10 s from the end of the last observed failure, doubling
+ * with each further one.
  *
- * Legal exceptions: a success since then; a new leader, who has forgotten; a failure that was listed without its
- * controller hearing that it was; a back-off for each index, which is another.
+ * Exemptions: a success since then; a new leader, which has lost that state; a failure whose status write got no
+ * response; and backoffLimitPerIndex, which has its own backoff.
  * Source: kubernetes.io, "Jobs", section "Pod backoff failure policy"; pkg/controller/job/backoff_utils.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
@@ -16,13 +16,13 @@ import { jobOf, uncountedOf } from "#properties/controllers/job/said.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
-/** For so long who leads has seen all that happened, unless another has led meanwhile. */
+/** The leader has observed everything within this period, unless the leader changed. */
 const remembered_ms = 50_000
 const stamps_ms = 1_000 // Whole seconds.
 
 /**
- * World time; undefined: a container may still run, for all that is known. Who is deleted counts as failed from then
- * on, or since when it was not ready, and ends later (getFinishedTime).
+ * When the pod finished, in simulated time; undefined if a container may still be running. A deleted pod counts as
+ * failed from its deletion or from when it became unready, before it terminates (getFinishedTime).
  */
 const endOf_ms = ({ metadata, status: { containerStatuses = [] } }: Pod): number | undefined => {
   if (metadata.deletionTimestamp !== undefined) return undefined
@@ -33,7 +33,7 @@ const endOf_ms = ({ metadata, status: { containerStatuses = [] } }: Pod): number
 
 export const waitsAfterFailures = (history: History) => {
   const eyes = history.part(Eyes)
-  /** By Job: who was listed as failed, so that it was known, and who of them came last. */
+  /** By Job: the pods that the controller is known to have listed as failed, and the latest batch of them. */
   const listed = new Map<string, { readonly all: Set<string>; last: ReadonlyArray<string> }>()
   const learn = (job: string, fresh: ReadonlyArray<string>): void => {
     const failures = listed.get(job) ?? { all: new Set(), last: [] }
@@ -42,9 +42,9 @@ export const waitsAfterFailures = (history: History) => {
     listed.set(job, failures)
   }
   const known = new Set<string>()
-  /** By Job: who was listed last. Its controller counts them when it hears that it has written so, then or never. */
+  /** By Job: the pods listed last. The controller counts them for backoff only if that write gets a response. */
   const unheard = new Map<string, { readonly revision: number; readonly fresh: ReadonlyArray<string> }>()
-  /** A recorded cluster does not tell what its controllers hear. */
+  /** False for recordings, which do not show the responses that controllers receive. */
   let areHeard = false
   return (line: Line): Said => {
     const { at_ms, entity, event } = line
@@ -71,13 +71,13 @@ export const waitsAfterFailures = (history: History) => {
     const pods = history.now.pods.by("owner", job.metadata.uid)
     const ends = pods.filter(({ metadata, status }) => status.phase === "Failed" && failures.all.has(metadata.uid))
       .map((pod) => endOf_ms(pod) ?? -Infinity).filter((end_ms) => at_ms - end_ms < remembered_ms)
-    // Who came to a good end may be gone.
+    // A succeeded pod may have been deleted, so check the status too.
     const hasSucceeded = (job.status.succeeded ?? 0) + uncountedOf(job, "succeeded").length > 0
       || pods.some(({ status }) => status.phase === "Succeeded")
     if (ends.length === 0 || hasSucceeded) return undefined
     const last = pods.filter(({ metadata }) => failures.last.includes(metadata.uid)).map(endOf_ms)
     const waited_ms = at_ms - Math.max(...last.map((end_ms) => end_ms ?? -Infinity))
     return waited_ms + stamps_ms >= podBackOff_ms * 2 ** (ends.length - 1) ? kept
-      : `${change!.object.metadata.name} is made ${waited_ms} ms after the last of ${ends.length} failures`
+      : `${change!.object.metadata.name} was created in backoff, ${waited_ms} ms after failure ${ends.length}`
   }
 }

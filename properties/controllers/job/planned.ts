@@ -1,9 +1,8 @@
 /**
- * controllers/job/planned: what its informers showed when it looked is known, and with it how many pods a Job has to
- * make or to give up, and what it has to say of them.
+ * The informer caches at the start of a sync determine how many pods a Job must create or delete, and its status.
  *
- * Legal exceptions: after a failure it waits, see remembered.ts; what was written and not shown yet puts off what it
- * does. Nothing is said of who was adopted a moment ago, or of an index that two have.
+ * Exemptions: the backoff after a failure (remembered.ts), and earlier writes that have not been observed yet. A sync
+ * is not checked if it has just adopted a pod, or if two pods share an index.
  * Source: pkg/controller/job/job_controller.go syncJob, getNewFinishedPods, manageJob, v1.36.
  */
 import { isGoing } from "#model/api-server/life.ts"
@@ -24,17 +23,17 @@ import { deadline_ms, isDecided, isOverLimit, ruleOf } from "#properties/control
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
-/** Whether it goes on; undefined: that depends on more than is looked at here. */
+/** Whether the Job keeps running; undefined if that depends on more than this function examines. */
 const goesOn = ({ failed, job, pods }: Sight, at_ms: number): boolean | undefined => {
   if (isDecided(job)) return false
   const { backoffLimit, backoffLimitPerIndex, successPolicy } = job.spec
-  // By its deadline, by its indexes.
+  // The deadline or the indexes may end the Job.
   if (epoch_ms + at_ms > deadline_ms(job) - stamps_ms || backoffLimitPerIndex !== undefined
     || successPolicy !== undefined) return undefined
   return failed <= backoffLimit && !isOverLimit(job, pods.filter((pod) => !isOver(pod)))
     && !pods.some((pod) => hasFailed(job, pod) && ruleOf(job, pod)?.action === "FailJob")
 }
-const stamps_ms = 2_000 // Stamps are whole seconds.
+const stamps_ms = 2_000 // Timestamps are truncated to seconds.
 
 const wantedOf = ({ active, job: { spec }, succeeded }: Sight): number => {
   const { completions, parallelism = 1, suspend } = spec
@@ -53,9 +52,9 @@ type Planned = Extract<EventOf<"sync">, { readonly type: "sync.planned" }>
 interface When {
   readonly at_ms: number
   readonly mayAct: boolean
-  /** Of its back-off; undefined: nobody knows. */
+  /** The remaining backoff; undefined if it is unknown. */
   readonly left_ms: number | undefined
-  /** It lacked them when it looked last, and nothing has come in its way since. */
+  /** True if pods were missing during backoff at the previous sync, and nothing has interfered since. */
   readonly hasWaited: boolean
 }
 const wrongPlan = (sight: Sight, { creates, deletes }: Planned, when: When): string | undefined => {
@@ -63,25 +62,25 @@ const wrongPlan = (sight: Sight, { creates, deletes }: Planned, when: When): str
   const { active, failed, job, pods } = sight
   const isGoingOn = goesOn(sight, at_ms)
   if (isGoingOn === undefined) return undefined
-  const does = `makes ${creates} pods and gives up ${deletes.length}`
+  const does = `planned ${creates} creations and ${deletes.length} deletions`
   if (!isGoingOn) return creates === 0 && deletes.length === active.length ? undefined
-    : `${does}; it is over, and has ${active.length}`
+    : `${does}, expected 0 and ${active.length} because it is finishing`
   if (!mayAct || isGoing(job)) return creates + deletes.length === 0 ? undefined
-    : `${does}, and has to wait`
+    : `${does}, expected none while it is terminating or its expectations are unsatisfied`
   const wanted = wantedOf(sight)
   const surplus = Math.min(burst_max, Math.max(0, active.length - wanted))
   const missing = missingOf(sight)
-  // It waits after a failure that is ignored, too, which nothing tells when that pod is gone.
+  // An ignored failure also causes a backoff, and leaves no record once its pod is deleted.
   const mayWait = left_ms === undefined ? failed > 0 || ignoresFailures(job) || pods.some((pod) => hasFailed(job, pod))
     : left_ms > -stamps_ms
   const mayMake = left_ms === undefined || left_ms < stamps_ms
   const isLawful = creates === missing ? mayMake || missing === 0 : creates === 0 && mayWait
-  // After a success it does not wait, however long ago the last failure was.
+  // After a success there is no backoff, however long ago the last failure was.
   const isLate = left_ms !== undefined && left_ms < -stamps_ms && left_ms > -podBackOff_ms_max
-  if (hasWaited && creates > 0 && isLate) return `${does}, ${-left_ms} ms after its back-off`
+  if (hasWaited && creates > 0 && isLate) return `${does}, ${-left_ms} ms after its backoff ended`
   return deletes.length === surplus && isLawful ? undefined
     : `${does}; it saw ${active.length} active, ${sight.succeeded} succeeded, ${failed} failed, and wants ${wanted}`
-      + (left_ms === undefined || left_ms < 0 ? "" : `, in ${left_ms} ms`)
+      + (left_ms === undefined || left_ms < 0 ? "" : ` after ${left_ms} ms more of backoff`)
 }
 
 const wrongCounts = ({ active, pods }: Sight, { status }: Job, { deletes, made }: Open): string | undefined => {
@@ -90,11 +89,11 @@ const wrongCounts = ({ active, pods }: Sight, { status }: Job, { deletes, made }
   const ending = deletes.length + pods.filter((pod) => isGoing(pod) && !isOver(pod)).length
   return (status.active ?? 0) === left.length + made && (status.ready ?? 0) === ready
     && (status.terminating ?? 0) === ending ? undefined
-    : `says ${status.active ?? 0} active, ${status.ready} ready, ${status.terminating} ending; it left `
-      + `${left.length}, ${ready}, ${ending}, and made ${made}`
+    : `reports ${status.active ?? 0} active, ${status.ready} ready, ${status.terminating} terminating, expected `
+      + `${left.length + made} (${made} newly created), ${ready} and ${ending}`
 }
 
-/** Each index once, and none that the Job does not ask for. */
+/** True if the active pods have distinct indexes that are all in range. */
 const areInOrder = ({ active, job }: Sight): boolean => {
   const indexes = new Set(active.map(indexOf))
   return !isIndexed(job) || (indexes.size === active.length
@@ -107,9 +106,9 @@ interface Open {
   /** Uids. */
   deletes: ReadonlyArray<string>
   isPlanned: boolean
-  /** It had been shown what it did before. */
+  /** True if the expectations were satisfied or had expired. */
   mayAct: boolean
-  /** Something failed: its numbers may be others. */
+  /** True if a write failed, so the counts may differ. */
   hasFailed: boolean
 }
 
@@ -118,24 +117,24 @@ export const heardByPlans = ["sync.", "expectations.", "reflector.listed", "refl
 
 type Stale = Extract<Line["event"], { readonly type: "sync.stale" }>
 
-/** What controllers have before their eyes, and what they are doing about it. */
+/** Tracks each controller's informer caches and current syncs. */
 class Looks {
   readonly #history: History
   readonly #shown = new ByActor<number>()
   readonly #syncs = new ByActor<Open>()
-  /** Since when, by its own clock: that of a machine that is moved stands still. */
+  /** When expectations were set, by the process's clock, which stops while its machine is migrated. */
   readonly #expecting = new ByActor<number>()
   readonly #remembered = new Remembered()
-  /** By key: the generation for which pods were missing when its back-off was not over. */
+  /** By key: the generation for which pods were missing during backoff. */
   readonly #waiting = new ByActor<number>()
-  /** By resource and key: the newest revision that it was answered with. */
+  /** By resource and key: the newest revision in a response to the controller. */
   readonly #wrote = new ByActor<number>()
 
   constructor(history: History) {
     this.#history = history
   }
 
-  /** The sync that the line belongs to. */
+  /** Processes the event and returns the sync that it belongs to. */
   hear(line: Line): Open | undefined {
     const { actor, clock_ms, entity, event } = line
     this.#remembered.line(line)
@@ -157,11 +156,11 @@ class Looks {
     else if (event.type.startsWith("expectations.")) this.#expecting.take(actor, entity)
     return this.#syncs.get(actor, entity)
   }
-  /** What is wrong about a look that it puts off. That its informer is behind what it names its chart asks. */
+  /** Describes what is wrong with a postponed sync. The chart checks that the cache is behind the named revision. */
   putOff({ actor, entity }: Line, { resource, shown, wrote }: Stale): string | undefined {
     const [last = 0, now] = [this.#wrote.get(actor, `${resource} ${entity}`), this.#shown.get(actor, resource)]
     return wrote <= last && shown === now ? undefined
-      : `${entity} is put off until ${resource} come from ${shown} to ${wrote}; it wrote at ${last}, and sees ${now}`
+      : `${entity} waits for ${resource} to go from ${shown} to ${wrote}, but it wrote at ${last} and is at ${now}`
   }
   #began(line: Line, uid: string): void {
     const { actor, entity } = line
@@ -174,18 +173,18 @@ class Looks {
     this.#syncs.set(actor, entity,
       { sight, made: 0, deletes: [], isPlanned: false, mayAct: false, hasFailed: false })
   }
-  /** No more is said of this sync. */
+  /** Stops checking this sync. */
   end({ actor, entity }: Line): void {
     this.#syncs.take(actor, entity)
   }
 
-  /** As it plans. */
+  /** Call when the sync plans its writes. */
   when(line: Line, { sight }: Open, creates: number): When {
     const { actor, at_ms, clock_ms, entity } = line
     const { generation } = sight.job.metadata
     const left_ms = this.#remembered.left_ms(line, epoch_ms + at_ms)
     const { calm, now } = this.#history
-    // Where there are more Jobs than workers it may wait for one of these.
+    // With more Jobs than workers, a sync may have to wait for a worker.
     const hasWaited = this.#waiting.take(actor, entity) === generation && calm.isUntouched
       && now.jobs.all().length <= workers
     if (creates === 0 && (left_ms ?? 0) > 0 && missingOf(sight) > 0) this.#waiting.set(actor, entity, generation!)
@@ -213,9 +212,9 @@ export const plansByItsSight = (history: History) => {
     } else if (event.type === "sync.wrote") {
       if (event.resource === "pods" && event.verb === "create") open.made++
       if (event.verb === "delete" && !open.deletes.includes(event.uid)) {
-        return `${entity} deletes ${event.uid}, whom it has not planned to give up`
+        return `${entity} deleted ${event.uid}, which it had not planned to delete`
       }
-      // It took somebody in, or let go of one.
+      // A write before the plan is an adoption or a release.
       if (!open.isPlanned) looks.end(line)
       if (event.resource !== "jobs" || event.subresource !== "status") return undefined
       looks.end(line)

@@ -1,10 +1,9 @@
 /**
- * controllers/job/remembered: for how long a Job's controller waits before it makes more pods: ten seconds from when
- * the last one failed, and twice as long with each that has failed since the last success. It remembers that itself,
- * from when it has listed who ended until its own process does.
+ * Reconstructs a Job's pod backoff: 10 s from the last failure, doubling with each failure since the last success. The
+ * controller keeps this state in memory, from when it lists the terminated pods until its process exits.
  *
- * Undefined: what it remembers is not known. It took somebody in as it looked, or counted some who change no number:
- * whose failure is ignored, or who came to a good end after all.
+ * Undefined means that the state is unknown: the sync adopted a pod, or processed pods that change no count (an ignored
+ * failure, or a pod listed as failed that then succeeded).
  * Source: pkg/controller/job/backoff_utils.go newBackoffRecord, getFinishedTime; job_controller.go
  * flushUncountedAndRemoveFinalizers, v1.36.
  */
@@ -14,27 +13,27 @@ import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { createdAt_ms, millisOf } from "#model/objects/time.ts"
 import { ByActor } from "#properties/by-actor.ts"
 
-/** Who has ended, and was not listed yet. */
+/** The terminated pods that have not been listed yet. */
 export interface News {
   readonly succeeded: ReadonlyArray<Pod>
   readonly failed: ReadonlyArray<Pod>
-  /** They change what it says of itself. */
+  /** True if all of them change the Job's status. */
   readonly areTold: boolean
 }
 interface Failures {
   readonly count: number
-  /** By the stamps of the pods. */
+  /** According to the pods' timestamps. */
   readonly last_ms: number
 }
 type Memory = Failures | undefined
 const none: Failures = { count: 0, last_ms: 0 }
 
-/** Undefined: there is none, or one may still run. */
+/** Returns undefined if there is no container, or one may still be running. */
 const lastEnd_ms = (containers: ReadonlyArray<ContainerStatus>): number | undefined => {
   const ends = containers.map(({ state }) => state.terminated?.finishedAt ?? undefined)
   return ends.length === 0 || ends.includes(undefined) ? undefined : Math.max(...ends.map((end) => millisOf(end!)))
 }
-/** By its containers, of which sidecars end last; else since it was not ready; else by its deletion. */
+/** When the pod finished: by its containers (sidecars last), else by when it became unready, else by its deletion. */
 export const endOf_ms = ({ metadata, spec, status }: Pod): number => {
   const { conditions = [], containerStatuses = [], initContainerStatuses = [] } = status
   const beside = initContainerStatuses.filter(({ name }) =>
@@ -47,7 +46,7 @@ export const endOf_ms = ({ metadata, spec, status }: Pod): number => {
     : millisOf(deletionTimestamp) - 1_000 * deletionGracePeriodSeconds
 }
 
-/** After so many failures since the last success. */
+/** The backoff after that many failures since the last success. */
 export const backOffAfter_ms = (failures: number): number =>
   failures === 0 ? 0 : Math.min(podBackOff_ms_max, podBackOff_ms * 2 ** (failures - 1))
 
@@ -84,13 +83,13 @@ export class Remembered {
     const look = this.#looks.get(actor, entity)
     if (event.type === "sync.planned" && look !== undefined) look.isPlanned = true
     if (event.type !== "sync.wrote" || !entity.startsWith("job:")) return
-    // It takes somebody in, or lets go of one.
+    // A write before the plan is an adoption or a release.
     if (look?.isPlanned === false) this.#looks.take(actor, entity)
     else if (event.resource === "jobs" && event.subresource === "status") {
       this.#known.set(actor, event.uid, { memory: look?.areTold === true ? look.memory : undefined })
     }
   }
-  /** How long it still waits at that time, as it looks; undefined: who knows. */
+  /** The backoff that remains at that time in the current sync; undefined if it is unknown. */
   left_ms({ actor, entity }: Line, now_ms: number): number | undefined {
     const memory = this.#looks.get(actor, entity)?.memory
     if (memory === undefined) return undefined

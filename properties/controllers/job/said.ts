@@ -1,4 +1,4 @@
-/** controllers/job/said: what Jobs and their pods say, as far as their promises ask. */
+/** Accessors for the fields of Jobs and their pods that the Job properties share. */
 import { isTrue } from "#model/api-server/status-laws.ts"
 import { controllerOf } from "#model/controller.ts"
 import { indexesOf } from "#model/controllers/job/laws.ts"
@@ -10,10 +10,10 @@ const tracking = "batch.kubernetes.io/job-tracking"
 
 export const isTracked = ({ metadata }: Pod): boolean => metadata.finalizers?.includes(tracking) === true
 export const isFailing = ({ status }: Job): boolean => isTrue(status.conditions, "FailureTarget")
-/** Failed pods may be left out, or wait for who comes after them. */
+/** True if failed pods may be left uncounted, or may wait for their replacement. */
 export const hasPolicy = ({ spec }: Job): boolean =>
   spec.podFailurePolicy !== undefined || spec.backoffLimitPerIndex !== undefined
-/** Those that fit one of its rules are in no count, and yet it waits after them. */
+/** Failures that match an Ignore rule appear in no count, but still cause a backoff. */
 export const ignoresFailures = ({ spec }: Job): boolean =>
   spec.podFailurePolicy?.rules.some(({ action }) => action === "Ignore") === true
 export const isForeign = ({ spec }: Job): boolean =>

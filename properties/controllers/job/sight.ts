@@ -1,5 +1,5 @@
 /**
- * controllers/job/sight: a Job and its pods as its controller saw them, and what that makes of them.
+ * A Job and its pods as the controller observed them, with the counts that follow.
  * Source: pkg/controller/job/job_controller.go getNewFinishedPods, isPodFailed, v1.36.
  */
 import { isGoing } from "#model/api-server/life.ts"
@@ -11,13 +11,13 @@ import type { News } from "#properties/controllers/job/remembered.ts"
 import { indexesIn, indexOf, isTracked, uncountedOf } from "#properties/controllers/job/said.ts"
 import { ruleOf } from "#properties/controllers/job/verdict.ts"
 
-/** A pod is replaced when it has ended, not when it begins to. */
+/** True if a pod is replaced only once it has terminated, not when it begins terminating. */
 export const waitsForEnds = ({ spec }: Job): boolean =>
   spec.podReplacementPolicy === "Failed" || spec.podFailurePolicy !== undefined
 export const hasFailed = (job: Job, pod: Pod): boolean =>
   pod.status.phase === "Failed" || (!waitsForEnds(job) && isGoing(pod) && !isOver(pod))
 
-/** An Indexed Job may ask for fewer by now: what is beyond does not count any more, come to whatever end. */
+/** An Indexed Job's completions may have been lowered. An index that is out of range no longer counts at all. */
 export const isAskedFor = (job: Job, pod: Pod): boolean =>
   !isIndexed(job) || (indexOf(pod) ?? Infinity) < (job.spec.completions ?? 0)
 
@@ -25,7 +25,7 @@ export interface Sight {
   readonly job: Job
   readonly pods: ReadonlyArray<Pod>
   readonly active: ReadonlyArray<Pod>
-  /** With those that the status does not count yet. */
+  /** Includes the pods that the status does not count yet. */
   readonly succeeded: number
   readonly failed: number
   readonly news: News

@@ -1,6 +1,5 @@
 /**
- * controllers/job/template: a Job's pods are made after its template: all that stands there stands in them too, in the
- * same place. Whatever admission adds on the way may stand beside that.
+ * A Job's pods contain every field of its template. Admission may add more.
  * Source: pkg/controller/controller_utils.go GetPodFromTemplate; job/indexed_job_utils.go
  * addCompletionIndexEnvVariable, v1.36.
  */
@@ -14,7 +13,7 @@ import type { History } from "#properties/history.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** Of an object each field, of a list each member; what is empty may be left out. */
+/** True if `made` contains every field and list item of `given`. Empty values may be omitted. */
 const holds = (made: unknown, given: unknown): boolean => {
   if (typeof given !== "object" || given === null) return made === given || given === null
   if (Object.keys(given).length === 0) return true
@@ -23,7 +22,7 @@ const holds = (made: unknown, given: unknown): boolean => {
     : Object.entries(given).every(([field, value]) => holds((made as Fields)[field], value))
 }
 
-/** Whatever else is known by that name comes first. */
+/** A variable of that name in the template takes precedence. */
 const variable = { name: "JOB_COMPLETION_INDEX",
   valueFrom: { fieldRef: { apiVersion: "v1", fieldPath: `metadata.labels['${indexNote}']` } } }
 const isTold = ({ spec }: Pod, { spec: { template } }: Job): boolean =>
@@ -33,18 +32,18 @@ const isTold = ({ spec }: Pod, { spec: { template } }: Job): boolean =>
       || holds(env, [variable])
   })
 
-/** What of the template the pod lacks. */
+/** The part of the template that the pod lacks, if any. */
 const missing = (pod: Pod, job: Job): string | undefined => {
   const { metadata: { annotations = {}, finalizers = [], labels = {} }, spec } = job.spec.template
   const { metadata } = pod
   if (!holds(metadata, { annotations, finalizers, labels })) return "a label, an annotation or a finalizer"
-  // An index has a name of its own.
+  // A pod of an Indexed Job gets its own hostname.
   const given = Object.entries(spec).filter(([field]) => field !== "hostname" || !isIndexed(job))
   const field = given.find(([name, value]) => !holds((pod.spec as unknown as Fields)[name], value))?.[0]
   return field ?? (isIndexed(job) && !isTold(pod, job) ? "its index in the environment" : undefined)
 }
 
-/** Of what the template has been lately: that of a suspended Job may change. */
+/** Accepts any recent version of the template, because a suspended Job's template may change. */
 export const lacksOfTemplate = (job: Job, pod: Pod, line: Line, history: History): string | undefined => {
   const lacks = missing(pod, job)
   const { uid } = job.metadata

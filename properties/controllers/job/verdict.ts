@@ -1,9 +1,9 @@
 /**
- * controllers/job/verdict: a Job is said to succeed or to fail for a reason that holds, and is said so soon after there
- * is one. Its status is written on the condition of what it was, so its numbers and its spec are those by which it was
- * decided; of its pods none is let go before the decision is written.
+ * A Job succeeds or fails only for a true reason, and soon after one exists. A status write is conditional on the
+ * resourceVersion, so the counts and spec are those that the decision used. No pod loses its finalizer before the
+ * decision is written.
  *
- * Legal exceptions: more pods end at once than a status lists; who else manages the Job.
+ * Exemptions: more pods terminate at once than a status can list, or the Job has another manager.
  * Source: pkg/controller/job/job_controller.go syncJob, pastBackoffLimitOnFailure, pastActiveDeadline;
  * pod_failure_policy.go matchPodFailurePolicy; success_policy.go matchSuccessPolicy, v1.36.
  */
@@ -35,14 +35,14 @@ const fits = ({ onExitCodes, onPodConditions = [] }: Rule, { status }: Pod): boo
     return exitCode !== 0 && (containerName ?? name) === name && values.includes(exitCode) === (operator === "In")
   })
 }
-/** The first rule that fits says what a failed pod means; undefined: it counts as usual. */
+/** The first pod failure policy rule that matches; undefined if the failure counts as usual. */
 export const ruleOf = ({ spec }: Job, pod: Pod): Rule | undefined =>
   spec.podFailurePolicy?.rules.find((rule) => fits(rule, pod))
 
 const restartsOf = ({ status }: Pod): number =>
   [...status.containerStatuses ?? [], ...status.initContainerStatuses ?? []]
     .reduce((sum, { restartCount }) => sum + restartCount, 0)
-/** Of pods that restart in place, their restarts count. */
+/** With restartPolicy OnFailure, container restarts count toward backoffLimit. */
 export const isOverLimit = (job: Job, pods: ReadonlyArray<Pod>): boolean => {
   const { spec, status } = job
   const failed = (status.failed ?? 0) + uncountedOf(job, "failed").length
@@ -52,8 +52,9 @@ export const isOverLimit = (job: Job, pods: ReadonlyArray<Pod>): boolean => {
 }
 
 /**
- * Who was listed as failed as it went, and came to a good end before it was let go, counts for the decision as well.
- * Its index is completed; else it is in no number (getNewFinishedPods, calculateSucceededIndexes).
+ * The pods that were listed as failed while terminating, and then succeeded before losing their finalizer. They count
+ * toward the decision and complete their index, but appear in no other count (getNewFinishedPods,
+ * calculateSucceededIndexes).
  */
 const succeededAfterAll = (job: Job, pods: ReadonlyArray<Pod>): ReadonlyArray<Pod> => {
   const listed = uncountedOf(job, "failed")
@@ -82,14 +83,14 @@ const meetsPolicy = (job: Job, pods?: ReadonlyArray<Pod>): boolean => {
     return there >= Math.min(wanted.length, succeededCount ?? Infinity)
   })
 }
-/** Its numbers alone say that it fails. */
+/** True if the status alone shows that the Job must fail. */
 const hasFailedTooOften = (job: Job): boolean => hasTooManyFailed(job) || hasOnlyFailuresLeft(job)
   || (job.status.failed ?? 0) + uncountedOf(job, "failed").length > job.spec.backoffLimit
 export const hasEnough = (job: Job, pods: ReadonlyArray<Pod>): boolean =>
   (job.status.succeeded ?? 0) + uncountedOf(job, "succeeded").length + succeededAfterAll(job, pods).length
     >= (job.spec.completions ?? 1)
 
-/** When its time is over, as its controller stamps it. */
+/** When activeDeadlineSeconds expires, by the controller's clock. */
 export const deadline_ms = ({ spec, status }: Job): number =>
   spec.activeDeadlineSeconds === undefined || spec.suspend === true || status.startTime === undefined ? Infinity
     : millisOf(status.startTime) + spec.activeDeadlineSeconds * 1_000
@@ -105,7 +106,7 @@ const holds: Readonly<Record<string, (job: Job, pods: ReadonlyArray<Pod>, at_ms:
 }
 
 const pod = "[-a-z0-9.]+/[-a-z0-9.]+"
-/** Who reads a Job knows these words. */
+/** Kubernetes' message for each reason. */
 const words: Readonly<Record<string, RegExp>> = {
   BackoffLimitExceeded: /^Job has reached the specified backoff limit$/,
   DeadlineExceeded: /^Job was active longer than specified deadline$/,
@@ -118,7 +119,7 @@ const words: Readonly<Record<string, RegExp>> = {
 }
 
 const decisions = ["FailureTarget", "SuccessCriteriaMet"] as const
-/** Why it ends is known; what is left is to end its pods and to count them. */
+/** True once the outcome is known. The controller still has to terminate and count the pods. */
 export const isDecided = ({ status }: Job): boolean => decisions.some((type) => isTrue(status.conditions, type))
 
 export const endsForAReason = (history: History) => (line: Line): Said => {
@@ -131,36 +132,36 @@ export const endsForAReason = (history: History) => (line: Line): Said => {
   const { lastTransitionTime, message = "", reason = "", type } = object.status.conditions!.find((one) =>
     one.status === "True" && decisions.some((decision) => decision === one.type))!
   const decided_ms = lastTransitionTime ? millisOf(lastTransitionTime) : line.at_ms + epoch_ms
-  // Who decides it may be gone before the controller was shown that.
+  // The deciding pod may have been deleted without the controller having observed that yet.
   const isTrueNow = [...latePods(history, change.revision, line.at_ms)].some((revision) => ownValue(holds, reason)?.(
     object, history.at(revision).pods.by("owner", line.entity), decided_ms) === true)
   return isTrueNow && words[reason]!.test(message) ? kept
-    : `${object.metadata.name} says ${type} for ${reason || "no reason"} (${message}); `
+    : `${object.metadata.name} has an unjustified ${type} condition, reason "${reason}" (${message}); `
       + `${object.status.succeeded ?? 0} have succeeded and ${object.status.failed ?? 0} failed`
 }
 
 const pauses: Readonly<Record<string, string>> =
   { True: "JobSuspended: Job suspended", False: "JobResumed: Job resumed" }
 const types: ReadonlySet<string> = new Set(["Suspended", ...decisions, "Complete", "Failed"])
-/** Its last word is its first: what was decided, and for the same reason. */
+/** Conditions use Kubernetes' wording, and the final condition repeats the interim one's reason and message. */
 export const staysWithIt = (line: Line): Said => {
   const change = committed(line, "jobs")
   if (change?.type !== "object.updated" || isForeign(change.object)) return undefined
   const { metadata: { name }, status: { conditions = [] } } = change.object
   const odd = conditions.find(({ type }) => !types.has(type))
-  if (odd !== undefined) return `${name} says "${odd.type}" of itself`
+  if (odd !== undefined) return `${name} has the unknown condition "${odd.type}"`
   const pause = conditions.find(({ type }) => type === "Suspended")
   if (pause !== undefined && `${pause.reason}: ${pause.message}` !== ownValue(pauses, pause.status)) {
-    return `${name} says Suspended ${pause.status} for ${pause.reason} (${pause.message})`
+    return `${name} has Suspended=${pause.status} with the unexpected reason ${pause.reason} (${pause.message})`
   }
   const before = conditionOf(change.previous.status.conditions, "Suspended")?.status
   if (pause?.status === "False" && before !== "False") {
-    if (before === undefined) return `${name} says that it was resumed; it never was suspended`
+    if (before === undefined) return `${name} reports JobResumed but was never suspended`
     const { startTime } = change.object.status
-    // Two looks at the clock, and whole seconds.
+    // Allows for two clock readings, each truncated to seconds.
     if (startTime === undefined
       || Math.abs(millisOf(startTime) - millisOf(pause.lastTransitionTime ?? startTime)) > 1_000) {
-      return `${name} was resumed at ${pause.lastTransitionTime}, and is said to have started at ${startTime}`
+      return `${name} was resumed at ${pause.lastTransitionTime}, but its startTime is ${startTime}`
     }
   }
   const last = conditions.find(({ status, type }) => status === "True" && (type === "Complete" || type === "Failed"))
@@ -168,12 +169,12 @@ export const staysWithIt = (line: Line): Said => {
   const decision = last.type === "Failed" ? "FailureTarget" : "SuccessCriteriaMet"
   const first = conditions.find(({ type }) => type === decision)
   return first?.reason === last.reason && first?.message === last.message ? kept
-    : `${name} says ${last.type} for ${last.reason} (${last.message}); it was for ${first?.reason} (${first?.message})`
+    : `${name} is ${last.type} for ${last.reason} (${last.message}), expected ${first?.reason} (${first?.message})`
 }
 
 /**
- * What it counts is what it decides by: one write says both, unless pods are left that it could not delete, or it has
- * not been shown yet what it did.
+ * The status write whose counts decide the outcome also sets the condition, unless some pods could not be deleted or
+ * the expectations are unsatisfied.
  */
 export const decidesAtOnce = ({ now }: History) => {
   const waiting = new Waiting("job")
@@ -191,22 +192,22 @@ const decided = (
   if (isForeign(object) || isDecided(object) || equal(object.status, previous.status)
     || (object.status.active ?? 0) > 0) return undefined
   const { name } = object.metadata
-  if (hasFailedTooOften(object)) return `${name} has failed for good, and goes on`
-  if (meetsPolicy(object)) return `${name} has succeeded by its policy, and goes on`
+  if (hasFailedTooOften(object)) return `${name} has exceeded its failure limit but lacks FailureTarget`
+  if (meetsPolicy(object)) return `${name} meets its successPolicy but lacks SuccessCriteriaMet`
   const before = uncountedOf(previous, "failed")
   const failed = uncountedOf(object, "failed").filter((uid) => !before.includes(uid))
-  // How its containers ended may be known only after it has failed: its kubelet was away.
+  // If the kubelet was unreachable, container statuses may arrive after the pod has failed.
   const isFinal = (uid: string): boolean => now.pods.versions(uid)
     .every((one) => one.object?.status.phase !== "Failed" || ruleOf(object, one.object)?.action === "FailJob")
   const last = failed.find((uid) => now.pods.known(uid)?.status.phase === "Failed" && isFinal(uid))
   return last === undefined ? failed.length > 0 ? kept : undefined
-    : `${now.pods.known(last)!.metadata.name} has failed as no pod of ${name} may, and it goes on`
+    : `${now.pods.known(last)!.metadata.name} matched a FailJob rule, but ${name} lacks FailureTarget`
 }
 
-/** A sync, its status, and a retry. */
+/** Allows for a sync, its status write and a retry. */
 const decides_ms = 90_000 // ASSUMED: MaxJobApiBackOff, and a new leader
 
-/** World time since when there is a reason that its own status tells; undefined: there is none. */
+/** The simulated time from which the Job's own status calls for a decision; undefined if it does not. */
 const dueSince_ms = (job: Job, at_ms: number): number | undefined => {
   const { metadata, spec, status } = job
   if (metadata.deletionTimestamp !== undefined || isForeign(job) || isDecided(job)) return undefined
@@ -215,7 +216,7 @@ const dueSince_ms = (job: Job, at_ms: number): number | undefined => {
   const until_ms = deadline_ms(job) - epoch_ms
   return isDue ? at_ms : until_ms === Infinity ? undefined : until_ms
 }
-/** "… is soon decided". */
+/** A Job that meets a success or failure criterion eventually reports it. */
 export const isSoonDecided: LeadsTo["make"] = (history) => {
   const waiting = new Waiting("job")
   const open = new Map<string, Obligation>()
@@ -231,7 +232,7 @@ export const isSoonDecided: LeadsTo["make"] = (history) => {
       if (before !== undefined && before.since_ms <= since_ms) return 0
       const { name, namespace } = change.object.metadata
       open.set(entity, { entity: `job ${namespace}/${name}`, since_ms,
-        // A deadline has no line.
+        // No event marks a deadline.
         ...since_ms === at_ms ? { seq } : {}, within_ms: decides_ms })
       return before === undefined ? 1 : 0
     },

@@ -1,4 +1,4 @@
-/** What is said of a Node that is emptied is held against the Node, the client's lines and the time. */
+/** Compares what the autoscaler reports about a drain with the Node, the client's events and the time. */
 import { describe, expect, it } from "vitest"
 import { toBeDeletedTaint } from "#model/limits/controllers/node-group.ts"
 import { properties } from "#properties/controllers/node-group.ts"
@@ -30,14 +30,14 @@ describe("a pod is evicted", () => {
   }
   const closes = (commits: Commits): ReadonlyArray<Given> => [drained, commits.put(1_100, "nodes", closed)]
 
-  it("only from a Node that is being emptied, and was closed for that", () => {
+  it("only from a Node that is being drained and was tainted for that", () => {
     expect(play("n", closes)).toBeUndefined()
     for (const why of [play("n", () => [drained]), play("n", (commits) => [commits.put(1_100, "nodes", closed)]),
       play("other", closes), play("n", (commits) => [...closes(commits), keptFor(2_000, "unknown")])]) {
       expect(why).toContain("was not closed")
     }
   })
-  it("though the Node was opened by another meanwhile, or the name is its successor's", () => {
+  it("even if another leader removed the taint meanwhile, or a new pod has the name", () => {
     expect(play("n", (commits) => [...closes(commits), commits.put(2_000, "nodes", nodeOf("n"))])).toBeUndefined()
     expect(play("n", (commits) => [...closes(commits), commits.drop(6_500, "pods", podOn("n")),
       commits.put(6_600, "pods", podOn("other", "v"))])).toBeUndefined()
@@ -47,7 +47,7 @@ describe("a pod is evicted", () => {
 describe("an idle machine is kept", () => {
   const promise = named(properties, "node-group.decisions-justified")
 
-  it("for a budget or a conflict only if its client was told so", () => {
+  it("for a PodDisruptionBudget or a conflict only if its client got that response", () => {
     const budget = keptFor(120_000, "TooManyRequests")
     expect(broken(promise, [drained, evicts(7_000), refused(7_010, 429, "TooManyRequests"), budget])).toBeUndefined()
     expect(broken(promise, [drained, budget])).toContain("is kept for")
@@ -57,7 +57,7 @@ describe("an idle machine is kept", () => {
     expect(broken(promise, [fault, drained, patch, refused(1_020, 409, "Conflict"), conflict])).toBeUndefined()
     expect(broken(promise, [fault, drained, conflict])).toContain("is kept for")
   })
-  it("for a Node that is not found only if it was away meanwhile", () => {
+  it("for NotFound only if the Node was absent meanwhile", () => {
     const madeAnew = (at_ms: number) => {
       const commits = new Commits()
       return broken(promise, [commits.put(0, "nodes", nodeOf("n")), commits.drop(500, "nodes", nodeOf("n")),
@@ -69,7 +69,7 @@ describe("an idle machine is kept", () => {
   })
 })
 
-it("emptying a Node frees its own machine, and no other", () => {
+it("draining a Node permits removing only its own machine", () => {
   const promise = named(properties, "node-group.unregistered-machine-timeout")
   const stops = (id: string) =>
     broken(promise, [...cloud, drained, [9_000, "cloud", { type: "instance.stopping" }, id]])
@@ -77,7 +77,7 @@ it("emptying a Node frees its own machine, and no other", () => {
   expect(stops("i-2")).toContain("other is given back")
 })
 
-it("a Node is not emptied for ever, and for long only while pods are stopping", () => {
+it("a drain ends, and takes long only while pods are terminating", () => {
   const promise = named(properties, "node-group.no-pending-work")
   const still = (at_ms: number, meta: object = {}) => {
     const commits = new Commits()

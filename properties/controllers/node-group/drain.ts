@@ -1,6 +1,6 @@
 /**
- * controllers/node-group/drain: how a machine that nobody needs is emptied: its Node is closed first, by a taint that
- * touches nothing else; then its pods are evicted, each tried again while its budget keeps it, for a time.
+ * Checks how an unneeded machine is drained. Its Node first gets a taint, in a write that changes nothing else. Its
+ * pods are then evicted, with retries for a limited time while a PodDisruptionBudget blocks them.
  *
  * Source: cluster-autoscaler core/scaledown/actuation/{actuator,drain}.go, utils/taints/taints.go, 2026-08.
  */
@@ -18,13 +18,13 @@ import { isOver } from "#model/pod/phase.ts"
 import { kept } from "#properties/property.ts"
 import { isMeantBy, nodeOf } from "#properties/scheduler/fit.ts"
 
-const slack_ms = 2 // Of two readings of a clock in whole ms.
-const calls_ms = 10_000 // ASSUMED: what it asks of the API server meanwhile, while nothing is wrong.
+const slack_ms = 2 // Allows for two clock readings rounded to whole ms.
+const calls_ms = 10_000 // ASSUMED: its API requests meanwhile, in a fault-free cluster.
 
 export const isClosed = ({ spec }: Node): boolean =>
   spec.taints?.some(({ key }) => key === limits.toBeDeletedTaint) === true
 
-/** The mark comes and goes alone; it goes when nobody empties the Node any more, and its machine goes on. */
+/** The taint is added and removed alone. It is removed only if the drain has ended and the machine keeps running. */
 export const closesNodesOnly = ({ calm }: History) => {
   const account = new Account()
   const emptied = new Set<string>()
@@ -38,7 +38,7 @@ export const closesNodesOnly = ({ calm }: History) => {
     const { name } = object.metadata
     if (calm.isUntouched && !isClosed(object) && (emptied.has(name)
       || [...account.machines.values()].some((one) => one.name === name && one.state !== "running"))) {
-      return `${name} is opened while it is emptied, or its machine stops`
+      return `${name} lost its to-be-deleted taint while it is being drained or its machine is stopping`
     }
     const others = (previous.spec.taints ?? []).filter(({ key }) => key !== limits.toBeDeletedTaint)
     const taint = { key: limits.toBeDeletedTaint, effect: "NoSchedule" }
@@ -46,16 +46,16 @@ export const closesNodesOnly = ({ calm }: History) => {
       one.key === taint.key ? { key: one.key, effect: one.effect } : one)
     const expected = { ...previous.spec, taints: isClosed(object) ? [...others, taint] : others }
     return equal({ ...object.spec, taints }, expected) && equal(object.metadata.labels, previous.metadata.labels) ? kept
-      : `${name} is ${isClosed(object) ? "closed" : "opened"}, and ${JSON.stringify(previous.spec)} becomes `
+      : `${name} changed more than its to-be-deleted taint: spec ${JSON.stringify(previous.spec)} became `
         + JSON.stringify(object.spec)
   }
 }
 
-/** Of the versions of a name, the newest first, those that have been there since that line. */
+/** The versions of a name, newest first, that have been current since that event. */
 const versionsSince = <T>(versions: Iterable<Version<T>>, seq: number): ReadonlyArray<T | undefined> =>
   Array.from(backTo(versions, (version) => version.seq < seq), ({ object }) => object)
 
-/** Of one eviction after the other of the same pod. */
+/** The latest eviction attempt for a pod. */
 interface Try {
   readonly request: string
   readonly clock_ms: number
@@ -63,11 +63,11 @@ interface Try {
 }
 
 /**
- * An eviction goes by name: it may strike the successor, elsewhere, of a pod that was found on the Node. Another leader
- * may have opened the Node meanwhile, or a user made it anew.
+ * An eviction is by name, so it may hit a replacement pod on another Node. Meanwhile another leader may have removed
+ * the taint, or a user may have recreated the Node.
  */
 export const evictsPatiently = ({ calm, now }: History) => {
-  /** By Node: since when it is drained. */
+  /** By Node: when its drain began. */
   const drains = new ByActor<Pick<Line, "at_ms" | "clock_ms" | "seq">>()
   const isFromClosed = (actor: string, key: string): boolean => [...drains.of(actor)].some(([name, { seq }]) =>
     versionsSince(now.nodes.history(name), seq).some((node) => node !== undefined && isClosed(node))
@@ -92,24 +92,24 @@ export const evictsPatiently = ({ calm, now }: History) => {
         return undefined
       case "request.sent": {
         if (event.subresource !== "eviction" || !actor.startsWith("cloud-controller-manager/")) return undefined
-        if (!isFromClosed(actor, event.key)) return `${event.key} is evicted, and its Node was not closed for that`
+        if (!isFromClosed(actor, event.key)) return `${event.key} was evicted from a Node not tainted for a drain`
         const pod = now.pods.named(event.key)
         const since = pod === undefined ? undefined : drains.get(actor, nodeOf(pod))
         const last = tries.get(actor, event.key)
-        // The same request is sent again when it has not been taken.
+        // The client resends the same request if the server did not accept it.
         if (pod === undefined || since === undefined || last?.request === entity) return undefined
         tries.set(actor, event.key, { request: entity, clock_ms, isDone: false })
         const alone = now.pods.since(pod.metadata.uid, (a, b) => equal(controllerOf(a), controllerOf(b)))
         if (controllerOf(pod) === undefined && alone!.at_ms <= since.at_ms + limits.taintSettles_ms / 2) {
-          return `${event.key} is evicted, and nobody would make another`
+          return `${event.key} was evicted, but has no controller to replace it`
         }
         const past_ms = clock_ms - since.clock_ms
         const isSettled = past_ms >= limits.taintSettles_ms - slack_ms
         const isLate = calm.isUntouched && past_ms > limits.taintSettles_ms + limits.eviction_ms_max + calls_ms
         const isDue = last === undefined
           || (!last.isDone && !isLate && clock_ms - last.clock_ms >= limits.evictionRetry_ms - slack_ms)
-        return isSettled && isDue ? kept : `${event.key} is evicted ${past_ms} ms after its Node began to be emptied`
-          + (last === undefined ? "" : `, and ${clock_ms - last.clock_ms} ms after the last time`)
+        return isSettled && isDue ? kept : `${event.key} was evicted ${past_ms} ms after the drain of its Node began`
+          + (last === undefined ? "" : `, and ${clock_ms - last.clock_ms} ms after the previous attempt`)
       }
       default: return undefined
     }
@@ -119,15 +119,15 @@ export const heardByEvictions = ["idleNode.drained", "idleNode.kept", "idleNode.
   "request.answered", "process.crashed", "process.stopped"]
 
 interface Drain extends Pick<Line, "clock_ms" | "seq"> {
-  /** Its writes to the Node, and its evictions. */
+  /** The drain's writes to the Node, and its evictions. */
   readonly requests: Set<string>
-  /** What its client was told of these. */
+  /** The reasons for which those requests were rejected. */
   readonly refusals: Set<string>
 }
 
-/** How long it takes at least until there is such a reason, and whether it is there. */
+/** The minimum drain time before the reason can apply, and whether it is true. */
 type Reason = readonly [least_ms: number, isThere: boolean]
-/** Why an idle machine is kept, where nothing is wrong. */
+/** The valid reasons for keeping an unneeded machine in a fault-free cluster. */
 const reasonsFor = (
   { now }: History, name: string, { refusals, seq }: Drain
 ): Readonly<Record<string, Reason>> => {
@@ -136,16 +136,16 @@ const reasonsFor = (
   const hasTwoBudgets = (pod: Pod): boolean => now.poddisruptionbudgets.all().filter(({ metadata, spec }) =>
     metadata.namespace === pod.metadata.namespace && isMeantBy(spec.selector, pod)).length > 1
   return {
-    // By its budget.
+    // A PodDisruptionBudget blocked an eviction.
     TooManyRequests: [tried_ms, refusals.has("TooManyRequests")],
-    // By two budgets: nobody evicts such a pod.
+    // A pod that two PodDisruptionBudgets cover cannot be evicted.
     500: [tried_ms, refusals.has("500") && pods.some(hasTwoBudgets)],
     "a pod that nobody would replace": [limits.taintSettles_ms, pods.some((pod) => controllerOf(pod) === undefined)],
     "pods did not stop": [limits.taintSettles_ms + limits.grace_ms_max,
       pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)],
-    // Others write it too.
+    // Other clients also write the Node.
     Conflict: [0, refusals.has("Conflict")],
-    // A user may have made it anew since.
+    // A user may have recreated the Node since.
     NotFound: [0, versionsSince(now.nodes.history(name), seq).includes(undefined)]
   }
 }
@@ -179,23 +179,24 @@ export const endsForAReason = (history: History) => {
       case "nodeGroup.failed": {
         const past_ms = clock_ms - (growths.take(actor, entity) ?? clock_ms)
         const isTrue = event.reason !== "timeout" || past_ms >= limits.provision_ms_max - slack_ms
-        return event.reason !== "" && isTrue ? kept : `${entity} fails for "${event.reason}" after ${past_ms} ms`
+        return event.reason !== "" && isTrue ? kept : `${entity} failed for "${event.reason}" after only ${past_ms} ms`
       }
       case "idleNode.returned": {
         if ([...account.machines.values()].some(({ name, state }) => name === entity && state === "running")) {
-          return `${entity} is given back, and its machine goes on`
+          return `${entity} was reported as removed, but its machine is still running`
         }
         const past_ms = clock_ms - drains.take(actor, entity)!.clock_ms
-        return !history.calm.isUntouched || past_ms <= longest_ms ? kept : `${entity} was emptied for ${past_ms} ms`
+        return !history.calm.isUntouched || past_ms <= longest_ms ? kept
+          : `${entity} was drained for ${past_ms} ms, expected at most ${longest_ms} ms`
       }
       case "idleNode.kept": {
         const drain = drains.take(actor, entity)!
-        // Its client tells of no reads, and the cloud of no calls that fail; a conflict only a write meets.
+        // Failed reads and failed cloud calls emit no events. A conflict can always be checked: only a write gets one.
         if (!history.calm.isUntouched && event.reason !== "Conflict") return undefined
         const past_ms = clock_ms - drain.clock_ms
         const [least_ms, isThere] = reasonsFor(history, entity, drain)[event.reason] ?? [0, false]
         return isThere && past_ms >= least_ms - slack_ms ? kept
-          : `${entity} is kept for "${event.reason}" after ${past_ms} ms`
+          : `${entity} was kept for "${event.reason}" after ${past_ms} ms, but that reason is false or premature`
       }
       default: return undefined
     }
@@ -204,7 +205,7 @@ export const endsForAReason = (history: History) => {
 export const heardByEnds = [...heardByAccount, "nodeGroup.", "idleNode.", "cloudManager.led", "request.sent",
   "request.answered"]
 
-/** When the last Node of that name went that a round cannot have missed: a briefer one may lie between two rounds. */
+/** When the last Node of that name was deleted, ignoring any that may have lived only between two iterations. */
 const lastSeen_ms = ({ nodes }: History["now"], name: string): number => {
   let went_ms = 0
   for (const { at_ms, object } of nodes.history(name)) {
@@ -214,7 +215,7 @@ const lastSeen_ms = ({ nodes }: History["now"], name: string): number => {
   return 0
 }
 
-/** What runs without a Node is waited for; then it goes, but not the last that its group has to have. */
+/** A machine without a Node is removed only after the timeout, and only if its group stays at its minimum size. */
 export const waitsForNodes = ({ calm, now }: History) => {
   const account = new Account()
   const emptied = new Set<string>()
@@ -228,11 +229,11 @@ export const waitsForNodes = ({ calm, now }: History) => {
     if (event.type !== "instance.stopping" || state !== "running" || emptied.has(name) || !calm.isUntouched) {
       return undefined
     }
-    if (now.nodes.named(name) !== undefined) return `${name} is given back, and its Node was not emptied`
+    if (now.nodes.named(name) !== undefined) return `${name} was removed without draining its Node`
     const past_ms = at_ms - Math.max(since_ms, lastSeen_ms(now, name))
     const least = account.cloud!.groups.find((one) => one.name === group)!.size_min
-    // The machine of a Node that is being emptied may have gone since the round read the size.
+    // The machine of a draining Node may have been removed since the iteration read the size.
     return past_ms >= limits.provision_ms_max && size + emptied.size > least ? kept
-      : `${name} is given back ${past_ms} ms after its Node was there, and ${group} has ${size} machines`
+      : `${name} was removed after ${past_ms} ms without a Node; ${group} has ${size} machines (minimum ${least})`
   }
 }

@@ -1,9 +1,9 @@
 /**
- * controllers/node-group/in-time: where nothing is wrong and nothing changes, three rounds leave nothing undone.
+ * In a fault-free, unchanging cluster the autoscaler leaves nothing undone after three iterations.
  *
- * No group is left alone for longer than its back-off; no machine is waited for that has come, or for ever; no Node is
- * closed that nobody empties, none is emptied for ever, and none is idle for longer than it may be; no pod waits for
- * which a machine could be ordered.
+ * No group stays backed off beyond its backoff. No scale-up stays pending after its machines arrive, or forever. No
+ * Node stays tainted without a drain, drains forever, or stays unneeded for too long. No pod stays pending if a machine
+ * could be added for it.
  * Source: cluster-autoscaler core/static_autoscaler.go RunOnce, each --scan-interval; clusterstate/clusterstate.go.
  */
 import { controllerOf } from "#model/controller.ts"
@@ -25,22 +25,22 @@ import { committed, type History } from "#properties/history.ts"
 import { kept } from "#properties/property.ts"
 import { add, fits, isMeantBy, isReady } from "#properties/scheduler/fit.ts"
 
-const rounds_ms = 3 * limits.scanInterval_ms + 5_000 // ASSUMED: and what it asks of the cloud.
-/** From the request for a machine until nobody waits for its Node any more. */
+const rounds_ms = 3 * limits.scanInterval_ms + 5_000 // ASSUMED: 5 s for its cloud calls.
+/** The time from requesting a machine until the autoscaler stops waiting for its Node. */
 const late_ms = cloud.provision_ms_max + limits.provision_ms_max + rounds_ms
-/** Its last eviction is put off by the server for as long as a request may take, and then waits for its answer. */
+/** The server may postpone the last eviction for one request timeout, and its response may take another. */
 const lastEviction_ms = 2 * requestTimeout_ms
 
-/** Of a group, or of a Node: what the leader said of it last. */
+/** The leader's last report about a group or a Node. */
 interface Said {
   readonly state: Line["state"]
   readonly at_ms: number
-  /** In a row. */
+  /** The number of consecutive failures. */
   readonly failures: number
 }
 const nothing: Said = { state: "needed", at_ms: Infinity, failures: 0 }
 
-/** Leases tell that time goes by. */
+/** Lease renewals serve as clock ticks. */
 export const heardByInTime = [...heardByAccount, "nodes.", "pods.", "poddisruptionbudgets.", "leases.updated",
   "nodeGroup.", "idleNode.", "cloudManager.led", "process.started", "process.crashed", "process.stopped"]
 
@@ -77,11 +77,11 @@ class Rounds {
     const { groups } = this.#account.cloud
     const undone = groups.flatMap((group) => this.#ofGroup(group, at_ms) ?? this.#ofNodes(group, at_ms) ?? [])[0]
       ?? (groups.every((group) => this.#isWhole(group)) ? this.#ofPods() : undefined)
-    return undone === undefined ? kept : `${this.#leader} has had three rounds: ${undone}`
+    return undone === undefined ? kept : `${this.#leader} left work undone after three iterations: ${undone}`
   }
 
   #note({ actor, at_ms, entity, event, state }: Line): void {
-    // What it thinks of a Node changes nothing.
+    // Marking a Node as needed or unneeded does not change the cluster.
     if (event.type !== "idleNode.seen" && event.type !== "idleNode.needed") this.#changed_ms = at_ms
     if (event.type === "cloudManager.led") {
       this.#leader = actor
@@ -95,7 +95,7 @@ class Rounds {
     this.#said.set(entity, { state, at_ms, failures })
   }
 
-  /** Since when a Node that could go is known for idle, at the latest. */
+  /** The latest time by which the autoscaler must have marked a removable Node as unneeded. */
   get #known_ms(): number {
     const { isUntouched, wellSince_ms = 0 } = this.#history.calm
     return rounds_ms + Math.max(this.#changed_ms, this.#ordered_ms + limits.delayAfterAdd_ms,
@@ -104,7 +104,7 @@ class Rounds {
   #machinesOf({ name }: Group) {
     return [...this.#account.machines.values()].filter(({ group }) => group === name)
   }
-  /** All machines that it should have are there, and known. */
+  /** True if all the group's machines are running and have an initialized Node. */
   #isWhole(group: Group): boolean {
     const machines = this.#machinesOf(group)
     return machines.length === this.#account.sizeOf(group.name) && machines.every(({ name, state }) => {
@@ -116,14 +116,14 @@ class Rounds {
     return this.#account.sizeOf(name) > size_min
   }
 
-  /** Nothing else is asked meanwhile. Only for pods that are stopping it waits longer than it tries to evict. */
+  /** Nothing else is checked during a drain. It outlasts the eviction timeout only while pods are terminating. */
   #ofDrain(name: string, since_ms: number, at_ms: number): string | undefined {
     const { calm: { isUntouched, wellSince_ms = 0 }, now } = this.#history
     const past_ms = at_ms - Math.max(since_ms, isUntouched ? 0 : wellSince_ms + caughtUp_ms)
     const mayWait = at_ms - this.#changed_ms < rounds_ms
       || now.pods.by("node", name).some((pod) => !isOver(pod) && pod.metadata.deletionTimestamp !== undefined)
     return past_ms <= drain_ms - (mayWait ? 0 : limits.grace_ms_max) + lastEviction_ms + rounds_ms ? undefined
-      : `${this.#leader} empties ${name} since ${since_ms} ms, and comes to no end`
+      : `${this.#leader} has been draining ${name} since ${since_ms} ms without finishing`
   }
 
   #ofGroup(group: Group, at_ms: number): string | undefined {
@@ -131,32 +131,34 @@ class Rounds {
     const { at_ms: since_ms, failures, state } = this.#said.get(group.name) ?? nothing
     const longest_ms = Math.min(limits.backoff_ms * 2 ** (failures - 1), limits.backoff_ms_max)
     if (state === "backedOff" && at_ms - since_ms > longest_ms + rounds_ms) {
-      return `${group.name} is left alone since ${since_ms} ms, after ${failures} failures`
+      return `${group.name} has been backed off since ${since_ms} ms, after ${failures} failures`
     }
     if (state === "growing" && (this.#isWhole(group) || at_ms - since_ms > limits.provision_ms_max + rounds_ms)) {
-      return `${group.name} is thought to grow since ${since_ms} ms`
+      return `${group.name} is still considered to be scaling up since ${since_ms} ms`
     }
     const lost = !this.#hasSpare(group) ? undefined : this.#machinesOf(group).find((one) => {
       const [last] = now.nodes.history(one.name)
       return one.state === "running" && now.nodes.named(one.name) === undefined
         && at_ms - Math.max(one.since_ms, last?.at_ms ?? 0, this.#led_ms, calm.wellSince_ms ?? 0) > late_ms
     })
-    return lost === undefined ? undefined : `${lost.name} has had no Node for too long, and is not given back`
+    return lost === undefined ? undefined : `${lost.name} has had no Node for too long but was not removed`
   }
 
   #ofNodes(group: Group, at_ms: number): string | undefined {
     for (const { name, state: there } of this.#machinesOf(group)) {
       const node = there === "running" ? this.#history.now.nodes.named(name) : undefined
       if (node === undefined) continue
-      if (isClosed(node)) return `${name} is closed, and nobody empties it`
+      if (isClosed(node)) return `${name} has the to-be-deleted taint but is not being drained`
       const { at_ms: since_ms, state } = this.#said.get(name) ?? nothing
       const own = this.#podsOn(node)
-      if (state === "idle" && own.some((pod) => controllerOf(pod) === undefined)) return `${name} is taken for idle`
+      if (state === "idle" && own.some((pod) => controllerOf(pod) === undefined)) {
+        return `${name} is considered unneeded, but has a pod without a controller`
+      }
       if (!this.#hasSpare(group) || at_ms - this.#ordered_ms < limits.delayAfterAdd_ms + rounds_ms
         || !this.#couldGo(node, own)) continue
       const past_ms = at_ms - Math.min(since_ms, this.#known_ms)
       if (state !== "idle" || past_ms > limits.unneeded_ms + rounds_ms) {
-        return `${name} could be given back, and is ${JSON.stringify(state)}`
+        return `${name} could be removed, but its state is ${JSON.stringify(state)}`
       }
     }
     return undefined
@@ -164,7 +166,7 @@ class Rounds {
   #podsOn({ metadata: { name } }: Node): ReadonlyArray<Pod> {
     return this.#history.now.pods.by("node", name).filter((pod) => !isOver(pod))
   }
-  /** Nobody is there; or no budget keeps them, they ask for room alone, and one other Node has it for all of them. */
+  /** True if the Node is empty, or its pods need only resources, no budget blocks them, and one Node fits them all. */
   #couldGo(node: Node, own: ReadonlyArray<Pod>): boolean {
     const { now } = this.#history
     const pods = now.pods.all()
@@ -185,13 +187,13 @@ class Rounds {
 
   #ofPods(): string | undefined {
     const pods = this.#history.now.pods.all()
-    // For whom a node is kept has its place.
+    // A pod with a nominated node needs no new machine.
     if (!pods.every((pod) => isPlain(pod) && pod.status.nominatedNodeName === undefined)) return undefined
     const waiting = pods.filter(isWaiting).find((pod) => {
       const group = this.#places.isOnNode(pod) ? undefined : this.#places.groupFor(pod)
       return group !== undefined && this.#said.get(group.name)?.state !== "backedOff"
     })
-    return waiting === undefined ? undefined : `${waiting.metadata.name} waits, and no machine is ordered`
+    return waiting === undefined ? undefined : `${waiting.metadata.name} is pending, but no machine was requested`
   }
 }
 

@@ -1,8 +1,10 @@
 /**
- * "Every pod that would fit on a machine that a node group can still order is eventually scheduled", on ground truth.
+ * Every pod that would fit on a machine that a node group can still add is eventually scheduled. Checked on the actual
+ * cluster state.
  *
- * Such a pod waits, no ready Node takes it, and an empty machine of some group would, which is on its way or may be
- * ordered: the group has not its most, the account is not full. The obligation lasts as long as all of that is so.
+ * Such a pod is pending and fits on no ready Node, but would fit on an empty machine of some group. That machine is
+ * pending or can be requested: the group is below its maximum and the account below its quota. The obligation lasts
+ * while all of this holds.
  */
 import * as limits from "#model/limits/cloud-provider.ts"
 import * as hardware from "#model/limits/hardware.ts"
@@ -20,14 +22,14 @@ import { fits, nodeOf } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/room-left.ts"
 
 const boot_ms_max = hardware.post_ms_max + hardware.bootLoader_ms_max + hardware.kernel_ms_max + hardware.units_ms_max
-/** Until a controller that leads sees the pod, and its group is open again. */
+/** The time until the leader has observed the pod and the group's backoff has ended. */
 const order_ms = noticed_ms + relist_ms + groups.backoff_ms_max + 3 * groups.scanInterval_ms
 const come_ms = limits.provision_ms_max + boot_ms_max + noticed_ms + hardware.dialTimeout_ms
-/** As for any pod that fits. */
+/** The same bound as for any pod that fits. */
 const schedule_ms = 180_000 // ASSUMED
 export const ordered_ms = order_ms + come_ms + schedule_ms
 
-/** An empty machine of the group, ready and known. */
+/** The Node that an empty, ready and initialized machine of the group would have. */
 export const emptyOf = ({ capacity, name, zone }: Group): Node => ({
   apiVersion: "v1", kind: "Node",
   metadata: {
@@ -41,7 +43,7 @@ const isWaiting = (pod: Pod): boolean => nodeOf(pod) === "" && !isOver(pod)
   && pod.metadata.deletionTimestamp === undefined && (pod.spec.schedulingGates?.length ?? 0) === 0
   && (pod.spec.priority ?? 0) >= groups.priority_min
 
-/** Where a pod could be: on a node that is ready, or on a machine that a group can still order. */
+/** Finds where a pod could run: on a ready node, or on a machine that a group can still add. */
 export class Places {
   readonly #account = new Account()
   readonly #bound: Bound
@@ -70,12 +72,14 @@ export class Places {
   groupFor(pod: Pod): Group | undefined {
     return this.#account.cloud!.groups.find((group) => this.#canCome(group) && this.#wouldFit(pod, group))
   }
-  /** A machine whose Node somebody has deleted is waited for, as if it were new. Absent: of any group. */
+  /**
+   * True if a running machine of the group (default: any) has no Node. The autoscaler waits for it as if it were new.
+   */
   hasStranger(group?: Group): boolean {
     return [...this.#account.machines.values()].some((one) => (group === undefined || one.group === group.name)
       && one.state === "running" && this.#now.nodes.named(one.name) === undefined)
   }
-  /** And then it is given back: only from here on another one is ordered. */
+  /** True if the event removes a machine without a Node. Only then is a replacement requested. */
   givesStrangerBack({ entity, event }: Line): boolean {
     const name = event.type === "instance.stopping" ? this.#account.machines.get(entity)?.name : undefined
     return name !== undefined && this.#now.nodes.named(name) === undefined
@@ -120,7 +124,7 @@ export const orderablePodIsBound = (history: History) => {
       }
     },
     *open(): Generator<Obligation> {
-      // Pods that seem to be new are left alone: by a clock that is behind they always do.
+      // The autoscaler ignores very new pods, and to a clock that is behind they always look new.
       if (!history.calm.doClocksAgree) return
       for (const [uid, pod] of waiting) {
         const group = places.isOnNode(pod) ? undefined : places.groupFor(pod)

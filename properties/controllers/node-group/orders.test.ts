@@ -1,4 +1,4 @@
-/** What is said of an order is held against the cloud's own lines. */
+/** Compares what the autoscaler reports about a scale-up with the cloud's own events. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/controllers/node-group.ts"
 import { broken, type Given, named } from "#properties/hand-made.ts"
@@ -17,7 +17,7 @@ const trouble = (type: string): Given =>
 const requested: Given = [1, "cloud", { type: "instance.requested", name: "n", group: "pool" }, "i-1"]
 const ofProcess = (at_ms: number, type: string): Given => [at_ms, actor, { type, process: actor }]
 
-describe("an order", () => {
+describe("a scale-up request", () => {
   const promise = named(properties,
     "node-group.reported-size-matches-cloud")
   const play = (...lines: ReadonlyArray<Given>) => broken(promise, [...cloud, ...lines])
@@ -30,14 +30,14 @@ describe("an order", () => {
       expect(why).toContain("nobody has said")
     }
   })
-  it("may arrive once after its sender has given up, or ended", () => {
+  it("may take effect once after its sender has timed out or exited", () => {
     for (const end of [failed("unknown"), ofProcess(1, "process.crashed")]) {
       const late = [trouble("fault.injected"), asked(2), end, resized(2)]
       expect(play(...late)).toBeUndefined()
       expect(play(...late, resized(2))).toContain("nobody has said")
     }
   })
-  it("is refused only as the cloud can have refused it", () => {
+  it("is reported as rejected only for a reason that the cloud can have given", () => {
     const [began, ended] = [trouble("fault.injected"), trouble("fault.ended")]
     expect(play(began, asked(2), ended, failed("Throttling"))).toBeUndefined()
     expect(play(asked(2), resized(2), asked(1), failed("InvalidSize"))).toBeUndefined()
@@ -46,7 +46,7 @@ describe("an order", () => {
       expect(why).toContain("nothing of the cloud shows")
     }
   })
-  it("fails later only for a machine that could not be made, not long ago", () => {
+  it("fails later only if a machine recently failed to be created", () => {
     const unmade: ReadonlyArray<Given> = [requested, [1, "cloud", { type: "instance.failed" }, "i-1"]]
     expect(play(...unmade, failed("no machine came", 10_000))).toBeUndefined()
     for (const why of [play(failed("no machine came")), play(...unmade, failed("no machine came", 600_000)),
@@ -54,7 +54,7 @@ describe("an order", () => {
   })
 })
 
-it("an order times out only while it is waited for", () => {
+it("a scale-up times out only while it is pending", () => {
   const promise = named(properties, "node-group.decisions-justified")
   const after = (...lines: ReadonlyArray<Given>) => broken(promise, [accepted, ...lines, failed("timeout", 600_000)])
   expect(after()).toBeUndefined()
@@ -63,7 +63,7 @@ it("an order times out only while it is waited for", () => {
   }
 })
 
-it("what a process had read before it stood still does not excuse the next one", () => {
+it("a process's pause does not exempt its successor", () => {
   const promise = named(properties, "node-group.no-duplicate-scale-up")
   const after = (type: string) => broken(promise,
     [...cloud, requested, ofProcess(2, "process.paused"), ofProcess(100_000, type), asked(3, 101_000)])

@@ -1,9 +1,9 @@
 /**
- * controllers/node-group/orders: what the controller says of its orders is what the cloud did. Other promises judge an
- * order by `nodeGroup.asked`, and leave a group alone after `nodeGroup.failed`.
+ * The autoscaler's reports about its scale-ups match what the cloud did. Other properties rely on them: they check a
+ * scale-up by `nodeGroup.asked`, and exempt a group after `nodeGroup.failed`.
  *
- * Legal exceptions: an order that had no answer may arrive at any time, once; one for the size that the group has
- * changes nothing; once a fault has struck, any call may be lost.
+ * Exemptions: a request without a response may take effect once, at any time; a request for the current size changes
+ * nothing; after any fault, any call may be lost.
  */
 import type { Line } from "#model/events.ts"
 import { failedKept_ms } from "#model/limits/cloud-provider.ts"
@@ -15,26 +15,26 @@ import { kept, type Said } from "#properties/property.ts"
 export const heardByOrders = [...heardByAccount, "nodeGroup.asked", "nodeGroup.accepted", "nodeGroup.failed",
   "fault.injected", "fault.ended", "process.crashed", "process.stopped"]
 
-/** What a cloud with that trouble answers. */
+/** The cloud's error for each kind of fault. */
 const refusals: Readonly<Record<string, string>> = { failing: "InternalError", throttling: "Throttling" }
 
-/** Its sender waits for the answer. */
+/** A resize request that awaits its response. */
 interface Order {
   readonly group: string
   readonly size: number
-  /** What the cloud can have answered since. */
+  /** The responses that the cloud can have given since. */
   readonly answers: Set<string | undefined>
 }
 
 class Orders {
   readonly #history: History
   readonly #account = new Account()
-  /** By process: a round asks for one at most. */
+  /** By process. An iteration makes at most one request. */
   readonly #open = new Map<string, Order>()
   readonly #unanswered: Array<Order> = []
-  /** By fault. */
+  /** By fault id. */
   readonly #troubles = new Map<number, string>()
-  /** By group: when the last machine could not be made. */
+  /** By group: when a machine last failed to be created. */
   readonly #failed_ms = new Map<string, number>()
 
   constructor(history: History) {
@@ -68,10 +68,10 @@ class Orders {
       case "instanceGroup.resized": return this.#resized(entity, event.size)
       case "nodeGroup.accepted":
         return this.#end(actor, true)?.answers.has("done") === true ? kept
-          : `${actor} says that ${entity} grows, which never had the size that it asked for`
+          : `${actor} reported a scale-up of ${entity}, which never had the requested size`
       case "nodeGroup.failed":
         return this.#isTrue(actor, entity, event.reason, at_ms) ? kept
-          : `${actor} says that ${entity} fails for "${event.reason}", and nothing of the cloud shows that`
+          : `${actor} reported that ${entity} failed for "${event.reason}", but no cloud event shows that`
       default: return undefined
     }
   }
@@ -87,7 +87,7 @@ class Orders {
     const isIt = (order: Order): boolean => order.group === group && order.size === size
     if ([...this.#open.values()].some(isIt)) return kept
     const late = this.#unanswered.findIndex(isIt)
-    if (late < 0) return `${group} is to have ${size} machines, and nobody has said that it asks for so many`
+    if (late < 0) return `${group} was resized to ${size} machines, but no autoscaler reported that request`
     this.#unanswered.splice(late, 1)
     return kept
   }
@@ -98,7 +98,7 @@ class Orders {
       return reason === "unknown" || reason === "unreachable" ? !this.#history.calm.isUntouched
         : reason !== "done" && answers.has(reason)
     }
-    // That it has waited for long enough is another promise.
+    // Another property checks that the timeout had passed.
     if (reason === "timeout") return true
     const failed_ms = this.#failed_ms.get(group)
     return reason === "no machine came" && failed_ms !== undefined

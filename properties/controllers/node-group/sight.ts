@@ -1,9 +1,9 @@
 /**
- * controllers/node-group/sight: machines are ordered, and Nodes are idle, by what the controller was shown: it tells
- * how far its informers are before it decides, and of the cloud nothing has changed since it can have read it.
+ * Scale-ups and unneeded Nodes are justified by the autoscaler's informer caches. It reports their revisions before it
+ * decides, and the check applies only if the cloud has not changed since it can have read it.
  *
- * Source: cluster-autoscaler core/scaleup/orchestrator (as many machines as the pods need, of the group that helps most
- * of them), core/static_autoscaler.go (new pods wait a moment, nothing goes right after something came),
+ * Source: cluster-autoscaler core/scaleup/orchestrator (as many machines as the pods need, from the group that helps
+ * most of them), core/static_autoscaler.go (new pods wait briefly, no scale-down right after a scale-up),
  * core/scaledown/eligibility, simulator/drain.go.
  */
 import { controllerOf } from "#model/controller.ts"
@@ -28,22 +28,22 @@ import {
   add, allocatableOf, fits, isMeantBy, isReady, nodeOf, priorityOf, type Sums
 } from "#properties/scheduler/fit.ts"
 
-/** What a round read first may be so old when it decides: two calls, and what they say. */
+/** The maximum age of an iteration's first cloud read when it decides: two calls, plus the staleness of a response. */
 export const read_ms = 2 * cloud.callTimeout_ms + cloud.staleness_ms_max
-/** The same, as long as no fault has struck. */
-const readUntouched_ms = 5_000 // ASSUMED: two answers, and how old they may be.
-const slack_ms = 2 // Of two readings of a clock in whole ms.
-/** Stamps of creation are whole seconds, and are written a moment later. */
+/** The same bound before any fault. */
+const readUntouched_ms = 5_000 // ASSUMED: two responses and their staleness.
+const slack_ms = 2 // Allows for two clock readings rounded to whole ms.
+/** A creationTimestamp is truncated to seconds, and is committed a moment later. */
 const stamp_ms = 1_200 // ASSUMED
 
 export const heardBySight = [...heardByAccount, "reflector.listed", "reflector.reported", "nodeGroup.", "idleNode.seen",
   "idleNode.drained", "process.resumed", "process.crashed", "process.stopped"]
 
-/** A scheduler has found no node for it, and it matters. */
+/** True if the pod is unschedulable and its priority is high enough to trigger a scale-up. */
 export const isWaiting = (pod: Pod): boolean => nodeOf(pod) === "" && pod.metadata.deletionTimestamp === undefined
   && priorityOf(pod) >= limits.priority_min
   && pod.status.conditions?.some(({ reason, type }) => type === "PodScheduled" && reason === "Unschedulable") === true
-/** It asks a node for room, and for nothing else. */
+/** True if the pod's only scheduling constraints are its resource requests. */
 export const isPlain = (pod: Pod): boolean => !looksAround(pod) && !hasClaims(pod)
   && pod.spec.affinity === undefined && pod.spec.nodeSelector === undefined
 
@@ -52,18 +52,18 @@ export const usedOn = ({ metadata: { name } }: Node, pods: ReadonlyArray<Pod>): 
   for (const pod of pods) if (nodeOf(pod) === name && !isOver(pod)) add(used, requestsOf(pod.spec), 1)
   return used
 }
-/** The share of what is asked for most of. */
+/** The larger of the node's requested CPU and memory fractions. */
 export const utilizationOf = (node: Node, pods: ReadonlyArray<Pod>): number => {
   const [room, used] = [allocatableOf(node), usedOn(node, pods)]
   return Math.max(...["cpu", "memory"].map((resource) => (used.get(resource) ?? 0) / room[resource]!))
 }
 
-/** What each process was shown, and what is there of the cloud. */
+/** Tracks each process's informer caches and the state of the cloud. */
 class Sight {
   readonly account = new Account()
   readonly #history: History
   readonly #shown = new ByActor<number>()
-  /** By group that has no machine more than it must: since when. */
+  /** By group: since when it has been at its minimum size. */
   readonly #least = new Map<string, number>()
   #changed_ms = -Infinity
   #resumed_ms = -Infinity
@@ -98,13 +98,13 @@ class Sight {
   pods(actor: string): ReadonlyArray<Pod> {
     return this.#history.at(this.#shown.get(actor, "pods") ?? 0).pods.all()
   }
-  /** What it has read of the cloud is so still, though its machine may have stood still for a moment. */
+  /** True if the autoscaler's cloud reads must still be current, even if its machine stalled briefly. */
   isSure(at_ms: number, changed_ms = this.#changed_ms): boolean {
     const { doClocksAgree, isUntouched } = this.#history.calm
     return doClocksAgree
       && at_ms - Math.max(changed_ms, this.#resumed_ms) >= (isUntouched ? readUntouched_ms : 2 * read_ms)
   }
-  /** The machine's group can spare none, and that is known. */
+  /** True if the machine's group is at its minimum size and the autoscaler must know that. */
   hasLeast(machine: string, at_ms: number): boolean {
     const { group } = [...this.account.machines.values()].find(({ name }) => name === machine) ?? {}
     return group !== undefined && this.isSure(at_ms, this.#least.get(group) ?? Infinity)
@@ -115,7 +115,7 @@ interface Growth {
   readonly by: number
   readonly pods: number
 }
-/** Machines for so many pods like that one. */
+/** The scale-up that `count` pods like this one need. */
 const growthOf = (pod: Pod, count: number, group: Group, size: number): Growth => {
   const node = emptyOf(group)
   const used: Sums = new Map()
@@ -125,15 +125,15 @@ const growthOf = (pod: Pod, count: number, group: Group, size: number): Growth =
   return { by, pods: Math.min(count, by * each) }
 }
 
-/** What came of an order before is over; the others of it may fail after it was given up. */
+/** These events close the previous scale-up. Its other machines may still fail after it was abandoned. */
 const begins: ReadonlyArray<string> = ["nodeGroup.failed", "nodeGroup.accepted", "nodeGroup.reopened"]
 
-/** Judged where all who wait are alike, fit nowhere, and nothing is on its way: then there is one right answer. */
+/** Checked only where one answer is right: all pending pods are alike and fit nowhere, and no machine is pending. */
 export const ordersWhatIsNeeded = (history: History) => {
   const sight = new Sight(history)
   const { account } = sight
   const backedOff = new ByActor<true>()
-  /** By group: when a machine of the last order could not be made. */
+  /** By group: when a machine of the last scale-up failed to be created. */
   const failed = new Map<string, number>()
   const isWhole = (nodes: ReadonlyArray<Node>, { name }: Group): boolean => {
     const known = nodes.filter((node) => !isUninitialised(node)).map(({ metadata }) => metadata.name)
@@ -152,22 +152,24 @@ export const ordersWhatIsNeeded = (history: History) => {
     if (begins.includes(event.type)) failed.delete(entity)
     if (event.type === "nodeGroup.completed" && history.calm.isUntouched && sight.isSure(at_ms)
       && [...account.machines.values()].some(({ group, state }) => group === entity && state === "coming")) {
-      return `${actor} takes ${entity} for whole, and a machine is on its way`
+      return `${actor} reported the scale-up of ${entity} as complete while a machine is pending`
     }
     if (event.type !== "nodeGroup.asked") return undefined
     if (history.calm.isUntouched && at_ms - (failed.get(entity) ?? Infinity) > 2 * limits.scanInterval_ms) {
-      return `${actor} asks again for what ${entity} could not make`
+      return `${actor} scaled up ${entity} again without backing off after a failed machine`
     }
     if (!sight.isSure(at_ms)) return undefined
     const had = account.sizeOf(entity)
-    if (event.size !== had + event.by) return `${actor} asks for ${event.size} in ${entity}, which has ${had}`
+    if (event.size !== had + event.by) {
+      return `${actor} requested size ${event.size} for ${entity}, expected ${had} + ${event.by}`
+    }
     const [nodes, pods] = [sight.nodes(actor), sight.pods(actor)]
     const waiting = pods.filter(isWaiting)
     const areNew = history.calm.isUntouched && waiting.every(({ metadata: { uid } }) =>
       at_ms - (history.now.pods.first(uid)?.at_ms ?? -Infinity) < limits.newPodAge_ms - stamp_ms)
-    if (areNew) return `${actor} asks for machines for pods that have just come`
+    if (areNew) return `${actor} requested machines for pods that are too new`
     const [first] = waiting
-    if (first === undefined) return `${actor} asks for machines for nobody`
+    if (first === undefined) return `${actor} requested machines without an unschedulable pod`
     const { groups } = account.cloud!
     if (!groups.every((group) => isWhole(nodes, group)) || !pods.every(isPlain)
       || !waiting.every(({ spec }) => equal(requestsOf(spec), requestsOf(first.spec)))
@@ -178,7 +180,7 @@ export const ordersWhatIsNeeded = (history: History) => {
     const fewest = Math.min(...growths.filter((one) => one.pods === most).map(({ by }) => by))
     const own = growths.find(({ name }) => name === entity)
     return own?.pods === most && own.by === fewest && event.by === fewest && event.pods === most ? kept
-      : `${actor} asks for ${event.by} more in ${entity} for ${event.pods} of ${waiting.length} pods, of `
+      : `${actor} requested ${event.by} more in ${entity} for ${event.pods} of ${waiting.length} pods; options: `
         + JSON.stringify(growths)
   }
 }
@@ -192,24 +194,24 @@ export const isIdleAsSeen = (history: History) => {
     if (event.type === "process.crashed" || event.type === "process.stopped") askedAt_ms.forget(event.process)
     if (event.type === "nodeGroup.asked") askedAt_ms.set(actor, "", clock_ms)
     if (event.type !== "idleNode.seen" && event.type !== "idleNode.drained") return undefined
-    const wrong = (why: string): string => `${actor} takes ${entity} for idle, ${why}`
-    if (sight.hasLeast(entity, at_ms)) return wrong("whose group has its least")
+    const wrong = (why: string): string => `${actor} considers ${entity} unneeded, but ${why}`
+    if (sight.hasLeast(entity, at_ms)) return wrong("its group is at its minimum size")
     if (clock_ms - (askedAt_ms.get(actor, "") ?? -Infinity) < limits.delayAfterAdd_ms - slack_ms) {
-      return wrong("right after machines were ordered")
+      return wrong("a scale-up was just requested")
     }
     const [nodes, pods] = [sight.nodes(actor), sight.pods(actor)]
     const node = nodes.find(({ metadata }) => metadata.name === entity)
-    if (node === undefined || !isReady(node)) return wrong("which is not ready")
+    if (node === undefined || !isReady(node)) return wrong("it is not ready")
     const own = pods.filter((pod) => nodeOf(pod) === entity && !isOver(pod))
     const alone = own.find((pod) => controllerOf(pod) === undefined)
-    if (alone !== undefined) return wrong(`and nobody would make another ${alone.metadata.name}`)
+    if (alone !== undefined) return wrong(`its pod ${alone.metadata.name} has no controller`)
     const budget = sight.budgets(actor).find(({ metadata, spec, status }) => status.disruptionsAllowed === 0
       && own.some((pod) => pod.metadata.namespace === metadata.namespace && isMeantBy(spec.selector, pod)))
-    if (budget !== undefined) return wrong(`and ${budget.metadata.name} keeps a pod there`)
+    if (budget !== undefined) return wrong(`${budget.metadata.name} blocks the eviction of one of its pods`)
     const utilization = utilizationOf(node, pods)
-    if (utilization >= limits.utilization_max) return wrong(`of which ${utilization} is asked for`)
+    if (utilization >= limits.utilization_max) return wrong(`its utilization is ${utilization}`)
     const others = nodes.filter((other) => other !== node && isReady(other))
     const left = own.find((pod) => !others.some((other) => fits(pod, other, usedOn(other, pods))))
-    return left === undefined ? kept : wrong(`and ${left.metadata.name} fits nowhere else`)
+    return left === undefined ? kept : wrong(`${left.metadata.name} fits nowhere else`)
   }
 }

@@ -1,4 +1,4 @@
-/** node-lifecycle/committed-nodes: nodes and their pods as the node controller minds them, from the history. */
+/** Queries on the history about the aspects of nodes and their pods that the node controller acts on. */
 import type { Line } from "#model/events.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -14,13 +14,13 @@ type Conditioned<C> = { readonly status: { readonly conditions?: ReadonlyArray<C
 const conditionOf = <C extends { readonly type: string }>(object: Conditioned<C>, type: string): C | undefined =>
   object.status.conditions?.find((condition) => condition.type === type)
 export const readyOf = (node: Node): Ready => (conditionOf(node, "Ready")?.status ?? "none") as Ready
-/** Whether other nodes may be ready now than before: most lines about nodes are heartbeats. */
+/** True if the event may change the set of ready nodes. Most Node events are only heartbeats. */
 export const changesWhoIsReady = (line: Line): boolean => {
   const change = committed(line, "nodes")
   return change !== undefined
     && (change.type !== "object.updated" || readyOf(change.object) !== readyOf(change.previous))
 }
-/** How many nodes there are and how many of them are ready, counted as they change. */
+/** Counts all nodes and the ready ones incrementally. */
 export class NodeCount {
   readonly #ready = new Map<string, boolean>()
   ready = 0
@@ -28,7 +28,7 @@ export class NodeCount {
   get all(): number {
     return this.#ready.size
   }
-  /** Of each line that changes who is ready. */
+  /** Call for each event for which `changesWhoIsReady` is true. */
   hear(line: Line): void {
     const { object, type } = committed(line, "nodes")!
     const { uid } = object.metadata
@@ -40,7 +40,7 @@ export class NodeCount {
     if (isReady) this.ready += 1
   }
 }
-/** As it was made. */
+/** The zone that the Node had when it was created. */
 export const zoneOf = ({ nodes }: Stored, { metadata: { uid } }: Node): string =>
   nodes.first(uid)?.object?.metadata.labels?.[zoneLabel] ?? ""
 export const hasDisruptionTarget = (pod: Pod): boolean => {
@@ -50,7 +50,7 @@ export const hasDisruptionTarget = (pod: Pod): boolean => {
 export const evictingKeys = (node: Node): ReadonlyArray<string> =>
   noExecuteTaints(node).map(({ key }) => key).filter((key) => key === notReadyKey || key === unreachableKey)
 
-/** By condition and status: the NoSchedule taint that it brings (nodeConditionToTaintKeyStatusMap). */
+/** The NoSchedule taint for each condition and status (nodeConditionToTaintKeyStatusMap). */
 const asked: Readonly<Record<string, string>> = {
   "Ready False": notReadyKey, "Ready Unknown": unreachableKey,
   "MemoryPressure True": memoryPressureKey, "DiskPressure True": "node.kubernetes.io/disk-pressure",
@@ -59,36 +59,37 @@ const asked: Readonly<Record<string, string>> = {
 }
 const unschedulableKey = "node.kubernetes.io/unschedulable"
 const mirrored: ReadonlySet<string> = new Set([...Object.values(asked), unschedulableKey])
-/** What a node's conditions ask for, and that it is closed. */
+/** The taint keys that the node's conditions and spec.unschedulable require. */
 export const askedKeys = ({ spec, status }: Node): ReadonlyArray<string> => [
   ...(status.conditions ?? []).flatMap((one) => asked[`${one.type} ${one.status}`] ?? []),
   ...spec.unschedulable === true ? [unschedulableKey] : []
 ].toSorted()
-/** Since when that has been so. Before its kubelet posts a status nobody minds its taints. */
+/** Since when those keys have been required. Taints are not managed before the kubelet's first status. */
 export const askedSince_ms = ({ nodes }: Stored, { metadata }: Node): number => nodes.since(metadata.uid, (a, b) =>
   askedKeys(a).join() === askedKeys(b).join() && (readyOf(a) === "none") === (readyOf(b) === "none"))?.at_ms ?? Infinity
-/** NoSchedule taints that nobody but the node controller adds to a node that is there. */
+/** The NoSchedule taints that only the node controller adds to an existing node. */
 export const mirroringTaints = ({ spec }: Node): ReadonlyArray<Taint> =>
   (spec.taints ?? []).filter(({ effect, key }) => effect === "NoSchedule" && mirrored.has(key))
-/** What is wrong with them; undefined: they say what the conditions say. */
+/** Describes how those taints differ from the node's conditions, or returns undefined. */
 export const wrongTaints = (node: Node): string | undefined => {
   const wanted = askedKeys(node).join(", ")
   const present = mirroringTaints(node).map(({ key }) => key).toSorted().join(", ")
   return wanted === present ? undefined : `has the taints [${present}] and should have [${wanted}]`
 }
 
-/** Users' taints carry no time: neither kubectl nor the API server stamps them. */
+/** A user's taint has no timeAdded: neither kubectl nor the API server sets it. */
 export const isTaintedByController = (node: Node): boolean => noExecuteTaints(node).some(({ key, timeAdded }) =>
   timeAdded !== undefined && (key === notReadyKey || key === unreachableKey))
 
-/** When Ready became what it is. */
+/** When the Ready condition took its current status. */
 export const readySince_ms = ({ nodes }: Stored, { metadata }: Node): number =>
   nodes.since(metadata.uid, (a, b) => readyOf(a) === readyOf(b))?.at_ms ?? -Infinity
 export const podReadySince_ms = ({ pods }: Stored, { metadata }: Pod): number =>
   pods.since(metadata.uid, (a, b) => isReady(a) === isReady(b))?.at_ms ?? -Infinity
 /**
- * The pod became ready, or not, after its node turned Unknown: its kubelet lives, and has yet to see that of its node.
- * The controller marks a node's pods once, as it turns (nodelifecycle/node_lifecycle_controller.go monitorNodeHealth).
+ * True if the pod's readiness changed after its node became Unknown: the kubelet is alive but has not yet observed the
+ * node's status. The controller marks a node's pods only once, at the transition
+ * (nodelifecycle/node_lifecycle_controller.go monitorNodeHealth).
  */
 export const hasSpokenSince = (store: Stored, node: Node, pod: Pod): boolean =>
   podReadySince_ms(store, pod) > readySince_ms(store, node)
@@ -97,11 +98,11 @@ export const boundSince_ms = ({ pods }: Stored, { metadata }: Pod): number =>
 
 const beatOf = (node: Node): string | undefined => conditionOf(node, "Ready")?.lastHeartbeatTime ?? undefined
 
-/** When much is to be done at once: two writes for each node and three for each pod wait for their client's turn. */
+/** The client-side rate limiting delay in the worst case: two writes per node and three per pod. */
 export const queued_ms = ({ nodes, pods }: Stored): number =>
   Math.max(0, 2 * nodes.all().length + 3 * pods.all().length - controllerBurst) * 1000 / controllerRate_per_s
 
-/** When the status or the lease of the node's kubelet last changed, and the time before that. */
+/** The times of the kubelet's last two heartbeats, by Node status or by Lease. */
 export const heartbeats_ms = (
   { leases, nodes }: Stored, { metadata: { name, uid } }: Node
 ): readonly [last_ms: number, before_ms: number] => {
@@ -111,11 +112,11 @@ export const heartbeats_ms = (
   const beats: Array<number> = []
   for (let i = versions.length - 1; i > 0 && beats.length < 2; i--) {
     const [now, before] = [versions[i]!.object, versions[i - 1]!.object]
-    // Nobody but the controller says Unknown, and that is no sign of life.
+    // Only the controller writes Unknown, and that is not a heartbeat.
     const isOfKubelet = now !== undefined && readyOf(now) !== "Unknown"
     if (isOfKubelet && before !== undefined && beatOf(now) !== beatOf(before)) beats.push(versions[i]!.at_ms)
   }
-  // Also others write a Lease, when its Node goes: only a renewal is a sign of life.
+  // Other clients write the Lease when its Node is deleted. Only a renewal is a heartbeat.
   let newer: { readonly at_ms: number; readonly renewed: string | null | undefined } | undefined
   let leased = 0
   for (const { at_ms, object, seq } of leases.history(`kube-node-lease/${name}`)) {
@@ -131,7 +132,7 @@ export const heartbeats_ms = (
 }
 
 export interface Episode {
-  /** The NoExecute taints that it has had since it was last without; none: it is without. */
+  /** The NoExecute taints that the node has had since it last had none. Empty if it has none now. */
   readonly taints: ReadonlyArray<Taint>
   readonly taintedSince_ms: number
   readonly untaintedSince_ms: number

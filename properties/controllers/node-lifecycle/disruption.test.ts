@@ -1,4 +1,4 @@
-/** That every zone is lost is worked out from committed nodes and from what the controller's informer shows. */
+/** Full disruption is derived from the committed nodes and from the controller's informer cache. */
 import { describe, expect, it } from "vitest"
 import { disruption } from "#properties/controllers/node-lifecycle/disruption.ts"
 import { broken, Commits, type Given, named, nodeOf } from "#properties/hand-made.ts"
@@ -19,11 +19,11 @@ const history = (shown_ms: number, taintedAt_ms: number, other = "Unknown") => {
   return [...lines, shown, commits.put(taintedAt_ms, "nodes", tainted)]
 }
 
-describe("when every zone is lost", () => {
-  it("nobody is tainted by a controller that has long been shown it", () => {
+describe("when every zone is fully disrupted", () => {
+  it("a controller that observed it long ago taints no node", () => {
     expect(broken(promise, history(6_000, 127_000))).toContain("a is tainted")
   })
-  it("what is under way, and who was not shown it, is let off", () => {
+  it("in-flight writes and a controller that has not observed it are exempt", () => {
     expect(broken(promise, history(6_000, 125_000))).toBeUndefined()
     expect(broken(promise, history(100_000, 127_000))).toBeUndefined()
   })

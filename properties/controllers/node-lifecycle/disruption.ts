@@ -1,8 +1,8 @@
 /**
- * node-lifecycle/disruption: when all zones are lost the trouble is more likely the control plane's own: nobody is
- * tainted (74). That they are lost is worked out from committed nodes, that the controller knows it from what its
- * informer shows, which is held against the history: its own word that it has stopped is not asked for. That nobody is
- * evicted from an untainted node is another promise (75).
+ * Invariant 74: if every zone is fully disrupted, the control plane itself is the likelier cause, so no node is
+ * tainted. The check derives the disruption from committed nodes, and the controller's knowledge of it from its
+ * informer's revision; it does not rely on the controller reporting that it stopped. Another property (75) checks that
+ * no pod is evicted from an untainted node.
  */
 import type { Line } from "#model/events.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
@@ -12,17 +12,17 @@ import {
 import { committed, type History } from "#properties/history.ts"
 import { always, type Property, sometimes } from "#properties/property.ts"
 
-/** A look each 5 s, and a request under way that nobody waits for any more, with some retries. */
+/** Allows for the 5 s monitor period, an abandoned request that is still in flight, and some retries. */
 const inFlight_ms = 2 * requestTimeout_ms
 const election = "kube-controller-manager"
 
-/** Since when no node is ready, and since when each process is shown so. */
+/** Tracks since when no node has been ready, and when each process observed that. */
 class Disruption {
   readonly #history: History
   readonly #count = new NodeCount()
   #lostAt: number | undefined
   readonly #known_ms = new Map<string, number>()
-  /** Who was frozen may go on with a request that it had begun before. */
+  /** A paused process may resume a request that it began earlier. */
   #resumed_ms = -Infinity
 
   constructor(history: History) {
@@ -46,7 +46,7 @@ class Disruption {
     }
   }
 
-  /** The leader has long known, and nobody else's writes can be under way. */
+  /** Since when the leader has known, if that is long enough that no earlier write can be in flight. */
   knownSince_ms(at_ms: number): number | undefined {
     const leader = this.#history.processes.leaderOf(election)
     const known_ms = leader === undefined ? undefined : this.#known_ms.get(leader.actor)
@@ -58,16 +58,16 @@ class Disruption {
 const heard = ["nodes.", "reflector.listed", "reflector.reported", "process.crashed", "process.stopped",
   "process.resumed"]
 
-const taintsNobody = (history: History): (line: Line) => string | undefined => {
+const taintsNoNode = (history: History): (line: Line) => string | undefined => {
   const disruption = new Disruption(history)
   return (line) => {
-    // As it was before: a ready node that comes back is tainted by nobody either.
+    // Use the state before this event: a node that becomes ready must not be tainted either.
     const since_ms = disruption.knownSince_ms(line.at_ms)
     disruption.hear(line)
     const change = committed(line, "nodes")
     if (since_ms === undefined || change?.type !== "object.updated") return undefined
     return !isTaintedByController(change.object) || evictingKeys(change.previous).length > 0 ? undefined
-      : `${change.object.metadata.name} is tainted at ${line.at_ms} ms; its controller knows since ${since_ms} ms ` +
+      : `${change.object.metadata.name} is tainted at ${line.at_ms} ms; its controller knew since ${since_ms} ms ` +
         "that no node is ready"
   }
 }
@@ -75,7 +75,7 @@ const taintsNobody = (history: History): (line: Line) => string | undefined => {
 export const disruption: ReadonlyArray<Property> = [
   always("node-lifecycle.no-taints-in-full-disruption",
     "the node controller taints no node once it has observed that every zone is fully disrupted",
-    [74], taintsNobody, heard),
+    [74], taintsNoNode, heard),
   sometimes("node-lifecycle.full-disruption-sustained",
     "the node controller observes for two minutes that every zone is fully disrupted", (history) => {
       const lost = new Disruption(history)

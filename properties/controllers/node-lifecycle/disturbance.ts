@@ -1,13 +1,13 @@
 /**
- * node-lifecycle/disturbance: whether what a controller sees and writes may be late: a fault of the control plane or of
- * the ways to it is at work, or was a moment ago. Hears "fault." and "process.".
+ * Determines whether a controller's reads and writes may be delayed, because a fault in the control plane or its
+ * network is active or ended recently. Needs the "fault." and "process." events.
  */
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 
-/** A dead connection is noticed, a request times out and caches catch up, on a slow clock. ASSUMED generous. */
+/** Allows for detecting a dead connection, a request timeout and cache catch-up, on a slow clock. ASSUMED generous. */
 const aftermath_ms = 180_000
-/** These end at once; what they break is over with the aftermath. */
+/** These faults are instantaneous. Their effects end within `aftermath_ms`. */
 const momentary: ReadonlySet<Fault["type"]> = new Set<Fault["type"]>([
   "process.crash", "process.restart", "machine.kernelPanic", "machine.reboot", "network.reset", "network.halfOpen",
   "disk.lose", "clock.jump", "containers.kill"

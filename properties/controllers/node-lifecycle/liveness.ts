@@ -1,4 +1,4 @@
-/** node-lifecycle/liveness: what becomes of a dead node and its pods, and of a living one. Invariants 71, 72, 76. */
+/** Liveness: what eventually happens to a dead node and its pods, and to a live one. Invariants 71, 72, 76. */
 import type { Line } from "#model/events.ts"
 import { nodeLeaseRenewInterval_ms } from "#model/limits.ts"
 import { slowestClock } from "#model/limits/hardware.ts"
@@ -21,10 +21,10 @@ import {
   leadsTo, type LeadsTo, needing, type Invariants, type Obligation, type Property
 } from "#properties/property.ts"
 
-/** Requests, conflicts and a reconnect on top of the periods. ASSUMED. */
+/** Allows for requests, conflicts and a reconnect, in addition to the periods. ASSUMED. */
 const slack_ms = 60_000
 
-/** The history, and since when a controller leads: a new one starts its timers anew. */
+/** The history, and the current leader. A new leader restarts its timers. */
 class View {
   readonly now: Stored
   readonly zones: Zones
@@ -47,11 +47,11 @@ class View {
     return this.#holders.of("kube-controller-manager", this.now_ms)
   }
 }
-/** Also what changes nothing here tells the time. */
+/** Unrelated events still advance the clock. */
 const hears = ["object.", "phase.began"]
 const ofNodes = ["nodes", "leases", "times"] as const
 
-/** `inCore`: a part of the cluster is enough for it, and shorter than that part works alone. */
+/** Set `inCore` if part of the cluster suffices for the property, and its bound is shorter than the core phase. */
 const holds = (
   id: string, says: string, invariants: Invariants,
   concerns: (line: Line) => boolean, open: (view: View, leads_ms: number) => Iterable<Obligation>, inCore?: true
@@ -71,7 +71,7 @@ const holds = (
     }
   }, hears, inCore))
 
-/** A node's Ready changed to that. */
+/** Matches a change of a node's Ready condition to one of these statuses. */
 const becomes = (...to: ReadonlyArray<string>) => (line: Line): boolean => {
   const change = committed(line, "nodes")
   return change?.type === "object.updated" && to.includes(readyOf(change.object))
@@ -87,12 +87,12 @@ const silentNodes = holds("node-lifecycle.silent-node-marked-unknown",
       if (ready === "Unknown" || ready === "none") continue
       const [heartbeatAt_ms] = heartbeats_ms(view.now, node)
       if (view.now_ms - heartbeatAt_ms < 3 * nodeLeaseRenewInterval_ms) continue
-      // When a disruption of every zone ends, all nodes get their grace anew.
+      // When a full disruption of every zone ends, every node's grace period restarts.
       const since_ms = Math.max(heartbeatAt_ms, leads_ms, view.zones.since_ms(zoneOf(view.now, node)) ?? 0)
       yield { entity: node.metadata.name, since_ms, within_ms }
     }
   }, true)
-/** Its grace begins when the controller is shown the last of its heartbeats. */
+/** The grace period starts when the controller observes the node's last heartbeat. */
 const silentNodesAreGivenUp = { ...silentNodes, make: onceShown(["nodes", "leases"], silentNodes.make) }
 
 const podsOfUnknownNodes = holds("node-lifecycle.unknown-node-pods-not-ready",
@@ -121,14 +121,14 @@ const taintsMirrorConditions = holds("node-lifecycle.taints-match-conditions",
     }
   }, true)
 
-/** Seconds that the pod stays on a node that is not ready, whichever way; undefined: for ever. */
+/** The seconds that the pod tolerates a not-ready or unreachable node, whichever is longer; undefined means forever. */
 const grantedOnDeadNode_s = ({ spec }: Pod): number | undefined => {
   const granted = [notReadyKey, unreachableKey].map((key) =>
     toleratedSeconds([{ key, effect: "NoExecute" }], spec.tolerations))
   return granted.includes(undefined) ? undefined : Math.max(...granted as Array<number>)
 }
 
-/** Legal exceptions: its zone's rate is 0, every zone is disrupted, it tolerates the taint for ever. */
+/** Exemptions: the zone's eviction rate is 0, every zone is disrupted, or the pod tolerates the taint forever. */
 const podsOfDeadNodesLeave = holds(
   "node-lifecycle.expired-toleration-evicts",
   "a pod on a node that stays not ready is eventually evicted after its tolerations expire", [76],
@@ -153,7 +153,7 @@ const podsOfDeadNodesLeave = holds(
     }
   })
 
-/** Whoever tainted it: the node may be well. */
+/** Applies to a taint from any client, even on a healthy node. */
 const untoleratingPodsLeave = holds(
   "node-lifecycle.untolerated-taint-evicts",
   "a pod that does not tolerate a NoExecute taint of its node is eventually evicted", [76], (line) => {

@@ -1,4 +1,6 @@
-/** What goes before what in the node controller: a node seen, its zone, a token, a taint. */
+/**
+ * Ordering rules of the node controller: a node is observed, then its zone, then a token is taken, then a taint set.
+ */
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import { noExecuteTaints, zoneLabel } from "#model/objects/taints.ts"
@@ -8,12 +10,12 @@ import { anywhere, registered } from "#properties/order/keys.ts"
 import { always, type Property } from "#properties/property.ts"
 
 const zoneOf = ({ metadata }: Node): string => metadata.labels?.[zoneLabel] ?? ""
-/** The first node that a controller sees of a zone brings the zone along. */
+/** The controller adds a zone when it observes the zone's first node. */
 const zonesAreSeenWithTheirNodes = always("node-lifecycle.zone-added-with-first-node",
   "the node controller adds a zone exactly when it observes the zone's first node", [], ({ now }) => {
     const known = new Map<string, Set<string>>()
     const due = new Map<string, string>()
-    /** As the last Node of that name was made, also if it is gone: one made by hand has the zone that it was given. */
+    /** The first version of the latest Node with that name, even if deleted. A user-created Node has its given zone. */
     const madeAs = (name: string): Node | undefined => {
       let first: Node | undefined
       for (const { object } of now.nodes.history(name)) {
@@ -29,21 +31,21 @@ const zonesAreSeenWithTheirNodes = always("node-lifecycle.zone-added-with-first-
         due.delete(event.process)
       } else if (event.type === "zone.gone") known.get(actor)?.delete(entity)
       else if (event.type === "zone.seen") {
-        if (expected !== entity) return `${actor} sees zone ${entity} with no node of it`
+        if (expected !== entity) return `${actor} added zone ${entity} without observing a node in it`
         due.delete(actor)
       } else if (event.type === "nodeHealth.seen") {
-        if (expected !== undefined) return `${actor} did not see zone ${expected} with its first node`
+        if (expected !== undefined) return `${actor} did not add zone ${expected} with its first node`
         const node = madeAs(entity)
         const mine = known.get(actor) ?? new Set()
         if (node === undefined || mine.has(zoneOf(node))) return undefined
         known.set(actor, mine.add(zoneOf(node)))
         due.set(actor, zoneOf(node))
-      } else if (expected !== undefined) return `${actor} did not see zone ${expected} with its first node`
+      } else if (expected !== undefined) return `${actor} did not add zone ${expected} with its first node`
       return undefined
     }
   }, ["zone.", "nodeHealth.", "process.crashed", "process.stopped"])
 
-/** It need not have been this controller that added it: what is there already is not written again. */
+/** Another client may have added the taint: the controller does not rewrite one that already exists. */
 const taintsWereThere = always("node-lifecycle.reported-taint-committed",
   "the node controller reports a taint only if a committed version of the Node has it", [],
   (history) => ({ actor, at_ms, entity, event }) => {
@@ -52,7 +54,7 @@ const taintsWereThere = always("node-lifecycle.reported-taint-committed",
     for (const { object } of notBygone(history, versions, at_ms)) {
       if (object !== undefined && noExecuteTaints(object).some(({ key }) => key === event.key)) return undefined
     }
-    return `${actor} says ${event.type} of ${entity} with ${event.key}, which no version has that it can have seen`
+    return `${actor} reported ${event.type} for ${entity}, but no version that it can have observed has ${event.key}`
   }, ["nodeTaint.added", "nodeTaint.swapped"])
 
 const nodeKey = (_event: object, { entity }: Line): string => `node-lifecycle:${entity}`

@@ -1,8 +1,8 @@
 /**
- * node-lifecycle/patience: how long a node may be silent, to some seconds, while nothing disturbs the control plane.
+ * Checks to within seconds how long a node may miss heartbeats while the control plane is fault-free.
  *
- * A node is looked at every 5 s, and what it has said since the last look counts from then. When a node is ready again
- * after every zone was lost, all get their grace anew (handleDisruption).
+ * The controller checks each node every 5 s, and dates a new heartbeat from that check. When a node becomes ready after
+ * every zone was disrupted, every node's grace period restarts (handleDisruption).
  * Source: monitorNodeHealth, tryUpdateNodeHealth; node_lifecycle_controller.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
@@ -17,15 +17,15 @@ import type { Holder } from "#properties/history/holders.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { always, kept, type Property, type Said } from "#properties/property.ts"
 
-/** A watch, a sync and its requests, when nothing is wrong. */
+/** Allows for watch latency, a sync and its requests in a fault-free cluster. */
 const asked_ms = 3_000 // ASSUMED
 
-/** Since when a node has been silent, as its controller may know it, and whether its answer can be relied on. */
+/** Bounds how long a node has been silent from its controller's point of view, where that can be determined. */
 class Silence {
   readonly #history: History
   readonly #disturbance = new Disturbance()
   readonly #count = new NodeCount()
-  /** No node is ready, since then; and when that was last over, for long enough to be noticed. */
+  /** Since when no node is ready. The next two fields: when that last ended, and when the controller surely noticed. */
   #lostAt_ms: number | undefined
   #foundAt_ms = -Infinity
   #noticedAt_ms = -Infinity
@@ -46,7 +46,7 @@ class Silence {
       this.#lostAt_ms ??= at_ms
     } else if (this.#lostAt_ms !== undefined) {
       this.#foundAt_ms = at_ms
-      // A zone that has just come was never lost, and then nobody gets anything anew.
+      // A newly added zone was never disrupted, and in that case no grace period restarts.
       const before_ms = at_ms - 2 * this.#period_ms - asked_ms
       const wasNoticed = Math.max(this.#lostAt_ms, this.#leader(at_ms)?.since_ms ?? Infinity) < before_ms
         && nodes.all().every(({ metadata }) => nodes.first(metadata.uid)!.at_ms < before_ms)
@@ -54,7 +54,7 @@ class Silence {
       this.#lostAt_ms = undefined
     }
   }
-  /** Whether the controller has looked at the nodes since one was ready again. */
+  /** True if the controller has checked the nodes since one became ready again. */
   #wasLookedAt(at_ms: number): boolean {
     return at_ms - this.#noticedAt_ms > this.#period_ms + asked_ms
   }
@@ -65,13 +65,13 @@ class Silence {
     return this.#history.holders.of("kube-controller-manager", at_ms)
   }
 
-  /** The shortest and the longest that its controller can have waited; undefined: there is no telling. */
+  /** The shortest and longest time that the controller can have waited; undefined if that is unknown. */
   of(node: Node, store: Stored, at_ms: number): { readonly least_ms: number; readonly most_ms: number } | undefined {
     const leader = this.#leader(at_ms)
     if (leader === undefined || !this.#disturbance.isOver(at_ms)) return undefined
     const [last_ms, before_ms] = heartbeats_ms(store, node)
     const waits_ms = queued_ms(store)
-    // What it said a moment ago may not have been heard.
+    // The controller may not have observed a very recent heartbeat.
     const heard_ms = at_ms - last_ms < asked_ms + waits_ms ? before_ms : last_ms
     const most_ms = at_ms - Math.max(heard_ms, this.#wasLookedAt(at_ms) ? this.#noticedAt_ms : -Infinity)
     const since_ms = Math.max(last_ms, leader.since_ms, this.#foundAt_ms)
@@ -94,9 +94,11 @@ const isGivenUpInTime = (history: History): (line: Line) => Said => {
     if (!isUnknown || waited === undefined) return undefined
     const { name } = change.object.metadata
     const grace_ms = readyOf(change.previous) === "none" ? nodeStartupGracePeriod_ms : nodeMonitorGracePeriod_ms
-    if (waited.most_ms < grace_ms) return `${name} is given up at ${at_ms} ms, after ${waited.most_ms} ms`
+    if (waited.most_ms < grace_ms) {
+      return `${name} was marked Unknown too early at ${at_ms} ms: after ${waited.most_ms} ms, not ${grace_ms} ms`
+    }
     return waited.least_ms <= grace_ms + nodeMonitorPeriod_ms + asked_ms ? kept
-      : `${name} is given up at ${at_ms} ms only, after ${waited.least_ms} ms`
+      : `${name} was marked Unknown too late at ${at_ms} ms: after ${waited.least_ms} ms, not ${grace_ms} ms`
   }
 }
 
@@ -110,7 +112,7 @@ const isLateWhenSilent = (history: History): (line: Line) => Said => {
     const waited = node === undefined ? undefined : silence.of(node, history.now, at_ms)
     if (waited === undefined) return undefined
     const isRight = event.type === "nodeHealth.late" ? waited.most_ms >= lateHeartbeat_ms : waited.least_ms <= asked_ms
-    return isRight ? kept : `${actor} says ${event.type} of ${entity}, silent for ${waited.most_ms} ms at most`
+    return isRight ? kept : `${actor} reported ${event.type} for ${entity}, silent for ${waited.most_ms} ms at most`
   }
 }
 

@@ -1,4 +1,4 @@
-/** node-lifecycle/rest: at rest the controller that leads has the nodes before it that there are, as they are. */
+/** At quiescence the leader's view of the nodes and zones matches the committed Nodes. */
 import type { Line } from "#model/events.ts"
 import { unhealthyZoneNodes_min } from "#model/limits/controllers/node-lifecycle.ts"
 import { readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
@@ -24,10 +24,12 @@ const picturesNodes = ({ now, processes }: History) => {
         const { name } = node.metadata
         const ready = mine.get(name)
         mine.delete(name)
-        if (ready !== readyOf(node)) return `${name} is ${readyOf(node)}, and ${ready ?? "not there"} for ${leader}`
+        if (ready !== readyOf(node)) {
+          return `${name} has Ready=${readyOf(node)}, but ${leader} has recorded ${ready ?? "no such node"}`
+        }
       }
       const [gone] = mine.keys()
-      return gone === undefined ? undefined : `${leader} sees ${gone}, which is gone`
+      return gone === undefined ? undefined : `${leader} still tracks ${gone}, which was deleted`
     }
   }
 }
@@ -66,7 +68,7 @@ const judgesZones = (history: History) => {
       const zones = zonesOf(history)
       const wrong = [...new Set([...zones.keys(), ...mine.keys()])].find((zone) => zones.get(zone) !== mine.get(zone))
       return wrong === undefined ? undefined
-        : `zone ${wrong} is ${zones.get(wrong) ?? "gone"}, and ${mine.get(wrong) ?? "not there"} for ${leader}`
+        : `zone ${wrong} is ${zones.get(wrong) ?? "gone"}, but ${leader} recorded ${mine.get(wrong) ?? "no such zone"}`
     }
   }
 }

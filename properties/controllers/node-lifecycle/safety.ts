@@ -1,4 +1,4 @@
-/** node-lifecycle/safety: what the node controller must never do. Invariants 71-75, judged on the committed history. */
+/** Safety: what the node controller must never do. Invariants 71-75, checked on the committed history. */
 import { Iterable } from "effect"
 import { keyOf } from "#model/kinds.ts"
 import { nodeEvictionRate_per_s } from "#model/limits/controllers/node-lifecycle.ts"
@@ -16,14 +16,14 @@ import { committed } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { always, kept, needing, type Property } from "#properties/property.ts"
 
-/** A request that nobody waits for any more may still take effect: its time-out, on a slow clock, and some retries. */
+/** An abandoned request may still take effect. Allows for its timeout on a slow clock, and some retries. */
 const inFlight_ms = 2 * requestTimeout_ms
-/** No rate of a lawful clock is higher; a controller's time may run that much faster than the world's. */
+/** The highest valid clock rate, relative to simulated time. */
 const fastestClock = 1.2
 
 /**
- * Legal exception: the controller did not see the heartbeats. Whether it did is not in the history; when nothing has
- * disturbed the control plane for minutes it did.
+ * Exemption: the controller did not observe the heartbeats. The history does not show that, so the check applies only
+ * after the control plane has been fault-free for minutes.
  */
 const livingNodesAreKept = always("node-lifecycle.renewing-node-not-marked-unknown",
   "a fault-free control plane does not mark a node Unknown while the node sends heartbeats", [71], (history) => {
@@ -35,7 +35,7 @@ const livingNodesAreKept = always("node-lifecycle.renewing-node-not-marked-unkno
       const { object: node, previous, revision } = change
       if (readyOf(previous) === "Unknown" || readyOf(node) !== "Unknown") return undefined
       const { at_ms } = line
-      // One that was silent and has just begun to renew may be given up by a write that is under way.
+      // An in-flight write may still mark a node that has just resumed its heartbeats.
       const [last_ms, before_ms] = heartbeats_ms(history.at(revision - 1), previous)
       const renews = at_ms - last_ms < 2 * nodeLeaseRenewInterval_ms &&
         at_ms - before_ms < 4 * nodeLeaseRenewInterval_ms
@@ -45,7 +45,7 @@ const livingNodesAreKept = always("node-lifecycle.renewing-node-not-marked-unkno
     }
   }, ["nodes.updated", ...disturbanceEvents])
 
-/** Legal: both between the two writes of a swap, which adds the one before it takes away the other. */
+/** A node may have both between the two writes of a swap, which adds one before it removes the other. */
 const taintsExclude = always("node-lifecycle.no-execute-taints-exclusive",
   "no single write gives a node both the not-ready and the unreachable NoExecute taint", [72], () =>
     (line) => {
@@ -53,7 +53,7 @@ const taintsExclude = always("node-lifecycle.no-execute-taints-exclusive",
       if (change?.type !== "object.updated" || evictingKeys(change.object).length === 0) return undefined
       if (evictingKeys(change.object).length === 1) return kept
       return evictingKeys(change.previous).length > 0 ? kept
-        : `${change.key} got both at revision ${change.revision}`
+        : `${change.key} got both NoExecute taints in one write at revision ${change.revision}`
     }, ["nodes.updated"])
 
 const labelledZone = ({ metadata }: Node): string => metadata.labels?.[zoneLabel] ?? ""
@@ -62,9 +62,9 @@ interface Budget {
   at_ms: number
 }
 /**
- * Legal exceptions: swaps; the buckets of a new leader, and of a zone that had no nodes, are full; writes that were
- * under way arrive together when the control plane is disturbed. The controller's own decisions are held to the exact
- * bucket by the chart of zones.
+ * Exemptions: swaps; the full token bucket of a new leader, or of a zone that had no nodes; and in-flight writes that
+ * commit together during a control plane fault. The zone chart checks the controller's decisions against the exact
+ * bucket.
  */
 const firstTaintsAreLimited = always("node-lifecycle.taint-rate-limited",
   "nodes get their first NoExecute taint no faster than their zone's eviction rate", [73], ({ now }) => {
@@ -97,7 +97,7 @@ const firstTaintsAreLimited = always("node-lifecycle.taint-rate-limited",
     }
   }, ["nodes.", "elector.acquired", ...disturbanceEvents])
 
-/** The shortest time that the pod was granted by any taint of the episode; undefined: for ever. */
+/** The shortest toleration of the pod for any taint of the episode; undefined means forever. */
 const granted_s = ({ taints }: Episode, { spec }: Pod): number | undefined => {
   let shortest: number | undefined
   for (const taint of taints) {
@@ -114,18 +114,18 @@ const isSuccessor = ({ pods }: Stored, { metadata }: Pod): boolean => {
   return false
 }
 
-/** Since when its node has no taint that limits its stay; undefined: it has one. */
+/** Since when the node has had no taint that limits the pod's stay; undefined if it has one. */
 const mayStaySince_ms = ({ nodes }: Stored, node: Node, { spec }: Pod): number | undefined => {
   const mayStay = (one: Node): boolean => toleratedSeconds(noExecuteTaints(one), spec.tolerations) === undefined
   return mayStay(node) ? nodes.since(node.metadata.uid, (a, b) => mayStay(a) === mayStay(b))?.at_ms : undefined
 }
 
 /**
- * Legal exceptions: an untolerated taint evicts at once; an eviction on its way when the taint went, or whose
- * controller was not shown that it went; a pod that was created under the name of one on its way to eviction
- * (Kubernetes deletes by name).
+ * Exemptions: an untolerated taint evicts at once; the eviction was in flight when the taint was removed, or the
+ * controller had not observed the removal; the pod was created under the name of one that was being evicted (Kubernetes
+ * deletes by name).
  */
-const longest_s = 3_000 // ASSUMED: an hour is remembered.
+const longest_s = 3_000 // ASSUMED: the history retains one hour.
 const tolerationsAreKept = needing(["pods", "nodes", "leases", "times"], always(
   "node-lifecycle.no-eviction-before-toleration-expires",
   "no pod is evicted for a taint before its tolerationSeconds have passed", [75], (history) => {
@@ -146,14 +146,14 @@ const tolerationsAreKept = needing(["pods", "nodes", "leases", "times"], always(
       const stays_ms = episode.taints.length === 0 ? untaintedSince_ms : mayStaySince_ms(now, node, pod)
       if (stays_ms !== undefined && at_ms - stays_ms >= inFlight_ms) {
         return !eyes.areOpen(at_ms) ? undefined
-          : `${key} is evicted at ${at_ms} ms, and may stay on ${node.metadata.name} since ${stays_ms} ms`
+          : `${key} is evicted at ${at_ms} ms, but has tolerated ${node.metadata.name} since ${stays_ms} ms`
       }
       if (episode.taints.length === 0) return kept
       const seconds = granted_s(episode, pod)
-      // Longer than whoever judges for days remembers.
+      // A check that runs for days does not retain that much history.
       if (seconds !== undefined && seconds > longest_s) return undefined
       if (seconds === undefined) {
-        // A moment ago it may have had to go, from this Node or from the one before.
+        // The pod may recently have been subject to eviction, from this Node or an earlier one with its name.
         const { name, uid } = node.metadata
         const isNews = stays_ms !== now.nodes.first(uid)?.at_ms
           || Iterable.some(now.nodes.history(name), ({ object }) =>
@@ -162,7 +162,7 @@ const tolerationsAreKept = needing(["pods", "nodes", "leases", "times"], always(
       }
       const isOver = (at_ms - taintedSince_ms) * fastestClock >= seconds * 1000
       if (isOver || at_ms - untaintedSince_ms < inFlight_ms) return kept
-      // An API server that stood still may have kept for longer what was written for an earlier taint.
+      // A paused API server may have delayed a write that was meant for an earlier taint.
       return !eyes.areOpen(at_ms) ? undefined
         : `${key} tolerates ${seconds} s and is evicted at ${at_ms} ms from a node tainted since ${taintedSince_ms} ms`
     }

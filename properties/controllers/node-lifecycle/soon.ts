@@ -1,6 +1,6 @@
 /**
- * node-lifecycle/soon: what the controller does within some seconds, while nothing disturbs the control plane and
- * whatever becomes of nodes meanwhile. Under faults liveness.ts asks the same once they are over.
+ * What the controller must do within seconds while the control plane is fault-free, whatever happens to the nodes.
+ * liveness.ts requires the same after faults have ended.
  * Source: doNoScheduleTaintingPass, doNoExecuteTaintingPass, monitorNodeHealth; node_lifecycle_controller.go, v1.36.
  */
 import { nodeStartupGracePeriod_ms } from "#model/limits/controllers/node-lifecycle.ts"
@@ -17,10 +17,10 @@ import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { always, type Invariants, type Property } from "#properties/property.ts"
 
-/** A look or two, and some requests one after the other. */
+/** Allows for one or two monitor periods and some sequential requests. */
 const soon_ms = 2 * nodeMonitorPeriod_ms + 10_000 // ASSUMED
 
-/** What is still to be done for a node, since when, and how long it may take. */
+/** An action that is still due for a node, since when, and how long it may take. */
 interface Owed {
   readonly what: string
   readonly since_ms: number
@@ -60,7 +60,7 @@ const silentNodesAreGivenUp = underCalm("node-lifecycle.silent-node-marked-promp
     const ready = readyOf(node)
     if (ready === "Unknown") return undefined
     const [heard_ms] = heartbeats_ms(now, node)
-    return { what: `is ${ready} and says nothing`, since_ms: Math.max(heard_ms, foundAgain_ms),
+    return { what: `is ${ready} without heartbeats`, since_ms: Math.max(heard_ms, foundAgain_ms),
       within_ms: ready === "none" ? nodeStartupGracePeriod_ms : nodeMonitorGracePeriod_ms }
   })
 
@@ -70,7 +70,7 @@ const taintsMirrorConditions = underCalm("node-lifecycle.taints-synced-promptly"
     return what === undefined ? undefined : { what, since_ms: askedSince_ms(now, node) }
   })
 
-/** Whoever added it: markNodeAsReachable, SwapNodeControllerTaint. */
+/** Regardless of which client added the taint: markNodeAsReachable, SwapNodeControllerTaint. */
 const wrongTaintsGo = underCalm("node-lifecycle.stale-taint-removed-promptly",
   "while no fault is active, a NoExecute taint that does not match the node's Ready condition is soon removed", [72],
   (node, { nodes }) => {
@@ -89,7 +89,8 @@ const untoleratingPodsLeave = underCalm(
       const mustGo = (one: Node): boolean => toleratedSeconds(noExecuteTaints(one), pod.spec.tolerations) === 0
       if (pod.metadata.deletionTimestamp !== undefined || isOver(pod) || !mustGo(node)) continue
       const tainted_ms = now.nodes.since(node.metadata.uid, mustGo)?.at_ms ?? Infinity
-      return { what: `keeps ${pod.metadata.name}`, since_ms: Math.max(tainted_ms, boundSince_ms(now, pod)) }
+      return { what: `has not evicted ${pod.metadata.name}`,
+        since_ms: Math.max(tainted_ms, boundSince_ms(now, pod)) }
     }
     return undefined
   })
@@ -102,7 +103,7 @@ const podsLoseReady = underCalm("node-lifecycle.pods-marked-not-ready-promptly",
       : { what: `is Unknown, and its pod ${ready.metadata.name} is ready`, since_ms: readySince_ms(now, node) }
   })
 
-/** It waits for its turn. Legal exceptions: its zone's rate is 0, or no node of any zone is ready. */
+/** The node waits for a rate limiter token. Exemptions: its zone's rate is 0, or no node in any zone is ready. */
 const lostNodesAreTainted = underCalm("node-lifecycle.unready-node-tainted-promptly",
   "while no fault is active, a node that is not ready gets a NoExecute taint as soon as the rate limit allows",
   [73], (node, now, zones) => {

@@ -1,11 +1,11 @@
-/** Which leader is steady, on lines made by hand. */
+/** Checks on synthetic events which leader counts as stable. */
 import { expect, it } from "vitest"
 import { steady } from "#properties/controllers/node-lifecycle/steady.ts"
 import { broken, Commits, type Given, named, nodeOf } from "#properties/hand-made.ts"
 
 const mirrors = named(steady, "node-lifecycle.stable-leader-syncs-taints")
 
-/** It begins to lead, lists that resource, and leaves a node that is not ready without its taint. */
+/** The process becomes leader, lists that resource, and leaves an unready node without its taint. */
 const idles = (resource: string, listed_ms?: number): ReadonlyArray<Given> => {
   const commits = new Commits()
   const actor = "controller-manager/0"
@@ -30,7 +30,7 @@ it.each([["nodeHealth.writeFailed", "n"], ["retry.postponed", "node-lifecycle:n"
     expect(fails("other", 409)).toContain("should have")
   })
 
-it("a leader owes nothing while it waits for the first copies that its controller needs", () => {
+it("a leader has no obligations while it waits for the initial lists that its controller needs", () => {
   expect(broken(mirrors, idles("pods", 1_010))).toContain("should have [node.kubernetes.io/not-ready]")
   expect(broken(mirrors, idles("pods"))).toBeUndefined()
   expect(broken(mirrors, idles("pods", 39_000))).toBeUndefined()

@@ -1,13 +1,13 @@
 /**
- * node-lifecycle/steady: what a leader finds wrong when it begins it has set right a while later, whatever else goes
- * on, if nothing disturbs it: it keeps its lease, its requests are answered and its watches go on. Invariants 72, and
- * the step after 71.
+ * A stable leader soon corrects what it finds wrong when it starts, even while faults continue elsewhere. Stable means
+ * that it keeps its Lease, gets responses and keeps its watches. Invariant 72, and the step after 71.
  *
- * In the core and healed phases liveness.ts asks the same of every leader. Here a successor is held to what its
- * predecessor left half done while the faults go on, so that it counts even if the node comes back before they end.
+ * liveness.ts requires the same of every leader in the core and healed phases. This file makes a successor finish its
+ * predecessor's work during faults, so a miss counts even if the node recovers before they end.
  *
- * So a disturbance ends what is asked here for that term, and liveness.ts takes over. Only taking a stranger for
- * reachable is then asked of nobody: it is tried once, on the first copy, and its error is dropped (monitorNodeHealth).
+ * A disturbance ends these obligations for that term, and liveness.ts takes over. Only marking a newly observed node as
+ * reachable is then not required at all: it is tried once, on the initial list, and its error is dropped
+ * (monitorNodeHealth).
  */
 import type { Line } from "#model/events.ts"
 import { nodeMonitorPeriod_ms } from "#model/limits.ts"
@@ -20,38 +20,38 @@ import { isChange } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { always, type Invariants, type Property } from "#properties/property.ts"
 
-/** Its informers' first copies, two looks, a few answered requests, some seconds for a slow network. */
+/** Allows for the initial lists, two monitor periods, a few requests, and some seconds for a slow network. */
 const steady_ms = 2 * nodeMonitorPeriod_ms + 20_000 // ASSUMED
-/** Longer than an answer takes when nothing is wrong. */
+/** Longer than any response takes in a fault-free cluster. */
 const slowAnswer_ms = 5_000 // ASSUMED
 
-/** Lines of the leader's own process by which something does not go as it should. */
+/** The events of the leader's own process that indicate a disturbance. */
 const disturbances = ["elector.renewFailed", "elector.renewed", "request.outcomeUnknown", "request.unreached",
   "request.postponed", "reflector.failed", "reflector.expired", "reflector.watchEnded", "retry.postponed",
   "nodeHealth.writeFailed", "elector.lost", "elector.stopped"]
-/** Of the node controller's work queue, by the name of a node. */
+/** The prefix of the node controller's work queue keys, followed by a node name. */
 const queue = "node-lifecycle:"
 const anyNode = ""
-/** It does nothing before it has these, and a server that asks a dead member of etcd answers when it notices that. */
+/** The controller waits for these lists. A server that reads from a dead etcd member responds only once it notices. */
 const needed: ReadonlySet<string> = new Set(["nodes", "pods", "leases"])
 const processEnds = ["process.crashed", "process.stopped", "process.paused"]
 
 /**
- * Since when a controller-manager leads whom nothing has disturbed: what its informers copied when it began is what it
- * knows, and their watches have gone on from there.
+ * Tracks since when an undisturbed controller manager has been the leader. Its caches hold its initial lists and every
+ * change since.
  */
 class SteadyLeader {
   since_ms: number | undefined
   #leader: string | undefined
-  /** Whose watches stand still, by the fault: an API server's are those of all whom it serves. */
+  /** By fault: the process whose watches are stalled. For an API server, that affects all its clients. */
   readonly #held = new Map<number, string>()
   readonly #sent_ms = new Map<string, number>()
-  /** By request that is under way: the Node that it writes; of a pod's status `anyNode`. */
+  /** By in-flight request: the Node that it writes, or `anyNode` for a pod status. */
   readonly #writes = new Map<string, string>()
-  /** The same of those that its client was refused. */
+  /** The same, for rejected requests. */
   readonly #refused = new Set<string>()
 
-  /** It waits for an answer: what it has not done yet may come right after. */
+  /** True while the leader waits for a response, which its remaining work may follow immediately. */
   get isWaiting(): boolean {
     return this.#sent_ms.size > 0
   }
@@ -98,7 +98,7 @@ class SteadyLeader {
       if (this.#writes.delete(request) && event.code >= 400) this.#refused.add(node!)
     }
   }
-  /** The node controller says that it failed with a node, and its client knows nothing of it. */
+  /** True if the controller reports a failure for a node although its client saw no rejection. */
   #isUnfounded(type: string, entity: string): boolean {
     const node = type === "nodeHealth.writeFailed" ? entity
       : type === "retry.postponed" && entity.startsWith(queue) ? entity.slice(queue.length) : undefined
@@ -120,7 +120,7 @@ class SteadyLeader {
   }
 }
 
-/** What is wrong with a node that is as it was before `since_ms`; undefined: nothing. */
+/** Describes what is wrong with a node that has not changed since `since_ms`, or returns undefined. */
 type Wrong = (node: Node, since_ms: number, store: Stored) => string | undefined
 
 const underSteadyLeader = (
@@ -133,7 +133,7 @@ const underSteadyLeader = (
     leader.hear(line)
     let what: string | undefined
     const since_ms = leader.since_ms
-    // Before the line counts: it may be the one that sets things right.
+    // Check the state before this event, which may be the correction.
     if (since_ms !== undefined && !leader.isWaiting && at_ms - Math.max(since_ms, asked_ms) > steady_ms) {
       asked_ms = at_ms
       const store = isChange(event) ? history.at(event.revision - 1) : history.now
@@ -169,11 +169,11 @@ const taintsMirrorConditions = underSteadyLeader(
     return wrong === undefined ? undefined : `${node.metadata.name} ${wrong}`
   })
 
-/** markNodeAsReachable, for each node that it comes to know: it waits for a token again. */
+/** markNodeAsReachable runs for each newly observed node, which must then wait for a token again. */
 const strangersAreReachable = underSteadyLeader(
   "node-lifecycle.stable-leader-clears-taints",
   "a stable leader soon removes the NoExecute taints that a previous leader left on a node", [], (node) =>
     evictingKeys(node).length === 0 ? undefined
-      : `${node.metadata.name} still has what its last controller added: ${evictingKeys(node).join(", ")}`)
+      : `${node.metadata.name} still has the previous leader's taints: ${evictingKeys(node).join(", ")}`)
 
 export const steady: ReadonlyArray<Property> = [podsOfUnknownNodes, taintsMirrorConditions, strangersAreReachable]

@@ -1,5 +1,5 @@
 /**
- * node-lifecycle/words: what the node controller writes says why, in Kubernetes' own words, and nothing else changes.
+ * The node controller's writes carry Kubernetes' own reasons and messages, and change nothing else.
  * Source: tryUpdateNodeHealth, node_lifecycle_controller.go; SwapNodeControllerTaint, controller/util/node;
  * addConditionAndDeletePod, taint_eviction.go; v1.36.
  */
@@ -14,10 +14,10 @@ import { evictingKeys, mirroringTaints, readyOf } from "#properties/controllers/
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, needing, type Property, type Said } from "#properties/property.ts"
 
-/** What a kubelet has to confirm. NetworkUnavailable is the control plane's. */
+/** The conditions that the kubelet maintains. The control plane maintains NetworkUnavailable. */
 const confirmed = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"]
 
-/** The conditions of a node that is given up at that time. */
+/** The conditions of a node that is marked Unknown at that time. */
 const givenUp = ({ metadata, status: { conditions = [] } }: Node, time: string | null | undefined) => {
   const unknown = { status: "Unknown", lastTransitionTime: time }
   const stopped = { ...unknown, reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status." }
@@ -32,7 +32,7 @@ type Words = Pick<NodeCondition, "type" | "status" | "reason" | "message">
 const saidOf = (conditions: ReadonlyArray<Words>): string =>
   conditions.map(({ message, reason, status, type }) => `${type} ${status}, ${reason}: ${message}`).join("; ")
 
-/** Written on the version that was read: what was there before is what the controller saw. */
+/** The write is conditional on the resourceVersion, so the previous version is what the controller observed. */
 const isGivenUpInWords = () => (line: Line): Said => {
   const change = committed(line, "nodes")
   if (change?.type !== "object.updated") return undefined
@@ -41,7 +41,7 @@ const isGivenUpInWords = () => (line: Line): Said => {
   const { conditions = [], ...rest } = object.status
   const wanted = givenUp(previous, conditions.find(({ type }) => type === "Ready")!.lastTransitionTime)
   const { name } = object.metadata
-  if (!equal(wanted, conditions)) return `${name} says ${saidOf(conditions)}; it should say ${saidOf(wanted)}`
+  if (!equal(wanted, conditions)) return `${name} has conditions ${saidOf(conditions)}; expected ${saidOf(wanted)}`
   const { conditions: _, ...before } = previous.status
   return equal(before, rest) ? kept : `more than the conditions of ${name} changed`
 }
@@ -52,7 +52,7 @@ const taintsHaveTimes = () => (line: Line): Said => {
   const before = mirroringTaints(change.previous)
   const added = mirroringTaints(change.object).filter(({ key }) => before.every((one) => one.key !== key))
   const bare = added.find(({ timeAdded }) => timeAdded === undefined)
-  return bare === undefined ? added.length : `${change.object.metadata.name} gets the taint ${bare.key} without a time`
+  return bare === undefined ? added.length : `${change.object.metadata.name} got taint ${bare.key} without timeAdded`
 }
 
 /** core/v1 ConditionStatus. */
@@ -61,10 +61,10 @@ const conditionsSayOneOfThree = () => (line: Line): Said => {
   const change = committed(line, "pods")
   if (change?.type !== "object.updated") return undefined
   const odd = change.object.status.conditions?.find(({ status }) => !statuses.has(status))
-  return odd === undefined ? kept : `the condition ${odd.type} of ${change.key} says "${odd.status}"`
+  return odd === undefined ? kept : `the condition ${odd.type} of ${change.key} has status "${odd.status}"`
 }
 
-/** Keys of somebody's domain that is not Kubernetes' own; the autoscaler's have none. */
+/** The taints whose key has a domain other than Kubernetes' own. The autoscaler's keys have no domain. */
 const ofUsers = ({ spec }: Node): ReadonlyArray<Taint> =>
   (spec.taints ?? []).filter(({ key }) => key.includes("/") && !key.includes("kubernetes.io/"))
 
@@ -72,7 +72,7 @@ type Tainting = OperationOf<"node.taint" | "node.avoid">
 const isAbout = (operation: Tainting, { effect, key }: Taint): boolean =>
   operation.type === "node.taint" ? operation.key === key : effect === "PreferNoSchedule"
 
-/** A user writes on the version that was read: an operation that is over may bring the next change, no later one. */
+/** A user's write is conditional on the version read, so a finished operation can cause only the next change. */
 const usersTaintsStay = () => {
   const removals = new Map<number, { readonly operation: Tainting; readonly isOver: boolean }>()
   return (line: Line): Said => {
@@ -91,11 +91,11 @@ const usersTaintsStay = () => {
     const after = ofUsers(change.object)
     const gone = ofUsers(change.previous).find((taint) => after.every(({ key }) => key !== taint.key)
       && !asked.some(({ operation }) => isAbout(operation, taint)))
-    return gone === undefined ? undefined : `${change.key} has lost the taint ${gone.key}, and no user took it away`
+    return gone === undefined ? undefined : `${change.key} has lost the taint ${gone.key}, but no user removed it`
   }
 }
 
-/** Who disrupts pods; a pod may have been told of another before. */
+/** The reasons of other disruptors. A pod may already have a condition from one of them. */
 const others: ReadonlyArray<string | undefined> = ["PreemptionByScheduler", "EvictionByEvictionAPI", "DeletionByPodGC",
   "TerminationByKubelet"]
 const isTold = ({ status }: Pod): boolean => status.conditions?.some(({ message, reason, status: said, type }) =>
@@ -106,15 +106,15 @@ const hasOwner = ({ metadata }: Pod): boolean => (metadata.ownerReferences ?? []
 
 const prefix = "/registry/pods/"
 /**
- * Of the controllers of the controller-manager only this one deletes by name, gracefully, a pod that never had an
- * owner, unless its namespace goes. It may be meant for an earlier pod of that name, while that is not bygone.
+ * In the controller manager, only the taint eviction controller gracefully deletes a never-owned pod by name outside a
+ * terminating namespace. The deletion may be meant for an earlier pod with that name, until that exemption expires.
  */
 const evictedAreTold = (history: History) => (line: Line): Said => {
   const [{ now }, { event }] = [history, line]
   if (event.type !== "write.requested" || event.verb !== "delete" || event.resource !== "pods") return undefined
   if (event.agent !== "kube-controller-manager" || event.uid !== "" || event.grace !== undefined) return undefined
   const key = event.key.slice(prefix.length)
-  // Whoever writes to one that is going may remove it with that.
+  // Any write to a terminating pod may already have removed it.
   const pod = now.pods.named(key)
   if (pod === undefined) return undefined
   const namespace = now.namespaces.named(key.slice(0, key.indexOf("/")))
@@ -125,10 +125,10 @@ const evictedAreTold = (history: History) => (line: Line): Said => {
   const mayBeAnothers = Iterable.some(notBygone(history, now.pods.history(key), line.at_ms), ({ object }) =>
     object !== undefined && now.pods.versions(object.metadata.uid).some((one) =>
       one.object !== undefined && (hasOwner(one.object) || isTold(one.object))))
-  return mayBeAnothers ? undefined : `${key} is deleted, and no condition DisruptionTarget says why`
+  return mayBeAnothers ? undefined : `${key} was deleted without a DisruptionTarget condition`
 }
 
-/** It goes by name, and of who is not there any more nothing is left to do. */
+/** The eviction is by name, and a pod that no longer exists needs no further action. */
 const evictionIsTrue = ({ now }: History) => ({ actor, entity, event }: Line): Said => {
   if (event.type !== "taintEviction.done" && event.type !== "taintEviction.failed") return undefined
   const pod = now.pods.get(entity)
@@ -136,12 +136,12 @@ const evictionIsTrue = ({ now }: History) => ({ actor, entity, event }: Line): S
   const isTrue = event.type === "taintEviction.failed" ? said !== "NotFound"
     : pod === undefined ? said === "deleted" || said === "not found"
     : said === "deleted" && pod.metadata.deletionTimestamp !== undefined
-  return isTrue ? kept : `${actor} says "${said}" of the eviction of ${entity}`
+  return isTrue ? kept : `${actor} wrongly reported "${said}" for the eviction of ${entity}`
 }
 
 /**
- * By what is said of a taint that went: what the node must have been in a version that its controller can have
- * seen, and before that. Where another had its name the taint may have come to that one.
+ * For each reported reason for clearing a taint: a test on a version that the controller can have observed, and on the
+ * version before it. The taint may have been on another Node with the same name.
  */
 const reasons: Readonly<Record<string, (node: Node | undefined, before: Node | undefined) => boolean>> = {
   ready: (node) => node !== undefined && readyOf(node) === "True",
@@ -154,10 +154,10 @@ const reasons: Readonly<Record<string, (node: Node | undefined, before: Node | u
 const clearedForAReason = (history: History) => ({ actor, at_ms, entity, event }: Line): Said => {
   if (event.type !== "nodeTaint.cleared") return undefined
   const seen = sinceStart(history, history.now.nodes.history(entity), actor)
-  // That somebody has removed it is noticed only when the node needs it again.
+  // The controller notices that another client removed the taint only when the node needs it again.
   const versions = [...event.why === "removed" ? seen : notBygone(history, seen, at_ms)].map(({ object }) => object)
   return versions.some((node, i) => reasons[event.why]?.(node, versions[i + 1]) === true) ? kept
-    : `${actor} says that the taints of ${entity} went for "${event.why}", which it cannot have seen`
+    : `${actor} reported clearing the taints of ${entity} for "${event.why}", which it cannot have observed`
 }
 
 export const words: ReadonlyArray<Property> = [

@@ -1,20 +1,20 @@
-/** node-lifecycle/zones: how fast the nodes of each zone may be tainted, counted from committed nodes. */
+/** Computes from committed nodes how fast each zone's nodes may be tainted. */
 import { unhealthyZoneNodes_min } from "#model/limits/controllers/node-lifecycle.ts"
 import type { Line } from "#model/events.ts"
 import { readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 
-/** Whether a zone's nodes are tainted at all, and since when; nothing is when every zone is without a ready node. */
+/** Tracks whether, and since when, each zone taints its nodes. None does if no zone has a ready node. */
 export class Zones {
   readonly #limits: History["limits"]
   readonly #since_ms = new Map<string, number>()
   readonly #perNode_ms = new Map<string, number>()
-  /** No zone had a ready node, and one has again: then all nodes get their grace anew. */
+  /** When a node last became ready after none was. Every node's grace period restarts then. */
   foundAgain_ms = -Infinity
   #areLost = false
   readonly #counted = new Map<string, { readonly at_ms: number; readonly ready: number; readonly notReady: number }>()
-  /** By zone, of those that have nodes; and what each node adds to that. */
+  /** The counts of each non-empty zone. `#nodes` has each node's contribution. */
   readonly #counts = new Map<string, { ready: number; notReady: number }>()
   readonly #nodes = new Map<string, { readonly zone: string; readonly isReady: boolean }>()
 
@@ -31,7 +31,7 @@ export class Zones {
     else this.#nodes.delete(uid)
   }
 
-  /** Of each line that changes who is ready. */
+  /** Call for each event for which `changesWhoIsReady` is true. */
   hear(line: Line, now: Stored): void {
     const change = committed(line, "nodes")!
     const { uid } = change.object.metadata
@@ -62,17 +62,17 @@ export class Zones {
     }
   }
 
-  /** Undefined: nothing is tainted there now. */
+  /** Returns undefined if the zone does not taint nodes now. */
   since_ms(zone: string): number | undefined {
     return this.#since_ms.get(zone)
   }
 
-  /** Since when as many of its nodes are ready, and as many not. */
+  /** Since when the zone's counts of ready and unready nodes have been unchanged. */
   countedSince_ms(zone: string): number {
     return this.#counted.get(zone)?.at_ms ?? Infinity
   }
 
-  /** The longest that a node waits for its token, if they stay as many. */
+  /** The longest that a node waits for its token if the counts do not change. */
   wait_ms(zone: string): number {
     return this.#perNode_ms.get(zone) ?? 0
   }

@@ -1,6 +1,6 @@
 /**
- * pod-gc/collectable: which pods a garbage collector may take, by committed pods and nodes alone: nobody asks the
- * collector why it chose one.
+ * Determines which pods the pod garbage collector may collect, from committed pods and nodes alone. The reasons that
+ * the collector reports are not used.
  * Source: pkg/controller/podgc/gc_controller.go gcOrphaned, gcUnscheduledTerminating, v1.36.
  */
 import type { Line } from "#model/events.ts"
@@ -14,24 +14,24 @@ import { committed, type History } from "#properties/history.ts"
 import { Course } from "#properties/history/course.ts"
 import type { Moment } from "#properties/history/kept.ts"
 
-/** The quarantine of 40 s at a clock that is a quarter too fast. */
+/** The 40 s quarantine on a clock that runs a quarter too fast. */
 const absence_ms_min = 30_000 // ASSUMED
-/** A node that came back after the live GET: the GET took at most 60 s, and its pods are taken one after the other. */
+/** A node may return after the live GET. The GET takes at most 60 s, and the pods are then deleted one by one. */
 const comeBack_ms = 180_000 // ASSUMED
-/** Nothing calls a quarantine off: from when the collector is shown the node to the round that ends the last one. */
+/** A quarantine is never cancelled. The time from observing the node until the run that ends its last quarantine. */
 const lastQuarantine_ms = lag_ms + (quarantine_ms + podGcPeriod_ms) / slowestClock
 
 const isMarked = ({ status }: Pod): boolean => status.phase === "Failed" &&
   (status.conditions ?? []).some(({ reason, type }) => type === "DisruptionTarget" && reason === "DeletionByPodGC")
 
-/** Who wrote the mark is not in the history; that it was lawful is promised apart. */
+/** The history does not show which client wrote the mark. A separate property checks that it was valid. */
 export const becomesMarked = (line: Line): Pod | undefined => {
   const change = committed(line, "pods")
   return change?.type === "object.updated" && isMarked(change.object) && change.previous.status.phase !== "Failed"
     ? change.object : undefined
 }
 
-/** The pods that were marked Failed in the name of the collector, by uid. */
+/** The pods that were marked Failed with the reason DeletionByPodGC, by uid. */
 export class Marked {
   readonly hears = ["object.updated"] as const
   readonly #moment: Moment
@@ -49,14 +49,14 @@ export class Marked {
   }
 }
 
-/** Nodes that pods have named while they were not there: their quarantine may have begun. */
+/** Tracks the absent nodes that pods have referred to, whose quarantine may therefore have begun. */
 class Missed {
   readonly hears = ["object.created", "object.updated", "object.deleted"] as const
   readonly #present = new Set<string>()
-  /** By a node's name: the uids of the pods that name it, and until when it was missed; infinite: it still is. */
+  /** By node name: the uids of its pods, and until when it was missing (Infinity if it still is). */
   readonly #names = new Map<string, { readonly pods: Set<string>; readonly until_ms: Course<number | undefined> }>()
 
-  constructor(_moment: Moment) { /* asked about lines that are over */ }
+  constructor(_moment: Moment) { /* queried only about past events */ }
   hear(line: Line): void {
     const [node, pod] = [committed(line, "nodes"), committed(line, "pods")]
     const name = node?.object.metadata.name ?? pod?.object.spec.nodeName ?? ""
@@ -67,11 +67,11 @@ class Missed {
     if (line.event.type === "object.deleted") changed.delete(key)
     else changed.add(key)
     const { pods, until_ms } = named
-    // Also one that goes without pods: a collector may still be shown some.
+    // Include a node deleted without pods: a collector's cache may still hold some.
     if (!this.#present.has(name)) until_ms.set(line.seq, pods.size > 0 ? Infinity : line.at_ms)
     else if (until_ms.newest === Infinity) until_ms.set(line.seq, line.at_ms)
   }
-  /** As that stood before the line; undefined: it never was. */
+  /** As of just before that event; undefined if the node was never missing. */
   until_ms(name: string, seq: number): number | undefined {
     return this.#names.get(name)?.until_ms.at({ seq: seq - 1, revision: Infinity })
   }
@@ -79,20 +79,20 @@ class Missed {
 
 const isUnderWay = /^(api-server|controller-manager|etcd)\//
 
-/** When those stood still who may have had a collector's request in their hands. */
+/** Tracks the pauses of the processes that may have been handling a collector's request. */
 class Stood {
   readonly hears = ["process.paused", "process.resumed"] as const
   readonly #since = new Map<string, number>()
   readonly #times: Array<{ readonly from_ms: number; readonly until_ms: number }> = []
 
-  constructor(_moment: Moment) { /* asked about times that are over */ }
+  constructor(_moment: Moment) { /* queried only about past times */ }
   hear({ at_ms, event }: Line): void {
     if (event.type === "process.paused" && isUnderWay.test(event.process)) this.#since.set(event.process, at_ms)
     if (event.type !== "process.resumed") return
     const from_ms = this.#since.get(event.process)
     if (from_ms !== undefined && this.#since.delete(event.process)) this.#times.push({ from_ms, until_ms: at_ms })
   }
-  /** How much of that time whoever stood still longest has had for it. */
+  /** The length of that period, less the longest pause within it. */
   leastBetween(from_ms: number, until_ms: number): number {
     const stood = this.#times.filter((one) => one.until_ms <= until_ms)
       .map((one) => one.until_ms - Math.max(from_ms, one.from_ms))
@@ -100,12 +100,12 @@ class Stood {
   }
 }
 
-/** When a watch stood still from which a collector may have its copies. */
+/** Tracks the stalls of the watches that may feed a collector's caches. */
 class Held {
   readonly hears = ["fault.injected", "fault.ended"] as const
   readonly #holds = new Map<number, { readonly resource?: string; readonly from_ms: number; until_ms: number }>()
 
-  constructor(_moment: Moment) { /* it is asked about a time */ }
+  constructor(_moment: Moment) { /* queried by time */ }
   hear({ at_ms, event }: Line): void {
     if ((event.type !== "fault.injected" && event.type !== "fault.ended") || event.fault.type !== "watch.hold") return
     const { id, process } = event.fault
@@ -116,7 +116,7 @@ class Held {
       this.#holds.set(id, { ...event.fault, from_ms: at_ms, until_ms: Infinity })
     }
   }
-  /** Until when a change of that time may be kept from it: a pod that went is chosen in each round anew. */
+  /** Until when a change at that time may be hidden from the collector, which picks a deleted pod again in each run. */
   hidesUntil(held: "nodes" | "pods", changed_ms: number): number {
     return [...this.#holds.values()].reduce((hidden_ms, { from_ms, resource = held, until_ms }) =>
       resource === held && from_ms <= hidden_ms + lag_ms ? Math.max(hidden_ms, until_ms) : hidden_ms, changed_ms)
@@ -136,7 +136,7 @@ export class Collectable {
     this.#held = history.part(Held)
   }
 
-  /** Why nobody may collect the pod; undefined: the collector may. */
+  /** Returns why the pod may not be collected, or undefined if it may. */
   whyNot(pod: Pod, at_ms: number): string | undefined {
     const { nodeName = "" } = pod.spec
     const { limits: { terminatedPods_max }, now: { nodes, pods } } = this.#history
@@ -152,12 +152,12 @@ export class Collectable {
     const life = this.#lastLife(nodeName, at_ms)
     if (life === undefined || at_ms - life.gone_ms >= absence_ms_min) return undefined
     return this.#wasMissedLately(life.made_ms, at_ms) ? undefined
-      : `its node ${nodeName} went ${Math.round(at_ms - life.gone_ms)} ms ago`
+      : `its node ${nodeName} was deleted only ${Math.round(at_ms - life.gone_ms)} ms ago`
   }
 
   /**
-   * A quarantine may end now that began while a held watch kept the node's coming from the collector: only its live GET
-   * finds such a node, and one that went a moment before that takes its pods along.
+   * True if a quarantine may end now that began while a stalled watch hid the node's creation. Only the live GET finds
+   * such a node, so if it is deleted just before the GET its pods are collected at once.
    */
   #wasMissedLately(made_ms: number, at_ms: number): boolean {
     const shown_ms = this.#held.hidesUntil("nodes", made_ms)
@@ -165,9 +165,9 @@ export class Collectable {
       this.#stood.leastBetween(Math.min(shown_ms, at_ms), at_ms) <= lastQuarantine_ms
   }
 
-  /** Who bears the name, or bore it a moment ago: the collector deletes by name alone. */
+  /** Considers every pod that has or recently had the name, because the collector deletes by name alone. */
   whyNotNamed(name: string, at_ms: number): string | undefined {
-    let why = "no such pod has been there lately"
+    let why = "no such pod existed recently"
     let until_ms = Infinity
     for (const { at_ms: since_ms, object } of this.#history.now.pods.history(name)) {
       if (object === undefined) until_ms = this.#held.hidesUntil("pods", since_ms)
@@ -181,7 +181,7 @@ export class Collectable {
     return why
   }
 
-  /** When a node came and went that had been there for longer than the collector's rounds can overlook. */
+  /** The creation and deletion times of the last Node with that name that the collector cannot have overlooked. */
   #lastLife(name: string, now_ms: number): { readonly made_ms: number; readonly gone_ms: number } | undefined {
     const { nodes } = this.#history.now
     let gone: { readonly at_ms: number; readonly seq: number } | undefined

@@ -1,6 +1,6 @@
 /**
- * controllers/replica-set/crowds: a Deployment's old and new set stand on the same nodes. Where one of them gives up
- * pods, it thins out the fullest nodes, counting all of them.
+ * A Deployment's old and new ReplicaSets share nodes. When one scales down, it prefers the nodes with the most pods of
+ * all the Deployment's ReplicaSets.
  * Source: pkg/controller/replicaset/replica_set.go getPodsRankedByRelatedPodsOnSameNode, v1.36.
  */
 import { isSelected, controllerOf } from "#model/controller.ts"
@@ -14,7 +14,7 @@ import { lately } from "#properties/controller/recent.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
-const settles_ms = 1_000 // ASSUMED: until its informer shows a change, while nothing is wrong
+const settles_ms = 1_000 // ASSUMED: the time for an informer to observe a change in a fault-free cluster
 
 export const thinsOutCrowds = ({ calm, now }: History) => ({ at_ms, entity, event }: Line): Said => {
   const key = keyIn("replicaset", entity)
@@ -27,7 +27,7 @@ export const thinsOutCrowds = ({ calm, now }: History) => ({ at_ms, entity, even
   const siblings = now.replicasets.by("owner", owner.uid)
   const family = now.pods.by("namespace", set!.metadata.namespace)
     .filter((pod) => siblings.some(({ spec }) => isSelected(spec.selector, pod)))
-  // Also who has just begun to go.
+  // Includes pods that have just begun terminating.
   const areSteady = family.every(({ metadata }) => [...lately(now.pods, metadata.uid, at_ms, settles_ms)].length === 1)
   const related = family.filter(isActive)
   const own = related.filter((pod) => controllerOf(pod)?.uid === set!.metadata.uid)

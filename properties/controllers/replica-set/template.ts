@@ -1,6 +1,5 @@
 /**
- * controllers/replica-set/template: a ReplicaSet's pods are made after its template. Whatever admission adds on the way
- * may stand beside that.
+ * A ReplicaSet's pods match its template. Admission may add more.
  * Source: pkg/controller/controller_utils.go GetPodFromTemplate, v1.36.
  */
 import type { Pod } from "#model/objects/pod.ts"
@@ -13,7 +12,7 @@ type Texts = Readonly<Record<string, string>>
 const has = (texts: Texts = {}, wanted: Texts = {}): boolean =>
   Object.entries(wanted).every(([key, value]) => texts[key] === value)
 
-/** What of the template the pod lacks. */
+/** The part of the template that the pod lacks, if any. */
 const missing = ({ metadata, spec }: Pod, { spec: { template } }: ReplicaSet): string | undefined => {
   const { annotations, finalizers = [], labels } = template.metadata
   if (!has(metadata.labels, labels)) return "labels"
@@ -26,7 +25,7 @@ const missing = ({ metadata, spec }: Pod, { spec: { template } }: ReplicaSet): s
   return lacking === undefined ? undefined : `container ${lacking.name}`
 }
 
-/** Of what the template has been lately; nothing is said of who may have seen an older one. */
+/** Accepts any recent version of the template. Skips the check if the controller's cache may be older. */
 export const isMadeAfterTemplate = (
   owner: unknown, made: unknown, line: Line, history: History
 ): string | undefined => {
@@ -36,5 +35,5 @@ export const isMadeAfterTemplate = (
   if (lacks === undefined || !history.part(Eyes).areClear(line, uid)) return undefined
   const isOfAnother = [...lately(history.now.replicasets, uid, line.at_ms)]
     .some((one) => one !== undefined && missing(pod, one) === undefined)
-  return isOfAnother ? undefined : `${pod.metadata.name} lacks ${lacks} of its set's template`
+  return isOfAnother ? undefined : `${pod.metadata.name} lacks ${lacks} of its ReplicaSet's template`
 }

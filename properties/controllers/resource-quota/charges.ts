@@ -1,10 +1,10 @@
 /**
- * controllers/resource-quota/charges: what API servers let in. 33.
+ * Invariant 33: checks quota admission in the API servers.
  *
- * Each server tells what it asks of etcd: so it is known who charged a quota, and that a pod was charged for before
- * anybody tried to store it, however many servers do that at once. Who has charged a quota knows it; before that a
- * server may let pods in free, since its cache need not show a new quota yet.
- * Legal exceptions: a quota that is about some pods only; a write that a client asked for, which is a count.
+ * Each server emits its etcd requests, which show which server charged a quota and that a pod was charged before any
+ * attempt to store it, even with concurrent servers. A server that has charged a quota knows about it. Until then it
+ * may admit pods uncharged, because its cache may lack a new quota.
+ * Exemptions: a quota with scopes, and a write that a client requested, which is a recalculation.
  */
 import type { EventOf, Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -19,7 +19,7 @@ import { kept, type Said } from "#properties/property.ts"
 const quotas = "/registry/resourcequotas/"
 const pods = "/registry/pods/"
 
-/** Of one server and one quota. */
+/** The charges of one server to one quota. */
 interface Account {
   readonly namespace: string
   charged: number
@@ -32,21 +32,21 @@ const wrongCharge = (before: Status, { hard = {}, used = {} }: Status): string |
   for (const [name, bound] of Object.entries<string>(hard as Quantities)) {
     const [was, is] = [usedOf(before, name), quantity(used[name] ?? "0")]
     if (is < was) return `${name} falls from ${was} to ${is}`
-    if (is > was && is > quantity(bound)) return `${is} of ${name} are let in, and ${bound} are allowed`
+    if (is > was && is > quantity(bound)) return `${is} of ${name} were admitted, but the hard limit is ${bound}`
   }
   return undefined
 }
 
 const doesBoundPods = ({ status: { hard } }: ResourceQuota): boolean => hard?.["pods"] !== undefined
 
-/** One process of an API server: "api-server/0#2" of "api-server/0#2.17". */
+/** Returns the API server process: "api-server/0#2" for "api-server/0#2.17". */
 const serverOf = (id: string): string => id.slice(0, id.lastIndexOf("."))
 
 class Charges {
   readonly #history: History
-  /** Writes to quotas that clients have asked for, by server and request. */
+  /** The quota writes that clients have requested, by server and request. */
   readonly #asked = new ByActor<string>()
-  /** Writes to quotas under way: whether the server makes them of its own. */
+  /** The quota writes in flight. `isOwn` is true if the server initiated the write. */
   readonly #writes = new Map<string, { readonly key: string; readonly isOwn: boolean }>()
   /** By server and by the quota's uid. */
   readonly #accounts = new ByActor<Account>()
@@ -76,7 +76,7 @@ class Charges {
     }
   }
 
-  /** What it bounds is another thing now, or it is gone: nobody needs to know yet. */
+  /** If the quota was deleted, or its pod limit added or removed, no server needs to know about it yet. */
   #changed(line: Line): undefined {
     const change = committed(line, "resourcequotas")
     if (change === undefined) return undefined
@@ -98,7 +98,7 @@ class Charges {
     for (const [, account] of this.#accounts.of(serverOf(id))) {
       if (account.namespace !== namespace) continue
       account.spent++
-      if (account.spent > account.charged) return `${actor} lets ${key.slice(pods.length)} in without a charge`
+      if (account.spent > account.charged) return `${actor} admitted ${key.slice(pods.length)} without a charge`
       said = kept
     }
     return said
@@ -117,9 +117,9 @@ class Charges {
     const [before, now] = [versions[place - 1]?.object, versions[place]?.object]
     if (before === undefined || now === undefined) return undefined
     const more = usedOf(now.status, "pods") - usedOf(before.status, "pods")
-    // Who patches a quota on no condition is not told to have asked; what it may bound no server changes of its own.
+    // An unconditional patch emits no request event. But a server never changes a quota's spec by itself.
     if (!write.isOwn || !equal(before.spec, now.spec)) {
-      // It may have been the server's own nevertheless.
+      // The write may still have been the server's own charge.
       const account = this.#accounts.get(serverOf(id), uid)
       if (account !== undefined) account.charged += Math.max(0, more)
       return undefined
@@ -136,7 +136,7 @@ class Charges {
 }
 
 export const heardOfCharges = ["kv.", "write.", "resourcequotas.", "process.crashed", "process.stopped"]
-/** "an API server charges …". */
+/** An API server charges the quotas that it knows before it admits a pod. */
 export const chargesFirst = (history: History): ((line: Line) => Said) => {
   const charges = new Charges(history)
   return (line) => charges.line(line)

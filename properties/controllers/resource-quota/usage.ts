@@ -1,9 +1,9 @@
 /**
- * controllers/resource-quota/usage: what the objects of a namespace take of a quota, from committed objects alone and
- * apart from what the implementation counts by.
+ * Computes a namespace's quota usage from committed objects alone, independently of the implementation.
  *
- * Not told: limits, volumes, ports of Services, scopes but those of age and class. A pod that is being deleted takes
- * nothing once its grace has gone by twice, by a clock that is not ours: about then both answers are right.
+ * Not supported: limits, volumes, Service ports, and scopes other than Terminating, BestEffort and their negations. A
+ * terminating pod stops counting after twice its grace period, by the controller's clock; around that time both results
+ * are accepted.
  * Source: kubernetes.io, "Resource Quotas", quota scopes; pkg/quota/v1/evaluator/core/pods.go QuotaV1Pod, v1.36.
  */
 import { isResource, type Resource } from "#model/kinds.ts"
@@ -16,12 +16,12 @@ import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import { millisOf } from "#model/objects/time.ts"
 import type { Stored } from "#properties/history/store.ts"
 
-/** Both ends are right, and all between them. */
+/** An inclusive range of accepted values. */
 export interface Range {
   readonly least: number
   readonly most: number
 }
-/** When somebody counted: he may be so late, and so early by his clock. */
+/** When usage was calculated, how much earlier that may really have been, and whether clocks agree. */
 export interface When {
   readonly at_ms: number
   readonly late_ms: number
@@ -30,15 +30,15 @@ export interface When {
 
 const requested: Readonly<Record<string, string>> =
   { cpu: "cpu", "requests.cpu": "cpu", memory: "memory", "requests.memory": "memory" }
-/** As a number, to be held against a range. */
+/** Converts a quantity to a number for comparison with a range. */
 export const unitsOf = (name: string, text: string): number => amount(ownValue(requested, name) ?? name, text)
 
-/** The kind of which one object is one: "count/jobs.batch", "services". */
+/** The resource whose objects this name counts, as in "count/jobs.batch" or "services". */
 const countedBy = (name: string): Resource | undefined => {
   const plural = name.startsWith("count/") ? name.slice("count/".length).split(".")[0]! : name
   return name !== "pods" && isResource(plural) ? plural : undefined
 }
-/** The kind whose objects take of it; undefined: it is not told here. */
+/** The resource whose objects consume this quota name; undefined if it is not supported. */
 export const takersOf = (name: string): Resource | undefined =>
   name === "pods" || ownValue(requested, name) !== undefined ? "pods" : countedBy(name)
 
@@ -53,8 +53,8 @@ const told: ReadonlyArray<string> = ["Terminating", "NotTerminating", "BestEffor
 export const isTold = ({ scopeSelector, scopes = [] }: ResourceQuota["spec"]): boolean =>
   scopeSelector === undefined && scopes.every((scope) => told.includes(scope))
 
-const clocksApart_ms = 2_000 // Stamps leave out up to a second. ASSUMED
-/** Undefined: nobody can say. */
+const clocksApart_ms = 2_000 // Timestamps are truncated by up to a second. ASSUMED
+/** Returns undefined if both results are valid. */
 const isCharged = ({ metadata, status: { phase } }: Pod, { at_ms, doClocksAgree, late_ms }: When
 ): boolean | undefined => {
   const { deletionGracePeriodSeconds = 0, deletionTimestamp } = metadata
@@ -65,7 +65,7 @@ const isCharged = ({ metadata, status: { phase } }: Pod, { at_ms, doClocksAgree,
   return at_ms < over_ms - clocksApart_ms ? true : at_ms > over_ms + clocksApart_ms + late_ms ? false : undefined
 }
 
-/** What they take of it together; undefined: it is not told here. */
+/** The total usage for one quota name; undefined if it is not supported. */
 export const usageIn = (
   store: Stored, { metadata: { namespace }, spec }: ResourceQuota, name: string, when: When
 ): Range | undefined => {
@@ -73,7 +73,7 @@ export const usageIn = (
   if (resource === undefined || !isTold(spec)) return undefined
   const { scopes = [] } = spec
   if (resource !== "pods" || name === "count/pods") {
-    // Scopes are about pods alone, and a quota that has one counts nothing else.
+    // Scopes apply only to pods, and a scoped quota counts nothing else.
     const count = scopes.length === 0 ? store[resource].by("namespace", namespace).length : 0
     return scopes.length > 0 && resource === "pods" ? undefined : { least: count, most: count }
   }
