@@ -1,7 +1,7 @@
 /**
- * What all controllers promise, and `controllerPromises`, which makes each of them promise it for its own objects:
- * eventually stable reconciliation, no endless writes, never more from one view than wanted, only lawful owners,
- * status true at rest.
+ * Properties common to all controllers. `controllerPromises` instantiates more for each controller's own objects:
+ * eventually stable reconciliation, no endless writes, no excess creations from one cache view, valid owners, and a
+ * correct status at quiescence.
  */
 import { kinds, type Resource } from "#model/kinds.ts"
 import { saysSomethingNew } from "#properties/cluster/idle-writes.ts"

@@ -1,4 +1,4 @@
-/** An adoption or a release carries the uid that was seen. */
+/** An adoption or release carries the observed uid. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/controller.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
@@ -15,7 +15,7 @@ describe.each([
     { ownerReferences: isOwned ? [{ kind: ownerKind, name: "web", uid: "o", controller: true }] : [] }), kind })
   const shows = (resourceVersion: number): Given =>
     [1, actor, { type: "reflector.reported", resource, resourceVersion }, resource]
-  /** The sync sees "u"; the patch finds `struck` under the name, which the informer has shown by then. */
+  /** The sync observes "u". The patch finds `struck` under that name, and the informer has observed it by then. */
   const claim = (isAdoption: boolean, struck: string) => {
     const commits = new Commits()
     const seen = object("u", !isAdoption)
@@ -25,10 +25,10 @@ describe.each([
       commits.put(2, resource, object(struck, isAdoption)),
       [3, actor, { type: "sync.wrote", verb: "patch", resource, uid: struck, revision: commits.revision }, key]])
   }
-  it("are adopted and released as they were seen", () => {
+  it("may be adopted and released under the observed uid", () => {
     expect([claim(true, "u"), claim(false, "u")]).toEqual([undefined, undefined])
   })
-  it("are not in place of another that had the name", () => {
+  it("must not be patched in place of an earlier object with the same name", () => {
     expect(claim(true, "v")).toContain("adopts web-1 (v)")
     expect(claim(false, "v")).toContain("releases web-1 (v)")
   })

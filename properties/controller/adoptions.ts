@@ -1,9 +1,10 @@
 /**
- * controller/adoptions: an adoption or a release carries the uid that was seen, so it never strikes another object that
- * has taken the name meanwhile. Of every controller that owns anything.
+ * An adoption or release carries the observed uid, so it never affects another object that has since taken the name.
+ * This applies to every controller that owns objects.
  *
- * Judged by what comes of it, since no line has a request's body: the object whose controller the patch has changed is
- * one that the informer showed when the sync began. The garbage collector goes by its graph and by live reads instead.
+ * No event contains a request body, so the check uses the result: the object whose controller the patch changed must
+ * have been in the informer cache when the sync began. The garbage collector is exempt, because it uses its graph and
+ * live reads.
  * Source: pkg/controller/controller_ref_manager.go (ownerRefControllerPatch, GenerateDeleteOwnerRefStrategicMergeBytes:
  * both name metadata.uid), v1.36; invariant 81.
  */
@@ -15,11 +16,11 @@ import { isCollectors } from "#properties/controller/ruled.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
-/** What is adopted by a selector. */
+/** The resources that controllers adopt by selector. */
 const claimed = ["pods", "replicasets"] as const satisfies ReadonlyArray<Resource>
 type Claimed = (typeof claimed)[number]
 const isClaimed = (resource: string): resource is Claimed => claimed.includes(resource as Claimed)
-/** The revision that each informer shows. */
+/** The revision of each informer cache. */
 type Shown = Readonly<Partial<Record<Claimed, number>>>
 
 export const heardByAdoptions = ["sync.began", "sync.wrote", "sync.ended", "reflector.listed", "reflector.reported",
@@ -57,7 +58,7 @@ export const claimsWhatItSaw = (history: History): (line: Line) => Said => {
         const view = atBeginning.get(actor, entity)?.[resource] ?? 0
         return history.at(view)[resource].get(uid) !== undefined ? kept
           : `${actor} ${owner === undefined ? "releases" : "adopts"} ${after.metadata.name} (${uid}) for ${entity}, ` +
-            `but its informer showed no object of that uid at revision ${view}`
+            `but its informer cache had no object with that uid at revision ${view}`
       }
       default:
         return undefined

@@ -1,4 +1,4 @@
-/** When a client has enough to spare for a whole batch, on lines made by hand. */
+/** Checks on synthetic events whether a client's rate limit leaves capacity for a whole batch. */
 import { expect, it } from "vitest"
 import { asksAtOnce } from "#properties/controller/at-once.ts"
 import { broken, type Given } from "#properties/hand-made.ts"
@@ -8,7 +8,7 @@ const promise = always("test.at-once", "at once", [], asksAtOnce, ["request.sent
 const actor = "controller-manager/0"
 const sends = (at_ms: number, number: number): Given => [at_ms, actor, { type: "request.sent" }, `1.${number}`]
 
-it("a batch may wait after much was asked, also when an older request leaves in its instant", () => {
+it("a batch may be delayed after many requests, even if an older request is sent in the same instant", () => {
   const halfAfter = (last: number) => broken(promise, [sends(0, 1), sends(9_990, last),
     [10_000, actor, { type: "sync.batchStarted", size: 2 }, "replicaset:default/web"], sends(10_000, 3),
     sends(10_050, last + 2)])

@@ -1,8 +1,7 @@
 /**
- * controller/at-once: how a controller asks for what it planned: whoever will count on it notes so first, and then all
- * deletions, or all creations of a batch, are asked for in one instant, not one after the other. Nothing is said
- * where there is no connection, or where the client has asked so much lately that it may have to wait: by a slow clock
- * it waits longer.
+ * Checks how a controller sends the writes that it planned. It sets its expectations first, if it uses them, and then
+ * sends all deletions, or all creations of a batch, concurrently in one instant. The check is skipped if the client has
+ * no connection or may be rate limited; with a slow clock it is limited for longer.
  * Source: pkg/controller/controller_utils.go slowStartBatch; replicaset/replica_set.go manageReplicas;
  * job/job_controller.go deleteActivePods, manageJob, v1.36.
  */
@@ -19,25 +18,25 @@ interface Batch {
   asked: number
 }
 
-/** How much a client had asked for, reads included, at some time: its requests are numbered. */
+/** The number of requests, including reads, that a client had sent at some time. Requests are numbered. */
 interface Spent {
   readonly at_ms: number
   readonly requests: number
 }
 
-/** "what is asked for at once": counted until its instant is over, or the first of it is answered. */
+/** Counts a batch's requests until the instant ends or the first response arrives. */
 export const asksAtOnce = ({ calm }: Pick<History, "calm">): (line: Line) => Said => {
   const batches = new Map<string, Batch>()
   let burst = controllerBurst
-  /** In that time its client may ask as often as at once. */
+  /** The time that the client's rate limiter takes to refill a full burst. */
   let refilled_ms = 1000 * burst / controllerRate_per_s
   const spent = new Map<string, ReadonlyArray<Spent>>()
-  /** Asked again for those that the server put off. */
+  /** By actor: the number of retries of requests that the server postponed. */
   const again = new Map<string, number>()
-  /** Notes it, and says how many of them were lately. */
+  /** Records a request, and returns how many were sent within the refill time. */
   const spend = (actor: string, at_ms: number, number: number): number => {
     const all = spent.get(actor) ?? []
-    // One that another controller's client has held back leaves with an older number.
+    // A request that another controller's client delayed is sent with an older number.
     const requests = Math.max(number, all.at(-1)?.requests ?? 0)
     const old = all.findLastIndex((one) => at_ms - one.at_ms >= refilled_ms)
     spent.set(actor, [...all.slice(Math.max(0, old)), { at_ms, requests }])
@@ -53,7 +52,7 @@ export const asksAtOnce = ({ calm }: Pick<History, "calm">): (line: Line) => Sai
       burst = event.controllerRequests_per_s
       refilled_ms = 1000
     }
-    // Whoever else asks plans nothing.
+    // Only controller managers plan batches.
     if (!actor.includes("controller-manager/")) return undefined
     const batch = batches.get(actor)
     const isAnswer = event.type === "sync.wrote" || event.type === "sync.failed"
@@ -62,7 +61,7 @@ export const asksAtOnce = ({ calm }: Pick<History, "calm">): (line: Line) => Sai
       const number = Number(entity.slice(entity.indexOf(".") + 1))
       const lately = spend(actor, at_ms, number + (again.get(actor) ?? 0))
       if (batch?.at_ms === at_ms) {
-        // With the first of it is known what the client had to spare.
+        // The batch's first request reveals how much of the burst was left.
         if (batch.asked === 0 && lately - 1 + batch.size > burst) return void batches.delete(actor)
         batch.asked++
       }
@@ -72,20 +71,20 @@ export const asksAtOnce = ({ calm }: Pick<History, "calm">): (line: Line) => Sai
     const size = event.type === "sync.batchStarted" ? event.size
       : event.type === "sync.planned" && !event.acts ? event.deletes.length : 0
     if (size > 1) batches.set(actor, { entity, at_ms, size, asked: 0 })
-    // It asked for none in that instant: it has no connection.
+    // No request in that instant means that the client has no connection.
     if (!isOver || batch.asked === 0) return undefined
     return batch.asked >= batch.size ? kept : !calm.doClocksAgree ? undefined
-      : `${actor} asks for ${batch.asked} of ${batch.size} that it planned for ${batch.entity} at once`
+      : `${actor} sent ${batch.asked} concurrent requests for ${batch.entity}, expected the batch of ${batch.size}`
   }
 }
 
-/** Whose controllers wait until they are shown what they did. */
+/** The queues whose controllers use expectations. */
 const expecting = /^(replicaset|job):/
 
-/** After it planned and before it writes, unless it waits still for what it did before. */
+/** Expectations are set between planning and writing, unless earlier ones are still unsatisfied. */
 export const expectsFirst = (): (line: Line) => Said => {
   const outstanding = new ByActor<true>()
-  /** Whether it has to. */
+  /** Whether the planned sync must set expectations. */
   const planned = new ByActor<boolean>()
   return ({ actor, entity, event }) => {
     switch (event.type) {
@@ -100,7 +99,7 @@ export const expectsFirst = (): (line: Line) => Said => {
         return undefined
       case "expectations.set":
         outstanding.set(actor, entity, true)
-        return planned.take(actor, entity) === undefined ? `${actor} counts on what it has not planned for ${entity}`
+        return planned.take(actor, entity) === undefined ? `${actor} set expectations for ${entity} without a plan`
           : kept
       case "expectations.met":
       case "expectations.expired":
@@ -112,7 +111,7 @@ export const expectsFirst = (): (line: Line) => Said => {
       case "sync.failed":
         if (event.type !== "sync.batchStarted" && event.verb !== "delete") return undefined
         return planned.take(actor, entity) !== true ? undefined
-          : `${actor} writes for ${entity} and does not note what it is to be shown`
+          : `${actor} wrote for ${entity} without setting expectations first`
       default:
         return undefined
     }

@@ -1,4 +1,4 @@
-/** Where excuses end that go by the name of a Node or of a pod. */
+/** Exemptions that match a Node or pod by name expire. */
 import { describe, expect, it } from "vitest"
 import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
 import { properties as cloudNode } from "#properties/controllers/cloud-node.ts"
@@ -15,7 +15,7 @@ const [soon_ms, late_ms] = [20_000, 600_000]
 const manager = "controller-manager/0"
 const anew = (node: ReturnType<typeof nodeOf>) => ({ ...node, metadata: { ...node.metadata, uid: "anew" } })
 
-describe("an earlier leader's patch without an answer", () => {
+describe("an earlier leader's patch without a response", () => {
   const name = "node-ipam.pod-cidrs-disjoint"
   const range = { podCIDR: "10.244.0.0/24", podCIDRs: ["10.244.0.0/24"] }
   const sent = (key: string): ReadonlyArray<Given> => [[0, manager, { type: "controllerManager.led" }],
@@ -25,12 +25,12 @@ describe("an earlier leader's patch without an answer", () => {
     commits.put(at_ms, "nodes", nodeOf("other", "True", range)), commits.put(at_ms, "nodes", node),
     commits.put(at_ms, "nodes", { ...node, spec: range })]
 
-  it("may give a range that is taken, until nothing has been wrong for long", () => {
+  it("may assign a podCIDR that is in use, until the cluster has long been fault-free", () => {
     expect(play(name, (commits) => [...sent("n"), replaced, ...twice(commits, soon_ms)])).toBeUndefined()
     expect(play(name, (commits) => [fault, ...sent("n"), replaced, ...twice(commits, late_ms)])).toBeUndefined()
     expect(play(name, (commits) => [...sent("n"), replaced, ...twice(commits, late_ms)])).toContain("while other has")
   })
-  it("gives it to the Node that it names, once", () => {
+  it("assigns it only to the Node that it names, and only once", () => {
     expect(play(name, (commits) => [...sent("an"), replaced, ...twice(commits, soon_ms)])).toContain("while other has")
     const ranged = nodeOf("n", "True", range)
     expect(play(name, (commits) => [...sent("n"), commits.put(0, "nodes", nodeOf("n")), commits.put(0, "nodes", ranged),
@@ -39,21 +39,21 @@ describe("an earlier leader's patch without an answer", () => {
   })
 })
 
-describe("a pod comes to a Node of which the cloud has said nothing", () => {
+describe("a pod may be bound to a Node that the cloud has not confirmed", () => {
   const name = "cloud-node.no-pod-before-initialization"
   const bare = nodeOf("n", "True", { taints: [{ key: uninitializedTaint, effect: "NoSchedule" }] })
   const comes = (commits: Commits, at_ms: number, spec: object = {}): ReadonlyArray<Given> => [
     commits.put(at_ms, "pods", podOf("web", "u", spec)),
     commits.put(at_ms, "pods", podOf("web", "u", { ...spec, nodeName: "n" }))]
 
-  it("by a user's binding that is under way, not by one that is over", () => {
+  it("by a user's binding that is in flight, but not by a finished one", () => {
     const binds: Given = [0, "user/0", { type: "request.sent", subresource: "binding", key: "default/web" }, "1.1"]
     const after = (...lines: ReadonlyArray<Given>) =>
       play(name, (commits) => [commits.put(0, "nodes", bare), binds, ...lines, ...comes(commits, soon_ms)])
     expect(after()).toBeUndefined()
     expect(after([1, "user/0", { type: "request.answered", code: 404 }, "1.1"])).toContain("has said nothing")
   })
-  it("for an earlier one that took pods, while that may have been chosen", () => {
+  it("while the scheduler may have chosen an earlier, schedulable Node with that name", () => {
     const after = (earlier: typeof bare, at_ms: number, spec?: object) => play(name, (commits) => [
       commits.put(0, "nodes", earlier), commits.drop(1, "nodes", earlier), commits.put(2, "nodes", anew(bare)),
       ...comes(commits, at_ms, spec)])
@@ -67,7 +67,7 @@ describe("a pod comes to a Node of which the cloud has said nothing", () => {
 const deletes = (at_ms: number, agent: string, resource: string, key: string): Given => [at_ms, "api-server/0",
   { type: "write.requested", agent, verb: "delete", resource, key: `/registry/${resource}/${key}`, uid: "" }]
 
-it("a Node is not taken away for what it was long ago", () => {
+it("a Node is not deleted because of a state that ended long ago", () => {
   const at = (at_ms: number) =>
     play("cloud-node-lifecycle.node-deletion-justified", (commits) => [
       commits.put(0, "nodes", nodeOf("n", "False")), commits.put(1, "nodes", nodeOf("n")),
@@ -76,7 +76,7 @@ it("a Node is not taken away for what it was long ago", () => {
   expect(at(late_ms)).toContain("is deleted")
 })
 
-it("a pod is not evicted untold because one of its name had an owner long ago", () => {
+it("an unreported eviction is not exempt because a pod with that name had an owner long ago", () => {
   const owned = podOf("web", "u", {}, {}, { ownerReferences: [{ uid: "set" }] })
   const at = (at_ms: number) => play("node-lifecycle.disruption-condition-before-eviction", (commits) => [
     commits.put(0, "namespaces", { kind: "Namespace", metadata: { name: "default", uid: "d" }, spec: {}, status: {} }),
@@ -100,7 +100,7 @@ it.each([
   expect(at(soon_ms, [2, manager, { type: "process.started", process: manager }])).toContain("have seen")
 })
 
-it("a user's removal takes the taint that it names, while it can still take effect", () => {
+it("a user's request removes the taint that it names, while it can still take effect", () => {
   const tainted = nodeOf("n", "True", { taints: [{ key: "a.test/one", effect: "NoExecute" }] })
   const after = (key: string, outcome?: string, isOvertaken = false) => {
     const operation = { type: "node.taint", id: 1, node: "n", key, present: false }

@@ -1,7 +1,7 @@
 /**
- * controller/bygones: where an excuse by a name ends. Whoever sees an old copy, or has an old request under way,
- * may take one object for another of its name; but not once nothing has been wrong for long. Where nobody tells of
- * faults it is never known that nothing is wrong, and nothing ends.
+ * Limits the exemptions that match objects by name. A component with a stale cache or an old request in flight may
+ * confuse two objects with the same name, but not after a long fault-free period. A trace without fault events never
+ * proves such a period, so there the exemptions do not expire.
  */
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
@@ -9,19 +9,19 @@ import { caughtUp_ms, settled_ms } from "#properties/history/bounds.ts"
 import { backTo, type Version } from "#properties/history/kept.ts"
 import type { History } from "#properties/history.ts"
 
-/** All informers know what there is, and what was begun on older copies is done or given up. */
+/** The time until every informer is up to date and all work based on stale caches has finished or timed out. */
 export const bygone_ms = caughtUp_ms + settled_ms
 
-/** Nobody acts any more on what was over at that time. `longer_ms`: somebody may lawfully take so much longer. */
+/** True if no component can still act on a state that ended at `over_ms`. `longer_ms` extends the bound. */
 export const isBygone = ({ calm }: Pick<History, "calm">, over_ms: number, at_ms: number, longer_ms = 0): boolean =>
   at_ms - over_ms > bygone_ms + longer_ms && calm.wasWellFor(bygone_ms + longer_ms, at_ms)
 
-/** Of the versions of a name, the newest first, those that somebody may still act on. */
+/** Yields those versions of a name, newest first, that a component may still act on. */
 export const notBygone = <T>(
   history: History, versions: Iterable<Version<T>>, at_ms: number, longer_ms = 0
 ): Generator<Version<T>> => backTo(versions, (version) => isBygone(history, version.at_ms, at_ms, longer_ms))
 
-/** Of the same, those that a process can have been shown since it started: its first list is of the newest state. */
+/** Yields the versions that a process can have observed since it started. Its initial list is never stale. */
 export const sinceStart = <T>(
   { processes }: History, versions: Iterable<Version<T>>, process: string
 ): Generator<Version<T>> => {
@@ -37,7 +37,7 @@ interface Request<Note> {
   readonly note: Note
 }
 
-/** Requests that may still take effect: also those whose sender has given up, or is no more. */
+/** Tracks requests that may still take effect, even if the sender has timed out or exited. */
 export class Unanswered<Note> {
   readonly #history: History
   readonly #sent = new ByActor<Request<Note>>()
@@ -52,7 +52,7 @@ export class Unanswered<Note> {
   hear({ actor, entity, event }: Line): void {
     if (event.type === "request.answered" || event.type === "request.unreached") this.#sent.take(actor, entity)
   }
-  /** One of those for that key has taken effect: the notes of all that it can have been. An only one is spent. */
+  /** Call when a request for the key takes effect. Returns the notes of all candidates, and removes a sole one. */
   arrived(key: string, at_ms: number): ReadonlyArray<Note> {
     const all = [...this.#sent].filter(([, , one]) => one.key === key && !isBygone(this.#history, one.sent_ms, at_ms))
     if (all.length === 1) this.#sent.take(all[0]![0], all[0]![1])

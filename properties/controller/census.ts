@@ -1,6 +1,6 @@
 /**
- * controller/census: a controller's objects and what they own, from committed objects, with what is not as it should
- * be. Figures are kept as they change: O(1) a change of what is owned.
+ * Tracks a controller's objects and their dependents from committed changes, and reports where they differ from the
+ * desired state. Counts are updated incrementally, in O(1) per change to a dependent.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
@@ -8,21 +8,21 @@ import type { Objects, Resource } from "#model/kinds.ts"
 import { changeOf, identityOf, ownerOf, type Ruled } from "#properties/controller/ruled.ts"
 
 export interface Known<R extends Resource, W extends Resource> {
-  /** Absent: it is not there yet, or gone. */
+  /** Undefined if the owner does not exist yet or has been deleted. */
   object: Objects[R] | undefined
   readonly owned: Map<string, Objects[W]>
-  /** Those that count. */
+  /** The number of active dependents. */
   active: number
-  /** Those that count and are not selected. */
-  strangers: number
-  /** In the order of the figures. */
+  /** The number of active dependents that do not match the selector. */
+  unselected: number
+  /** The actual value of each status field, in the order of `Ruled.status`. */
   readonly sums: Array<number>
 }
 
 export class Census<R extends Resource, W extends Resource> {
-  /** By identity: their uid, or their key where what they own names no uid. */
+  /** By owner identity: the uid, or the key if dependents do not refer to a uid. */
   readonly known = new Map<string, Known<R, W>>()
-  /** What counts and has no controller, by uid. */
+  /** Active dependents without a controller, by uid. */
   readonly orphans = new Map<string, Objects[W]>()
   readonly #ruled: Ruled<R, W>
   readonly #owners = new Map<string, string>()
@@ -31,7 +31,7 @@ export class Census<R extends Resource, W extends Resource> {
     this.#ruled = ruled
   }
 
-  /** The identities of the objects that the line concerns. */
+  /** Applies the event and returns the identities of the affected owners. */
   line(line: Line): ReadonlyArray<string> {
     const change = changeOf(line)
     if (change === undefined) return []
@@ -44,24 +44,26 @@ export class Census<R extends Resource, W extends Resource> {
   }
 
   /**
-   * What is wrong with an object that stands; undefined when all is right. `isSettled`: also what takes time.
-   * `isEnding`: its namespace takes nothing new, so that it need not have as many as it wants.
+   * Describes how a non-terminating owner differs from its desired state, or returns undefined. `isSettled` also checks
+   * the status fields that depend on time. `isEnding` permits too few dependents, because creations are rejected.
    */
-  wrong({ active, object, strangers, sums }: Known<R, W>, isSettled: boolean, isEnding: boolean): string | undefined {
+  wrong({ active, object, unselected, sums }: Known<R, W>, isSettled: boolean, isEnding: boolean): string | undefined {
     if (object === undefined || isGoing(object)) return undefined
     const wanted = this.#ruled.wants(object)
-    if (active !== wanted && !(isEnding && active < wanted)) return `wants ${wanted} and has ${active}`
-    if (strangers > 0) return `keeps ${strangers} that it does not select`
+    if (active !== wanted && !(isEnding && active < wanted)) {
+      return `has ${active} active dependents, expected ${wanted}`
+    }
+    if (unselected > 0) return `controls ${unselected} dependents that do not match its selector`
     const { metadata: { generation }, status = {} } = object as Reported
     const { observedGeneration } = status
     if (this.#ruled.status.length > 0 && generation !== undefined && observedGeneration !== generation) {
-      return `has not looked at generation ${generation}`
+      return `has observedGeneration ${observedGeneration ?? "unset"}, expected ${generation}`
     }
     for (let i = 0; i < sums.length; i++) {
       const { isSlow, name, said } = this.#ruled.status[i]!
       const figure = said(object)
       if (figure === sums[i] || (!isSettled && isSlow?.(object) === true)) continue
-      return `reports ${figure} ${name} of ${sums[i]}`
+      return `reports ${figure} ${name}, expected ${sums[i]}`
     }
     return undefined
   }
@@ -69,7 +71,7 @@ export class Census<R extends Resource, W extends Resource> {
   #of(uid: string): Known<R, W> {
     let known = this.known.get(uid)
     if (known === undefined) {
-      known = { object: undefined, owned: new Map(), active: 0, strangers: 0, sums: this.#ruled.status.map(() => 0) }
+      known = { object: undefined, owned: new Map(), active: 0, unselected: 0, sums: this.#ruled.status.map(() => 0) }
       this.known.set(uid, known)
     }
     return known
@@ -83,7 +85,7 @@ export class Census<R extends Resource, W extends Resource> {
       if (known.owned.size === 0) this.known.delete(uid)
     } else if (hadSpec === undefined || hadSpec !== specOf(object)) {
       known.active = 0
-      known.strangers = 0
+      known.unselected = 0
       known.sums.fill(0)
       for (const owned of known.owned.values()) this.#count(known, owned, 1)
     }
@@ -118,7 +120,7 @@ export class Census<R extends Resource, W extends Resource> {
     const { counts, selects, status } = this.#ruled
     if (counts(owned)) {
       known.active += sign
-      if (selects?.(object, owned) === false) known.strangers += sign
+      if (selects?.(object, owned) === false) known.unselected += sign
     }
     for (let i = 0; i < sums.length; i++) if (status[i]!.counts(owned, object)) sums[i]! += sign
   }

@@ -1,9 +1,9 @@
 /**
- * controller/claims: whose a pod is. A set adopts what it selects and nobody controls, and lets go of what it does not
- * select any more. And the status of a ReplicaSet is what its pods were lately. On committed objects alone, of clusters
- * of others.
+ * Checks pod ownership in external clusters, from committed objects alone. A controller adopts the orphans that its
+ * selector matches and releases the pods that no longer match. A ReplicaSet's status matches a recent state of its
+ * pods.
  *
- * Legal exceptions: whoever is going or has ended is not adopted; two that select one pod compete for it.
+ * Exemptions: a terminating or finished pod is not adopted, and two controllers that select one pod compete for it.
  * Source: pkg/controller/controller_ref_manager.go (ClaimObject), replicaset/replica_set_utils.go (calculateStatus),
  * v1.36; invariants 74, 75, 81.
  */
@@ -38,13 +38,13 @@ const claimsAtRest = (history: History) => {
       const owner = byUid.get(reference?.uid ?? "")
       if (owner !== undefined) {
         if (!isSelected(owner.spec.selector ?? {}, thing)) {
-          return `${name} is ${reference!.name}'s, which does not select it`
+          return `${name} is controlled by ${reference!.name}, whose selector does not match it`
         }
         held++
       } else if (reference === undefined) {
         const [one] = owners.filter((other) => other.metadata.namespace === namespace
           && isSelected(other.spec.selector ?? {}, thing))
-        if (one !== undefined) return `${name} has no controller; ${one.metadata.name} selects it`
+        if (one !== undefined) return `${name} has no controller, although ${one.metadata.name} selects it`
       }
     }
     return held
@@ -74,13 +74,13 @@ const isSaid = (set: ReplicaSet, pods: ReadonlyArray<Pod>): boolean => {
     && ((set.spec.minReadySeconds ?? 0) > 0 ? availableReplicas <= ready : availableReplicas === ready)
 }
 /**
- * One worker has a set at a time, and what its informer shows never goes back: so each status is of no earlier revision
- * than the last. Of those that explain it the earliest is taken. Source: util/workqueue Get; reflector's
- * relistResourceVersion, v1.36.
+ * One worker at a time syncs a ReplicaSet, and its informer cache never goes back, so each status reflects a revision
+ * no older than the previous one did. The check assumes the earliest revision that explains the status.
+ * Source: util/workqueue Get; reflector's relistResourceVersion, v1.36.
  */
 const saysWhatWas = (history: History) => {
   const eyes = history.part(Eyes)
-  /** By set: the earliest revision that its last status can be of. */
+  /** By ReplicaSet: the earliest revision that its last status can reflect. */
   const views = new Map<string, number>()
   return (line: Line): Said => {
     const change = committed(line, "replicasets")
@@ -104,8 +104,8 @@ const saysWhatWas = (history: History) => {
     if (view < Infinity) views.set(line.entity, view)
     if (view < Infinity) return kept
     const { conditions: _, ...figures } = object.status
-    const since = last > 0 ? ` since revision ${last}, as it said before` : ""
-    return `${object.metadata.name} says ${JSON.stringify(figures)}, which its pods have not been lately${since}`
+    const since = last > 0 ? ` since revision ${last}, which its previous status reflected` : ""
+    return `${object.metadata.name} has status ${JSON.stringify(figures)}, matching no recent state of its pods${since}`
   }
 }
 

@@ -1,8 +1,8 @@
 /**
- * controller/converge: eventually stable reconciliation: a controller's objects come to own what they want, orphans
- * that they select come to them, and at rest their status is true; and while nothing is wrong all of that takes
- * seconds. In faults and after them an object only has to come right in the end; a lost wake-up, an orphan that nobody
- * is asked about, or a status that waits for another change, is seen although the next event would make up for it.
+ * Checks eventually stable reconciliation: each owner reaches its desired number of dependents, adopts the orphans that
+ * it selects, and has a correct status at quiescence. During and after faults it only has to converge eventually. In a
+ * fault-free cluster it must converge within seconds, which exposes a lost wake-up, an orphan that enqueues no owner,
+ * or a delayed status update even if the next event would have repaired it.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
@@ -18,19 +18,19 @@ import type { History } from "#properties/history.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import type { Eventually, LeadsTo, Obligation } from "#properties/property.ts"
 
-/** A new leader after 17 s, its informers within 75 s, a retry of at most some seconds. */
+/** Allows 17 s for a new leader, 75 s for its informers, and a few seconds for a retry. */
 export const converge_ms = 180_000 // ASSUMED
 const perOwned_ms = 20 // ASSUMED: slow start, and the API server's share.
-/** After the last change of what it owns a status says what is, and what is ready has been so for long enough. */
+/** This long after the last change to a dependent, the status is current and ready pods have become available. */
 const settled_ms = 50_000 // ASSUMED: minReadySeconds of at most 30; less than the quiet time of a cluster at rest.
-/** Dead connections were noticed (45 s), dialled anew (30 s), and a reflector's longest back-off (60 s) is over. */
+/** Allows for detecting a dead connection (45 s), dialling again (30 s) and a reflector's longest backoff (60 s). */
 const well_ms = 150_000 // ASSUMED
-/** A sync needs a few requests; those of a burst stand behind each other. */
+/** A sync needs a few requests, and the requests of a burst queue up. */
 const acts_ms = 10_000 // ASSUMED
 
-/** Of several that select an orphan any one may be first. */
+/** Tracks orphans. Any controller whose selector matches may adopt one. */
 class Orphans<R extends Resource, W extends Resource> {
-  /** By uid of the orphan: the line since when it is one with these labels. Oldest first. */
+  /** By uid: the event since which the object has been an orphan with its current labels. Oldest first. */
   readonly since = new Map<string, Line>()
   readonly #ruled: Ruled<R, W>
   readonly #census: Census<R, W>
@@ -41,7 +41,7 @@ class Orphans<R extends Resource, W extends Resource> {
     this.#census = census
   }
 
-  /** After the census has heard it. */
+  /** Call after the census has processed the event. */
   line(line: Line, concerned: ReadonlyArray<string>): void {
     if (this.#ruled.selects === undefined) return
     const { entity, event } = line
@@ -53,7 +53,7 @@ class Orphans<R extends Resource, W extends Resource> {
       this.#labels.set(entity, orphan.metadata.labels)
       this.#begin(entity, line)
     }
-    // A new suitor, or one that wants others than before.
+    // A new owner restarts the deadline of each orphan that it selects.
     if (event.type !== "object.created" || event.resource !== this.#ruled.of) return
     for (const uid of concerned) {
       const object = this.#census.known.get(uid)?.object
@@ -64,7 +64,7 @@ class Orphans<R extends Resource, W extends Resource> {
     }
   }
 
-  suitorOf(orphan: string): Objects[R] | undefined {
+  adopterOf(orphan: string): Objects[R] | undefined {
     const owned = this.#census.orphans.get(orphan)
     if (owned === undefined) return undefined
     for (const { object } of this.#census.known.values()) {
@@ -84,8 +84,8 @@ class Orphans<R extends Resource, W extends Resource> {
 }
 
 /**
- * "an orphan that … selects is adopted", when its suitor is looked at again: who was refused pods for long, and then
- * could not adopt at once, waits as long.
+ * An orphan is adopted at the next sync of an owner that selects it. If that owner's creations were rejected for a long
+ * time and its first adoption fails, the retry waits for the accumulated backoff.
  */
 export const adoptsOrphans = <R extends Resource, W extends Resource>(
   ruled: Ruled<R, W>
@@ -103,24 +103,24 @@ export const adoptsOrphans = <R extends Resource, W extends Resource>(
     },
     open: function*() {
       for (const [orphan, { at_ms: since_ms, seq }] of orphans.since) {
-        const suitor = orphans.suitorOf(orphan)
-        if (suitor === undefined) continue
-        yield { entity: `${orphans.nameOf(orphan)} for ${keyOf(suitor)}`, since_ms, seq,
-          within_ms: converge_ms + waiting.backOff_ms(keyOf(suitor)) + longer_ms(suitor) }
+        const adopter = orphans.adopterOf(orphan)
+        if (adopter === undefined) continue
+        yield { entity: `${orphans.nameOf(orphan)} for ${keyOf(adopter)}`, since_ms, seq,
+          within_ms: converge_ms + waiting.backOff_ms(keyOf(adopter)) + longer_ms(adopter) }
       }
     }
   }
 }
 
-/** A pod that comes to a node in want of memory or disk, and tolerates that, is evicted at once; so is the next. */
-const isTurnedAway = ({ event }: Line): string | undefined =>
+/** A pod that tolerates its node's memory or disk pressure is evicted at once, and so is its replacement. */
+const ownerOfEvicted = ({ event }: Line): string | undefined =>
   event.type === "object.updated" && event.resource === "pods" && (event.object as Pod).status.reason === "Evicted"
     ? controllerOf(event.object)?.uid : undefined
-const turnedAway_ms = 60_000 // ASSUMED
+const eviction_ms = 60_000 // ASSUMED
 
 /**
- * "… comes to own as many … as it wants". Who waits for its own writes to be shown counts nothing until it gives them
- * up: what was made and deleted while its informer had to list anew is never shown.
+ * An owner eventually has its desired number of dependents. A controller may first have to wait for its expectations to
+ * expire, because its informer never observes an object that was created and deleted before a relist.
  */
 export const comesToItsNumber = <R extends Resource, W extends Resource>(
   ruled: Ruled<R, W>
@@ -130,10 +130,10 @@ export const comesToItsNumber = <R extends Resource, W extends Resource>(
   const waiting = new Waiting(ruled.queue)
   const { isRefused, longer_ms } = refusals(history, ruled.queue)
   const unseen = new Unseen(ruled, history)
-  /** By uid: when one of its pods was turned away last. */
-  const turnedAway = new Map<string, number>()
-  /** Nothing was owed to them when they were asked about last: from then on it begins anew. */
-  const excused = new Set<string>()
+  /** By owner uid: when one of its pods was last evicted. */
+  const evictedAt_ms = new Map<string, number>()
+  /** The owners that were exempt at the last poll. Their deadline restarts when the exemption ends. */
+  const exempt = new Set<string>()
   let now_ms = 0
   let last: Line | undefined
   return {
@@ -142,8 +142,8 @@ export const comesToItsNumber = <R extends Resource, W extends Resource>(
       unseen.line(line)
       now_ms = line.at_ms
       last = line
-      const owner = isTurnedAway(line)
-      if (owner !== undefined) turnedAway.set(owner, now_ms)
+      const owner = ownerOfEvicted(line)
+      if (owner !== undefined) evictedAt_ms.set(owner, now_ms)
       let opened = 0
       for (const uid of census.line(line)) {
         const known = census.known.get(uid)
@@ -161,12 +161,12 @@ export const comesToItsNumber = <R extends Resource, W extends Resource>(
         const { active, object } = census.known.get(uid)!
         const wanted = ruled.wants(object!)
         const isLacking = active < wanted
-        const isTurned = now_ms - (turnedAway.get(uid) ?? -Infinity) < turnedAway_ms
-        if (isLacking && (unseen.has(uid) || isRefused(object!) || isTurned)) {
-          excused.add(uid)
+        const wasEvicted = now_ms - (evictedAt_ms.get(uid) ?? -Infinity) < eviction_ms
+        if (isLacking && (unseen.has(uid) || isRefused(object!) || wasEvicted)) {
+          exempt.add(uid)
           continue
         }
-        if (excused.delete(uid)) since.set(uid, last!)
+        if (exempt.delete(uid)) since.set(uid, last!)
         const { at_ms: since_ms, seq } = since.get(uid)!
         yield {
           entity: `${keyOf(object!)} wants ${wanted} and has ${active}`, since_ms, seq,
@@ -178,7 +178,7 @@ export const comesToItsNumber = <R extends Resource, W extends Resource>(
   }
 }
 
-/** "at rest … has what it wants and its status says so". */
+/** At quiescence an owner has its desired number of dependents and a correct status. */
 export const isTrueAtRest = <R extends Resource, W extends Resource>(
   ruled: Ruled<R, W>
 ): Eventually["make"] => (history) => {
@@ -209,16 +209,16 @@ export const isTrueAtRest = <R extends Resource, W extends Resource>(
   }
 }
 
-/** "while nothing is wrong … is as it should be within ten seconds". Wrong in one way or another is one wait. */
+/** In a fault-free cluster an owner converges within 10 s. Consecutive mismatches share one deadline. */
 export const actsSoon = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>) => (history: History) => {
   const { calm } = history
   const { isRefused, longer_ms } = refusals(history, ruled.queue)
-  /** Who was refused once may have its back-off before it. */
+  /** After a rejected creation the controller may still be in backoff. */
   const mayWait = (object: Objects[R]): boolean => isRefused(object) || longer_ms(object) > 0
   const census = new Census(ruled)
   const orphans = new Orphans(ruled, census)
   const within_ms = acts_ms + (ruled.delay_ms ?? 0)
-  /** By uid, oldest first. */
+  /** By uid: since when the owner has not been converged. Oldest first. */
   const wrong = new Map<string, number>()
   const allowed_ms = ({ active, object }: Known<R, W>): number =>
     within_ms + perOwned_ms * Math.abs(active - ruled.wants(object!))
@@ -234,9 +234,10 @@ export const actsSoon = <R extends Resource, W extends Resource>(ruled: Ruled<R,
       if (at_ms - since_ms <= within_ms) break
       orphans.since.delete(orphan)
       if (!calm.wasWellFor(well_ms, since_ms)) continue
-      const suitor = orphans.suitorOf(orphan)
-      if (suitor === undefined) continue
-      return `nobody adopts ${orphans.nameOf(orphan)}, which ${keyOf(suitor)} selects since ${Math.round(since_ms)} ms`
+      const adopter = orphans.adopterOf(orphan)
+      if (adopter === undefined) continue
+      return `${orphans.nameOf(orphan)} was not adopted within ${within_ms} ms, ` +
+        `although ${keyOf(adopter)} has selected it since ${Math.round(since_ms)} ms`
     }
     return undefined
   }

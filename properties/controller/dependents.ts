@@ -1,8 +1,8 @@
 /**
- * controller/dependents: what the controllers of a recorded cluster promise alike: what they make is made for an object
- * that is there, and they report on each generation. 81, on committed objects alone.
+ * Checks common to the controllers of a recorded cluster, from committed objects alone: a dependent is created only for
+ * an owner that exists (invariant 81), and the status reports on every generation.
  *
- * Legal exceptions: a creation that crosses with the end of its owner, or of whose owner an old copy was shown.
+ * Exemptions: a creation that races with the owner's deletion, or that is based on a stale copy of the owner.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
@@ -25,21 +25,21 @@ interface Meta {
   readonly labels?: Readonly<Record<string, string>>
   readonly ownerReferences?: ReadonlyArray<OwnerReference>
 }
-/** Any object, as far as these promises look at it. */
+/** The fields of an object that these checks read. */
 interface Thing {
   readonly metadata: Meta
   readonly status?: { readonly observedGeneration?: number }
 }
 
 /**
- * The live GET comes before the write: the owner may go between the two, but not long before, unless somebody stood
- * still meanwhile.
+ * The live GET precedes the write. The owner may be deleted between the two, but not long before the write unless a
+ * process was paused.
  */
 const crossing_ms = 130_000 // ASSUMED: two requests of at most 60 s, and what lies between.
 
 /**
- * "… made for one that exists": its controller is there, bears the name that the reference gives, and blocks its own
- * removal. `wrong` says what else is not right about it.
+ * A new dependent's controller exists and has the name in the ownerReference, which sets blockOwnerDeletion. `wrong`
+ * adds further checks.
  */
 export const madeForTheLiving = (
   of: KeptResource, owns: KeptResource,
@@ -56,33 +56,34 @@ export const madeForTheLiving = (
     const owner = history.now[of].known(reference.uid) as Thing | undefined
     const what = `${owns} ${made.metadata.name}`
     if (owner === undefined) {
-      return `${what} was made for ${reference.name} (${reference.uid}), which never was`
+      return `${what} was created for ${reference.name} (${reference.uid}), which never existed`
     }
     const gone = history.now[of].versions(reference.uid).findLast(({ object }) => object === undefined)
     const asked_ms = eyes.askedAt_ms(line)
-    // Nobody asks live before it: who is not shown that its owner has gone makes it however much later.
+    // No live GET precedes a creation, so a controller with a stale cache may create a dependent much later.
     if (gone !== undefined && asked_ms - gone.at_ms > crossing_ms + eyes.stoodStill_ms(gone.at_ms, asked_ms)
       && eyes.areClear(line, reference.uid)) {
-      return `${what} was made for ${reference.name}, which is gone`
+      return `${what} was created for ${reference.name}, which was deleted at ${Math.round(gone.at_ms)} ms`
     }
     if (owner.metadata.name !== reference.name || owner.metadata.namespace !== made.metadata.namespace) {
-      return `${what} names its controller ${reference.name}; it is ${owner.metadata.namespace}/${owner.metadata.name}`
+      return `${what} names its controller ${reference.name}, ` +
+        `but that uid belongs to ${owner.metadata.namespace}/${owner.metadata.name}`
     }
-    if (reference.blockOwnerDeletion !== true) return `${what} does not block the removal of ${reference.name}`
+    if (reference.blockOwnerDeletion !== true) return `${what} lacks blockOwnerDeletion for ${reference.name}`
     return wrong?.(owner, made, line, history) ?? kept
   }
 }
 
-/** A new leader after 21 s, its informers, a back-off in between. */
+/** Allows 21 s for a new leader, plus time for its informers and a backoff. */
 const reports_ms = 60_000 // ASSUMED
 
-/** Of who has one in a run of ours, where its back-offs are heard of. */
+/** The work queues of the controllers whose backoffs appear in simulated traces. */
 const queues: Readonly<Partial<Record<KeptResource, string>>> =
   { deployments: "deployment", poddisruptionbudgets: "disruption" }
 
 /**
- * "… is reported on": since when its status is of another generation than its own. Of who is being deleted not all
- * controllers say anything more. Who has failed with old copies in its hands waits out its back-off.
+ * Opens an obligation while status.observedGeneration differs from metadata.generation. Terminating objects are exempt,
+ * because some controllers stop updating them. A sync that failed on a stale cache extends the deadline by its backoff.
  */
 export const isReportedOn = (
   of: KeptResource, isExcused: (object: unknown) => boolean = () => false
@@ -125,7 +126,7 @@ export const isEnding = (history: History, namespace = ""): boolean => {
   return its === undefined ? namespaceMayBeTerminating(history, namespace) : isGoing(its)
 }
 
-/** "observes no generation before the last". Who was stopped and does not lead any more may write an older report. */
+/** observedGeneration never decreases, except that a paused former leader may write an older status. */
 export const reportsInOrder = (of: KeptResource) => (history: History) => {
   const eyes = history.part(Eyes)
   return (line: Line): Said => {
@@ -135,6 +136,6 @@ export const reportsInOrder = (of: KeptResource) => (history: History) => {
     const [was = 0, is = 0] = [before.status?.observedGeneration, after.status?.observedGeneration]
     if (was === is || was > (before.metadata.generation ?? 0)) return undefined
     return is > was ? kept : !eyes.areClear(line, entity) ? undefined
-      : `${of} ${after.metadata.name}: generation ${is} was observed after generation ${was}`
+      : `${of} ${after.metadata.name}: observedGeneration decreased from ${was} to ${is}`
   }
 }

@@ -1,7 +1,7 @@
 /**
- * controller/forgotten: what is expected of an object is forgotten only when that very object is gone.
- * Legal exception: expectations are kept by name, and the handler that hears of a deletion may come after the first
- * look at the next of that name.
+ * A controller deletes an object's expectations only after that same object is deleted.
+ * Exemption: expectations are keyed by name, and the delete handler may run after the first sync of a new object with
+ * that name.
  * Source: pkg/controller/replicaset/replica_set.go deleteRS and syncReplicaSet, v1.36.
  */
 import type { Line } from "#model/events.ts"
@@ -16,7 +16,7 @@ export const heardByForgetting = (of: Resource): ReadonlyArray<string> => [`${of
 export const forgetsOnlyTheGone = ({ of, queue }: { readonly of: Resource; readonly queue: string }) =>
   ({ now }: History): ((line: Line) => string | undefined) => {
     const looked = new ByActor<string>()
-    /** `isFirst`: that process had expected nothing of that uid before. */
+    /** `isFirst` is true for the process's first expectations for that uid. */
     const expected = new ByActor<{ readonly uid: string; readonly isFirst: boolean }>()
     const vacated = new Set<string>()
     return ({ actor, entity, event }) => {
@@ -34,6 +34,6 @@ export const forgetsOnlyTheGone = ({ of, queue }: { readonly of: Resource; reado
         return void expected.set(actor, key, { uid, isFirst: last?.uid !== uid })
       }
       return last === undefined || now[of].get(last.uid) === undefined || (last.isFirst && vacated.has(key)) ? undefined
-        : `${actor} forgets what it expects of ${key}, which is there`
+        : `${actor} deleted the expectations of ${key}, which still exists`
     }
   }

@@ -1,4 +1,4 @@
-/** controller/in-vain: a controller begins nothing for an object that, as it was shown, has no need of it. */
+/** A controller plans no work for an object that, according to its informer cache, needs none. */
 import type { Objects, Resource } from "#model/kinds.ts"
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
@@ -9,7 +9,7 @@ import { kept } from "#properties/property.ts"
 
 export const inVainHears = ["reflector.listed", "reflector.reported", "sync.began", "sync.planned"]
 
-/** `why`: it has no need, in words. */
+/** `why` returns the reason that the object needs no work, or undefined if it may need some. */
 export const neverInVain = <R extends Resource>(
   queue: string, resource: R, why: (object: Objects[R]) => string | undefined
 ): Always["make"] => (history: History) => {
@@ -28,6 +28,6 @@ export const neverInVain = <R extends Resource>(
     }
     if (event.type !== "sync.planned") return undefined
     const reason = seen.get(actor, entity)
-    return reason === undefined ? kept : `${actor} works for ${entity}, which ${reason}`
+    return reason === undefined ? kept : `${actor} planned work for ${entity}, which ${reason}`
   }
 }

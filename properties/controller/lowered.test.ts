@@ -1,4 +1,4 @@
-/** What a controller waits for is lowered by what failed and by what is shown. */
+/** Expectations are lowered by failed writes and by observed changes. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/controllers/replica-set.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
@@ -22,18 +22,18 @@ const shown = (at_ms: number, resourceVersion: number): Given => [at_ms, actor,
 const met = (at_ms: number) => says(at_ms, { type: "expectations.met" })
 
 describe("an expectation", () => {
-  it("is met at once when all of it failed", () => {
+  it("is satisfied at once if every write failed", () => {
     expect(broken(promise, [...begins(new Commits()), failed, failed, ended, shown(9, 2)])).toContain("still waits")
     expect(broken(promise, [...begins(new Commits()), failed, failed, met(2), ended, shown(9, 2)])).toBeUndefined()
   })
-  it("is met when the rest of it is shown", () => {
+  it("is satisfied when the remaining writes are observed", () => {
     const commits = new Commits()
     const lines = [...begins(commits), commits.put(2, "pods", owned), wrote(3), failed, ended]
     expect(broken(promise, [...lines, shown(9, 2), shown(20, 2)])).toBeUndefined()
     expect(broken(promise, [...lines, shown(9, 3), shown(20, 3)])).toContain("all was shown or had failed at 9 ms")
     expect(broken(promise, [...lines, met(9), shown(9, 3), shown(20, 3)])).toBeUndefined()
   })
-  it("of a deletion may stay if the pod was released before it went, though that was never told by itself", () => {
+  it("of a deletion may remain if the pod was released first, even if the release was not observed separately", () => {
     const deleted = (last: typeof owned) => {
       const commits = new Commits()
       return broken(promise, [commits.put(0, "replicasets", set), commits.put(0, "pods", owned), shown(0, 3),
@@ -44,7 +44,7 @@ describe("an expectation", () => {
     expect(deleted(podOf("web-1", "u"))).toBeUndefined()
     expect(deleted(owned)).toContain("still waits")
   })
-  it("of a pod that went before it was shown may stay", () => {
+  it("may remain for a pod that was deleted before it was observed", () => {
     const commits = new Commits()
     const lines = [...begins(commits), commits.put(2, "pods", owned), wrote(3), ended, commits.drop(4, "pods", owned)]
     expect(broken(promise, [...lines, shown(9, 4), shown(20, 4)])).toBeUndefined()

@@ -1,10 +1,11 @@
 /**
- * controller/lowered: what a controller waits for is lowered by each write that failed, and by what its informer shows
- * of the others; else one failure stops it until its expectations are given up, five minutes later.
- * Legal exceptions: what a terminating namespace does not take counts as made, and nothing shows it: the set goes with
- * it. What somebody else had deleted before it was expected to go may have been shown going already. And who adopts
- * a pod, deletes it and is then told only that it is gone was never shown whose it was; one that was released
- * before it went is nobody's then.
+ * A controller lowers its expectations for each write that fails, and for each other write that its informer observes.
+ * Otherwise one failure would block it until the expectations expire five minutes later.
+ * Exemptions:
+ * - A creation that a terminating namespace rejects stays expected. The owner is deleted with the namespace.
+ * - The informer may have observed a deletion by another client before the expectation was set.
+ * - If the controller adopts and deletes a pod and observes only the removal, it never sees the pod as its own.
+ * - A pod that was released before its deletion has no owner.
  * Source: pkg/controller/replicaset/replica_set.go manageReplicas, addPod, updatePod, deletePod, v1.36; the Job
  * controller has the same.
  */
@@ -22,10 +23,10 @@ interface Expected {
   uid: string
   readonly since_ms: number
   isSyncing: boolean
-  /** Made, and the revision at which; those that have been shown are taken out. */
+  /** The revision of each creation that the informer has not observed yet. */
   readonly made: Map<string, number>
   readonly deleted: Set<string>
-  /** All has been shown, or failed, at that time: it must say so within the instant. */
+  /** When the last write was observed or failed. The controller must report satisfied expectations in that instant. */
   due_ms: number
 }
 
@@ -36,7 +37,7 @@ class Lowered<R extends Resource, W extends Resource> {
   readonly #history: History
   readonly #open = new ByActor<Expected>()
   readonly #uids = new ByActor<string>()
-  /** By actor: the revision up to which its informer had shown them. */
+  /** By actor: the revision of its informer cache of dependents. */
   readonly #shownTo = new Map<string, number>()
 
   constructor(ruled: Expecting<R, W>, history: History) {
@@ -52,7 +53,7 @@ class Lowered<R extends Resource, W extends Resource> {
       this.#uids.forget(event.process)
       this.#shownTo.delete(event.process)
     } else if (event.type === "process.paused") {
-      // Its instant stands still.
+      // A paused process cannot report within the instant.
       for (const [, expected] of this.#open.of(event.process)) expected.due_ms = Infinity
     } else if (event.type === "reflector.listed" || event.type === "reflector.reported") {
       if (entity === this.#ruled.owns) this.#shown(actor, event.resourceVersion, at_ms)
@@ -97,7 +98,7 @@ class Lowered<R extends Resource, W extends Resource> {
     this.#shownTo.set(actor, revision)
     for (const [entity, expected] of [...this.#open.of(actor)]) {
       if (expected.isSyncing) continue
-      // Of an object that is gone nothing is shown to anybody.
+      // The event handlers ignore the dependents of a deleted owner.
       if (then[of].get(expected.uid) === undefined || this.#history.now[of].get(expected.uid) === undefined) {
         this.#open.take(actor, entity)
         continue
@@ -106,7 +107,7 @@ class Lowered<R extends Resource, W extends Resource> {
       for (const [uid, made] of expected.made) {
         if (made > revision) continue
         const object = owned.get(uid) as ApiObject | undefined
-        // Gone, going, or another's before it was told: maybe it has never been shown as made.
+        // If it was deleted, terminating or reassigned by now, the informer may never have observed its creation.
         if (object === undefined || isGoing(object) || controllerOf(object)?.uid !== expected.uid) isKnown = false
         else expected.made.delete(uid)
       }
@@ -139,7 +140,9 @@ class Lowered<R extends Resource, W extends Resource> {
 
   #late(at_ms: number): string | undefined {
     for (const [actor, entity, { due_ms }] of this.#open) {
-      if (due_ms < at_ms) return `${actor} still waits for ${entity}; all was shown or had failed at ${due_ms} ms`
+      if (due_ms < at_ms) {
+        return `${actor} still waits for ${entity}, although every write was observed or had failed at ${due_ms} ms`
+      }
     }
     return undefined
   }
@@ -148,7 +151,7 @@ class Lowered<R extends Resource, W extends Resource> {
 export const heardByLowered = ["sync.began", "sync.wrote", "sync.failed", "sync.ended", "expectations.",
   "reflector.listed", "reflector.reported", "process.crashed", "process.stopped", "process.paused"]
 
-/** "what … expects is lowered by what failed and by what its informer shows". */
+/** Expectations are lowered by failed writes and by the changes that the informer observes. */
 export const lowersWhatFailed = <R extends Resource, W extends Resource>(ruled: Expecting<R, W>) =>
   (history: History): ((line: Line) => string | undefined) => {
     const lowered = new Lowered(ruled, history)

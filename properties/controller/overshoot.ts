@@ -1,13 +1,16 @@
 /**
- * controller/overshoot: 80: a creation never makes more of what counts than was wanted. Judged on what was committed.
+ * Invariant 80, checked on committed objects: a creation never raises the number of active dependents above the desired
+ * number.
  *
- * Legal exceptions, each until things have settled: another controller manager took over (its view may be behind,
- * and the old one's writes may still arrive); one that led was paused and goes on before it finds out that it does not
- * lead any more; a creation whose outcome was unknown (it is counted as failed and may exist), however late it arrives
- * (it may have lain before a member of etcd that was paused); as many as were under way for that very object when their
- * process ended, which a paused API server takes when it goes on; the expectations ran out; an orphan was
- * adopted or came to life by other means; the number wanted was lowered while creations were under way, so the
- * most that was wanted lately counts, and what its controller is shown still, however old that is.
+ * Exemptions, each until the cluster has settled:
+ * - The leader changed. The new leader's cache may be stale, and the old leader's writes may still arrive.
+ * - A paused leader resumed and has not yet noticed that it lost the Lease.
+ * - A creation had an unknown outcome. It counts as failed but may commit at any time, as after an etcd pause.
+ * - Creations for this owner were in flight when their process exited. A paused API server may still accept them.
+ * - The expectations expired.
+ * - An orphan was adopted, or became active in another way.
+ * - The desired number was lowered while creations were in flight. The limit is the highest recent value, or the value
+ * in the controller's cache, however stale.
  */
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf, type Objects, type Resource } from "#model/kinds.ts"
@@ -19,12 +22,12 @@ import { identityOf, keyIn, ownerOf, type Ruled } from "#properties/controller/r
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
-/** A watch is known to be dead after 45 s and listed again within 30 s; a request is given up after 60 s. */
+/** A dead watch is detected after 45 s and relisted within 30 s; a request times out after 60 s. */
 const settle_ms = 150_000 // ASSUMED
-/** A new leader lists consistently before it acts: only what the old one had under way can surprise it. */
+/** A new leader starts from a consistent list, so it can miss only the old leader's in-flight writes. */
 const takeOver_ms = 75_000 // ASSUMED
 
-/** What was wanted lately, newest last: each number with the time until which it counts. */
+/** Each owner's recent desired numbers, newest last, with the time until which each applies. */
 class Wanted {
   readonly #numbers = new Map<string, Array<{ readonly number: number; until_ms: number }>>()
 
@@ -44,14 +47,14 @@ class Wanted {
   }
 }
 
-/** Creations that nobody has heard of yet, by process and owner; of those whose process has ended, by owner alone. */
+/** Counts creations without a response, by process and owner. After the process exits, by owner alone. */
 class UnderWay {
-  /** By process and key: whom it looked at last. */
+  /** By process and key: the owner in the latest sync. */
   readonly #owners = new ByActor<string>()
   readonly #sent = new ByActor<number>()
   readonly #late = new Map<string, number>()
 
-  /** A line of a sync of that key. `isByUid`: what is made names its owner so, and not by the key. */
+  /** Processes a sync event for the key. `isByUid` is true if dependents refer to their owner by uid, not by key. */
   hear({ actor, event }: Line, key: string, isByUid: boolean): void {
     if (event.type === "sync.began") this.#owners.set(actor, key, isByUid ? event.uid : key)
     else if (event.type === "sync.batchStarted") this.#add(actor, key, event.size)
@@ -66,7 +69,7 @@ class UnderWay {
     this.#sent.forget(process)
     this.#owners.forget(process)
   }
-  /** Was it one of these? */
+  /** Consumes one creation that was in flight when its process exited. Returns false if there is none. */
   takeLate(owner: string): boolean {
     const late = this.#late.get(owner) ?? 0
     if (late > 0) this.#late.set(owner, late - 1)
@@ -74,7 +77,7 @@ class UnderWay {
   }
 }
 
-/** How many are wanted in what any controller is shown. */
+/** The owner's highest desired number in any controller's informer cache. */
 const mostShown = <R extends Resource, W extends Resource>(
   { of, ownerOf: byKey, wants }: Ruled<R, W>, history: History, owner: string, shown: ByActor<number>
 ): number => Math.max(0, ...Array.from(shown, ([, , revision]) => {
@@ -87,18 +90,18 @@ export const neverOvershoots = <R extends Resource, W extends Resource>(ruled: R
   (history: History): ((line: Line) => Said) => {
     const { holders } = history
     const census = new Census(ruled)
-    /** The revision of its objects that each controller is shown. */
+    /** The revision of each controller's informer cache of owners. */
     const shown = new ByActor<number>()
     const wanted = new Wanted()
     const leading = new Set<string>()
-    let allExcusedUntil_ms = 0
-    const excusedUntil_ms = new Map<string, number>()
+    let allExemptUntil_ms = 0
+    const exemptUntil_ms = new Map<string, number>()
     const underWay = new UnderWay()
     return (line) => {
       const { actor, at_ms, entity, event } = line
       switch (event.type) {
         case "process.resumed":
-          if (leading.has(event.process)) allExcusedUntil_ms = at_ms + takeOver_ms
+          if (leading.has(event.process)) allExemptUntil_ms = at_ms + takeOver_ms
           return undefined
         case "process.crashed":
         case "process.stopped":
@@ -121,10 +124,10 @@ export const neverOvershoots = <R extends Resource, W extends Resource>(ruled: R
           const key = keyIn(ruled.queue, entity)
           if (key === undefined) return undefined
           underWay.hear(line, key, ruled.ownerOf === undefined)
-          const isExcuse = event.type === "expectations.expired"
+          const isExempt = event.type === "expectations.expired"
             || (event.type === "sync.failed" ? event.verb === "create" && event.reason === "unknown"
               : event.type === "sync.wrote" && event.verb === "patch")
-          if (isExcuse) excusedUntil_ms.set(key, at_ms + settle_ms)
+          if (isExempt) exemptUntil_ms.set(key, at_ms + settle_ms)
           return undefined
         }
       }
@@ -139,19 +142,19 @@ export const neverOvershoots = <R extends Resource, W extends Resource>(ruled: R
       }
       if (event.type !== "object.created" || event.resource !== ruled.owns) return undefined
       const owner = ownerOf(ruled, event.object as never)
-      if (owner === undefined || at_ms < allExcusedUntil_ms) return undefined
-      // The first of all has no predecessor whose writes may still arrive.
+      if (owner === undefined || at_ms < allExemptUntil_ms) return undefined
+      // The first leader has no predecessor whose writes may still arrive.
       const { predecessors = 0, since_ms = 0 } = holders.of("kube-controller-manager", at_ms) ?? {}
       if (predecessors > 0 && at_ms - since_ms < takeOver_ms) return undefined
-      // By the API server's clock when it took the request; whoever asked has given it up since.
+      // creationTimestamp is when the API server accepted the request. The client has timed out since then.
       if (at_ms + epoch_ms - createdAt_ms(event.object.metadata) > requestTimeout_ms) return undefined
       const { active, object } = census.known.get(owner)!
       const key = object === undefined ? owner : keyOf(object)
-      if (at_ms < (excusedUntil_ms.get(key) ?? 0)) return undefined
+      if (at_ms < (exemptUntil_ms.get(key) ?? 0)) return undefined
       const most = wanted.most(owner, at_ms)
       if (active > most && (underWay.takeLate(owner) || active <= mostShown(ruled, history, owner, shown))) {
         return undefined
       }
-      return active <= most ? kept : `${event.key} is number ${active} of ${key}, which wants ${most}`
+      return active <= most ? kept : `${event.key} is dependent ${active} of ${key}, expected at most ${most}`
     }
   }

@@ -1,7 +1,7 @@
 /**
- * controller/owners: 81: only lawful owners: how objects come to their controllers and leave them. Judged on committed
- * objects, and on what controllers say they did.
- * Source: controller_ref_manager.go AdoptPod and ReleasePod, v1.36: a patch that adds or takes one reference.
+ * Invariant 81: dependents gain and lose their controllers only in valid ways. Checked on committed objects and on the
+ * writes that controllers report.
+ * Source: controller_ref_manager.go AdoptPod and ReleasePod, v1.36: a patch that adds or removes one reference.
  */
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
@@ -13,8 +13,8 @@ import type { History } from "#properties/history.ts"
 import { kept, type LeadsTo, type Obligation, type Said } from "#properties/property.ts"
 
 /**
- * The live GET comes before the patch: the owner may go between the two, but not long before, unless somebody stood
- * still meanwhile.
+ * The live GET precedes the patch. The owner may be deleted between the two, but not long before the patch unless a
+ * process was paused.
  */
 const adoptionRace_ms = 130_000 // ASSUMED: two requests of at most 60 s, and what lies between.
 
@@ -22,7 +22,7 @@ type Always = (history: History) => (line: Line) => Said
 type Owners = NonNullable<ApiObject["metadata"]["ownerReferences"]>
 const ownersOf = (object: ApiObject | undefined): Owners => object?.metadata.ownerReferences ?? []
 
-/** "… has at most one controller". */
+/** An object has at most one controller. */
 export const oneController = (owns: Resource): Always => () => (line) => {
   const change = changeOf(line)
   if (change?.object === undefined || change.resource !== owns) return undefined
@@ -31,13 +31,13 @@ export const oneController = (owns: Resource): Always => () => (line) => {
     : `${change.object.metadata.name} is controlled by ${controllers.map(({ name }) => name).join(" and ")}`
 }
 
-/** The controller that the change brought. */
+/** The controller reference that the change added, if any. */
 const comesTo = (before: ApiObject | undefined, after: ApiObject): Owners[number] | undefined => {
   const owner = controllerOf(after)
   return owner === undefined || (before !== undefined && controllerOf(before)?.uid === owner.uid) ? undefined : owner
 }
 
-/** "what no longer counts is not adopted". Its last words may cross with the adoption, not more. */
+/** An inactive object is not adopted, unless it became inactive in a race with the adoption. */
 export const adoptsWhatCounts = <R extends Resource, W extends Resource>(
   { counts, of, owns }: Ruled<R, W>
 ): Always => (history) => {
@@ -57,13 +57,13 @@ export const adoptsWhatCounts = <R extends Resource, W extends Resource>(
     if (ended_ms === undefined && !counts(object as Objects[W])) endedAt_ms.set(entity, at_ms)
     if (owner === undefined || owner.kind !== kinds[of].kind) return undefined
     return ended_ms === undefined || at_ms - ended_ms <= adoptionRace_ms + eyes.stoodStill_ms(ended_ms, at_ms) ? kept
-      : `${object.metadata.name} was adopted by ${owner.name} although it has ended at ${Math.round(ended_ms)} ms`
+      : `${object.metadata.name} was adopted by ${owner.name} although inactive since ${Math.round(ended_ms)} ms`
   }
 }
 
 /**
- * "… is created or adopted only for an owner that exists": a creation too may cross with the end of its owner. Nobody
- * asks live before it, so a controller that stood still, or saw nothing, makes it however much later.
+ * A dependent is created or adopted only for an owner that exists, apart from races with the owner's deletion. No live
+ * GET precedes a creation, so a controller that was paused or has a stale cache may create one much later.
  */
 export const livesWithTheLiving = <R extends Resource, W extends Resource>(
   { of, owns }: Ruled<R, W>
@@ -90,14 +90,14 @@ export const livesWithTheLiving = <R extends Resource, W extends Resource>(
     const gone_ms = goneAt_ms.get(owner.uid)
     if (gone_ms !== undefined && previous === undefined && !calm.wasWellFor(at_ms - gone_ms, at_ms)) return undefined
     return gone_ms !== undefined && at_ms - gone_ms <= adoptionRace_ms + eyes.stoodStill_ms(gone_ms, at_ms) ? kept
-      : `${object!.metadata.name} came to ${owner.name} (${owner.uid}), which ` +
-        (gone_ms === undefined ? "never was" : "is gone")
+      : `${object!.metadata.name} was created for or adopted by ${owner.name} (${owner.uid}), which ` +
+        (gone_ms === undefined ? "never existed" : `was deleted at ${Math.round(gone_ms)} ms`)
   }
 }
 
 /**
- * "… comes to one owner or leaves one at a time, and its other owners stay". The garbage collector takes all at once
- * that are gone or being deleted, or has them no longer be blocked.
+ * A write adds or removes one ownerReference and preserves the others. The garbage collector may, in one write, remove
+ * or unblock all references to owners that are deleted or terminating.
  */
 export const changesOneOwner = <R extends Resource, W extends Resource>(
   { of, owns }: Ruled<R, W>
@@ -126,20 +126,21 @@ export const changesOneOwner = <R extends Resource, W extends Resource>(
       blockOwnerDeletion === false && gone.some((owner) => owner.uid === uid))
     if (areFreed && gone.length > 0 && gone.every(isEnding)) return kept
     if (come.length + gone.length > 1 || before.length + come.length !== after.length + gone.length) {
-      return `${object.metadata.name} had the owners ${JSON.stringify(before)} and has ${JSON.stringify(after)}`
+      return `${object.metadata.name} changed its ownerReferences from ${JSON.stringify(before)} ` +
+        `to ${JSON.stringify(after)}, expected one addition or removal`
     }
     const wrong = come.find(isWrong)
     return wrong === undefined ? come.length + gone.length === 0 ? undefined : kept
-      : `${object.metadata.name} came to the owner ${JSON.stringify(wrong)}`
+      : `${object.metadata.name} gained the invalid ownerReference ${JSON.stringify(wrong)}`
   }
 }
 
-/** The answer to the patch, or a request's time-out. */
+/** The time until the patch gets a response or times out. */
 const tell_ms = 75_000 // ASSUMED
 
 /**
- * "… comes and leaves by its controller's doing", or the garbage collector's, which takes what is gone. Who did it may
- * have ended, or not have been answered.
+ * Every adoption or release is reported by the controller, or by the garbage collector, which removes references to
+ * deleted owners. The writer is exempt if it exited or received no response.
  */
 export const movesByItsController = <R extends Resource, W extends Resource>(
   { of, owns, queue }: Ruled<R, W>
@@ -147,8 +148,8 @@ export const movesByItsController = <R extends Resource, W extends Resource>(
   const eyes = history.part(Eyes)
   const open = new Map<string, Obligation>()
   /**
-   * When a controller was last gone from what it had asked for: that may be done all the same, and nobody tells; by a
-   * server that stood still however much later.
+   * When a controller last abandoned a request. The request may still commit unreported, and a paused server may delay
+   * it indefinitely.
    */
   let left_ms = -Infinity
   const leave = (at_ms: number): void => {

@@ -1,4 +1,4 @@
-/** Whether it is known what a controller had before its eyes when it wrote. */
+/** Checks whether the state that a controller had observed when it wrote is known. */
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { Eyes, revisionsLately } from "#properties/controller/recent.ts"
@@ -10,7 +10,7 @@ const shown = (at_ms: number, resourceVersion: number): Given => [at_ms, actor,
   { type: "reflector.reported", resource: "pods", resourceVersion }, "pods"]
 const looks = (at_ms: number): Given => [at_ms, actor, { type: "sync.began", uid: "s" }, "replicaset:default/web"]
 
-/** A pod is made, at 1 s unless said; something is written for its set at 30 s. */
+/** A pod is created, by default at 1 s. The controller writes for its ReplicaSet at 30 s. */
 const isClear = (before: ReadonlyArray<Given>, made_ms = 1_000): boolean => {
   const commits = new Commits()
   const made = commits.put(made_ms, "pods", podOf("web-1", "u"))
@@ -22,30 +22,30 @@ const isClear = (before: ReadonlyArray<Given>, made_ms = 1_000): boolean => {
   return eyes.areClear(lines.at(-1)!, "s")
 }
 
-describe("what a controller saw", () => {
-  it("was not long ago, where nobody tells when it looked", () => {
+describe("a controller's view", () => {
+  it("is assumed to be recent if the trace has no sync events", () => {
     expect(isClear([])).toBe(true)
   })
-  it("is as old as its copies", () => {
+  it("is as old as its informer caches", () => {
     expect(isClear([shown(29_000, 2), looks(29_000)])).toBe(true)
     expect(isClear([shown(900, 1), looks(29_000)])).toBe(false)
     expect(isClear([shown(900, 1), looks(28_000), shown(29_000, 2), looks(29_000)])).toBe(true)
   })
-  it("is not known while it has no watch, though it tells what it shows", () => {
+  it("is unknown while it has no watch, even if the informer reports its revision", () => {
     const lost: Given = [5_000, actor, { type: "reflector.watchEnded", resourceVersion: 2 }, "pods"]
     const back: Given = [15_000, actor, { type: "reflector.watched", resourceVersion: 2 }, "pods"]
     expect(isClear([lost, shown(9_000, 2)])).toBe(false)
     expect(isClear([lost, shown(9_000, 2), back])).toBe(true)
   })
-  it("is older when its requests take long", () => {
+  it("is older if its requests are slow", () => {
     expect(isClear([shown(2_000, 2), looks(2_000)])).toBe(false)
     expect(isClear([shown(17_000, 1), looks(25_000)], 18_000)).toBe(false)
     expect(isClear([shown(17_000, 1), looks(25_000)], 22_000)).toBe(true)
   })
 })
 
-describe("what was there lately", () => {
-  it("is also who came and went between two changes of the owner", () => {
+describe("the recent states", () => {
+  it("include a pod that was created and deleted between two changes of the owner", () => {
     const commits = new Commits()
     const ownerReferences = [{ uid: "s", controller: true }]
     const pod = podOf("web-1", "u", {}, {}, { ownerReferences })

@@ -1,10 +1,12 @@
 /**
- * controller/recent: what a controller may have had before its eyes. It acts on copies that are a little old, so a
- * write is held against all that its objects have been for a while. Where that while is not wholly known (a recording
- * has just begun), or somebody new has just begun to lead, who may act on what another had under way, nothing is
- * judged; nor while an informer is known to have been cut off for longer than that, nor what etcd took longer to write.
+ * Determines which states a controller may have observed. Its cache is slightly stale, so a write is compared with
+ * every recent state of its objects. A write is not checked if:
+ * - the recent past is not fully known, because the recording has just begun;
+ * - the leader has just changed, so the old leader's work may still be in flight;
+ * - an informer is known to have been disconnected for longer than the allowed lag; or
+ * - etcd took longer than that lag to commit the write.
  *
- * Leans on committed objects alone, so that a recorded cluster can be judged.
+ * Only committed objects are required, so recorded clusters can be checked too.
  */
 import type { Line } from "#model/events.ts"
 import type { Lease } from "#model/objects/lease.ts"
@@ -12,17 +14,17 @@ import { ByActor } from "#properties/by-actor.ts"
 import type { Moment, Version, View } from "#properties/history/kept.ts"
 import { type History, isChange, type Part } from "#properties/history.ts"
 
-/** A watch's delay, a sync, and its requests one after the other. */
+/** Allows for watch latency, a sync, and its sequential requests. */
 export const lag_ms = 10_000 // ASSUMED
-/** Whoever was stopped and has not noticed that it leads no more writes for so long after another has taken over. */
+/** How long after a takeover a paused former leader may keep writing before it notices that it lost the Lease. */
 const handover_ms = 60_000 // ASSUMED
 
 const controllerManagers = "kube-system/kube-controller-manager"
 
-/** From opening a watch to hearing that its place is forgotten. */
+/** The time from opening a watch to learning that its revision has expired. */
 const refused_ms = 1_000 // ASSUMED
 
-const asked_max = 8 // ASSUMED: more writes to one object hardly come in one batch.
+const asked_max = 8 // ASSUMED: one batch rarely has more writes to one object.
 
 interface Since {
   readonly seq: number
@@ -33,34 +35,34 @@ interface CutOff {
   readonly until_ms: number
 }
 
-/** What the controllers of a queue look at; of others all that their process watches. */
+/** The resources that each queue's controller reads. Other controllers are assumed to read all watched resources. */
 const looksAt: Readonly<Record<string, ReadonlyArray<string>>> = {
   replicaset: ["replicasets", "pods"], job: ["jobs", "pods"], deployment: ["deployments", "replicasets", "pods"]
 }
 
-/** Written all the time, and never told by informers. */
+/** These change constantly, and informers never report them. */
 const untold: ReadonlySet<string> = new Set(["leases", "events"])
 
 interface Look {
   readonly seq: number
-  /** What is written later may follow from something older than copies should be. */
+  /** A write after this time may be based on state older than the allowed lag. */
   readonly until_ms: number
 }
 
-const looks_max = 16 // ASSUMED: more at one object hardly come in one batch.
+const looks_max = 16 // ASSUMED: one batch rarely has more syncs of one object.
 
 /**
- * What a controller writes follows from what it saw when it looked. That is older than it may be where its requests
- * took long, or where its copies were old: an API server whose member of etcd is out of reach shows old ones for 45 s,
- * and nobody's watch ends. Informers say what they show before a controller looks.
+ * Tracks how stale each sync's view was. A write is based on the cache at the start of the sync. That view exceeds the
+ * allowed lag if the requests were slow or the cache was stale: an API server that cannot reach its etcd member serves
+ * old data for 45 s without ending any watch. Informers report their revision before a sync begins.
  */
 class Copies {
-  /** By resource: its changes of the last while, and the last one before. */
+  /** By resource: the recent changes. `#settled` has the last revision before them. */
   readonly #late = new Map<string, Array<{ readonly revision: number; readonly at_ms: number }>>()
   readonly #settled = new Map<string, number>()
-  /** By actor and resource: the revision that its informer shows. */
+  /** By actor and resource: the revision of the informer cache. */
   readonly #shown = new ByActor<number>()
-  /** By uid: the last looks at it. */
+  /** By uid: the object's latest syncs. */
   readonly #looks = new Map<string, Array<Look>>()
 
   hear({ actor, at_ms, entity, event, seq }: Pick<Line, "actor" | "at_ms" | "entity" | "event" | "seq">): void {
@@ -79,13 +81,13 @@ class Copies {
     }
   }
 
-  /** Until the first change that they do not show is as old as that. */
+  /** The time at which the first change missing from the actor's caches becomes older than the allowed lag. */
   #areGoodUntil_ms(actor: string, resources: ReadonlyArray<string> | undefined, at_ms: number): number {
     let until_ms = at_ms + lag_ms
     for (const [resource, revision] of this.#shown.of(actor)) {
       if (resources?.includes(resource) === false) continue
       if (revision < this.#settledAt(resource, at_ms)) return -Infinity
-      // Of what others look at informers tell some seconds late.
+      // The informers of other controllers report their revision a few seconds late.
       const late = resources === undefined ? [] : this.#late.get(resource) ?? []
       for (let place = late.length - 1; place >= 0 && late[place]!.revision > revision; place--) {
         until_ms = Math.min(until_ms, late[place]!.at_ms + lag_ms)
@@ -94,21 +96,21 @@ class Copies {
     return until_ms
   }
 
-  /** Its last change that everybody should have been shown. */
+  /** The resource's latest revision that every informer should have observed. */
   #settledAt(resource: string, at_ms: number): number {
     const late = this.#late.get(resource) ?? []
     while (late.length > 0 && at_ms - late[0]!.at_ms > lag_ms) this.#settled.set(resource, late.shift()!.revision)
     return this.#settled.get(resource) ?? 0
   }
 
-  /** What is written at that time follows from the last look before it; of others' controllers no looks are told. */
+  /** True if the object's latest sync was too stale for a write at that time. External traces have no syncs. */
   wereOld(uid: string, at_ms: number, seq: number): boolean {
     const last = this.#looks.get(uid)?.findLast((look) => look.seq <= seq)
     return last !== undefined && at_ms > last.until_ms
   }
 }
 
-/** Of whom it is not known what they were before, and when the controllers' lease last passed to another. */
+/** Tracks what makes a controller's view uncertain: initial observations, watch outages, pauses and leader changes. */
 export class Eyes implements Part {
   readonly hears = ["object.seen", "object.updated", "reflector.watchEnded", "reflector.failed", "reflector.watched",
     "reflector.listed", "reflector.reported", "sync.began", "process.paused", "process.resumed", "kv.invoked",
@@ -117,15 +119,15 @@ export class Eyes implements Part {
   readonly #moment: Moment
   readonly #handovers: Array<{ readonly seq: number; readonly at_ms: number }> = []
   readonly #sights = new Map<string, number>()
-  /** Informers of controllers that have no watch, or stand still, since when; and the times that are over. */
+  /** Since when each controller informer has been paused or without a watch. `#cutOffs` has past outages. */
   readonly #without = new Map<string, Since>()
-  /** How the last such time of each ended: a watch that is refused as soon as it is open was none. */
+  /** Each informer's last outage. A watch that is rejected as soon as it opens does not end the outage. */
   readonly #ended = new Map<string, { readonly since: Since; readonly until_ms: number }>()
   readonly #cutOffs: Array<CutOff> = []
-  /** API servers and controller managers that stand still, since when; and the times that are over. */
+  /** When each API server or controller manager was paused. `#stood` has the pauses that have ended. */
   readonly #still = new Map<string, number>()
   readonly #stood: Array<CutOff> = []
-  /** By key: the last revisions of it that somebody wanted to write over, and since when. Lines come in batches. */
+  /** By key: the revisions that recent writes expected, and when each was first tried. Events come in batches. */
   readonly #asked = new Map<string, Array<{ readonly over: number; readonly at_ms: number }>>()
   readonly #copies = new Copies()
 
@@ -140,7 +142,7 @@ export class Eyes implements Part {
     }
     this.#copies.hear({ actor, at_ms, entity, event, seq })
     if (event.type === "object.seen") this.#sights.set(entity, at_ms)
-    // A server whose member is out of reach hears nothing, and notices late; nobody tells since when.
+    // A server that cannot reach its etcd member misses changes and notices late. No event records since when.
     if (event.type === "watchCache.resumed") this.#cutOffs.push({ at_ms: -Infinity, until_ms: at_ms })
     if (event.type === "fault.injected" || event.type === "fault.ended") {
       if (event.fault.type !== "watch.hold") return
@@ -150,13 +152,13 @@ export class Eyes implements Part {
       if (!event.process.startsWith("controller-manager/")) return
       this.#watchChanged(event.process, event.type === "process.paused", seq, at_ms)
     } else if (event.type === "process.crashed" || event.type === "process.stopped") {
-      // Who is no more sees nothing and does nothing; whoever takes over has eyes of its own.
+      // An exited process no longer acts on its cache, and its successor has its own informers.
       for (const watch of this.#without.keys()) {
         if (watch.startsWith(event.process)) this.#watchChanged(watch, false, seq, at_ms)
       }
     } else if (event.type.startsWith("reflector.") && event.type !== "reflector.reported"
       && actor.startsWith("controller-manager/")) {
-      // What it shows it tells also while it has no watch.
+      // An informer emits reflector.reported even while it has no watch.
       const isGone = event.type === "reflector.watchEnded" || event.type === "reflector.failed"
       this.#watchChanged(`${actor} ${entity}`, isGone, seq, at_ms)
     }
@@ -173,8 +175,8 @@ export class Eyes implements Part {
   }
 
   /**
-   * For how long at most one of those stood still between these times whom a controller's request has to pass: it does
-   * what had come before that when it goes on, whoever has gone meanwhile.
+   * The longest pause of an API server or controller manager between these times. On resuming, the process handles its
+   * pending requests, even if their sender or owner is gone.
    */
   stoodStill_ms(since_ms: number, until_ms: number): number {
     return Math.max(0, ...this.#stood.map((one) => Math.min(one.until_ms, until_ms) - Math.max(one.at_ms, since_ms)))
@@ -203,28 +205,28 @@ export class Eyes implements Part {
     if (asked.length > asked_max) asked.shift()
   }
 
-  /** When somebody began to write it: a member of etcd that stands still keeps what it was given. */
+  /** When the write was first sent to etcd. A paused member commits its pending writes later. */
   askedAt_ms({ at_ms, event }: Pick<Line, "at_ms" | "event">): number {
     if (!isChange(event)) return at_ms
     const over = event.type === "object.updated" ? Number(event.previous.metadata.resourceVersion) : 0
-    // A name may be given again: each of its creations is over nothing.
+    // A name can be reused, and each creation expects revision 0.
     return this.#asked.get(event.key)?.findLast((one) => one.over === over && one.at_ms <= at_ms)?.at_ms ?? at_ms
   }
 
-  /** What the owner and its own have been for a while is known, and nobody else has led meanwhile. */
+  /** True if the recent states of the owner and its dependents are known, and the leader has not changed. */
   areClear(line: Line, owner: string, within_ms = lag_ms): boolean {
     return this.areClearWithoutLook(line, owner, within_ms)
       && !this.#copies.wereOld(owner, line.at_ms, this.#moment.seq)
   }
 
-  /** The same of a write that follows from no controller's look, however long ago the last one was. */
+  /** Like `areClear`, for a write that does not result from a sync. Ignores the age of the latest sync. */
   areClearWithoutLook(line: Line, owner: string, within_ms = lag_ms): boolean {
     const { at_ms } = line
     return at_ms - this.askedAt_ms(line) <= lag_ms && at_ms - (this.#sights.get(owner) ?? -Infinity) >= within_ms
       && this.areOpen(at_ms)
   }
 
-  /** No informer has been cut off lately, and nobody else has led. Of who acts by timers, not by looks, that is all. */
+  /** True if there was no recent watch outage or leader change. That is enough for timer-driven controllers. */
   areOpen(at_ms: number): boolean {
     for (const since of this.#without.values()) {
       if (since.seq <= this.#moment.seq && at_ms - since.at_ms > lag_ms) return false
@@ -234,7 +236,7 @@ export class Eyes implements Part {
   }
 }
 
-/** All that it has been in the last while, the newest first; undefined stands for that it was not there. */
+/** Yields the object's recent states, newest first. Undefined means that it did not exist. */
 export function* lately<T, By extends string>(
   view: View<T, By>, uid: string, at_ms: number, within_ms = lag_ms
 ): Generator<T | undefined> {
@@ -246,7 +248,7 @@ export function* lately<T, By extends string>(
   yield undefined
 }
 
-/** The same of whoever had that name. */
+/** Like `lately`, for every object that had the name. */
 export function* latelyNamed<T, By extends string>(
   view: View<T, By>, key: string, at_ms: number, within_ms = lag_ms
 ): Generator<T | undefined> {
@@ -265,9 +267,9 @@ export const wasLately = <T, By extends string>(
 }
 
 /**
- * The revisions at which what it owned changed in the last while, and those just before, the newest first: one of them
- * is what a copy had come to, since a watch tells all of a kind in order. Mostly the first is it. Who came and went
- * meanwhile counts too.
+ * Yields the revisions at and just before each recent change to the owner's dependents, newest first. A watch delivers
+ * a resource's changes in order, so the cache matched one of them, usually the first. Includes dependents that were
+ * both created and deleted in that period.
  */
 export function* revisionsLately(
   { now }: History, owns: "pods" | "replicasets", { at_ms, entity, event }: Line
@@ -280,7 +282,7 @@ export function* revisionsLately(
   for (const revision of [...new Set(changes)].toSorted((a, b) => b - a)) if (revision !== newest) yield revision
 }
 
-/** The revisions at which pods changed in the last while, and those just before, the newest first. */
+/** Yields the revisions at and just before each recent change to any pod, newest first. */
 export function* latePods({ changes, now }: History, newest: number, at_ms: number): Generator<number> {
   yield newest
   for (let revision = newest; revision > 0; revision--) {

@@ -1,4 +1,4 @@
-/** Where a controller may have been refused, and has its back-off before it. */
+/** Checks where a controller's creations may have been rejected, so that it may be in backoff. */
 import { expect, it } from "vitest"
 import { refusals } from "#properties/controller/refused.ts"
 import { Commits, type Given, lined } from "#properties/hand-made.ts"
@@ -13,7 +13,7 @@ const takesLonger = (given: ReadonlyArray<Given>): boolean => {
   return longer_ms({ metadata: { namespace: "shop" } }) > 0
 }
 
-it("a quota that went with its namespace excuses nobody in the next of that name, unless a fault has struck", () => {
+it("a quota deleted with its namespace gives no exemption in a recreated one, unless a fault was injected", () => {
   const commits = new Commits()
   const quota = thing("ResourceQuota", "q", { namespace: "shop" })
   const first = [commits.put(0, "namespaces", thing("Namespace", "n")), commits.put(0, "resourcequotas", quota),
@@ -24,7 +24,7 @@ it("a quota that went with its namespace excuses nobody in the next of that name
   expect(takesLonger(first)).toBe(true)
   expect(takesLonger([...first, ...next])).toBe(false)
   expect(takesLonger([...first, fault, ...next])).toBe(true)
-  // And then until nothing has been wrong for longer than any back-off.
+  // Then the exemption lasts until the cluster has been fault-free for longer than any backoff.
   const healed: Given = [3, "world", { type: "phase.began", phase: "healed" }]
   const later = (at_ms: number) => commits.put(at_ms, "namespaces", thing("Namespace", "o", { name: `${at_ms}` }))
   expect(takesLonger([...first, fault, ...next, healed, later(600_000)])).toBe(true)

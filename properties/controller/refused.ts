@@ -1,9 +1,9 @@
 /**
- * controller/refused: whether what a controller makes is refused where it makes it: the namespace is being deleted, a
- * quota has no room for another pod, a LimitRange forbids it, or its pods' account is gone. 79 has these as exceptions.
+ * Determines whether a controller's creations may be rejected: the namespace is terminating, a ResourceQuota is
+ * exhausted, a LimitRange forbids the pod, or the pod's ServiceAccount is missing. Invariant 79 exempts these cases.
  *
- * Who was refused tries again with a back-off, and nobody tells it that there is room again; which may be known only
- * when the quota is counted anew.
+ * After a rejection the controller retries with backoff. No event notifies it of freed quota, which may not even be
+ * visible until the quota's usage is recalculated.
  */
 import { type Condition, isTrue } from "#model/api-server/status-laws.ts"
 import type { Line } from "#model/events.ts"
@@ -20,30 +20,31 @@ import { namespaceMayBeTerminating } from "#properties/history/deadlines.ts"
 import { latest, type Moment } from "#properties/history/kept.ts"
 import type { History, Part } from "#properties/history.ts"
 
-/** Of what a pod takes: what it asks for is not looked at, so that any bound of it may be one too many. */
+/** The pod's requests are not examined, so any quota on a pod's resources is assumed to be able to reject it. */
 const mayRefuse = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
   Object.entries(hard).some(([name, bound]) => name === "pods" || name === "count/pods"
     ? quantity(used[name] ?? "0") >= quantity(bound) : !name.startsWith("count/") && !name.startsWith("services"))
 
-/** Defaults make no pod unlawful that was lawful, but a limit below what is requested. */
+/** Defaults cannot make a valid pod invalid, except for a default limit below the pod's request. */
 const mayForbid = ({ spec: { limits } }: LimitRange): boolean =>
   limits.some((item) => (["max", "min", "default", "maxLimitRequestRatio"] as const).some((bound) => bound in item))
 
-/** Until a quota is counted anew, and who was refused in that queue, or in any, tries again. */
+/** The time until quota usage is recalculated and the queue (by default, any queue) retries. */
 const longestWait_ms = (queue = ""): number => syncPeriod_ms + (slowestRetry_ms[queue] ?? queueBackoff_max_ms)
 
 /**
- * The namespaces that have or had a quota or a LimitRange, or lost an account, and between which lines. The next of
- * that name begins anew, unless a fault has struck: back-offs are kept by name, and who is not shown that one has gone
- * keeps its back-off for the next, until nothing has been wrong for longer than any lasts.
+ * Tracks the event ranges in which a namespace has had a ResourceQuota or LimitRange, or has lost a ServiceAccount. A
+ * new namespace with the same name starts clean, unless a fault was injected. Backoffs are keyed by name, so a
+ * controller that missed the deletion keeps its backoff until the cluster has been fault-free for longer than any
+ * backoff lasts.
  */
 export class Bounded implements Part {
-  /** The history's own answers as of the line that promises hear, and parts are ahead of that. */
+  /** `History.calm` answers as of the monitors' current event, but parts run ahead of it. */
   readonly #calm = new Calm(latest)
   readonly hears = ["object.created", "object.seen", "object.deleted", ...this.#calm.hears] as const
   readonly #moment: Moment
   readonly #spans = new Map<string, Array<{ readonly since: number; until: number }>>()
-  /** Those that are made anew and have had no bound since, and when. */
+  /** When each namespace was recreated, for those that have had no restriction since. */
   readonly #renewed_ms = new Map<string, number>()
 
   constructor(moment: Moment) {
@@ -87,23 +88,23 @@ const reportsFailure = ({ status }: Placed): boolean =>
   isTrue((status as { readonly conditions?: ReadonlyArray<Condition> } | undefined)?.conditions, "ReplicaFailure")
 
 export interface Refusals {
-  /** Nothing new comes into its namespace now. */
+  /** True if creations in the object's namespace may be rejected now. */
   readonly isRefused: (object: Placed) => boolean
-  /** How much longer it may take than elsewhere: until there is known to be room, and who was refused tries again. */
+  /** The extra time allowed until freed quota is visible and the controller retries. */
   readonly longer_ms: (object: Placed) => number
 }
-/** To be asked for when a monitor is made; `queue`: of the controller that is refused. */
+/** Call when the monitor is created. `queue` is the work queue of the controller being checked. */
 export const refusals = (history: History, queue = ""): Refusals => {
   const bounded = history.part(Bounded)
   const { now } = history
   const longest_ms = longestWait_ms(queue)
-  /** What a member of etcd that stood still stores late may come after its namespace has gone, and stays there. */
+  /** A write that a paused etcd member commits late may arrive after its namespace is deleted, and remains. */
   const isGoing = (namespace: string): boolean => {
     const [last] = now.namespaces.history(namespace)
     return last === undefined ? namespaceMayBeTerminating(history, namespace)
       : last.object === undefined || last.object.metadata.deletionTimestamp !== undefined
   }
-  /** One that came and went while its controller had no watch is not made again (controller/unseen.ts). */
+  /** A ServiceAccount created and deleted during a watch outage is not recreated (controller/unseen.ts). */
   const lacksAccount = (namespace: string): boolean => {
     const [last] = now.serviceaccounts.history(`${namespace}/${defaultAccount}`)
     return last !== undefined && last.object === undefined

@@ -1,14 +1,14 @@
-/** What the promises that all controllers share must know of one: what it looks at, what it owns, what is lawful. */
+/** Describes a controller to the shared properties: what it reconciles, what it owns and which writes are valid. */
 import { controllerOf, type Written } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf, type Objects, type Resource } from "#model/kinds.ts"
 
-/** A number of the status, and the owned objects that it counts. */
+/** A numeric status field, and the dependents that it counts. */
 export interface Figure<O, W> {
   readonly name: string
   readonly said: (object: O) => number
   readonly counts: (owned: W, object: O) => boolean
-  /** Also time goes by before it is true: judged at rest only. */
+  /** True if the value also depends on elapsed time. It is then checked only at quiescence. */
   readonly isSlow?: (object: O) => boolean
 }
 
@@ -20,25 +20,25 @@ export interface Ruled<R extends Resource, W extends Resource> {
   readonly queue: string
   readonly of: R
   readonly owns: W
-  /** Whose it is: the key of an object; unless said the uid in its controller reference. */
+  /** Returns the key of a dependent's owner. By default the owner is the uid in the controller reference. */
   readonly ownerOf?: (owned: Objects[W]) => string | undefined
-  /** It looks again before its informers show what it wrote. */
+  /** The controller may sync again before its informers have observed its writes. */
   readonly isForgetful?: true
   readonly counts: (owned: Objects[W]) => boolean
-  /** What it may adopt and keeps; absent: neither. */
+  /** Whether the owner may adopt and keep the dependent. If absent, it neither adopts nor releases. */
   readonly selects?: (object: Objects[R], owned: Objects[W]) => boolean
-  /** How many that count. Of one that is being deleted nobody asks. */
+  /** The desired number of active dependents. Never called for a terminating owner. */
   readonly wants: (object: Objects[R]) => number
   /** How long a pod must be Ready before the status counts it as available. */
   readonly minReadySeconds?: (object: Objects[R]) => number | undefined
   readonly status: ReadonlyArray<Figure<Objects[R], Objects[W]>>
-  /** Why the last of these writes is not lawful, given the object and what it owns as the informers showed them. */
+  /** Returns why the latest write is invalid, given the owner and its dependents in the informer caches. */
   readonly lawful: (
     object: Objects[R], owned: ReadonlyArray<Objects[W]>, written: Written<Objects[W]>
   ) => string | undefined
-  /** When the object must be looked at because of an owned one, in world time, though nothing changes. */
+  /** The simulated time at which a dependent requires a sync of its owner even if nothing changes. */
   readonly due_ms?: (object: Objects[R], owned: Objects[W]) => number | undefined
-  /** Between an event and the look at it. */
+  /** The delay between an event and the sync that it triggers. */
   readonly delay_ms?: number
 }
 
@@ -46,18 +46,18 @@ export const ownerOf = <R extends Resource, W extends Resource>(
   ruled: Ruled<R, W>, owned: Objects[W]
 ): string | undefined => ruled.ownerOf === undefined ? controllerOf(owned)?.uid : ruled.ownerOf(owned)
 
-/** What `ownerOf` says of what this object owns. */
+/** The value that `ownerOf` returns for this object's dependents. */
 export const identityOf = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>, object: ApiObject): string =>
   ruled.ownerOf === undefined ? object.metadata.uid : keyOf(object)
 
 export interface Change {
   readonly resource: string
   readonly revision: number
-  /** Absent: it is gone. */
+  /** Undefined for a deletion. */
   readonly object: ApiObject | undefined
   readonly previous: ApiObject | undefined
 }
-/** A committed change, as the line tells it. */
+/** Returns the committed change that the event records, if any. */
 export const changeOf = ({ event }: Line): Change | undefined => {
   if (event.type === "object.created") {
     return { resource: event.resource, revision: event.revision, object: event.object, previous: undefined }
@@ -65,7 +65,7 @@ export const changeOf = ({ event }: Line): Change | undefined => {
   if (event.type === "object.updated") {
     return { resource: event.resource, revision: event.revision, object: event.object, previous: event.previous }
   }
-  // It has been there for a while: it comes to nobody now.
+  // The object existed before the trace began, so this is neither a creation nor an adoption.
   if (event.type === "object.seen") {
     return { resource: event.resource, revision: event.revision, object: event.object, previous: event.object }
   }
@@ -73,9 +73,9 @@ export const changeOf = ({ event }: Line): Change | undefined => {
   return { resource: event.resource, revision: event.revision, object: undefined, previous: event.object }
 }
 
-/** "default/web" of "replicaset:default/web"; undefined for another queue. */
+/** Returns "default/web" for "replicaset:default/web", or undefined for another queue. */
 export const keyIn = (queue: string, entity: string): string | undefined =>
   entity[queue.length] === ":" && entity.startsWith(queue) ? entity.slice(queue.length + 1) : undefined
 
-/** Of the garbage collector's queues: its keys are uids, and it asks live before it begins a sync. */
+/** True for the garbage collector's queues. Their keys are uids, and a live read precedes each sync. */
 export const isCollectors = (entity: string): boolean => entity.startsWith("garbage_collector_")

@@ -1,8 +1,8 @@
 /**
- * controller/sight: what a controller writes is lawful in what its informers showed when the sync began, which may be
- * old but is true; and it looks only when they show what it wrote before (invariants 79, 80, 81).
+ * A controller's writes are justified by its informer caches at the start of the sync, which may be stale but held a
+ * real state. It syncs only after the caches include its earlier writes (invariants 79, 80, 81).
  *
- * Nobody takes the controller's word: the informers say what they show, the history says what was written.
+ * The check does not trust the controller: informers report their revisions, and the history has what was written.
  */
 import { controllerOf, type Written } from "#model/controller.ts"
 import type { EventOf, Line } from "#model/events.ts"
@@ -24,7 +24,7 @@ interface Open<R extends Resource, W extends Resource> {
   readonly deletions: Set<string>
   hasFailed: boolean
 }
-/** What the process wrote for a key: of which object, and the newest revision by resource. */
+/** The process's writes for a key: the owner's uid, and the newest revision written per resource. */
 interface Own {
   readonly uid: string
   readonly revisions: Map<string, number>
@@ -33,11 +33,11 @@ interface Own {
 class Sight<R extends Resource, W extends Resource> {
   readonly #ruled: Ruled<R, W>
   readonly #history: History
-  /** By resource. */
+  /** The revision of each informer cache, by resource. */
   readonly #shown = new ByActor<number>()
   readonly #syncs = new ByActor<Open<R, W>>()
   readonly #own = new ByActor<Own>()
-  /** What the process deleted for a key and expects to see go. */
+  /** The uids that the process deleted for a key and expects to observe as deleted. */
   readonly #deleted = new ByActor<Set<string>>()
 
   constructor(ruled: Ruled<R, W>, history: History) {
@@ -70,15 +70,15 @@ class Sight<R extends Resource, W extends Resource> {
       case "sync.stale": {
         const wrote = this.#own.get(actor, entity)?.revisions.get(event.resource)
         return wrote === event.wrote && this.#shown.get(actor, event.resource) === event.shown ? undefined
-          : `${actor} puts ${key} off until ${event.resource} come to ${event.wrote}; it wrote at ${wrote}, and its ` +
-            `informer shows ${this.#shown.get(actor, event.resource)}`
+          : `${actor} postponed ${key} until ${event.resource} reach revision ${event.wrote}, but it wrote at ` +
+            `${wrote} and its informer cache is at ${this.#shown.get(actor, event.resource)}`
       }
       case "sync.planned":
         return event.creates + event.deletes.length === 0 ? undefined : this.#countsOnItsDeletions(actor, entity, key)
       case "sync.wrote":
       case "sync.failed": {
         const open = this.#syncs.get(actor, entity)
-        if (open === undefined) return `${actor} writes for ${key} and has not looked at it`
+        if (open === undefined) return `${actor} wrote for ${key} outside a sync`
         const now_ms = this.#history.calm.doClocksAgree ? epoch_ms + at_ms : undefined
         const what = this.#answered(actor, entity, open, event, now_ms)
         return what === undefined ? undefined : `${key} ${what}`
@@ -100,13 +100,13 @@ class Sight<R extends Resource, W extends Resource> {
     const view = this.#shown.get(actor, of) ?? 0
     const object = this.#history.at(view)[of].get(uid) as Objects[R] | undefined
     if (object === undefined || keyOf(object) !== key) {
-      return `${actor} looks at ${key} with the uid ${uid}, which its informer does not show at revision ${view}`
+      return `${actor} synced ${key} with uid ${uid}, which is not in its informer cache at revision ${view}`
     }
     const own = this.#own.get(actor, entity)
     for (const [resource, wrote] of own?.uid === uid ? own.revisions : []) {
       const shown = this.#shown.get(actor, resource) ?? 0
       if (shown < wrote && this.#ruled.isForgetful === undefined) {
-        return `${actor} looks at ${key} at ${resource} ${shown} after it has written ${wrote}`
+        return `${actor} synced ${key} with its ${resource} cache at revision ${shown}, before its write at ${wrote}`
       }
     }
     const ownedView = this.#shown.get(actor, owns) ?? 0
@@ -125,20 +125,20 @@ class Sight<R extends Resource, W extends Resource> {
     return ownerOf === undefined ? then.by("owner", uid) : then.all().filter((owned) => ownerOf(owned) === uid)
   }
 
-  /** What that very revision wrote, and what stood before it. */
+  /** Returns the object written at exactly that revision, and its previous state. */
   #madeAt(resource: string, uid: string, revision: number): readonly [ApiObject, ApiObject | undefined] | undefined {
     const object = this.#history.now[resource as Resource]?.written(uid, revision)?.object
     return object === undefined ? undefined : [object, this.#history.at(revision - 1)[resource as Resource].get(uid)]
   }
 
-  /** Expectations: whoever counts has been shown what it deleted, or has given it up. */
+  /** A controller plans more writes only after it has observed its deletions or its expectations have expired. */
   #countsOnItsDeletions(actor: string, entity: string, key: string): string | undefined {
     const open = this.#syncs.get(actor, entity)
     const deleted = this.#deleted.take(actor, entity)
     if (open === undefined || deleted === undefined) return undefined
     const unseen = open.owned.find((owned) => this.#ruled.counts(owned) && deleted.has(owned.metadata.uid))
     return unseen === undefined ? undefined
-      : `${actor} acts on ${key} at revision ${open.ownedView}, which does not show that it has deleted ` +
+      : `${actor} planned writes for ${key} at revision ${open.ownedView}, before observing its deletion of ` +
         unseen.metadata.name
   }
 
@@ -148,14 +148,14 @@ class Sight<R extends Resource, W extends Resource> {
     const { resource, subresource, verb } = event
     if (verb === "create") open.creations++
     if (verb === "delete" && event.uid !== undefined) open.deletions.add(event.uid)
-    // Whom it would delete may be gone; whatever else is not there keeps it from creating.
+    // NotFound is harmless for a deletion, but counts as a failure for a creation.
     if (event.type === "sync.failed" && (verb === "create" ? event.reason !== "NamespaceTerminating"
       : verb === "delete" && event.reason !== "NotFound")) open.hasFailed = true
     let made: readonly [ApiObject, ApiObject | undefined] | undefined
     if (event.type === "sync.wrote") {
       if (event.revision !== undefined) {
         made = this.#madeAt(resource, event.uid, event.revision)
-        if (made === undefined) return `says that it wrote ${event.uid} at ${event.revision}, which nobody did`
+        if (made === undefined) return `reported a write of ${event.uid} at ${event.revision} that never committed`
         this.#note(actor, entity, open, event, made[0])
       } else if (verb === "delete") {
         this.#deleted.set(actor, entity, (this.#deleted.get(actor, entity) ?? new Set()).add(event.uid))
@@ -177,7 +177,7 @@ class Sight<R extends Resource, W extends Resource> {
     return controllerOf(owned)?.uid === object.metadata.uid
   }
 
-  /** What it created, adopted and reported must be shown before it looks again; what it released, need not. */
+  /** Creations, adoptions and status writes must be observed before the next sync; releases need not be. */
   #note(actor: string, entity: string, open: Open<R, W>, event: Answer, made: ApiObject): void {
     if (event.type !== "sync.wrote" || event.revision === undefined) return
     if (event.verb === "patch" && !this.#isOwn(open, made)) return
@@ -192,7 +192,7 @@ class Sight<R extends Resource, W extends Resource> {
 export const heardBySight = ["sync.", "expectations.expired", "expectations.forgotten", "reflector.listed",
   "reflector.reported", "process.crashed", "process.stopped"]
 
-/** "a … writes only what is lawful in what its informers showed". */
+/** Every write in a sync is justified by the controller's informer caches. */
 export const writesByItsSight = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>) =>
   (history: History): ((line: Line) => string | undefined) => {
     const sight = new Sight(ruled, history)

@@ -1,8 +1,8 @@
 /**
- * controller/syncs: what becomes of a sync: what failed is tried again, what did not is not; nobody looks at an object
- * without a reason; and whoever expects something of an object that goes notices its end.
+ * Checks when controllers sync: only a failed sync is retried, every sync has a trigger, and the expectations of a
+ * deleted object are eventually deleted.
  *
- * Source: replica_set.go processNextWorkItem, addPod, updatePod, deletePod, getPodReplicaSets, and the look when the
+ * Source: replica_set.go processNextWorkItem, addPod, updatePod, deletePod, getPodReplicaSets, and the sync when the
  * next pod becomes available, v1.36; the other controllers have the same.
  */
 import type { Line } from "#model/events.ts"
@@ -14,18 +14,18 @@ import { Census } from "#properties/controller/census.ts"
 import { changeOf, isCollectors, keyIn, ownerOf, type Ruled } from "#properties/controller/ruled.ts"
 import type { LeadsTo, Obligation } from "#properties/property.ts"
 
-/** What happened between a worker's taking of a key and its being done. */
+/** How far the sync got between a worker taking the key and marking it done. */
 type Course = "silent" | "begun" | "failed" | "done"
 
 /**
- * "a sync that failed is tried again, and no other", of whoever has said anything of a sync of that queue. What the
- * garbage collector asks before it begins one may fail by itself, and what no informer has shown it looks at again.
+ * A sync is retried exactly when it failed. Applies to queues that have emitted a sync event. The garbage collector
+ * also retries if its live read before the sync fails, or if no informer has observed the object.
  */
 export const triesAgain = (): (line: Line) => string | undefined => {
   const courses = new ByActor<Course>()
   const queues = new Set<string>()
   const queueOf = (entity: string): string => entity.slice(0, entity.indexOf(":"))
-  /** What the garbage collector knows from references alone. */
+  /** The objects that the garbage collector knows only from ownerReferences. */
   const unseen = new ByActor<true>()
   const mayFail = (actor: string, entity: string, course: Course | undefined): boolean => isCollectors(entity)
     && (course === "silent" || unseen.get(actor, entity.slice(entity.indexOf(":") + 1)) === true)
@@ -58,12 +58,12 @@ export const triesAgain = (): (line: Line) => string | undefined => {
       case "retry.postponed": {
         const course = courses.take(actor, entity)
         return course === "failed" || !queues.has(queueOf(entity)) || mayFail(actor, entity, course) ? undefined
-          : `${actor} puts ${entity} off, whose sync was ${course}`
+          : `${actor} requeued ${entity} with backoff, but its sync was ${course}, not failed`
       }
       case "key.done": {
         const course = courses.take(actor, entity)
-        if (course === "failed") return `${actor} is done with ${entity}, whose sync has failed`
-        return course === "begun" ? `${actor} is done with ${entity} in the midst of its sync` : undefined
+        if (course === "failed") return `${actor} did not requeue ${entity} after its sync failed`
+        return course === "begun" ? `${actor} marked ${entity} done before its sync ended` : undefined
       }
       default:
         return undefined
@@ -71,7 +71,7 @@ export const triesAgain = (): (line: Line) => string | undefined => {
   }
 }
 
-/** "while no fault has struck a sync fails only if a write failed", or the object may have changed meanwhile. */
+/** Before any fault, a sync fails only if a write failed or the object may have changed during the sync. */
 export const failsForAReason = (): (line: Line) => string | undefined => {
   const failures = new ByActor<number>()
   const changedAt_ms = new Map<string, number>()
@@ -94,7 +94,7 @@ export const failsForAReason = (): (line: Line) => string | undefined => {
         beganAt_ms.set(actor, entity, at_ms)
         return undefined
       case "sync.planned":
-        // What it reads may be reason enough.
+        // A failed read can also fail such a sync.
         if (event.acts) failures.set(actor, entity, 1)
         return undefined
       case "sync.failed":
@@ -104,7 +104,7 @@ export const failsForAReason = (): (line: Line) => string | undefined => {
         if (event.outcome === "done" || (failures.get(actor, entity) ?? 0) > 0) return undefined
         const changed_ms = changedAt_ms.get(entity.slice(entity.indexOf(":") + 1)) ?? -Infinity
         return changed_ms >= (beganAt_ms.get(actor, entity) ?? 0) - learns_ms ? undefined
-          : `${actor} fails a sync of ${entity} of which nothing failed`
+          : `${actor} failed a sync of ${entity}, although none of its writes failed`
       }
       default:
         return undefined
@@ -112,14 +112,14 @@ export const failsForAReason = (): (line: Line) => string | undefined => {
   }
 }
 
-/** A watch's way, and timers that go off after what stands before them. */
+/** Allows for watch latency and for timers that fire late behind other work. */
 const learns_ms = 2_000 // ASSUMED
 
-/** What may make a controller look at an object, by key. */
+/** Tracks what may trigger a sync, by key. */
 class Reasons<R extends Resource, W extends Resource> {
   readonly #ruled: Ruled<R, W>
   readonly #census: Census<R, W>
-  /** By uid, also of those that are gone: what they owned goes on. */
+  /** By uid. Deleted owners stay, because their dependents can still change. */
   readonly #keys = new Map<string, string>()
   readonly #changedAt_ms = new Map<string, number>()
   readonly #timers = new Map<string, Array<number>>()
@@ -161,14 +161,14 @@ class Reasons<R extends Resource, W extends Resource> {
   #ofKey(key: string, { at_ms, event }: Line): void {
     switch (event.type) {
       case "retry.postponed":
-        // Its time comes, even if all went well meanwhile.
+        // The retry timer fires even if a sync has succeeded since.
         this.#arm(key, at_ms + Math.min(queueBackoff_max_ms, queueBackoff_ms * 2 ** (event.failures - 1)))
         return
       case "expectations.set":
         this.#expectedAt_ms.set(key, at_ms)
         return
       case "sync.ended": {
-        // Who waits for what it wrote looks again when it gives it up: counted from the beginning of its writes.
+        // The controller syncs again when its expectations expire, counted from when it set them.
         const since_ms = this.#expectedAt_ms.get(key)
         if (since_ms !== undefined) this.#arm(key, since_ms + expectationsTimeout_ms)
         return
@@ -206,7 +206,7 @@ class Reasons<R extends Resource, W extends Resource> {
   }
 }
 
-/** "while no fault has struck … is looked at only if something of it has changed", or its time has come. */
+/** Before any fault, an object is enqueued only after it or a dependent changed, or when a timer fires. */
 export const looksForAReason = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>) =>
   (): ((line: Line) => string | undefined) => {
     const reasons = new Reasons(ruled)
@@ -217,17 +217,17 @@ export const looksForAReason = <R extends Resource, W extends Resource>(ruled: R
       if (event.type === "fault.injected") isCalm = false
       const key = event.type === "key.added" ? keyIn(ruled.queue, entity) : undefined
       if (key !== undefined) {
-        return reasons.isThereOne(key, at_ms) ? undefined : `${actor} looks at ${key}, of which nothing has changed`
+        return reasons.isThereOne(key, at_ms) ? undefined : `${actor} enqueued ${key} without a change or a timer`
       }
       reasons.line(line)
       return undefined
     }
   }
 
-/** A dead watch is known after 45 s and listed again within 30 s. */
+/** A dead watch is detected after 45 s and relisted within 30 s. */
 const notice_ms = 150_000 // ASSUMED
 
-/** "who expects something of … that is gone forgets it". */
+/** A controller eventually deletes the expectations of a deleted object. */
 export const forgetsTheGone = <R extends Resource, W extends Resource>(
   { of, queue }: Ruled<R, W>
 ): LeadsTo["make"] => () => {

@@ -1,7 +1,7 @@
 /**
- * controller/unseen: what came and went while an informer had no watch is never shown: it lists anew, and finds as much
- * as it had. Who expects to be shown what he made finds out in the end; who does not, as the controller of accounts,
- * lacks it until something else wakes him.
+ * Detects dependents that were created and deleted while an informer had no watch. The relist shows no difference, so
+ * the informer never observes them. A controller with expectations recovers when they expire. One without, such as the
+ * ServiceAccount controller, does not recreate the dependent until another event triggers a sync.
  * Source: client-go tools/cache/the_real_fifo.go Replace; serviceaccounts_controller.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
@@ -11,7 +11,7 @@ import { type History, isChange } from "#properties/history.ts"
 
 export const heardByUnseen = ["reflector.listed", "reflector.reported"]
 
-/** From when to when it was there, by revision. */
+/** The revisions at which a dependent was created and deleted. */
 interface Gone {
   readonly from: number
   readonly to: number
@@ -20,9 +20,9 @@ interface Gone {
 export class Unseen<R extends Resource, W extends Resource> {
   readonly #ruled: Ruled<R, W>
   readonly #now: History["now"]
-  /** By owner, until it has another. */
+  /** By owner, until it gets a new dependent. */
   readonly #gone = new Map<string, Gone>()
-  /** By controller manager: up to which revision it is shown what is owned. */
+  /** By controller manager: the revision of its informer cache of dependents. */
   readonly #shown = new Map<string, number>()
   readonly #owners = new Set<string>()
 
@@ -36,7 +36,7 @@ export class Unseen<R extends Resource, W extends Resource> {
     if (isForgetful === undefined) return
     if (event.type === "reflector.listed" || event.type === "reflector.reported") {
       if (!actor.startsWith("controller-manager/") || event.resource !== owns) return
-      // Who lists for the first time looks at everybody.
+      // The initial list triggers a sync of every owner.
       const before = this.#shown.get(actor) ?? Infinity
       this.#shown.set(actor, event.resourceVersion)
       for (const [owner, { from, to }] of this.#gone) {
@@ -53,7 +53,7 @@ export class Unseen<R extends Resource, W extends Resource> {
       }
     }
   }
-  /** Whether what is lacking of it may have gone unseen. By identity. */
+  /** True if the informer may have missed the deletion of a dependent of the owner with this identity. */
   has(owner: string): boolean {
     return this.#owners.has(owner)
   }

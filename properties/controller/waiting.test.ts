@@ -1,4 +1,4 @@
-/** How much longer it takes until a key is looked at again. */
+/** Checks the extra time allowed before a key's next sync. */
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { Waiting } from "#properties/controller/waiting.ts"
@@ -14,7 +14,7 @@ const stale = { type: "sync.stale" }
 const due = { type: "retry.due" }
 const postponed = (failures: number) => ({ type: "retry.postponed", failures })
 
-describe("who looked at old copies", () => {
+describe("a controller that synced on a stale cache", () => {
   it("waits as long as after any other failure", () => {
     expect(after(stale, postponed(11))).toBe(5_120)
     expect(after(stale, postponed(20))).toBe(1_000_000)
@@ -22,7 +22,7 @@ describe("who looked at old copies", () => {
   it("waits even longer when something else fails next", () => {
     expect(after(stale, postponed(11), due, postponed(12))).toBe(10_240)
   })
-  it("waits no longer when a sync has succeeded", () => {
+  it("stops waiting after a successful sync", () => {
     expect(after(stale, postponed(11), due, { type: "retry.forgotten" })).toBe(0)
     expect(after(postponed(11))).toBe(0)
   })

@@ -1,4 +1,4 @@
-/** controller/waiting: keys for which a controller does nothing until its informers show what it wrote. */
+/** Tracks the keys for which a controller takes no action until its informers have observed its writes. */
 import type { Line } from "#model/events.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
@@ -10,23 +10,23 @@ import type { LeadsTo, Obligation } from "#properties/property.ts"
 export const heardByWaiting = ["expectations.", "sync.began", "sync.stale", "sync.failed", "retry.", "process.crashed",
   "process.stopped"]
 
-/** Or it was told that what it would take in, or let go, is another by now. */
+/** True if the sync found its cache stale, or an adoption or release failed with a conflict. */
 const sawOldCopies = ({ event }: Line): boolean => event.type === "sync.stale"
   || (event.type === "sync.failed" && event.verb === "patch" && event.reason === "Conflict")
 
-/** Its timer and the lines may read the clock a grain apart. */
+/** The controller's timer and the events may read the clock one tick apart. */
 const givenUp_ms = expectationsTimeout_ms + clockGrain_ms
 
 export class Waiting {
   readonly #queue: string
-  /** Since when, by its own clock. That it gives a wait up it says only when it next expects something. */
+  /** When expectations were set, by the process's clock. It reports their expiry only when it next sets some. */
   readonly #keys = new ByActor<{ readonly since_ms: number; isGivenUp: boolean }>()
   /**
-   * After a look at old copies it is tried again with a back-off, which nothing that is shown cuts short. Until a sync
-   * succeeds those looks count: whatever else fails next waits as long.
+   * The backoff of each key after a sync on a stale cache. Informer events do not shorten it. Those failures count
+   * until a sync succeeds, so the next failure of any kind waits at least as long.
    */
   readonly #stale = new ByActor<number>()
-  /** Keys that were waited for when somebody last looked at them. */
+  /** The keys whose latest sync began with unsatisfied expectations. */
   readonly #looked = new Set<string>()
 
   constructor(queue: string) {
@@ -55,23 +55,23 @@ export class Waiting {
     else if (event.type.startsWith("expectations.")) this.#keys.take(actor, key)
   }
 
-  /** How much longer it may take: what came and went while an informer had to list anew is never shown. */
+  /** The extra time allowed: an informer never observes an object that was created and deleted before a relist. */
   longer_ms(key: string): number {
-    // Who has given it up has lost that time all the same.
+    // Expired expectations have delayed the controller too.
     for (const [, name] of this.#keys) if (name === key) return Math.max(expectationsTimeout_ms, this.backOff_ms(key))
     return this.backOff_ms(key)
   }
-  /** It has not been shown yet what it did, and has not looked since its time for that was up. */
+  /** True if the key has unsatisfied expectations and no sync has begun since they expired. */
   isWaiting(key: string): boolean {
     for (const [, name, { isGivenUp }] of this.#keys) if (name === key && !isGivenUp) return true
     return false
   }
-  /** How much longer it takes until somebody looks at it, whatever he waits for. */
+  /** The backoff before the key's next sync, regardless of expectations. */
   backOff_ms(key: string): number {
     for (const [, name, wait_ms] of this.#stale) if (name === key) return wait_ms
     return 0
   }
-  /** Who waited when he looked at it decides nothing in that sync, though it be shown meanwhile. */
+  /** True if the key's latest sync began with unsatisfied, unexpired expectations. Such a sync takes no action. */
   waitedAtLook(key: string): boolean {
     return this.#looked.has(key)
   }
@@ -80,8 +80,8 @@ export class Waiting {
 export const heardByTrying = ["retry.", "process.crashed", "process.stopped"]
 
 /**
- * Who has failed with old copies in its hands, woken by each change of what it owns, waits out a back-off that may last
- * longer than all that was wrong. Of the obligations the last word is the object's key.
+ * Extends each obligation by its key's current backoff. Every change to a dependent triggers a sync, so failures on a
+ * stale cache can build a backoff that outlasts the fault. The last word of the obligation's `entity` must be the key.
  */
 export const onceTried = (queue: string, make: LeadsTo["make"]): LeadsTo["make"] => (history, giveUp) => {
   const waits = new ByActor<number>()
