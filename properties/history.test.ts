@@ -1,4 +1,4 @@
-/** The history answers as of a line, although it is ahead of it, and as of a revision. */
+/** The history answers queries as of a given event or revision, even when it has received later events. */
 import { describe, expect, it } from "vitest"
 import type { Event, Line } from "#model/events.ts"
 import { committed, History } from "#properties/history.ts"
@@ -16,7 +16,7 @@ const podOf = (name: string, { node, owner, phase = "Pending" }: Given): object 
   kind: "Pod", spec: { ...(node === undefined ? {} : { nodeName: node }) }, status: { phase },
   metadata: { name, ...(owner === undefined ? {} : { ownerReferences: [{ uid: owner, controller: true }] }) }
 })
-/** Revision and place of each line are the same number. */
+/** Each event's revision equals its sequence number. */
 const pod = (seq: number, type: "created" | "updated" | "deleted", uid: string, given: Given = {}): Line =>
   line(seq, { type: `object.${type}`, resource: "pods", revision: seq, key: "/registry/pods/default/web",
     object: podOf(uid, given) }, "etcd", uid)
@@ -42,28 +42,28 @@ describe("the store", () => {
     const { pods } = history.now
     return { all: names(pods.all()), owned: names(pods.by("owner", "s")), onNode: names(pods.by("node", "n")) }
   }
-  it("is as of the line that is heard, in whatever order lines are asked about", () => {
+  it("answers as of the current event, in any query order", () => {
     expect(asOf(1)).toEqual({ all: ["a"], owned: ["a"], onNode: [] })
     expect(asOf(6)).toEqual({ all: ["b"], owned: [], onNode: ["b"] })
     expect(asOf(3)).toEqual({ all: ["a", "b"], owned: ["a"], onNode: ["a"] })
     expect(asOf(4)).toEqual({ all: ["a", "b"], owned: [], onNode: ["a"] })
   })
-  it("is the same when lines come in batches of one", () => {
+  it("gives the same answers with batches of one event", () => {
     const history = heard(...batch.map((one) => [one]))
     expect(asOf(6, history)).toEqual(asOf(6))
   })
-  it("finds by uid and by name; who is gone is known", () => {
+  it("finds objects by uid and name, and remembers deleted ones", () => {
     const history = heard(batch)
     history.asOf(batch[4]!)
     const { pods } = history.now
     expect(pods.get("a")).toBeUndefined()
     expect(pods.known("a")?.spec.nodeName).toBe("n")
     expect(pods.known("c")).toBeUndefined()
-    // The name is b's now, and was a's.
+    // The name belonged to a and now belongs to b.
     expect(pods.named("default/web")?.metadata.name).toBe("b")
     expect([...pods.history("default/web")].map(({ seq }) => seq)).toEqual([3, 5, 4, 2, 1])
   })
-  it("is known at each revision, also of those that left since, and never ahead of the line", () => {
+  it("answers at each revision, includes objects deleted since, and never runs ahead of the event", () => {
     const history = heard(batch, [pod(7, "updated", "b", { node: "m" })])
     const at = (revision: number) => history.at(revision).pods
     expect(names(at(2).by("owner", "s"))).toEqual(["a"])
@@ -74,7 +74,7 @@ describe("the store", () => {
     history.asOf(batch[1]!)
     expect(names(at(6).all())).toEqual(["a"])
   })
-  it("tells since when something is as it is, and what was written at a revision", () => {
+  it("reports since when an object is unchanged, and what was written at a revision", () => {
     const history = heard([...batch.slice(0, 4), pod(5, "updated", "a", { node: "n", phase: "Running" })])
     const { pods } = history.now
     const sameNode = (a: { spec: { nodeName?: string } }, b: { spec: { nodeName?: string } }): boolean =>
@@ -102,13 +102,13 @@ describe("the store", () => {
   })
 })
 
-describe("what runs", () => {
+describe("running containers", () => {
   const started = (seq: number, id: string, podUid: string): Line => line(seq,
     { type: "container.started", podUid, namespace: "default", pod: "web", name: "c", attempt: 0 },
     "container-runtime/n", id)
   const batch = [started(1, "x", "a"), started(2, "y", "b"), line(3, { type: "container.exited", podUid: "a" },
     "container-runtime/n", "x"), line(4, { type: "machine.powerLost" }, "machine/n", "n")]
-  it("is found by pod, name and node, and ends with its machine's memory", () => {
+  it("are found by pod, name and node, and stop with their machine", () => {
     const history = heard(batch)
     const asOf = (seq: number) => {
       history.asOf(batch[seq - 1]!)
@@ -123,10 +123,10 @@ describe("what runs", () => {
   })
 })
 
-describe("processes and calm", () => {
+describe("processes and fault-free periods", () => {
   const process = (seq: number, type: string): Line =>
     line(seq, { type: `process.${type}`, process: "p/1", incarnation: 1, reason: "killed" }, "machine/m")
-  it("a leader leads until it loses, stops or ends", () => {
+  it("a leader leads until it loses the Lease, stops or exits", () => {
     const acquired = line(1, { type: "elector.acquired" }, "p/1", "e")
     const over = process(2, "crashed")
     const history = heard([acquired, over])
@@ -140,7 +140,7 @@ describe("processes and calm", () => {
     const stopped = line(2, { type: "elector.stopped" }, "p/2", "e")
     expect(heard([acquired, stopped]).processes.leaderOf("e")?.actor).toBe("p/1")
   })
-  it("a process is what became of it", () => {
+  it("a process has the state of its latest event", () => {
     const history = heard([process(1, "started"), process(2, "paused"), process(3, "resumed"), process(4, "stopped")])
     const states = [1, 2, 3, 4].map((seq) => {
       history.asOf(line(seq, {}))
@@ -149,7 +149,7 @@ describe("processes and calm", () => {
     expect(states).toEqual(["running", "paused", "running", "over"])
     expect(history.processes.get("p/2")).toBeUndefined()
   })
-  it("nothing is wrong from the start or the healing on, as long as no fault strikes and all run", () => {
+  it("the cluster is fault-free from the start or from healing, until a fault or a process exit", () => {
     const lines = [line(0, { type: "run.started" }, "world"), process(1, "started"), process(2, "crashed"),
       process(3, "started"), line(4, { type: "fault.injected", fault: { type: "disk.lose" } }, "world"),
       line(5, { type: "phase.began", phase: "healed" }, "world"), line(6, { type: "machine.clockJumped" }, "machine/m")]
@@ -165,7 +165,7 @@ describe("processes and calm", () => {
     expect(history.calm.wasWellFor(10, 60)).toBe(true)
     expect(history.calm.wasWellFor(11, 60)).toBe(false)
   })
-  it("what a component adds is made once, and answers as of the line too", () => {
+  it("a shared part is created once, and also answers as of the current event", () => {
     const history = new History()
     const forced = history.part(Forced)
     expect(history.part(Forced)).toBe(forced)

@@ -1,10 +1,10 @@
 /**
- * What promises remember together: the committed store, at the line that is being heard and at each revision before,
- * and what each revision changed; the containers that really run; processes and who leads; faults and calm.
+ * The state that all properties share: the committed store at the current event and at each earlier revision, what each
+ * revision changed, the running containers, processes and leaders, and fault-free periods.
  *
- * One history is fed by the journal and shared by all promises. They hear lines in batches, and it is ahead of them: it
- * answers as of the line that `asOf` names, which whoever runs the promises has done before each of them is told of a
- * line. So a promise is a function of a line and of the history as of that line, and keeps only what is its own.
+ * The journal feeds one history. Monitors process events in batches, so the history is ahead of them. The caller of the
+ * monitors invokes `asOf` before it passes an event to each, and the history answers queries as of that event. A
+ * monitor is thus a function of an event and the history at that event, and stores only its own state.
  */
 import type { Line } from "#model/events.ts"
 import type { AnyObjects, AnyResource } from "#model/observed.ts"
@@ -17,7 +17,7 @@ import type { Moment } from "#properties/history/kept.ts"
 import { Processes } from "#properties/history/processes.ts"
 import { Store, type Stored } from "#properties/history/store.ts"
 
-/** A committed change of an object of that kind, or its first sight where a foreign trace begins in the midst. */
+/** A committed change to an object of that kind, or its initial observation at the start of an external trace. */
 export type Committed<R extends AnyResource> = Created<R> | Seen<R> | Updated<R> | Deleted<R>
 interface Change<R extends AnyResource> {
   readonly resource: R
@@ -44,11 +44,11 @@ export const isChange = (event: Line["event"]): event is AnyChange =>
   event.type === "object.updated" || event.type === "object.created" || event.type === "object.deleted"
   || event.type === "object.seen"
 
-/** The committed change that the line tells of, if it is one of that kind. Such lines are heard as "<resource>.". */
+/** Returns the event if it is a committed change to that resource. Subscribe to these as "<resource>.". */
 export const committed = <R extends AnyResource>({ event }: Line, resource: R): Committed<R> | undefined =>
   isChange(event) && event.resource === resource ? event as Committed<R> : undefined
 
-/** Each hears the lines that it wants, in order, and answers as of a moment. */
+/** A part of the history. It receives the events that it subscribes to in order, and answers as of a `Moment`. */
 export interface Part {
   readonly hears: ReadonlyArray<Line["event"]["type"]>
   hear(line: Line): void
@@ -60,7 +60,7 @@ export class History {
   readonly #then: Moment = { seq: -1, revision: Infinity }
   readonly #store = new Store()
   readonly #atRevision = this.#store.as(this.#then)
-  /** The store as of the line that is being heard. */
+  /** The store as of the current event. */
   readonly now = this.#store.as(this.#now)
   readonly containers = new Containers(this.#now)
   readonly processes = new Processes(this.#now)
@@ -71,7 +71,7 @@ export class History {
   readonly #byType = new Map<string, Array<Part>>()
   readonly #shared = new Map<unknown, Part>()
 
-  /** The timers of the cluster that is judged. */
+  /** The timer settings of the cluster being checked. */
   readonly limits: Readonly<Limits>
 
   /** When the recording ended, once it has; undefined during a simulated run. See history/deadlines.ts. */
@@ -92,7 +92,7 @@ export class History {
     }
   }
 
-  /** What the promises of one component remember together: made when the first of them is made, before any line. */
+  /** Returns state that several properties share. It is created with the first of their monitors, before any event. */
   part<P extends Part>(kind: new (moment: Moment) => P): P {
     let part = this.#shared.get(kind)
     if (part === undefined) {
@@ -102,12 +102,12 @@ export class History {
     return part as P
   }
 
-  /** Of what was over by then only what still is is remembered. */
+  /** Drops objects deleted before this time, and versions superseded by then except each object's first. */
   forget(before_ms: number): void {
     this.#store.forget(before_ms)
   }
 
-  /** A batch begins: nobody will be told of the lines before it any more. */
+  /** Starts a batch. No monitor will process an earlier event again. */
   settle(): void {
     for (const part of this.#parts) part.settle?.()
   }
@@ -115,7 +115,7 @@ export class History {
   hear(line: Line): void {
     this.asOf(line)
     const parts = this.#byType.get(line.event.type)
-    // Of most lines nothing is remembered here.
+    // Most event types have no subscriber here.
     if (parts !== undefined) for (let i = 0; i < parts.length; i++) parts[i]!.hear(line)
   }
 
@@ -129,12 +129,12 @@ export class History {
     }
   }
 
-  /** From now on everything is answered as of that line. */
+  /** Makes all later queries answer as of this event. */
   asOf({ seq }: Line): void {
     this.#now.seq = seq
   }
 
-  /** The store as it was at a revision, as far as it had come at the line that is being heard. */
+  /** The store at a revision, limited to the changes committed up to the current event. */
   at(revision: number): Stored {
     this.#then.seq = this.#now.seq
     this.#then.revision = revision

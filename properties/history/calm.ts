@@ -1,22 +1,22 @@
-/** history/calm: since when nothing is wrong with the cluster, and what can be relied on as long as nothing was. */
+/** Tracks how long the cluster has been fault-free, and which assumptions no fault has invalidated yet. */
 import type { Line } from "#model/events.ts"
 import { reconnected_ms } from "#properties/history/bounds.ts"
 import { Course } from "#properties/history/course.ts"
 import type { Moment } from "#properties/history/kept.ts"
 
-/** Elections of the beginning are over, and machines that reboot late have found the leader. */
+/** The time until the initial elections are over and machines that reboot late have found the leader. */
 export const leads_ms = 15_000 // ASSUMED
 
 interface State {
-  /** Nothing has been wrong since; undefined: something is. What has just started counts as wrong until now. */
+  /** The start of the fault-free period; undefined during a fault. A process or machine that starts resets it. */
   readonly since_ms: number | undefined
-  /** No fault has ever struck: there is nothing left over that has to be found out about. */
+  /** True if no fault has been injected yet, so no component has anything to recover from. */
   readonly isUntouched: boolean
-  /** Only a change of membership brings back a member of etcd that lost its data. */
+  /** False once an etcd member has lost its data: only a membership change would restore it. */
   readonly isWhole: boolean
   /** No clock has jumped or run at another rate. */
   readonly doClocksAgree: boolean
-  /** How many processes are not running, and machines that have not booted yet. */
+  /** The number of processes that are not running, plus machines that have not booted yet. */
   readonly down: number
 }
 
@@ -47,12 +47,12 @@ export class Calm {
       case "machine.clockRateChanged":
         return become({ doClocksAgree: false })
       case "machine.vanished":
-        // Nobody waits for what was on it.
+        // The processes of a machine that no longer exists will never restart.
         for (const process of this.#down) if (process.endsWith(`/${entity}`)) this.#down.delete(process)
         return become({ down: this.#down.size, ...(now.since_ms === undefined ? {} : { since_ms: at_ms }) })
       case "phase.began":
         return event.phase === "healed" && now.isWhole ? become({ since_ms: at_ms }) : undefined
-      // Before its first boot it has no processes that end.
+      // Track the machine itself: before its first boot it has no processes that could exit.
       case "machine.powerLost":
       case "machine.poweredOff":
         this.#down.add(`machine/${entity}`)
@@ -76,16 +76,16 @@ export class Calm {
   get doClocksAgree(): boolean {
     return this.#states.at(this.#moment).doClocksAgree
   }
-  /** Undefined: something is wrong. */
+  /** The start of the fault-free period; undefined while a fault is active or anything is down. */
   get wellSince_ms(): number | undefined {
     const { down, since_ms } = this.#states.at(this.#moment)
     return down === 0 ? since_ms : undefined
   }
-  /** Nothing was wrong at that time, and what had been wrong was over. */
+  /** True if the cluster was fault-free at that time and had recovered from earlier faults. */
   wasSettled(at_ms: number): boolean {
     return this.wasWellFor(this.isUntouched ? leads_ms : reconnected_ms, at_ms)
   }
-  /** The cluster is whole, and had been for so long at that time. */
+  /** True if the cluster is fault-free now, and had been for at least `ms` at `at_ms`. */
   wasWellFor(ms: number, at_ms: number): boolean {
     const since_ms = this.wellSince_ms
     return since_ms !== undefined && at_ms - since_ms >= ms

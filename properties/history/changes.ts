@@ -1,4 +1,4 @@
-/** history/changes: what each committed revision changed. Leases and Events are written most and asked about never. */
+/** Records what each committed revision changed. Omits Leases and Events, which are frequent and never queried. */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { kindOf } from "#model/observed.ts"
@@ -7,7 +7,7 @@ import { Latest } from "#traces/latest.ts"
 
 const untold: ReadonlySet<string> = new Set(["leases", "events"])
 
-/** As many are forgotten at once: whoever judges for days is asked about the last of them only. */
+/** How many changes are dropped at once. A check that runs for days queries only recent ones. */
 const remembered_max = 50_000
 
 export interface Change {
@@ -41,7 +41,7 @@ export class Changes {
     else this.#present.set(key, revision)
   }
 
-  /** Changes of that kind are told. */
+  /** True if the trace has contained changes to that resource. */
   isTold(resource: string): boolean {
     return this.#kinds.has(resource)
   }

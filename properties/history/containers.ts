@@ -1,18 +1,18 @@
-/** history/containers: what really runs on the machines, by the word of the container runtimes. */
+/** Tracks the containers that are running on each machine, as the container runtimes report them. */
 import type { Line } from "#model/events.ts"
 import { Kept, type Moment, View } from "#properties/history/kept.ts"
 
 export interface Running {
   readonly id: string
   readonly uid: string
-  /** In its pod. */
+  /** The container's name within its pod. */
   readonly name: string
   /** "<namespace>/<name>" of its pod. */
   readonly pod: string
   readonly node: string
 }
 
-/** "worker-1" of "kubelet/worker-1". */
+/** Returns "worker-1" for "kubelet/worker-1". */
 const nodeOf = (actor: string): string => actor.slice(actor.indexOf("/") + 1)
 
 export class Containers {
@@ -38,7 +38,7 @@ export class Containers {
         const running = this.#kept.lives.get(entity)?.newest
         return running === undefined ? undefined : this.#put(line, running, true)
       }
-      // Nothing that was in the memory of a machine is left.
+      // Every container on the machine stops without an exit event.
       case "machine.powerLost":
       case "machine.panicked":
       case "machine.reset":
@@ -61,7 +61,7 @@ export class Containers {
   ofUid(uid: string): ReadonlyArray<Running> {
     return this.#view.by("uid", uid)
   }
-  /** Of whatever pod has, or had, that "<namespace>/<name>". */
+  /** The containers of every pod that has or had that "<namespace>/<name>". */
   ofPod(name: string): ReadonlyArray<Running> {
     return this.#view.by("pod", name)
   }

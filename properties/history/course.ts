@@ -1,4 +1,4 @@
-/** history/course: a value that changes now and then, as of a line. Its changes are few, so all are kept. */
+/** A value that can be queried as of any event. It changes rarely, so all changes are stored. */
 import type { Moment } from "#properties/history/kept.ts"
 
 export class Course<T> {

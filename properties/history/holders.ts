@@ -1,6 +1,6 @@
 /**
- * history/holders: who holds the lease of each election, from the committed objects alone: since when, and when it was
- * last renewed. Who believes to lead is another matter.
+ * Tracks the holder of each leader election Lease, with its acquire and renew times, from committed objects alone. The
+ * holder may differ from the process that believes it is the leader.
  */
 import type { Line } from "#model/events.ts"
 import type { Lease } from "#model/objects/lease.ts"
@@ -8,15 +8,15 @@ import type { Moment } from "#properties/history/kept.ts"
 
 export interface Holder {
   readonly identity: string
-  /** When it took the lease; where a trace begins in the midst, when that was first seen. */
+  /** When it acquired the Lease, or when it was first observed if it held the Lease at the start of the trace. */
   readonly since_ms: number
   readonly renewed_ms: number
   readonly duration_ms: number
-  /** How many have held it before; one at least where a trace begins in the midst. */
+  /** The number of earlier holders; at least 1 if the Lease existed at the start of the trace. */
   readonly predecessors: number
 }
 
-/** Those of nodes and servers are renewed all the time, and nobody takes them over. */
+/** Node and API server Leases are left out: they are renewed constantly and never change holder. */
 export type Election = "kube-controller-manager" | "kube-scheduler"
 const elections: ReadonlySet<string> = new Set<Election>(["kube-controller-manager", "kube-scheduler"])
 
@@ -28,7 +28,7 @@ interface Held {
 export class Holders {
   readonly hears = ["object.created", "object.seen", "object.updated", "object.deleted"] as const
   readonly #moment: Moment
-  /** By lease: newest last; what nobody asks about any more is forgotten. */
+  /** By Lease name, newest last. `settle` drops the entries that can no longer be queried. */
   readonly #byLease = new Map<string, Array<Held>>()
   readonly #last = new Map<string, Holder>()
 
@@ -57,7 +57,7 @@ export class Holders {
     for (const all of this.#byLease.values()) all.splice(0, all.length - 1)
   }
 
-  /** Undefined: nobody, or it has not renewed for as long as the lease lasts. */
+  /** Returns undefined if the Lease has no holder or has expired. */
   of(election: Election, at_ms: number): Holder | undefined {
     const holder = this.#byLease.get(election)?.findLast(({ seq }) => seq <= this.#moment.seq)?.holder
     return holder === undefined || at_ms - holder.renewed_ms > holder.duration_ms ? undefined : holder

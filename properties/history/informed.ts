@@ -1,6 +1,6 @@
 /**
- * history/informed: since when the informers of who leads have been up to date. Whose API blinks goes on leading, and
- * its reflectors stand at their longest back-off: twice, when the revision is gone meanwhile.
+ * Tracks since when the leader's informers have been up to date. A leader keeps its lease through a short API outage,
+ * but its reflectors may then wait out their longest backoff, twice if their revision has expired.
  */
 import type { Line } from "#model/events.ts"
 import { expiredRelist_ms } from "#properties/history/bounds.ts"
@@ -13,10 +13,10 @@ export class Informed implements Part {
   readonly hears = ["reflector.watchEnded", "reflector.failed", "reflector.watched", "reflector.listed",
     "elector.acquired", "process.crashed", "process.stopped"] as const
   readonly #leaders = new Map<string, string>()
-  /** By process and kind; infinite: it has no watch. */
+  /** By process and resource. Infinity means that the informer has no watch. */
   readonly #since_ms = new Map<string, Map<string, number>>()
 
-  constructor(_moment: Moment) { /* asked about the last line only */ }
+  constructor(_moment: Moment) { /* queried only as of the last event */ }
 
   hear({ actor, at_ms, entity, event }: Line): void {
     if (event.type === "process.crashed" || event.type === "process.stopped") {
@@ -30,7 +30,7 @@ export class Informed implements Part {
     else if ((own.get(entity) ?? Infinity) === Infinity) own.set(entity, at_ms)
   }
 
-  /** Of who was the last to lead. One who is gone, or has just begun, is shown nothing yet. */
+  /** For the most recent leader. Returns Infinity if it has exited or an informer has no watch yet. */
   since_ms(election: string, resources: ReadonlyArray<KeptResource>): number {
     const leader = this.#leaders.get(election)
     if (leader === undefined) return -Infinity
@@ -39,7 +39,7 @@ export class Informed implements Part {
   }
 }
 
-/** What a controller owes counts from when it was shown these kinds again; that comes to an end too. */
+/** Counts each obligation from when the leader's informers for these resources caught up. That wait is bounded too. */
 export const onceShown = (
   resources: ReadonlyArray<KeptResource>, make: LeadsTo["make"], election = "kube-controller-manager"
 ): LeadsTo["make"] => (history, giveUp) => {

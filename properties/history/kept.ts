@@ -1,12 +1,12 @@
 /**
- * history/kept: things with versions (stored objects, containers that run), as of a line and as of a revision.
+ * Stores versioned items (API objects, running containers) for queries as of an event and as of a revision.
  *
- * Promises hear lines in batches, so that what is kept here is ahead of the line that is being heard: each version says
- * at which line it came, and whoever asks is answered as of a moment. An index finds those that share a key; whoever
- * leaves a key stays among its former members, for questions about the past.
+ * Monitors process events in batches, so this store is ahead of the current event. Each version records the event that
+ * produced it, and each query is answered as of a `Moment`. An index finds the items that share a key. An item that
+ * loses a key remains a former member, for queries about the past.
  */
 
-/** As of when questions are answered: a line, and a revision if the question is about the past. */
+/** The point that a query refers to: an event, and a revision if the query is about the past. */
 export interface Moment {
   seq: number
   revision: number
@@ -14,18 +14,18 @@ export interface Moment {
   unlisted?: ReadonlySet<string> | undefined
 }
 
-/** As of all that was heard. */
+/** As of the last event received. */
 export const latest: Moment = { seq: Infinity, revision: Infinity }
 
 export interface Version<T> {
   readonly seq: number
   readonly at_ms: number
   readonly revision: number
-  /** Absent: it is gone. */
+  /** Undefined if this version is the deletion. */
   readonly object: T | undefined
 }
 
-/** Of versions, the newest first, those that have stood since some moment: down to the first that `isOlder`. */
+/** Yields versions, given newest first, up to and including the first for which `isOlder` is true. */
 export function* backTo<T>(
   versions: Iterable<Version<T>>, isOlder: (version: Version<T>) => boolean
 ): Generator<Version<T>> {
@@ -35,13 +35,13 @@ export function* backTo<T>(
   }
 }
 
-/** All versions of one thing, the oldest first. */
+/** All versions of one item, oldest first. */
 class Life<T> {
   readonly uid: string
-  /** "<namespace>/<name>", or "<name>": it may be another's after this one. */
+  /** "<namespace>/<name>" or "<name>". A later item may reuse it. */
   readonly key: string
   readonly versions: Array<Version<T>> = []
-  /** What it stands under in each index now. */
+  /** Its current key in each index. */
   readonly keys: Array<string | undefined> = []
 
   constructor(uid: string, key: string) {
@@ -49,7 +49,7 @@ class Life<T> {
     this.key = key
   }
 
-  /** Where the version of that moment stands; -1: it had none. */
+  /** The index of the version at that moment, or -1 if there was none. */
   placeAt({ revision, seq }: Moment): number {
     const { versions } = this
     let place = versions.length - 1
@@ -67,7 +67,7 @@ class Life<T> {
 type KeyOf<T> = (object: T) => string | undefined
 
 interface Members<T> {
-  /** Whoever has the key now, or had it when the batch began. */
+  /** The items that have the key now, or had it when the batch began. */
   readonly present: Set<Life<T>>
   readonly former: Set<Life<T>>
 }
@@ -96,7 +96,7 @@ class Index<T> {
     members.former.delete(life)
   }
 
-  /** A batch has been heard: nobody asks any more about the lines in it. */
+  /** Called after a batch, whose events will not be queried again. */
   settle(): void {
     if (this.#left.length === 0) return
     for (const [key, life] of this.#left) {
@@ -116,7 +116,7 @@ class Index<T> {
     }
   }
 
-  /** Also of those that have left it since. */
+  /** Yields the items that have or once had the key. */
   *ever(key: string): Generator<Life<T>> {
     const members = this.#members.get(key)
     if (members === undefined) return
@@ -142,13 +142,13 @@ const none: ReadonlyArray<never> = []
 export class Kept<T, By extends string = never> {
   readonly lives = new Map<string, Life<T>>()
   readonly everyone: Index<T> = new Index<T>(0, () => "")
-  /** By key: those who had it, one after the other. */
+  /** By key: the items that have had it, oldest first. */
   readonly holders = new Map<string, Array<Life<T>>>()
   readonly by: Readonly<Record<By, Index<T>>>
   readonly #indexes: ReadonlyArray<Index<T>>
   readonly #isForgetful: boolean
 
-  /** `isForgetful`: nobody asks what such things were before the batch. */
+  /** `isForgetful` limits the versions stored per item, for items that are never queried before the batch. */
   constructor(keys: Readonly<Record<By, KeyOf<T>>>, isForgetful = false) {
     const indexes = Object.entries<KeyOf<T>>(keys).map(([name, keyOf], i) => [name, new Index(i + 1, keyOf)])
     this.by = Object.fromEntries(indexes) as Record<By, Index<T>>
@@ -175,8 +175,8 @@ export class Kept<T, By extends string = never> {
   }
 
   /**
-   * What was over by then is forgotten: who is gone since, and what who is there was before, but for how it began. What
-   * is as it was then may have been so for longer.
+   * Drops items deleted before this time, and versions superseded by then except each item's first. Afterwards, a state
+   * that dates from that time may be older than it appears.
    */
   forget(before_ms: number): void {
     const buried = new Set<Life<T>>()
@@ -197,11 +197,11 @@ export class Kept<T, By extends string = never> {
     else this.holders.set(life.key, left)
   }
 }
-/** More versions than one batch can bring of one thing, and how many are left when the older ones go. */
+/** The first exceeds the versions that one batch can add to an item. The second is how many remain after trimming. */
 const remembered_max = 2_000
 const remembered_min = 1_000
 
-/** The same things as of a moment. */
+/** A read-only view of the items as of a moment. */
 export class View<T, By extends string = never> {
   readonly #kept: Kept<T, By>
   readonly #moment: Moment
@@ -211,11 +211,11 @@ export class View<T, By extends string = never> {
     this.#moment = moment
   }
 
-  /** Undefined: it is not there, be it that it never was or is gone. */
+  /** Returns undefined if the item never existed or has been deleted. */
   get(uid: string): T | undefined {
     return this.#kept.lives.get(uid)?.at(this.#moment)
   }
-  /** Also of one that is gone: as it was last. */
+  /** Like `get`, but returns the last state of a deleted item. */
   known(uid: string): T | undefined {
     const life = this.#kept.lives.get(uid)
     if (life === undefined) return undefined
@@ -242,7 +242,7 @@ export class View<T, By extends string = never> {
   by(index: By, key: string): ReadonlyArray<T> {
     return this.#kept.by[index].of(key, this.#moment)
   }
-  /** The uids of those who have or had the key, and changed since that time. */
+  /** Yields the uids of the items that have or had the key and have changed since that time. */
   *changedBy(index: By, key: string, since_ms: number): Generator<string> {
     for (const { uid, versions } of this.#kept.by[index].ever(key)) if (versions.at(-1)!.at_ms >= since_ms) yield uid
   }
@@ -250,17 +250,17 @@ export class View<T, By extends string = never> {
   first(uid: string): Version<T> | undefined {
     return this.#kept.lives.get(uid)?.versions[0]
   }
-  /** What it was until the line that told of its change. */
+  /** The version of the event's object just before the event. */
   before({ entity, seq }: { readonly entity: string; readonly seq: number }): Version<T> | undefined {
     const life = this.#kept.lives.get(entity)
     return life?.versions[life.placeAt({ seq: seq - 1, revision: this.#moment.revision })]
   }
-  /** The versions that it has had until then, its removal included, the oldest first. */
+  /** The item's versions up to the moment, including its deletion, oldest first. */
   versions(uid: string): ReadonlyArray<Version<T>> {
     const life = this.#kept.lives.get(uid)
     return life === undefined ? none : life.versions.slice(0, life.placeAt(this.#moment) + 1)
   }
-  /** What was written of it at just that revision, if that was so. */
+  /** The version written at exactly that revision, if any. */
   written(uid: string, revision: number): Version<T> | undefined {
     const life = this.#kept.lives.get(uid)
     const { versions } = life ?? { versions: none }
@@ -271,13 +271,13 @@ export class View<T, By extends string = never> {
     }
     return undefined
   }
-  /** The versions of all who have had the key until then, removals included, the newest first. */
+  /** Yields the versions of every item that has had the key up to the moment, including deletions, newest first. */
   *history(key: string): Generator<Version<T>> {
     for (const life of this.#kept.holders.get(key)?.toReversed() ?? []) {
       for (let place = life.placeAt(this.#moment); place >= 0; place--) yield life.versions[place]!
     }
   }
-  /** Since when it has been as it is, in the eyes of `isSame`. */
+  /** The first version of the latest unbroken series that `isSame` considers equal to the current one. */
   since(uid: string, isSame: (a: T, b: T) => boolean): Version<T> | undefined {
     const life = this.#kept.lives.get(uid)
     if (life === undefined) return undefined

@@ -1,6 +1,6 @@
 /**
- * history/limits: the timers of the cluster that is judged, as far as its operators may set them and promises ask about
- * them. Those of the simulated cluster are the defaults.
+ * The settings of the cluster being checked that operators can configure and properties depend on. The defaults are
+ * those of the simulated cluster.
  */
 import { leaseDuration_ms, nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms, renewDeadline_ms } from "#model/limits.ts"
 import {

@@ -1,4 +1,4 @@
-/** history/processes: which processes run, and who leads. */
+/** Tracks which processes are running and which one leads each election. */
 import type { Line } from "#model/events.ts"
 import { Course } from "#properties/history/course.ts"
 import type { Moment } from "#properties/history/kept.ts"
@@ -6,7 +6,7 @@ import type { Moment } from "#properties/history/kept.ts"
 export interface Process {
   readonly state: "running" | "paused" | "over"
   readonly since_ms: number
-  /** The line of its last start. */
+  /** The sequence number of its latest start event. */
   readonly started: number
 }
 export interface Leader {
@@ -55,11 +55,11 @@ export class Processes {
     if (election.newest?.actor === actor) election.set(seq, undefined)
   }
 
-  /** Undefined: it has never run. */
+  /** Returns undefined if the process has never run. */
   get(name: string): Process | undefined {
     return this.#processes.get(name)?.at(this.#moment)
   }
-  /** Who was the last to get the lease, unless that one has lost it, stopped or ended since. */
+  /** The last process to acquire the Lease, unless it has since lost it, stopped its elector or exited. */
   leaderOf(election: string): Leader | undefined {
     return this.#leaders.get(election)?.at(this.#moment)
   }

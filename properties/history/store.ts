@@ -1,17 +1,14 @@
-/** history/store: the committed objects of every kind, from the lines of the ground truth. */
+/** The committed objects of every kind, built from the `object.*` events. */
 import type { Line } from "#model/events.ts"
 import type { Objects, Resource } from "#model/kinds.ts"
 import { type KeptResource, keptResources, type ObservedObjects } from "#model/observed.ts"
 import { Kept, type Moment, View } from "#properties/history/kept.ts"
 
-/**
- * "owner": by the uid of whoever controls it. "node": pods, by the node that they are bound to. "namespace": by its
- * name.
- */
+/** The indexes: by the uid of the controlling owner, by the node that a pod is bound to, and by namespace name. */
 type By = "owner" | "node" | "namespace"
-/** The store as of some moment: the kinds that our API server serves. */
+/** The store as of some moment, for the kinds that the simulated API server serves. */
 export type Served = { readonly [R in Resource]: View<Objects[R], By> }
-/** With those that only a real cluster has. */
+/** Adds the kinds that only a real cluster has. */
 export type Stored = Served & { readonly [R in Exclude<KeptResource, Resource>]: View<ObservedObjects[R], By> }
 type Everything = { readonly [R in KeptResource]: Kept<unknown, By> }
 
@@ -22,7 +19,7 @@ const nodeOf = (object: Objects[Resource]): string | undefined => {
   return node === "" ? undefined : node
 }
 const namespaceOf = ({ metadata }: Objects[Resource]): string | undefined => metadata.namespace
-/** Renewed all the time, and nobody asks what one was a while ago. */
+/** Leases are renewed constantly, and no property queries their old versions. */
 const isForgetful = (resource: KeptResource): boolean => resource === "leases"
 
 const registry = "/registry/"
@@ -43,7 +40,7 @@ export class Store {
     const kept = this.#kept[resource as KeptResource] as Kept<unknown, By> | undefined
     kept?.put(entity, key.slice(registry.length + resource.length + 1), { seq, at_ms, revision, object })
   }
-  /** See Kept: an hour of what was is enough for whoever judges for days. */
+  /** See `Kept.forget`. A check that runs for days needs only the last hour. */
   forget(before_ms: number): void {
     for (const kept of Object.values(this.#kept) as Iterable<Kept<unknown, By>>) kept.forget(before_ms)
   }
