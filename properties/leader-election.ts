@@ -1,4 +1,4 @@
-/** What leader election promises, and no more: it is no fence. Invariants 105, 106. */
+/** Properties of leader election, which does not provide fencing. Invariants 105, 106. */
 import type { Line } from "#model/events.ts"
 import { clockGrain_ms, slowRenewal_ms } from "#model/limits/client.ts"
 import { leaseDuration_ms, renewDeadline_ms, retryPeriod_ms } from "#model/limits.ts"
@@ -11,25 +11,25 @@ import { atOnce, said } from "#properties/order.ts"
 import { itself } from "#properties/order/keys.ts"
 import { always, kept, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
-/** How far back a pause, a slow renewal or another rate can matter: a lease and the longest wait for it, with slack. */
+/** How long a pause, a slow renewal or a clock rate change can matter: a lease and the longest wait, with slack. */
 const memory_ms = 2 * leaseDuration_ms / slowestClock
-/** A lease runs out on a slow clock, a candidate sleeps its longest, and an API server is found. ASSUMED generous. */
+/** Allows for a Lease to expire on a slow clock, a candidate's longest sleep and a reconnect. ASSUMED generous. */
 const succession_ms = 90_000
 
 interface Leader {
   readonly actor: string
-  /** The slowest renewal lately: its lease was written that much before the holder believed so. */
+  /** The slowest recent renewal. The Lease was written that much earlier than its holder believes. */
   slow_ms: number
   slowAt_ms: number
 }
 
-/** A leader ends by losing, by stopping, or with its process. */
+/** Leadership ends when the elector loses the Lease or stops, or when its process exits. */
 const isEnd = ({ type }: Line["event"]): boolean => type === "elector.lost" || type === "elector.stopped"
 
 /**
- * The old leader acts at most (slow answer + retry period + renew deadline) after its last write, on its own clock; the
- * new one waits leaseDuration on its own. client-go says that rates up to leaseDuration / renewDeadline = 1.5 are
- * tolerated and forgets the retry period, in which the old one sleeps.
+ * By its own clock, the old leader acts for at most (slow response + retry period + renew deadline) after its last
+ * write. The new one waits leaseDuration by its own clock. client-go documents a tolerated rate ratio of leaseDuration
+ * / renewDeadline = 1.5, which overlooks the retry period during which the old leader sleeps.
  */
 const mayOverlap = (old: Leader, next: string, clocks: Clocks, now_ms: number): boolean => {
   const since_ms = now_ms - memory_ms
@@ -75,13 +75,13 @@ const holderChangesInTime = needing(["leases", "times", "machines"], always(
   "a Lease changes holder only if it was released, or unchanged for its duration on the new holder's clock", [106],
   ({ now }) => {
     const clocks = new Clocks()
-    /** Where a trace begins in the midst nobody knows when they changed last. */
+    /** The initial observations of Leases, whose last change time is unknown. */
     const sights = new Set<number>()
     return (line) => {
       clocks.hear(line)
       const change = committed(line, "leases")
       if (change?.type === "object.seen") sights.add(line.seq)
-      // A kubelet's own is no election: whoever speaks for the node writes it.
+      // A node Lease is not an election: any client that acts for the node may write it.
       if (change === undefined || change.object.metadata.namespace === "kube-node-lease") return undefined
       const before = now.leases.before(line)
       const holder = change.object.spec.holderIdentity ?? ""
@@ -96,7 +96,7 @@ const holderChangesInTime = needing(["leases", "times", "machines"], always(
     }
   }, ["leases.created", "leases.seen", "leases.updated", ...clockEvents]))
 
-const somebodyLeads = leadsTo("leader-election.leader-elected",
+const leaderElected = leadsTo("leader-election.leader-elected",
   "when no instance is leader, one eventually becomes leader", [12], () => {
     const leaders = new Map<string, Set<string>>()
     const leaderless = new Map<string, Line>()
@@ -138,7 +138,7 @@ const leadersAreNamed = always("leader-election.holder-matches-lease",
         held.add(`${lease.metadata.name} ${holderIdentity} ${leaseTransitions}`)
       } else if (event.type === "elector.acquired") {
         return held.has(`${entity} ${event.identity} ${event.transitions}`) ? undefined
-          : `${event.identity} says that it holds ${entity} after ${event.transitions} transitions; no version says so`
+          : `${event.identity} reported holding ${entity} after ${event.transitions} transitions, unlike any version`
       }
       return undefined
     }
@@ -149,12 +149,12 @@ export const properties: ReadonlyArray<Property> = [
   losersStop,
   ...leadersRequests,
   holderChangesInTime,
-  somebodyLeads,
+  leaderElected,
   leadersAreNamed,
   atOnce({ id: "leader-election.standby-competes", says: "a standby process starts competing for its Lease immediately",
     first: { ...said("controllerManager.started", itself), ...said("schedulerProcess.started", itself),
       ...said("cloudManager.started", itself) },
-    // A driver of storage says nothing before.
+    // A storage driver emits no start event first.
     second: said("elector.started", (event, line) =>
       line.actor.startsWith("csi-driver/") ? undefined : itself(event, line)) }),
   sometimes("leader-election.expired-lease-taken-over", "an instance takes over an expired Lease",

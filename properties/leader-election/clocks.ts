@@ -1,6 +1,6 @@
 /**
- * leader-election/clocks: which machine a process is on, how fast clocks have run, and who was paused: what the legal
- * exceptions of leases are made of. Hears "process." and "machine.clockRateChanged".
+ * Tracks each process's machine, clock rates and pauses, on which the exemptions for Leases depend. Needs the
+ * "process." and "machine.clockRateChanged" events.
  */
 import type { Line } from "#model/events.ts"
 
@@ -11,7 +11,7 @@ interface Rate {
 
 export class Clocks {
   readonly #machines = new Map<string, string>()
-  /** By machine: rates that ended, and the one that holds. */
+  /** By machine: its past clock rates. `#now` has the current one. */
   readonly #past = new Map<string, Array<Rate>>()
   readonly #now = new Map<string, number>()
   /** By process: end of the last pause; Infinity while it lasts. */
@@ -20,7 +20,7 @@ export class Clocks {
   hear({ actor, event, at_ms }: Line): void {
     if (event.type === "process.started") this.#machines.set(event.process, actor.slice("machine/".length))
     else if (event.type === "process.paused") this.#pausedUntil_ms.set(event.process, Infinity)
-    // Who dies while it stands still is never resumed.
+    // A process that crashes while paused is never resumed.
     else if (event.type === "process.resumed" || event.type === "process.crashed") {
       if (this.isPaused(event.process)) this.#pausedUntil_ms.set(event.process, at_ms)
     } else if (event.type === "machine.clockRateChanged") {
@@ -39,7 +39,7 @@ export class Clocks {
     return (this.#pausedUntil_ms.get(process) ?? -1) >= since_ms
   }
 
-  /** The slowest and the fastest that the process's clock has run since then. */
+  /** The lowest and highest rate of the process's clock since that time. */
   ratesSince(process: string, since_ms: number): { readonly min: number; readonly max: number } {
     const machine = this.#machines.get(process) ?? ""
     let min = this.#now.get(machine) ?? 1
@@ -52,6 +52,6 @@ export class Clocks {
     return { min, max }
   }
 }
-/** "scheduler/0" of "scheduler/0_<uuid>": the process whose clock judged. */
+/** Returns "scheduler/0" for "scheduler/0_<uuid>". */
 export const processOf = (identity: string): string => identity.slice(0, identity.lastIndexOf("_"))
 export const clockEvents = ["process.", "machine.clockRateChanged"] as const

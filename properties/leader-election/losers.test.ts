@@ -1,4 +1,4 @@
-/** Two leaders: the overlap is over in time, also after a pause. */
+/** An overlap of two leaders ends in time, even after a pause. */
 import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given } from "#properties/hand-made.ts"
 import { losersStop } from "#properties/leader-election/losers.ts"
@@ -17,14 +17,14 @@ const history = (...then: ReadonlyArray<Given>) => {
     ...then, commits.put(200_000, "leases", lease("scheduler/1_y"))]
 }
 
-describe("who has lost its lease", () => {
+describe("a leader that has lost its Lease", () => {
   it("stops in time", () => {
     expect(broken(losersStop, history())).toContain("scheduler/0 still believes")
     expect(broken(losersStop, history(elector(37_000, "scheduler/0", "elector.lost")))).toBeUndefined()
     expect(broken(losersStop, history(elector(39_000, "scheduler/0", "elector.lost")))).toContain("still believes")
     expect(broken(losersStop, history(process(37_000, "process.crashed")))).toBeUndefined()
   })
-  it("has its time anew after a pause, and no more", () => {
+  it("gets its deadline again after a pause, but no more", () => {
     const paused = [process(25_000, "process.paused"), process(100_000, "process.resumed")]
     const lost = (at_ms: number) => elector(at_ms, "scheduler/0", "elector.lost")
     expect(broken(losersStop, history(...paused, lost(117_000)))).toBeUndefined()

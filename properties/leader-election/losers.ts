@@ -1,6 +1,6 @@
 /**
- * leader-election/losers: an overlap of two leaders has an end: who still believes to lead while the Lease names
- * another stops within the time that its election grants it, counted anew from the moment at which it was resumed.
+ * An overlap of two leaders is bounded: a process that still acts as leader while the Lease names another stops within
+ * its election's deadlines, counted again from when it resumes after a pause.
  * Source: renew in client-go tools/leaderelection/leaderelection.go, v0.37: after a success it sleeps retryPeriod, then
  * tries until renewDeadline is over.
  */
@@ -11,18 +11,18 @@ import { committed } from "#properties/history.ts"
 import { clockEvents, Clocks, processOf } from "#properties/leader-election/clocks.ts"
 import { always } from "#properties/property.ts"
 
-/** Its last success may have been written before, and answered late. */
+/** Its last successful renewal may have been written earlier, with a late response. */
 const stops_ms = electionRequestTimeout_ms + retryPeriod_ms + renewDeadline_ms
-/** How far back another rate of its clock can matter. */
+/** How long an earlier clock rate can matter. */
 const memory_ms = 2 * stops_ms
-/** What stands before it in its run queue. */
+/** Allows for the work ahead of it in its run queue. */
 const slack_ms = 1_000 // ASSUMED
 
 class Leases {
   readonly #clocks = new Clocks()
-  /** By lease: who believes to hold it. */
+  /** By Lease: the processes that believe they hold it. */
   readonly #believers = new Map<string, Set<string>>()
-  /** By process that has lost its lease and not stopped: until when it may believe; Infinity while it is frozen. */
+  /** The deadline of each process that has lost its Lease and not stopped yet; Infinity while it is paused. */
   readonly #due_ms = new Map<string, number>()
 
   line(line: Line): string | undefined {
@@ -60,7 +60,7 @@ class Leases {
     for (const [process, due_ms] of this.#due_ms) {
       if (due_ms >= at_ms) continue
       this.#due_ms.delete(process)
-      return `${process} still believes at ${at_ms} ms to hold a lease that names another; its time was over at ` +
+      return `${process} still leads at ${at_ms} ms although its Lease names another holder; it had to stop by ` +
         `${Math.round(due_ms)} ms`
     }
     return undefined
@@ -73,7 +73,7 @@ class Leases {
     return at_ms + stops_ms / this.#clocks.ratesSince(process, at_ms - memory_ms).min + slack_ms
   }
 
-  /** One that is given back may be taken again by whoever lost it. */
+  /** A released Lease may be acquired again by the process that had lost it. */
   #leaseChanged(line: Line): void {
     const lease = committed(line, "leases")
     if (lease === undefined || lease.type === "object.deleted") return

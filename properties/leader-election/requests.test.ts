@@ -1,4 +1,4 @@
-/** A leader's requests stop with its lease, but for one that was frozen in between. */
+/** A leader's requests stop with its Lease, unless it was paused in between. */
 import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named } from "#properties/hand-made.ts"
 import { leadersRequests } from "#properties/leader-election/requests.ts"
@@ -20,23 +20,23 @@ describe("a leader", () => {
     expect(broken(promise, leads(10, sends(13_000)))).toBeUndefined()
     expect(broken(promise, leads(10, sends(13_600)))).toContain("12501 ms are allowed")
   })
-  it("counts by its own clock, and from a renewal that was answered late", () => {
+  it("counts by its own clock, and from a renewal whose response was late", () => {
     const slow = machine(500, { type: "machine.clockRateChanged", rate: 0.9 })
     expect(broken(promise, [...standsBy, slow, ...leads().slice(2), sends(14_800)])).toBeUndefined()
     expect(broken(promise, [...standsBy, slow, ...leads().slice(2), sends(14_900)])).toContain("are allowed")
     expect(broken(promise, leads(4_000, sends(16_000)))).toBeUndefined()
   })
-  it("may have been frozen", () => {
+  it("may have been paused", () => {
     const frozen = [machine(2_000, { type: "process.paused", process: "scheduler/0" }),
       machine(60_000, { type: "process.resumed", process: "scheduler/0" })]
     expect(broken(promise, leads(10, ...frozen, sends(60_000)))).toBeUndefined()
   })
-  it("is not excused by a pause of one that died of it", () => {
+  it("is not exempted by the pause of a predecessor that crashed during it", () => {
     const former = [machine(0, { type: "process.paused", process: "scheduler/0" }),
       machine(0, { type: "process.crashed", process: "scheduler/0" })]
     expect(broken(promise, [...former, ...leads(10, sends(60_000))])).toContain("are allowed")
   })
-  it("gains no more by saying that it was answered late than a request may take", () => {
+  it("gains at most one request timeout by reporting a late response", () => {
     expect(broken(promise, leads(50_000, sends(18_000)))).toBeUndefined()
     expect(broken(promise, leads(50_000, sends(18_100)))).toContain("17001 ms are allowed")
   })

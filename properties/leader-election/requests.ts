@@ -1,10 +1,10 @@
 /**
- * leader-election/requests: nothing fences a leader but its own clock: no request leaves it later than its deadlines
- * allow after its last renewal. Judged on the committed Lease and on the requests as they leave; only who was frozen in
- * between may send what it had begun. The lease is renewed every retryPeriod, and the deadline counts from the try.
- * Legal exception: who is told to stop gives the lease back first, for which it takes another deadline, and goes on
- * with what hangs on no term: a scheduler with its preemptions. Source: client-go leaderelection.go release; kubernetes
- * pkg/scheduler/framework/preemption/executor.go prepareCandidateAsync, v1.36.
+ * Only a leader's own clock fences it: it sends no request later after its last renewal than its deadlines allow.
+ * Checked on the committed Lease and on outgoing requests. Only a process that was paused in between may send what it
+ * had begun. The Lease is renewed every retryPeriod, and the deadline counts from the attempt.
+ * Exemption: a process that is told to stop first releases the Lease, which may take another deadline, and continues
+ * work that is not tied to its term, such as a scheduler's preemptions. Source: client-go leaderelection.go release;
+ * kubernetes pkg/scheduler/framework/preemption/executor.go prepareCandidateAsync, v1.36.
  */
 import { clockGrain_ms, electionRequestTimeout_ms, slowRenewal_ms } from "#model/limits/client.ts"
 import { renewDeadline_ms, retryPeriod_ms } from "#model/limits.ts"
@@ -15,11 +15,11 @@ import { always, type Property, sometimes } from "#properties/property.ts"
 
 interface Candidate {
   leads: boolean
-  /** World time at which the Lease was last written in its name. */
+  /** The simulated time at which the Lease was last written with it as the holder. */
   renewed_ms: number
-  /** How long the answers to its last renewal took, if that is told: they were written so much earlier. */
+  /** How long its last renewal's response took, if reported. The Lease was written that much earlier. */
   slow_ms: number
-  /** It gives its lease back. */
+  /** True while it releases its Lease. */
   isStopping: boolean
 }
 
@@ -48,7 +48,7 @@ class Candidates {
         const candidate = this.#known.get(actor)
         if (candidate === undefined) return
         candidate.leads = true
-        // Whatever it says: an answer that takes longer than its request waits is none.
+        // Cap the reported time: a response cannot take longer than the request's timeout.
         candidate.slow_ms = Math.min(Math.max(slowRenewal_ms, event.took_ms), electionRequestTimeout_ms)
         return
       }
@@ -60,7 +60,7 @@ class Candidates {
     }
   }
 
-  /** How long ago the sender renewed, at least, by its own clock; undefined: competes for no lease, or was frozen. */
+  /** The least time since the sender's renewal, by its own clock; undefined if it has no elector or was paused. */
   waited(actor: string, at_ms: number): (Candidate & { readonly waited_ms: number }) | undefined {
     const candidate = this.#known.get(actor)
     if (candidate === undefined) return undefined
@@ -81,7 +81,7 @@ const leavesInTime = (): (line: Line) => string | undefined => {
     const sender = candidates.waited(actor, at_ms)
     if (sender === undefined) return undefined
     const what = `${actor} sends ${event.verb} ${event.resource} ${event.key} at ${at_ms} ms`
-    if (!sender.leads) return `${what} and does not lead`
+    if (!sender.leads) return `${what} but is not the leader`
     const most_ms = sender.slow_ms + retryPeriod_ms + (sender.isStopping ? 2 : 1) * renewDeadline_ms + clockGrain_ms
     return sender.waited_ms <= most_ms ? undefined
       : `${what}, ${Math.round(sender.waited_ms)} ms after its lease was last renewed; ${most_ms} ms are allowed`
