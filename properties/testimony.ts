@@ -1,8 +1,9 @@
 /**
- * Whose word promises take. One that hears lines of the component which it judges either holds it to what it says
- * (testimony/stated.ts), or takes such a line as an excuse, or as the premise without which nothing is asked. Then it
- * stands in `taken`, with what keeps the word honest, or in `unchecked`: there a component that lies is not found out.
- * All others go by the committed objects and the world, and by clients, informers and queues, which are judged apart.
+ * The trust assumptions of the properties. A property that subscribes to events of the component under test either
+ * checks those events themselves (testimony/stated.ts), or trusts them as an exemption or a premise. In that case it is
+ * listed in `taken`, with the check that covers the event, or in `unchecked`, where a false report would go unnoticed.
+ * All other properties rely on committed objects, the simulator, and clients, informers and queues, which are checked
+ * separately.
  */
 import { words as controllers } from "#properties/testimony/controllers.ts"
 import { words as kubelet } from "#properties/testimony/kubelet.ts"
@@ -11,14 +12,14 @@ import { words as scheduler } from "#properties/testimony/scheduler.ts"
 import { words as store } from "#properties/testimony/store.ts"
 import type { Words } from "#properties/testimony/words.ts"
 
-const ofKit = ["sync.", "expectations."]
+const ofFramework = ["sync.", "expectations."]
 const ofKubelet = ["kubelet.", "podWorker.", "podStatus.", "containerStatus.", "nodeStatus.", "probe.", "shortage.",
   "shutdown.", "initialisation."]
 const ofScheduler = ["schedulerProcess.", "schedulingQueue.", "schedulerCache.", "schedulerNode.", "scheduling.",
   "podBinding.", "podNomination.", "preemption."]
-const ofManager = [...ofKit, "controllerManager."]
+const ofManager = [...ofFramework, "controllerManager."]
 
-/** By the component that promises are filed under: the lines of whom they judge. */
+/** By the component that properties are filed under: the events of the component under test. */
 export const ownLines: Readonly<Record<string, ReadonlyArray<string>>> = {
   etcd: ["raft.", "vote.", "entry.", "member.", "wal.", "etcdWatch."],
   "api-server": ["apiServer.", "watchCache.", "serverWatch.", "read.", "write.", "finalizers.", "kv."],
@@ -35,18 +36,18 @@ export const ownLines: Readonly<Record<string, ReadonlyArray<string>>> = {
   "node-lifecycle": [...ofManager, "nodeHealth.", "nodeTaint.", "zone.", "taintEviction."],
   "pod-garbage-collector-controller": [...ofManager, "nodeQuarantine.", "podGc."],
   "garbage-collector-controller": [...ofManager, "garbage.", "garbageOrphaning.", "garbageOwner.", "garbageRelease."],
-  "cloud-controller-manager": [...ofKit, "cloudManager.", "cloudNode.", "idleNode.", "nodeGroup.", "nodeRoute."],
+  "cloud-controller-manager": [...ofFramework, "cloudManager.", "cloudNode.", "idleNode.", "nodeGroup.", "nodeRoute."],
   kubelet: ofKubelet,
   "kube-proxy": ["proxier."],
-  // What is promised of pods, of the world's parts and of the whole is kept by these.
+  // The properties of pods, of the infrastructure and of the whole cluster test these components.
   pod: ofKubelet,
   "container-runtime": ofKubelet,
   "node-network": ["proxier."],
   storage: ofScheduler,
   cluster: [...ofScheduler, ...ofKubelet, ...ofManager],
-  // Machines and the cloud are the world; the others hear what clients of etcd were told, and the committed objects.
+  // Machines and the cloud belong to the simulator. The others use etcd's responses and the committed objects.
   hardware: [], "cloud-provider": [], linearizability: [], rest: []
 }
 
-/** By wing of the cluster. */
+/** By area of the cluster. */
 export const words: ReadonlyArray<Words> = [store, scheduler, controllers, nodes, kubelet]

@@ -1,4 +1,4 @@
-/** testimony/controllers: whose word the promises of controllers, of their manager and of the whole cluster take. */
+/** The trust assumptions of the properties of controllers, the controller manager and the whole cluster. */
 import { controllers } from "#properties/controllers.ts"
 import type { Words } from "#properties/testimony/words.ts"
 
@@ -8,135 +8,149 @@ const each = (ids: ReadonlyArray<string>, word: string): Readonly<Record<string,
 export const words: Words = {
   taken: {
     ...each(Object.keys(controllers).map((controller) => `controller-manager.starts-${controller}`),
-      "that it leads, and has started it: its elector's lines; one that does not run shows in what is left undone"),
+      "that it leads and started the controller: its elector confirms the first; undone work reveals the second"),
     // controller
     "controller.writes-only-for-taken-key":
-      "that it writes: "
-      + "its client's answers must be told, but for Nodes, pods' status, and pods that it marked or that ended",
+      "that it wrote: it must report every response, except for Nodes, pod status, and marked or finished pods",
     "controller.adoption-targets-observed-object":
-      "that it made the patch: its client must have been answered so, and every answer must be told",
+      "that it made the patch: its client must have received that response, and every response must be reported",
     // replicaset-controller
     "replica-set.desired-count-reached":
-      "that it waits for its writes, saw old copies or met a conflict: held to its informers and its client's answers",
+      "that it awaits its writes, had a stale cache or got a conflict: compared with its informers and its client",
     "replica-set.no-excess-creations":
-      "an unknown answer, an adoption, a batch under way, expired expectations: its client's answers, and its charts",
+      "an unknown outcome, an adoption, a batch in flight, expired expectations: compared with its client and its "
+      + "charts",
     "replica-set.writes-match-cache":
-      "what it wrote, and that it gave a wait up: its client's answers; "
-      + "its chart counts the time, or the set must be gone",
+      "its writes, and that its expectations ended: compared with its client; its chart checks the timeout, or the "
+      + "ReplicaSet must be deleted",
     "replica-set.no-spurious-sync":
-      "that it expected something, or failed: both are held to the informers and to its chart",
+      "that it set expectations, or failed: both are compared with the informers and its chart",
     "replica-set.ownership-changed-by-controller":
-      "that it made the patch: its client must have been answered so, with that uid and revision",
+      "that it made the patch: its client must have received a response with that uid and revision",
     "replica-set.orphan-adopted":
-      "that it saw old copies or met a conflict, which grants a back-off: "
-      + "held to its informers and its client's answers",
+      "that it had a stale cache or got a conflict, which allows a backoff: compared with its informers and its "
+      + "client",
     "replica-set.expectations-kept-until-deletion":
-      "at which set it looked when it came to expect: that must be the one that its informer showed",
+      "which ReplicaSet it was syncing when it set expectations: that must be the one in its informer cache",
     "replica-set.expectations-lowered-correctly":
-      "what it expects, wrote and was refused: it must note the first before it writes; the rest its client tells too",
+      "its expectations, writes and failures: it must set expectations before it writes, and its client reports the "
+      + "rest",
     // serviceaccount-controller
     "service-account.desired-count-reached":
-      "that it saw old copies, which grants a back-off: held to its informers; it may not say that it expects anything",
+      "that it had a stale cache, which allows a backoff: compared with its informers; it may not report "
+      + "expectations",
     "service-account.no-excess-creations":
-      "that an answer was unknown, or a batch under way: its client must say the one, and its chart sizes the other",
+      "an unknown outcome, or a batch in flight: its client must report the first, and its chart bounds the second",
     "service-account.writes-match-cache":
-      "what it wrote: its client must have had that answer, and every answer must be told",
+      "its writes: its client must have received those responses, and every response must be reported",
     "service-account.no-spurious-sync":
-      "that it expected something: only the controllers of ReplicaSets and Jobs may say so",
+      "that it set expectations: only the ReplicaSet and Job controllers may report that",
     // job-controller
     "job.expectations-lowered-correctly":
-      "what it expects, wrote and was refused: it must note the first before it writes; the rest its client tells too",
+      "its expectations, writes and failures: it must set expectations before it writes, and its client reports the "
+      + "rest",
     "job.outcome-written-with-counts":
-      "that it waits for its own writes: only after a plan, until its informer shows them, and five minutes at most",
+      "that it awaits its own writes: only after a plan, until its informer observes them, and for at most five "
+      + "minutes",
     "job.outcome-reported":
-      "that it waits for its writes, saw old copies or met a conflict: held to its informers and its client's answers",
+      "that it awaits its writes, had a stale cache or got a conflict: compared with its informers and its client",
     "job.missing-pods-created":
-      "that it waits for its writes, saw old copies or met a conflict: held to its informers and its client's answers",
+      "that it awaits its writes, had a stale cache or got a conflict: compared with its informers and its client",
     "job.sync-matches-cache":
-      "that it waits, wrote, or that a write failed: its informer ends the wait, and its client tells the rest too",
+      "that it waits, wrote, or failed to write: its informer ends the wait, and its client reports the rest",
     "job.no-redundant-status-write":
-      "that it wrote, or was refused: its client must have had that answer, and every answer must be told",
+      "that it wrote or was rejected: its client must have received that response, and every response must be "
+      + "reported",
     "job.managed-by-respected":
-      "that it looks: its chart lets it tell of no write without a look, and its client's answers must be told",
+      "that it syncs: its chart allows no write outside a sync, and every response must be reported",
     "job.scale-down-order":
-      "whom it plans to delete: how many must fit its informers, and it may tell of no other deletion",
+      "which pods it plans to delete: their number must match its caches, and it may report no other deletion",
     "job.deleted-pod-not-counted-failed":
-      "that it deleted, could not, or still waited: its client tells the first two too, and its informer ends the wait",
+      "that it deleted, failed to, or still waited: its client reports the first two, and its informer ends the "
+      + "wait",
     // the other controllers
     "resource-quota.status-matches-cache":
-      "that it looked and wrote: its chart wants the look, and its client's answers must be told",
+      "that it synced and wrote: its chart requires the sync, and every response must be reported",
     "namespace.content-deleted-in-order":
-      "that it looked and wrote: its chart wants the look; verb, resource and subresource must be its client's",
+      "that it synced and wrote: its chart requires the sync; verb, resource and subresource must match its "
+      + "client's",
     "ttl-after-finished.no-early-deletion":
-      "that it deleted: every deletion of a Job that its client is answered must be told",
+      "that it deleted: it must report every Job deletion for which its client receives a response",
     "garbage-collector.foreground-waits-for-dependents":
-      "that it looked and patched: its chart wants the look, and its client's answers must be told, but for Nodes",
+      "that it synced and patched: its chart requires the sync, and every response must be reported, except for "
+      + "Nodes",
     "garbage-collector.orphans-before-finalizing":
-      "that it looked and patched: its chart wants the look, and its client's answers must be told, but for Nodes",
+      "that it synced and patched: its chart requires the sync, and every response must be reported, except for "
+      + "Nodes",
     // controller-manager
     "controller-manager.leader-elected":
-      "that it runs, and leads: it must say the one when it is started, the other only when its elector has the lease",
+      "that it runs and leads: it must report the first at its start, and the second only if its elector has the "
+      + "Lease",
     // cluster
     "cluster.reported-outcome-matches-response":
-      "that a kubelet has let a static pod go: at rest what its disk says must run, and have its mirror",
+      "that a kubelet has removed a static pod: at quiescence every manifest must be running and have its mirror "
+      + "pod",
     "cluster.writes-use-observed-version":
-      "that a scheduler chose the pod as a victim, which frees it alone: whom it may push out is another promise",
+      "that a scheduler chose the pod as a victim, which exempts only that pod: another property checks the choice",
     "cluster.replicas-survive-machine-loss":
-      "that its controller waits for its writes, or saw old copies: held to its informers and its client's answers",
+      "that the controller awaits its writes or had a stale cache: compared with its informers and its client",
     "cluster.no-hot-loop":
-      "that a preemption failed, which grants one more write: a request of its own must have failed"
+      "that a preemption failed, which allows one more write: one of its own requests must have failed"
   },
   unchecked: {
     // controller
     "controller.failed-sync-retried":
-      "how a sync ended: its chart holds that to the writes that failed; "
-      + "but a read may fail too, and no client tells of reads",
+      "a sync's outcome: its chart compares that with the failed writes, but a read may fail too, and reads emit no "
+      + "events",
     "controller.sync-failure-justified":
-      "that it acts in its own way, and so may fail by what it reads: no client tells of reads; "
-      + "of failed writes it does",
+      "that its plan has custom actions, whose reads may fail: clients emit events for failed writes but not for "
+      + "reads",
     "controller.batch-sent-concurrently":
-      "that it acts in its own way, which frees its deletions: nothing else shows it; "
-      + "no creation goes without its batch",
+      "that its plan has custom actions, which exempts its deletions: no other event shows that; creations always "
+      + "need a batch",
     "controller.expectations-set-before-write":
-      "that it still waits: "
-      + "its informer ends that, but not where what it made went unseen, and its memory shows in no line",
+      "that its expectations are unsatisfied: its informer ends that unless it missed a creation, and no event "
+      + "shows its memory",
     // replicaset-controller
     "replica-set.expectations-deleted":
-      "that it has forgotten: its memory shows in no other line; that it expects it must note before it writes",
+      "that it deleted its expectations: no other event shows its memory; it must report setting them before it "
+      + "writes",
     "replica-set.scale-down-prefers-crowded-nodes":
-      "whom it plans to delete: "
-      + "its chart allows no other deletion, unless it says that it acts, which nothing else shows",
-    // job-controller: each of these also learns through `Eyes` when it last looked
+      "which pods it plans to delete: its chart allows no other deletion unless it reports custom actions, which no "
+      + "other event shows",
+    // job-controller: each of these also gets the time of the last sync from `Eyes`
     "job.no-excess-active-pods":
-      "an unknown answer, as its client must say too; that its look is over ten seconds old: nothing else shows a look",
+      "an unknown outcome, which its client must confirm; that its sync is over 10 s old: no other event shows a "
+      + "sync",
     "job.one-pod-per-index":
-      "a failed creation, as its client must say too; that its look is over ten seconds old: nothing else shows a look",
+      "a failed creation, which its client must confirm; that its sync is over 10 s old: no other event shows a "
+      + "sync",
     "job.finalizer-removed-after-recording":
-      "whom it meant to give up, as many as fit its informers; that its look is old: nothing else shows a look",
+      "its planned deletions, whose number must match its caches; that its sync is old: no other event shows a sync",
     "job.status-matches-recent-pods":
-      "whom it meant to give up, as many as fit its informers; that its look is old: nothing else shows a look",
+      "its planned deletions, whose number must match its caches; that its sync is old: no other event shows a sync",
     "job.backoff-respected":
-      "that its status was written, as its client must say too; that its look is old: nothing else shows a look",
+      "its status write, which its client must confirm; that its sync is old: no other event shows a sync",
     // the other controllers
     "deployment.writes-match-cache":
-      "that the sync failed, which ends the judging: it may be for a read, of which no client tells; "
-      + "at rest all must be right",
+      "that the sync failed, which ends the check: a read may have failed, and reads emit no events; the state must "
+      + "be correct at quiescence",
     "endpoint-slice.slices-match-cache":
-      "that the sync failed: it may be for old copies or an unknown node, and it does not say why; "
-      + "at rest slices must be true",
+      "that the sync failed: it reports no cause, which may be a stale cache or an unknown node; the slices must be "
+      + "correct at quiescence",
     "garbage-collector.live-owner-respected":
-      "that it wrote: "
-      + "no request names its controller, so a patch of a Node, or deleting a pod that ended, may be another's",
+      "that it wrote: no request names its controller, so a Node patch or the deletion of a finished pod may be "
+      + "another controller's",
     "garbage-collector.finalizer-removal-retried":
-      "that a release began, or that a read failed between two tries: no client tells of reads; "
-      + "the owner must be let go",
+      "that a finalizer removal began, or that a read failed between attempts: reads emit no events; the owner must "
+      + "eventually be finalized",
     "garbage-collector.finalizer-removal-reported":
-      "that it began: its chart lets none end that did not, but one that is never told shows in no other line",
+      "that it began: its chart allows no end without a start, but no other event shows an unreported removal",
     // cluster
     "cluster.requests-match-plan":
-      "that a controller acts in its own way, or a kubelet works on a pod: that grants any number; "
+      "that a controller has custom actions, or a kubelet works on a pod: either allows any number of requests; "
       + "only hot loops are bounded",
-    // These hear no line of their controller. They learn its word from a part of the history, or from its queue.
+    // These subscribe to no event of their controller, but rely on its reports through the history or its queue.
     ...each([
       "replica-set.pod-matches-template",
       "deployment.replica-set-has-owner",
@@ -150,7 +164,7 @@ export const words: Words = {
       "job.pod-has-owner-and-finalizer",
       "job.finished-only-without-pods",
       "job.index-outcome-matches-pods"
-    ], "that its last look is over ten seconds old, after which it is not judged: nothing else shows a look"),
+    ], "that its last sync is over 10 s old, which ends the check: no other event shows a sync"),
     ...each([
       "deployment.progress-reported",
       "deployment.generation-observed",
@@ -158,6 +172,6 @@ export const words: Words = {
       "disruption.generation-observed",
       "endpoint-slice.converges-promptly",
       "resource-quota.hard-limits-published"
-    ], "that a sync failed, which grants its queue's back-off: it may be for what it read or saw, and no line says why")
+    ], "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, and no event shows it")
   }
 }

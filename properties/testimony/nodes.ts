@@ -1,94 +1,96 @@
-/** testimony/nodes: the controllers of Nodes, the cloud's controller manager, kube-proxy and the nodes' network. */
+/** The trust assumptions for the Node controllers, the cloud controller manager, kube-proxy and the node network. */
 import type { Words } from "#properties/testimony/words.ts"
 
 export const words: Words = {
   taken: {
     // node-lifecycle
     "node-lifecycle.stable-leader-marks-pods-not-ready":
-      "that it failed with a node, which ends the judging for its term: its client must have been refused a write " +
-      "of that Node, or of a pod's status",
+      "that it failed on a node, which ends the check for its term: a write of that Node or of a pod status must "
+      + "have been rejected",
     "node-lifecycle.stable-leader-syncs-taints":
-      "that it failed with a node, which ends the judging for its term: its client must have been refused a write " +
-      "of that Node, or of a pod's status",
+      "that it failed on a node, which ends the check for its term: a write of that Node or of a pod status must "
+      + "have been rejected",
     "node-lifecycle.stable-leader-clears-taints":
-      "that it failed with a node, which ends the judging for its term: its client must have been refused a write " +
-      "of that Node, or of a pod's status",
+      "that it failed on a node, which ends the check for its term: a write of that Node or of a pod status must "
+      + "have been rejected",
     "node-lifecycle.first-taint-needs-token":
-      "its tokens: the rate of committed first taints is another promise",
+      "its tokens: another property checks the rate of committed first taints",
     "node-lifecycle.token-taken-for-queued-node":
-      "that the node waits: its chart wants it said to be not ready; the rate of committed taints is another promise",
+      "that the node is queued: its chart requires it to be reported as not ready; another property checks the "
+      + "taint rate",
     "node-lifecycle.late-heartbeat-reported":
-      "that it says late at all: its chart lets no ready node be given up before, and a silent one must be given up",
+      "that it reports late heartbeats: its chart requires that before Unknown, and a silent node must be marked "
+      + "Unknown",
 
     // node-ipam
     "node-ipam.pod-cidrs-disjoint":
-      "that another has come to lead: it says so only in the instant in which its elector has the committed lease",
+      "that the leader changed: it may report that only in the instant in which its elector acquires the committed "
+      + "Lease",
     "node-ipam.pod-cidr-assigned":
-      "that the controller was started: whoever leads must say so at once",
+      "that the controller was started: every leader must report that at once",
 
     // cloud-controller-manager
     "node-group.no-duplicate-scale-up":
-      "that it asks, and for how many more: a group gets no size but one that was said, and while the cloud stands " +
-      "still that must be so many more than it has",
+      "that it requests machines, and how many: a group gets only a reported size, which in an unchanged cloud must "
+      + "be its current size plus that number",
     "node-group.unneeded-node-justified":
-      "that it takes it for idle: it evicts from no other, and while no fault has struck gives no other's machine back",
+      "that it considers the Node unneeded: it drains no other Node and, before any fault, removes no other machine",
     "node-group.no-pending-work":
-      "that a group failed, or that it empties a Node: both end in a bounded time, and a pod that a machine would " +
-      "fit must be bound",
+      "that a group failed, or that it is draining a Node: both end in bounded time, and a pod that fits a new "
+      + "machine must be bound",
     "node-group.only-taint-changed":
-      "that it empties the Node no more, after which it may open it: why it keeps one is held to its client's lines " +
-      "and the committed pods",
+      "that the drain has ended, after which it may remove the taint: its reason for keeping a Node is compared "
+      + "with its client's events and the committed pods",
     "node-group.drain-tainted-and-paced":
-      "when it began to empty the Node: it evicts nobody without having said so, and the committed Node must be closed",
+      "when the drain began: it evicts no pod before reporting that, and the committed Node must have the taint",
     "node-group.unregistered-machine-timeout":
-      "that it empties that machine's Node: this must be idle in what its informers showed",
+      "that it is draining that machine's Node: the Node must be unneeded according to its informer caches",
     "service.load-balancers-converge":
-      "that another has come to lead: it must have been committed as the lease's holder"
+      "that the leader changed: the new leader must have been committed as the Lease's holder"
   },
 
   unchecked: {
     // node-lifecycle
     "node-lifecycle.writes-only-for-taken-key":
-      "that it marked pods: its client's line does not say which controller of the process wrote a pod's status",
+      "that it marked pods: its client's event does not show which controller of the process wrote a pod's status",
 
     // cloud-controller-manager
     "node-group.reported-size-matches-cloud":
-      "once a fault has struck, that the cloud was out of reach or did not answer: calls to the cloud leave no line",
+      "after a fault, that the cloud was unreachable or did not respond: cloud calls emit no events",
     "node-group.scale-up-size-correct":
-      "that it asks, and that another group failed, which the cloud's lines must bear out; once a fault has struck, " +
-      "that the cloud did not answer: calls to the cloud leave no line",
+      "its request, and that another group failed, which the cloud's events must confirm; after a fault, that the "
+      + "cloud did not respond: cloud calls emit no events",
     "node-group.decisions-justified":
-      "once a fault has struck, any reason to keep a machine but a conflict: reads and cloud calls leave no line",
+      "after a fault, any reason for keeping a machine except a conflict: reads and cloud calls emit no events",
     "cloud-node.queries-only-uninitialized-nodes":
-      "that it works for the Node: a write must be said and planned, but a question to the cloud leaves no line",
+      "that it works on the Node: a write must be planned and reported, but a cloud query emits no event",
     "service.no-sync-of-finalized-service":
-      "that it works for the Service: a write that succeeds must be said, but a call that changes nothing in the " +
-      "cloud leaves no line",
+      "that it works on the Service: a successful write must be reported, but a cloud call that changes nothing "
+      + "emits no event",
     "cloud-node.conflict-retries-bounded":
-      "that it tried: a refused write that it keeps to itself is not counted, since its client's line does not say " +
-      "for which sync it was",
+      "its attempts: an unreported rejected write is not counted, because its client's event does not name the sync",
 
     // kube-proxy
     "kube-proxy.rules-converge":
-      "what the kernel has taken: the kernel does not tell it, so only rules that somebody uses are put to the test",
+      "what the kernel accepted: the kernel emits no event for that, so only rules that traffic uses are tested",
     "kube-proxy.min-sync-period-respected":
-      "that it wrote: the kernel tells of no write, so nothing shows one that is not said",
+      "that it wrote rules: the kernel emits no event for a write, so an unreported one is invisible",
     "kube-proxy.no-rules-before-services-synced":
-      "that it began to write: the kernel tells of no write, so nothing shows one that is not said",
+      "that it began writing rules: the kernel emits no event for a write, so an unreported one is invisible",
     "kube-proxy.no-rules-before-slices-synced":
-      "that it began to write: the kernel tells of no write, so nothing shows one that is not said",
+      "that it began writing rules: the kernel emits no event for a write, so an unreported one is invisible",
     "kube-proxy.rules-match-cache":
-      "which table it wrote: the kernel does not tell it, so rules that nobody uses may be others than it says",
+      "which table it wrote: the kernel emits no event for that, so unused rules may differ from its report",
 
     // node-network, of kube-proxy
     "node-network.request-reaches-recent-endpoint":
-      "that a write of rules failed: the kernel tells of no refusal; the rules must still come to be the slices'",
+      "that a rule write failed: the kernel emits no event for that; the rules must still converge to the slices",
     "node-network.graceful-deletion-loses-no-request":
-      "that a write of rules failed: the kernel tells of no refusal; the rules must still come to be the slices'",
+      "that a rule write failed: the kernel emits no event for that; the rules must still converge to the slices",
     "node-network.local-traffic-policy-respected":
-      "of a Service that once had another policy, that a write of rules failed: the kernel tells of no refusal",
+      "for a Service that once had another policy, that a rule write failed: the kernel emits no event for that",
     "node-network.session-affinity-respected":
-      "that a table lacked the pod, which must be lawful in what its informers showed; of a Service that once had no " +
-      "affinity, that a write of rules failed: the kernel tells of no refusal"
+      "that a table lacked the pod, which its informer caches must justify; for a Service that once had no "
+      + "affinity, that a rule write failed: the kernel emits no event for that"
   }
 }

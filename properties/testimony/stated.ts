@@ -1,6 +1,6 @@
 /**
- * testimony/stated: promises that hear the judged component only to hold it to what it says: against the committed
- * objects, the world, or what it said before. No line of its own excuses it in these.
+ * The properties that subscribe to the component under test only to check its events: against the committed objects,
+ * the simulator, or its earlier events. None of its own events gives it an exemption in these.
  */
 import { resources } from "#model/kinds.ts"
 

@@ -1,7 +1,7 @@
-/** testimony/words: what is said of the promises of some components, each under its id. */
+/** The trust assumptions of some components' properties, by property id. */
 export interface Words {
-  /** Which of the judged component's own lines it takes for granted, and what keeps them honest. */
+  /** The events of the component under test that the property trusts, and the checks that cover them. */
   readonly taken: Readonly<Record<string, string>>
-  /** Which it takes although nothing keeps them honest, and why the trace has nothing to hold them against. */
+  /** The events that it trusts although no check covers them, and why the trace has nothing to compare them with. */
   readonly unchecked: Readonly<Record<string, string>>
 }
