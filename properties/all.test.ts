@@ -10,7 +10,7 @@ import { rarePremises } from "#properties/node-network.ts"
 import released from "#properties/released-names.json" with { type: "json" }
 import { idOfName, releasedName } from "#properties/released-names.ts"
 
-/** Those of controllers that only a recorded cluster has too. */
+/** Includes the properties of controllers that only a recorded cluster has. */
 const properties = [...ours, ...foreign, ...rarePremises]
 const ids = properties.map(({ id }) => id)
 
@@ -26,7 +26,7 @@ describe("all properties", () => {
     const covered = new Set<number>(demands.flatMap(({ invariants }) => invariants))
     expect(owed.filter((number) => !covered.has(number))).toEqual([])
   })
-  it("are at least 34, and at least 15 guard against looking at nothing", () => {
+  it("number at least 34, of which at least 15 guard against vacuous checks", () => {
     expect(ours.filter(({ kind }) => kind !== "sometimes").length).toBeGreaterThanOrEqual(34)
     expect(ours.filter(({ kind }) => kind === "sometimes").length).toBeGreaterThanOrEqual(15)
   })
@@ -74,19 +74,19 @@ describe("the catalogue of invariants", () => {
   it("has each number once", () => {
     expect(all.map(([number]) => Number(number))).toEqual(Array.from({ length: 114 }, (_, i) => i + 1))
   })
-  it("says each in a sentence of its own, with its source", () => {
+  it("gives each its own sentence and a source", () => {
     const sentences = all.map(([, { says }]) => says)
     expect(new Set(sentences).size).toBe(all.length)
     expect(all.filter(([, { says, source }]) => says.length < 20 || says.endsWith(".") || source === "")).toEqual([])
   })
-  it("has each number in a promise, or among those that cannot be observed yet, and in one of both", () => {
+  it("has each number either in a property or among those that cannot be observed yet", () => {
     const named = new Set<number>(properties.flatMap(({ invariants, kind }) => kind === "sometimes" ? [] : invariants))
     const isPromised = ([, { kind }]: (typeof all)[number]): boolean => kind !== "none"
     const numbers = all.filter(isPromised).map(([number]) => Number(number))
     expect(numbers.filter((number) => named.has(number) === number in notObserved)).toEqual([])
     expect(Object.keys(notObserved).filter((number) => !numbers.includes(Number(number)))).toEqual([])
   })
-  it("has every number that a promise names, and promises it", () => {
+  it("contains every number that a property names, as a guarantee", () => {
     const named = new Set(properties.flatMap((property) => property.invariants))
     expect([...named].filter((number) => (invariantOf(number)?.kind ?? "none") === "none")).toEqual([])
   })

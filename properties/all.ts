@@ -1,4 +1,4 @@
-/** Every promise that Plimsoll checks, in the order in which a breach at one line is reported. */
+/** Every property that Plimsoll checks, in the order in which violations at the same event are reported. */
 import { properties as apiServer } from "#properties/api-server.ts"
 import { properties as client } from "#properties/client.ts"
 import { properties as cloudControllerManager } from "#properties/cloud-controller-manager.ts"

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest"
 import { ByActor } from "#properties/by-actor.ts"
 
-describe("what is remembered by actor", () => {
-  it("is kept apart by actor and name, and gone once it is taken", () => {
+describe("ByActor", () => {
+  it("separates entries by actor and name, and removes one that is taken", () => {
     const calls = new ByActor<number>()
     calls.set("a", "1", 10)
     calls.set("a", "2", 20)
@@ -13,7 +13,7 @@ describe("what is remembered by actor", () => {
     expect([...calls]).toEqual([["a", "2", 20], ["b", "1", 30]])
   })
 
-  it("is forgotten with its actor", () => {
+  it("drops all entries of an actor", () => {
     const calls = new ByActor<number>()
     calls.set("a", "1", 10)
     calls.set("b", "1", 30)

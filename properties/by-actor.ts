@@ -1,6 +1,6 @@
 /**
- * What a monitor remembers under a name that is one of an actor's own: a call, a watch, a request. Two lookups cost a
- * fraction of making one key of both, which most lines would have to do several times over.
+ * A map keyed by actor and by a name local to that actor, such as a call, watch or request. Two lookups cost much less
+ * than building a combined key, which most events would need several times.
  */
 import { Few } from "#model/objects/few.ts"
 
@@ -15,7 +15,7 @@ export class ByActor<Value> {
     if (own === undefined) this.#actors.set(actor, own = new Few())
     own.set(name, value)
   }
-  /** What stood there; it is forgotten. */
+  /** Removes the entry and returns its value. */
   take(actor: string, name: string): Value | undefined {
     const own = this.#actors.get(actor)
     const value = own?.get(name)

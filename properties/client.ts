@@ -1,10 +1,10 @@
-/** What the client promises: a known fate is the truth, and every request gets one. Invariants 11, 15. */
+/** Properties of the client: every request gets an outcome, and a known outcome is true. Invariants 11, 15. */
 import { requestTimeout_ms } from "#model/limits.ts"
 import { slowestClock } from "#model/limits/hardware.ts"
 import { answers } from "#properties/client/answers.ts"
 import { always, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
-/** The time-out on a slow clock, and what waits in the run queue after a pause. ASSUMED generous. */
+/** Allows for the timeout on a slow clock, and the run queue's backlog after a pause. ASSUMED generous. */
 const fate_ms = requestTimeout_ms / slowestClock + 15_000
 
 const acknowledgedIsCommitted = always(
@@ -17,7 +17,7 @@ const acknowledgedIsCommitted = always(
         (uid === undefined ? "was never committed" : `changed ${uid}`)
   }, ["request.answered"])
 
-/** A crash or stop of the process waives it. */
+/** A process that crashes or stops is exempt. */
 const everyRequestEnds = leadsTo("client.request-resolved",
   "every request eventually gets a response or ends with an unknown outcome", [], () => {
     const sent = new Map<string, Map<string, Obligation>>()

@@ -1,4 +1,4 @@
-/** What the cloud controller manager promises; that one leads at a time (105) is its elector's promise. */
+/** Properties of the cloud controller manager. leader-election.ts checks that only one leads at a time (105). */
 import { leadsAsHolder } from "#properties/controller-manager.ts"
 import { atOnce, said } from "#properties/order.ts"
 import { always, type Property, sometimes } from "#properties/property.ts"

@@ -1,6 +1,4 @@
-/**
- * What the controller manager promises. That one leads at a time (105) is its elector's promise, leader-election.ts.
- */
+/** Properties of the controller manager. leader-election.ts checks that only one leads at a time (105). */
 import type { Line } from "#model/events.ts"
 import { controllers } from "#properties/controllers.ts"
 import type { History } from "#properties/history.ts"
@@ -11,27 +9,27 @@ import { always, leadsTo, sometimes, type Obligation, type Property } from "#pro
 /** An identity is the process's name and a random part. */
 const processOf = (holder: string): string => holder.split("_")[0]!
 
-/** 106: who leads has been the committed holder since it started. */
+/** Invariant 106: a leader has been the Lease's committed holder at some time since its process started. */
 export const leadsAsHolder = (leaseName: string) => ({ now, processes }: History) => (
   { actor }: Line
 ): string | undefined => {
-  // A foreign trace may not tell of processes: then it has run all the time.
+  // If an external trace has no process events, assume that the process has always been running.
   const started = processes.get(actor)?.started ?? 0
   for (const { object, seq } of now.leases.history(leaseName)) {
     if (seq < started) break
     if (object !== undefined && processOf(object.spec.holderIdentity ?? "") === actor) return undefined
   }
-  return `${actor} leads and never held the lease`
+  return `${actor} became leader but has not held the Lease ${leaseName} since it started`
 }
 
 /** A lease of 15 s, an attempt each 2 to 4.4 s, and the start of a process. */
 const succession_ms = 120_000 // ASSUMED: with the client's connection given up after 45 s first.
 
-/** 12's pendant for controllers: somebody comes to lead. */
-const somebodyLeads = (): { line: (line: Line) => void; open: () => Iterable<Obligation> } => {
+/** The counterpart of invariant 12 for controllers: some controller manager eventually becomes leader. */
+const leaderElected = (): { line: (line: Line) => void; open: () => Iterable<Obligation> } => {
   const running = new Set<string>()
   const leading = new Set<string>()
-  /** Since then nobody leads. */
+  /** The event since which there has been no leader. */
   let last: Pick<Line, "at_ms" | "seq"> = { at_ms: 0, seq: 0 }
   return {
     line: (line) => {
@@ -66,7 +64,7 @@ export const properties: ReadonlyArray<Property> = [
     "a controller manager leads only after it was committed as the Lease's holder", [106],
     leadsAsHolder("kube-system/kube-controller-manager"), ["controllerManager.led"]),
   leadsTo("controller-manager.leader-elected", "some controller manager eventually becomes leader",
-    [105], somebodyLeads, ["controllerManager.", ...ends]),
+    [105], leaderElected, ["controllerManager.", ...ends]),
   atOnce({ id: "controller-manager.starts-as-standby",
     says: "a controller manager enters standby as soon as its process starts, with that process's incarnation number",
     home: processAt,

@@ -1,9 +1,9 @@
-/** What a fault concerns, as promises and the engine both have to know it. */
+/** Maps faults to the machines that they affect, for both the properties and the harness. */
 import type { Fault } from "#model/events/faults.ts"
 
 export { lasting } from "#model/events/faults.ts"
 
-/** Machines that a fault concerns; empty for the rest of the world. */
+/** The machines that a fault affects; empty if its target is not on a machine. */
 export const machinesOf = (fault: Fault): ReadonlyArray<string> => {
   if ("machine" in fault) return [fault.machine]
   if ("process" in fault) return [machineOf(fault.process)]
@@ -11,7 +11,7 @@ export const machinesOf = (fault: Fault): ReadonlyArray<string> => {
   return "from" in fault ? [fault.from, fault.to].flat() : []
 }
 
-/** The machine that carries a process: "etcd/1" is on "cp-1", "kubelet/worker-3" on "worker-3". */
+/** The machine that runs a process: "etcd/1" is on "cp-1", "kubelet/worker-3" on "worker-3". */
 export const machineOf = (process: string): string => {
   const instance = process.slice(process.indexOf("/") + 1)
   return /^\d+$/.test(instance) ? `cp-${instance}` : instance

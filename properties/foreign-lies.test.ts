@@ -7,10 +7,10 @@ import { Monitors } from "#properties/harness/run/monitors.ts"
 import { recordedLines } from "#properties/recorded.ts"
 
 type Event = Readonly<Record<string, any>>
-/** The event as it is told instead; undefined: it is not told. */
+/** Returns the mutated event, or undefined to drop it. */
 type Lie = (event: Event) => Event | undefined
 
-/** What breaks, at a line or at the end. */
+/** Finds the violations, at an event or at the end of the trace. */
 const broken = (file: string, lie: Lie): ReadonlyArray<string> => {
   const told = new Map<string, object>()
   const lines = recordedLines(`${file}.ndjson.gz`).flatMap((line, seq): ReadonlyArray<Line> => {
@@ -26,7 +26,7 @@ const broken = (file: string, lie: Lie): ReadonlyArray<string> => {
     ...monitors.atEnd(lines.at(-1)!.at_ms + 120_000, { calmSince_ms: 0, isAtRest: true })]
   return said.map(({ id }) => id)
 }
-/** Of the objects of a kind whose name begins so, in lines of that type; from the n-th on, or the n-th alone. */
+/** Mutates events of that type for objects of a kind with that name prefix: from the n-th on, or only the n-th. */
 const of = (
   resource: string, name: string, type: string, change: (object: any) => void, nth = 1, isOnce = true
 ): Lie => {
@@ -47,8 +47,8 @@ const unready = (pod: any): void => {
   for (const condition of pod.status.conditions ?? []) if (condition.type === "Ready") condition.status = "False"
 }
 
-describe("a lie is noticed by the promise that it breaks", () => {
-  it("and none without one", () => {
+describe("a mutated recording violates the expected property", () => {
+  it("and an unchanged recording violates none", () => {
     expect(broken("rolling-update", (event) => event)).toEqual([])
   })
   it.each<readonly [what: string, file: string, lie: Lie, id: string]>([

@@ -20,8 +20,8 @@ const times = new Map<string, number>()
 const reached = new Set<string>()
 
 describe("a real Kubernetes", () => {
-  it.each(recordings)("keeps what its controllers promise: %s", async (file) => {
-    // They end in quiet: what holds at rest is asked whenever that began.
+  it.each(recordings)("satisfies the properties of its controllers: %s", async (file) => {
+    // The recordings end quiescent, so `eventually` properties are checked however short that period was.
     const judge = new ForeignJudge({ charts: {}, properties: [...foreign, ...lastStateProperties], rest_ms: 0 })
     await hear(file, judge)
     const verdicts: ReadonlyArray<Verdict> = judge.verdicts(new Set(everything))
@@ -35,7 +35,7 @@ describe("a real Kubernetes", () => {
       forget: () => {}, disturbed: () => {}
     })
   })
-  it("gives each of them an occasion, but for what was not recorded", () => {
+  it("exercises every property, except those whose scenario was not recorded", () => {
     const demands = foreign.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id)
     expect(demands.filter((name) => times.get(name) === 0)).toEqual([
       "stateful-set.pod-mounts-own-claims", "daemon-set.duplicate-pod-deleted"

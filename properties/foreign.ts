@@ -1,7 +1,7 @@
 /**
- * What the controllers promise that only a recorded cluster has, by the name under which the controller manager starts
- * each; and the situations that these promises are about. The judge of recordings asks for them. A campaign of ours
- * does not: no run comes to such an object, so none could break one or reach one.
+ * The properties that are checked only on recorded clusters, including their `sometimes` properties. Those of
+ * controllers are keyed by the name under which the controller manager starts each. Campaigns omit them: no simulated
+ * run creates such objects, so none could violate or reach them.
  */
 import { identityProperties } from "#properties/api-server/identity.ts"
 import { claimProperties } from "#properties/controller/claims.ts"
@@ -17,7 +17,7 @@ export const foreignControllers: Readonly<Record<string, ReadonlyArray<Property>
   "endpointslice-controller": endpointSlice
 }
 
-/** What a watch shows of any cluster; of a run of ours other promises say it, with more at hand. */
+/** Properties that a watch of any cluster can check. Simulated runs have equivalents that use more events. */
 const shown: ReadonlyArray<Property> = [...identityProperties, ...claimProperties, ...boundProperties]
 
 export const foreign: ReadonlyArray<Property> = [...Object.values(foreignControllers).flat(), ...shown]

@@ -1,12 +1,12 @@
-/** Histories made by hand, for tests: what a promise says of lines that nobody recorded. */
+/** Test helpers that build synthetic traces and run a property on them. */
 import type { Event, Line } from "#model/events.ts"
 import { History, isChange } from "#properties/history.ts"
 import type { Always } from "#properties/property.ts"
 
-/** A line's event, world time, actor, entity (the actor unless said), and the state that it leads to. */
+/** One event: simulated time, actor, payload, entity (default: the actor) and resulting state. */
 export type Given = readonly [at_ms: number, actor: string, event: object, entity?: string | undefined, state?: string]
 
-/** The clocks of all are the world's, and each line has its place. */
+/** Numbers the events, and sets every actor's clock to the simulated time. */
 export const lined = (given: ReadonlyArray<Given>): ReadonlyArray<Line> =>
   given.map(([at_ms, actor, event, entity = actor, state = ""], seq) =>
     ({ seq, at_ms, clock_ms: at_ms, actor, chart: "", entity, event: event as Event, state }))
@@ -16,7 +16,7 @@ const isHeard = ({ hears }: Always, { event }: Line): boolean => {
   return hears === undefined || hears.some((beginning) => names.some((name) => name.startsWith(beginning)))
 }
 
-/** What the promise says of the first line that breaks it, and which that is; undefined: it holds. */
+/** Returns the first violation as "<seq>: <message>", or undefined if the property holds. */
 export const broken = (promise: Always, given: ReadonlyArray<Given>): string | undefined => {
   const history = new History()
   const hear = promise.make(history)
@@ -48,7 +48,7 @@ export const nodeOf = (name: string, ready = "True", spec: object = {}, status: 
   status: { conditions: [{ type: "Ready", status: ready }], ...status }
 })
 
-/** Commits changes one after the other, each at its own revision, the first at 2. */
+/** Builds committed changes with consecutive revisions, starting at 2. */
 export class Commits {
   #revision = 1
   readonly #present = new Map<string, Kept>()

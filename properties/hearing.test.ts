@@ -9,7 +9,7 @@ import type { Property } from "#properties/property.ts"
 import { recordedLines } from "#properties/recorded.ts"
 import { decodeTrace } from "#traces/format.ts"
 
-/** What others can write without writing as we do. */
+/** The inputs that an external implementation can provide without emitting Plimsoll's internal events. */
 const visible: ReadonlySet<Need> = new Set(["objects", "times", "versions", "requests"])
 /** Kinds that explain why a creation is rejected (controller/refused.ts). A property is checked without them too. */
 const exempting: ReadonlyArray<Need> = ["namespaces", "resourcequotas", "limitranges", "serviceaccounts"]
@@ -17,12 +17,12 @@ const isSource = (need: Need): boolean => need in sources
 const isForOthers = (property: Property): boolean => property.kind !== "sometimes" && property.isOurs !== true
   && needsOf(property).every((need) => !isSource(need) || visible.has(need))
 
-/** What a promise asks beside the lines that it is told. */
+/** Records what a property reads besides the events that it subscribes to. */
 class Asked {
   readonly needs = new Set<Need>()
   readonly history = new History()
 
-  /** The same history, and what is asked of it is noted. */
+  /** Wraps the history to record each query. */
   watched(): History {
     const { history, needs } = this
     const sourceOfPart: Readonly<Record<string, Need>> = { containers: "runtimes", processes: "processes" }
@@ -37,7 +37,7 @@ class Asked {
       }
     })
   }
-  /** That clocks agree is taken for granted of others. */
+  /** External traces are assumed to have synchronized clocks. */
   #calm(calm: History["calm"]): History["calm"] {
     return new Proxy(calm, {
       get: (_target, name) => {
@@ -87,22 +87,22 @@ const askedBy = (property: Property, traces: ReadonlyArray<ReadonlyArray<Line>>)
   return all
 }
 
-describe("what a promise must hear", () => {
+describe("the required inputs of a property", () => {
   const golden = new URL("../traces/golden.ndjson", import.meta.url)
   const some = ["chaos-1", "daemonset", "job", "pdb-drain", "statefulset"].map((name) => `${name}.ndjson.gz`)
   const traces = [decodeTrace(readFileSync(golden, "utf8"), "golden").lines, ...some.map(recordedLines)]
   const judged = [...properties, ...foreign].filter(isForOthers)
 
-  it("is known of many", () => expect(judged.length).toBeGreaterThan(45))
+  it("are known for many properties", () => expect(judged.length).toBeGreaterThan(45))
 
-  it.each(judged.map((property) => [property.id, property] as const))("is said: %s", (_name, property) => {
+  it.each(judged.map((property) => [property.id, property] as const))("are declared: %s", (_name, property) => {
     const needs = needsOf(property)
     const isSaid = (need: Need): boolean => needs.includes(need) || exempting.includes(need)
       || property.optional?.includes(need) === true || (!isSource(need) && needs.includes("objects"))
     expect([...askedBy(property, traces)].filter((need) => !isSaid(need))).toEqual([])
   })
 
-  it("has a source for each subject that is heard", () => {
+  it("include a source for every subscribed event", () => {
     const heard = [...properties, ...foreign].flatMap(({ hears = [] }) => hears)
     expect(heard.filter((start) => sourceOf(start) === undefined)).toEqual([])
   })

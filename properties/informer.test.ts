@@ -1,10 +1,10 @@
-/** Informers with selectors are held to what these select. */
+/** An informer with a selector is compared with the objects that the selector matches. */
 import { expect, it } from "vitest"
 import { digestPlus } from "#model/objects/digest.ts"
 import { broken, Commits, named, podOf } from "#properties/hand-made.ts"
 import { properties } from "#properties/informer.ts"
 
-it("a scheduler's informer holds the pods that have not ended", () => {
+it("a scheduler's informer holds the pods that have not finished", () => {
   const promise = named(properties, "informer.cache-matches-revision")
   const commits = new Commits()
   const pods = [podOf("a", "a"), podOf("b", "b"), podOf("a", "a", {}, { phase: "Succeeded" })]

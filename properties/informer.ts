@@ -1,16 +1,19 @@
-/** What informers promise: each copy is a true picture, the first one is new, and all catch up. Invariants 25, 109. */
+/**
+ * Properties of informers: a cache holds a real state, the initial list is fresh, and every informer eventually catches
+ * up. Invariants 25, 109.
+ */
 import type { Line } from "#model/events.ts"
 import { digestDelay_ms, reflectorBackoff_max_ms } from "#model/limits/client.ts"
 import { noticed_ms } from "#properties/history/bounds.ts"
 import { CommittedSets } from "#properties/informer/committed-sets.ts"
 import { always, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
-/** A dead connection is noticed, the longest back-off passes twice, the reflector tells; ASSUMED: as much again. */
+/** Detecting a dead connection, the longest backoff twice, and the reflector's report; ASSUMED: all of it doubled. */
 const catchUp_ms = 2 * (noticed_ms + 4 * reflectorBackoff_max_ms + digestDelay_ms)
 
 const hears = ["reflector."]
 
-/** At the revision that it names: stale is allowed here, false is not. */
+/** The cache matches the revision that it reports. It may be stale, but not wrong. */
 const copiesAreTrue = always("informer.cache-matches-revision",
   "an informer's cache equals the committed state at the cache's revision", [26, 109], (history) => {
     const sets = history.part(CommittedSets)
@@ -24,7 +27,7 @@ const copiesAreTrue = always("informer.cache-matches-revision",
     }
   }, hears)
 
-/** A list that follows a gap asks for no less than the reflector had; it is then held to that. */
+/** A relist after a gap requests at least the reflector's last revision, and is checked against that. */
 const firstCopiesAreNew = always("informer.initial-list-fresh",
   "an informer's list reflects every write that was committed before the request", [25, 109], (history) => {
     const sets = history.part(CommittedSets)

@@ -14,58 +14,58 @@ const done = said("key.done")
 
 describe("atOnce", () => {
   const law = { name: "done when taken", first: taken, second: done }
-  it("wants both in one instant, each for the other", () => {
+  it("requires both events in the same instant", () => {
     const line = hear(atOnce(law))
     expect(line(5, "key.taken")).toBeUndefined()
     expect(line(5, "key.done")).toBeUndefined()
-    expect(line(5, "key.done")).toMatch(/without its reason/)
+    expect(line(5, "key.done")).toMatch(/was not preceded by key.taken in the same instant/)
     expect(line(6, "key.taken", "y")).toBeUndefined()
-    expect(line(7, "key.taken", "z")).toMatch(/led to nothing/)
+    expect(line(7, "key.taken", "z")).toMatch(/was not followed by key.done/)
   })
-  it("keeps actors and keys apart", () => {
+  it("matches by actor and key", () => {
     const line = hear(atOnce(law))
     line(5, "key.taken", "x")
-    expect(line(5, "key.done", "y")).toMatch(/without its reason/)
-    expect(line(5, "key.done", "x", {}, "p/2")).toMatch(/without its reason/)
+    expect(line(5, "key.done", "y")).toMatch(/was not preceded by key.taken in the same instant/)
+    expect(line(5, "key.done", "x", {}, "p/2")).toMatch(/was not preceded by key.taken in the same instant/)
     expect(line(5, "key.done", "x")).toBeUndefined()
   })
-  it("asks one way only when the law says so", () => {
+  it("checks only one direction if the rule says so", () => {
     const back = hear(atOnce({ ...law, onlyBack: true }))
     back(5, "key.taken")
     expect(back(6, "key.taken")).toBeUndefined()
-    expect(back(7, "key.done")).toMatch(/without its reason/)
+    expect(back(7, "key.done")).toMatch(/was not preceded by key.taken in the same instant/)
     const forth = hear(atOnce({ ...law, onlyForth: true }))
     expect(forth(5, "key.done")).toBeUndefined()
     forth(6, "key.taken")
-    expect(forth(7, "key.taken")).toMatch(/led to nothing/)
+    expect(forth(7, "key.taken")).toMatch(/was not followed by key.done/)
   })
-  it("lets a process off that ended, and asks at the end of a phase", () => {
+  it("exempts a process that exited, and checks at the end of a phase", () => {
     const line = hear(atOnce(law))
     line(5, "key.taken")
     line(5, "process.crashed", "p/1", { process: "p/1" }, "machine/m")
     expect(line(9, "key.taken")).toBeUndefined()
-    expect(line(10, "phase.began", "run", {}, "world")).toMatch(/led to nothing/)
+    expect(line(10, "phase.began", "run", {}, "world")).toMatch(/was not followed by key.done/)
   })
 })
 
 describe("after", () => {
   const law = { name: "taken before done", first: taken, second: done }
-  it("wants the first before the second, some time", () => {
+  it("requires the first event at some time before the second", () => {
     const line = hear(after(law))
-    expect(line(1, "key.done")).toMatch(/before what must go before it/)
+    expect(line(1, "key.done")).toMatch(/was not preceded by key.taken/)
     line(2, "key.taken")
     expect(line(3, "key.done")).toBeUndefined()
     expect(line(4, "key.done")).toBeUndefined()
   })
-  it("spends, ends and forgets as the law says", () => {
+  it("applies spends, until and stays", () => {
     const spending = hear(after({ ...law, spends: true }))
     spending(1, "key.taken")
     expect(spending(2, "key.done")).toBeUndefined()
-    expect(spending(3, "key.done")).toMatch(/before what must go before it/)
+    expect(spending(3, "key.done")).toMatch(/was not preceded by key.taken/)
     const ending = hear(after({ ...law, until: said("key.added") }))
     ending(1, "key.taken")
     ending(2, "key.added")
-    expect(ending(3, "key.done")).toMatch(/before what must go before it/)
+    expect(ending(3, "key.done")).toMatch(/was not preceded by key.taken/)
     for (const [stays, expected] of [[false, /before/], [true, undefined]] as const) {
       const line = hear(after({ ...law, ...(stays ? { stays: true as const } : {}) }))
       line(1, "key.taken")
@@ -79,14 +79,15 @@ describe("after", () => {
 
 describe("inTime", () => {
   const law = { name: "done in time", first: taken, second: done, within_ms: () => 100 }
-  it("speaks at the first line after the deadline", () => {
+  it("reports at the first event after the deadline", () => {
     const line = hear(inTime(law))
     line(0, "key.taken", "x")
     line(10, "key.taken", "y")
     expect(line(100, "key.done", "y")).toBeUndefined()
-    expect(line(101, "key.taken", "z")).toMatch(/line 0, key.taken of p\/1 x was not followed in time, by 100 ms/)
+    expect(line(101, "key.taken", "z"))
+      .toMatch(/line 0, key.taken of p\/1 x was not followed by key.done, due at 100 ms/)
   })
-  it("lets a process off that ended or was paused", () => {
+  it("exempts a process that exited or was paused", () => {
     const line = hear(inTime(law))
     line(0, "key.taken", "x")
     line(50, "process.paused", "p/1", { process: "p/1" }, "machine/m")

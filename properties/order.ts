@@ -1,12 +1,13 @@
 /**
- * Order between lines of different charts, as laws: what must have been said before a line, and what must be said with
- * it in the same instant. Charts judge one instance each; these judge the seams between them.
+ * Constructors for ordering rules between the events of different charts. A chart checks one instance; these rules
+ * check how instances interact.
  *
- * atOnce: each first line is followed in the same instant by its second, and no second comes without its first.
- * inTime: each first line is followed by a second one before its time is up, unless its process ends.
- * after:  a second line needs a first one before it; `spends` says that one first line allows one second line only.
- * All are counted per home (the process whose doing it is, unless said) and key; what a process has begun is
- * forgotten when it ends, unless the law says that it stays. For a process that is paused its instant stands still.
+ * atOnce: each first event is followed by its second in the same instant, and no second occurs without its first.
+ * inTime: each first event is followed by a second before its deadline, unless its process exits.
+ * after: a second event requires an earlier first one. With `spends`, each first event permits only one second.
+ *
+ * Events are matched by home (by default the emitting process) and key. A process's unmatched events are dropped when
+ * it exits, unless the rule sets `stays`. A paused process remains in the same instant until it resumes.
  */
 import { Few } from "#model/objects/few.ts"
 import type { Event, Line } from "#model/events.ts"
@@ -14,7 +15,7 @@ import { always, type Invariants, type Always, ours } from "#properties/property
 
 type EventNamed<Type extends Event["type"]> = Extract<Event, { readonly type: Type }>
 
-/** Which lines, and the key under which a first and a second line belong together; undefined: the line is not meant. */
+/** Maps event types to the key that pairs a first event with a second. An undefined key ignores the event. */
 export type Said = Readonly<Record<string, (line: Line) => string | undefined>>
 
 export const said = <Type extends Event["type"]>(
@@ -27,7 +28,7 @@ export interface Law {
   readonly invariants?: Invariants
   readonly first: Said
   readonly second: Said
-  /** Whose counts the line belongs to; the actor unless said. */
+  /** The scope within which events are matched (default: the actor). */
   readonly home?: (line: Line) => string
 }
 
@@ -39,15 +40,18 @@ const byActor = (line: Line): string => line.actor
 const hearsOf = (...sides: ReadonlyArray<Said>): ReadonlyArray<string> =>
   [...new Set(sides.flatMap((side) => Object.keys(side)))]
 const describe = ({ actor, entity, event, seq }: Line): string => `line ${seq}, ${event.type} of ${actor} ${entity}`
+const typesOf = (side: Said): string => Object.keys(side).join(" or ")
+const unfollowed = (law: Law, first: Line): string =>
+  `${describe(first)} was not followed by ${typesOf(law.second)} in the same instant`
 
-/** One home's latest instant; the same object serves all of them. */
+/** The latest instant of one home. The object is reused for each new instant. */
 interface Instant {
   at_ms: number
   isHeld: boolean
   readonly open: Map<string, { count: number; readonly line: Line }>
 }
 
-/** `onlyBack`: the second may stay away. `onlyForth`: the second may come alone. */
+/** With `onlyBack` the second event is optional. With `onlyForth` it may occur without the first. */
 export const atOnce = (law: Law & { readonly onlyBack?: true; readonly onlyForth?: true }): Always => ours(always(
   law.id, law.says, law.invariants ?? [],
   () => {
@@ -56,7 +60,7 @@ export const atOnce = (law: Law & { readonly onlyBack?: true; readonly onlyForth
     return (line) => {
       const { event } = line
       const { type } = event
-      if (type === "phase.began") return law.onlyBack === true ? undefined : silent(instants, line.at_ms)
+      if (type === "phase.began") return law.onlyBack === true ? undefined : firstUnfollowed(law, instants, line.at_ms)
       if (event.type === "process.paused" || event.type === "process.resumed") {
         hold(instants.get(event.process), line)
         return undefined
@@ -77,13 +81,15 @@ export const atOnce = (law: Law & { readonly onlyBack?: true; readonly onlyForth
         if (instant.open.size > 0) {
           const [left] = instant.open.values()
           instant.open.clear()
-          if (law.onlyBack !== true) return `${describe(left!.line)} led to nothing in its instant`
+          if (law.onlyBack !== true) return unfollowed(law, left!.line)
         }
       }
       if (second !== undefined) {
         const found = instant.open.get(second)
         if (found === undefined) {
-          if (law.onlyForth !== true) return `${describe(line)} came without its reason in that instant (${second})`
+          if (law.onlyForth !== true) {
+            return `${describe(line)} was not preceded by ${typesOf(law.first)} in the same instant (${second})`
+          }
         } else if (--found.count === 0) instant.open.delete(second)
       }
       if (first !== undefined) {
@@ -97,7 +103,7 @@ export const atOnce = (law: Law & { readonly onlyBack?: true; readonly onlyForth
   [...hearsOf(law.first, law.second), ...endings, ...pauses, ...(law.onlyBack === true ? [] : ["phase.began"])]
 ))
 
-/** Paused in the midst of its instant, it goes on with it when it is resumed. */
+/** A process that is paused in the middle of an instant continues that instant when it resumes. */
 const hold = (instant: Instant | undefined, { at_ms, event }: Line): void => {
   if (instant === undefined) return
   if (event.type === "process.paused") instant.isHeld = instant.at_ms === at_ms
@@ -107,20 +113,20 @@ const hold = (instant: Instant | undefined, { at_ms, event }: Line): void => {
   }
 }
 
-/** What was begun in an instant that is over, and never followed. */
-const silent = (instants: ReadonlyMap<string, Instant>, now_ms: number): string | undefined => {
+/** Describes a first event whose instant has ended without the second, if there is one. */
+const firstUnfollowed = (law: Law, instants: ReadonlyMap<string, Instant>, now_ms: number): string | undefined => {
   for (const { at_ms, isHeld, open } of instants.values()) {
     const [left] = open.values()
-    if (at_ms < now_ms && !isHeld && left !== undefined) return `${describe(left.line)} led to nothing in its instant`
+    if (at_ms < now_ms && !isHeld && left !== undefined) return unfollowed(law, left.line)
   }
   return undefined
 }
 
 export interface After extends Law {
   readonly spends?: true
-  /** Ends what the first began. */
+  /** Events that cancel the first. */
   readonly until?: Said
-  /** It outlives its process. */
+  /** The first event still counts after its process exits. */
   readonly stays?: true
 }
 
@@ -141,7 +147,7 @@ export const after = (law: After): Always => always(
       if (second !== undefined) {
         const counts = begun.get(at)
         const count = counts?.get(second) ?? 0
-        if (count === 0) return `${describe(line)} came before what must go before it (${second})`
+        if (count === 0) return `${describe(line)} was not preceded by ${typesOf(law.first)} (${second})`
         if (law.spends === true) counts!.set(second, count - 1)
       }
       if (over !== undefined) begun.get(at)?.delete(over)
@@ -156,7 +162,7 @@ export const after = (law: After): Always => always(
 )
 
 export interface InTime extends Law {
-  /** By the world's clock. Who ends, or is made to hold still, is let off. */
+  /** In simulated time. A process that exits or is paused is exempt. */
   readonly within_ms: (line: Line) => number
 }
 interface Promised {
@@ -171,7 +177,7 @@ export const inTime = (law: InTime): Always => always(
   () => {
     const home = law.home ?? byActor
     const open = new Map<string, Few<string, Promised>>()
-    /** By the time of the promise, which is nearly that of its deadline: a later one is found when it comes up. */
+    /** In order of creation, which is nearly deadline order. An overdue entry is found when it reaches the front. */
     let waiting: Array<Promised> = []
     let from = 0
     const overdue = (now_ms: number): Promised | undefined => {
@@ -188,7 +194,9 @@ export const inTime = (law: InTime): Always => always(
     return (line) => {
       const { type } = line.event
       const late = overdue(line.at_ms)
-      if (late !== undefined) return `${describe(late.line)} was not followed in time, by ${late.due_ms} ms`
+      if (late !== undefined) {
+        return `${describe(late.line)} was not followed by ${typesOf(law.second)}, due at ${late.due_ms} ms`
+      }
       const { event } = line
       if (event.type === "process.crashed" || event.type === "process.stopped" || event.type === "process.paused") {
         const { process } = event

@@ -1,4 +1,4 @@
-/** What a promise says of what is owed: the line that it names is the one at which the premise came true. */
+/** An obligation refers to the event at which its premise became true. */
 import { expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
@@ -7,7 +7,7 @@ import { run } from "#properties/harness/run.ts"
 import { isChange, History } from "#properties/history.ts"
 import type { LeadsTo, Obligation } from "#properties/property.ts"
 
-/** They work out the instant from several of the past, of which none is the line. */
+/** These properties compute the start time from several past events, so no single event matches it. */
 const without = [
   "node-lifecycle.silent-node-marked-unknown", "node-lifecycle.unknown-node-pods-not-ready",
   "node-lifecycle.taints-match-conditions",
@@ -22,7 +22,7 @@ const hearsOf = ({ hears }: LeadsTo, { event }: Line): boolean => {
   return hears === undefined || names.some((name) => hears.some((beginning) => name.startsWith(beginning)))
 }
 
-it("an obligation names the line that opened it, and who owes it is there", { timeout: 60_000 }, () => {
+it("an obligation names the event that opened it and an actor that exists", { timeout: 60_000 }, () => {
   const lines: Array<Line> = []
   const named = new Map<string, boolean>()
   for (const index of [0, 1, 2]) {
@@ -41,7 +41,7 @@ it("an obligation names the line that opened it, and who owes it is there", { ti
         if (line.seq % 20 !== 0) continue
         for (const { by, seq, since_ms } of made.open() as Iterable<Obligation>) {
           if (by !== undefined) expect([property.id, by, actors.has(by)]).toEqual([property.id, by, true])
-          // It may be owed from later on: from a deadline, or from when its controller is shown it.
+          // The obligation may start later: at a deadline, or when the controller observes the object.
           if (seq !== undefined) expect(lines[seq]!.at_ms, property.id).toBeLessThanOrEqual(since_ms)
           named.set(property.id, seq !== undefined)
         }

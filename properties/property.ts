@@ -1,10 +1,14 @@
 /**
- * What Kubernetes promises, as sentences that hear the history line by line.
+ * The four kinds of property. Each is a claim about Kubernetes with a monitor that checks it event by event.
  *
- * always: false at one line breaks it.  leadsTo: a premise opens an obligation that must close within its bound once
- * faults have stopped.  eventually: holds at rest, and stays.  sometimes: some run of the campaign reaches it.
- * A monitor answers in O(1) amortised, knows nothing of impl/, and is made anew for each run. Each hears some hundreds
- * of lines before the next one does (harness/monitors.ts); they share the history, which answers as of a line.
+ * always: violated if it is false at one event.
+ * leadsTo: a premise opens an obligation, which must close within its bound once faults have stopped.
+ * eventually: holds at quiescence and keeps holding.
+ * sometimes: at least one run of the campaign reaches it.
+ *
+ * A monitor takes amortised O(1) per event, imports nothing from impl/, and is created for each run. Each monitor
+ * processes a batch of some hundred events before the next monitor does (harness/monitors.ts). All share one history,
+ * which answers queries as of the current event.
  */
 import type { Line } from "#model/events.ts"
 import type { InvariantNumber } from "#model/invariants.ts"
@@ -12,7 +16,7 @@ import type { Need } from "#properties/hearing.ts"
 import { History } from "#properties/history.ts"
 import { releasedName } from "#properties/released-names.ts"
 
-/** Numbers in the catalogue, model/invariants.ts; none for a guarantee of our own. */
+/** Numbers from the catalogue in model/invariants.ts; empty for a property that the catalogue does not list. */
 export type Invariants = ReadonlyArray<InvariantNumber>
 
 interface Named {
@@ -24,57 +28,57 @@ interface Named {
   readonly name: string
   readonly invariants: Invariants
   /**
-   * The events that the monitor wants, by the beginning of their type ("object.", "podGc.chosen"); committed changes
-   * also by their kind ("pods.", "nodes.updated"). Absent: every line.
-   * A hundred monitors that hear everything cost more than the run: name them.
+   * The event type prefixes that the monitor subscribes to ("object.", "podGc.chosen"). Committed changes also match by
+   * resource ("pods.", "nodes.updated"). If absent, the monitor receives every event. Set it: a hundred monitors that
+   * receive everything cost more than the run itself.
    */
   readonly hears?: ReadonlyArray<string>
-  /** What it must hear to be judged, where `hears` does not say it (hearing.ts): it does without what only excuses. */
+  /** The inputs required to check it, if they differ from what `hears` implies (hearing.ts). Omits exemptions. */
   readonly needs?: ReadonlyArray<Need>
   /** Kinds that it reads if the input has them. Without them it checks less, and reports nothing that is valid. */
   readonly optional?: ReadonlyArray<Need>
-  /** Holds only where code takes no time, or of how Plimsoll is built: never judged on foreign lines. */
+  /** True if it assumes that code takes no time, or depends on Plimsoll's design. Never checked on external traces. */
   readonly isOurs?: true
 }
 
 /**
- * What a monitor says of a line. A text: what broke, with the values that show it. A number: so often its premise came
- * true, and what is promised held. Undefined: the line does not concern it, or it does not count.
+ * A monitor's result for one event. A string describes a violation, with the values that show it. A number counts the
+ * cases in which the premise and the claim both held. Undefined means that the event is irrelevant or not counted.
  */
 export type Said = string | number | undefined
-/** The premise came true, and it held. */
+/** The result for one case in which the premise and the claim both held. */
 export const kept = 1
 
-/** What a monitor could not decide, in words: from then on nothing is claimed, and the run does not count as held. */
+/** Reports what a monitor could not decide. It claims nothing afterwards, and the run does not count as held. */
 export type GiveUp = (what: string) => void
-/** A monitor for one run. The history is as of the line that the monitor hears, or as of the last one. */
+/** Creates a monitor for one run. The history is as of the event being processed, or else the last event. */
 type Make<Monitor> = (history: History, giveUp?: GiveUp) => Monitor
 
 export type Always = Named & { readonly kind: "always"; readonly make: Make<(line: Line) => Said> }
 
 export interface Obligation {
   readonly entity: string
-  /** World time at which the premise came true. */
+  /** The simulated time at which the premise became true. */
   readonly since_ms: number
-  /** Bound, counted from the later of `since_ms` and the healing. */
+  /** The bound, counted from `since_ms` or from the end of the faults, whichever is later. */
   readonly within_ms: number
-  /** The line at which the premise came true, and who owes it: `show --why` begins there. */
+  /** The event that made the premise true; `by` is the responsible actor. `show --why` starts from them. */
   readonly seq?: number
   readonly by?: string
 }
-/** `line` is absent: the history is enough. It may say how many obligations it opened. */
+/** `line` may return the number of obligations that it opened. Omit it if the history is enough. */
 export type LeadsTo = Named & {
   readonly kind: "leadsTo"
-  /** Judged in the core phase too, where part of the cluster is still broken: counted from the core's healing. */
+  /** Also checked in the core phase, while part of the cluster is still faulty; counted from the core's recovery. */
   readonly inCore?: true
   readonly make: Make<{ readonly line?: (line: Line) => number | void; readonly open: () => Iterable<Obligation> }>
 }
-/** `holds` is asked at rest: what is wrong, or of how many it holds. */
+/** `holds` is called at quiescence. It returns a violation, or the number of objects that satisfy the claim. */
 export type Eventually = Named & {
   readonly kind: "eventually"
   readonly make: Make<{ readonly line?: (line: Line) => void; readonly holds: () => Said }>
 }
-/** True at a line that reaches it. */
+/** The monitor returns true for an event that reaches the condition. */
 export type Sometimes = Named & { readonly kind: "sometimes"; readonly make: Make<(line: Line) => boolean> }
 
 export type Property = Always | LeadsTo | Eventually | Sometimes
@@ -86,7 +90,7 @@ export type UserProperty = Unidentified<Property>
 export const identified = (property: UserProperty): Property =>
   ({ ...property, id: property.id ?? property.name, says: property.says ?? property.name })
 
-/** One promise alone hears line by line: for tests. */
+/** For tests: runs one property with its own history, one event at a time. */
 export const alone = ({ make }: Always): (line: Line) => string | undefined => {
   const history = new History()
   const hear = make(history)
@@ -115,10 +119,10 @@ export const eventually = (
 export const sometimes = (id: string, says: string, make: Sometimes["make"], hears?: Hears): Sometimes =>
   ({ kind: "sometimes", ...named(id, says, [], hears), make })
 
-/** The same promise, with what it must hear to be judged. */
+/** Returns the property with the inputs that are required to check it. */
 export const needing = <P extends Property>(needs: ReadonlyArray<Need>, property: P): P => ({ ...property, needs })
 /** The same property, with the kinds that it reads but can do without. */
 export const alsoReading = <P extends Property>(optional: ReadonlyArray<Need>, property: P): P =>
   ({ ...property, optional })
-/** The same promise, held of Plimsoll's own lines alone. */
+/** Returns the property, marked to be checked on simulated traces only. */
 export const ours = <P extends Property>(property: P): P => ({ ...property, isOurs: true })

@@ -1,6 +1,6 @@
 /**
- * Recorded watches of a real cluster as lines of committed changes, for tests: by revision, each kind from its first
- * list on. Where a kind had to be listed anew, what the gap hid is told as sights and removals.
+ * For tests: converts recorded watches of a real cluster into committed changes, in revision order, starting at each
+ * kind's initial list. After a relist, changes missed in the gap become `object.seen` and `object.deleted` events.
  */
 import type { Event, Line } from "#model/events.ts"
 import { chartOf } from "#model/observed.ts"
@@ -67,7 +67,7 @@ class Reader {
   }
 }
 
-/** What was done to the cluster, and what was waited for. */
+/** An action on the recorded cluster, or a condition that the recording waited for. */
 export interface Step {
   readonly at_ms: number
   readonly type: "USER" | "FAULT" | "REACHED" | "BEGINS" | "ENDS"
@@ -79,7 +79,7 @@ export interface Step {
 }
 const steps: ReadonlySet<string> = new Set(["USER", "FAULT", "REACHED", "BEGINS", "ENDS"])
 type Marked = Omit<Step, "at_ms" | "what"> & { readonly at: string; readonly did?: string; readonly what?: string }
-/** The recorder cut long bodies: then it is what the server made of it. */
+/** The recorder truncated long bodies. Those are rebuilt from the object that the server created. */
 const isWhole = (body: string): boolean => !body.startsWith("{") || body.endsWith("}")
 export const recordedSteps = (file: string): ReadonlyArray<Step> => {
   const lines = realRecords<Marked>(file)
@@ -96,7 +96,7 @@ export const recordedSteps = (file: string): ReadonlyArray<Step> => {
   }))
 }
 
-/** By revision; time never goes back. `chart` is empty where a gap came before the line: no chart can follow it. */
+/** In revision order, with monotonic time. `chart` is empty for an event after a gap, which no chart can check. */
 export const recordedLines = (file: string): ReadonlyArray<Line> => {
   const reader = new Reader()
   for (const line of realRecords<Recorded>(file)) reader.line(line)

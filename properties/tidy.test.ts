@@ -1,4 +1,4 @@
-/** Is the house in order? What a linter cannot see: the import graph, parallel names, chart headers, sizes. */
+/** Checks the repository for what a linter cannot see: the import graph, parallel names, chart headers, sizes. */
 import { execFileSync } from "node:child_process"
 import { existsSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
@@ -18,7 +18,7 @@ const imports: ReadonlyArray<Import> = sources.flatMap((file) =>
     typeOnly: match[2] !== undefined || /^import\s+\{(\s*type [^,}]+,?)+\s*\}/.test(match[0])
   })))
 
-const wing = (path: string): string => path.replace(/^#/, "").split("/")[0]!
+const topDir = (path: string): string => path.replace(/^#/, "").split("/")[0]!
 const local = (entry: Import): boolean => entry.target.startsWith("#")
 const isTest = (file: string): boolean => file.endsWith(".test.ts")
 /** "kubelet" for impl/kubelet.ts and impl/kubelet/anything.ts, "controllers/job" for impl/controllers/job/sync.ts. */
@@ -27,16 +27,16 @@ const component = (path: string): string => {
   return (first === "controllers" ? `${first}/${second!}` : first!).replace(/\.ts$/, "")
 }
 const name = (entry: Import): string => `${entry.file} imports ${entry.target}`
-/** What the code of a wing, without its tests, imports of the house. */
+/** The repository imports of a top-level directory, excluding its tests. */
 const importsOf = (from: string): ReadonlyArray<Import> =>
-  imports.filter((entry) => local(entry) && !isTest(entry.file) && wing(entry.file) === from)
+  imports.filter((entry) => local(entry) && !isTest(entry.file) && topDir(entry.file) === from)
 
 /** Code without comments and strings, for a search of banned words. */
 const code = (file: string): string =>
   text.get(file)!.replace(/\/\*[\s\S]*?\*\//g, "").replace(/\/\/[^\n]*/g, "").replace(/"(?:[^"\\\n]|\\.)*"/g, "\"\"")
 
 const libraries = ["client", "informer", "work-queue", "leader-election", "controller"]
-/** Each controller is found by its file: a new one is listed nowhere here. */
+/** Controllers are discovered from their files, so a new one needs no entry here. */
 const controllers = sources.map((file) => /^impl\/(controllers\/[^/.]+)\.ts$/.exec(file)?.[1])
   .filter((one) => one !== undefined)
 const components = [
@@ -44,7 +44,7 @@ const components = [
   "informer", "work-queue", "leader-election", "cloud-controller-manager",
   "controller", "controller-manager", "scheduler", ...controllers
 ]
-/** A life that several components write has no impl file of its own. */
+/** A lifecycle that several components drive has no impl file of its own. */
 const withoutImpl = ["pod", "node-network"]
 const shared = ["ports", "journal"]
 
@@ -53,75 +53,75 @@ describe("the import graph", () => {
     expect(sources.length).toBeGreaterThan(80)
     expect(imports.filter(local).length).toBeGreaterThan(200)
   })
-  it("names the wing in every import", () => {
+  it("names the top-level directory in every import", () => {
     expect(imports.filter((entry) => entry.target.startsWith(".")).map(name)).toEqual([])
   })
-  it("runs down only", () => {
+  it("has no imports from a higher layer", () => {
     const below: Readonly<Record<string, ReadonlyArray<string>>> = {
       model: ["model"], impl: ["impl", "model"], traces: ["traces", "model"],
       properties: ["properties", "traces", "impl", "model"]
     }
-    const upwards = Object.entries(below).flatMap(([from, wings]) =>
-      importsOf(from).filter(({ target }) => !wings.includes(wing(target))))
+    const upwards = Object.entries(below).flatMap(([from, allowed]) =>
+      importsOf(from).filter(({ target }) => !allowed.includes(topDir(target))))
     expect(upwards.map(name)).toEqual([])
   })
-  it("lets traces/ see the vocabulary and nothing else", () => {
-    const seen = importsOf("traces").filter(({ target }) => wing(target) === "model" && target !== "#model/events.ts")
+  it("lets traces/ import only the event schema from model/", () => {
+    const seen = importsOf("traces").filter(({ target }) => topDir(target) === "model" && target !== "#model/events.ts")
     expect(seen.map(name)).toEqual([])
   })
   it("lets impl/ import charts as types only", () => {
-    const values = importsOf("impl").filter(({ target, typeOnly }) => wing(target) === "model" && !typeOnly &&
+    const values = importsOf("impl").filter(({ target, typeOnly }) => topDir(target) === "model" && !typeOnly &&
       !/^#model\/(events|objects|limits|kinds)(\/|\.ts$)/.test(target))
     expect(values.map(name)).toEqual([])
   })
-  it("keeps components from each other", () => {
+  it("has no imports between components", () => {
     expect(importsOf("impl").filter((entry) => {
-      if (wing(entry.target) !== "impl") return false
+      if (topDir(entry.target) !== "impl") return false
       const [from, to] = [component(entry.file), component(entry.target)]
       if (from === to || from === "cluster" || shared.includes(to) || from === "sim" || from === "ports") return false
       return !libraries.includes(to)
     }).map(name)).toEqual([])
   })
-  it("lets only the wiring see the simulated world", () => {
-    const peeping = importsOf("impl").filter(({ file, target }) => /^#impl\/(sim|http)\//.test(target) &&
+  it("lets only the wiring import the simulator", () => {
+    const offenders = importsOf("impl").filter(({ file, target }) => /^#impl\/(sim|http)\//.test(target) &&
       !["sim", "http", "cluster"].includes(component(file)))
-    expect(peeping.map(name)).toEqual([])
+    expect(offenders.map(name)).toEqual([])
   })
-  it("keeps the promises of a component blind to its code", () => {
-    const promises = [...components, ...withoutImpl]
+  it("keeps a component's properties independent of its implementation", () => {
+    const checked = [...components, ...withoutImpl]
     expect(importsOf("properties").filter(({ file, target }) =>
-      promises.includes(component(file)) && wing(target) === "impl").map(name)).toEqual([])
+      checked.includes(component(file)) && topDir(target) === "impl").map(name)).toEqual([])
   })
 })
 
-describe("promises and engine", () => {
-  const isEngine = (path: string): boolean => /^#?properties\/(harness\/|(main|library)\.ts$)/.test(path)
-  it("are apart: a promise never imports the engine", () => {
-    const guilty = importsOf("properties").filter(({ file, target }) => !isEngine(file) && isEngine(target))
-    expect(guilty.map(name)).toEqual([])
+describe("properties and harness", () => {
+  const isHarness = (path: string): boolean => /^#?properties\/(harness\/|(main|library)\.ts$)/.test(path)
+  it("are separate: a property never imports the harness", () => {
+    const offenders = importsOf("properties").filter(({ file, target }) => !isHarness(file) && isHarness(target))
+    expect(offenders.map(name)).toEqual([])
   })
-  it("run down within the engine: commands, then strength, search, run and bench, "
+  it("are layered within the harness: commands, then strength, search, run and bench, "
     + "then judge, users, draw, differential, record", () => {
-    const floors = [["commands"], ["strength", "search", "run", "bench", "foreign"],
+    const layers = [["commands"], ["strength", "search", "run", "bench", "foreign"],
       ["judge", "users", "draw", "differential", "record"], ["files"], ["package-files", "counts"]]
-    const floor = (path: string): number => {
+    const layer = (path: string): number => {
       const part = /^#?properties\/harness\/([a-z-]+)/.exec(path)?.[1] ?? ""
-      return floors.findIndex((parts) => parts.includes(part))
+      return layers.findIndex((parts) => parts.includes(part))
     }
-    const engine = imports.filter((entry) => isEngine(entry.file) && isEngine(entry.target) && !isTest(entry.file))
+    const engine = imports.filter((entry) => isHarness(entry.file) && isHarness(entry.target) && !isTest(entry.file))
     expect(engine.length).toBeGreaterThan(50)
-    expect(engine.filter((entry) => floor(entry.file) > floor(entry.target)).map(name)).toEqual([])
+    expect(engine.filter((entry) => layer(entry.file) > layer(entry.target)).map(name)).toEqual([])
   })
 })
 
-describe("time and chance", () => {
-  it("come from the world in model/ and impl/", () => {
+describe("time and randomness", () => {
+  it("come from the simulator in model/ and impl/", () => {
     const words = ["Date", "Math\\.random", "performance", "setTimeout", "setInterval", "setImmediate",
       "queueMicrotask", "crypto", "Promise", "async", "await", "globalThis", "process\\.(hrtime|nextTick)"]
     const banned = new RegExp(`\\b(${words.join("|")})\\b(?!:)`)
-    // Between stamps and milliseconds one file converts, for all.
+    // Only this file converts between timestamps and milliseconds.
     const converts = "model/objects/time.ts"
-    const guilty = sources
+    const offenders = sources
       .filter((file) => /^(model|impl)\//.test(file) && !/^impl\/(sim|http)\//.test(file) && !isTest(file)
         && file !== converts && !file.endsWith(".d.ts"))
       .flatMap((file) => {
@@ -129,12 +129,12 @@ describe("time and chance", () => {
         const found = banned.exec(code(file).replace(/\.await\b|\bawait:/g, "").replace(/\bfiber\.await\b/gi, ""))
         return found === null ? [] : [`${file}: ${found[0]}; use Clock, Process or Draws`]
       })
-    expect(guilty).toEqual([])
+    expect(offenders).toEqual([])
   })
 })
 
 describe("names", () => {
-  it("are parallel in the three wings", () => {
+  it("are parallel in the three top-level directories", () => {
     const missing = components.flatMap((one) => ["model", "impl", "properties"].map((dir) => `${dir}/${one}.ts`))
       .concat(withoutImpl.flatMap((one) => [`model/${one}.ts`, `properties/${one}.ts`]))
       .filter((file) => !text.has(file))
@@ -154,7 +154,7 @@ describe("names", () => {
 })
 
 describe("files", () => {
-  it("say what they are in their first line", () => {
+  it("begin with a comment", () => {
     expect(sources.filter((file) => !isTest(file) && !/^(#![^\n]*\n)?\/\*\*/.test(text.get(file)!))).toEqual([])
   })
   it("are at most 500 lines long", () => {
@@ -173,7 +173,7 @@ describe("files", () => {
     })
     expect(bad).toEqual([])
   })
-  it("are no barrels", () => {
+  it("are not barrel files", () => {
     const onlyPassesOn = (file: string): boolean => {
       const lines = code(file).split("\n")
       const statements = lines.filter((line) => /^(import|export|const|class|interface|type)\b/.test(line))

@@ -1,13 +1,13 @@
-/** What work queues promise: one worker a key, and no add is lost. Invariants 107, 108. */
+/** Properties of work queues: one worker per key, and no add is lost. Invariants 107, 108. */
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { after, said } from "#properties/order.ts"
 import { always, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
-/** A sync may make several requests that each wait for their time-out, and others may be first. ASSUMED generous. */
+/** A sync may make several requests that each time out, and other keys may be ahead of it. ASSUMED generous. */
 const sync_ms = 300_000
 const ends = ["process.crashed", "process.stopped"]
-/** What an actor holds ends with it; true when the line said so. */
+/** Drops the entries of a process that exits. Returns true if the event was an exit. */
 const ended = (held: ByActor<unknown>, { event }: Line): boolean => {
   if (event.type !== "process.crashed" && event.type !== "process.stopped") return false
   held.forget(event.process)

@@ -1,4 +1,4 @@
-/** What a client may say of its requests: each ends once, and an answer is one that a server gave. */
+/** Checks what a client reports about its requests: each ends once, and every response came from a server. */
 import { requestTimeout_ms } from "#model/limits.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { inTime, said } from "#properties/order.ts"
@@ -6,8 +6,8 @@ import { clockLeeway } from "#properties/order/keys.ts"
 import { always, type Property } from "#properties/property.ts"
 
 /**
- * A server tells of writes with a condition, and of deletions. A patch need not have one, nor an update of a slice that
- * takes another's place.
+ * A server emits events only for conditional writes and deletions. A patch may be unconditional, and so may an update
+ * that reuses an EndpointSlice.
  */
 const isTold = (verb: string, resource: string): boolean =>
   verb === "delete" || (verb === "update" && resource !== "endpointslices")
@@ -26,21 +26,21 @@ const answersWereGiven = always("client.response-matches-server",
         if (sent.take(actor, entity) === undefined || event.uid === undefined || event.code >= 300) return undefined
         const answer = `${event.uid} ${event.revision}`
         const left = given.get(answer) ?? 0
-        if (left === 0) return `${actor} is answered ${answer}, and no server said so`
+        if (left === 0) return `${actor} received the response ${answer}, which no server sent`
         given.set(answer, left - 1)
       }
       return undefined
     }
   }, ["request.sent", "request.answered", "write.done"])
 
-/** Numbers are given in turn and never again: what has ended does not speak. */
+/** Request numbers are sequential and never reused, so an ended request has no further events. */
 const numbersAreUsedOnce = always("client.no-events-after-request-end",
   "a client emits no event for a request that has ended", [], () => {
     const ended = new Map<string, Set<string>>()
     return ({ actor, entity, event }) => {
       let mine = ended.get(actor)
       if (mine === undefined) ended.set(actor, mine = new Set())
-      if (mine.has(entity)) return `${actor} says ${event.type} of request ${entity}, which had ended`
+      if (mine.has(entity)) return `${actor} emitted ${event.type} for request ${entity}, which had ended`
       if (event.type === "request.answered" || event.type === "request.outcomeUnknown"
         || event.type === "request.unreached") mine.add(entity)
       return undefined

@@ -1,9 +1,9 @@
 /**
- * informer/committed-sets: the digest of every set of objects that a reflector may watch, at every revision.
+ * The digest of every set of objects that a reflector may watch, at every revision.
  *
- * The sets are those of the selectors that components use: a whole resource, the pods of a node, one node, what
- * schedulers and kube-proxies look at. Leases are left out: they are most of the history, and nobody tells a digest of
- * them. O(1) a change, O(log n) a question.
+ * The sets follow the selectors that components use: a whole resource, the pods of a node, one node, and what
+ * schedulers and kube-proxies watch. Leases are omitted: they make up most of the history, and no informer reports
+ * their digest. O(1) per change, O(log n) per query.
  */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
@@ -37,7 +37,7 @@ class CommittedSet {
     return this.#changes[this.#after(revision) - 1]?.digest ?? 0
   }
 
-  /** The first change that a copy of this revision does not hold. */
+  /** The first change that a cache at this revision lacks. */
   firstAfter(revision: number): Omit<Change, "digest"> | undefined {
     const change = this.#changes[this.#after(revision)]
     return change === undefined || change.seq > this.#moment.seq ? undefined : change
@@ -47,7 +47,7 @@ class CommittedSet {
     return this.#changes[this.#after(Infinity) - 1]?.revision ?? 0
   }
 
-  /** How many changes lie at or before the revision, and had been committed by then. */
+  /** The number of changes at or before the revision that have been committed so far. */
   #after(revision: number): number {
     let low = 0
     let high = this.#changes.length
@@ -65,7 +65,7 @@ interface Known {
   readonly revision: number
   readonly sets: ReadonlyArray<string>
 }
-/** What a kube-proxy watches, and the label that keeps an object out of it. */
+/** The selectors that kube-proxy watches, each with the label that excludes an object. */
 const proxied = {
   services: ["services?spec.clusterIP!=None&!service.kubernetes.io/service-proxy-name",
     "service.kubernetes.io/service-proxy-name"],
@@ -96,7 +96,7 @@ export class CommittedSets {
     this.#moment = moment
   }
 
-  /** By a reflector's entity; undefined when its selector is none of those that are followed. */
+  /** Looks up a reflector's entity. Returns undefined if its selector is not tracked. */
   get(entity: string): CommittedSet | undefined {
     if (entity === "leases") return undefined
     const isFollowed = !entity.includes("?") || /^(pods\?spec\.nodeName|nodes\?metadata\.name)=[^,&=]+$/.test(entity)

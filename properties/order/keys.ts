@@ -1,20 +1,20 @@
-/** By what the laws of several components count: whose line it is, which start, which pod on which node. */
+/** Home and key functions that the ordering rules of several components share. */
 import type { Line } from "#model/events.ts"
 import { slowestClock } from "#model/limits/hardware.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { said, type Said } from "#properties/order.ts"
 
-/** The whole world is one home. */
+/** One home for the whole cluster. */
 export const anywhere = (): string => ""
-/** One of an actor: it stands for itself. */
+/** Uses the actor as the key. */
 export const itself = (_event: object, { actor }: Line): string => actor
-/** The home of a start is the process that starts, not the machine that says so. */
+/** The home of a start event is the process that starts, not the machine that emits the event. */
 export const processOf = ({ actor, event }: Line): string => event.type === "process.started" ? event.process : actor
-/** A start of a process with that name before the slash, as the incarnation that it is. */
+/** Matches the start of a process of that component, keyed by its incarnation. */
 export const startOf = (component: string): Said => said("process.started", ({ incarnation, process }) =>
   process.startsWith(`${component}/`) ? String(incarnation) : undefined)
 
-/** Kubelet and runtime of one node are one home. */
+/** The kubelet and the container runtime of a node share one home. */
 export const nodeOf = ({ actor }: Line): string => actor.slice(actor.indexOf("/") + 1)
 export const onNode = ({ node }: { readonly node: string }, { entity }: Line): string => `${entity} on ${node}`
 export const onOwnNode = (_event: object, line: Line): string => `${line.entity} on ${nodeOf(line)}`
@@ -30,5 +30,5 @@ export const boundAsCommitted: Said = { ...said("object.created", boundTo), ...s
 export const registered: Said = said("object.created", ({ key, resource }) =>
   resource === "nodes" ? key.slice("/registry/nodes/".length) : undefined)
 
-/** By how much a wait on the slowest lawful clock is longer in the time of the world. */
+/** The factor by which a wait on the slowest valid clock is longer in simulated time. */
 export const clockLeeway = 1 / slowestClock
