@@ -66,7 +66,7 @@ describe("after", () => {
     ending(1, "key.taken")
     ending(2, "key.added")
     expect(ending(3, "key.done")).toMatch(/was not preceded by key.taken/)
-    for (const [stays, expected] of [[false, /before/], [true, undefined]] as const) {
+    for (const [stays, expected] of [[false, /was not preceded by key.taken/], [true, undefined]] as const) {
       const line = hear(after({ ...law, ...(stays ? { stays: true as const } : {}) }))
       line(1, "key.taken")
       line(2, "process.crashed", "p/1", { process: "p/1" }, "machine/m")

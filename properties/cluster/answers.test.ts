@@ -18,7 +18,7 @@ it("a deletion may hit a later pod with the intended name, but no pod with anoth
     [2, actor, { type: "sync.wrote", verb: "delete", resource: "pods", uid }, "replicaset:default/web"]]
   expect(broken(told, deletes("next"))).toBeUndefined()
   expect(broken(told, deletes("first"))).toBeUndefined()
-  expect(broken(told, deletes("other"))).toContain("no such request was answered")
+  expect(broken(told, deletes("other"))).toContain("without a matching response")
 })
 
 const actor = "controller-manager/0"
@@ -29,7 +29,7 @@ const answered = (code: number, more: object = {}, id = "1.1"): Given =>
   ends({ type: "request.answered", code, ...more }, id)
 const says = (event: object): Given => [2, actor, event, "replicaset:default/web"]
 const goesOn: Given = [3, actor, { type: "request.sent", verb: "create", resource: "pods", key: "default/" }, "1.9"]
-const unfounded = "no such request was answered"
+const unfounded = "without a matching response"
 
 describe("a failure", () => {
   const creation = sends("create", "pods")
@@ -45,7 +45,7 @@ describe("a failure", () => {
   })
   it("is neither invented nor omitted", () => {
     expect(broken(told, [failed("unknown")])).toContain(unfounded)
-    expect(broken(told, [creation, forbidden, goesOn])).toContain("said nothing of its create pods")
+    expect(broken(told, [creation, forbidden, goesOn])).toContain("did not report its create pods")
   })
   it("is NamespaceTerminating only if the namespace is terminating", () => {
     const refusedIn = (meta: object) => broken(told, [new Commits().put(0, "namespaces",
@@ -83,8 +83,8 @@ describe("a deletion", () => {
   const deletes = (resource: string, id = "1.1") => [sends("delete", resource, {}, id), answered(200, {}, id)]
   const pod = (phase: string): Given => new Commits().put(0, "pods", podOf("web", "u", {}, { phase }))
   it("must be reported", () => {
-    expect(broken(told, [...deletes("jobs"), goesOn])).toContain("said nothing of its delete jobs")
-    expect(broken(told, [pod("Running"), ...deletes("pods"), goesOn])).toContain("said nothing of its delete pods")
+    expect(broken(told, [...deletes("jobs"), goesOn])).toContain("did not report its delete jobs")
+    expect(broken(told, [pod("Running"), ...deletes("pods"), goesOn])).toContain("did not report its delete pods")
   })
   it("need not be reported for a finished pod, nor once for a marked pod", () => {
     const marks = [sends("patch", "pods", { subresource: "status" }, "1.0"), answered(200, { uid: "u" }, "1.0")]
@@ -92,6 +92,6 @@ describe("a deletion", () => {
     const [one, oneEnds, two, twoEnds] = [...deletes("pods"), ...deletes("pods", "1.2")] as [Given, Given, Given, Given]
     expect(broken(told, [pod("Failed"), one, oneEnds, goesOn])).toBeUndefined()
     expect(broken(told, [pod("Running"), mark, one, marked, oneEnds, goesOn])).toBeUndefined()
-    expect(broken(told, [pod("Running"), mark, one, two, marked, oneEnds, twoEnds, goesOn])).toContain("said nothing")
+    expect(broken(told, [pod("Running"), mark, one, two, marked, oneEnds, twoEnds, goesOn])).toContain("did not report")
   })
 })

@@ -130,6 +130,6 @@ it("reports once which key it gave up on, and stops checking that key", () => {
   const monitors = new Monitors([linearizable(1)])
   expect(monitors.hear(lines)).toEqual([])
   expect(monitors.undecided).toEqual([
-    "cluster.keys-linearizable: k: 1 configurations do not decide its history"])
+    "cluster.keys-linearizable: k: its history is inconclusive after 1 configurations"])
   expect(new Monitors([linearizable(100)]).hear(lines)).toMatchObject([{ kind: "safety" }])
 })

@@ -37,7 +37,7 @@ describe("a status write", () => {
   it("is made on the observed version", () => {
     expect(broken(conditional, [sent("kubelet/n"), asked, done, answered("kubelet/n")])).toBeUndefined()
     expect(broken(conditional, [sent("kubelet/n"), asked, done, answered("kubelet/n", 4)]))
-      .toContain("whatever version")
+      .toContain("without a precondition")
     expect(broken(conditional, [sent("kubelet/n"), answered("kubelet/n")])).toBeUndefined()
   })
   it("that changes nothing returns the current revision, possibly before its writer gets a response", () => {
@@ -45,7 +45,7 @@ describe("a status write", () => {
     const later = [answered("kubelet/n"), answered("controller-manager/0")]
     expect(broken(conditional, [...both, ...later])).toBeUndefined()
     expect(broken(conditional, [...both, answered("kubelet/n"), answered("controller-manager/0", 4)]))
-      .toContain("controller-manager/0 writes")
+      .toContain("controller-manager/0 wrote")
   })
   it("that changes nothing returns what a user has written meanwhile", () => {
     const meanwhile = (...others: ReadonlyArray<Given>) => {
@@ -57,8 +57,8 @@ describe("a status write", () => {
     expect(broken(conditional, meanwhile(sent("user/1")))).toBeUndefined()
     expect(broken(conditional, meanwhile(sent("user/1"), answered("user/1")))).toBeUndefined()
     expect(broken(conditional, meanwhile(sent("user/1"), answered("user/1", 4))))
-      .toContain("controller-manager/0 writes")
-    expect(broken(conditional, meanwhile())).toContain("controller-manager/0 writes")
+      .toContain("controller-manager/0 wrote")
+    expect(broken(conditional, meanwhile())).toContain("controller-manager/0 wrote")
   })
   it("that changes nothing returns the version in which an eviction deleted the pod", () => {
     const answeredAt = (meta: object) => {
@@ -67,7 +67,7 @@ describe("a status write", () => {
         commits.put(1, "pods", podOf("web", "u", { nodeName: "n" }, {}, meta)), answered("controller-manager/0")])
     }
     expect(answeredAt({ deletionTimestamp: "1970-01-01T00:00:30Z", deletionGracePeriodSeconds: 30 })).toBeUndefined()
-    expect(answeredAt({ annotations: { a: "b" } })).toContain("controller-manager/0 writes")
+    expect(answeredAt({ annotations: { a: "b" } })).toContain("controller-manager/0 wrote")
   })
   it("that changes nothing returns a write that etcd without a quorum delayed for minutes", () => {
     const late = (...between: ReadonlyArray<(commits: Commits) => Given>) => {
@@ -147,5 +147,5 @@ it("a preemption victim may be written unconditionally, but only by the schedule
   const chosen: Given = [0, "scheduler/0", { type: "preemption.began", victims: ["u"] }]
   const by = (actor: string) => broken(conditional, [chosen, asked, sent(actor), answered(actor)])
   expect(by("scheduler/0")).toBeUndefined()
-  expect(by("kubelet/n")).toContain("whatever version")
+  expect(by("kubelet/n")).toContain("without a precondition")
 })

@@ -98,13 +98,14 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
     [without(of("schedulerNode.", "worker-2")), /node worker-2 has differed from the API/]],
   "replica-set.converges": [
     [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, readyReplicas: 1 } })), /1 ready/],
-    [without(ofPod), /wants 2 and has 1/]],
+    [without(ofPod), /has 1 active dependents, expected 2/]],
   "node-lifecycle.node-view-converges": [
-    [without(of("nodeHealth.", "worker-2")), /worker-2 is True, and not there/],
-    [altered(change("nodes"), (one) => ({ ...one, status: { ...one.status, conditions: [] } })), /, and True for/],
-    [without((line) => change("nodes")(line) && line.entity === node), /sees worker-., which is gone/]],
+    [without(of("nodeHealth.", "worker-2")), /worker-2 has Ready=True, but .* has recorded no such node/],
+    [altered(change("nodes"), (one) => ({ ...one, status: { ...one.status, conditions: [] } })),
+      /, but .* has recorded True/],
+    [without((line) => change("nodes")(line) && line.entity === node), /still tracks worker-., which was deleted/]],
   "node-lifecycle.zone-state-converges": [
-    [without(of("zone.")), /zone zone-a is normal, and not there/]],
+    [without(of("zone.")), /zone zone-a is normal, but .* recorded no such zone/]],
   "kubelet.healthy-node-ready": [
     [altered(change("nodes"), (one) => ({ ...one, status: { ...one.status, conditions: [] } })), /worker-/]],
   "kubelet.container-statuses-converge": [
@@ -131,12 +132,14 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
     [without(of("podWorker.", pod)), /has no worker for/],
     [without(ofPod), /has a worker for .*, which is not bound to its node/]],
   "cluster.no-pending-requests": [
-    [withoutLast((line) => line.event.type === "kv.returned" && line.at_ms < end_ms - 20_000), /is unanswered/]],
+    [withoutLast((line) => line.event.type === "kv.returned" && line.at_ms < end_ms - 20_000), /has no response/]],
   "cluster.quiesces": [
     [late(ofPod), /was updated at/]],
   "cluster.workloads-converge": [
-    [altered(change("replicasets"), (set) => ({ ...set, spec: { ...set.spec, replicas: 3 } })), /has 2 .* wants 3/],
-    [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, replicas: 1 } })), /says it has 1/],
+    [altered(change("replicasets"), (set) => ({ ...set, spec: { ...set.spec, replicas: 3 } })),
+      /has 2 pods, expected 3/],
+    [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, replicas: 1 } })),
+      /has status.replicas 1, expected 2/],
     [altered(ofPod, (one) => ({ ...one, metadata: { ...one.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } })),
       /is still terminating/]]
 }
@@ -156,16 +159,17 @@ const liesOfOthers: typeof lies = {
     [without(change("services")), /./]],
   "cloud-node-lifecycle.ready-node-has-no-shutdown-taint": [
     [altered(change("nodes"), (one) => ({ ...one, spec: { ...one.spec,
-      taints: [{ key: "node.cloudprovider.kubernetes.io/shutdown", effect: "NoSchedule" }] } })), /is ready, and/]],
+      taints: [{ key: "node.cloudprovider.kubernetes.io/shutdown", effect: "NoSchedule" }] } })),
+        /is Ready but has the shutdown taint/]],
   "hardware.node-reports-boot-id": [
     [altered(change("nodes"), (one) => ({ ...one, status: { ...one.status, nodeInfo: { ...one.status.nodeInfo,
       machineID: "another" } } })), /reports machine ID another, boot/]],
   "route.routes-converge": [
-    [withoutLast(of("route.created")), /nothing that goes to/],
-    [without(change("nodes")), /is sent to worker-/]],
+    [withoutLast(of("route.created")), /has no route for its podCIDR/],
+    [without(change("nodes")), /the stale route from .* to worker-/]],
   "resource-quota.usage-converges": [
     [altered(change("resourcequotas"), (one) => ({ ...one, status: { ...one.status, used: { pods: "19" } } })),
-      /says that 19 of pods are used/]],
+      /reports 19 of pods used/]],
   "persistent-volume.binding-bidirectional": [
     [altered(change("persistentvolumes"), (one) => ({ ...one, status: { ...one.status, phase: "Available" } })),
       /is Available/]],
@@ -178,9 +182,9 @@ const liesOfOthers: typeof lies = {
     [without(change("csinodes")), /CSI volume limit of undefined/]],
   "attach-detach.volumes-attached-converges": [
     [altered(change("volumeattachments"), (one) => ({ ...one, status: { ...one.status, attached: false } })),
-      /names 1 volumes, 0 are attached/]],
+      /lists 1 volumes in volumesAttached.* 0/]],
   "volume-protection.unused-claim-removed": [
-    [without(named("pods", "writer-0")), /data-0 is deleted, used by nobody, and there/]],
+    [without(named("pods", "writer-0")), /data-0 is terminating and unused, but/]],
   "kubelet.node-registered": [
     [without(of("kubelet.synced")), /completed only \[kubelet.registered\]/]],
   "kubelet.dead-containers-collected": [
@@ -194,14 +198,15 @@ const liesOfOthers: typeof lies = {
       containerStatuses: one.status.containerStatuses.map((main: {}) => ({ ...main, state: { running: {} } })) } })),
       /own-0\/aside is due to run/]],
   "deployment.converges": [
-    [altered(change("deployments"), (one) => ({ ...one, status: { ...one.status, replicas: 7 } })), /says replicas 7/],
-    [altered(change("deployments"), (one) => ({ ...one, spec: { ...one.spec, replicas: 3 } })), /needs 3 pods/]],
+    [altered(change("deployments"), (one) => ({ ...one, status: { ...one.status, replicas: 7 } })), /has replicas 7/],
+    [altered(change("deployments"), (one) => ({ ...one, spec: { ...one.spec, replicas: 3 } })), /expected at least 3/]],
   "job.converges": [
-    [altered(change("jobs"), (one) => ({ ...one, status: { ...one.status, active: 5 } })), /says that 5 are active/],
-    [altered(change("jobs"), (one) => ({ ...one, spec: { ...one.spec, suspend: true } })), /is suspended, and has/]],
+    [altered(change("jobs"), (one) => ({ ...one, status: { ...one.status, active: 5 } })), /has status.active 5/],
+    [altered(change("jobs"), (one) => ({ ...one, spec: { ...one.spec, suspend: true } })),
+      /is suspended but has the active pod/]],
   "job.finite-job-finishes": [
     [altered(ofBatch, (one) => ({ ...one, spec: { ...one.spec, containers: [{ name: "main", image: "job" }] } })),
-      /main of batch-0-.* has not come to its end/]],
+      /main of batch-0-.* is still running/]],
   "disruption.status-converges": [
     [altered(change("poddisruptionbudgets"), (one) => ({ ...one, status: { ...one.status, expectedPods: 7 } })), /7/]],
   "endpoint-slice.converges": [

@@ -13,5 +13,5 @@ it("a batch may be delayed after many requests, even if an older request is sent
     [10_000, actor, { type: "sync.batchStarted", size: 2 }, "replicaset:default/web"], sends(10_000, 3),
     sends(10_050, last + 2)])
   expect(halfAfter(60)).toBeUndefined()
-  expect(halfAfter(2)).toContain("asks for 1 of 2")
+  expect(halfAfter(2)).toContain("sent 1 concurrent requests for replicaset:default/web, expected the batch of 2")
 })

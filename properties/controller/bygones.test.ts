@@ -51,7 +51,7 @@ describe("a pod may be bound to a Node that the cloud has not confirmed", () => 
     const after = (...lines: ReadonlyArray<Given>) =>
       play(name, (commits) => [commits.put(0, "nodes", bare), binds, ...lines, ...comes(commits, soon_ms)])
     expect(after()).toBeUndefined()
-    expect(after([1, "user/0", { type: "request.answered", code: 404 }, "1.1"])).toContain("has said nothing")
+    expect(after([1, "user/0", { type: "request.answered", code: 404 }, "1.1"])).toContain("which is not initialized")
   })
   it("while the scheduler may have chosen an earlier, schedulable Node with that name", () => {
     const after = (earlier: typeof bare, at_ms: number, spec?: object) => play(name, (commits) => [
@@ -59,8 +59,8 @@ describe("a pod may be bound to a Node that the cloud has not confirmed", () => 
       ...comes(commits, at_ms, spec)])
     expect(after(nodeOf("n"), soon_ms)).toBeUndefined()
     expect(after(nodeOf("n"), late_ms, { volumes: [{ persistentVolumeClaim: { claimName: "c" } }] })).toBeUndefined()
-    expect(after(nodeOf("n"), late_ms)).toContain("has said nothing")
-    expect(after(bare, soon_ms)).toContain("has said nothing")
+    expect(after(nodeOf("n"), late_ms)).toContain("which is not initialized")
+    expect(after(bare, soon_ms)).toContain("which is not initialized")
   })
 })
 
@@ -73,7 +73,7 @@ it("a Node is not deleted because of a state that ended long ago", () => {
       commits.put(0, "nodes", nodeOf("n", "False")), commits.put(1, "nodes", nodeOf("n")),
       deletes(at_ms, "cloud-controller-manager", "nodes", "n")])
   expect(at(soon_ms)).toBeUndefined()
-  expect(at(late_ms)).toContain("is deleted")
+  expect(at(late_ms)).toContain("was deleted, but has long been Ready")
 })
 
 it("an unreported eviction is not exempt because a pod with that name had an owner long ago", () => {
@@ -83,7 +83,7 @@ it("an unreported eviction is not exempt because a pod with that name had an own
     commits.put(0, "pods", owned), commits.drop(1, "pods", owned), commits.put(2, "pods", podOf("web", "v")),
     deletes(at_ms, "kube-controller-manager", "pods", "default/web")])
   expect(at(soon_ms)).toBeUndefined()
-  expect(at(late_ms)).toContain("no condition DisruptionTarget")
+  expect(at(late_ms)).toContain("without a DisruptionTarget condition")
 })
 
 const unreachable = { key: "node.kubernetes.io/unreachable", effect: "NoExecute" }
@@ -96,8 +96,8 @@ it.each([
     commits.put(0, "nodes", nodeOf("n", "True", { taints: [unreachable] })), commits.put(1, "nodes", nodeOf("n")),
     ...between, [at_ms, manager, event, "n"]])
   expect(at(soon_ms)).toBeUndefined()
-  expect(at(late_ms)).toContain("have seen")
-  expect(at(soon_ms, [2, manager, { type: "process.started", process: manager }])).toContain("have seen")
+  expect(at(late_ms)).toContain("have observed")
+  expect(at(soon_ms, [2, manager, { type: "process.started", process: manager }])).toContain("have observed")
 })
 
 it("a user's request removes the taint that it names, while it can still take effect", () => {
@@ -112,6 +112,6 @@ it("a user's request removes the taint that it names, while it can still take ef
   expect(after("a.test/one", undefined, true)).toBeUndefined()
   expect(after("a.test/one", "unknown")).toBeUndefined()
   for (const why of [after("a.test/two"), after("a.test/one", "ok"), after("a.test/one", "unknown", true)]) {
-    expect(why).toContain("no user took it away")
+    expect(why).toContain("no user removed it")
   }
 })

@@ -30,7 +30,8 @@ describe("an expectation", () => {
     const commits = new Commits()
     const lines = [...begins(commits), commits.put(2, "pods", owned), wrote(3), failed, ended]
     expect(broken(promise, [...lines, shown(9, 2), shown(20, 2)])).toBeUndefined()
-    expect(broken(promise, [...lines, shown(9, 3), shown(20, 3)])).toContain("all was shown or had failed at 9 ms")
+    expect(broken(promise, [...lines, shown(9, 3), shown(20, 3)]))
+      .toContain("every write was observed or had failed at 9 ms")
     expect(broken(promise, [...lines, met(9), shown(9, 3), shown(20, 3)])).toBeUndefined()
   })
   it("of a deletion may remain if the pod was released first, even if the release was not observed separately", () => {

@@ -20,7 +20,7 @@ it("an eviction needs a disruptedPods entry, however long ago the controller syn
       commits.put(60_000, "poddisruptionbudgets", budgetOf(status)), commits.put(60_000, "pods", pod(target))])
   }
   expect(evicted({ disruptedPods: { web: "1970-01-01T00:01:00Z" } })).toBeUndefined()
-  expect(evicted({})).toContain("gave no permit")
+  expect(evicted({})).toContain("without an entry in the disruptedPods")
 })
 
 it("an unanswered eviction that predates the budget needs no entry until the exemption expires", () => {
@@ -31,7 +31,7 @@ it("an unanswered eviction that predates the budget needs no entry until the exe
       commits.put(1_000, "poddisruptionbudgets", budgetOf({})), commits.put(at_ms, "pods", pod(target))])
   }
   expect(evicted(60_000)).toBeUndefined()
-  expect(evicted(600_000)).toContain("gave no permit")
+  expect(evicted(600_000)).toContain("without an entry in the disruptedPods")
 })
 
 it("a terminating pod's entry is removed only by a sync that has observed the termination", () => {
@@ -51,5 +51,5 @@ it("a terminating pod's entry is removed only by a sync that has observed the te
       commits.put(at_ms, "poddisruptionbudgets", budget({ currentHealthy: 0, expectedPods }))])
   }
   expect([counted(3), counted(2)]).toEqual([undefined, undefined])
-  expect(counted(1)).toContain("it was not so lately")
+  expect(counted(1)).toContain("matching no recent state")
 })

@@ -36,7 +36,7 @@ describe("a Job's wait for expectations", () => {
         commits.put(at_ms, "jobs", jobOf({}, { failed: 1 }))])
     }
     expect(countsAt(expectationsTimeout_ms)).toBeUndefined()
-    expect(countsAt(expectationsTimeout_ms + 1_000)).toContain("has failed for good, and goes on")
+    expect(countsAt(expectationsTimeout_ms + 1_000)).toContain("has exceeded its failure limit but lacks FailureTarget")
   })
 })
 
@@ -46,8 +46,8 @@ it("a Job's sync is postponed only for a write that has not been observed", () =
   const putOff = (wrote: number, seen: number) =>
     broken(promise, [made, shown(3, seen), says(3, { type: "sync.stale", resource: "pods", wrote, shown: 2 })])
   expect(putOff(3, 2)).toBeUndefined()
-  expect(putOff(4, 2)).toContain("is put off")
-  expect(putOff(3, 3)).toContain("is put off")
+  expect(putOff(4, 2)).toContain("waits for pods to go from")
+  expect(putOff(3, 3)).toContain("waits for pods to go from")
 })
 
 it("a Job deletes only the pods that it planned to delete", () => {
@@ -62,7 +62,7 @@ it("a Job deletes only the pods that it planned to delete", () => {
       says(2, { type: "sync.wrote", verb: "delete", resource: "pods", uid })])
   }
   expect(deletes("u")).toBeUndefined()
-  expect(deletes("v")).toContain("has not planned")
+  expect(deletes("v")).toContain("had not planned")
 })
 
 it("a failed creation exempts duplicate pods of that Job only", () => {
@@ -75,5 +75,5 @@ it("a failed creation exempts duplicate pods of that Job only", () => {
       ...["u", "v"].map((uid) => commits.put(2, "pods", podOf(uid, uid, {}, {}, { annotations, ownerReferences })))])
   }
   expect(twinsAfter("job:default/work")).toBeUndefined()
-  expect(twinsAfter("replicaset:default/web")).toContain("is made for index 0, which u has")
+  expect(twinsAfter("replicaset:default/web")).toContain("duplicates index 0 of u")
 })

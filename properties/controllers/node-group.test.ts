@@ -25,7 +25,7 @@ const givenBack = (at_ms: number, ...spans: ReadonlyArray<readonly [came_ms: num
 
 describe("a machine that is removed without a drain", () => {
   it("has no Node", () => {
-    expect(givenBack(provision_ms_max, [3_000])).toContain("was not emptied")
+    expect(givenBack(provision_ms_max, [3_000])).toContain("without draining its Node")
   })
   it("has had the full wait since it was created or since its Node was deleted", () => {
     expect(givenBack(provision_ms_max - 1)).toBeDefined()

@@ -30,7 +30,7 @@ describe("the collector", () => {
     expect(broken(marks, history(undefined, (commits) => commits.put(300_000, "pods", marked)))).toContain("n exists")
   })
   it("waits until the node has been gone for its quarantine", () => {
-    expect(broken(forces, history(300_000, () => deletes(310_000)))).toContain("went 10000 ms ago")
+    expect(broken(forces, history(300_000, () => deletes(310_000)))).toContain("was deleted only 10000 ms ago")
     expect(broken(forces, history(300_000, () => deletes(341_000)))).toBeUndefined()
     expect(broken(marks, history(300_000, (commits) => commits.put(341_000, "pods", marked)))).toBeUndefined()
   })
@@ -46,7 +46,7 @@ describe("the collector", () => {
     expect(takenAfter(105_000, 160_000)).toBeUndefined()
     // Before any quarantine can have ended; after the last; for a known node; and with the pod watch stalled.
     for (const why of [takenAfter(105_000, 120_000), takenAfter(105_000, 280_000), takenAfter(0, 160_000),
-      takenAfter(105_000, 160_000, "pods")]) expect(why).toContain("went 1000 ms ago")
+      takenAfter(105_000, 160_000, "pods")]) expect(why).toContain("was deleted only 1000 ms ago")
   })
   it("waits for a node that it observed before its watch stalled, however long the stall lasts", () => {
     const takenAfter = (made_ms: number) => {
@@ -57,7 +57,7 @@ describe("the collector", () => {
       ].toSorted(([a], [b]) => a - b))
     }
     expect(takenAfter(105_000)).toBeUndefined()
-    expect(takenAfter(0)).toContain("went 1000 ms ago")
+    expect(takenAfter(0)).toContain("was deleted only 1000 ms ago")
   })
   it("ends a quarantine within a short-lived node's life only if pods recently referred to it", () => {
     const takenAfter = (orphanGoes_ms: number) => {
@@ -69,7 +69,7 @@ describe("the collector", () => {
         deletes(911_000)])
     }
     expect(takenAfter(890_000)).toBeUndefined()
-    expect(takenAfter(1_000)).toContain("went 1000 ms ago")
+    expect(takenAfter(1_000)).toContain("was deleted only 1000 ms ago")
   })
   it("collects an unscheduled pod only while it is terminating", () => {
     const commits = new Commits()
@@ -98,7 +98,8 @@ describe("the collector", () => {
     }
   })
   it("is the only component besides the kubelet that may force-delete", () => {
-    expect(broken(forces, history(300_000, () => deletes(400_000, "kube-scheduler")))).toContain("it never may")
+    expect(broken(forces, history(300_000, () => deletes(400_000, "kube-scheduler"))))
+      .toContain("may never force-delete")
     expect(broken(forces, history(undefined, () => deletes(400_000, "kubectl")))).toBeUndefined()
   })
 })

@@ -19,7 +19,7 @@ it("expectations are deleted with their ReplicaSet, or initially for its predece
   expect(broken(promise, [...first, forgets])).toBeDefined()
   expect(broken(promise, [...gone, forgets])).toBeUndefined()
   expect(broken(promise, [...next, forgets])).toBeUndefined()
-  expect(broken(promise, [...next, forgets, ...expects("t"), forgets])).toContain("which is there")
+  expect(broken(promise, [...next, forgets, ...expects("t"), forgets])).toContain("which still exists")
 })
 
 it("a creation that outlives its process exempts a surplus pod of that ReplicaSet only", () => {
@@ -33,5 +33,5 @@ it("a creation that outlives its process exempts a surplus pod of that ReplicaSe
         ownerReferences: [{ kind: "ReplicaSet", name: "web", uid, controller: true }] }))])
   }
   expect(madeFor("s")).toBeUndefined()
-  expect(madeFor("t")).toContain("which wants 0")
+  expect(madeFor("t")).toContain("expected at most 0")
 })

@@ -19,16 +19,16 @@ const history = (...then: ReadonlyArray<Given>) => {
 
 describe("a leader that has lost its Lease", () => {
   it("stops in time", () => {
-    expect(broken(losersStop, history())).toContain("scheduler/0 still believes")
+    expect(broken(losersStop, history())).toContain("scheduler/0 still leads")
     expect(broken(losersStop, history(elector(37_000, "scheduler/0", "elector.lost")))).toBeUndefined()
-    expect(broken(losersStop, history(elector(39_000, "scheduler/0", "elector.lost")))).toContain("still believes")
+    expect(broken(losersStop, history(elector(39_000, "scheduler/0", "elector.lost")))).toContain("still leads")
     expect(broken(losersStop, history(process(37_000, "process.crashed")))).toBeUndefined()
   })
   it("gets its deadline again after a pause, but no more", () => {
     const paused = [process(25_000, "process.paused"), process(100_000, "process.resumed")]
     const lost = (at_ms: number) => elector(at_ms, "scheduler/0", "elector.lost")
     expect(broken(losersStop, history(...paused, lost(117_000)))).toBeUndefined()
-    expect(broken(losersStop, history(...paused, lost(119_000)))).toContain("still believes")
+    expect(broken(losersStop, history(...paused, lost(119_000)))).toContain("still leads")
     expect(broken(losersStop, history(process(25_000, "process.paused")))).toBeUndefined()
   })
 })

@@ -41,7 +41,7 @@ describe("a leader", () => {
     expect(broken(promise, leads(50_000, sends(18_100)))).toContain("17001 ms are allowed")
   })
   it("must lead", () => {
-    expect(broken(promise, [...standsBy, sends(1_000)])).toContain("does not lead")
+    expect(broken(promise, [...standsBy, sends(1_000)])).toContain("is not the leader")
     expect(broken(promise, [sends(1_000)])).toBeUndefined()
   })
 })

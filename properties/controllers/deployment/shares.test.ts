@@ -42,8 +42,8 @@ describe("proportionally scaled ReplicaSets", () => {
   const before: ReadonlyArray<Told> = [[2_000, "1", 4, 4], [3_000, "2", 1, 4]]
   it("keep their proportions", () => {
     expect(saidOf([4, 8], [...before, [50_100, "1", 7, 8], [50_200, "2", 2, 8]])).toBeUndefined()
-    expect(saidOf([4, 8], [...before, [50_100, "1", 5, 8], [50_200, "2", 4, 8]])).toContain("had 4 pods and gets 1")
-    expect(saidOf([4, 8], [...before, [50_100, "1", 7, 8], [50_200, "2", 1, 8]])).toContain("share 8 pods")
+    expect(saidOf([4, 8], [...before, [50_100, "1", 5, 8], [50_200, "2", 4, 8]])).toContain("had 4 pods and got 1")
+    expect(saidOf([4, 8], [...before, [50_100, "1", 7, 8], [50_200, "2", 1, 8]])).toContain("ReplicaSets request 8")
   })
   it("may get other shares if the controller had not observed their latest sizes", () => {
     const late: Told = [48_000, "1", 3, 4]

@@ -17,7 +17,7 @@ it("the loss of a live owner is attributed to the write that removed it, not to 
       ...Array.from({ length: othersBefore + 1 }, () => commits.put(2, "pods", podOf("web", "u"))),
       [3, actor, { type: "sync.wrote", verb: "patch", resource: "pods", uid: "u", revision: commits.revision }, key]]
   }
-  expect(broken(keeps, patches(0))).toContain("takes web from n, which is there")
+  expect(broken(keeps, patches(0))).toContain("removed the live owner n from web")
   expect(broken(keeps, patches(1))).toBeUndefined()
 })
 
@@ -33,7 +33,7 @@ it("unblocking an owner is attributed to that write, not to the collector's conc
       commits.put(2, "pods", podOf("web", "u", {}, {}, { labels: { written: "by-it" } })),
       [3, actor, { type: "sync.wrote", verb: "patch", resource: "pods", uid: "u", revision: commits.revision }, key]]
   }
-  expect(broken(keeps, patches(false))).toContain("lets the owners of web go before it")
+  expect(broken(keeps, patches(false))).toContain("cleared blockOwnerDeletion on web")
   expect(broken(keeps, patches(true))).toBeUndefined()
 })
 

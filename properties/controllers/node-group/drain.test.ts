@@ -34,7 +34,7 @@ describe("a pod is evicted", () => {
     expect(play("n", closes)).toBeUndefined()
     for (const why of [play("n", () => [drained]), play("n", (commits) => [commits.put(1_100, "nodes", closed)]),
       play("other", closes), play("n", (commits) => [...closes(commits), keptFor(2_000, "unknown")])]) {
-      expect(why).toContain("was not closed")
+      expect(why).toContain("not tainted for a drain")
     }
   })
   it("even if another leader removed the taint meanwhile, or a new pod has the name", () => {
@@ -50,12 +50,12 @@ describe("an idle machine is kept", () => {
   it("for a PodDisruptionBudget or a conflict only if its client got that response", () => {
     const budget = keptFor(120_000, "TooManyRequests")
     expect(broken(promise, [drained, evicts(7_000), refused(7_010, 429, "TooManyRequests"), budget])).toBeUndefined()
-    expect(broken(promise, [drained, budget])).toContain("is kept for")
+    expect(broken(promise, [drained, budget])).toContain("was kept for")
     const fault: Given = [0, "world", { type: "fault.injected", fault: { type: "network.reset" } }]
     const patch: Given = [1_010, actor, { type: "request.sent", resource: "nodes", key: "n" }, "1.1"]
     const conflict = keptFor(2_000, "Conflict")
     expect(broken(promise, [fault, drained, patch, refused(1_020, 409, "Conflict"), conflict])).toBeUndefined()
-    expect(broken(promise, [fault, drained, conflict])).toContain("is kept for")
+    expect(broken(promise, [fault, drained, conflict])).toContain("was kept for")
   })
   it("for NotFound only if the Node was absent meanwhile", () => {
     const madeAnew = (at_ms: number) => {
@@ -65,7 +65,7 @@ describe("an idle machine is kept", () => {
         keptFor(2_000, "NotFound")].toSorted(([a], [b]) => a - b))
     }
     expect(madeAnew(1_500)).toBeUndefined()
-    expect(madeAnew(600)).toContain("is kept for")
+    expect(madeAnew(600)).toContain("was kept for")
   })
 })
 
@@ -74,7 +74,7 @@ it("draining a Node permits removing only its own machine", () => {
   const stops = (id: string) =>
     broken(promise, [...cloud, drained, [9_000, "cloud", { type: "instance.stopping" }, id]])
   expect(stops("i-1")).toBeUndefined()
-  expect(stops("i-2")).toContain("other is given back")
+  expect(stops("i-2")).toContain("other was removed")
 })
 
 it("a drain ends, and takes long only while pods are terminating", () => {
@@ -88,7 +88,7 @@ it("a drain ends, and takes long only while pods are terminating", () => {
   }
   const stopping = { deletionTimestamp: "2026-01-01T00:00:00Z" }
   expect(still(200_000)).toBeUndefined()
-  expect(still(400_000)).toContain("comes to no end")
+  expect(still(400_000)).toContain("without finishing")
   expect(still(800_000, stopping)).toBeUndefined()
-  expect(still(1_000_000, stopping)).toContain("comes to no end")
+  expect(still(1_000_000, stopping)).toContain("without finishing")
 })

@@ -25,16 +25,16 @@ describe("a scale-up request", () => {
   it("is for the size that the group gets", () => {
     expect(play(asked(2), resized(2), accepted)).toBeUndefined()
     expect(play(asked(1), accepted)).toBeUndefined()
-    expect(play(asked(2), accepted)).toContain("never had the size")
+    expect(play(asked(2), accepted)).toContain("never had the requested size")
     for (const why of [play(resized(2)), play(asked(2), resized(3)), play(asked(1), accepted, resized(1))]) {
-      expect(why).toContain("nobody has said")
+      expect(why).toContain("no autoscaler reported that request")
     }
   })
   it("may take effect once after its sender has timed out or exited", () => {
     for (const end of [failed("unknown"), ofProcess(1, "process.crashed")]) {
       const late = [trouble("fault.injected"), asked(2), end, resized(2)]
       expect(play(...late)).toBeUndefined()
-      expect(play(...late, resized(2))).toContain("nobody has said")
+      expect(play(...late, resized(2))).toContain("no autoscaler reported that request")
     }
   })
   it("is reported as rejected only for a reason that the cloud can have given", () => {
@@ -43,14 +43,14 @@ describe("a scale-up request", () => {
     expect(play(asked(2), resized(2), asked(1), failed("InvalidSize"))).toBeUndefined()
     for (const why of [play(began, ended, asked(2), failed("Throttling")), play(asked(2), failed("unknown")),
       play(began, asked(2), failed("InternalError")), play(asked(2), failed("InvalidSize"))]) {
-      expect(why).toContain("nothing of the cloud shows")
+      expect(why).toContain("no cloud event shows")
     }
   })
   it("fails later only if a machine recently failed to be created", () => {
     const unmade: ReadonlyArray<Given> = [requested, [1, "cloud", { type: "instance.failed" }, "i-1"]]
     expect(play(...unmade, failed("no machine came", 10_000))).toBeUndefined()
     for (const why of [play(failed("no machine came")), play(...unmade, failed("no machine came", 600_000)),
-      play(...unmade, failed("Throttling"))]) expect(why).toContain("nothing of the cloud shows")
+      play(...unmade, failed("Throttling"))]) expect(why).toContain("no cloud event shows")
   })
 })
 
@@ -59,7 +59,7 @@ it("a scale-up times out only while it is pending", () => {
   const after = (...lines: ReadonlyArray<Given>) => broken(promise, [accepted, ...lines, failed("timeout", 600_000)])
   expect(after()).toBeUndefined()
   for (const type of ["nodeGroup.completed", "cloudManager.led"]) {
-    expect(after([2, actor, { type }, "pool"])).toContain("fails for")
+    expect(after([2, actor, { type }, "pool"])).toContain("failed for")
   }
 })
 
@@ -68,5 +68,5 @@ it("a process's pause does not exempt its successor", () => {
   const after = (type: string) => broken(promise,
     [...cloud, requested, ofProcess(2, "process.paused"), ofProcess(100_000, type), asked(3, 101_000)])
   expect(after("process.resumed")).toBeUndefined()
-  expect(after("process.crashed")).toContain("1 are on their way")
+  expect(after("process.crashed")).toContain("with 1 pending")
 })
