@@ -52,8 +52,8 @@ const balancersAreTheirs = ({ now }: History) => {
 }
 
 /** A controller that has observed the Service terminating must not add a finalizer, which would always be rejected. */
-const skipsFinalizedServices = neverInVain("service_lb", "services", ({ metadata: { deletionTimestamp, finalizers } }) =>
-  deletionTimestamp !== undefined && finalizers?.includes(cleanupFinalizer) !== true
+const skipsFinalizedServices = neverInVain("service_lb", "services", ({ metadata }) =>
+  metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(cleanupFinalizer) !== true
     ? "is being deleted and has no balancer" : undefined)
 
 export const properties: ReadonlyArray<Property> = [
@@ -61,8 +61,8 @@ export const properties: ReadonlyArray<Property> = [
     "at quiescence each Service of type LoadBalancer has its load balancer, and no other load balancer remains", [],
     balancersAreTheirs, ["run.started", ...heardByOverruled]),
   always("service.no-sync-of-finalized-service",
-    "the service controller does nothing for a terminating Service that has no load balancer", [22], skipsFinalizedServices,
-    inVainHears),
+    "the service controller does nothing for a terminating Service that has no load balancer", [22],
+    skipsFinalizedServices, inVainHears),
   sometimes("service.load-balancer-created", "a Service gets a load balancer", () => () => true, ["balancer.ensured"]),
   sometimes("service.deletion-waited-for-load-balancer",
     "the deletion of a Service waits for its load balancer to be deleted", () => (line) => {
