@@ -1,7 +1,7 @@
 /** The machine's events, not the API server's own, determine when it was told to stop. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/api-server.ts"
-import { broken, type Given, lined, named } from "#properties/hand-made.ts"
+import { broken, type Given, lined, named } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
 import type { LeadsTo } from "#properties/property.ts"
 

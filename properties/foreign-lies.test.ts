@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { controllers } from "#properties/controllers.ts"
 import { foreign } from "#properties/foreign.ts"
-import { Monitors } from "#properties/harness/run/monitors.ts"
-import { recordedLines } from "#properties/recorded.ts"
+import { Monitors } from "#properties/harness/check/monitors.ts"
+import { recordedLines } from "#properties/testing/recordings.ts"
 
 type Event = Readonly<Record<string, any>>
 /** Returns the mutated event, or undefined to drop it. */

@@ -1,7 +1,7 @@
 /** An informer with a selector is compared with the objects that the selector matches. */
 import { expect, it } from "vitest"
 import { digestPlus } from "#model/objects/digest.ts"
-import { broken, Commits, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/informer.ts"
 
 it("a scheduler's informer holds the pods that have not finished", () => {

@@ -3,9 +3,9 @@ import "#impl/sim/plain-fibers.ts"
 import { properties as all } from "#properties/all.ts"
 import type { Property } from "#properties/property.ts"
 
-export { holds, runInput } from "#properties/harness/run/arbitrary.ts"
-export type { Failure } from "#properties/harness/run/shrink.ts"
-export type { RunInput } from "#properties/harness/draw/run-input.ts"
+export { holds, runInput } from "#properties/harness/campaign/arbitrary.ts"
+export type { Failure } from "#properties/harness/shrink.ts"
+export type { RunInput } from "#properties/harness/generators/run-input.ts"
 export type { Property, UserProperty } from "#properties/property.ts"
 
 /** Every property that `plimsoll check` checks. */

@@ -1,5 +1,5 @@
 /**
- * The entry point of the `plimsoll` command. Each command in harness/commands/ imports its heavy modules only when it
+ * The entry point of the `plimsoll` command. Each command in harness/cli/ imports its heavy modules only when it
  * runs, so that `--help` stays quick.
  */
 import "#properties/harness/run/v8.ts"
@@ -8,9 +8,9 @@ import "#impl/sim/plain-fibers.ts"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Cause, Console, Effect, Exit } from "effect"
 import { CliError, CliOutput, Command } from "effect/cli"
-import { helpText, plimsoll } from "#properties/harness/commands/cli.ts"
-import { BadInput, ExitWith, version } from "#properties/harness/commands/outcome.ts"
-import { guardOutput } from "#properties/harness/commands/output.ts"
+import { helpText, plimsoll } from "#properties/harness/cli/command-tree.ts"
+import { BadInput, ExitWith, version } from "#properties/harness/cli/outcome.ts"
+import { guardOutput } from "#properties/harness/cli/output.ts"
 
 /** Requested help goes to stdout. A usage error goes to stderr, with a pointer to the help. */
 const presenter: CliOutput.Presenter = {

@@ -1,6 +1,6 @@
 /** The request properties on synthetic traces: each can be violated, and each exemption applies. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/node-network.ts"
 
 const said = (name: string, given: ReadonlyArray<Given>): string | undefined => broken(named(properties, name), given)

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
-import { drawRun } from "#properties/harness/draw.ts"
+import { drawRun } from "#properties/harness/generators.ts"
 import { run } from "#properties/harness/run.ts"
 import { isChange, History } from "#properties/history.ts"
 import type { LeadsTo, Obligation } from "#properties/property.ts"

@@ -12,7 +12,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { InvariantNumber } from "#model/invariants.ts"
-import type { Need } from "#properties/hearing.ts"
+import type { Need } from "#properties/required-events.ts"
 import { History } from "#properties/history.ts"
 import { releasedName } from "#properties/released-names.ts"
 

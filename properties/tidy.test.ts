@@ -94,23 +94,31 @@ describe("the import graph", () => {
   })
 })
 
-describe("properties and harness", () => {
+describe("the harness", () => {
   const isHarness = (path: string): boolean => /^#?properties\/(harness\/|(main|library)\.ts$)/.test(path)
-  it("are separate: a property never imports the harness", () => {
-    const offenders = importsOf("properties").filter(({ file, target }) => !isHarness(file) && isHarness(target))
-    expect(offenders.map(name)).toEqual([])
+  const isTestHelper = (path: string): boolean => /^#?properties\/testing\//.test(path)
+  const shipped = importsOf("properties").filter(({ file }) => !isTestHelper(file))
+  /** The stages of the harness. A stage imports only those in its own row and in later rows. */
+  const layers = [["docs"], ["cli"], ["bench", "strength", "fidelity"], ["campaign", "search"], ["shrink"], ["run"],
+    ["check", "generators"], ["read"], ["package-files", "counts"]]
+  const layer = (path: string): number => {
+    const stage = /^#?properties\/harness\/([a-z-]+)/.exec(path)?.[1] ?? ""
+    return layers.findIndex((stages) => stages.includes(stage))
+  }
+  it("is never imported by a property", () => {
+    expect(shipped.filter(({ file, target }) => !isHarness(file) && isHarness(target)).map(name)).toEqual([])
   })
-  it("are layered within the harness: commands, then strength, search, run and bench, "
-    + "then judge, users, draw, differential, record", () => {
-    const layers = [["commands"], ["strength", "search", "run", "bench", "foreign"],
-      ["judge", "users", "draw", "differential", "record"], ["files"], ["package-files", "counts"]]
-    const layer = (path: string): number => {
-      const part = /^#?properties\/harness\/([a-z-]+)/.exec(path)?.[1] ?? ""
-      return layers.findIndex((parts) => parts.includes(part))
-    }
-    const engine = imports.filter((entry) => isHarness(entry.file) && isHarness(entry.target) && !isTest(entry.file))
-    expect(engine.length).toBeGreaterThan(50)
-    expect(engine.filter((entry) => layer(entry.file) > layer(entry.target)).map(name)).toEqual([])
+  it("has every file in a stage", () => {
+    expect(sources.filter((file) => file.startsWith("properties/harness/") && !isTest(file) && layer(file) < 0))
+      .toEqual([])
+  })
+  it("has stages that import lower stages only", () => {
+    const inside = shipped.filter(({ file, target }) => isHarness(file) && isHarness(target))
+    expect(inside.length).toBeGreaterThan(50)
+    expect(inside.filter(({ file, target }) => layer(file) > layer(target)).map(name)).toEqual([])
+  })
+  it("leaves the test helpers to the tests", () => {
+    expect(shipped.filter(({ target }) => isTestHelper(target)).map(name)).toEqual([])
   })
 })
 

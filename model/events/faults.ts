@@ -7,7 +7,7 @@
  * line: the writer itself, or its neighbour ("container-runtime", at a line of "kubelet").
  *
  * Of each kind: its schema in faults/, what it does in impl/sim/faults/, how it is drawn and made simpler in
- * properties/harness/draw/faults/, and a line in each table; the types say what is missing. A field that names a
+ * properties/harness/generators/faults/, and a line in each table; the types say what is missing. A field that names a
  * machine or a process is called `machine`, `process`, `backend`, `from` or `to`.
  */
 import { Schema } from "effect"

@@ -2,8 +2,9 @@
  * Operations: what users do to the cluster. `id` is drawn with the operation and keys its draws; `upon`: a moment of
  * the run at which it begins, instead of the time `at_ms`.
  *
- * Of each kind: its schema in operations/, and how it is drawn, done and made simpler in properties/harness/users/, and
- * a line in each table; the types say what is missing. `name`: the object's; `node`: a worker that must be there.
+ * Each kind has its schema in operations/, its generator, executor and shrinker in
+ * properties/harness/generators/operations/, and a row in each table; a missing row is a type error. `name` is the
+ * name of the object, and `node` a worker that must exist.
  */
 import { Schema } from "effect"
 import { finalizations } from "#model/events/operations/finalize.ts"

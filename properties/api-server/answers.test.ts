@@ -3,9 +3,9 @@
  * supported kind and feature gets the same response: code, reason, causes and object.
  */
 import { describe, expect, it } from "vitest"
-import { play, type Verdict } from "#properties/harness/differential/play.ts"
-import { answers, audited } from "#properties/harness/differential/recorded.ts"
-import { agrees } from "#properties/harness/differential/report.ts"
+import { play, type Verdict } from "#properties/harness/fidelity/replay-requests.ts"
+import { answers, audited } from "#properties/harness/fidelity/recorded-requests.ts"
+import { agrees } from "#properties/harness/fidelity/report.ts"
 import { resources } from "#model/kinds.ts"
 import { fullAuditLogs } from "#traces/fixtures/real.ts"
 

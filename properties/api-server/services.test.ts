@@ -1,7 +1,7 @@
 /** Checks the limits of the exemption for two Services that share an address or port. */
 import { describe, expect, it } from "vitest"
 import { serviceProperties } from "#properties/api-server/services.ts"
-import { broken, Commits, type Given, named } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named } from "#properties/testing/history.ts"
 
 const promise = named(serviceProperties, "api-server.service-allocations-unique")
 const objectOf = (name: string, uid: string, spec: object) =>

@@ -2,8 +2,8 @@ import { expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
-import type { RunInput } from "#properties/harness/draw/run-input.ts"
-import { Conformance } from "#properties/harness/judge.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { Conformance } from "#properties/harness/check/conformance.ts"
 import { run } from "#properties/harness/run.ts"
 
 const capacity = { cpu: "4", memory: "8Gi" }

@@ -1,7 +1,7 @@
 /** Checks on synthetic events what a component reports about a response. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/cluster/answers.ts"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
 const told = named(properties,
   "cluster.reported-outcome-matches-response")

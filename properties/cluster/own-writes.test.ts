@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { hotLoops } from "#properties/cluster/hot-loops.ts"
 import { ownWrites } from "#properties/cluster/own-writes.ts"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 
 const keeps = named(ownWrites, "cluster.condition-ownership-respected")
 const conditional = named(ownWrites, "cluster.writes-use-observed-version")

@@ -5,9 +5,9 @@
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
-import * as hand from "#properties/hand-made.ts"
-import type { RunInput } from "#properties/harness/draw/run-input.ts"
-import { Monitors } from "#properties/harness/run/monitors.ts"
+import * as hand from "#properties/testing/history.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { Monitors } from "#properties/harness/check/monitors.ts"
 import { run } from "#properties/harness/run.ts"
 import type { Property } from "#properties/property.ts"
 

@@ -1,7 +1,7 @@
 /** A machine fails permanently in the core phase. Its pods must run elsewhere, or a property is violated. */
 import { describe, expect, it } from "vitest"
 import type { Parts } from "#impl/cluster.ts"
-import type { RunInput } from "#properties/harness/draw/run-input.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { run } from "#properties/harness/run.ts"
 import { properties } from "#properties/cluster/seats.ts"
 

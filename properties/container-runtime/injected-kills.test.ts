@@ -1,8 +1,8 @@
 /** Which containers an injected kill exempts. Uses synthetic traces. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/container-runtime.ts"
-import { broken, type Given, named } from "#properties/hand-made.ts"
-import { ofMachine, ofRuntime } from "#properties/kubelet/hand-made.ts"
+import { broken, type Given, named } from "#properties/testing/history.ts"
+import { ofMachine, ofRuntime } from "#properties/testing/kubelet-history.ts"
 
 const killedAfter = (...lines: ReadonlyArray<Given>) =>
   broken(named(properties, "container-runtime.sigkill-after-grace-period"),

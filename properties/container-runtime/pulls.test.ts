@@ -1,8 +1,8 @@
 /** A pull of a present image is valid if it was queued while the image was absent. Uses synthetic traces. */
 import { describe, expect, it } from "vitest"
 import { pullsByPolicy } from "#properties/container-runtime/pulls.ts"
-import { broken, Commits, type Given, podOf } from "#properties/hand-made.ts"
-import { manifestOf } from "#properties/kubelet/hand-made.ts"
+import { broken, Commits, type Given, podOf } from "#properties/testing/history.ts"
+import { manifestOf } from "#properties/testing/kubelet-history.ts"
 import type { Always } from "#properties/property.ts"
 
 const image = (at_ms: number, what: string, name: string): Given =>

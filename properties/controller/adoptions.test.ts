@@ -1,7 +1,7 @@
 /** An adoption or release carries the observed uid. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/controller.ts"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
 const promise = named(properties, "controller.adoption-targets-observed-object")
 const actor = "controller-manager/0"

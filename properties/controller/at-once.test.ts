@@ -1,7 +1,7 @@
 /** Checks on synthetic events whether a client's rate limit leaves capacity for a whole batch. */
 import { expect, it } from "vitest"
 import { asksAtOnce } from "#properties/controller/at-once.ts"
-import { broken, type Given } from "#properties/hand-made.ts"
+import { broken, type Given } from "#properties/testing/history.ts"
 import { always, type Always } from "#properties/property.ts"
 
 const promise = always("test.at-once", "at once", [], asksAtOnce, ["request.sent", "sync."]) as Always

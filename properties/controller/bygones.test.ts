@@ -5,7 +5,7 @@ import { properties as cloudNode } from "#properties/controllers/cloud-node.ts"
 import { properties as cloudNodeLifecycle } from "#properties/controllers/cloud-node-lifecycle.ts"
 import { properties as nodeIpam } from "#properties/controllers/node-ipam.ts"
 import { properties as nodeLifecycle } from "#properties/controllers/node-lifecycle.ts"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 
 const all = [...cloudNode, ...cloudNodeLifecycle, ...nodeIpam, ...nodeLifecycle]
 const play = (name: string, lines: (commits: Commits) => ReadonlyArray<Given>): string | undefined =>

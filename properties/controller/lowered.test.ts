@@ -1,7 +1,7 @@
 /** Expectations are lowered by failed writes and by observed changes. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/controllers/replica-set.ts"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
 const promise = named(properties,
   "replica-set.expectations-lowered-correctly")

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { Eyes, revisionsLately } from "#properties/controller/recent.ts"
-import { Commits, type Given, podOf } from "#properties/hand-made.ts"
+import { Commits, type Given, podOf } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
 
 const actor = "controller-manager/0"

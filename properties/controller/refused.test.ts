@@ -1,7 +1,7 @@
 /** Checks where a controller's creations may have been rejected, so that it may be in backoff. */
 import { expect, it } from "vitest"
 import { refusals } from "#properties/controller/refused.ts"
-import { Commits, type Given, lined } from "#properties/hand-made.ts"
+import { Commits, type Given, lined } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
 
 const thing = (kind: string, uid: string, metadata: object = {}) =>

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { properties } from "#properties/controllers/disruption.ts"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
 const promise = named(properties, "disruption.eviction-consumes-budget")
 const budgetOf = (status: object) => ({ kind: "PodDisruptionBudget",

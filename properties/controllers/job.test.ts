@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { properties } from "#properties/controllers/job.ts"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
 const actor = "controller-manager/0"
 const says = (at_ms: number, event: object, entity = "job:default/work"): Given => [at_ms, actor, event, entity]

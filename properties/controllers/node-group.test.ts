@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { provision_ms_max } from "#model/limits/controllers/node-group.ts"
 import { properties } from "#properties/controllers/node-group.ts"
-import { broken, Commits, type Given, named, nodeOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf } from "#properties/testing/history.ts"
 
 const waits = named(properties, "node-group.unregistered-machine-timeout")
 

@@ -1,7 +1,7 @@
 /** The collector is checked against committed pods and nodes, whatever reason it reports. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/controllers/pod-gc.ts"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 
 const forces = named(properties, "pod-gc.force-deletion-authorized")
 const marks = named(properties, "pod-gc.marks-only-orphaned-pods")

@@ -1,7 +1,7 @@
 /** An exemption of the ReplicaSet controller applies to one ReplicaSet, not to all with that name. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/controllers/replica-set.ts"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
 const actor = "controller-manager/0"
 const says = (event: object): Given => [1, actor, event, "replicaset:default/web"]

@@ -1,7 +1,7 @@
 /** A wrong commit rule is visible on the disks, even when no crash exposes it. */
 import { describe, expect, it } from "vitest"
 import { durable } from "#properties/etcd/durable.ts"
-import { broken, type Given, named } from "#properties/hand-made.ts"
+import { broken, type Given, named } from "#properties/testing/history.ts"
 
 const onMajority = named(durable, "etcd.applied-entry-on-majority")
 const byItsLeader = named(durable, "etcd.commit-needs-current-term")

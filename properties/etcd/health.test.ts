@@ -1,7 +1,7 @@
 /** The limits of an etcd member's exemptions. */
 import { describe, expect, it } from "vitest"
 import { healthy } from "#properties/etcd/health.ts"
-import { broken, type Given, named } from "#properties/hand-made.ts"
+import { broken, type Given, named } from "#properties/testing/history.ts"
 
 const machine = (type: string, at_ms = 0): Given => [at_ms, "machine/cp-0", { type, process: "etcd/0" }]
 const member = (type: string, fields: object = {}, at_ms = 0): Given => [at_ms, "etcd/0", { type, ...fields }]

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, sym
 import { delimiter, dirname, join } from "node:path"
 import { globSync } from "tinyglobby"
 import { beforeAll, describe, expect, it } from "vitest"
-import { newDirectory } from "#properties/harness/commands/test-cli.ts"
+import { newDirectory } from "#properties/testing/cli.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 
 const { dependencies, devDependencies } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { render, search } from "#properties/harness/search.ts"
-import { plainSearch } from "#properties/harness/search/plain.ts"
-import { leases, lock } from "#properties/harness/search/test-scopes.ts"
+import { plainSearch } from "#properties/testing/xstate-search.ts"
+import { leases, lock } from "#properties/testing/scopes.ts"
 
 const verdictOf = (report: ReturnType<typeof search>, start: string) =>
   report.verdicts.find(({ sentence }) => sentence.startsWith(start))!

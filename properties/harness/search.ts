@@ -6,9 +6,9 @@ import type { At, Scope, View } from "#model/cluster/scope.ts"
 import { Batch } from "#properties/harness/search/batch.ts"
 import { GraphBuilder } from "#properties/harness/search/graph.ts"
 import { findUnfulfilled, type Lasso } from "#properties/harness/search/liveness.ts"
-import { makePool, type Pool, repacked } from "#properties/harness/search/pool.ts"
+import { makePool, type Pool, repacked } from "#properties/harness/search/state-set.ts"
 import { Successors, Widen } from "#properties/harness/search/successors.ts"
-import { brief } from "#properties/harness/search/words.ts"
+import { brief } from "#properties/harness/search/format-event.ts"
 
 /** One step of a counterexample: what happened, and which components it brought into which state. */
 export interface Move {

@@ -1,10 +1,10 @@
 /** Kubelet exemptions end with the manifest, kubelet process, boot or fault that caused them. Uses synthetic traces. */
 import { describe, expect, it } from "vitest"
 import { containerOf } from "#model/objects/programs.ts"
-import { broken, Commits, type Given, lined, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, lined, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
 import { properties } from "#properties/kubelet.ts"
-import { kubeletStarts, manifestOf, ofKubelet, ofMachine, ofRuntime } from "#properties/kubelet/hand-made.ts"
+import { kubeletStarts, manifestOf, ofKubelet, ofMachine, ofRuntime } from "#properties/testing/kubelet-history.ts"
 import type { Eventually } from "#properties/property.ts"
 
 const starts = (id: string, podUid: string, name = "c", at_ms = 0): Given =>

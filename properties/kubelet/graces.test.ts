@@ -1,6 +1,6 @@
 /** A grace period counts from when the kubelet observes the deletion, restarts with the kubelet, and can shrink. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { graces } from "#properties/kubelet/graces.ts"
 
 const promise = named(graces, "kubelet.grace-period-enforced")

@@ -1,7 +1,7 @@
 /** Which process crashes end a postStart hook and let the next container start. Uses synthetic traces. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/all.ts"
-import { broken, Commits, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, named, podOf } from "#properties/testing/history.ts"
 
 const containers = [{ name: "main", lifecycle: { postStart: { sleep: { seconds: 10 } } } }, { name: "side" }]
 const started = (name: string) => ({ type: "container.started", podUid: "u", pod: "p", name })

@@ -1,7 +1,7 @@
 /** Which pods justify an image pull before any fault, and for how long. Uses synthetic traces. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, podOf } from "#properties/hand-made.ts"
-import { manifestOf, ofKubelet, ofRuntime } from "#properties/kubelet/hand-made.ts"
+import { broken, Commits, type Given, podOf } from "#properties/testing/history.ts"
+import { manifestOf, ofKubelet, ofRuntime } from "#properties/testing/kubelet-history.ts"
 import { imageWaits } from "#properties/kubelet/image-waits.ts"
 import type { Always } from "#properties/property.ts"
 

@@ -1,6 +1,6 @@
 /** A slow runtime's late stop is exempt once; every other stop must give the pod its grace period. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/container-runtime.ts"
 import { LateStops } from "#properties/kubelet/late-container-stops.ts"

@@ -1,6 +1,6 @@
 /** No exemption lets a container start once its kubelet has observed the pod's end. Exemptions apply to one uid. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { identity } from "#properties/kubelet/identity.ts"
 import { noStartAfterNews } from "#properties/kubelet/news.ts"
 import { status } from "#properties/kubelet/status.ts"

@@ -1,7 +1,7 @@
 /** A kubelet's events, checked against its informer, the manifests and the committed pods. Uses synthetic traces. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, named, podOf } from "#properties/hand-made.ts"
-import { kubeletStarts, listed, manifestOf, ofKubelet } from "#properties/kubelet/hand-made.ts"
+import { broken, Commits, named, podOf } from "#properties/testing/history.ts"
+import { kubeletStarts, listed, manifestOf, ofKubelet } from "#properties/testing/kubelet-history.ts"
 import { order } from "#properties/kubelet/order.ts"
 
 describe("a kubelet reports", () => {

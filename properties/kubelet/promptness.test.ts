@@ -1,7 +1,7 @@
 /** How long failed requests extend a kubelet's deadlines. */
 import { expect, it } from "vitest"
 import type { Pod } from "#model/objects/pod.ts"
-import { type Given, lined, podOf } from "#properties/hand-made.ts"
+import { type Given, lined, podOf } from "#properties/testing/history.ts"
 import { Dues } from "#properties/kubelet/promptness.ts"
 
 /** A pod is due to start from time 0, and a request of that kubelet is rejected every 4 s until `until_ms`. */

@@ -1,7 +1,7 @@
 /** A rejection must be justified by a Node version that the kubelet may have, and by the pods that may be there. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
-import { listed, manifestOf, ofKubelet } from "#properties/kubelet/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
+import { listed, manifestOf, ofKubelet } from "#properties/testing/kubelet-history.ts"
 import { refusals } from "#properties/kubelet/refusals.ts"
 
 const promise = named(refusals, "kubelet.rejection-justified")

@@ -1,7 +1,7 @@
 /** A kubelet's graceful shutdown, checked against its machine's shutdown. Uses synthetic traces. */
 import { describe, expect, it } from "vitest"
-import { broken, type Given, named } from "#properties/hand-made.ts"
-import { kubeletStarts, ofKubelet, ofMachine } from "#properties/kubelet/hand-made.ts"
+import { broken, type Given, named } from "#properties/testing/history.ts"
+import { kubeletStarts, ofKubelet, ofMachine } from "#properties/testing/kubelet-history.ts"
 import { pace } from "#properties/kubelet/pace.ts"
 import { shutdown } from "#properties/kubelet/shutdown.ts"
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { mirrorKey } from "#model/objects/pod/static.ts"
 import { properties } from "#properties/all.ts"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
 const started = { type: "podWorker.started", namespace: "kube-system", pod: "agent-n", isStatic: true }
 const terminating = { type: "podWorker.terminating", grace_s: 30, reason: "removed" }

@@ -1,7 +1,9 @@
 /** The reasons that a kubelet gives for terminating a pod. Uses synthetic traces. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
-import { kubeletStarts, listed, manifestOf, ofKubelet, ofMachine, ofRuntime } from "#properties/kubelet/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
+import {
+  kubeletStarts, listed, manifestOf, ofKubelet, ofMachine, ofRuntime
+} from "#properties/testing/kubelet-history.ts"
 import { terminationReasons } from "#properties/kubelet/termination-reasons.ts"
 
 const promise = named(terminationReasons, "kubelet.termination-reason-correct")

@@ -1,6 +1,6 @@
 /** An overlap of two leaders ends in time, even after a pause. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given } from "#properties/hand-made.ts"
+import { broken, Commits, type Given } from "#properties/testing/history.ts"
 import { losersStop } from "#properties/leader-election/losers.ts"
 
 const lease = (holder: string) => ({ kind: "Lease", metadata: { name: "kube-scheduler", namespace: "kube-system",

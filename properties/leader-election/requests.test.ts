@@ -1,6 +1,6 @@
 /** A leader's requests stop with its Lease, unless it was paused in between. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named } from "#properties/testing/history.ts"
 import { leadersRequests } from "#properties/leader-election/requests.ts"
 
 const promise = named(leadersRequests,

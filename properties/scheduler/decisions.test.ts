@@ -1,6 +1,6 @@
 /** A preemptor stays unschedulable until its victims are deleted, but only in the scheduler that preempts. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const promise = named(properties, "scheduler.no-lost-wake-up")

@@ -1,6 +1,6 @@
 /** The failures that a scheduler reports are compared with its client's events. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const promise = named(properties,

@@ -1,7 +1,7 @@
 /** An exemption for a claim or node applies to that object, not to the next one with its name. */
 import { describe, expect, it } from "vitest"
 import { selectedNode } from "#model/objects/volume-words.ts"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const spec = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }

@@ -1,6 +1,6 @@
 /** A preemptor is requeued by other events that may help it, but not by the end of its own nomination. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const promise = named(properties, "scheduler.wake-up-justified")

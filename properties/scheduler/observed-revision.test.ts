@@ -1,6 +1,6 @@
 /** A cycle's revision is compared with its scheduler's informer and cache, and with the committed pods. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { properties } from "#properties/scheduler.ts"
 

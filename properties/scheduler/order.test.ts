@@ -1,6 +1,6 @@
 /** A Binding carries the uid that was seen. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { order } from "#properties/scheduler/order.ts"
 
 const promise = named(order, "scheduler.binding-targets-same-pod")

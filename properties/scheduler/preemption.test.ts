@@ -1,6 +1,6 @@
 /** What is checked of a preemption whose cycle cannot be recomputed, here because the pod has a claim. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const promise = named(properties,

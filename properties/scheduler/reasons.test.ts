@@ -1,6 +1,6 @@
 /** The reason and plugins with which a pod returns to the queue. */
 import { expect, it } from "vitest"
-import { broken, type Given, named } from "#properties/hand-made.ts"
+import { broken, type Given, named } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const says = (at_ms: number, event: object): Given => [at_ms, "scheduler/0", event, "u"]

@@ -1,6 +1,6 @@
 /** A pod that bypasses the scheduler exempts it only until the scheduler has observed that pod. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const promise = named(properties,

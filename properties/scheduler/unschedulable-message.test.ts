@@ -1,6 +1,6 @@
 /** An attempt that cannot be recomputed, here because the pod has a claim, exempts one message. */
 import { expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const promise = named(properties,

@@ -1,6 +1,6 @@
 /** Which pods a scheduler may delete. Uses synthetic traces. */
 import { expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const promise = named(properties, "scheduler.deletes-only-victims")

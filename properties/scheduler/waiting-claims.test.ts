@@ -1,7 +1,7 @@
 /** A pod that bypasses the scheduler exempts the pods that were unschedulable at that time. */
 import { expect, it } from "vitest"
 import { bindCompleted } from "#model/objects/volume-words.ts"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const promise = named(properties, "scheduler.wakes-when-claims-available")

@@ -1,7 +1,7 @@
 /** A scheduler may use the previous claim or Node with a name until it observes the next one. */
 import { describe, expect, it } from "vitest"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { zones } from "#properties/storage/zones.ts"
 
 const promise = named(zones, "scheduler.volume-topology-respected")

@@ -1,7 +1,7 @@
 /** Compares the generic search with an oracle that tries every order, and runs it on histories too wide for that. */
 import { describe, expect, it } from "vitest"
 import { search } from "#properties/cluster/linearizability/any-model.ts"
-import { bent, isLegal, served, type Kind, type Play } from "#properties/cluster/linearizability/test-oracle.ts"
+import { bent, isLegal, served, type Kind, type Play } from "#properties/testing/linearizability-oracle.ts"
 import { Transactions } from "#properties/cluster/linearizability/transactions.ts"
 
 const verdict = (play: Play, budget = 100_000) => {

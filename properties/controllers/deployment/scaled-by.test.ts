@@ -1,7 +1,7 @@
 /** Checks whether only the controller manager has scaled a ReplicaSet. */
 import { expect, it } from "vitest"
 import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
-import { Commits, type Given, lined } from "#properties/hand-made.ts"
+import { Commits, type Given, lined } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
 
 const setOf = (uid: string) => ({ kind: "ReplicaSet", spec: {}, status: {}, metadata: { name: "web",

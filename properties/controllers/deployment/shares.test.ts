@@ -1,7 +1,7 @@
 /** Checks proportional scaling on synthetic histories. */
 import { describe, expect, it } from "vitest"
 import { sharesItsSize } from "#properties/controllers/deployment/shares.ts"
-import { broken, Commits, type Given } from "#properties/hand-made.ts"
+import { broken, Commits, type Given } from "#properties/testing/history.ts"
 import { always } from "#properties/property.ts"
 
 const promise = always("test.shares", "shares", [], sharesItsSize)

@@ -1,7 +1,7 @@
 /** Checks on synthetic events which writer is held responsible when an object loses an owner. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/controllers/garbage-collector.ts"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 
 const keeps = named(properties,
   "garbage-collector.live-owner-respected")

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { toBeDeletedTaint } from "#model/limits/controllers/node-group.ts"
 import { properties } from "#properties/controllers/node-group.ts"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 
 const actor = "cloud-controller-manager/0"
 const cloud: ReadonlyArray<Given> = [

@@ -1,7 +1,7 @@
 /** Compares what the autoscaler reports about a scale-up with the cloud's own events. */
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/controllers/node-group.ts"
-import { broken, type Given, named } from "#properties/hand-made.ts"
+import { broken, type Given, named } from "#properties/testing/history.ts"
 
 const actor = "cloud-controller-manager/0"
 const cloud: ReadonlyArray<Given> = [

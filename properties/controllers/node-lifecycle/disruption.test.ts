@@ -1,7 +1,7 @@
 /** Full disruption is derived from the committed nodes and from the controller's informer cache. */
 import { describe, expect, it } from "vitest"
 import { disruption } from "#properties/controllers/node-lifecycle/disruption.ts"
-import { broken, Commits, type Given, named, nodeOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf } from "#properties/testing/history.ts"
 
 const promise = named(disruption, "node-lifecycle.no-taints-in-full-disruption")
 const leader = "controller-manager/0"

@@ -1,7 +1,7 @@
 /** Checks on synthetic events which leader counts as stable. */
 import { expect, it } from "vitest"
 import { steady } from "#properties/controllers/node-lifecycle/steady.ts"
-import { broken, Commits, type Given, named, nodeOf } from "#properties/hand-made.ts"
+import { broken, Commits, type Given, named, nodeOf } from "#properties/testing/history.ts"
 
 const mirrors = named(steady, "node-lifecycle.stable-leader-syncs-taints")
 

@@ -2,12 +2,12 @@
 import { charts } from "#model/cluster.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { properties } from "#properties/all.ts"
-import { drawFaults } from "#properties/harness/draw.ts"
+import { drawFaults } from "#properties/harness/generators.ts"
 import { cost_ms, measured, type Measured } from "#properties/harness/bench/measured.ts"
-import { shares } from "#properties/harness/bench/shares.ts"
-import { Conformance } from "#properties/harness/judge.ts"
+import { shares } from "#properties/harness/bench/check-cost.ts"
+import { Conformance } from "#properties/harness/check/conformance.ts"
 import { run, type Options } from "#properties/harness/run.ts"
-import type { RunInput, Topology } from "#properties/harness/draw/run-input.ts"
+import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
 
 const topology: Topology = {
   etcds: 3, apiServers: 2, schedulers: 2, controllerManagers: 2,

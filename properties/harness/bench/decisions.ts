@@ -2,7 +2,7 @@
 import type { Measured } from "#properties/harness/bench/measured.ts"
 import {
   agrees, compare, decisions, promises, scheduler, type Witness
-} from "#properties/harness/differential/decisions.ts"
+} from "#properties/harness/fidelity/scheduler-decisions.ts"
 
 const agreeing_min = 0.99
 

@@ -8,8 +8,8 @@ import { join } from "node:path"
 import { gunzipSync } from "node:zlib"
 import { asAuditLog, asRecording, churn, updates, writeLines } from "#properties/harness/bench/judge-inputs.ts"
 import { costOfWaiting_ms, type Measured } from "#properties/harness/bench/measured.ts"
-import { conclusionOf } from "#properties/harness/foreign/conclusion.ts"
-import { type Given, judgeFiles } from "#properties/harness/foreign/files.ts"
+import { conclusionOf } from "#properties/harness/check/external/conclusion.ts"
+import { type Given, judgeFiles } from "#properties/harness/check/external.ts"
 import { realFile, recordings } from "#traces/fixtures/real.ts"
 
 const judge = async (file: string, given?: Given): Promise<void> => {

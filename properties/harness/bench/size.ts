@@ -4,7 +4,7 @@ import type { Operation } from "#model/events/operations.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { cost_ms, type Measured } from "#properties/harness/bench/measured.ts"
 import { Run } from "#properties/harness/run.ts"
-import type { RunInput } from "#properties/harness/draw/run-input.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
 
 const podsPerNode = 30
 const perSet = 250

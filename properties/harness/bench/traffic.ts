@@ -5,8 +5,8 @@ import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
 import { standardRun } from "#properties/harness/bench/cluster.ts"
 import { cost_ms, measured, type Measured } from "#properties/harness/bench/measured.ts"
-import type { RunInput } from "#properties/harness/draw/run-input.ts"
-import { Conformance } from "#properties/harness/judge.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { Conformance } from "#properties/harness/check/conformance.ts"
 import { run } from "#properties/harness/run.ts"
 
 const services = 4

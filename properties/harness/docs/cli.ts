@@ -3,9 +3,9 @@ import { writeFileSync } from "node:fs"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Effect, Option } from "effect"
 import { CliOutput, Command, type HelpDoc } from "effect/cli"
-import { plimsoll, withDefault } from "#properties/harness/commands/cli.ts"
-import { inputLimits } from "#properties/harness/files/limits.ts"
-import { runLimits } from "#properties/harness/files/run-limits.ts"
+import { plimsoll, withDefault } from "#properties/harness/cli/command-tree.ts"
+import { inputLimits } from "#properties/harness/read/files/limits.ts"
+import { runLimits } from "#properties/harness/read/files/run-limits.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 
 export const helpOf = async (...command: ReadonlyArray<string>): Promise<HelpDoc.HelpDoc> => {

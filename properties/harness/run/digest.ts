@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process"
 import { createHash } from "node:crypto"
 import { properties } from "#properties/all.ts"
 import { run, type Options } from "#properties/harness/run.ts"
-import type { RunInput } from "#properties/harness/draw/run-input.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { encodeLine } from "#traces/format.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 

@@ -4,7 +4,7 @@ import type { Line } from "#model/events.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { properties } from "#properties/all.ts"
 import { committed } from "#properties/history.ts"
-import { decodeRunInput } from "#properties/harness/draw/run-input.ts"
+import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { run } from "#properties/harness/run.ts"
 
 const capacity = { cpu: "4", memory: "8Gi", pods: "20" }

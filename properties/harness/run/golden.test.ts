@@ -2,9 +2,9 @@
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
-import { judging, record } from "#properties/harness/commands/judging.ts"
-import { readTrace } from "#properties/harness/commands/stored.ts"
-import { decodeRunInput } from "#properties/harness/draw/run-input.ts"
+import { judging, record } from "#properties/harness/cli/checks.ts"
+import { readTrace } from "#properties/harness/cli/stored.ts"
+import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 
 it("traces/golden.ndjson replays (npx plimsoll replay traces/bugs/api-01.json --to traces/golden.ndjson)", () => {

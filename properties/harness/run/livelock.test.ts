@@ -4,9 +4,9 @@ import { describe, expect, it } from "vitest"
 import type { Parts } from "#impl/cluster.ts"
 import { Journal } from "#impl/journal.ts"
 import { Network } from "#impl/ports.ts"
-import { drawRun } from "#properties/harness/draw.ts"
+import { drawRun } from "#properties/harness/generators.ts"
 import { Run } from "#properties/harness/run.ts"
-import { campaign } from "#properties/harness/run/campaign.ts"
+import { campaign } from "#properties/harness/campaign.ts"
 
 const input = { ...drawRun(3, 0), safety_ms: 60_000, operations: [], faults: [] }
 /** The first controller-manager that leads does this instead of watching. */

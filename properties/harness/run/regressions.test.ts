@@ -1,9 +1,9 @@
 /** Does what was mended stay mended? Each input that once broke something holds, and still gets to where it broke. */
 import { describe, expect, it } from "vitest"
-import { judging } from "#properties/harness/commands/judging.ts"
-import { regressions } from "#properties/harness/commands/regressions.ts"
+import { judging } from "#properties/harness/cli/checks.ts"
+import { regressions } from "#properties/harness/cli/regressions.ts"
 import { run } from "#properties/harness/run.ts"
-import { decodeRunInput } from "#properties/harness/draw/run-input.ts"
+import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { Sights } from "#traces/regression.ts"
 
 const all = regressions()

@@ -1,11 +1,11 @@
-/** The shells of a run's users (users/shell.ts), on the machines of its world. */
+/** The shells of a run's users (generators/operations/shell.ts), on the machines of its world. */
 import { Effect } from "effect"
 import type { World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
 import { manifestsFile } from "#model/limits/kubelet.ts"
 import type { Manifest } from "#model/objects/pod/static.ts"
 import type { Service } from "#model/objects/service.ts"
-import type { Shell } from "#properties/harness/users/shell.ts"
+import type { Shell } from "#properties/harness/generators/operations/shell.ts"
 
 export class Shells {
   readonly #world: World

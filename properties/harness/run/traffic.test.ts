@@ -5,9 +5,9 @@ import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { properties } from "#properties/all.ts"
 import { rarePremises } from "#properties/node-network.ts"
-import type { RunInput, Topology } from "#properties/harness/draw/run-input.ts"
+import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
-import { Conformance } from "#properties/harness/judge.ts"
+import { Conformance } from "#properties/harness/check/conformance.ts"
 import { run } from "#properties/harness/run.ts"
 
 const topology: Topology = {

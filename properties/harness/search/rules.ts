@@ -4,9 +4,9 @@
  */
 import type { At, CrashBudget, EventValue, Scope } from "#model/cluster/scope.ts"
 import { Recorder } from "#properties/harness/search/decisions.ts"
-import { keyOf, LocalTable, type Taken } from "#properties/harness/search/local.ts"
-import { show } from "#properties/harness/search/words.ts"
-import { Wire } from "#properties/harness/search/wire.ts"
+import { keyOf, LocalTable, type Taken } from "#properties/harness/search/component-table.ts"
+import { show } from "#properties/harness/search/format-event.ts"
+import { Wire } from "#properties/harness/search/channel-table.ts"
 
 /** What one component's step changes: itself, channels, and those that step with it. */
 interface Effect {

@@ -16,7 +16,7 @@ import type { Component, View } from "#model/cluster/scope.ts"
 import { serviceEndpoints } from "#model/cluster/service-endpoints.ts"
 import { volumeAttachment } from "#model/cluster/volume-attachment.ts"
 import { search } from "#properties/harness/search.ts"
-import { plainSearch } from "#properties/harness/search/plain.ts"
+import { plainSearch } from "#properties/testing/xstate-search.ts"
 
 /** A change of these numbers is a change of what the model allows: look at it before you change them. */
 const counts: Readonly<Record<string, readonly [states: number, transitions: number, cut: number]>> = {

@@ -6,7 +6,7 @@
 import type { At, Scope } from "#model/cluster/scope.ts"
 import type { Batch } from "#properties/harness/search/batch.ts"
 import { Decisions } from "#properties/harness/search/decisions.ts"
-import { Layout } from "#properties/harness/search/pool.ts"
+import { Layout } from "#properties/harness/search/state-set.ts"
 import { type Option, Rules } from "#properties/harness/search/rules.ts"
 
 /** A table outgrew its field. */

@@ -1,11 +1,11 @@
 /** Are the planted bugs still found? Each breaks a guarantee that the catalogue names, in the run of its kept input. */
 import { describe, expect, it } from "vitest"
-import { judging } from "#properties/harness/commands/judging.ts"
-import { plantedInputs } from "#properties/harness/commands/regressions.ts"
-import { decodeRunInput } from "#properties/harness/draw/run-input.ts"
+import { judging } from "#properties/harness/cli/checks.ts"
+import { plantedInputs } from "#properties/harness/cli/regressions.ts"
+import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { run, type Broken, type Options } from "#properties/harness/run.ts"
 import { bugs } from "#properties/harness/strength/bugs/catalogue.ts"
-import { isNamed, searchTogether } from "#properties/harness/strength/hunt.ts"
+import { isNamed, searchTogether } from "#properties/harness/strength/bug-search.ts"
 
 /** Of some bugs a race decides whether they show: then not in the input's own run, but in one with other chances. */
 const chances = 10 // ASSUMED: the rarest showed in half of the runs.

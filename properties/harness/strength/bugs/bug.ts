@@ -1,6 +1,6 @@
 /** What a planted bug is. */
 import type { Parts } from "#impl/cluster.ts"
-import type { Subject } from "#properties/harness/draw/subjects.ts"
+import type { Subject } from "#properties/harness/generators/focus-areas.ts"
 
 export interface Bug {
   /** Its id in the catalogue of real bugs. */

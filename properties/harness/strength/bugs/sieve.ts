@@ -17,8 +17,8 @@ import type { Namespace } from "#model/objects/namespace.ts"
 import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { about, type Subject, subjectNames } from "#properties/harness/draw/subjects.ts"
-import type { Weights } from "#properties/harness/draw/swarm.ts"
+import { about, type Subject, subjectNames } from "#properties/harness/generators/focus-areas.ts"
+import type { Weights } from "#properties/harness/generators/swarm.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
 
 const classes = ["intermediate", "stale", "unobserved"] as const

@@ -1,0 +1,25 @@
+/** Measures the share of a real kube-apiserver's responses that the simulated one also gives, by kind and verb. */
+import type { Measured } from "#properties/harness/bench/measured.ts"
+import { play, type Verdict } from "#properties/harness/fidelity/replay-requests.ts"
+import { answers, audited } from "#properties/harness/fidelity/recorded-requests.ts"
+import { agrees, report } from "#properties/harness/fidelity/report.ts"
+import { fullAuditLogs } from "#traces/fixtures/real.ts"
+
+/** Of the requests whose feature exists. */
+const agreeing_min = 0.97
+
+const share = (name: string, verdicts: ReadonlyArray<Verdict>): Measured => {
+  const now = verdicts.filter(({ later }) => later === undefined)
+  return { name, value: now.filter(agrees).length / now.length, unit: "of 1", least: agreeing_min }
+}
+
+/** `print` hears the lines of the report. */
+export const answersBench = (print: (line: string) => void): ReadonlyArray<Measured> => {
+  const asked = play(answers())
+  const written = fullAuditLogs.flatMap((file) => play(audited(file)))
+  for (const [title, verdicts] of [["answers", asked], ["audit logs", written]] as const) {
+    print(`${title}:`)
+    for (const line of report(verdicts)) print(`  ${line}`)
+  }
+  return [share("requests answered as by a kube-apiserver", asked), share("writes of audit logs answered so", written)]
+}

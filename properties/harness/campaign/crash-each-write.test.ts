@@ -1,0 +1,36 @@
+/** A crash after each write: the cluster comes to the same end, and a controller that trusts its memory does not. */
+import { describe, expect, it } from "vitest"
+import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
+import { calm, crashEachWrite, play } from "#properties/harness/campaign/crash-each-write.ts"
+import type { Options } from "#properties/harness/run.ts"
+import { trustsWhatIsBegun } from "#properties/harness/strength/bugs/sieve.ts"
+
+const template = { containers: [{ name: "main", image: "web:1" }] }
+const input = calm(decodeRunInput({
+  seed: 1, swarm: [], faults: [], choices: [], safety_ms: 0, core_ms: 0, healed_ms: 0,
+  topology: { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1,
+    workers: [{ name: "worker-1", zone: "zone-a", capacity: { cpu: "4", memory: "8Gi", pods: "20" } }] },
+  operations: [
+    { id: 1, at_ms: 0, type: "replicaSet.create", name: "web-0", replicas: 3, template },
+    { id: 2, at_ms: 0, type: "replicaSet.scale", name: "web-0", replicas: 1 }
+  ]
+}))
+const crashes = (options: Options) => {
+  const expected = play(input, options)
+  return [...crashEachWrite(input, "replicaset", expected, options)]
+}
+
+describe("a crash after each write", () => {
+  it("changes nothing of what the run comes to", () => {
+    const all = crashes({ properties: [] })
+    expect(all.map(({ write }) => `${write.what} ${write.of} ${write.upon.of}`).slice(0, 3)).toEqual(
+      [1, 2, 3].map((n) => `create pods default/web-0 pods/default/web-0-#${n}`))
+    expect(all.filter(({ write }) => write.what === "delete pods")).toHaveLength(2)
+    expect(all.flatMap(({ parted }) => parted)).toEqual([])
+  })
+  it("shows who takes what is half done for done", () => {
+    const looks = trustsWhatIsBegun((_, owned) => owned.length > 0)
+    const [first] = crashes({ properties: [], parts: { replicaSet: { looks } } })
+    expect(first!.parted).toContain("created pods in default of ReplicaSet web-0: 1, not 3")
+  })
+})

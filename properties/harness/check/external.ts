@@ -1,0 +1,152 @@
+/** Checks files against the charts and properties: the work of `plimsoll judge`. */
+import { charts } from "#model/cluster.ts"
+import type { Line } from "#model/events.ts"
+import { properties } from "#properties/all.ts"
+import { foreign } from "#properties/foreign.ts"
+import { everything, type Need, sourceOf as needOf } from "#properties/required-events.ts"
+import { isChange } from "#properties/history.ts"
+import { type Allowance, allows, readAllowances } from "#properties/harness/check/external/allow.ts"
+import { earlyRestriction, isEarlyRun } from "#properties/harness/check/external/early-traces.ts"
+import { ForeignJudge } from "#properties/harness/check/external/checker.ts"
+import { withinOneNamespace } from "#properties/harness/check/external/namespace.ts"
+import { needsHistory } from "#properties/harness/check/external/needs.ts"
+import { ofStreams } from "#properties/harness/check/external/streams.ts"
+import { type Breach, stampOf, type Verdict } from "#properties/harness/check/external/verdict.ts"
+import { historyIn, newFacts, readSnapshots } from "#properties/harness/read.ts"
+import type { Accounted } from "#properties/harness/read/account.ts"
+import { UnsortedLog } from "#properties/harness/read/formats/audit/timeline.ts"
+import { Course } from "#properties/harness/read/segments.ts"
+import { givenFlag, limitsOf } from "#properties/harness/read/flags.ts"
+import { BadInputFile, type Facts, type Shortfall } from "#properties/harness/read/observations.ts"
+import { judgeOwn } from "#properties/harness/read/formats/trace.ts"
+import { type Opened, openFiles, type Source, sourceOf } from "#properties/harness/read/source.ts"
+import { watchOrder } from "#properties/harness/read/streams.ts"
+import { storedId } from "#properties/harness/check/stored-id.ts"
+
+export interface Given {
+  readonly ahead_ms?: number
+  readonly rest_ms?: number
+  /** "COMPONENT.FLAG=VALUE". */
+  readonly flags?: ReadonlyArray<string>
+  /** The path of a file of accepted findings. */
+  readonly allow?: string | undefined
+  /** Called after each batch of events, with the bytes read so far and the size of all regular files. */
+  readonly onProgress?: (read: number, size: number) => void
+}
+
+/** With the verdict of `conclusionOf`, this is the JSON output. */
+export interface Judged {
+  readonly verdicts: ReadonlyArray<Verdict>
+  /** The number of trace events that were checked. */
+  readonly lines: number
+  /** Nothing is concluded across these points. */
+  readonly gaps: ReadonlyArray<{ readonly at: string; readonly why: string }>
+  readonly notes: ReadonlyArray<string>
+  /** The checks that could not be completed. */
+  readonly undecided: ReadonlyArray<string>
+  /** The first event of each chart that the model does not have. */
+  readonly unknownCharts: ReadonlyArray<Breach>
+  /** What became of the records of each file. */
+  readonly inputs: ReadonlyArray<Accounted>
+  readonly incomplete: ReadonlyArray<Shortfall>
+  readonly unusedAllowances: ReadonlyArray<Allowance>
+}
+
+/** The sources that recordings, watches and audit logs can have. */
+const inRecordings: ReadonlySet<Need> = new Set<Need>(["objects", "times", "versions", "requests"])
+const allProperties = [...properties, ...foreign]
+
+/** The needs that the input met in full, and the resources that it has in part. */
+interface Met {
+  readonly heard: ReadonlySet<Need>
+  readonly partial: ReadonlySet<string>
+  /** The id of the violation that a trace's header records. */
+  readonly recorded?: string
+}
+
+const checkTrace = async (source: Source, facts: Facts, judge: ForeignJudge, isRun: boolean): Promise<Met> => {
+  // A simulated run records everything, so an absent event did not happen.
+  const heard = new Set<Need>(isRun ? everything : ["times"])
+  const { broke } = await judgeOwn(source, facts, judge, ({ event }: Line) => {
+    if (isChange(event)) heard.add("objects").add(event.resource as Need)
+    else heard.add(needOf(event.type))
+  })
+  return { heard, partial: new Set(), ...broke === undefined ? {} : { recorded: storedId(broke) } }
+}
+
+const checkCluster = async (
+  sources: ReadonlyArray<Source>, facts: Facts, judge: ForeignJudge, given: Given & { readonly sortsAudit: boolean }
+): Promise<Met> => {
+  const course = new Course(judge)
+  for await (const piece of historyIn(sources, facts, given)) for (const heard of piece) course.hear(heard)
+  course.end()
+  await readSnapshots(sources, facts, (lists) => {
+    for (const listed of lists) course.hear(listed)
+    course.end()
+  })
+  facts.shortfalls.push(...course.shortfalls.values())
+  if (facts.audited !== undefined) {
+    facts.notes.push(`requests were checked from ${stampOf(facts.audited[0])} to ${stampOf(facts.audited[1])}, ` +
+      "the period of the audit log")
+  }
+  const isPartial = (resource: string): boolean => course.partial.has(resource) || facts.partial.has(resource)
+  return {
+    heard: new Set(["objects", ...facts.hasVersions ? ["versions"] : [], ...facts.hasTimes ? ["times"] : [],
+      ...facts.sources, ...[...course.resources].filter((resource) => !isPartial(resource))] as Array<Need>),
+    partial: new Set([...course.resources].filter(isPartial))
+  }
+}
+
+const check = async (
+  files: ReadonlyArray<Opened>, allowances: ReadonlyArray<Allowance>, given: Given & { readonly sortsAudit: boolean }
+): Promise<Judged> => {
+  const facts = newFacts()
+  const sources = files.map((opened) => sourceOf(opened, facts))
+  const used = sources.filter(({ form }) => form !== "other")
+  const trace = used.find(({ form }) => form === "trace")
+  if (trace !== undefined && used.length > 1) {
+    throw new BadInputFile(`${trace.input.name} is a trace, which cannot be checked together with other files`)
+  }
+  const isRun = trace !== undefined && /^[^\n]*"input"\s*:/.test(trace.input.head.trimStart())
+  const flags = (given.flags ?? []).map(givenFlag)
+  const onBatch = (): void => given.onProgress?.(files.reduce((sum, { input }) => sum + input.bytes.read, 0),
+    files.reduce((sum, { input }) => sum + input.bytes.size, 0))
+  const judge = new ForeignJudge({ charts, properties: allProperties, allowances, onBatch,
+    hasRequestsAt: (at_ms) => !facts.hasTimes || facts.audited === undefined ||
+      (at_ms >= facts.audited[0] && at_ms <= facts.audited[1]),
+    limits: () => limitsOf(facts.flags, flags), ...isRun ? { isOwn: true } : trace ? {} : { told: inRecordings },
+    ...isRun && isEarlyRun(trace.input.head) ? { restriction: earlyRestriction } : {},
+    ...given.rest_ms === undefined ? {} : { rest_ms: given.rest_ms } })
+  const { heard, partial, recorded } = await (trace === undefined ? checkCluster(sources, facts, judge, given)
+    : checkTrace(trace, facts, judge, isRun))
+  const isSnapshot = used.every(({ form }) => form === "snapshot")
+  const verdicts = [...judge.verdicts(heard, partial), ...ofStreams(facts.streams, allowances)].map((one): Verdict =>
+    isSnapshot && one.verdict === "held" && (one.times === 0 || one.kind === "eventually")
+      ? { ...one, times: 0, verdict: "not judged", ...needsHistory } : one)
+    .map((one) => facts.namespace === undefined ? one : withinOneNamespace(one))
+  const isConfirmed = recorded === undefined ||
+    verdicts.some(({ id, verdict }) => id === recorded && (verdict === "broken" || verdict === "allowed"))
+  const unconfirmed = isConfirmed ? []
+    : [`${recorded}: the trace records a violation that its events alone do not show; \`plimsoll replay\` reruns it`]
+  return {
+    verdicts, lines: judge.lines, notes: facts.notes, undecided: [...judge.undecided(heard), ...unconfirmed],
+    gaps: judge.gaps.map(({ at_ms, why }) => ({ at: stampOf(at_ms), why })),
+    unknownCharts: [...judge.unknownCharts.values()], inputs: facts.accounts.map(({ accounted }) => accounted),
+    incomplete: facts.shortfalls,
+    unusedAllowances: allowances.filter((allowance) => !verdicts.some(({ allowed = [], id }) =>
+      allowed.some(({ object }) => allows(allowance, id, object))))
+  }
+}
+
+/** `paths` may be files, directories, glob patterns or "-". Throws BadInput. */
+export const judgeFiles = async (paths: ReadonlyArray<string>, given: Given = {}): Promise<Judged> => {
+  const ids = new Set([...Object.keys(charts), ...allProperties.map(({ id }) => id), watchOrder.id])
+  const allowances = given.allow === undefined ? [] : readAllowances(given.allow, ids)
+  const files = await openFiles(paths)
+  try {
+    return await check(files, allowances, { ...given, sortsAudit: false })
+  } catch (error) {
+    if (!(error instanceof UnsortedLog) || files.some(({ input }) => !input.isRereadable)) throw error
+    return check(files, allowances, { ...given, sortsAudit: true })
+  }
+}

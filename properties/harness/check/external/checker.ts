@@ -1,0 +1,329 @@
+/**
+ * Checks external events against charts and properties, one gap-free segment after the other. Nothing is concluded
+ * across a gap: each segment begins with an initial observation of every object. Deadlines are checked at the end of
+ * the input, and `eventually` properties if the cluster was quiescent then.
+ */
+import type { AnyStateMachine } from "xstate"
+import type { Line } from "#model/events.ts"
+import { chartOf } from "#model/observed.ts"
+import { isHeartbeat } from "#properties/cluster/rest.ts"
+import { withCompleteObjects } from "#properties/harness/read/zero-values.ts"
+import { isSource, type Need, needsOf, sourceOf } from "#properties/required-events.ts"
+import { committed, isChange } from "#properties/history.ts"
+import type { Limits } from "#properties/history/limits.ts"
+import type { Allowance } from "#properties/harness/check/external/allow.ts"
+import { Findings } from "#properties/harness/check/external/findings.ts"
+import {
+  endsInGap, simulatorOnly, skipFor, skipForIncomplete, type Restriction
+} from "#properties/harness/check/external/needs.ts"
+import { Subjects } from "#properties/harness/check/external/violation-object.ts"
+import { type Breach, breachOf, type Verdict } from "#properties/harness/check/external/verdict.ts"
+import { Conformance, type Disagreement } from "#properties/harness/check/conformance.ts"
+import type { Sink } from "#properties/harness/read/segments.ts"
+import { chartLimits } from "#properties/harness/read/flags.ts"
+import { type Broken, conformsTo, Monitors } from "#properties/harness/check/monitors.ts"
+import type { Property } from "#properties/property.ts"
+
+/** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
+const rest_ms = 1_000 // ASSUMED: a sync and its write take milliseconds; in 26 recordings all was done by then.
+const batch = 500 // ASSUMED: as in a short run.
+/** No property looks further back, except at an object's first version. */
+const remembered_ms = 3_600_000
+const malformed = "a malformed object stopped the check"
+
+export interface Options {
+  readonly charts: Readonly<Record<string, AnyStateMachine>>
+  readonly properties: ReadonlyArray<Property>
+  /** The cluster's timers. Called at the start of each segment, when a recording's header has been read. */
+  readonly limits?: () => Readonly<Limits>
+  readonly rest_ms?: number
+  /** The sources that this sort of input can have. A property that needs another one is not run. Absent: all. */
+  readonly told?: ReadonlySet<Need>
+  /** The events come from the simulator, so the properties that hold only there are checked too. */
+  readonly isOwn?: true
+  readonly restriction?: Restriction
+  readonly allowances?: ReadonlyArray<Allowance>
+  /** False for a time at which the input has changes but no requests. */
+  readonly hasRequestsAt?: (at_ms: number) => boolean
+  readonly onBatch?: () => void
+}
+
+const isRun = (property: Property, { isOwn, restriction, told }: Options): boolean =>
+  property.kind !== "sometimes" && restriction?.ids.has(property.id) !== false
+  && (isOwn === true || property.isOurs !== true)
+  && (told === undefined || needsOf(property).every((need) => !isSource(need) || told.has(need)))
+
+/** A safety property of a single resource, without times, compares the versions of one object at a time. */
+const isLocal = (property: Property): boolean => {
+  const [need, other] = [...needsOf(property), ...property.optional ?? []]
+  return property.kind === "always" && need !== undefined && other === undefined && !isSource(need)
+}
+
+const endsQuiescence = (line: Line): boolean => {
+  if (!isChange(line.event) || line.event.resource === "leases" || line.event.resource === "events") return false
+  const node = committed(line, "nodes")
+  return node?.type !== "object.updated" || !isHeartbeat(node.previous, node.object)
+}
+
+const needsOfChart = ({ events }: AnyStateMachine): ReadonlyArray<Need> =>
+  [...new Set((events as ReadonlyArray<string>).filter((event) => !event.startsWith("xstate.")).map(sourceOf))]
+
+/** Distinguishes violations at events that are not about an object. */
+const subjectOf = ({ object }: Breach, { actor, entity }: Pick<Line, "actor" | "entity">): string =>
+  object ?? `${actor} ${entity}`
+
+interface Checked {
+  readonly property: Property
+  readonly needs: ReadonlyArray<Need>
+  readonly findings: Findings
+  /** False once the current segment lacks one of its needs: what its monitor says after that is ignored. */
+  isActive: boolean
+  /** A need that some segment lacked. */
+  lacked: Need | undefined
+  /** True if it was active when the input ended, which is when liveness is checked. */
+  wasActiveAtEnd: boolean
+  isUndecided: boolean
+}
+
+export class ForeignJudge implements Sink {
+  readonly #options: Options
+  readonly #checked: ReadonlyArray<Checked>
+  readonly #charts: ReadonlyMap<string, Findings>
+  /** The first event of each chart that the model does not have. */
+  readonly unknownCharts = new Map<string, Breach>()
+  #conformance!: Conformance
+  #monitors!: Monitors
+  #lines: Array<Line> = []
+  #wheres: Array<string> = []
+  #last: Line | undefined
+  #forgot_ms = -Infinity
+  /** An object of the current segment made a chart throw. */
+  #hasMalformed = false
+  #calmSince_ms = 0
+  #restSince_ms = 0
+  lines = 0
+  /** Why one segment ended before another began. */
+  readonly gaps: Array<{ readonly at_ms: number; readonly why: string }> = []
+  readonly #undecided: Array<{ readonly checked: Checked; readonly text: string }> = []
+
+  constructor(options: Options) {
+    this.#options = options
+    this.#checked = options.properties.filter((property) => isRun(property, options)).map((property) => ({
+      property, needs: needsOf(property), findings: new Findings(property.id, options.allowances), isActive: true,
+      lacked: undefined, wasActiveAtEnd: false, isUndecided: false
+    }))
+    this.#charts = new Map(Object.keys(options.charts).map((name) => [name, new Findings(name, options.allowances)]))
+    this.begin(0)
+  }
+
+  begin(at_ms: number, resources?: ReadonlySet<string>): void {
+    const { charts, limits } = this.#options
+    const given = limits?.()
+    this.#conformance = new Conformance({ charts, ...(given === undefined ? {} : { limits: chartLimits(given) }) })
+    this.#monitors = new Monitors(this.#checked.map(({ property }) => property), given, { keepsGoing: true })
+    this.#hasMalformed = false
+    this.#calmSince_ms = at_ms
+    this.#restSince_ms = at_ms
+    for (const checked of this.#checked) {
+      const lacked = resources && checked.needs.find((need) => !isSource(need) && !resources.has(need))
+      checked.isActive = lacked === undefined
+      checked.lacked ??= lacked
+    }
+  }
+  disturbed(at_ms: number): void {
+    this.#calmSince_ms = at_ms
+  }
+  forget(resource: string, uid: string): void {
+    this.#conformance.forget("etcd", chartOf(resource), uid)
+  }
+  incomplete(need: string): void {
+    const isAffected = ({ needs, property }: Checked): boolean =>
+      [...needs, ...property.optional ?? []].includes(need as Need) && !isLocal(property)
+    if (!this.#checked.some((checked) => checked.isActive && isAffected(checked))) return
+    this.#hear()
+    for (const [place, checked] of this.#checked.entries()) {
+      if (!isAffected(checked)) continue
+      this.#deactivate(checked, place)
+      checked.lacked = need as Need
+    }
+  }
+  #deactivate(checked: Checked, place: number): void {
+    if (checked.isActive) checked.findings.times += this.#monitors.premises[place]!
+    checked.isActive = false
+  }
+
+  line(given: Line, where: string): void {
+    const line = this.#options.isOwn === true ? given : withCompleteObjects(given)
+    this.lines++
+    this.#last = line
+    this.#step(line, where)
+    this.#lines.push(this.#withState(line))
+    this.#wheres.push(where)
+    if (this.#lines.length >= batch) this.#hear()
+  }
+
+  /** An external trace may omit the states; the charts supply them. No property reads the states of a recording. */
+  #withState(line: Line): Line {
+    const { came } = this.#conformance
+    return this.#options.told !== undefined || line.state !== undefined || came === undefined ? line
+      : { ...line, state: came }
+  }
+  #step(line: Line, where: string): void {
+    try {
+      if (endsQuiescence(line)) this.#restSince_ms = line.at_ms
+      if (this.#options.restriction?.ids.has(line.chart) === false) return
+      for (;;) {
+        const disagreement = this.#conformance.line(line)
+        if (disagreement !== undefined) this.#disagree(disagreement, where)
+        // An overdue obligation is reported instead of checking the event.
+        if (disagreement?.why !== "obligation overdue") return
+      }
+    } catch (error) {
+      // An external object may lack any field. With a simulated one the fault is Plimsoll's.
+      if (this.#options.isOwn === true) throw error
+      this.#hasMalformed = true
+      const breach = breachOf({ kind: "conformance", at_ms: line.at_ms, line,
+        message: `the object does not have the shape that an API server stores: ${String(error)}` }, where)
+      this.#charts.get(line.chart)?.add(breach, subjectOf(breach, line))
+    }
+  }
+  #disagree(disagreement: Disagreement, where: string): void {
+    const { chart, line, message } = disagreement
+    const breach = breachOf({ kind: "conformance", at_ms: line.at_ms, line, message }, where)
+    const findings = this.#charts.get(chart)
+    if (findings !== undefined) findings.add(breach, subjectOf(breach, disagreement))
+    else if (!this.unknownCharts.has(chart)) this.unknownCharts.set(chart, breach)
+  }
+
+  #hear(): void {
+    const [lines, wheres] = [this.#lines, this.#wheres]
+    this.#lines = []
+    this.#wheres = []
+    try {
+      for (const broken of this.#monitors.hear(lines)) {
+        const breach = breachOf(broken, wheres[lines.indexOf(broken.line)])
+        const checked = this.#active(broken)
+        const isUnsupported = isChange(broken.line.event) && checked?.needs.includes("requests") === true &&
+          this.#options.hasRequestsAt?.(broken.at_ms) === false
+        if (!isUnsupported) checked?.findings.add(breach, subjectOf(breach, broken.line))
+      }
+    } catch (error) {
+      if (!this.#hasMalformed) throw error
+      this.#abandonSegment()
+    }
+    this.#options.onBatch?.()
+    for (const text of this.#monitors.undecided.splice(0)) this.#giveUp(this.#activeNamedIn(text), text)
+    const now_ms = lines.at(-1)?.at_ms ?? 0
+    if (this.#options.isOwn !== true && now_ms - this.#forgot_ms > remembered_ms / 4) {
+      this.#forgot_ms = now_ms
+      this.#monitors.forget(now_ms - remembered_ms)
+    }
+  }
+  /** The history that all monitors share threw on a malformed object. */
+  #abandonSegment(): void {
+    for (const [place, checked] of this.#checked.entries()) {
+      if (checked.isActive) this.#giveUp(checked, `${checked.property.id}: ${malformed}`)
+      this.#deactivate(checked, place)
+    }
+    this.#monitors = new Monitors([])
+  }
+
+  /** The property that the violation counts for, if any. */
+  #active({ id, kind, message }: Broken): Checked | undefined {
+    if (kind !== "crash") return this.#checked.find(({ isActive, property }) => isActive && property.id === id)
+    const checked = this.#activeNamedIn(message)
+    // An exception over a malformed object or timestamp is no fault of Plimsoll.
+    const badStamp = this.#options.isOwn === true ? undefined : /TypeError: (.*RFC 3339.*)/.exec(message)?.[1]
+    if (!this.#hasMalformed && badStamp === undefined) return checked
+    if (checked?.isUndecided === false) this.#giveUp(checked, `${checked.property.id}: ${badStamp ?? malformed}`)
+    return undefined
+  }
+  #activeNamedIn(text: string): Checked | undefined {
+    return this.#checked.find(({ isActive, property }) => isActive && text.startsWith(`${property.id}:`))
+  }
+  #giveUp(checked: Checked | undefined, text: string): void {
+    if (checked === undefined) return
+    checked.isUndecided = true
+    this.#undecided.push({ checked, text })
+  }
+
+  end(at_ms: number, why: string | undefined, isLast = why === undefined): void {
+    this.#hear()
+    if (why !== undefined) this.gaps.push({ at_ms, why })
+    if (isLast) this.#checkLiveness(at_ms)
+    // A chart's deadlines also hold under faults.
+    for (let late; why === undefined && this.#last && (late = this.#conformance.end({ ...this.#last, at_ms }));) {
+      this.#disagree(late, "")
+    }
+    for (const [place, checked] of this.#checked.entries()) {
+      checked.wasActiveAtEnd ||= isLast && checked.isActive
+      this.#deactivate(checked, place)
+    }
+    for (const [name, judged] of this.#conformance.judgedBy) this.#charts.get(name)!.times += judged
+  }
+
+  #checkLiveness(at_ms: number): void {
+    const isAtRest = at_ms - Math.max(this.#restSince_ms, this.#calmSince_ms) >= (this.#options.rest_ms ?? rest_ms)
+    let subjects: Subjects | undefined
+    for (const broken of this.#monitors.atEnd(at_ms, { calmSince_ms: this.#calmSince_ms, isAtRest })) {
+      const checked = this.#active(broken)
+      if (checked !== undefined) this.#addLiveness(checked, broken, subjects ??= new Subjects(this.#monitors.store))
+    }
+    for (const text of this.#monitors.undecided.splice(0)) this.#giveUp(this.#activeNamedIn(text), text)
+  }
+  /** An `eventually` property names only its first violation. Behind an allowed one there may be others. */
+  #addLiveness(checked: Checked, first: Broken, subjects: Subjects): void {
+    const { findings, needs, property } = checked
+    const allowed = new Set<string>()
+    for (let broken: Broken | undefined = first; broken !== undefined;) {
+      if (broken.kind === "crash") return void findings.add(breachOf(broken, undefined))
+      const subject = subjects.of(broken.obligation?.entity ?? broken.message, needs)
+      const breach = { ...breachOf(broken, undefined), ...(subject === undefined ? {} : { object: subject.object }) }
+      if (!findings.add(breach) || property.kind !== "eventually") return
+      if (this.#options.allowances!.some((one) => one.property === property.id && one.object === "*")) return
+      if (subject === undefined || allowed.has(subject.uid)) {
+        return this.#giveUp(checked, `${property.id}: an allowed violation hides the other objects`)
+      }
+      broken = this.#monitors.restlessWithout(property.id, allowed.add(subject.uid), broken.at_ms)
+    }
+  }
+
+  /** What monitors could not decide, as "id: cause". `heard`: the needs that the input met. */
+  undecided(heard: ReadonlySet<Need>): ReadonlyArray<string> {
+    return this.#undecided.flatMap(({ checked, text }) => checked.needs.every((need) => heard.has(need)) ? [text] : [])
+  }
+
+  /** `heard`: the needs that the input met. `partial`: the resources of which it has only some objects. */
+  verdicts(heard: ReadonlySet<Need>, partial: ReadonlySet<string> = new Set()): ReadonlyArray<Verdict> {
+    const ofCharts = [...this.#charts].map(([name, findings]): Verdict => {
+      const about = { id: name, says: conformsTo(name), name, kind: "chart", invariants: [] } as const
+      if (findings.times > 0 || !findings.isEmpty) return { ...about, ...findings.result }
+      const unmet = needsOfChart(this.#options.charts[name]!).filter((need) => !heard.has(need))
+      return { ...about, times: 0, verdict: "not judged", ...skipFor(unmet) }
+    })
+    // A property can do without an optional resource, but a part of one would mislead it.
+    const unmetBy = (property: Property): ReadonlyArray<Need> => [
+      ...needsOf(property).filter((need) => !heard.has(need) && !(partial.has(need) && isLocal(property))),
+      ...(property.optional ?? []).filter((need) => partial.has(need))
+    ]
+    const { properties, restriction } = this.#options
+    return [...ofCharts, ...properties.flatMap((one) => this.#verdictOf(one, unmetBy(one)))]
+      .map((one) => restriction === undefined || restriction.ids.has(one.id) ? one : { ...one, ...restriction.skip })
+  }
+  #verdictOf(property: Property, unmet: ReadonlyArray<Need>): ReadonlyArray<Verdict> {
+    const { id, invariants, kind, name, says } = property
+    if (kind === "sometimes") return []
+    const skipped = { id, says, name, kind, invariants, times: 0, verdict: "not judged" } as const
+    const checked = this.#checked.find((one) => one.property === property)
+    if (unmet.length > 0) return [{ ...skipped, ...skipFor(unmet) }]
+    if (checked === undefined) return [{ ...skipped, ...simulatorOnly }]
+    const { findings, isUndecided, lacked, wasActiveAtEnd } = checked
+    if (findings.isEmpty && isUndecided) {
+      return [{ ...skipped, lacks: "a decision", reason: "the check was inconclusive" }]
+    }
+    const isChecked = !findings.isEmpty || wasActiveAtEnd || (kind === "always" && findings.times > 0)
+    if (!isChecked && lacked !== undefined) return [{ ...skipped, ...skipForIncomplete(lacked) }]
+    if (!isChecked && kind !== "always") return [{ ...skipped, ...endsInGap }]
+    return [{ ...skipped, ...findings.result }]
+  }
+}

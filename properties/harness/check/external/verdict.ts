@@ -1,0 +1,68 @@
+/** The result for each property and chart after `judge` has read its input. These types are its JSON output. */
+import type { Line } from "#model/events.ts"
+import { epoch_ms } from "#model/limits.ts"
+import { displayName } from "#properties/harness/read/resource.ts"
+import type { Broken } from "#properties/harness/check/monitors.ts"
+
+/** One violation. */
+export interface Breach {
+  readonly kind: "safety" | "liveness" | "conformance" | "crash"
+  /** RFC 3339. */
+  readonly at: string
+  /** "pods default/web-1". Absent if the violation names no single object. */
+  readonly object?: string
+  readonly revision?: number
+  /** "FILE:LINE" of the record. */
+  readonly where?: string
+  readonly seq?: number
+  readonly message: string
+}
+export interface AllowedBreach extends Breach {
+  /** From the entry of the --allow file. */
+  readonly reason: string
+}
+
+export interface Identity {
+  /** Stable. The id of a chart is its name. */
+  readonly id: string
+  readonly says: string
+  /** The sentence of release 0.1.0, or the name of the chart. */
+  readonly name: string
+}
+
+export interface Verdict extends Identity {
+  readonly kind: "chart" | "always" | "leadsTo" | "eventually"
+  readonly invariants: ReadonlyArray<number>
+  /** How often the premise came true; for a chart, the number of events that it checked. */
+  readonly times: number
+  /** "allowed": it was violated, and --allow accepts every violation. */
+  readonly verdict: "held" | "broken" | "allowed" | "not judged"
+  /** The first of `violations`. */
+  readonly breach?: Breach
+  /** The first violation for each object, without the allowed ones. */
+  readonly violations?: ReadonlyArray<Breach>
+  readonly allowed?: ReadonlyArray<AllowedBreach>
+  /** Why it was skipped, in the wording of release 0.1.0. */
+  readonly lacks?: string
+  /** Why it was skipped. */
+  readonly reason?: string
+}
+
+export const stampOf = (at_ms: number): string => new Date(epoch_ms + at_ms).toISOString()
+
+/** The object of an event about a committed object or a request. */
+const objectOf = ({ event }: Line): Pick<Breach, "object" | "revision"> => {
+  if (!("key" in event) || !("resource" in event)) return {}
+  const resource = String(event.resource)
+  return {
+    object: `${displayName(resource)} ${String(event.key).slice(`/registry/${resource}/`.length)}`,
+    ..."revision" in event ? { revision: Number(event.revision) } : {}
+  }
+}
+
+export const breachOf = (
+  { at_ms, kind, line, message }: Pick<Broken, "kind" | "message" | "at_ms" | "line">, where: string | undefined
+): Breach => ({
+  kind, at: stampOf(at_ms), ...(line === undefined ? {} : objectOf(line)),
+  ...(where === undefined || where === "" ? {} : { where }), ...(line === undefined ? {} : { seq: line.seq }), message
+})

@@ -1,0 +1,172 @@
+/**
+ * Searches for a planted bug in several worker processes. The first worker that finds it shrinks it and the others are
+ * stopped. The same runs are then repeated without the bug, to detect false alarms.
+ */
+import { spawn, type ChildProcess } from "node:child_process"
+import {
+  type Alarm, alarms, search, type Search, searchTogether, shrunk, type Share
+} from "#properties/harness/strength/bug-search.ts"
+import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
+import { judging, record } from "#properties/harness/cli/checks.ts"
+import { writeText } from "#properties/harness/cli/outcome.ts"
+import { encodeRegression, regressionFormat } from "#traces/regression.ts"
+import { sizeOf, type Size } from "#properties/harness/cli/report.ts"
+import type { Broken } from "#properties/harness/run.ts"
+
+export interface HuntOptions {
+  readonly seed: number
+  /** CPU seconds of all workers together; within a worker, its own part of them. */
+  readonly findSeconds: number
+  readonly shrinkSeconds: number
+  readonly out: string
+  readonly jobs: number
+}
+
+/** The result of one worker. */
+interface Report {
+  readonly runs: number
+  readonly seconds: number
+  /** Absent: not found within the budget. */
+  readonly found?: {
+    readonly run: number
+    readonly broken: Omit<Broken, "line">
+    readonly isNamed: boolean
+    readonly before: Size
+    readonly after: Size
+    readonly shrinkSeconds: number
+  }
+}
+export interface Catch extends Report {
+  readonly bug: string
+  /** Violations in the same runs with no bug planted. Each is a defect of Plimsoll. */
+  readonly falseAlarms: ReadonlyArray<string>
+}
+
+const foundSign = "found\n"
+
+/** Shrinks the counterexample, and saves it as a trace and as an input. */
+const finished = (bug: Bug, { found, runs, seconds }: Search, options: HuntOptions): Report => {
+  if (found === undefined) return { runs, seconds }
+  const began = performance.now()
+  const small = shrunk(bug, found, judging().options, options.shrinkSeconds * 1000)
+  const shrinkSeconds = (performance.now() - began) / 1000
+  const [before, after] = [sizeOf(found.input), sizeOf(small)]
+  const { line: _, ...broken } = found.broken
+  const { isNamed, run } = found
+  const step = (of: keyof Size): [number, number] => [before[of], after[of]]
+  const kept = {
+    bug: bug.id, shrunk: { operations: step("operations"), faults: step("faults"), choices: step("choices") }
+  }
+  const about = { why: `${bug.id}: ${bug.mechanism}`, ...kept }
+  const { text } = record(small, judging(bug.parts).options, about, found.broken)
+  const file = `${options.out}/${bug.id.toLowerCase()}`
+  writeText(`${file}.ndjson`, text)
+  const { id, invariants, kind } = broken
+  writeText(`${file}.json`, encodeRegression({
+    plimsoll: "bug", format: regressionFormat, ...kept, why: bug.mechanism, found: `seed ${options.seed}, run ${run}`,
+    broke: { kind, id, invariants }, reaches: [], input: small
+  }))
+  return { runs, seconds, found: {
+    run, isNamed, before, after, shrinkSeconds, broken: { ...broken, message: broken.message.split("\n")[0]! }
+  } }
+}
+
+/**
+ * The body of a worker process, for the shard "FIRST/EVERY". It prints `foundSign` as soon as it finds the bug, and its
+ * result at the end. With `healthyRuns` it repeats that many runs without the bug and prints their violations instead.
+ */
+export const work = (bug: Bug, options: HuntOptions, shard: string, healthyRuns: number | undefined): void => {
+  const [first, every] = shard.split("/").map(Number) as [number, number]
+  const share: Share = { first, every }
+  if (healthyRuns !== undefined) {
+    process.stdout.write(JSON.stringify(alarms(bug, options.seed, judging().options, healthyRuns, share)))
+    return
+  }
+  const found = search(bug, options.seed, judging().options, options.findSeconds, share)
+  if (found.found !== undefined) process.stdout.write(foundSign)
+  process.stdout.write(JSON.stringify(finished(bug, found, options)))
+}
+
+interface Child {
+  readonly process: ChildProcess
+  /** Its output, or undefined if a signal ended it. */
+  readonly text: Promise<string | undefined>
+}
+const start = (args: ReadonlyArray<string>, onText: (text: string) => void = () => {}): Child => {
+  const child = spawn(process.execPath, [...process.execArgv, process.argv[1]!, "bugs", ...args],
+    { stdio: ["ignore", "pipe", "inherit"] })
+  let text = ""
+  child.stdout.on("data", (chunk: Buffer) => onText(text += chunk.toString()))
+  return {
+    process: child,
+    text: new Promise((resolve, reject) => {
+      child.on("error", reject)
+      child.on("close", (code, signal) => {
+        if (signal !== null) resolve(undefined)
+        else if (code === 0) resolve(text)
+        else reject(new Error(`a worker process exited with code ${code}`))
+      })
+    })
+  }
+}
+
+type Alarms = (runs: number) => Promise<ReadonlyArray<string>>
+/** Caches the false alarms, so that bugs with the same focus area repeat each run only once. */
+const alarmsOf = ({ jobs, seed }: HuntOptions, bug: Bug): Alarms => {
+  const found: Array<Alarm> = []
+  let known = 0
+  return async (runs) => {
+    const children = Array.from({ length: known < runs ? jobs : 0 }, (_, i) => start(["--only", bug.id,
+      "--seed", String(seed), "--healthy", String(runs), "--share", `${known + i}/${jobs}`]))
+    const all = await Promise.all(children.map((child) => child.text))
+    found.push(...all.flatMap((text) => JSON.parse(text!) as ReadonlyArray<Alarm>))
+    known = Math.max(known, runs)
+    return found.filter(({ run }) => run <= runs).map(({ broke, run }) => `run ${run}: ${broke}`)
+  }
+}
+
+const huntOne = async (bug: Bug, options: HuntOptions, alarms: Alarms): Promise<Catch> => {
+  const { jobs, seed } = options
+  let finder: Child | undefined
+  const children: Array<Child> = Array.from({ length: jobs }, (_, first) => start(
+    ["--only", bug.id, "--seed", String(seed), "--find-seconds", String(options.findSeconds / jobs),
+      "--shrink-seconds", String(options.shrinkSeconds), "--out", options.out, "--share", `${first}/${jobs}`],
+    (text) => {
+      if (finder !== undefined || !text.startsWith(foundSign)) return
+      finder = children[first]!
+      for (const child of children) if (child !== finder) child.process.kill()
+    }))
+  const reports = (await Promise.all(children.map((child) => child.text)))
+    .flatMap((text) => text === undefined ? [] : [JSON.parse(text.replace(foundSign, "")) as Report])
+  const best = reports.find(({ found }) => found?.isNamed === true)
+    ?? reports.find(({ found }) => found !== undefined) ?? reports[0]!
+  const runs = best.found?.run ?? reports.reduce((sum, one) => sum + one.runs, 0)
+  return { ...best, bug: bug.id, runs, seconds: best.seconds * jobs, falseAlarms: await alarms(runs) }
+}
+
+/** Searches for one bug after the other, and calls `caught` after each. */
+export const hunt = async (
+  bugs: ReadonlyArray<Bug>, options: HuntOptions, caught: (bug: Bug, one: Catch) => void
+): Promise<void> => {
+  const alarms = new Map<Bug["about"], Alarms>()
+  for (const bug of bugs) {
+    const own = alarms.get(bug.about) ?? alarmsOf(options, bug)
+    alarms.set(bug.about, own)
+    caught(bug, await huntOne(bug, options, own))
+  }
+}
+
+/** Searches for all bugs at once, in this process. */
+export const huntTogether = async (
+  bugs: ReadonlyArray<Bug>, options: HuntOptions, caught: (bug: Bug, one: Catch) => void
+): Promise<void> => {
+  const alarms = alarmsOf(options, bugs[0]!)
+  const found = new Map<Bug, Search>()
+  const { left, ...missed } = searchTogether(bugs, options.seed, judging().options, options.findSeconds,
+    (bug, one) => found.set(bug, one))
+  for (const bug of left) found.set(bug, { found: undefined, ...missed })
+  for (const bug of bugs) {
+    const one = found.get(bug)!
+    caught(bug, { ...finished(bug, one, options), bug: bug.id, falseAlarms: await alarms(one.runs) })
+  }
+}

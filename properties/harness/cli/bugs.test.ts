@@ -1,0 +1,91 @@
+/** plimsoll bugs in each of its modes, run in this process. */
+import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import * as NodeServices from "@effect/platform-node/NodeServices"
+import { Effect } from "effect"
+import { Command } from "effect/cli"
+import { afterAll, expect, it, vi } from "vitest"
+import { properties } from "#properties/all.ts"
+import { refreshed } from "#properties/harness/cli/bug-tables.ts"
+import { bugs } from "#properties/harness/cli/bugs.ts"
+import { rowsIn } from "#properties/harness/cli/track-record.ts"
+import { packageFile } from "#properties/harness/package-files.ts"
+import { bugs as catalogue } from "#properties/harness/strength/bugs/catalogue.ts"
+
+const directory = mkdtempSync(join(tmpdir(), "plimsoll-bugs-"))
+afterAll(() => rmSync(directory, { recursive: true }))
+
+const run = async (...args: ReadonlyArray<string>) => {
+  const log = vi.spyOn(console, "log").mockImplementation(() => {})
+  try {
+    const error = await Effect.runPromise(Command.runWith(bugs, { version: "0" })(args).pipe(
+      Effect.match({ onFailure: (error) => error, onSuccess: () => undefined }), Effect.provide(NodeServices.layer)))
+    return { error, text: log.mock.calls.join("\n") }
+  } finally {
+    log.mockRestore()
+  }
+}
+
+it("--list gives each bug's id, mechanism and source", async () => {
+  const { id, mechanism, source } = catalogue.find((bug) => bug.id === "API-01")!
+  const listed = JSON.parse((await run("--list", "--json")).text)
+  expect(listed).toHaveLength(catalogue.length)
+  expect(listed).toContainEqual({ id, mechanism, source })
+  expect((await run("--list", "--only", "api-01")).text)
+    .toContain(`${id}  ${mechanism}\n        ${source}\n\n1 planted`)
+})
+
+it("--list --classes gives the defects of a controller", async () => {
+  const listed = JSON.parse((await run("--list", "--classes", "--only", "job", "--json")).text)
+  expect(listed.map((defect) => defect.class).toSorted()).toEqual(["intermediate", "stale", "unobserved"])
+})
+
+it.each([
+  [["--classes", "--only", "job,jobs"], "--only jobs: there is no such controller"],
+  [["--only", "API-01,X-1"], "--only X-1: there is no such planted bug"],
+  [["--keep"], "--keep needs --markdown"],
+  [["--jobs", "0"], "--jobs 0: must be at least 1"],
+  [["--keep", "--markdown", join(directory, "none.md")], "no such file"]
+])("%j is bad input", async (args, message) => {
+  expect((await run(...args)).error).toMatchObject({ _tag: "BadInput", message: expect.stringContaining(message) })
+})
+
+it("a search that misses says so in its JSON, its table and its exit code", async () => {
+  const file = join(directory, "missed.md")
+  const common = ["--find-seconds", "0", "--json", "--markdown", file, "--out", directory]
+  const classes = await run("--classes", "--only", "job", ...common)
+  const planted = await run("--together", "--only", "API-01", ...common)
+  expect([classes.error, planted.error]).toMatchObject([{ code: 1 }, { code: 1 }])
+  expect(JSON.parse(classes.text)).toMatchObject(Array.from({ length: 3 }, () => ({ controller: "job", runs: 0 })))
+  expect(JSON.parse(planted.text)).toMatchObject([{ bug: "API-01", runs: 0, falseAlarms: [] }])
+  const text = readFileSync(file, "utf8")
+  expect([...rowsIn(text, "bugs"), ...rowsIn(text, "classes")].map((row) => row[3]))
+    .toEqual(["not found", "**not found**", "**not found**", "**not found**"])
+})
+
+it("--keep updates a track record of release 0.1.0 and preserves its measurements", async () => {
+  const file = join(directory, "old.md")
+  copyFileSync(packageFile("traces/fixtures/track-record-0.1.0.md"), file)
+  const before = readFileSync(file, "utf8")
+  expect(JSON.parse((await run("--keep", "--markdown", file, "--json")).text)).toEqual({ file, isChanged: true })
+  const after = readFileSync(file, "utf8")
+  for (const name of ["bugs", "classes"] as const) {
+    const measured = (text: string) => rowsIn(text, name).map((row) => [row[0], ...row.slice(4)])
+    expect(measured(before)).toHaveLength(3)
+    expect(measured(after)).toEqual(measured(before))
+  }
+  const sentence = "a reflector's copy holds all that was committed before it asked"
+  const { id } = properties.find(({ name }) => name === sentence)!
+  expect(rowsIn(after, "bugs").map((row) => row[3]).slice(1)).toEqual([`\`${id}\``, "`leader-election.elector`"])
+  expect(after.match(/^#.*/gm)).toEqual(before.match(/^#.*/gm))
+  expect(rowsIn(after, "regressions").length).toBeGreaterThan(40)
+  expect((await run("--keep", "--markdown", file)).text).toBe(`${file} is up to date`)
+})
+
+it("docs/bugs-found.md is up to date and has every planted bug", () => {
+  const file = packageFile("docs/bugs-found.md")
+  const text = readFileSync(file, "utf8")
+  expect(text, "run npx plimsoll bugs --keep --markdown docs/bugs-found.md").toBe(refreshed(text, file))
+  expect(rowsIn(text, "bugs")).toHaveLength(catalogue.length)
+})

@@ -1,0 +1,85 @@
+/** plimsoll bugs: lists the planted bugs, or measures whether the harness finds them. This file has the flags. */
+import { availableParallelism } from "node:os"
+import { Effect, Option } from "effect"
+import { Command, Flag } from "effect/cli"
+import { BadInput, ExitWith, readText, writeText } from "#properties/harness/cli/outcome.ts"
+
+const toggle = (name: string, description: string) =>
+  Flag.Boolean(name).pipe(Flag.withDescription(`${description} (default: off)`), Flag.withDefault(false))
+
+const flags = {
+  list: toggle("list", "List the planted bugs with their mechanism and source, without searching"),
+  only: Flag.String("only").pipe(Flag.optional,
+    Flag.withDescription("Comma-separated bug ids, or controllers with --classes (default: all)")),
+  seed: Flag.Int("seed").pipe(Flag.withDescription("Seed of the search (default: 1)"), Flag.withDefault(1)),
+  findSeconds: Flag.Finite("find-seconds").pipe(Flag.withDefault(120),
+    Flag.withDescription("CPU time for finding each bug, summed over all processes, in seconds (default: 120)")),
+  shrinkSeconds: Flag.Finite("shrink-seconds").pipe(Flag.withDefault(120),
+    Flag.withDescription("Time for shrinking each counterexample, in seconds (default: 120)")),
+  out: Flag.String("out").pipe(Flag.withDefault("plimsoll-out"),
+    Flag.withDescription("Directory for the traces and shrunk inputs (default: plimsoll-out)")),
+  markdown: Flag.String("markdown").pipe(Flag.optional,
+    Flag.withDescription("Markdown file whose tables receive the results, such as docs/bugs-found.md")),
+  keep: toggle("keep", "Update the regressions, descriptions and ids in --markdown FILE, without searching"),
+  classes: toggle("classes", "Use one defect of each of Sieve's classes per controller instead of the planted bugs"),
+  together: toggle("together", "Plant all bugs that replace different parts at once, which is faster"),
+  jobs: Flag.Int("jobs").pipe(Flag.withDescription("Number of processes (default: one per core)"), Flag.optional),
+  share: Flag.String("share").pipe(
+    Flag.withDescription("Search one shard, FIRST/EVERY, as a worker process"), Flag.withHidden, Flag.optional),
+  healthy: Flag.Int("healthy").pipe(
+    Flag.withDescription("Number of runs to repeat with no bug planted"), Flag.withHidden, Flag.optional),
+  json: toggle("json", "Print one JSON document")
+}
+type Given = Command.Command.Config.Infer<typeof flags>
+
+const validate = ({ findSeconds, jobs, keep, list, markdown, shrinkSeconds }: Given): void => {
+  const mistakes: ReadonlyArray<readonly [boolean, string]> = [
+    [keep && Option.isNone(markdown), "--keep needs --markdown FILE, the file to update"],
+    [list && Option.isSome(markdown), "--list writes no file; remove --markdown"],
+    [Option.exists(jobs, (n) => n < 1), `--jobs ${Option.getOrUndefined(jobs)}: must be at least 1`],
+    [findSeconds < 0, `--find-seconds ${findSeconds}: must not be negative`],
+    [shrinkSeconds < 0, `--shrink-seconds ${shrinkSeconds}: must not be negative`]
+  ]
+  const message = mistakes.find(([isMade]) => isMade)?.[1]
+  if (message !== undefined) throw new BadInput({ message })
+}
+
+const refresh = async (file: string, json: boolean): Promise<void> => {
+  const before = readText(file)
+  const { refreshed } = await import("#properties/harness/cli/bug-tables.ts")
+  const after = refreshed(before, file)
+  const isChanged = after !== before
+  if (isChanged) writeText(file, after)
+  console.log(json ? JSON.stringify({ file, isChanged }) : `${file} ${isChanged ? "was updated" : "is up to date"}`)
+}
+
+/** Runs the mode that the flags select. Returns false if a search missed a bug. */
+const run = async (given: Given): Promise<boolean> => {
+  validate(given)
+  const options = {
+    ...given, markdown: Option.getOrUndefined(given.markdown), jobs: Option.getOrElse(given.jobs, availableParallelism),
+    only: Option.getOrUndefined(given.only)?.split(",").map((name) => name.trim())
+  }
+  if (given.keep) {
+    await refresh(options.markdown!, given.json)
+  } else if (given.classes) {
+    const { listClasses, searchClasses } = await import("#properties/harness/cli/bug-classes.ts")
+    if (!given.list) return searchClasses(options)
+    listClasses(options)
+  } else {
+    const { listBugs, searchBugs, selectedBugs } = await import("#properties/harness/cli/planted-bugs.ts")
+    const chosen = selectedBugs(options.only)
+    if (given.list) listBugs(chosen, given.json)
+    else if (Option.isNone(given.share)) return searchBugs(chosen, options)
+    else {
+      const { work } = await import("#properties/harness/cli/bug-search-workers.ts")
+      work(chosen[0]!, options, given.share.value, Option.getOrUndefined(given.healthy))
+    }
+  }
+  return true
+}
+
+export const bugs = Command.make("bugs", flags, (given) => Effect.gen(function*() {
+  const isComplete = yield* Effect.tryPromise({ try: () => run(given), catch: (error) => error })
+  if (!isComplete) return yield* new ExitWith({ code: 1 })
+})).pipe(Command.withDescription("List the planted bugs, or measure how soon random runs find them"))

@@ -1,0 +1,131 @@
+/** plimsoll check: validates the flags, plans the campaign, starts its workers, and reports the result. */
+import { availableParallelism } from "node:os"
+import type { CheckFlags } from "#properties/harness/cli/check.ts"
+import { CampaignProgress } from "#properties/harness/cli/check-progress.ts"
+import { workloadOf } from "#properties/harness/cli/check-workload.ts"
+import { atLeast } from "#properties/harness/cli/flags.ts"
+import { BadInput, exitCodes, probeDirectory, probeFile } from "#properties/harness/cli/outcome.ts"
+import { asWorker, type Plan, type Report, runWorkers, type Worker } from "#properties/harness/cli/workers.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { checkLimit } from "#properties/harness/read/files/run-limits.ts"
+import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
+
+const defaultRuns = 10
+const defaultBugMinutes = 5
+
+const loadWorker = () => import("#properties/harness/cli/check-worker.ts")
+
+/** "3/8" is the third of eight shards. */
+const shardOf = (text = "1/1"): { readonly index: number; readonly count: number } => {
+  const [index, count] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? []
+  if (index === undefined || count === undefined || index < 1 || index > count) {
+    throw new BadInput({ message: `--shard ${text}: expected I/N, from 1/N to N/N` })
+  }
+  checkLimit("shards", count, "--shard")
+  return { index, count }
+}
+
+const validate = (given: CheckFlags): void => {
+  if (given.shard !== undefined && given.seed === undefined) {
+    throw new BadInput({ message: "--shard needs --seed N: all shards of a campaign use the same seed" })
+  }
+  if (given.input !== undefined && given.crashEachWrite === undefined) {
+    throw new BadInput({ message: "--input needs --crash-each-write CONTROLLER" })
+  }
+  if (given.bug !== undefined && given.crashEachWrite !== undefined) {
+    throw new BadInput({ message: "--bug and --crash-each-write cannot be combined" })
+  }
+  atLeast("runs", given.runs, 1)
+  atLeast("minutes", given.minutes, 0.001)
+  atLeast("jobs", given.jobs, 1)
+  checkLimit("jobs", given.jobs ?? 1, "--jobs")
+}
+
+const bugOf = async (id: string): Promise<Bug> => {
+  const { bugs } = await import("#properties/harness/strength/bugs/catalogue.ts")
+  const bug = bugs.find((one) => one.id === id.toUpperCase())
+  if (bug !== undefined) return bug
+  throw new BadInput({ message: `--bug ${id}: there is no such planted bug; \`plimsoll bugs --list\` names them` })
+}
+
+const planOf = (given: CheckFlags, seed: number, bug: Bug | undefined, hasWorkload: boolean): Plan => {
+  const { minutes, out, runs, selfCheck } = given
+  const isUnbounded = runs === undefined && minutes === undefined
+  return {
+    seed, out, selfCheck, bug: bug?.id, about: given.about ?? bug?.about,
+    runs: hasWorkload ? 1 : isUnbounded && bug === undefined ? defaultRuns : runs,
+    minutes: isUnbounded && bug !== undefined && !hasWorkload ? defaultBugMinutes : minutes,
+    examples: given.examples && bug === undefined && !hasWorkload
+  }
+}
+
+const workersOf = (given: CheckFlags, { runs = Infinity, selfCheck }: Plan): ReadonlyArray<Worker> => {
+  const { count, index } = shardOf(given.shard)
+  const jobs = selfCheck ? 1 : Math.max(1, Math.min(given.jobs ?? availableParallelism(), Math.floor(runs / count)))
+  return Array.from({ length: jobs }, (_, i) => ({ first: index - 1 + count * i, every: count * jobs, shards: count }))
+}
+
+/** Runs `task` with a controller that SIGINT and SIGTERM abort. */
+const untilSignal = async <A>(task: (stop: AbortController) => Promise<A>): Promise<A> => {
+  const stop = new AbortController()
+  const abort = (): void => stop.abort()
+  process.on("SIGINT", abort).on("SIGTERM", abort)
+  try {
+    return await task(stop)
+  } finally {
+    process.off("SIGINT", abort).off("SIGTERM", abort)
+  }
+}
+
+interface Ended {
+  readonly failedWorkers: number
+  readonly isStopped: boolean
+}
+
+const runCampaign = async (plan: Plan, workers: ReadonlyArray<Worker>, input: RunInput | undefined): Promise<Ended> => {
+  const [{ work }, { plannedRuns }, { examples }] = await Promise.all([
+    loadWorker(), import("#properties/harness/campaign.ts"), import("#properties/harness/generators/corpus.ts")])
+  const { runs } = plan
+  const corpus = plan.examples ? examples().length : 0
+  const progress = new CampaignProgress(plan,
+    runs === undefined ? undefined : workers.reduce((sum, worker) => sum + plannedRuns(worker, runs, corpus), 0))
+  const onReport = (report: Report, worker: Worker): void => progress.add(report, worker)
+  return untilSignal(async ({ signal }) => {
+    const controls = { signal, lastRun: () => progress.lastRun }
+    const [only] = workers
+    let failedWorkers = 0
+    if (workers.length > 1) failedWorkers = await runWorkers(plan, workers, controls, onReport)
+    else await work(plan, only!, { ...controls, report: (report) => onReport(report, only!) }, input)
+    progress.clear()
+    return { failedWorkers, isStopped: signal.aborted }
+  })
+}
+
+/** Resolves to the exit code. */
+export const check = async (given: CheckFlags): Promise<number> => {
+  if (given.worker !== undefined) {
+    const { plan, worker } = JSON.parse(given.worker) as { readonly plan: Plan; readonly worker: Worker }
+    await untilSignal((stop) => asWorker(stop, async (controls) => (await loadWorker()).work(plan, worker, controls)))
+    return 0
+  }
+  validate(given)
+  const seed = given.seed ?? (given.bug === undefined ? Math.floor(Math.random() * 0x7fff_ffff) : 1)
+  if (given.crashEachWrite !== undefined) {
+    const { crashEachWrite } = await import("#properties/harness/cli/crash-each-write.ts")
+    return crashEachWrite({ ...given, controller: given.crashEachWrite, seed, runs: given.runs ?? 1 })
+  }
+  const bug = given.bug === undefined ? undefined : await bugOf(given.bug)
+  const workload = await workloadOf(given, seed)
+  const plan = planOf(given, seed, bug, workload !== undefined)
+  const workers = workersOf(given, plan)
+  probeDirectory(given.out)
+  if (given.junit !== undefined) probeFile(given.junit)
+  const { clear, readShares } = await import("#properties/harness/cli/results.ts")
+  clear(given.out, workers)
+  if (bug !== undefined && !given.json) console.log(`Planted ${bug.id} (${bug.source}):\n  ${bug.mechanism}\n`)
+  const { failedWorkers, isStopped } = await runCampaign(plan, workers, workload?.input)
+  const { conclude } = await import("#properties/harness/cli/conclude.ts")
+  const campaign = readShares(plan, workers, { failedWorkers, isStopped })
+  conclude(campaign, { ...given, note: workload?.note })
+  return exitCodes[campaign.summary.verdict]
+}

@@ -1,0 +1,52 @@
+/** One worker's part of a campaign. The worker writes its results to a file, and reports its progress. */
+import { judging } from "#properties/harness/cli/checks.ts"
+import { Writer } from "#properties/harness/cli/results.ts"
+import type { Plan, Report, Worker } from "#properties/harness/cli/workers.ts"
+import { examples } from "#properties/harness/generators/corpus.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { features } from "#properties/harness/generators/swarm.ts"
+import { campaign } from "#properties/harness/campaign.ts"
+import { nameOf } from "#properties/harness/campaign/tally.ts"
+import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
+
+export interface Controls {
+  readonly signal: AbortSignal
+  /** The index of the last generated run that is still wanted. */
+  readonly lastRun: () => number
+  readonly report: (report: Report) => void
+}
+
+/** `input`: a workload to run instead of generated inputs. */
+export const work = async (
+  plan: Plan, worker: Worker, { lastRun, report, signal }: Controls, input?: RunInput
+): Promise<void> => {
+  const { about, bug, minutes, runs, seed, selfCheck } = plan
+  const generated = judging(bug === undefined ? undefined : partsOf(bug))
+  const corpus = judging()
+  const coverageOfBoth = () => {
+    const { coverage } = judging()
+    for (const one of [generated, corpus]) coverage.add(one.coverage.counts())
+    return coverage.counts()
+  }
+  const writer = new Writer(plan.out, {
+    seed, ...worker, isGiven: input !== undefined, features: [...features.keys()],
+    ...(bug === undefined ? {} : { bug }),
+    sometimes: generated.options.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
+  }, coverageOfBoth)
+  writer.end(await campaign({
+    ...generated.options, ...worker, seed, signal, selfCheck, lastRun,
+    // Without coverage feedback a run depends on its index alone, so any number of workers finds a bug in the same run.
+    ...(bug === undefined ? { coverage: generated.coverage } : {}),
+    ...(about === undefined ? {} : { about }),
+    ...(minutes === undefined ? {} : { wall_ms: minutes * 60_000 }),
+    ...(runs === undefined ? {} : { runs: Math.ceil((runs - worker.first) / worker.every) }),
+    ...(input === undefined ? {} : { inputs: [input] }),
+    ...(plan.examples ? { examples: { all: examples(), options: corpus.options } } : {}),
+    epoch: (run, weights) => writer.epoch(run, weights),
+    progress: ({ virtual_ms }) => report({ type: "progress", virtual_ms }),
+    each: (ran) => {
+      writer.add(ran)
+      report({ type: "finished", run: ran.run, name: nameOf(ran), violated: ran.broken?.id })
+    }
+  }))
+}

@@ -1,0 +1,43 @@
+/** plimsoll check: its flags. check-campaign.ts runs it. */
+import { Command, Flag } from "effect/cli"
+import { defaulted, handler, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
+import { subjectNames } from "#properties/harness/generators/focus-area-names.ts"
+
+/** The flags that `merge` has too. */
+export const reportFlags = {
+  out: defaulted(Flag.String("out"), "plimsoll-out", "Directory for results and for the traces of violations"),
+  shrinkSeconds: defaulted(Flag.Finite("shrink-seconds"), 60, "Total time for shrinking violations, in seconds"),
+  junit: optional(Flag.String("junit"), "Also write the results to this file as JUnit XML"),
+  verbose: toggle("verbose", "Print the long lists in full: operations, faults, and what was not covered"),
+  json
+}
+
+const flags = {
+  seed: optional(Flag.Int("seed"), "Seed from which every run is generated (default: random; 1 with --bug)"),
+  runs: optional(Flag.Int("runs"), "Number of generated runs, not counting the corpus (default: 10 without --minutes)"),
+  minutes: optional(Flag.Finite("minutes"), "Wall time limit, in minutes (default: none; 5 with --bug)"),
+  examples: Flag.Boolean("examples").pipe(Flag.withDefault(true), Flag.withDescription(
+    "Also run the corpus of some 60 saved inputs, and variations of it (default: on; --no-examples disables)")),
+  bug: optional(Flag.String("bug"),
+    "Plant this bug, stop at the first violation, and shrink it; `plimsoll bugs --list` names the bugs"),
+  about: optional(Flag.Literals("about", subjectNames), "Generate runs for one focus area only (default: all)"),
+  jobs: optional(Flag.Int("jobs"), "Number of worker processes (default: one per core)"),
+  shard: optional(Flag.String("shard"), "Run shard I/N of the campaign; `plimsoll merge` joins them (default: 1/1)"),
+  selfCheck: toggle("self-check", "Also check determinism: repeat each run and compare the traces byte for byte"),
+  ...reportFlags,
+  nodes: optional(Flag.String("nodes"), "CSV file of nodes in the columns of the openb trace; needs --pods"),
+  pods: optional(Flag.String("pods"), "CSV file of pods in the columns of the openb trace; needs --nodes"),
+  machines: optional(Flag.Int("machines"), "Use the first N rows of --nodes (default: all)"),
+  podsMax: optional(Flag.Int("pods-max"), "Use the first N rows of --pods (default: all)"),
+  speedup: optional(Flag.Finite("speedup"), "Divide the times in --pods by this factor (default: 1)"),
+  asJobs: toggle("as-jobs", "Create a Job for each row of --pods, instead of a pod"),
+  crashEachWrite: optional(Flag.String("crash-each-write"),
+    "Crash this controller (replicaset, job, …) after each of its writes in turn, and compare the end states"),
+  input: optional(Flag.String("input"), "Trace or saved input for --crash-each-write (default: a generated run)"),
+  worker: Flag.String("worker").pipe(Flag.withHidden, Flag.withDefault(undefined))
+}
+export type CheckFlags = Values<typeof flags>
+
+export const check = Command.make("check", flags, handler(async (given: CheckFlags) =>
+  (await import("#properties/harness/cli/check-campaign.ts")).check(given))).pipe(
+  Command.withDescription("Run random workloads and faults on the simulated cluster, and check every property"))

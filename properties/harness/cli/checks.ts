@@ -1,0 +1,77 @@
+/** The checks that commands run the cluster with (all charts and properties), and recording a run as a trace. */
+import { ownCharts as charts } from "#model/cluster.ts"
+import { properties } from "#properties/all.ts"
+import { Conformance } from "#properties/harness/check/conformance.ts"
+import { Coverage } from "#properties/harness/check/conformance/coverage.ts"
+import { run, type Broken, type Judge, type Options, type RunResult } from "#properties/harness/run.ts"
+import { narrowed } from "#properties/harness/shrink/counterexample.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { formatVersion, type Header } from "#traces/format.ts"
+import { make as makeRecorder, type Recorder } from "#traces/recorder.ts"
+import { BadInput, version } from "#properties/harness/cli/outcome.ts"
+import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
+
+export interface Judging {
+  readonly coverage: Coverage
+  readonly options: Options
+}
+
+/** `parts`: a planted bug. */
+export const judging = (parts?: Options["parts"]): Judging => {
+  const coverage = new Coverage()
+  const judge = (): Judge => new Conformance({ charts, coverage })
+  judge()
+  return { coverage, options: { properties, judge, ...(parts === undefined ? {} : { parts }) } }
+}
+
+type About = Pick<Header, "why"> & Partial<Pick<Header, "bug" | "shrunk">>
+
+export interface Recorded {
+  readonly text: string
+  readonly result: RunResult
+  /** The line at which it broke. */
+  readonly seq: number | undefined
+}
+
+/** Runs the input with a recorder. With `what`, only that property is checked, so the run ends at the same event. */
+export const record = (
+  input: RunInput, options: Options, about: About,
+  what?: Pick<Broken, "kind" | "id">
+): Recorded => {
+  const recorder = makeRecorder()
+  const result = run(input, { ...(what === undefined ? options : narrowed(options, what)), record: recorder.line })
+  return { text: traceOf(recorder, input, result.broken, about), result, seq: result.broken?.line?.seq }
+}
+
+/** What was recorded, as a file. */
+export const traceOf = (
+  recorder: Recorder, input: RunInput, broken: Broken | undefined, about: About
+): string => {
+  const seq = broken?.line?.seq
+  return written(recorder, {
+    plimsoll: "trace", format: formatVersion, version, simulator: simulatorVersion, ...about,
+    ...(broken === undefined ? {} : {
+      broke: {
+        kind: broken.kind, id: broken.id, says: broken.says, property: broken.property, invariants: broken.invariants,
+        message: firstLine(broken.message),
+        ...(seq === undefined ? {} : { seq }),
+        ...(broken.obligation === undefined ? {} : { obligation: broken.obligation })
+      }
+    }),
+    input
+  })
+}
+
+/** V8 knows no text above 512 MiB, and nobody could read such a trace. */
+const written = (recorder: Recorder, header: Header): string => {
+  try {
+    return recorder.trace(header)
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
+    throw new BadInput({ message: `the run's ${recorder.count()} events exceed the size limit of a trace, 512 MiB; `
+      + "use a shorter run" })
+  }
+}
+
+/** A stack is not the same on every machine: only what went wrong stands in a trace. */
+const firstLine = (message: string): string => message.split("\n")[0]!

@@ -1,0 +1,48 @@
+/** The tree of commands, and how their help is shown. */
+import { Option } from "effect"
+import { CliOutput, Command, type HelpDoc } from "effect/cli"
+import { aim } from "#properties/harness/cli/aim.ts"
+import { bugs } from "#properties/harness/cli/bugs.ts"
+import { check } from "#properties/harness/cli/check.ts"
+import { digest } from "#properties/harness/cli/digest.ts"
+import { draw } from "#properties/harness/cli/draw.ts"
+import { judge } from "#properties/harness/cli/judge.ts"
+import { merge } from "#properties/harness/cli/merge.ts"
+import { modelCheck } from "#properties/harness/cli/model-check.ts"
+import { rates } from "#properties/harness/cli/rates.ts"
+import { record } from "#properties/harness/cli/record.ts"
+import { replay } from "#properties/harness/cli/replay.ts"
+import { show } from "#properties/harness/cli/show.ts"
+import { teeth } from "#properties/harness/cli/teeth.ts"
+
+export const plimsoll = Command.make("plimsoll").pipe(
+  Command.withDescription(
+    "An executable specification of a Kubernetes cluster, and a harness that checks implementations against it."),
+  Command.withSubcommands([
+    check, replay, show, modelCheck, record, judge, merge, digest,
+    { group: "For contributors", commands: [bugs, aim, teeth, draw, rates] }
+  ]),
+  Command.withExamples([
+    { command: "plimsoll check --bug API-01", description: "Plant a real Kubernetes bug, find it, and shrink it" },
+    { command: "plimsoll check --minutes 10", description: "Search for violations under a new seed" }
+  ])
+)
+
+const exitCodes = "EXIT CODES\n  0 held, 1 safety violation, 2 liveness violation, 3 conformance failure,\n" +
+  "  4 internal error, 5 inconclusive, 64 usage or bad input"
+
+/** Effect's other built-in flags keep working, but they would bury Plimsoll's own. */
+const listedGlobalFlags = ["help", "version"]
+
+export const withDefault = (flag: HelpDoc.FlagDoc): HelpDoc.FlagDoc => flag.type !== "boolean" ? flag : {
+  ...flag,
+  description: Option.map(flag.description, (text) => text.includes("(default") ? text : `${text} (default: off)`)
+}
+
+export const helpText = (doc: HelpDoc.HelpDoc, colors: boolean): string => {
+  const text = CliOutput.defaultFormatter({ colors }).formatHelpDoc({
+    ...doc, flags: doc.flags.map(withDefault),
+    globalFlags: doc.globalFlags?.filter(({ name }) => listedGlobalFlags.includes(name)) ?? []
+  })
+  return doc.subcommands === undefined ? text : `${text}\n\n${exitCodes}`
+}

@@ -1,0 +1,151 @@
+/**
+ * Ends a campaign: shrinks, records and prints each distinct failure, then prints the summary and the verdict. A
+ * failure's input is written before shrinking starts, so an interrupted shrink loses nothing.
+ */
+import { join } from "node:path"
+import type { Line } from "#model/events.ts"
+import { judging, traceOf } from "#properties/harness/cli/checks.ts"
+import { junit } from "#properties/harness/cli/junit.ts"
+import { BadInput, writeText } from "#properties/harness/cli/outcome.ts"
+import { Progress } from "#properties/harness/cli/progress.ts"
+import { foundText, sizeOf, speed, summaryText, verdictText } from "#properties/harness/cli/report.ts"
+import type { Campaign } from "#properties/harness/cli/results.ts"
+import { runInputOf } from "#properties/harness/cli/stored.ts"
+import { plural } from "#properties/harness/cli/terminal.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import type { Coverage } from "#properties/harness/check/conformance/coverage.ts"
+import { Run, type Options } from "#properties/harness/run.ts"
+import { narrowed, reduce } from "#properties/harness/shrink/counterexample.ts"
+import { nameOf, type Failed, type Summary } from "#properties/harness/campaign/tally.ts"
+import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
+import type { Property } from "#properties/property.ts"
+import { make as makeRecorder } from "#traces/recorder.ts"
+
+export interface Ending {
+  readonly out: string
+  /** For all failures together. */
+  readonly shrinkSeconds: number
+  readonly json: boolean
+  readonly verbose: boolean
+  readonly junit: string | undefined
+  /** A first row for the summary. */
+  readonly note?: string | undefined
+  /** The checks for rerunning a failure; default: all properties and charts. */
+  readonly listening?: Options
+}
+
+/** Runs the input with a recorder. Returns undefined if `isOver` became true first. */
+const record = (input: RunInput, options: Options, isOver: () => boolean) => {
+  const recorder = makeRecorder()
+  const lines: Array<Line> = []
+  const one = new Run(input, { ...options, record: (line) => {
+    recorder.line(line)
+    lines.push(line)
+  } })
+  while (one.step()) if (isOver()) return undefined
+  return { recorder, lines, result: one.result() }
+}
+
+/** The rest of the budget is for recording. */
+const shrinkingShare = 0.8 // ASSUMED: a recording takes about as long as one candidate.
+
+const shrink = ({ broken, input }: Failed, options: Options, budget_ms: number) => {
+  if (broken.kind === "crash") return { input, isMinimal: true, repeats: true }
+  const progress = new Progress()
+  const began_ms = performance.now()
+  const small = reduce(input, broken, options, budget_ms, ({ faults, operations }) =>
+    progress.update((performance.now() - began_ms) / budget_ms,
+      `shrinking: ${plural(operations, "operation")} and ${plural(faults, "fault")} left`))
+  progress.clear()
+  return small
+}
+
+/** Writes the failure's trace, and returns its text. */
+const explain = (failed: Failed, campaign: Campaign, file: string, budget_ms: number, options: Options): string => {
+  const { bug, summary: { seed } } = campaign
+  const { broken: asFound, input: original } = failed
+  const end_ms = performance.now() + budget_ms
+  const before = sizeOf(original)
+  const about = (input: RunInput) => {
+    const after = sizeOf(input)
+    return {
+      why: `plimsoll check ${bug === undefined ? "" : `--bug ${bug} `}--seed ${seed} found it in ${nameOf(failed)}`,
+      ...(bug === undefined ? {} : { bug }),
+      shrunk: { operations: [before.operations, after.operations], faults: [before.faults, after.faults],
+        choices: [before.choices, after.choices] } as const
+    }
+  }
+  const writeInputOnly = (input: RunInput) => writeText(file, traceOf(makeRecorder(), input, asFound, about(input)))
+  writeInputOnly(original)
+  const { input, isMinimal, repeats } = shrink(failed, options, shrinkingShare * budget_ms)
+  const recorded = record(input, repeats ? narrowed(options, asFound) : options, () => performance.now() >= end_ms)
+  const shown = { ...failed, broken: recorded?.result.broken ?? asFound, seed, before, after: sizeOf(input), file,
+    lines: recorded?.lines ?? [] }
+  if (recorded === undefined) {
+    writeInputOnly(input)
+    return foundText({ ...shown, isMinimal: false, note: "the trace has the input only, without events" })
+  }
+  writeText(file, traceOf(recorded.recorder, input, repeats ? recorded.result.broken : undefined, about(input)))
+  const note = repeats ? undefined
+    : recorded.result.broken !== undefined ? "the violation did not recur with this property alone, so it is not shrunk"
+    : campaign.isOfOtherSimulator === true ? "the violation did not recur: another version of the simulator found it"
+    : "the violation did not recur: the simulator is not deterministic here; please report this"
+  return foundText({ ...shown, isMinimal, note })
+}
+
+/** The keys `sometimes`, `never` and `missed` name properties as release 0.1.0 did; `sometimesById` has ids. */
+const jsonOf = (
+  summary: Summary, coverage: Coverage, properties: ReadonlyArray<Property>, files: ReadonlyArray<string>
+): object => {
+  const names = new Map(properties.map(({ id, name }) => [id, name]))
+  const named = (id: string): string => names.get(id) ?? id
+  const failures = summary.failures.map(({ broken, count, example, run }, i) =>
+    ({ broken: { ...broken, line: broken.line?.seq }, count, run, example, trace: files[i]! }))
+  const { count: _, ...first } = failures[0] ?? { count: 0 }
+  return {
+    ...summary, times: speed(summary), never: summary.never.map(named), missed: summary.missed.map(named),
+    sometimes: Object.fromEntries([...summary.sometimes].map(([id, runs]) => [named(id), runs])),
+    sometimesById: Object.fromEntries(summary.sometimes), neverIds: summary.never, missedIds: summary.missed,
+    coverage: { reached: coverage.reached, reachable: coverage.reachable, transitions: coverage.transitions,
+      unreached: coverage.unreached(), untaken: coverage.untaken() },
+    failures, ...first
+  }
+}
+
+/** An id from a results file must not be able to name a path. */
+const fileNameOf = (id: string): string => id.replace(/[^\w.-]+/g, "-").replace(/^[.-]+/, "").slice(0, 100)
+
+/** Each failure gets an equal share of what is left of the shrinking budget. */
+export const conclude = (campaign: Campaign, ending: Ending): void => {
+  const { bug, summary } = campaign
+  const parts = bug === undefined ? undefined : partsOf(bug)
+  if (bug !== undefined && parts === undefined) {
+    throw new BadInput({ message: `the results need the planted bug ${bug}, which this version does not have` })
+  }
+  const { coverage, options: all } = judging(parts)
+  const options = ending.listening ?? all
+  for (const counts of campaign.coverage) coverage.add(counts)
+  // Reruns of failures must not count as coverage.
+  const rerun = ending.listening ?? judging(parts).options
+  const names = new Set<string>()
+  const end_ms = performance.now() + ending.shrinkSeconds * 1000
+  const files = summary.failures.map((failed, i) => {
+    const plain = fileNameOf(failed.broken.id)
+    const name = names.has(plain) ? `${plain}-${i + 1}` : plain
+    names.add(name)
+    const budget_ms = Math.max(0, end_ms - performance.now()) / (summary.failures.length - i)
+    const file = join(ending.out, `${name}.ndjson`)
+    const input = runInputOf(failed.input ?? null, `the result of ${nameOf(failed)}`)
+    const text = explain({ ...failed, input }, campaign, file, budget_ms, rerun)
+    if (!ending.json) console.log(text)
+    return file
+  })
+  if (ending.junit !== undefined) writeText(ending.junit, junit(summary, options.properties, files))
+  if (ending.json) return console.log(JSON.stringify(jsonOf(summary, coverage, options.properties, files)))
+  // A search for a planted bug stops at the violation, so its totals say little.
+  if (bug === undefined || files.length === 0 || ending.verbose) {
+    if (ending.note !== undefined) console.log(ending.note)
+    console.log(`${summaryText(summary, coverage, options.properties, ending.verbose)}\n`)
+  }
+  console.log(verdictText(summary))
+}

@@ -1,0 +1,62 @@
+/** plimsoll draw: one Markdown page per component with its charts, in model/charts/. */
+import { readFileSync } from "node:fs"
+import { pathToFileURL } from "node:url"
+import { Command } from "effect/cli"
+import { handler, json, toggle, type Values } from "#properties/harness/cli/flags.ts"
+import { requireCheckout, writeText } from "#properties/harness/cli/outcome.ts"
+import type { AnyStateMachine } from "xstate"
+import { globSync } from "tinyglobby"
+import { packageFile } from "#properties/harness/package-files.ts"
+
+const root = packageFile("./")
+
+interface Module {
+  readonly charts?: Readonly<Record<string, AnyStateMachine>>
+}
+
+/** These modules define no chart of their own. */
+const collections: ReadonlySet<string> = new Set(["cluster", "controllers", "draw"])
+
+/** File name → text, for every model file that holds charts. */
+const pages = async (): Promise<ReadonlyMap<string, string>> => {
+  const { page } = await import("#model/draw.ts")
+  const drawn = new Map<string, string>()
+  const files = globSync("model/{,controllers/}*.ts", { cwd: root }).filter((file) => !file.endsWith(".test.ts"))
+  for (const file of files.toSorted()) {
+    const component = file.slice("model/".length, -".ts".length)
+    if (collections.has(component)) continue
+    const { charts } = (await import(pathToFileURL(root + file).href)) as Module
+    if (charts === undefined || Object.keys(charts).length === 0) continue
+    drawn.set(`model/charts/${component}.md`, page(component, charts, readFileSync(root + file, "utf8")))
+  }
+  return drawn
+}
+
+const onDisk = (file: string): string | undefined => {
+  try {
+    return readFileSync(root + file, "utf8")
+  } catch {
+    return undefined
+  }
+}
+/** The pages that are missing or out of date. */
+export const stale = async (): Promise<ReadonlyArray<string>> =>
+  [...(await pages())].filter(([file, text]) => onDisk(file) !== text).map(([file]) => file)
+
+const flags = { check: toggle("check", "Write nothing, and exit with 1 if a page is out of date"), json }
+
+const run = async ({ check, json: isJson }: Values<typeof flags>): Promise<number> => {
+  requireCheckout("draw")
+  const drawn = await pages()
+  const outdated = await stale()
+  if (!check) for (const [file, text] of drawn) writeText(root + file, text)
+  const isFailure = check && outdated.length > 0
+  if (isJson) console.log(JSON.stringify({ pages: [...drawn.keys()], stale: outdated, written: !check }))
+  else if (isFailure) console.error(`plimsoll: out of date: ${outdated.join(", ")}; run npm run draw`)
+  else if (check) console.log(`All ${drawn.size} pages in model/charts/ are up to date.`)
+  else console.log(`Wrote ${drawn.size} pages in model/charts/; ${outdated.length} of them changed.`)
+  return isFailure ? 1 : 0
+}
+
+export const draw = Command.make("draw", flags, handler(run)).pipe(
+  Command.withDescription("Render the charts as Markdown pages with Mermaid diagrams, in model/charts/"))

@@ -1,0 +1,61 @@
+/** Runs `plimsoll judge`. The text, the JSON, the JUnit and the exit code all come from one conclusion. */
+import type { JudgeFlags } from "#properties/harness/cli/judge.ts"
+import { BadInput, exitCodes, writeText } from "#properties/harness/cli/outcome.ts"
+import { Progress } from "#properties/harness/cli/progress.ts"
+import { count } from "#properties/harness/cli/terminal.ts"
+import type { Judged } from "#properties/harness/check/external.ts"
+
+/** The JSON keys of the builds up to commit 36e60f8f. */
+const earlyKeys = ({ verdicts }: Judged): object => ({
+  judgedByCharts: verdicts.reduce((sum, { kind, times }) => sum + (kind === "chart" ? times : 0), 0),
+  found: verdicts.flatMap(({ breach, kind, name }) => breach === undefined ? []
+    : [{ by: kind === "chart" ? `conforms to ${name}` : name, seq: breach.seq, message: breach.message }])
+    .sort((a, b) => (a.seq ?? Number.MAX_SAFE_INTEGER) - (b.seq ?? Number.MAX_SAFE_INTEGER))
+})
+
+const ofHistory = async (file: string, { initial, json, junit }: JudgeFlags): Promise<number> => {
+  const [{ judgeHistory }, { historyJunit, historyText }] = await Promise.all([
+    import("#properties/harness/cli/judge-history.ts"),
+    import("#properties/harness/cli/judge-history-report.ts")])
+  const judged = await judgeHistory(file, initial)
+  console.log(json ? JSON.stringify(judged) : historyText(judged))
+  if (junit !== undefined) writeText(junit, historyJunit(judged, file))
+  return exitCodes[judged.verdict]
+}
+
+const ofFiles = async ({ ahead, allow, files, flag, json, junit, rest, verbose }: JudgeFlags): Promise<number> => {
+  const [{ judgeFiles }, { conclusionOf }, { reportOf }, { junitOfJudged }] = await Promise.all([
+    import("#properties/harness/check/external.ts"), import("#properties/harness/check/external/conclusion.ts"),
+    import("#properties/harness/cli/judge-table.ts"), import("#properties/harness/cli/judge-junit.ts")])
+  const progress = new Progress()
+  const megabytes = (bytes: number): string => count(Math.round(bytes / 1e6))
+  const judged = await judgeFiles(files, {
+    flags: flag, ahead_ms: ahead * 1_000, rest_ms: rest * 1_000, allow,
+    onProgress: (read, size) => progress.update(read > size ? 0 : read / size,
+      `read ${megabytes(read)}${read > size ? "" : ` of ${megabytes(size)}`} MB`)
+  }).finally(() => progress.clear())
+  const conclusion = conclusionOf(judged)
+  const { doubts, sentence, verdict } = conclusion
+  console.log(json ? JSON.stringify({ verdict, sentence, doubts, ...judged, ...earlyKeys(judged) })
+    : reportOf(judged, conclusion, verbose))
+  if (junit !== undefined) writeText(junit, junitOfJudged(judged, conclusion, `plimsoll judge ${files.join(" ")}`))
+  return exitCodes[verdict]
+}
+
+/** Resolves to the exit code. Rejects with BadInput. */
+export const runJudge = async (given: JudgeFlags): Promise<number> => {
+  const { files, history } = given
+  if ((history !== undefined) === files.length > 0) {
+    throw new BadInput({ message: "judge takes either files or --history FILE" })
+  }
+  if (history === undefined && given.initial !== undefined) {
+    throw new BadInput({ message: "--initial needs --history FILE" })
+  }
+  if (history !== undefined && given.allow !== undefined) {
+    throw new BadInput({ message: "--allow applies to a cluster's files, not to --history" })
+  }
+  for (const name of ["ahead", "rest"] as const) {
+    if (given[name] < 0) throw new BadInput({ message: `--${name} ${given[name]}: must be at least 0` })
+  }
+  return history === undefined ? ofFiles(given) : ofHistory(history, given)
+}

@@ -1,0 +1,107 @@
+import { readFileSync } from "node:fs"
+import { afterAll, describe, expect, it, vi } from "vitest"
+import { runJudge } from "#properties/harness/cli/judge-run.ts"
+import { exitCodes } from "#properties/harness/cli/outcome.ts"
+import { audited, judged, pod, recorded, Scratch, timeAt } from "#properties/testing/judge-inputs.ts"
+import { packageFile } from "#properties/harness/package-files.ts"
+import { releasedName } from "#properties/released-names.ts"
+
+const scratch = new Scratch()
+afterAll(() => scratch.remove())
+
+const run = async (files, flags = {}) => {
+  const log = vi.spyOn(console, "log").mockImplementation(() => {})
+  const junit = `${scratch.directory}/junit.xml`
+  try {
+    const code = await runJudge({ files, flag: [], ahead: 5, rest: 1, junit, ...flags })
+    return { code, text: log.mock.calls.join("\n"), xml: readFileSync(junit, "utf8") }
+  } finally {
+    log.mockRestore()
+  }
+}
+
+/** The phase of each pod goes back twice. */
+const regressions = (...names) => scratch.write(names.flatMap((name, n) =>
+  ["Pending", "Succeeded", "Running", "Pending"].map((phase, i) =>
+    audited(4 * n + i, i === 0 ? "create" : "patch", pod(name, 101 + 4 * n + i, phase)))))
+const sample = (name) => packageFile(`traces/fixtures/inputs/${name}`)
+const allow = (...entries) =>
+  scratch.write(entries.map(([property, object]) => `- {property: "${property}", object: "${object}", reason: known}`))
+const allowBoth = (object) => allow(["pod.pod", object], ["pod.phase-monotonic", object])
+
+describe("the text, the JSON, the JUnit and the exit code", () => {
+  const event = { seq: 0, at_ms: 0, clock_ms: 0, actor: "a", chart: "no.such", entity: "e",
+    event: { type: "write.outcomeUnknown" } }
+  const unknownChart =
+    [{ plimsoll: "trace", format: 1, version: "0.1.0", why: "" }, event, { plimsoll: "end", lines: 1 }]
+  it.each([
+    ["a valid log", "held", "held", [sample("audit-good.log")], {}],
+    ["a violation", "conformance", "violated", [regressions("p")], {}],
+    ["an allowed violation", "held", "held", [regressions("p")], { allow: allowBoth("shop/p") }],
+    ["an unused file", "unknown", "inconclusive", [sample("audit-good.log"), scratch.write("")], {}],
+    ["no change", "unknown", "inconclusive", [scratch.write(recorded([], []))], {}],
+    ["an unknown chart", "conformance", "violated", [scratch.write(unknownChart)], {}]
+  ])("agree on %s", async (_, verdict, word, files, flags) => {
+    const { code, text, xml } = await run(files, flags)
+    const json = await run(files, { ...flags, json: true })
+    expect([code, json.code, JSON.parse(json.text).verdict]).toEqual([exitCodes[verdict], exitCodes[verdict], verdict])
+    expect(text.split("\n").at(-1)).toContain(`${word}: ${JSON.parse(json.text).sentence}`)
+    expect([/<failure /.test(xml), /<(?:failure|error) /.test(xml)]).toEqual([word === "violated", code !== 0])
+  })
+})
+
+describe("the report", () => {
+  it("begins with the violations, counted by object, and lists properties only with --verbose", async () => {
+    const file = regressions("p", "q")
+    const [{ text, xml }, verbose] = [await run([file]), await run([file], { verbose: true })]
+    expect(text).toMatch(/^Violated +pod\.pod: 2 violations\n.*\n +pods shop\/p, revision 103, .*:3\n/)
+    expect(text).toMatch(/pod\.phase-monotonic: 2 violations[^]*\nSkipped [^]*\nHeld .*\n\n.*4 violations of 2 prop/)
+    expect([text, verbose.text].map((one) => one.includes("api-server.uid-unique"))).toEqual([false, true])
+    expect(xml).toMatch(/name="pod.phase-monotonic">\s*<properties>.*name="says"/)
+  })
+  it("keeps the JSON values of release 0.1.0 beside the ids", async () => {
+    const { verdicts } = await judged(regressions("p"))
+    expect(verdicts.find(({ id }) => id === "pod.phase-monotonic")).toMatchObject({ verdict: "broken",
+      name: "a pod's phase never goes back, and a terminal one is final", says: expect.stringContaining("phase") })
+    expect(verdicts.map(({ lacks }) => lacks))
+      .toEqual(expect.arrayContaining(["what container runtimes do", "changes of jobs", "lines that tell of it"]))
+  })
+  it("writes valid XML for any name", async () => {
+    const { xml } = await run([regressions("<\u001b[2J&\uffff")])
+    expect(xml).toContain("&lt;\\u001b[2J&amp;\\uffff")
+    expect(xml).not.toContain("\u001b")
+  })
+})
+
+describe("--allow", () => {
+  it("counts what it accepts, and does not hide another object's violation", async () => {
+    const { code, text } = await run([regressions("p", "q")], { allow: allowBoth("pods shop/p") })
+    expect(code).toBe(3)
+    expect(text).toMatch(/^Violated +pod\.pod: 1 violation\n.*\n +pods shop\/q/)
+    expect(text).toMatch(/Allowed +pod\.pod: 1 violation\n +pods shop\/p: known/)
+  })
+  it("takes patterns and the sentences of release 0.1.0, and reports unused entries", async () => {
+    const file = allow(["pod.pod", "pods shop/w*-*"], [releasedName("pod.phase-monotonic"), "*"], ["pod.pod", "shop/x"])
+    expect(await judged(regressions("web-1", "web-2"), { allow: file })).toMatchObject({ verdict: "held",
+      sentence: expect.stringContaining("4 allowed violations"), unusedAllowances: [{ where: `${file}:3` }] })
+  })
+  it("looks behind an allowed violation of a property at quiescence", async () => {
+    const id = "cloud-node-lifecycle.ready-node-has-no-shutdown-taint"
+    const node = (name, revision) => ({ kind: "Node", apiVersion: "v1",
+      metadata: { ...pod(name, revision, "").metadata, namespace: undefined, generation: undefined },
+      spec: { taints: [{ key: "node.cloudprovider.kubernetes.io/shutdown", effect: "NoSchedule" }] },
+      status: { conditions: [{ type: "Ready", status: "True" }] } })
+    const file = scratch.write([{ recording: 1 }, { at: timeAt(0), resource: "nodes", type: "LIST",
+      object: { metadata: { resourceVersion: "9" }, items: [node("n1", 1), node("n2", 2)] } },
+    { at: timeAt(1), resource: "nodes", type: "MODIFIED", object: { ...node("n1", 10), status: { conditions: [
+      { type: "Ready", status: "True", reason: "KubeletReady" }] } } }, { at: timeAt(60), type: "END" }])
+    const violations = async (...objects) =>
+      (await judged(file, { allow: allow(...objects.map((object) => [id, object])) })).violations
+    expect([await violations("nodes n1"), await violations("n1", "n2")]).toEqual([[`${id} nodes n2`], []])
+  })
+  it.each([
+    ["- {property: pod.pod, object: x}", ":1: the entry has no \"reason\""],
+    ["- {property: pod.nod, object: x, reason: y}", "no property or chart has the id \"pod.nod\""]
+  ])("refuses %s", (text, message) =>
+    expect(judged(sample("audit-good.log"), { allow: scratch.write(text) })).rejects.toThrow(message))
+})

@@ -1,0 +1,28 @@
+/** `plimsoll judge`: checks recordings, audit logs, kubectl output and traces against the charts and properties. */
+import { Argument, Command, Flag } from "effect/cli"
+import { defaulted, handler, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
+
+const flags = {
+  allow: optional(Flag.String("allow"),
+    "Accept known findings: a YAML or JSON list of {property, object, reason}; they are still counted"),
+  flag: Flag.String("flag").pipe(Flag.withDescription("Name a non-default flag of the cluster, such as " +
+    "kube-controller-manager.node-monitor-grace-period=12s; may be repeated"), Flag.atLeast(0)),
+  ahead: defaulted(Flag.Finite("ahead"), 5, "Time to wait for a change that arrives out of order, in seconds"),
+  rest: defaulted(Flag.Finite("rest"), 1,
+    "Time without a write at the end of the input after which the cluster counts as quiescent, in seconds"),
+  history: optional(Flag.String("history"),
+    "Check a Jepsen history (EDN, JSON or log) for linearizability, instead of a cluster's files"),
+  initial: optional(Flag.String("initial"), "Value with which every register starts, for --history (default: nil)"),
+  verbose: toggle("verbose", "List every violation, file and property").pipe(Flag.withAlias("all")),
+  json,
+  junit: optional(Flag.String("junit"), "Also write the results to this file as JUnit XML")
+}
+export type JudgeFlags = Values<typeof flags> & { readonly files: ReadonlyArray<string> }
+
+export const judge = Command.make("judge", {
+  files: Argument.String("file").pipe(Argument.withDescription("Recordings, audit logs or kubectl output (JSON or " +
+    "YAML) of one cluster, or one trace. Files may be gzipped; a directory, a glob or - for standard input also works"),
+  Argument.variadic()),
+  ...flags
+}, handler(async (given: JudgeFlags) => (await import("#properties/harness/cli/judge-run.ts")).runJudge(given)))
+  .pipe(Command.withDescription("Check a real cluster's recordings, audit logs or kubectl output, or a trace"))

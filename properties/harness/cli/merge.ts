@@ -1,0 +1,23 @@
+/** plimsoll merge: joins the shards of one campaign into one verdict. */
+import { Argument, Command } from "effect/cli"
+import { reportFlags } from "#properties/harness/cli/check.ts"
+import { handler, type Values } from "#properties/harness/cli/flags.ts"
+import { exitCodes, probeDirectory, probeFile } from "#properties/harness/cli/outcome.ts"
+
+type Given = Values<typeof reportFlags> & { readonly directories: ReadonlyArray<string> }
+
+const run = async ({ directories, ...given }: Given): Promise<number> => {
+  const { read } = await import("#properties/harness/cli/results.ts")
+  const campaign = read(directories)
+  probeDirectory(given.out)
+  if (given.junit !== undefined) probeFile(given.junit)
+  const { conclude } = await import("#properties/harness/cli/conclude.ts")
+  conclude(campaign, given)
+  return exitCodes[campaign.summary.verdict]
+}
+
+export const merge = Command.make("merge", {
+  directories: Argument.String("directory").pipe(Argument.atLeast(1),
+    Argument.withDescription("Directories with results*.ndjson files at any depth, or the files themselves")),
+  ...reportFlags
+}, handler(run)).pipe(Command.withDescription("Join the shards of a campaign (check --shard) into one verdict"))

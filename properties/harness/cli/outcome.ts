@@ -1,0 +1,56 @@
+/** Exit codes, and writing files with errors that name their cause. */
+import { closeSync, existsSync, mkdirSync, openSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { dirname } from "node:path"
+import { Schema } from "effect"
+import { BadInput, because } from "#properties/harness/read/files/bad-input.ts"
+import { readText } from "#properties/harness/read/files/text.ts"
+import { packageFile, version } from "#properties/harness/package-files.ts"
+
+export { BadInput, readText, version }
+
+/** The command has printed its result, and the process exits with this code. */
+export class ExitWith extends Schema.TaggedError<ExitWith>()("ExitWith", { code: Schema.Number }) {}
+
+export const exitCodes = { held: 0, safety: 1, liveness: 2, conformance: 3, crash: 4, unknown: 5 } as const
+export type Verdict = keyof typeof exitCodes
+
+/** Writes a file and the directories above it. */
+export const writeText = (file: string, text: string): void => {
+  try {
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, text)
+  } catch (error) {
+    throw new BadInput({ message: `cannot write ${file}: ${because(error)}` })
+  }
+}
+
+/** Fails before a long campaign, not after it, if the directory is not writable. */
+export const probeDirectory = (directory: string): void => {
+  try {
+    mkdirSync(directory, { recursive: true })
+    writeFileSync(`${directory}/.plimsoll`, "")
+    rmSync(`${directory}/.plimsoll`)
+  } catch (error) {
+    throw new BadInput({ message: `cannot write to ${directory}: ${because(error)}; choose another with --out DIR` })
+  }
+}
+
+/** The same for a file. It leaves an existing file as it is. */
+export const probeFile = (file: string): void => {
+  // Opening and closing a named pipe would end its reader.
+  if (existsSync(file) && statSync(file).isFIFO()) return
+  try {
+    const isNew = !existsSync(file)
+    mkdirSync(dirname(file), { recursive: true })
+    closeSync(openSync(file, "a"))
+    if (isNew) rmSync(file)
+  } catch (error) {
+    throw new BadInput({ message: `cannot write ${file}: ${because(error)}` })
+  }
+}
+
+/** For the commands that rewrite files of the repository. */
+export const requireCheckout = (command: string): void => {
+  if (existsSync(packageFile("properties/main.ts"))) return
+  throw new BadInput({ message: `${command} updates Plimsoll's own source, so it runs in a checkout only` })
+}

@@ -1,0 +1,108 @@
+/** plimsoll record: lists and watches a real cluster, and writes a recording that `judge` reads. */
+import { statSync, truncateSync } from "node:fs"
+import { homedir } from "node:os"
+import { setTimeout as sleep } from "node:timers/promises"
+import { isatty } from "node:tty"
+import { Command, Flag } from "effect/cli"
+import { defaulted, handler, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
+import { BadInput, version } from "#properties/harness/cli/outcome.ts"
+import { showProgress, summary, whyEmpty } from "#properties/harness/cli/record-summary.ts"
+import { CannotRecord } from "#properties/harness/read/record/errors.ts"
+import type { Recorded } from "#properties/harness/read/record/recorder.ts"
+
+const units_ms: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
+/** Node's timers fire at once beyond 2^31 ms. */
+const longest_h = 596
+
+const millis = (flag: string, text: string): number => {
+  const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/g)]
+  const ms = parts.reduce((sum, [, number, unit]) => sum + Number(number) * units_ms[unit!]!, 0)
+  if (parts.length === 0 || parts.map(([whole]) => whole).join("") !== text) {
+    throw new BadInput({ message: `--${flag} ${text}: expected a duration such as 90s, 10m or 1h30m` })
+  }
+  if (ms > longest_h * 3_600_000) throw new BadInput({ message: `--${flag} ${text}: the limit is ${longest_h}h` })
+  return Math.ceil(ms)
+}
+
+/** Aborts on SIGINT, on SIGTERM, or after the duration. Repeating the signal ends the process as usual. */
+const stopping = (for_ms: number | undefined): { readonly signal: AbortSignal; readonly done: () => void } => {
+  const controller = new AbortController()
+  const stop = (): void => controller.abort()
+  const timer = for_ms === undefined ? undefined : setTimeout(stop, for_ms)
+  process.once("SIGINT", stop).once("SIGTERM", stop)
+  return {
+    signal: controller.signal,
+    done: () => {
+      clearTimeout(timer)
+      process.off("SIGINT", stop).off("SIGTERM", stop)
+    }
+  }
+}
+
+const text = (name: string, description: string) => optional(Flag.String(name), description)
+
+const flags = {
+  out: Flag.String("out").pipe(Flag.withDescription("File to write; gzipped if its name ends in .gz")),
+  for: text("for", "Duration, such as 90s, 10m or 1h30m (default: until Ctrl-C)"),
+  kubeconfig: text("kubeconfig",
+    "Path of the kubeconfig (default: $KUBECONFIG, ~/.kube/config, or the pod's service account)"),
+  context: text("context", "Context of the kubeconfig (default: its current context)"),
+  namespace: text("namespace", "Record one namespace, together with cluster-scoped resources and Leases " +
+    "(default: all namespaces)").pipe(Flag.withAlias("n")),
+  resources: text("resources",
+    "Comma-separated resources, such as pods,nodes,leases (default: all that Plimsoll checks)"),
+  flag: Flag.String("flag").pipe(Flag.withDescription("Name a non-default flag that cannot be read from the cluster, " +
+    "such as kube-controller-manager.node-monitor-grace-period=12s; may be repeated"), Flag.atLeast(0)),
+  keepContents: toggle("keep-contents", "Record ConfigMap data, env values and last-applied annotations as they are " +
+    "(default: replace them with keyed hashes)"),
+  credentialTimeout: defaulted(Flag.String("credential-timeout"), "2m",
+    "Time limit for one run of a credential plugin"),
+  scenario: text("scenario", "Name to store in the header (default: the context)"),
+  why: text("why", "Description to store in the header"),
+  json
+}
+
+const recordWith = async (given: Values<typeof flags>): Promise<Recorded> => {
+  const { context, keepContents, kubeconfig, namespace, out, resources = "", scenario = "", why = "" } = given
+  const for_ms = given.for === undefined ? undefined : millis("for", given.for)
+  const timeout_ms = millis("credential-timeout", given.credentialTimeout)
+  const recorder = await import("#properties/harness/read/record/recorder.ts")
+  const stop = stopping(for_ms)
+  let hide = (): void => undefined
+  try {
+    return await recorder.record({
+      kubeconfig, context, namespace, out, scenario, why, keepContents, flags: given.flag, by: `plimsoll ${version}`,
+      resources: resources.split(",").map((name) => name.trim()).filter((name) => name !== "")
+    }, {
+      host: {
+        env: process.env, home: process.env["HOME"] || homedir(), isInteractive: isatty(0),
+        serviceAccount: "/var/run/secrets/kubernetes.io/serviceaccount"
+      },
+      now: Date.now, random: Math.random, stop: stop.signal, timeout_ms,
+      wait: (ms, signal) => sleep(ms, undefined, { signal }).catch(() => undefined),
+      warn: (message) => console.error(`plimsoll: ${message}`),
+      started: (progress) => {
+        hide = showProgress(progress, given.json)
+      }
+    })
+  } catch (error) {
+    throw error instanceof CannotRecord ? new BadInput({ message: error.message }) : error
+  } finally {
+    hide()
+    stop.done()
+  }
+}
+
+export const record = Command.make("record", flags, handler(async (given: Values<typeof flags>) => {
+  const recorded = await recordWith(given)
+  const { failed, out } = recorded
+  const empty = failed === undefined ? whyEmpty(recorded) : undefined
+  if (empty !== undefined) {
+    // The file has no object. Once it is empty, the next attempt may use the same --out.
+    if (statSync(out, { throwIfNoEntry: false })?.isFile() === true) truncateSync(out)
+    throw new BadInput({ message: `nothing was recorded: ${empty}` })
+  }
+  console.log(given.json ? JSON.stringify(recorded) : summary(recorded))
+  if (failed === undefined) return 0
+  throw new BadInput({ message: `cannot write ${out} any more: ${failed}; what was recorded until then is kept` })
+})).pipe(Command.withDescription("Record a real cluster's watch events in a file that judge can check"))

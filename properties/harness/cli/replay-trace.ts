@@ -1,0 +1,104 @@
+/**
+ * Reruns a stored input. A trace of this simulator version must come out byte for byte the same. Another version may
+ * write other events for the same input, so then only the verdict is compared.
+ */
+import { judging, record, type Recorded } from "#properties/harness/cli/checks.ts"
+import { BadInput, exitCodes, probeFile, writeText } from "#properties/harness/cli/outcome.ts"
+import { readStored, runInputOf, type StoredTrace } from "#properties/harness/cli/stored.ts"
+import { coloured, plural, row } from "#properties/harness/cli/terminal.ts"
+import type { Broken, RunResult } from "#properties/harness/run.ts"
+import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
+import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
+import type { Header } from "#traces/format.ts"
+import { replay as compare, type Replay } from "#traces/replay.ts"
+
+export interface ReplayFlags {
+  readonly file: string
+  readonly to: string | undefined
+  readonly json: boolean
+}
+
+type Violation = Pick<Broken, "id" | "kind">
+type Source = Pick<Header, "bug" | "input" | "shrunk" | "why">
+
+/** With `violation`, only that property is checked, so that the run ends at the same event. */
+const rerun = ({ bug, input, shrunk, why }: Source, violation: Violation | undefined, file: string): Recorded => {
+  const decoded = runInputOf(input, file)
+  const parts = bug === undefined ? undefined : partsOf(bug)
+  if (bug !== undefined && parts === undefined) {
+    throw new BadInput({ message: `${file} needs the planted bug ${bug}, which this version does not have` })
+  }
+  return record(decoded, judging(parts).options,
+    { why, ...(bug === undefined ? {} : { bug }), ...(shrunk === undefined ? {} : { shrunk }) }, violation)
+}
+
+const outcomeText = (violation: Violation | undefined, verdict: RunResult["verdict"] = "held"): string =>
+  violation !== undefined ? `violated ${violation.id}` : verdict === "held" ? "held" : "inconclusive"
+
+/** A regression must hold, so all properties check it. Any other input runs up to its violation. */
+const writeTrace = ({ file, json }: ReplayFlags, to: string): number => {
+  const stored = readStored(file)
+  probeFile(to)
+  const { result: { broken, counts, verdict }, text } = "header" in stored
+    ? rerun(stored.header, stored.header.broke, file)
+    : rerun(stored, stored.bug === undefined ? undefined : stored.broke, file)
+  writeText(to, text)
+  console.log(json ? JSON.stringify({ verdict, id: broken?.id, says: broken?.says, lines: counts.lines, trace: to })
+    : `${outcomeText(broken, verdict)}: wrote ${plural(counts.lines, "event")} to ${to}`)
+  return 0
+}
+
+const clip = (text = "(no such event)"): string => text.length > 400 ? `${text.slice(0, 399)}…` : text
+
+const reportBytes = (outcome: Replay): number => {
+  if (outcome.same) console.log(coloured("held", `same: ${plural(outcome.lines, "event")}, byte for byte`))
+  else {
+    console.log(`${row("Recorded", clip(outcome.recorded))}\n${row("Replayed", clip(outcome.replayed))}\n`)
+    console.log(coloured("crash", `differs: the replay diverges at event ${outcome.seq}; ` +
+      `the trace was edited, or the simulator is not deterministic`))
+  }
+  return outcome.same ? 0 : exitCodes.crash
+}
+
+const writerOf = ({ simulator, version }: Header): string =>
+  `Plimsoll ${version} (${simulator === undefined ? "no simulator version" : `simulator version ${simulator}`})`
+
+/** Exit code 0 if the verdict is the same; else that of the new violation, or 5 if the old one did not recur. */
+const compareVerdicts = ({ header }: StoredTrace, first: RunResult, outcome: Replay, flags: ReplayFlags): number => {
+  const { broke } = header
+  // The first rerun checked the recorded property alone, which is too little to say that the run held.
+  const { broken, verdict } = broke === undefined || first.broken !== undefined ? first
+    : rerun(header, undefined, flags.file).result
+  const sameVerdict = broken?.id === broke?.id && verdict !== "unknown"
+  if (flags.json) {
+    console.log(JSON.stringify({ ...outcome, sameSimulator: false, sameVerdict, verdict, id: broken?.id }))
+  } else {
+    console.log([
+      `${writerOf(header)} wrote this trace, and this is simulator version ${simulatorVersion}.`,
+      "The events differ, as they may between versions, so only the verdicts are compared.", "",
+      row("Recorded", outcomeText(broke)), row("Replayed", outcomeText(broken, verdict)), "",
+      sameVerdict ? coloured("held", `same verdict: ${outcomeText(broken)}`)
+        : coloured(broken?.kind ?? "unknown", `different verdict: ${broken === undefined && broke !== undefined
+          ? "this version does not reproduce the violation" : outcomeText(broken, verdict)}`)
+    ].join("\n"))
+  }
+  return sameVerdict ? 0 : exitCodes[broken?.kind ?? "unknown"]
+}
+
+/** Returns the exit code. */
+export const replay = (flags: ReplayFlags): number => {
+  const { file, json, to } = flags
+  if (to !== undefined) return writeTrace(flags, to)
+  const trace = readStored(file)
+  if (!("header" in trace)) throw new BadInput({ message: `${file} is a saved input: give --to FILE for its trace` })
+  if (trace.text.length === 0 && trace.header.input !== undefined) {
+    throw new BadInput({ message: `${file} has an input but no events: add --to FILE to write them` })
+  }
+  const { result, text } = rerun(trace.header, trace.header.broke, file)
+  const outcome = compare(trace, () => text.split("\n").slice(1, -2))
+  const isSameSimulator = trace.header.simulator === simulatorVersion
+  if (!outcome.same && !isSameSimulator) return compareVerdicts(trace, result, outcome, flags)
+  if (!json) return reportBytes(outcome)
+  console.log(JSON.stringify(outcome))
+  return outcome.same ? 0 : exitCodes.crash
+}

@@ -1,0 +1,14 @@
+/** plimsoll show: its flags. show-trace.ts runs it. */
+import { Argument, Command, Flag } from "effect/cli"
+import { handler, json, optional, toggle } from "#properties/harness/cli/flags.ts"
+import type { ShowFlags } from "#properties/harness/cli/show-trace.ts"
+
+export const show = Command.make("show", {
+  file: Argument.String("file").pipe(Argument.withDescription("A trace; - reads standard input")),
+  why: toggle("why", "Print only the events that led to the violation, or to the event of --at"),
+  at: optional(Flag.Int("at"), "Sequence number of the event to mark and explain (default: the violation)"),
+  chart: optional(Flag.String("chart"), "Print only events of charts with this prefix, such as etcd (default: all)"),
+  last: optional(Flag.Int("last"), "Print only the last N events (default: all)"),
+  json
+}, handler(async (given: ShowFlags) => (await import("#properties/harness/cli/show-trace.ts")).show(given))).pipe(
+  Command.withDescription("Print a trace as a timeline"))

@@ -1,0 +1,76 @@
+/** Reads the files that Plimsoll itself wrote, of this release or an earlier one: traces and saved inputs. */
+import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
+import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
+import { isTooDeep, overLimit } from "#properties/harness/read/files/limits.ts"
+import { checkRunSize } from "#properties/harness/read/files/run-limits.ts"
+import { sortOf, wrongSort } from "#properties/harness/read/files/file-kind.ts"
+import { readText } from "#properties/harness/read/files/text.ts"
+import { storedId } from "#properties/harness/check/stored-id.ts"
+import { migrateInput } from "#traces/early-shape.ts"
+import { BadTrace, decodeTrace, type Header, type Trace } from "#traces/format.ts"
+import { BadRegression, decodeRegression, type Regression } from "#traces/regression.ts"
+
+/** A trace whose violation has an id, whichever release wrote it. */
+export interface StoredTrace extends Trace {
+  readonly header: Omit<Header, "broke"> & { readonly broke?: NonNullable<Header["broke"]> & { readonly id: string } }
+}
+/** A regression, or the input of a planted bug. Its violation has an id, whichever release wrote it. */
+export type SavedInput = Regression & { readonly broke: { readonly id: string } }
+
+const traceIn = (text: string, name: string): StoredTrace => {
+  try {
+    const trace = decodeTrace(text, name, (value, where) => {
+      if (isTooDeep(value)) throw overLimit("nesting", where)
+    })
+    const { broke, ...header } = trace.header
+    return { ...trace, header: broke === undefined ? header : { ...header, broke: { ...broke, id: storedId(broke) } } }
+  } catch (error) {
+    throw error instanceof BadTrace ? new BadInput({ message: error.message }) : error
+  }
+}
+
+const savedInputIn = (text: string, name: string): SavedInput => {
+  try {
+    const saved = decodeRegression(text, name)
+    if (isTooDeep(saved)) throw overLimit("nesting", name)
+    return { ...saved, broke: { ...saved.broke, id: storedId(saved.broke) } }
+  } catch (error) {
+    throw error instanceof BadRegression ? new BadInput({ message: error.message }) : error
+  }
+}
+
+/** Throws BadInput, as the other functions here do. */
+export const readTrace = (file: string): StoredTrace => {
+  const text = readText(file)
+  const sort = sortOf(text)
+  // The trace reader names the line at which JSON is damaged.
+  if (sort !== "trace" && sort !== "json") throw wrongSort(nameOf(file), sort, "a trace")
+  return traceIn(text, nameOf(file))
+}
+
+export const readKept = (file: string, name = nameOf(file)): SavedInput => savedInputIn(readText(file), name)
+
+/** A trace or a saved input, distinguished by content. */
+export const readStored = (file: string): StoredTrace | SavedInput => {
+  const text = readText(file)
+  const sort = sortOf(text)
+  if (sort === "saved input" || (sort === "json" && file.endsWith(".json"))) return savedInputIn(text, nameOf(file))
+  if (sort === "trace" || sort === "json") return traceIn(text, nameOf(file))
+  throw wrongSort(nameOf(file), sort, "a trace or a saved input")
+}
+
+/** Decodes the `input` of a stored file. */
+export const runInputOf = (input: unknown, file: string): RunInput => {
+  const name = nameOf(file)
+  if (input === undefined) {
+    throw new BadInput({
+      message: `${name} is an external trace: it has no input to run. \`plimsoll judge\` checks its events` })
+  }
+  checkRunSize(input, name)
+  try {
+    return decodeRunInput(migrateInput(input))
+  } catch (error) {
+    const reason = (error as Error).message.replace(/\s+/g, " ").slice(0, 300)
+    throw new BadInput({ message: `${name} has an invalid run input: ${reason}` })
+  }
+}

@@ -1,0 +1,18 @@
+/** The cloud takes a machine back for good, or its provider has troubles of its own. */
+import * as fc from "fast-check"
+import { duration, fields, type FaultKinds, worker } from "#properties/harness/generators/faults/kind.ts"
+
+const hasCloud = ({ cloud }: { readonly cloud?: object }): boolean => cloud !== undefined
+
+export const cloudKinds: FaultKinds<"machine.lose" | "cloud.trouble"> = {
+  "machine.lose": {
+    draw: (targets) => fields("machine.lose", { machine: worker(targets) }), isPossible: hasCloud,
+    isLawful: ({ machine }) => !machine.startsWith("cp-")
+  },
+  "cloud.trouble": {
+    draw: () => fields("cloud.trouble", {
+      duration_ms: duration, trouble: fc.constantFrom("failing", "throttling", "silent", "soldOut")
+    }),
+    isPossible: hasCloud
+  }
+}

@@ -1,0 +1,14 @@
+/** A network card is down, or deaf, or dumb, or flaps. */
+import * as fc from "fast-check"
+import { duration, fields, machine, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
+
+export const nicKinds: FaultKinds<"nic.fail" | "nic.flap"> = {
+  "nic.fail": {
+    draw: (targets) => fields("nic.fail",
+      { duration_ms: duration, machine: machine(targets), state: fc.constantFrom("down", "rxOnly", "txOnly") })
+  },
+  "nic.flap": {
+    likelihood: 0.1,
+    draw: (targets) => fields("nic.flap", { duration_ms: duration, machine: machine(targets) })
+  }
+}

@@ -1,0 +1,22 @@
+/** A virtual machine is brought elsewhere, loses its host, or is to go. */
+import * as fc from "fast-check"
+import { spotNotices_ms } from "#model/limits/hardware.ts"
+import { duration, fields, type FaultKinds, worker } from "#properties/harness/generators/faults/kind.ts"
+
+const ofCloud = {
+  isPossible: ({ cloud }: { readonly cloud?: object }): boolean => cloud !== undefined,
+  isLawful: ({ machine }: { readonly machine: string }): boolean => !machine.startsWith("cp-")
+}
+const moment_ms = 1_000 // It ends after the machine has gone.
+
+export const vmKinds: FaultKinds<"vm.migrate" | "host.fail" | "vm.reclaim"> = {
+  "vm.migrate": { ...ofCloud, draw: (targets) => fields("vm.migrate", { machine: worker(targets) }) },
+  "host.fail": {
+    ...ofCloud, draw: (targets) => fields("host.fail", { duration_ms: duration, machine: worker(targets) })
+  },
+  "vm.reclaim": {
+    ...ofCloud, draw: (targets) => fc.tuple(worker(targets), fc.constantFrom(...spotNotices_ms))
+      .map(([machine, notice_ms]) =>
+        ({ type: "vm.reclaim" as const, machine, notice_ms, duration_ms: notice_ms + moment_ms }))
+  }
+}

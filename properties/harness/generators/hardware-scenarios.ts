@@ -1,0 +1,66 @@
+/**
+ * Correlated failures of machines as such: one that wears out, and a control plane that loses its power as a whole; and
+ * of the provider that they are rented from.
+ */
+import * as fc from "fast-check"
+import type { Targets } from "#properties/harness/generators/faults/kind.ts"
+import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
+import type { Placed } from "#properties/harness/generators/fault-timing.ts"
+import type { BreakdownKind } from "#properties/harness/generators/swarm.ts"
+
+type Group = fc.Arbitrary<ReadonlyArray<Placed>>
+const body = (after_ms: number, fault: object): Placed => ({ ...defined(fault), after_ms: Math.round(after_ms) })
+
+const defects = ["memory", "memory", "cooling", "cooling", "hang", "hang", "flap", "controller", "supplies",
+  "switchOff", "switchOff", "reboot"] as const
+/** One machine has one defect after the other, and what would switch or mend it fails as well. */
+const wornMachine = (targets: Targets): Group =>
+  fc.tuple(fc.oneof(fc.constantFrom(...targets.control), fc.constantFrom(...targets.workers)), fc.array(fc.record({
+    what: fc.constantFrom(...defects), gap_ms: logUniform(500, 60_000), lasts: logUniform(1_000, 200_000),
+    hits: fc.constantFrom("nothing", "process", "kernel", "kernel"), isSo: fc.boolean()
+  }), { minLength: 2, maxLength: 7, size: "max" })).map(([machine, drawn]) => {
+    let at = 0
+    return drawn.flatMap(({ gap_ms, hits, isSo, lasts, what }) => {
+      at += gap_ms
+      const one = { machine, duration_ms: lasts }
+      switch (what) {
+        case "memory": return [body(at, { type: "memory.fail", ...one, hits })]
+        case "cooling": return [body(at, { type: "cooling.fail", ...one, trips: isSo })]
+        case "hang": return [body(at, { type: "kernel.hang", ...one, isWatched: isSo })]
+        case "flap": return [body(at, { type: "nic.flap", ...one })]
+        case "controller": return [body(at, { type: "bmc.fail", ...one })]
+        case "supplies": return [body(at, { type: "supply.fail", ...one, feed: "a" }),
+          ...isSo ? [body(at + lasts / 2, { type: "supply.fail", ...one, feed: "b" })] : []]
+        case "switchOff": return [body(at, { type: "machine.switchOff", ...one, heeds: isSo })]
+        case "reboot": return [body(at, { type: "machine.reboot", machine })]
+      }
+    })
+  })
+
+const dark_ms = 40_000 // ASSUMED: with the boots after it everybody's lease and patience is over.
+/** Every machine of the control plane at once, perhaps the others too; they come back one after the other. */
+const darkControl = (targets: Targets): Group => fc.record({
+  lasts: fc.array(logUniform(100, dark_ms), { minLength: targets.control.length, maxLength: targets.control.length }),
+  all_ms: fc.option(logUniform(100, dark_ms), { nil: undefined })
+}).map(({ all_ms, lasts }) => [
+  ...targets.control.map((machine, i) => body(0, { type: "machine.powerLoss", machine, duration_ms: lasts[i]! })),
+  ...all_ms === undefined ? []
+    : targets.workers.map((machine) => body(0, { type: "machine.powerLoss", machine, duration_ms: all_ms }))
+])
+
+/** What was asked of the provider is not done yet, and who asked for it dies, perhaps again and again. */
+const closedCloud = ({ processes }: Targets): Group => {
+  const clients = processes.filter((name) => name.startsWith("cloud-controller-manager/"))
+  return clients.length === 0 ? fc.constant([]) : fc.record({
+    trouble: fc.constantFrom("failing", "failing", "throttling", "silent"), lasts: logUniform(10_000, 120_000),
+    deaths: fc.array(fc.tuple(fc.double({ min: 0, max: 1, noNaN: true }), logUniform(10, 5_000)),
+      { minLength: 1, maxLength: 3, size: "max" })
+  }).map(({ deaths, lasts, trouble }) => [
+    body(0, { type: "cloud.trouble", trouble, duration_ms: lasts }),
+    ...deaths.flatMap(([when, restart_ms]) => clients.map((process) =>
+      body(when * lasts, { type: "process.crash", process, restart_ms })))
+  ])
+}
+
+export const breakdowns: Readonly<Record<BreakdownKind, (targets: Targets) => Group>> =
+  { wornMachine, darkControl, closedCloud }

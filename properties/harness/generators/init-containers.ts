@@ -1,0 +1,36 @@
+/** What runs before a pod's regular containers, or beside them for as long as they do: init containers, sidecars. */
+import * as fc from "fast-check"
+import type { GivenContainer } from "#model/objects/pod.ts"
+import { containerOf, type Program } from "#model/objects/programs.ts"
+import { logUniform } from "#properties/harness/generators/numbers.ts"
+import { hooks } from "#properties/harness/generators/probes.ts"
+import type { Swarm } from "#properties/harness/generators/swarm.ts"
+
+const nothing = fc.constant<Partial<GivenContainer>>({})
+
+/** It comes to its end, now and then not at the first try; one of a pod that somebody looks after may never. */
+const preparation = (restarts: "Always" | "any"): fc.Arbitrary<Partial<GivenContainer>> => fc.tuple(
+  logUniform(10, 10_000),
+  fc.constantFrom<Partial<Program>>({}, {}, {}, { fails: 1 }, { fails: 2 }, restarts === "any" ? { exitCode: 1 } : {})
+).map(([run_ms, end]) => containerOf({ kind: "job", run_ms, ...end }))
+
+/** Its port is its own: the containers of a pod share the pod's address. */
+const sidecar = (on: Swarm, port: number): fc.Arbitrary<Partial<GivenContainer>> => fc.tuple(
+  fc.constantFrom<Program["kind"]>("server", "server", "server", "stubborn", ...on.has("program:crasher")
+    ? ["crasher" as const] : []),
+  logUniform(1, 5_000), fc.constantFrom(undefined, undefined, 500, 8_000), on.has("spec:hooks") ? hooks(on) : nothing
+).map(([kind, duration_ms, ready_ms, hooked]) => {
+  const program: Program = kind === "crasher" ? { kind, run_ms: duration_ms * 10 }
+    : { kind, ports: [port], ...(kind === "server" ? { stop_ms: duration_ms } : {}),
+      ...(ready_ms === undefined ? {} : { ready_ms }) }
+  const startupProbe = { httpGet: { path: "/", port }, periodSeconds: 1, failureThreshold: 30 }
+  return { ...containerOf(program), restartPolicy: "Always", ...hooked,
+    ...(ready_ms === undefined || kind === "crasher" ? {} : { startupProbe }) }
+})
+
+const firstPort = 8082
+export const initContainers = (on: Swarm, restarts: "Always" | "any"): fc.Arbitrary<ReadonlyArray<GivenContainer>> =>
+  fc.tuple(fc.constantFrom(1, 1, 2, 3), fc.array(fc.boolean(), { minLength: 3, maxLength: 3 })).chain(([count, stay]) =>
+    fc.tuple(...stay.slice(0, count).map((stays, i) =>
+      (stays ? sidecar(on, firstPort + i) : preparation(restarts)).map((one) =>
+        ({ name: `${stays ? "sidecar" : "init"}-${i}`, ...one } as GivenContainer)))))

@@ -1,0 +1,149 @@
+/**
+ * What users do, drawn: which kinds stands in users/; here times in bursts as well as far apart, and ids drawn with
+ * the operation.
+ */
+import * as fc from "fast-check"
+import type { Moment } from "#model/events/moment.ts"
+import type { Operation } from "#model/events/operations.ts"
+import { id, logUniform } from "#properties/harness/generators/numbers.ts"
+import type { Topology } from "#properties/harness/generators/run-input.ts"
+import { stories } from "#properties/harness/generators/operation-sequences.ts"
+import { about, inProportion, isBeginning } from "#properties/harness/generators/focus-areas.ts"
+import type { Swarm } from "#properties/harness/generators/swarm.ts"
+import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
+import { withServices } from "#properties/harness/generators/operations/service-create.ts"
+import { operationKinds } from "#properties/harness/generators/operations/table.ts"
+
+/** The claim that it is about: who writes does so to one. */
+const claimOf = (body: OperationBody): string | undefined =>
+  "claim" in body ? body.claim : body.type.startsWith("claim.") && "name" in body ? body.name : undefined
+
+/** The operation on the object of the one before: races are about one object. Of writers they are about the claim. */
+const aboutTheSame = (body: OperationBody, last: OperationBody | undefined): OperationBody => {
+  if (last === undefined || !("name" in body) || !("name" in last)) return body
+  const claim = claimOf(last)
+  if (claim !== undefined && "claim" in body) return { ...body, claim }
+  if (claim !== undefined && body.type.startsWith("claim.")) return { ...body, name: claim } as OperationBody
+  return body.type.split(".")[0] === last.type.split(".")[0] ? { ...body, name: last.name } : body
+}
+
+/** What each kind of operation is about, where that has the operation's name. */
+const resourceOf: Readonly<Record<string, string>> = {
+  pod: "pods/default", replicaSet: "replicasets/default", service: "services/default", job: "jobs/default",
+  deployment: "deployments/default", budget: "poddisruptionbudgets/default", namespace: "namespaces",
+  claim: "persistentvolumeclaims/default", writer: "pods/default"
+}
+/** Users see what became of an object, and answer it at once: while controllers still do. */
+const answer = fc.record({
+  nth: fc.constantFrom(1, 1, 2, 3), delay_ms: logUniform(1, 100),
+  event: fc.constantFrom("object.created", "object.updated", "object.updated")
+})
+/** Where pods push each other out: while it is being decided about them, and what was decided is under way. */
+const interruption = fc.record({
+  nth: fc.constantFrom(1, 1, 2, 3), delay_ms: logUniform(1, 10),
+  event: fc.constantFrom("schedulingQueue.popped", "schedulingQueue.popped", "podBinding.began")
+})
+/** Where a pod's volumes are still being made, for the node that was chosen. */
+const preparation = fc.record({
+  nth: fc.constantFrom(1, 1, 2), delay_ms: logUniform(1, 300), event: fc.constant("podBinding.began")
+})
+const never = fc.constant(undefined)
+/** The object that it is about, if it names one. */
+const objectOf = (body: OperationBody): string | undefined => {
+  const place = resourceOf[body.type.split(".")[0]!]
+  return place === undefined || !("name" in body) || body.name.includes("/") ? undefined : `${place}/${body.name}`
+}
+/** What users do so that this happens to an object. */
+const causes: Readonly<Record<string, RegExp>> = {
+  "object.deleted": /\.(delete|evict|move|recreate|replace)$/, "object.updated": /./
+}
+const makes = /\.(create|move|recreate)$/
+/**
+ * Users answer what comes of what they did last to the same object: who waits for something to happen to it by itself
+ * waits in vain, mostly.
+ */
+const answering = (
+  body: OperationBody, { event, ...when }: Omit<Moment, "actor">, before: ReadonlyArray<Operation>
+): Partial<Operation> => {
+  const object = objectOf(body)
+  if (object === undefined) return {}
+  // What is made anew comes after what was there.
+  const seen = body.type.endsWith(".create") ? "object.deleted" : event
+  const actor = seen.startsWith("object.") ? "etcd" : "scheduler"
+  // Schedulers decide about pods; of a claim, about one that is to use it.
+  const isAbout = (one: Operation): boolean => actor === "scheduler" && body.type.startsWith("claim.")
+    ? "claim" in one && one.claim === claimOf(body) : objectOf(one) === object
+  const cause = before.findLast((one) => (causes[seen] ?? makes).test(one.type) && isAbout(one))
+  const of = cause === undefined ? undefined : objectOf(cause)
+  return of === undefined || (actor === "scheduler" && !of.startsWith("pods/")) ? {}
+    : { at_ms: cause!.at_ms, upon: { actor, event: seen, of: `${of}#`, ...when } }
+}
+
+const burstGap_ms = 2_000 // ASSUMED: about the time of a few round trips and a sync.
+/** The cluster needs some seconds to elect its leaders; earlier operations are lawful but mostly fail. */
+const firstOperation_ms = 500 // ASSUMED
+
+/** Most runs begin by creating some of what later operations speak of; else most of them would find nothing. */
+const beginnings = (scene: Scene): fc.Arbitrary<ReadonlyArray<OperationBody>> => {
+  const some = (kinds: ReadonlyArray<Operation["type"]>, maxLength: number) => kinds.length === 0 ? fc.constant([])
+    : fc.uniqueArray(fc.oneof(...kinds.map((kind): fc.Arbitrary<OperationBody> => operationKinds[kind].draw(scene))),
+      { minLength: 1, maxLength, size: "max", selector: (body) => (body as { name: string }).name })
+  const isOn = (kind: Operation["type"]): boolean => scene.on.has(`operation:${kind}`)
+  const usual = (["replicaSet.create", "pod.create"] as const).filter(isOn)
+  const own = (Object.keys(operationKinds) as Array<Operation["type"]>)
+    .filter((kind) => isOn(kind) && isBeginning(kind, scene.on))
+  const service = (["service.create"] as const).filter((kind) => isOn(kind) && scene.on.has(withServices))
+  return fc.tuple(some(usual, 5), some(own, 4), some(service, 1)).map((all) => {
+    const made = all.flat()
+    const set = made.find(({ type }) => type === "replicaSet.create")
+    const claim = made.find(({ type }) => type === "claim.create")
+    // Drawn by itself a Service hardly ever selects a pod, and whoever asks it is refused; and a pod waits in vain for
+    // a claim that nobody has made.
+    return made.map((body): OperationBody =>
+      body.type === "service.create" && set !== undefined ? { ...body, set: (set as { name: string }).name }
+      : body.type === "writer.create" && claim !== undefined ? { ...body, claim: (claim as { name: string }).name }
+      : body)
+  })
+}
+const beginning_ms = 15_000 // ASSUMED: while the cluster elects its leaders and just after.
+
+/** As many operations has one: runs that are to be shallow are told none. */
+const story = 20
+export const operations = (
+  on: Swarm, topology: Topology, safety_ms: number, maxLength: number
+): fc.Arbitrary<ReadonlyArray<Operation>> => {
+  const scene = { on, topology }
+  const enabled = inProportion(Object.entries(operationKinds)
+    .filter(([kind, { needs }]) => on.has(`operation:${kind}`) && (needs === undefined || on.has(needs)))
+    .map(([kind, { draw, weight }]) => ({ kind, weight, arbitrary: draw(scene) as fc.Arbitrary<OperationBody> })), on)
+  const answers = !on.has("run:answers") ? never : fc.oneof({ weight: 3, arbitrary: never },
+    { weight: 1, arbitrary: on.has(about("room")) ? fc.oneof(answer, interruption) : answer },
+    { weight: on.has(about("volumes")) ? 1 : 0, arbitrary: preparation })
+  const timing = { id, place: fc.nat(10_000), gap: logUniform(1, burstGap_ms), again: fc.boolean() }
+  const one = fc.record({
+    ...timing, body: fc.oneof(...enabled), burst: on.has("run:collisions") ? fc.boolean() : fc.constant(false), answers
+  })
+  const early = beginnings(scene).chain((first) => fc.tuple(...first.map((body) =>
+    fc.record({ ...timing, body: fc.constant(body), burst: fc.constant(false), answers: never }))))
+  const later = fc.array(one, { minLength: 1, maxLength, size: "max" })
+  const longer = maxLength < story ? fc.constant([]) : stories(scene, safety_ms)
+  return fc.tuple(early, later, longer).map(([first, drawn, told]) => {
+    let previous = firstOperation_ms
+    const seen = new Set<number>()
+    const made: Operation[] = []
+    let last: OperationBody | undefined
+    const add = ({ again, answers, body: fresh, burst, gap, id, place }: typeof drawn[number], within_ms: number) => {
+      if (seen.has(id)) return
+      seen.add(id)
+      const body = last = burst && again ? aboutTheSame(fresh, last) : fresh
+      const anywhere = firstOperation_ms + Math.round((within_ms - firstOperation_ms) * place / 10_000)
+      previous = burst ? Math.min(within_ms, previous + gap) : anywhere
+      const answer = answers === undefined ? {} : answering(body, answers, made)
+      made.push({ ...body, id, at_ms: previous, ...answer } as Operation)
+    }
+    for (const each of first) add(each, beginning_ms)
+    for (const each of drawn) add(each, safety_ms)
+    for (const each of told) if (!seen.has(each.id) && each.at_ms <= safety_ms) made.push(each)
+    return made.sort((a, b) => a.at_ms - b.at_ms)
+  })
+}

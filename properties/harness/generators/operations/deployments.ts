@@ -1,0 +1,103 @@
+/** Deployments are made, scaled, given another template, paused, resumed and deleted. */
+import { Effect } from "effect"
+import * as fc from "fast-check"
+import { Client } from "#impl/client.ts"
+import type { OperationOf } from "#model/events/operations.ts"
+import type { GivenDeployment } from "#model/objects/deployment.ts"
+import { podSpec } from "#properties/harness/generators/pod-spec.ts"
+import {
+  ask, change, namespace, selectorLabel, removal, withoutPolicy
+} from "#properties/harness/generators/operations/objects.ts"
+import { fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
+import { fewer, withPlainer } from "#properties/harness/generators/operations/replica-set-create.ts"
+
+const likelihood = 0.25 // ASSUMED: as Jobs are
+const needs = "operation:deployment.create"
+export const deploymentName = fc.constantFrom("shop-0", "shop-1")
+const replicas = fc.oneof({ weight: 4, arbitrary: fc.integer({ min: 1, max: 4 }) }, { weight: 1, arbitrary: fc.nat(8) })
+
+type Strategy = OperationOf<"deployment.create">["strategy"]
+const amount = fc.constantFrom(undefined, 0, 1, 2, "50%", "100%")
+const strategy: fc.Arbitrary<Strategy> = fc.oneof(
+  { weight: 2, arbitrary: fc.constant(undefined) },
+  { weight: 1, arbitrary: fc.constant<Strategy>({ type: "Recreate" }) },
+  { weight: 2, arbitrary: fc.tuple(amount, amount).map(([maxSurge, maxUnavailable]): Strategy => ({
+    type: "RollingUpdate", rollingUpdate: {
+      ...(maxSurge === undefined ? {} : { maxSurge }),
+      // Both at once would be refused.
+      ...(maxUnavailable === undefined || (maxUnavailable === 0 && maxSurge === 0) ? {} : { maxUnavailable })
+    } })) })
+
+const deployment = (operation: OperationOf<"deployment.create">): GivenDeployment => {
+  const { minReadySeconds, name, progressDeadlineSeconds, replicas, revisionHistoryLimit, template } = operation
+  const labels = { [selectorLabel]: name }
+  const said = { minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit, strategy: operation.strategy }
+  return {
+    apiVersion: "apps/v1", kind: "Deployment", metadata: { name, namespace },
+    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: template },
+      ...Object.fromEntries(Object.entries(said).filter(([, value]) => value !== undefined)) }
+  }
+}
+
+const plainest = (operation: OperationOf<"deployment.create">): ReadonlyArray<OperationOf<"deployment.create">> =>
+  (["strategy", "minReadySeconds", "progressDeadlineSeconds", "revisionHistoryLimit"] as const)
+    .filter((field) => operation[field] !== undefined).map((field) => {
+      const { [field]: _without, ...rest } = operation
+      return rest as typeof operation
+    })
+
+export const deploymentOperation: OperationKinds<
+  "deployment.create" | "deployment.scale" | "deployment.update" | "deployment.pause" | "deployment.imitate"
+  | "deployment.delete"
+> = {
+  "deployment.create": {
+    weight: 3, likelihood,
+    draw: ({ on, topology }) => fields("deployment.create", {
+      name: deploymentName, replicas, template: podSpec(on, topology, "Always"), strategy,
+      minReadySeconds: fc.constantFrom(undefined, undefined, 5),
+      progressDeadlineSeconds: fc.constantFrom(undefined, undefined, 20, 60),
+      revisionHistoryLimit: fc.constantFrom(undefined, 0, 1)
+    }),
+    act: (operation) => ask((client) => client.create("deployments", deployment(operation))),
+    simpler: (operation) => [...plainest(operation), ...fewer(operation), ...withPlainer(operation)]
+  },
+  "deployment.scale": {
+    weight: 2, needs,
+    draw: () => fields("deployment.scale", { name: deploymentName, replicas }),
+    act: ({ name, replicas }) => ask((client) => client.scale("deployments", namespace, name, replicas)),
+    simpler: fewer
+  },
+  "deployment.update": {
+    weight: 3, needs,
+    draw: ({ on, topology }) =>
+      fields("deployment.update", { name: deploymentName, template: podSpec(on, topology, "Always") }),
+    act: ({ name, template }) => change("deployments", name, (one) =>
+      ({ ...one, spec: { ...one.spec, template: { ...one.spec.template, spec: template } } })),
+    simpler: withPlainer
+  },
+  "deployment.pause": {
+    weight: 1, needs,
+    draw: () => fields("deployment.pause", { name: deploymentName, paused: fc.boolean() }),
+    act: ({ name, paused }) => change("deployments", name, (one) => ({ ...one, spec: { ...one.spec, paused } }))
+  },
+  "deployment.imitate": {
+    weight: 2, needs,
+    draw: () => fields("deployment.imitate", { name: deploymentName, replicas }),
+    act: ({ name, replicas }) => Effect.gen(function*() {
+      const client = yield* Client
+      const { spec: { template } } = yield* client.get("deployments", namespace, name)
+      const labels = { ...template.metadata.labels, "pod-template-hash": "imitation" }
+      yield* client.create("replicasets", { apiVersion: "apps/v1", kind: "ReplicaSet",
+        metadata: { name: `${name}-imitation`, namespace, labels },
+        spec: { replicas, selector: { matchLabels: labels },
+          template: { ...template, metadata: { ...template.metadata, labels } } } })
+    }),
+    simpler: fewer
+  },
+  "deployment.delete": {
+    weight: 1, needs,
+    draw: () => fields("deployment.delete", {
+      name: deploymentName, policy: fc.constantFrom(undefined, "Background", "Foreground", "Foreground", "Orphan") }),
+    act: ({ name, policy }) => removal("deployments", name, policy), simpler: withoutPolicy
+  }
+}

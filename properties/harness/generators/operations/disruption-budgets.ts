@@ -1,0 +1,67 @@
+/** Budgets for the pods of one controller, or for all pods, are made and deleted, and pods evicted. */
+import { Effect } from "effect"
+import * as fc from "fast-check"
+import { Client } from "#impl/client.ts"
+import type { OperationOf } from "#model/events/operations.ts"
+import type { PodDisruptionBudgetSpec } from "#model/objects/pod-disruption-budget.ts"
+import { ask, namespace, resolve, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
+import { type Act, fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
+
+const likelihood = 0.25 // ASSUMED: as Jobs and Deployments are
+/** Few, so that who is evicted has a budget. */
+const covered = ["web-0", "web-1", "shop-0"] as const
+const budgetName = fc.constantFrom("budget-0", "budget-1")
+
+type Demand = Pick<PodDisruptionBudgetSpec, "maxUnavailable" | "minAvailable">
+/** Mostly somebody may go. */
+const demand = fc.constantFrom<Demand>({ maxUnavailable: 1 }, { maxUnavailable: 1 }, { maxUnavailable: 2 },
+  { maxUnavailable: 2 }, { maxUnavailable: "50%" }, { minAvailable: 1 }, { minAvailable: 1 }, { minAvailable: "50%" },
+  { maxUnavailable: 0 })
+/** Now and then two budgets have the same pods, or one has pods of several controllers. */
+const selector = fc.constantFrom<PodDisruptionBudgetSpec["selector"]>(
+  ...[...covered, ...covered].map((name) => ({ matchLabels: { [selectorLabel]: name } })), {})
+const policy = fc.constantFrom<PodDisruptionBudgetSpec["unhealthyPodEvictionPolicy"]>(undefined, undefined,
+  "AlwaysAllow", "IfHealthyBudget")
+
+const spec: fc.Arbitrary<PodDisruptionBudgetSpec> = fc.tuple(demand, selector, policy).map(
+  ([asked, chosen, unhealthyPodEvictionPolicy]) => ({
+    ...asked, selector: chosen!, ...(unhealthyPodEvictionPolicy === undefined ? {} : { unhealthyPodEvictionPolicy })
+  }))
+
+const plainer = (operation: OperationOf<"budget.create">): ReadonlyArray<OperationOf<"budget.create">> => {
+  const { selector: chosen, ...rest } = operation.spec
+  const plainest: PodDisruptionBudgetSpec = { minAvailable: 1, selector: chosen! }
+  const { unhealthyPodEvictionPolicy, ...without } = rest
+  return [plainest, ...(unhealthyPodEvictionPolicy === undefined ? [] : [{ ...without, selector: chosen! }])]
+    .filter((one) => JSON.stringify(one).length < JSON.stringify(operation.spec).length)
+    .map((simpler) => ({ ...operation, spec: simpler }))
+}
+
+const evict = (pod: string): Act => ask((client) => client.evict(namespace, pod))
+/** At once; each has an answer of its own. */
+const evictAll = (set: string): Act => Effect.gen(function*() {
+  const { items } = yield* (yield* Client).list("pods", { namespace, labelSelector: `${selectorLabel}=${set}` })
+  yield* Effect.forEach(items, ({ metadata }) => Effect.result(evict(metadata.name)),
+    { concurrency: "unbounded", discard: true })
+})
+
+export const budgetOperation: OperationKinds<"budget.create" | "budget.delete" | "pod.evict"> = {
+  "budget.create": {
+    weight: 4, likelihood,
+    draw: () => fields("budget.create", { name: budgetName, spec }),
+    act: ({ name, spec: asked }) => ask((client) => client.create("poddisruptionbudgets",
+      { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name, namespace }, spec: asked })),
+    simpler: plainer
+  },
+  "budget.delete": {
+    weight: 1, needs: "operation:budget.create",
+    draw: () => fields("budget.delete", { name: budgetName }),
+    act: ({ name }) => ask((client) => client.delete("poddisruptionbudgets", namespace, name))
+  },
+  "pod.evict": {
+    weight: 12, needs: "operation:budget.create",
+    draw: () => fields("pod.evict", { name: fc.tuple(fc.constantFrom(...covered), fc.constantFrom("", "", "/0", "/1"))
+      .map(([set, place]) => `${set}${place}`) }),
+    act: ({ name }) => name.includes("/") ? Effect.flatMap(resolve(name), evict) : evictAll(name)
+  }
+}

@@ -1,0 +1,21 @@
+/** A node is closed for new pods, or opened again. */
+import { ask } from "#properties/harness/generators/operations/objects.ts"
+import {
+  fields, nodeName, type Act, type OperationKinds
+} from "#properties/harness/generators/operations/operation-kind.ts"
+
+const cordon = (node: string, unschedulable: true | null): Act =>
+  ask((client) => client.patch("nodes", "", node, { spec: { unschedulable } }))
+
+export const cordoning: OperationKinds<"node.cordon" | "node.uncordon"> = {
+  "node.cordon": {
+    weight: 1,
+    draw: (scene) => fields("node.cordon", { node: nodeName(scene) }),
+    act: ({ node }) => cordon(node, true)
+  },
+  "node.uncordon": {
+    weight: 2,
+    draw: (scene) => fields("node.uncordon", { node: nodeName(scene) }),
+    act: ({ node }) => cordon(node, null)
+  }
+}

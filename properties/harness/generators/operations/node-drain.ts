@@ -1,0 +1,52 @@
+/** kubectl drain: a node is closed for new pods, and its pods are evicted. */
+import { Clock, Effect } from "effect"
+import { Client } from "#impl/client.ts"
+import { reasonOf } from "#impl/client/errors.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { namespace } from "#properties/harness/generators/operations/objects.ts"
+import {
+  type Act, fields, nodeName, type OperationKinds
+} from "#properties/harness/generators/operations/operation-kind.ts"
+
+const timeout_ms = 60_000 // --timeout; without it a drain goes on for ever. ASSUMED
+const retry_ms = 5_000 // after a 429; evictPods in kubectl pkg/drain/drain.go, v1.36
+const poll_ms = 1_000 // waitForDelete; same
+
+/** Until it is gone, or another has its name. */
+const evict = ({ metadata: { name, uid } }: Pod, until_ms: number): Act => Effect.gen(function*() {
+  const client = yield* Client
+  const isGone = Effect.map(Effect.result(client.get("pods", namespace, name)), (found) =>
+    found._tag === "Success" ? found.success.metadata.uid !== uid : reasonOf(found.failure) === "NotFound")
+  let isAsked = false
+  while ((yield* Clock.currentTimeMillis) < until_ms) {
+    if (!isAsked) {
+      const asked = yield* Effect.result(client.evict(namespace, name))
+      const reason = asked._tag === "Success" ? undefined : reasonOf(asked.failure)
+      if (reason === "NotFound") return
+      if (asked._tag === "Failure" && reason !== "TooManyRequests") return yield* Effect.fail(asked.failure)
+      isAsked = reason === undefined
+    } else if (yield* isGone) return
+    yield* Effect.sleep(isAsked ? poll_ms : retry_ms)
+  }
+})
+
+const drain = (node: string): Act => Effect.gen(function*() {
+  const client = yield* Client
+  yield* client.patch("nodes", "", node, { spec: { unschedulable: true } })
+  const { items } = yield* client.list("pods", { namespace, fieldSelector: `spec.nodeName=${node}` })
+  const until_ms = (yield* Clock.currentTimeMillis) + timeout_ms
+  // Who fails does not keep the others.
+  const results = yield* Effect.forEach(items, (pod) => Effect.result(evict(pod, until_ms)),
+    { concurrency: "unbounded" })
+  const failed = results.find((result) => result._tag === "Failure")
+  if (failed !== undefined) return yield* Effect.fail(failed.failure)
+})
+
+export const draining: OperationKinds<"node.drain"> = {
+  "node.drain": {
+    weight: 1,
+    draw: (scene) => fields("node.drain", { node: nodeName(scene) }),
+    act: ({ node }) => drain(node),
+    simpler: (operation) => [{ ...operation, type: "node.cordon" }]
+  }
+}

@@ -1,0 +1,14 @@
+/** kubectl label node: what pods may ask of a node, and its kubelet knows from the API alone. */
+import * as fc from "fast-check"
+import { diskLabel } from "#properties/harness/generators/pod-spec.ts"
+import { ask, zoneLabel } from "#properties/harness/generators/operations/objects.ts"
+import { fields, nodeName, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
+
+export const labelling: OperationKinds<"node.label"> = {
+  "node.label": {
+    weight: 2,
+    draw: (scene) => fields("node.label", { node: nodeName(scene), present: fc.constantFrom(true, true, true, false) }),
+    act: ({ node, present, zone }) => ask((client) => client.patch("nodes", "", node, { metadata: {
+      labels: zone === undefined ? { [diskLabel.key]: present ? diskLabel.value : null } : { [zoneLabel]: zone } } }))
+  }
+}

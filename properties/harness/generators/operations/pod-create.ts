@@ -1,0 +1,40 @@
+/** A pod is made, or made anew. */
+import { Effect } from "effect"
+import { Client } from "#impl/client.ts"
+import { reasonOf } from "#impl/client/errors.ts"
+import type { OperationOf } from "#model/events/operations.ts"
+import type { GivenPodSpec } from "#model/objects/pod.ts"
+import { ownPodSpec, plainer } from "#properties/harness/generators/pod-spec.ts"
+import { ask, finalized, namespace, pod, removed } from "#properties/harness/generators/operations/objects.ts"
+import {
+  fields, held, ownPodName, type Act, type OperationKinds
+} from "#properties/harness/generators/operations/operation-kind.ts"
+
+/** What a StatefulSet or an impatient user does. */
+export const recreate = (name: string, spec: GivenPodSpec): Act => Effect.gen(function*() {
+  const client = yield* Client
+  const before = yield* Effect.result(client.get("pods", namespace, name))
+  if (before._tag === "Success") yield* removed("pods", before.success)
+  else if (reasonOf(before.failure) !== "NotFound") return yield* Effect.fail(before.failure)
+  yield* client.create("pods", pod(name, spec))
+})
+
+const withPlainer = <O extends OperationOf<"pod.create" | "pod.recreate">>(operation: O): ReadonlyArray<O> =>
+  plainer(operation.spec).map((spec) => ({ ...operation, spec }))
+
+export const podCreation: OperationKinds<"pod.create" | "pod.recreate"> = {
+  "pod.create": {
+    weight: 6,
+    draw: (scene) => fields("pod.create",
+      { name: ownPodName, spec: ownPodSpec(scene.on, scene.topology), held: held(scene) }),
+    act: ({ held: isHeld, name, spec }) =>
+      ask((client) => client.create("pods", finalized(pod(name, spec), isHeld === true))),
+    simpler: withPlainer
+  },
+  "pod.recreate": {
+    weight: 3,
+    draw: ({ on, topology }) => fields("pod.recreate", { name: ownPodName, spec: ownPodSpec(on, topology) }),
+    act: ({ name, spec }) => recreate(name, spec),
+    simpler: (operation) => [...withPlainer(operation), { ...operation, type: "pod.create" }]
+  }
+}

@@ -1,0 +1,89 @@
+/** Quotas and LimitRanges for the namespace in which users work are made, changed and deleted. */
+import { Effect } from "effect"
+import * as fc from "fast-check"
+import { Client } from "#impl/client.ts"
+import type { OperationOf } from "#model/events/operations.ts"
+import type { LimitRangeItem } from "#model/objects/limit-range.ts"
+import type { ResourceQuotaSpec } from "#model/objects/resource-quota.ts"
+import { ask, namespace, pod, replicaSet } from "#properties/harness/generators/operations/objects.ts"
+import {
+  type Act, fields, type OperationKinds, podNames, setName
+} from "#properties/harness/generators/operations/operation-kind.ts"
+import { fewer } from "#properties/harness/generators/operations/replica-set-create.ts"
+
+const likelihood = 0.15 // ASSUMED: it keeps others from what they do
+const quotaName = fc.constantFrom("quota-0", "quota-0", "quota-1")
+const rangeName = fc.constant("range-0")
+
+type Hard = NonNullable<ResourceQuotaSpec["hard"]>
+/** Mostly about as many as sets and users make together, so that the last of them must wait. */
+const pods = fc.integer({ min: 1, max: 12 }).map(String)
+const hard: fc.Arbitrary<Hard> = fc.oneof(
+  { weight: 6, arbitrary: fc.record({ pods }) },
+  { weight: 1, arbitrary: fc.record({ pods, "count/pods": pods }) },
+  { weight: 1, arbitrary: fc.record({ "count/replicasets.apps": fc.constant("20"), services: fc.constant("20") }) },
+  { weight: 1, arbitrary: fc.record({ pods, "requests.cpu": fc.constantFrom("500m", "2", "8") }) })
+const spec: fc.Arbitrary<ResourceQuotaSpec> = fc.tuple(hard, fc.constantFrom<ResourceQuotaSpec["scopes"]>(undefined,
+  undefined, undefined, undefined, ["BestEffort"], ["NotTerminating"])).map(([bounds, scopes]) =>
+  // Not every bound goes with a scope.
+  scopes === undefined || Object.keys(bounds).join() !== "pods" ? { hard: bounds } : { hard: bounds, scopes })
+
+const limits: fc.Arbitrary<ReadonlyArray<LimitRangeItem>> = fc.constantFrom<ReadonlyArray<LimitRangeItem>>(
+  [{ type: "Container", defaultRequest: { cpu: "100m", memory: "64Mi" } }],
+  [{ type: "Container", default: { cpu: "500m" }, defaultRequest: { cpu: "200m" }, max: { cpu: "2" } }],
+  [{ type: "Container", defaultRequest: { cpu: "100m" } }, { type: "Pod", maxLimitRequestRatio: { memory: "4" } }])
+
+const template = { containers: [{ name: "main", image: "web:1" }] }
+/** Each is let in or refused for itself. */
+const crowd = (name: string, replicas: number, count: number): Act => Effect.gen(function*() {
+  const client = yield* Client
+  yield* client.create("replicasets", replicaSet(name, replicas, template))
+  for (const own of podNames.slice(0, count)) yield* Effect.result(client.create("pods", pod(own, template)))
+})
+
+const plainest = (operation: OperationOf<"quota.create">): ReadonlyArray<OperationOf<"quota.create">> => {
+  const { hard: bounds = {} } = operation.spec
+  const plain = bounds["pods"] === undefined ? [] : [{ hard: { pods: bounds["pods"] } }]
+  return plain.filter((one) => JSON.stringify(one) !== JSON.stringify(operation.spec))
+    .map((simpler) => ({ ...operation, spec: simpler }))
+}
+
+export const quotaOperation: OperationKinds<
+  "quota.create" | "quota.change" | "quota.delete" | "quota.crowd" | "range.create" | "range.delete"
+> = {
+  "quota.create": {
+    weight: 4, likelihood,
+    draw: () => fields("quota.create", { name: quotaName, spec }),
+    act: ({ name, spec: asked }) => ask((client) => client.create("resourcequotas",
+      { apiVersion: "v1", kind: "ResourceQuota", metadata: { name, namespace }, spec: asked })),
+    simpler: plainest
+  },
+  "quota.change": {
+    weight: 2, needs: "operation:quota.create",
+    draw: () => fields("quota.change", { name: quotaName, hard: fc.record({ pods }) }),
+    act: ({ hard: bounds, name }) => ask((client) =>
+      client.patch("resourcequotas", namespace, name, { spec: { hard: bounds } }))
+  },
+  "quota.delete": {
+    weight: 2, needs: "operation:quota.create",
+    draw: () => fields("quota.delete", { name: quotaName }),
+    act: ({ name }) => ask((client) => client.delete("resourcequotas", namespace, name))
+  },
+  "quota.crowd": {
+    weight: 3, needs: "operation:quota.create",
+    draw: () => fields("quota.crowd",
+      { name: setName, replicas: fc.integer({ min: 2, max: 8 }), pods: fc.integer({ min: 1, max: 4 }) }),
+    act: ({ name, pods: count, replicas }) => crowd(name, replicas, count), simpler: fewer
+  },
+  "range.create": {
+    weight: 2, likelihood,
+    draw: () => fields("range.create", { name: rangeName, limits }),
+    act: ({ limits: items, name }) => ask((client) => client.create("limitranges",
+      { apiVersion: "v1", kind: "LimitRange", metadata: { name, namespace }, spec: { limits: items } }))
+  },
+  "range.delete": {
+    weight: 1, needs: "operation:range.create",
+    draw: () => fields("range.delete", { name: rangeName }),
+    act: ({ name }) => ask((client) => client.delete("limitranges", namespace, name))
+  }
+}

@@ -1,0 +1,14 @@
+/** A ReplicaSet is deleted, before its pods, after them or without them. */
+import * as fc from "fast-check"
+import { removal, withoutPolicy } from "#properties/harness/generators/operations/objects.ts"
+import { fields, setName, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
+
+export const replicaSetDeletion: OperationKinds<"replicaSet.delete"> = {
+  "replicaSet.delete": {
+    weight: 2,
+    draw: () => fields("replicaSet.delete", {
+      name: setName, policy: fc.constantFrom(undefined, "Background", "Foreground", "Foreground", "Orphan", "Orphan")
+    }),
+    act: ({ name, policy }) => removal("replicasets", name, policy), simpler: withoutPolicy
+  }
+}

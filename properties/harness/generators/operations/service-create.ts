@@ -1,0 +1,67 @@
+/** A Service is made for the pods of a set. Some ask for an address or a port, of few: others may have it already. */
+import * as fc from "fast-check"
+import type { OperationOf } from "#model/events/operations.ts"
+import type { GivenService } from "#model/objects/service.ts"
+import { webPort } from "#properties/harness/generators/pod-affinity.ts"
+import type { Topology } from "#properties/harness/generators/run-input.ts"
+import { ask, namespace, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
+import { fields, type OperationKinds, setName } from "#properties/harness/generators/operations/operation-kind.ts"
+
+/** Mostly two, so that who asks for one finds it. */
+export const serviceName = fc.constantFrom("svc-0", "svc-0", "svc-1", "svc-1", "svc-2", "svc-3")
+/** Without it there are no Services but the cluster's own. */
+export const withServices = "run:services"
+const rarely = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
+  fc.oneof({ weight: 3, arbitrary: fc.constant(undefined) }, { weight: 1, arbitrary: value })
+
+const service = (
+  { clusterIP, kind, local, name, named, nodePort, set, sticky, unready }: OperationOf<"service.create">
+): GivenService => {
+  const isNodePort = kind === "NodePort" || kind === "LoadBalancer"
+  const port = { name: "http", port: 80, targetPort: named === true ? webPort.name : 8080 }
+  return {
+    apiVersion: "v1", kind: "Service", metadata: { name, namespace, labels: { [selectorLabel]: set } },
+    spec: {
+      type: kind === "headless" ? "ClusterIP" : kind, selector: { [selectorLabel]: set },
+      ports: [isNodePort && nodePort !== undefined ? { ...port, nodePort } : port],
+      ...(kind === "headless" ? { clusterIP: "None" } : clusterIP === undefined ? {} : { clusterIP }),
+      ...(sticky === true ? { sessionAffinity: "ClientIP" } : {}),
+      ...(local === true ? { internalTrafficPolicy: "Local" } : {}),
+      ...(local === true && isNodePort ? { externalTrafficPolicy: "Local" } : {}),
+      ...(unready === true ? { publishNotReadyAddresses: true } : {})
+    }
+  }
+}
+
+/** Only a cloud has balancers to give. */
+export const balancedIn = ({ cloud }: Topology): ReadonlyArray<"LoadBalancer"> =>
+  cloud === undefined ? [] : ["LoadBalancer", "LoadBalancer", "LoadBalancer", "LoadBalancer"]
+
+const options = ["clusterIP", "nodePort", "sticky", "local", "unready", "named"] as const
+const without = (
+  operation: OperationOf<"service.create">, option: typeof options[number]
+): OperationOf<"service.create"> => {
+  const { [option]: _gone, ...rest } = operation
+  return rest
+}
+
+export const serviceCreation: OperationKinds<"service.create"> = {
+  "service.create": {
+    weight: 10, likelihood: 0.9, needs: withServices,
+    draw: ({ on, topology }) => fields("service.create", {
+      // Where a run is about them there are more, to have addresses and ports.
+      name: on.has("about:services") ? fc.constantFrom("svc-0", "svc-1", "svc-2", "svc-3") : serviceName, set: setName,
+      kind: fc.constantFrom("ClusterIP", "ClusterIP", "NodePort", "NodePort", "NodePort", "headless",
+        ...balancedIn(topology)),
+      clusterIP: rarely(fc.constantFrom("10.96.0.10", "10.96.0.11")),
+      nodePort: fc.constantFrom(30_000, 30_001, 30_002, undefined),
+      sticky: rarely(fc.constant(true)), local: rarely(fc.constant(true)), unready: rarely(fc.constant(true)),
+      named: rarely(fc.constant(true))
+    }),
+    act: (operation) => ask((client) => client.create("services", service(operation))),
+    simpler: (operation) => [
+      ...options.filter((option) => operation[option] !== undefined).map((option) => without(operation, option)),
+      ...(operation.kind === "ClusterIP" ? [] : [{ ...operation, kind: "ClusterIP" as const }])
+    ]
+  }
+}

@@ -1,0 +1,14 @@
+/** A Service is deleted. */
+import * as fc from "fast-check"
+import { removal, withoutPolicy } from "#properties/harness/generators/operations/objects.ts"
+import { fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
+import { serviceName, withServices } from "#properties/harness/generators/operations/service-create.ts"
+
+export const serviceDeletion: OperationKinds<"service.delete"> = {
+  "service.delete": {
+    weight: 3, needs: withServices,
+    draw: () => fields("service.delete", {
+      name: serviceName, policy: fc.constantFrom(undefined, undefined, "Foreground", "Orphan") }),
+    act: ({ name, policy }) => removal("services", name, policy), simpler: withoutPolicy
+  }
+}

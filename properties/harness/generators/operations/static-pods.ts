@@ -1,0 +1,44 @@
+/** Static pods: their manifests are written and removed on the machines themselves. */
+import * as fc from "fast-check"
+import { Effect } from "effect"
+import { Unreachable } from "#impl/client/errors.ts"
+import { containerOf } from "#model/objects/programs.ts"
+import type { Manifest } from "#model/objects/pod/static.ts"
+import { diskLabel } from "#properties/harness/generators/pod-spec.ts"
+import { logUniform } from "#properties/harness/generators/numbers.ts"
+import {
+  fields, nodeName, type Act, type OperationKinds
+} from "#properties/harness/generators/operations/operation-kind.ts"
+import { Shell } from "#properties/harness/generators/operations/shell.ts"
+
+const names = fc.constantFrom("agent", "agent", "logger")
+/** As kubeadm writes them: the scheduler would take mirrors of less for victims, again and again. */
+const systemNodeCritical = 2_000_001_000 // priority of system-node-critical; pkg/apis/scheduling/types.go, v1.36
+/** Where there is no room for it, others have to go. */
+const spec = fc.record({
+  stop_ms: logUniform(1, 10_000), cpu: fc.constantFrom(undefined, undefined, "1", "2"),
+  isChoosy: fc.constantFrom(true, false, false, false)
+}).map(({ cpu, isChoosy, stop_ms }) => ({
+  priority: systemNodeCritical, ...(isChoosy ? { nodeSelector: { [diskLabel.key]: diskLabel.value } } : {}),
+  containers: [{ name: "main", ...containerOf({ kind: "server", stop_ms }),
+    ...(cpu === undefined ? {} : { resources: { requests: { cpu } } }) }]
+}))
+
+/** A disk that takes nothing is as good as a node that nobody reaches. */
+const change = (node: string, name: string, written: ReadonlyArray<Manifest>): Act =>
+  Effect.flatMap(Shell, (shell) => shell.writeManifests(node, (all) =>
+    [...all.filter((one) => one.name !== name), ...written]) ? Effect.void
+    : Effect.fail(new Unreachable({ address: node })))
+
+export const manifestOperation: OperationKinds<"manifest.write" | "manifest.remove"> = {
+  "manifest.write": {
+    weight: 2, likelihood: 0.25,
+    draw: (scene) => fields("manifest.write", { name: names, node: nodeName(scene), spec }),
+    act: ({ name, node, spec: given }) => change(node, name, [{ name, spec: given }])
+  },
+  "manifest.remove": {
+    weight: 1, likelihood: 0.25,
+    draw: (scene) => fields("manifest.remove", { name: names, node: nodeName(scene) }),
+    act: ({ name, node }) => change(node, name, [])
+  }
+}

@@ -1,0 +1,62 @@
+/** All that users do: a line for each file of kinds. */
+import type { Operation } from "#model/events/operations.ts"
+import { roundedTime } from "#properties/harness/generators/numbers.ts"
+import { finalization } from "#properties/harness/generators/operations/finalize.ts"
+import { accountDeletion } from "#properties/harness/generators/operations/service-account-delete.ts"
+import { budgetOperation } from "#properties/harness/generators/operations/disruption-budgets.ts"
+import { claimOperation } from "#properties/harness/generators/operations/claims.ts"
+import { deploymentOperation } from "#properties/harness/generators/operations/deployments.ts"
+import { dependentCreation } from "#properties/harness/generators/operations/dependent-create.ts"
+import { jobOperation } from "#properties/harness/generators/operations/jobs.ts"
+import { manifestOperation } from "#properties/harness/generators/operations/static-pods.ts"
+import { namespaceOperation } from "#properties/harness/generators/operations/namespaces.ts"
+import { cordoning } from "#properties/harness/generators/operations/node-cordon.ts"
+import { nodeCreation } from "#properties/harness/generators/operations/node-create.ts"
+import { draining } from "#properties/harness/generators/operations/node-drain.ts"
+import { labelling } from "#properties/harness/generators/operations/node-label.ts"
+import { tainting } from "#properties/harness/generators/operations/node-taint.ts"
+import type { Act, OperationKind, OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
+import { podCreation } from "#properties/harness/generators/operations/pod-create.ts"
+import { podDebugging } from "#properties/harness/generators/operations/pod-debug.ts"
+import { podDeletion } from "#properties/harness/generators/operations/pod-delete.ts"
+import { podMark } from "#properties/harness/generators/operations/pod-label.ts"
+import { podUngating } from "#properties/harness/generators/operations/pod-ungate.ts"
+import { podVouching } from "#properties/harness/generators/operations/pod-readiness-gate.ts"
+import { podMeeting } from "#properties/harness/generators/operations/pod-intercept.ts"
+import { quotaOperation } from "#properties/harness/generators/operations/quotas.ts"
+import { reading } from "#properties/harness/generators/operations/read.ts"
+import { replicaSetChange } from "#properties/harness/generators/operations/replica-set-change.ts"
+import { replicaSetCreation } from "#properties/harness/generators/operations/replica-set-create.ts"
+import { replicaSetDeletion } from "#properties/harness/generators/operations/replica-set-delete.ts"
+import { replacement } from "#properties/harness/generators/operations/replace.ts"
+import { serviceChange } from "#properties/harness/generators/operations/service-change.ts"
+import { serviceCreation } from "#properties/harness/generators/operations/service-create.ts"
+import { serviceDeletion } from "#properties/harness/generators/operations/service-delete.ts"
+import { settingsOperation } from "#properties/harness/generators/operations/config-maps.ts"
+import { sliceOperation } from "#properties/harness/generators/operations/endpoint-slices.ts"
+import { trafficOperation } from "#properties/harness/generators/operations/traffic.ts"
+import { zoneOperation } from "#properties/harness/generators/operations/zone.ts"
+
+export const operationKinds: OperationKinds = {
+  ...replicaSetCreation, ...replicaSetChange, ...replicaSetDeletion, ...finalization, ...podCreation, ...podDeletion,
+  ...manifestOperation, ...podDebugging, ...podMark, ...podUngating, ...podVouching, ...podMeeting, ...reading,
+  ...cordoning, ...tainting, ...labelling, ...nodeCreation,
+  ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
+  ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,
+  ...sliceOperation, ...draining, ...budgetOperation, ...quotaOperation, ...replacement,
+  ...claimOperation, ...settingsOperation
+}
+const kindOf = (operation: Operation): OperationKind<Operation> =>
+  operationKinds[operation.type] as unknown as OperationKind<Operation>
+
+/** The API calls of one operation. */
+export const perform = (operation: Operation): Act => kindOf(operation).act(operation)
+
+/** Simpler forms of an operation, the boldest first: its own, at a rounder time, at once. */
+export const simplerOperation = (operation: Operation): ReadonlyArray<Operation> => {
+  const { at_ms, upon } = operation
+  const forms = [...kindOf(operation).simpler?.(operation) ?? []]
+  if (roundedTime(at_ms) !== at_ms) forms.push({ ...operation, at_ms: roundedTime(at_ms) })
+  if (upon !== undefined && upon.delay_ms > 0) forms.push({ ...operation, upon: { ...upon, delay_ms: 0 } })
+  return forms
+}

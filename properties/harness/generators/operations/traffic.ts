@@ -1,0 +1,86 @@
+/** Somebody sends requests to a Service: from a container, a node, or outside. */
+import * as fc from "fast-check"
+import { Effect } from "effect"
+import type { Response } from "#impl/ports/node-network.ts"
+import type { OperationOf } from "#model/events/operations.ts"
+import type { Service } from "#model/objects/service.ts"
+import { logUniform } from "#properties/harness/generators/numbers.ts"
+import { namespace } from "#properties/harness/generators/operations/objects.ts"
+import {
+  fields, nodeName, type Act, type OperationKinds
+} from "#properties/harness/generators/operations/operation-kind.ts"
+import { serviceName, withServices } from "#properties/harness/generators/operations/service-create.ts"
+import { Shell } from "#properties/harness/generators/operations/shell.ts"
+
+type Sending = OperationOf<"traffic.send">
+
+const timeout_ms = 5_000 // ASSUMED: what clients of web services wait for
+/** How long it waits before it asks again for an answer that it has to have. */
+const patience_ms = 5_000 // ASSUMED
+/** How often it asks for the address of a name that has none. */
+const unknown_max = 60 // ASSUMED
+
+interface Target {
+  readonly to: string
+  readonly port: number
+}
+/** Undefined: nobody knows the name, or it has no such door. */
+const targetOf = (
+  shell: Shell["Service"], service: Service | undefined, { balanced, door }: Pick<Sending, "balanced" | "door">
+) => {
+  const { clusterIP, ports = [] } = service?.spec ?? {}
+  const [first] = ports
+  if (first === undefined) return undefined
+  const ip = balanced === true ? service?.status.loadBalancer.ingress?.[0]?.ip : undefined
+  if (ip !== undefined) return { to: ip, port: first.port }
+  if (door !== undefined) {
+    return first.nodePort === undefined ? undefined : { to: shell.addressOf(door), port: first.nodePort }
+  }
+  const hasAddress = clusterIP !== undefined && clusterIP !== "" && clusterIP !== "None"
+  return hasAddress ? { to: clusterIP, port: first.port } satisfies Target : undefined
+}
+
+const isServed = (response: Response): boolean => response.type === "answered" && response.code < 500
+
+/** Goes on until one is served, so that somebody still asks when all is well again; but not for ever for a name. */
+const send = (sending: Sending): Act => Effect.gen(function*() {
+  const { count, every_ms, from, id, node, service } = sending
+  const shell = yield* Shell
+  const name = `${namespace}/${service}`
+  let isDone = false
+  let unknown = 0
+  for (let n = 0; n < count || !isDone;) {
+    const target = targetOf(shell, shell.resolve(name), sending)
+    if (target === undefined) {
+      if (++unknown === unknown_max) return
+      yield* Effect.sleep(patience_ms)
+      continue
+    }
+    const response = yield* shell.request({ from, node },
+      { ...target, path: "/", timeout_ms, service: name, id: `${id}.${n}` })
+    isDone = isServed(response)
+    yield* Effect.sleep(++n < count ? every_ms : patience_ms)
+  }
+})
+
+export const trafficOperation: OperationKinds<"traffic.send"> = {
+  "traffic.send": {
+    weight: 8, needs: withServices,
+    draw: (scene) => fc.tuple(nodeName(scene), nodeName(scene), fc.nat(3)).chain(([node, door, way]) =>
+      fields("traffic.send", {
+        service: serviceName, from: fc.constantFrom("pod", "pod", "node", "outside"), node: fc.constant(node),
+        door: fc.constant(way === 0 ? door : undefined), count: logUniform(5, 200), every_ms: logUniform(20, 2_000)
+      }).map((body) => body.from !== "outside" ? body
+        : { ...body, door, ...(scene.topology.cloud === undefined || way === 0 ? {} : { balanced: true }) })),
+    act: send,
+    simpler: (sending) => {
+      const { count, door, from } = sending
+      const plain = from === "outside" || from === "node" ? [] : [{ ...sending, from: "node" as const }]
+      const { door: _, ...direct } = sending
+      return [
+        ...(count > 1 ? [{ ...sending, count: 1 }, { ...sending, count: Math.ceil(count / 2) }] : []), ...plain,
+        ...(door !== undefined && from !== "outside" ? [direct] : [])
+      ]
+    }
+  }
+}

@@ -1,0 +1,187 @@
+/** What pods are drawn to be: programs, images, requests, places, tolerations; and how they are made plainer. */
+import * as fc from "fast-check"
+import type { GivenContainer, GivenPodSpec, Toleration } from "#model/objects/pod.ts"
+import { containerOf, portsOf, type Program } from "#model/objects/programs.ts"
+import { logUniform } from "#properties/harness/generators/numbers.ts"
+import { company, portsSaid } from "#properties/harness/generators/pod-affinity.ts"
+import { initContainers } from "#properties/harness/generators/init-containers.ts"
+import { hooks, moods, probes } from "#properties/harness/generators/probes.ts"
+import type { Topology } from "#properties/harness/generators/run-input.ts"
+import type { Swarm } from "#properties/harness/generators/swarm.ts"
+import { readinessGate } from "#properties/harness/generators/operations/pod-readiness-gate.ts"
+
+export const programKinds = ["server", "job", "crasher", "stubborn"] as const
+
+const program = (on: Swarm): fc.Arbitrary<Program> => {
+  const kinds: Readonly<Record<typeof programKinds[number], fc.Arbitrary<Program>>> = {
+    server: fc.tuple(logUniform(1, 20_000), on.has("run:services") ? logUniform(1, 2_000) : fc.constant(undefined))
+      .map(([stop_ms, answer_ms]) => ({ kind: "server", stop_ms, ...(answer_ms === undefined ? {} : { answer_ms }) })),
+    job: fc.tuple(logUniform(100, 120_000), fc.constantFrom(0, 0, 0, 1, 137))
+      .map(([run_ms, exitCode]) => ({ kind: "job", run_ms, exitCode })),
+    crasher: logUniform(10, 60_000).map((run_ms) => ({ kind: "crasher", run_ms })),
+    stubborn: fc.constant({ kind: "stubborn" })
+  }
+  return fc.oneof(...programKinds.filter((kind) => on.has(`program:${kind}`)).map((kind) => kinds[kind]))
+}
+
+/** The version of the image; one in four cannot be pulled where images may be bad. */
+const image = (on: Swarm, of: Program): fc.Arbitrary<Pick<GivenContainer, "image" | "args">> =>
+  fc.constantFrom("1", "2", ...(on.has("spec:badImages") ? ["1", "missing"] : [])).map((tag) => tag !== "missing"
+    ? containerOf(of, tag) : { ...containerOf(of), image: `missing/${of.kind}:1` })
+
+const requests = (on: Swarm): fc.Arbitrary<Record<string, string> | undefined> => {
+  const cpus = on.has("run:scarcity") ? ["1", "1500m", "2"] : ["50m", "100m", "500m", "1", "2"]
+  const usual = fc.tuple(fc.constantFrom(...cpus), fc.constantFrom("64Mi", "256Mi", "1Gi", "3Gi"))
+    .map(([cpu, memory]) => ({ cpu, memory }))
+  const huge = fc.constant({ cpu: "64", memory: "1Gi" })
+  if (!on.has("spec:requests")) return fc.constant(undefined)
+  return on.has("spec:hugeRequests") ? fc.oneof({ weight: 4, arbitrary: usual }, { weight: 1, arbitrary: huge }) : usual
+}
+
+/** Beside another one it listens elsewhere, unless somebody forgot that the containers of a pod share their ports. */
+const sideProgram = (on: Swarm): fc.Arbitrary<Program> =>
+  fc.tuple(program(on), fc.constantFrom(true, true, true, false)).map(([one, isApart]) =>
+    isApart && portsOf(one).length > 0 ? { ...one, ports: [8081] } : one)
+
+/** What it runs, and what is asked of that. */
+const asked = (on: Swarm, of: Program): fc.Arbitrary<Partial<GivenContainer>> => {
+  const plain = fc.constant({})
+  return fc.tuple(image(on, of), on.has("spec:probes") ? probes(of) : plain, on.has("spec:hooks") ? hooks(on) : plain)
+    .map(([runs, probed, hooked]) => ({ ...runs, ...probed, ...hooked }))
+}
+
+/** What it holds from its start, and how much more with each minute. */
+const hungry = (of: Program): fc.Arbitrary<Program> =>
+  fc.tuple(fc.constantFrom(undefined, 100, 500, 3_000), fc.constantFrom(undefined, undefined, 100, 2_000))
+    .map(([memory_mib, leaks_mib]) => memory_mib === undefined ? of
+      : { ...of, memory_mib, ...(leaks_mib === undefined ? {} : { leaks_mib }) })
+
+/** Who has a limit and says nothing else asks for as much. */
+const resourcesOf = (
+  requests: Record<string, string> | undefined, memory: string | undefined
+): Pick<GivenContainer, "resources"> => {
+  const { memory: _asked, ...rest } = requests ?? {}
+  return memory !== undefined ? { resources: { requests: rest, limits: { memory } } }
+    : requests === undefined ? {} : { resources: { requests } }
+}
+
+const container = (on: Swarm, name: "main" | "side"): fc.Arbitrary<GivenContainer> =>
+  fc.record({
+    limit: on.has("spec:memory") ? fc.constantFrom(undefined, undefined, "256Mi", "1Gi") : fc.constant(undefined),
+    image: (name === "main" ? program : sideProgram)(on)
+      .chain((one) => on.has("spec:memory") ? hungry(one) : fc.constant(one))
+      .chain((one) => on.has("spec:probes") ? moods(one) : fc.constant(one)).chain((one) => asked(on, one)),
+    requests: requests(on),
+    imagePullPolicy: fc.constantFrom(undefined, undefined, "Always", "IfNotPresent", "Never")
+  }).map((drawn) => ({
+    name, ...drawn.image,
+    ...resourcesOf(drawn.requests, drawn.limit),
+    ...(drawn.imagePullPolicy === undefined ? {} : { imagePullPolicy: drawn.imagePullPolicy })
+  } as GivenContainer))
+
+export const notReady = "node.kubernetes.io/not-ready"
+/** What a user taints a node with to empty it. */
+export const evictKey = "plimsoll.test/evict"
+export const unreachable = "node.kubernetes.io/unreachable"
+/** Evicted after so long on a lost node, instead of after the default 300 s. */
+const toleratesFor = (seconds: number, keys = [notReady, unreachable]): ReadonlyArray<Toleration> => keys.map((key) =>
+  ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: seconds }))
+
+/** A set whose pods tolerate a node that is short of something is refused there, and makes others for ever. */
+const tolerations = (ofSet: boolean): fc.Arbitrary<ReadonlyArray<Toleration> | undefined> => fc.oneof(
+  fc.constantFrom(0, 1, 5, 30, 60).map((seconds) => toleratesFor(seconds)),
+  // The API gives the other one its default, unless it tolerates everything.
+  fc.tuple(fc.constantFrom(0, 5, 30), fc.constantFrom(notReady, unreachable))
+    .map(([seconds, key]) => toleratesFor(seconds, [key])),
+  // Who stays where others have to go leaves a lost node all the same.
+  { weight: 3, arbitrary: fc.constantFrom(5, 30, 300).map((seconds): ReadonlyArray<Toleration> =>
+    [...toleratesFor(seconds), { key: evictKey, operator: "Exists", effect: "NoExecute" }]) },
+  fc.constant(undefined),
+  fc.constant([{ operator: "Exists", ...ofSet ? { effect: "NoExecute" } : {} }] as ReadonlyArray<Toleration>),
+  fc.constant([{ key: "node.kubernetes.io/unschedulable", operator: "Exists",
+    effect: "NoSchedule" }] as ReadonlyArray<Toleration>)
+)
+
+/** What users mark some nodes with. */
+export const diskLabel = { key: "disktype", value: "ssd" } as const
+/** Zones by selector, or by affinity, of which any term will do; or a node that somebody marked. */
+const placeOf = (topology: Topology): fc.Arbitrary<Pick<GivenPodSpec, "nodeSelector" | "affinity">> => {
+  const key = "topology.kubernetes.io/zone"
+  const zone = fc.constantFrom(...topology.workers.map((worker) => worker.zone))
+  const term = fc.array(zone, { minLength: 1, maxLength: 2 })
+    .map((values) => ({ matchExpressions: [{ key, operator: "In" as const, values }] }))
+  return fc.oneof(
+    { weight: 4, arbitrary: fc.constant({}) },
+    { weight: 1, arbitrary: zone.map((name) => ({ nodeSelector: { [key]: name } })) },
+    { weight: 1, arbitrary: fc.constant({ nodeSelector: { [diskLabel.key]: diskLabel.value } }) },
+    { weight: 1, arbitrary: fc.array(term, { minLength: 1, maxLength: 2 }).map((nodeSelectorTerms) =>
+      ({ affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } })) }
+  )
+}
+
+/** Of both: where it wants to be, and near whom. */
+const affinityOf = (place: Partial<GivenPodSpec> | undefined, wishes: Partial<GivenPodSpec>): Partial<GivenPodSpec> =>
+  place?.affinity === undefined || wishes.affinity === undefined ? {}
+    : { affinity: { ...place.affinity, ...wishes.affinity } }
+
+/** What only a pod of its own may ask for: a set would make such pods for ever. */
+const ownWishes = (on: Swarm, topology: Topology): fc.Arbitrary<Partial<GivenPodSpec>> => fc.record({
+  nodeName: !on.has("spec:nodeNames") ? fc.constant(undefined)
+    : fc.option(fc.constantFrom(...topology.workers.map(({ name }) => name)), { freq: 2, nil: undefined }),
+  schedulingGates: !on.has("spec:gates") ? fc.constant(undefined)
+    : fc.option(fc.constant([{ name: "plimsoll.test/gate" }]), { freq: 2, nil: undefined }),
+  readinessGates: !on.has("spec:readinessGates") ? fc.constant(undefined)
+    : fc.option(fc.constant([{ conditionType: readinessGate }]), { freq: 2, nil: undefined })
+}).map(({ nodeName, readinessGates, schedulingGates }) => ({
+  ...(readinessGates === undefined ? {} : { readinessGates }),
+  // The API forbids both at once.
+  ...(nodeName !== undefined ? { nodeName } : schedulingGates === undefined ? {} : { schedulingGates })
+}))
+
+export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any"): fc.Arbitrary<GivenPodSpec> => {
+  const absent = fc.constant(undefined)
+  return fc.record({
+    main: container(on, "main"),
+    initContainers: on.has("spec:initContainers") ? fc.option(initContainers(on, restarts), { nil: undefined })
+      : absent,
+    side: on.has("spec:sidecars") ? fc.option(container(on, "side"), { nil: undefined }) : absent,
+    restartPolicy: restarts === "Always" ? fc.constantFrom(undefined, "Always" as const)
+      : fc.constantFrom(undefined, "Always" as const, "OnFailure" as const, "Never" as const),
+    place: on.has("spec:selectors") ? placeOf(topology) : absent,
+    terminationGracePeriodSeconds: on.has("spec:graces") ? fc.constantFrom(undefined, 1, 2, 5, 30, 60) : absent,
+    tolerations: on.has("spec:tolerations") ? tolerations(restarts === "Always") : absent,
+    priority: on.has("spec:priorities") ? fc.constantFrom(undefined, 0, 100, 1000) : absent,
+    wishes: company(on), ports: portsSaid(on)
+  }).map(({ main, place, ports, side, wishes, ...rest }): GivenPodSpec => ({
+    containers: [ports === undefined ? main : { ...main, ports }, ...side === undefined ? [] : [side]],
+    ...place, ...wishes, ...affinityOf(place, wishes),
+    ...(Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== undefined)))
+  }))
+}
+
+/** Of a pod that nobody made but a user. */
+export const ownPodSpec = (on: Swarm, topology: Topology): fc.Arbitrary<GivenPodSpec> =>
+  fc.tuple(podSpec(on, topology, "any"), ownWishes(on, topology)).map(([all, own]) => ({ ...all, ...own }))
+
+/** Simpler ones, the plainest first. */
+export const plainer = (spec: GivenPodSpec): ReadonlyArray<GivenPodSpec> => {
+  const [first] = spec.containers
+  const { initContainers: inits = [] } = spec
+  const { args, image = "", name } = first!
+  const forms: GivenPodSpec[] = [{ containers: [{ name, image: "web:1" }] }]
+  forms.push({ containers: [{ name, image, ...(args === undefined ? {} : { args }) }] })
+  if (spec.containers.length > 1) forms.push({ ...spec, containers: [first!] })
+  for (const key of ["lifecycle", "startupProbe", "livenessProbe", "readinessProbe"] as const) {
+    if (first![key] === undefined) continue
+    const { [key]: _without, ...rest } = first!
+    forms.push({ ...spec, containers: [rest, ...spec.containers.slice(1)] })
+  }
+  if (inits.length > 1) {
+    for (const one of inits) forms.push({ ...spec, initContainers: inits.filter((other) => other !== one) })
+  }
+  for (const key of Object.keys(spec)) {
+    if (key === "containers") continue
+    forms.push(Object.fromEntries(Object.entries(spec).filter(([other]) => other !== key)) as GivenPodSpec)
+  }
+  return forms.filter((form) => JSON.stringify(form).length < JSON.stringify(spec).length)
+}

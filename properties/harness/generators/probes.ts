@@ -1,0 +1,74 @@
+/** How programs come and go while they run, and what is asked of their containers: probes, and hooks at the end. */
+import * as fc from "fast-check"
+import type { GivenContainer } from "#model/objects/pod.ts"
+import { portsOf, type Program } from "#model/objects/programs.ts"
+import { logUniform } from "#properties/harness/generators/numbers.ts"
+import type { Swarm } from "#properties/harness/generators/swarm.ts"
+
+type Probe = NonNullable<GivenContainer["readinessProbe"]>
+
+/** When it becomes ready, is sick for a while, or hangs for good; mostly nothing of it. */
+export const moods = (program: Program): fc.Arbitrary<Program> => fc.oneof(
+  { weight: 3, arbitrary: fc.constant({}) },
+  { weight: 3, arbitrary: logUniform(100, 120_000).map((ready_ms) => ({ ready_ms })) },
+  { weight: 2, arbitrary: fc.tuple(logUniform(500, 120_000), logUniform(500, 30_000))
+    .map(([sickAfter_ms, sickFor_ms]) => ({ sickAfter_ms, sickFor_ms })) },
+  { weight: 1, arbitrary: logUniform(5_000, 300_000).map((hangAfter_ms) => ({ hangAfter_ms })) },
+  { weight: 1, arbitrary: logUniform(100, 3_000).map((answer_ms) => ({ answer_ms })) }
+).map((mood) => ({ ...program, ...mood }))
+
+const handler = (port: number, path: string): fc.Arbitrary<Pick<Probe, "exec" | "httpGet" | "tcpSocket">> =>
+  fc.constantFrom(
+    { httpGet: { path, port } }, { httpGet: { path, port } }, { exec: { command: ["get", path] } },
+    { tcpSocket: { port } }
+  )
+
+/** Absent where nothing is said: the API gives its default. */
+const probe = (port: number, path: string, more: object = {}): fc.Arbitrary<Probe> => fc.tuple(
+  handler(port, path),
+  fc.record({
+    periodSeconds: fc.constantFrom(undefined, 1, 2, 5), timeoutSeconds: fc.constantFrom(undefined, undefined, 2),
+    failureThreshold: fc.constantFrom(undefined, 1, 2),
+    initialDelaySeconds: fc.constantFrom(undefined, undefined, 3, 20)
+  })
+).map(([asked, numbers]) => ({ ...asked, ...said({ ...numbers, ...more }) }))
+
+const said = (fields: object): object =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
+
+const maybe = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> => fc.option(arbitrary, { nil: undefined })
+
+/** Who listens nowhere is asked nothing. */
+export const probes = (program: Program): fc.Arbitrary<Partial<GivenContainer>> => {
+  const [port] = portsOf(program)
+  if (port === undefined) return fc.constant({})
+  return fc.record({
+    readinessProbe: maybe(fc.constantFrom(undefined, undefined, 3).chain((successThreshold) =>
+      probe(port, "/", { successThreshold }))),
+    // Whoever asks before it is ready whether it is alive stops it each time.
+    livenessProbe: maybe(fc.tuple(fc.constantFrom("/livez", "/livez", "/"), fc.constantFrom(undefined, undefined, 3))
+      .chain(([path, terminationGracePeriodSeconds]) => probe(port, path, { terminationGracePeriodSeconds }))),
+    startupProbe: fc.option(fc.constantFrom(undefined, 10).chain((failureThreshold) =>
+      probe(port, "/", failureThreshold === undefined ? {} : { failureThreshold })), { freq: 2, nil: undefined })
+  }).map(said)
+}
+
+type Lifecycle = NonNullable<GivenContainer["lifecycle"]>
+
+/** A pause before the end, in which Services forget the pod. No longer than the shortest grace that is drawn. */
+const preStop = (on: Swarm): fc.Arbitrary<Lifecycle> => {
+  const pauses = on.has("spec:graces") ? [1] : [1, 3, 10, 25]
+  return fc.oneof(
+    fc.constant({}),
+    fc.constantFrom(...pauses).map((seconds) => ({ preStop: { sleep: { seconds } } })),
+    fc.constantFrom("1", "5", "40").map((seconds) => ({ preStop: { exec: { command: ["sleep", seconds] } } }))
+  )
+}
+/** Who asks a program that is not ready yet has it stopped each time. */
+const postStart: fc.Arbitrary<Lifecycle> = fc.constantFrom<Lifecycle>(
+  {}, {}, {}, { postStart: { sleep: { seconds: 1 } } }, { postStart: { exec: { command: ["sleep", "3"] } } },
+  { postStart: { exec: { command: ["get", "/"] } } })
+
+export const hooks = (on: Swarm): fc.Arbitrary<Partial<GivenContainer>> => fc.tuple(preStop(on), postStart)
+  .map(([end, start]) => ({ ...end, ...start }))
+  .map((lifecycle) => Object.keys(lifecycle).length === 0 ? {} : { lifecycle })

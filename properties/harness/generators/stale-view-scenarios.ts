@@ -1,0 +1,84 @@
+/**
+ * What a controller sees goes wrong, by the world's doing: the patterns of Sieve (Sun et al., OSDI 2022), each a group
+ * of faults as in scenarios.ts. The fourth, work that a crash leaves half done, is `halfDone` there.
+ *   - heldBack: it acts, and what it watches stands still.
+ *   - timeTravel: it starts anew against an API server that is behind, though nothing is wrong with either.
+ *   - overlooked: what it watches stands still, and when it goes on the servers know of the last state only, so that
+ *     what was between is never seen (a deletion and a creation look like an update).
+ */
+import * as fc from "fast-check"
+import type { Moment } from "#model/events/moment.ts"
+import type { Resource } from "#model/kinds.ts"
+import type { Targets } from "#properties/harness/generators/faults/kind.ts"
+import { decisionsOf, writesOf } from "#properties/harness/generators/trigger-events.ts"
+import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
+import type { Placed } from "#properties/harness/generators/fault-timing.ts"
+import type { SightKind } from "#properties/harness/generators/swarm.ts"
+
+type Group = fc.Arbitrary<ReadonlyArray<Placed>>
+const body = (after_ms: number, fault: object): Placed => ({ ...defined(fault), after_ms: Math.round(after_ms) })
+const instancesOf = ({ processes }: Targets, component: string): ReadonlyArray<string> =>
+  processes.filter((name) => name.startsWith(`${component}/`))
+
+const component = fc.constantFrom("controller-manager", "controller-manager", "controller-manager", "scheduler",
+  "kubelet")
+/** Whoever of them writes that line. */
+const lineOf = (actors: fc.Arbitrary<string>) => actors.chain((actor) => fc.record({
+  actor: fc.constant(actor),
+  event: fc.oneof(fc.constantFrom(...writesOf(actor)), fc.constantFrom(...decisionsOf(actor))),
+  nth: logUniform(1, 40), delay_ms: fc.oneof(fc.constant(0), logUniform(1, 1_000))
+}))
+const line = lineOf(component)
+/** Who has a driver of storage has one more that acts on what it watches. */
+const lineIn = ({ topology }: Targets) => topology.hasStorage === true
+  ? lineOf(fc.oneof({ weight: 3, arbitrary: component }, { weight: 1, arbitrary: fc.constant("csi-driver") })) : line
+/** From a round trip to longer than a quarantine and the rounds after it. */
+const while_ms = logUniform(20, 120_000)
+
+const heldBack = (targets: Targets): Group =>
+  fc.array(fc.record({ upon: lineIn(targets), lasts: while_ms, resource: targets.watched }),
+    { minLength: 1, maxLength: 4, size: "max" }).map((drawn) => drawn.map(({ upon, lasts, resource }) =>
+      body(0, { type: "watch.hold", process: upon.actor, resource, duration_ms: lasts, upon })))
+
+const timeTravel = (targets: Targets): Group => fc.record({
+  server: fc.constantFrom(...instancesOf(targets, "api-server")),
+  lasts: while_ms, after: logUniform(10, 30_000), isSure: fc.boolean(), gone_ms: logUniform(10, 2_000),
+  who: fc.subarray(targets.processes.filter((name) => /^(controller-manager|scheduler|kubelet)\//.test(name)),
+    { minLength: 1 })
+}).map(({ server, lasts, after, isSure, gone_ms, who }) => [
+  body(0, { type: "watch.hold", process: server, duration_ms: after + lasts }),
+  ...(isSure ? [body(after, { type: "balancer.pin", backend: server, duration_ms: lasts })] : []),
+  ...who.map((process) => body(after, { type: "process.crash", process, restart_ms: gone_ms }))
+])
+
+interface Gap {
+  readonly upon: Moment
+  readonly resource: Resource
+  readonly before_ms: number
+  readonly gone_ms: number
+}
+/** The servers start anew meanwhile, and know nothing of what was before. */
+const unseen = (
+  targets: Targets, watchers: ReadonlyArray<string>, { upon, resource, before_ms, gone_ms }: Gap
+): ReadonlyArray<Placed> => [
+  ...watchers.map((process) =>
+    body(0, { type: "watch.hold", process, resource, duration_ms: before_ms + gone_ms, upon })),
+  ...instancesOf(targets, "api-server").map((process) => body(0, {
+    type: "process.crash", process, restart_ms: gone_ms, upon: { ...upon, delay_ms: upon.delay_ms + before_ms }
+  }))
+]
+const overlooked = (targets: Targets): Group => fc.record({
+  upon: line, resource: targets.watched, before_ms: while_ms, gone_ms: logUniform(10, 2_000)
+}).map((gap) => unseen(targets, [gap.upon.actor], gap))
+
+/** The same from the instant in which something goes: what comes under its name looks like a change of it. */
+const replaced = (targets: Targets): Group => fc.record({
+  resource: targets.watched, nth: fc.constantFrom(1, 2, 3, 4), before_ms: logUniform(20, 10_000),
+  gone_ms: logUniform(10, 2_000)
+}).map(({ nth, ...gap }) => unseen(targets, instancesOf(targets, "controller-manager"), {
+  ...gap, upon: { actor: "etcd", event: "object.deleted", of: `${gap.resource}/`, nth, delay_ms: 0 }
+}))
+
+export const sights: Readonly<Record<SightKind, (targets: Targets) => Group>> = {
+  heldBack, timeTravel, overlooked: (targets) => fc.oneof(overlooked(targets), replaced(targets))
+}

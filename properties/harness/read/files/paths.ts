@@ -1,0 +1,54 @@
+/** Expands the file arguments of a command: files, `-` for standard input, directories and glob patterns. */
+import { existsSync, realpathSync, statSync } from "node:fs"
+import { isAbsolute, join } from "node:path"
+import { globSync, isDynamicPattern } from "tinyglobby"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+
+export interface FoundFile {
+  readonly path: string
+  /** True if a directory was given, so the user did not choose this file. */
+  readonly isInDirectory: boolean
+}
+
+/** "audit-2.log" comes before "audit-10.log". */
+const sorted = (paths: ReadonlyArray<string>): ReadonlyArray<string> =>
+  paths.toSorted(new Intl.Collator("en", { numeric: true }).compare)
+
+const expand = (given: string, inDirectory: string): ReadonlyArray<FoundFile> => {
+  const exists = given !== "-" && existsSync(given)
+  if (exists && statSync(given).isDirectory()) {
+    const found = sorted(globSync(inDirectory, { cwd: given }))
+    if (found.length === 0) {
+      const matching = inDirectory === "**" ? "" : ` that matches ${inDirectory}`
+      throw new BadInput({ message: `the directory ${given} has no file${matching}` })
+    }
+    return found.map((path) => ({ path: join(given, path), isInDirectory: true }))
+  }
+  const pattern = process.platform === "win32" ? given.replaceAll("\\", "/") : given
+  // A missing file is reported when it is opened.
+  if (exists || given === "" || !isDynamicPattern(pattern)) return [{ path: given, isInDirectory: false }]
+  const found = sorted(globSync(pattern, { absolute: isAbsolute(given), expandDirectories: false }))
+  if (found.length === 0) throw new BadInput({ message: `no file matches ${given}` })
+  return found.map((path) => ({ path, isInDirectory: false }))
+}
+
+const identityOf = (path: string): string => {
+  try {
+    return path === "-" ? path : realpathSync(path)
+  } catch {
+    return path
+  }
+}
+
+/**
+ * The files that the arguments name, each once, in the order of the arguments. A directory stands for the files below
+ * it that match `inDirectory`, without hidden ones.
+ */
+export const findFiles = (given: ReadonlyArray<string>, inDirectory = "**"): ReadonlyArray<FoundFile> => {
+  const files = new Map<string, FoundFile>()
+  for (const file of given.flatMap((one) => expand(one, inDirectory))) {
+    const identity = identityOf(file.path)
+    if (!files.has(identity)) files.set(identity, file)
+  }
+  return [...files.values()]
+}

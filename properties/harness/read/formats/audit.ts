@@ -1,0 +1,113 @@
+/**
+ * Reads audit logs as one history. Alone they give changes (audit/changes.ts) and requests. Beside a recording or a
+ * watch they give only requests: the client, the expected version, the grace period and the preconditions.
+ */
+import type { Line } from "#model/events.ts"
+import { AuditChanges } from "#properties/harness/read/formats/audit/changes.ts"
+import type { Moment } from "#properties/harness/read/formats/audit/timeline.ts"
+import type { Write } from "#properties/harness/read/formats/audit/write.ts"
+import { type Change, type Facts, type Heard, isStored, revisionOf, type Told } from
+  "#properties/harness/read/observations.ts"
+
+/** No property reads the requests for these resources, and they are most of a log. */
+const untold: ReadonlySet<string> = new Set(["leases", "events"])
+/** A revision in the log that is older than this no longer places a request among a recording's changes. */
+const recent_ms = 5_000
+
+/** The chart api-server.write takes deletions, and writes that carry a resourceVersion. */
+const isConditional = ({ expected, options, resource, verb }: Write): boolean => !untold.has(resource) &&
+  (verb === "delete" ? options !== undefined : (verb === "update" || verb === "patch") && expected > 0)
+
+/** True if the write may have forced the removal of a pod, without a request event that says so. */
+const hidesForce = ({ agent, options, outcome, resource, subresource, verb }: Write): boolean =>
+  resource === "pods" && outcome !== "rejected" && agent !== "kubelet" &&
+  (verb.startsWith("delete") || subresource === "eviction") &&
+  (options === undefined || (verb !== "delete" && options.grace_s === 0))
+
+export class AuditReader {
+  readonly #facts: Facts
+  /** Undefined beside a recording or a watch. */
+  readonly #changes: AuditChanges | undefined
+  #revision = 0
+  #revisionAt_ms = -Infinity
+  #hasHiddenForce = false
+
+  constructor(facts: Facts, isBesideOthers: boolean) {
+    this.#facts = facts
+    this.#changes = isBesideOthers ? undefined : new AuditChanges(facts)
+    facts.sources.add("requests")
+  }
+
+  read(moment: Moment): ReadonlyArray<Heard> {
+    if (moment.is === "damage") {
+      return this.#changes?.damage(moment.at_ms, moment.where) ?? this.#lackRequests(moment, "a record is damaged")
+    }
+    const { write } = moment
+    if (this.#changes === undefined) {
+      const [from_ms, to_ms] = this.#facts.audited ?? [moment.at_ms, moment.at_ms]
+      this.#facts.audited = [Math.min(from_ms, moment.at_ms), Math.max(to_ms, moment.at_ms + recent_ms)]
+    }
+    if (moment.is === "request") {
+      const heard = this.#changes?.request(write) ?? []
+      return !hidesForce(write) ? heard
+        : [...heard, ...this.#lackRequests(write, "the log does not show which pods were deleted by force")]
+    }
+    if (write.outcome !== "rejected" && this.#changes !== undefined) {
+      const heard = this.#changes.response(write)
+      this.#revision = this.#changes.revision
+      const last = heard.findLast((one) => one.what === "change")
+      return isConditional(write) ? this.#withRequest(write, heard, last, false) : heard
+    }
+    if (write.outcome === "done" && write.resource !== "events" && isStored(write.response) &&
+      revisionOf(write.response) > this.#revision) {
+      this.#revision = revisionOf(write.response)
+      this.#revisionAt_ms = write.at_ms
+    }
+    if (isConditional(write)) return this.#withRequest(write, [], undefined, true)
+    const isBodiless = write.response === undefined && write.outcome !== "rejected"
+    return write.account.skip(write.isTruncated ? "truncated" : isBodiless ? "no-body"
+      : write.outcome === "rejected" ? "rejected" : "in-recording", write.where)
+  }
+
+  end(): void {
+    this.#changes?.end()
+  }
+
+  #lackRequests({ at_ms, where }: Pick<Write, "at_ms" | "where">, why: string): ReadonlyArray<Heard> {
+    if (this.#hasHiddenForce) return []
+    this.#hasHiddenForce = true
+    this.#facts.shortfalls.push({ resource: "requests", why, where })
+    return [{ what: "incomplete", at_ms, where, need: "requests", revision: this.#revision }]
+  }
+
+  /** Puts the request before the write's changes and the response after them. `isAlone`: they stand for the record. */
+  #withRequest(
+    write: Write, heard: ReadonlyArray<Heard>, change: Change | undefined, isAlone: boolean
+  ): ReadonlyArray<Heard> {
+    const { account, agent, at_ms, code, id, name, options, outcome, reason, resource, response, where } = write
+    const isBeside = this.#changes === undefined
+    const hasResult = outcome === "done" && isStored(response) && write.subresource !== "scale"
+    const own = change?.revision ?? (isBeside && hasResult ? revisionOf(response) : undefined)
+    // A write that changed nothing returns an old revision.
+    const revision = own === undefined || own === write.expected ? this.#revision : own
+    const isPlacedByTime = isBeside && own === undefined && at_ms - this.#revisionAt_ms > recent_ms
+    const told = (offset: number, event: object): Told => ({
+      what: "told", at_ms: isPlacedByTime ? write.received_ms : at_ms, where,
+      revision: own === revision ? revision + offset : revision,
+      line: { at_ms, clock_ms: at_ms, actor: "api-server/audit", chart: "api-server.write", entity: id,
+        event: { ...event, resource, key: `/registry/${resource}/${name}` } as Line["event"] },
+      ...isBeside ? { isBeside } : {}, ...isPlacedByTime ? { isPlacedByTime } : {}
+    })
+    const request = told(-0.75, {
+      type: "write.requested", agent, verb: write.verb, expected: options?.resourceVersion ?? write.expected,
+      uid: options?.uid ?? "",
+      ...options?.grace_s === undefined ? {} : { grace: options.grace_s }
+    })
+    // The response of a write that is not a step from the known version cannot be compared with that version.
+    const isComparable = hasResult && own !== undefined && !heard.some((one) => "isAfterHole" in one)
+    const answer = outcome === "rejected" ? { type: "write.refused", code, reason }
+      : !isComparable ? { type: "write.outcomeUnknown" }
+        : { type: "write.done", uid: response.metadata.uid, revision: own, removed: change?.type === "deleted" }
+    return [isAlone ? { ...request, account } : request, ...heard, told(0, answer)]
+  }
+}

@@ -1,0 +1,87 @@
+/** Works out which resources an audit log shows in full, and says why it does not show the others. */
+import type { Write } from "#properties/harness/read/formats/audit/write.ts"
+import type { Account } from "#properties/harness/read/account.ts"
+import type { Change, Facts, ForeignObject, Shortfall } from "#properties/harness/read/observations.ts"
+import { displayName } from "#properties/harness/read/resource.ts"
+
+interface Shown {
+  hasBodies: boolean
+  hole: Omit<Shortfall, "resource"> | undefined
+  /** How many writes of each file had no body. */
+  readonly bodiless: Map<Account, number>
+}
+
+const noBodies = "the audit log has no response bodies (level Metadata or Request; RequestResponse is needed)"
+
+const whyHole = ({ isTruncated, outcome, response, subresource, verb }: Write): string =>
+  outcome === "unknown" ? "a write has an unknown outcome" : isTruncated ? "an audit event is truncated"
+    : subresource === "eviction" || subresource === "scale" ? `a write to /${subresource} does not return the object`
+      : response === undefined ? "some writes are logged without a response body"
+        : `${verb} does not return the resulting objects`
+
+export class Coverage {
+  readonly #facts: Facts
+  readonly #find: (resource: string, name: string) => ForeignObject | undefined
+  readonly #shown = new Map<string, Shown>()
+  /** The first sign that the cluster had objects before the log began. */
+  #startedLate: string | undefined
+  #damaged: string | undefined
+
+  constructor(facts: Facts, find: (resource: string, name: string) => ForeignObject | undefined) {
+    this.#facts = facts
+    this.#find = find
+  }
+
+  #of(resource: string): Shown {
+    let shown = this.#shown.get(resource)
+    if (shown === undefined) {
+      this.#shown.set(resource, shown = { hasBodies: false, hole: undefined, bodiless: new Map() })
+    }
+    return shown
+  }
+
+  hole(write: Write): void {
+    this.#of(write.resource).hole ??= { why: whyHole(write), where: write.where }
+  }
+  damage(where: string): void {
+    this.#damaged ??= where
+  }
+  /** A write concerns an object that the log has not shown. Unless a hole explains that, the object is older. */
+  unknownObject({ resource, where }: Pick<Write, "resource" | "where">): void {
+    if (this.#of(resource).hole === undefined && resource !== "events") this.#startedLate ??= where
+  }
+  change({ resource, where }: Write, type: Change["type"], object: any): void {
+    this.#of(resource).hasBodies = true
+    const { namespace } = object.metadata
+    if (type === "created" && namespace !== undefined && this.#find("namespaces", namespace) === undefined) {
+      this.unknownObject({ resource: "namespaces", where })
+    }
+  }
+  /** Accounts for a write whose result the log does not show. */
+  skipHidden({ account, isTruncated, outcome, resource, response, where }: Write): readonly [] {
+    if (outcome === "unknown" || isTruncated) return account.skip(isTruncated ? "truncated" : "unknown-outcome", where)
+    if (response !== undefined) return account.skip("unknown-object", where)
+    const { bodiless } = this.#of(resource)
+    bodiless.set(account, (bodiless.get(account) ?? 0) + 1)
+    return account.skip("no-body", where)
+  }
+
+  end(): void {
+    const { notes, partial, shortfalls } = this.#facts
+    for (const [resource, { bodiless, hasBodies, hole }] of [...this.#shown].sort(([a], [b]) => a < b ? -1 : 1)) {
+      // A policy that omits a whole resource is a choice. Missing bodies among others hide what is checked.
+      if (hasBodies) for (const [account, count] of bodiless) account.alsoHidden += count
+      if (hasBodies && this.#startedLate !== undefined) partial.add(resource)
+      if (hole === undefined) continue
+      shortfalls.push({ resource: displayName(resource), ...hole,
+        ...!hasBodies && bodiless.size > 0 ? { why: noBodies } : {} })
+    }
+    const skipped = "so the properties that relate several objects were skipped"
+    if (this.#damaged !== undefined) {
+      notes.push(`${this.#damaged}: a damaged record may have been any write, ${skipped} from there on`)
+    }
+    if (this.#startedLate !== undefined) {
+      notes.push(`${this.#startedLate}: the cluster has objects from before the audit log, ${skipped}`)
+    }
+  }
+}

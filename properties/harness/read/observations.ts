@@ -1,0 +1,145 @@
+/**
+ * What input files say about a cluster, whatever their format. The readers produce these values, order.ts sorts them by
+ * revision, and course.ts turns them into trace events.
+ */
+import type { Line } from "#model/events.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import type { Account } from "#properties/harness/read/account.ts"
+import type { Streams } from "#properties/harness/read/streams.ts"
+
+/** An object as a real API server wrote it. */
+export interface ForeignObject {
+  readonly apiVersion?: string
+  readonly kind?: string
+  readonly metadata: {
+    readonly name: string
+    readonly namespace?: string
+    readonly uid: string
+    readonly resourceVersion: string
+  }
+}
+
+interface Placed {
+  /** When it arrived, counted from the epoch of model/limits.ts. */
+  readonly at_ms: number
+  /** "FILE:LINE". */
+  readonly where: string
+  /** The account in which its record counts as checked, until a later stage skips it. */
+  readonly account?: Account
+  /** Its place in the order of revisions, if that is not its own revision. */
+  readonly position?: number
+}
+/** One committed change. */
+export type Change = Placed & {
+  readonly what: "change"
+  readonly type: "created" | "updated" | "deleted"
+  readonly resource: string
+  /** A change whose revision the input does not give has a fraction, which puts it between two known ones. */
+  readonly revision: number
+  readonly object: ForeignObject
+  /** Unseen changes may precede it, so it is checked as an initial observation and not as a step. */
+  readonly isAfterHole?: true
+  /** The uid of an object of the same name whose removal the input does not show. */
+  readonly replaces?: string
+}
+/** All objects of a resource at a revision: where its watch began, or began again after a gap. */
+export type Listed = Placed & {
+  readonly what: "listed"
+  readonly resource: string
+  readonly revision: number
+  readonly objects: ReadonlyArray<ForeignObject>
+  /** Set if each object is a record of its own. */
+  readonly wheres?: ReadonlyMap<ForeignObject, string>
+}
+/** A watch is open, and continues after that revision without loss. */
+export type Opened = Placed & { readonly what: "opened"; readonly resource: string; readonly revision: number }
+/** A bookmark: the watch has delivered everything up to the revision. */
+export type Passed = Placed & { readonly what: "passed"; readonly resource: string; readonly revision: number }
+/** The watch is closed. It may resume, or begin again with a list. */
+export type Closed = Placed & { readonly what: "closed"; readonly resource: string }
+/** The changes after that revision are lost until the next list. `isForGood`: checking does not wait for that list. */
+export type Gap = Placed & { readonly what: "gap"; readonly resource: string; readonly revision: number
+  readonly why: string; readonly isForGood?: true }
+/** From that revision on, an audit log shows only a part of a resource, or of another need of the properties. */
+export type Incomplete = Placed & { readonly what: "incomplete"; readonly need: string; readonly revision: number }
+/** The time to live of an Event has run out, which no audit log shows. */
+export type Expired = Placed & { readonly what: "expired"; readonly uid: string; readonly revision: number }
+/** A fault was injected. Deadlines count from the last one. */
+export type Disturbed = Placed & { readonly what: "disturbed"; readonly why: string }
+/** A trace event about a request. Its `seq` is assigned later. */
+export type Told = Placed & { readonly what: "told"; readonly line: Omit<Line, "seq">; readonly revision: number
+  /** Another file has the changes. */
+  readonly isBeside?: true
+  /** The log has no recent revision, so its time places it among the changes of the other files. */
+  readonly isPlacedByTime?: true }
+/** The next change is older than one that has been checked, so the segment ends here. */
+export type Straggled = Placed & { readonly what: "straggled"; readonly why: string }
+/** Time has passed. */
+export type Ticked = Placed & { readonly what: "ticked" }
+
+export type Heard =
+  Change | Listed | Opened | Passed | Closed | Gap | Incomplete | Expired | Disturbed | Told | Straggled | Ticked
+
+export const revisionOf = ({ metadata }: ForeignObject): number => Number(metadata.resourceVersion)
+export const positionOf = (heard: Heard & { readonly revision: number }): number => heard.position ?? heard.revision
+
+/** A number just above a revision. 65,535 of them fit between two revisions below 2^36. */
+export const justAfter = (revision: number): number => revision + Math.max(2 ** -16, revision * Number.EPSILON)
+
+export const atRevision = (object: ForeignObject, revision: number): ForeignObject =>
+  ({ ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } })
+
+/** True of an object that an API server has stored: it has a name, a uid and a numeric resourceVersion. */
+export const isStored = (value: any): value is ForeignObject => {
+  const { name, namespace = "", resourceVersion, uid } = value?.metadata ?? {}
+  return typeof name === "string" && typeof namespace === "string" && typeof uid === "string" &&
+    (typeof resourceVersion === "number" || typeof resourceVersion === "string") && Number(resourceVersion) > 0 &&
+    Number.isFinite(Number(resourceVersion))
+}
+
+/** The items of a list. An API server omits their kind and apiVersion. */
+export const itemsOf = ({ apiVersion, items, kind }: any): ReadonlyArray<any> => {
+  const own = typeof kind !== "string" || kind === "List" ? {} : { kind: kind.replace(/List$/, "") }
+  const shared = typeof apiVersion === "string" ? { ...own, apiVersion } : own
+  return Array.isArray(items) ? items.map((item) => ({ ...shared, ...item })) : []
+}
+
+/** A mistake in an input file. The message names the file and the line. */
+export class BadInputFile extends BadInput {
+  constructor(message: string) {
+    super({ message })
+  }
+}
+
+/** A resource of which the input shows only a part, or nothing. */
+export interface Shortfall {
+  readonly resource: string
+  readonly why: string
+  /** "FILE:LINE" of the first sign, or "". */
+  readonly where: string
+}
+
+/** What the readers learn besides the events. */
+export interface Facts {
+  /** From the header of a recording: the flags that differ from the defaults, by component. */
+  flags: Readonly<Record<string, unknown>>
+  /** From the header of a recording that covers one namespace only. */
+  namespace?: string
+  /** Whether arrival times are known. */
+  hasTimes: boolean
+  /** Whether the input has every version of each object. */
+  hasVersions: boolean
+  /** The period that the audit logs beside a recording cover, as far as they have been read. */
+  audited?: readonly [from_ms: number, to_ms: number]
+  /** Sources besides committed objects. */
+  readonly sources: Set<string>
+  /** Sentences for the user. */
+  readonly notes: Array<string>
+  /** One for each recording. */
+  readonly streams: Array<Streams>
+  /** One for each file. */
+  readonly accounts: Array<Account>
+  readonly shortfalls: Array<Shortfall>
+  /** Resources with objects that the input never shows. */
+  readonly partial: Set<string>
+}

@@ -1,0 +1,187 @@
+/**
+ * Puts the events of concurrent watches in the order in which they happened.
+ *
+ * Revisions rise within a watch and are comparable between the watches of one etcd. A change is released when every
+ * open watch has passed it, or when arrivals are so far ahead that nothing older is expected. A closed watch is waited
+ * for, since it may resume. A change that comes later than that is a straggler, and ends the segment. Events (the
+ * resource) may have an etcd of their own, so they keep the place at which they arrived.
+ */
+import { Heap } from "#properties/harness/read/heap.ts"
+import { type Change, type Heard, positionOf } from "#properties/harness/read/observations.ts"
+
+const ahead_ms = 5_000 // ASSUMED: 70 ms was the most that was seen on a loaded machine
+/** A watch has delivered whatever reached the other watches this long before it closed. */
+const inFlight_ms = 1_000 // ASSUMED: 70 ms was the most that was seen
+/** A closed watch resumes within this time, or begins again with a list. */
+const away_ms = 30_000 // ASSUMED
+
+type Sorted = Exclude<Extract<Heard, { readonly revision: number }>, { readonly what: "opened" | "passed" }>
+const isSorted = (heard: Heard): heard is Sorted =>
+  "revision" in heard && heard.what !== "opened" && heard.what !== "passed"
+
+interface Stream {
+  /** The watch has delivered everything up to this revision. */
+  passed: number
+  /** Undefined while the watch is open. */
+  closedAt_ms: number | undefined
+  /** The revision that the other watches had reached shortly before this one closed. 0 while it delivers. */
+  stood: number
+  /** When it resumed. What it missed is still on its way. */
+  backAt_ms: number
+  /** It cannot resume without a list. */
+  isLost: boolean
+}
+
+/** The newest revision as of a moment ago. */
+class Lately {
+  /** Oldest first. At most one entry is older than `inFlight_ms`. */
+  readonly #newest: Array<{ readonly at_ms: number; readonly revision: number }> = []
+
+  note(at_ms: number, revision: number): void {
+    if (revision <= (this.#newest.at(-1)?.revision ?? 0)) return
+    this.#newest.push({ at_ms, revision })
+    while (this.#newest.length > 1 && at_ms - this.#newest[1]!.at_ms > inFlight_ms) this.#newest.shift()
+  }
+  get newest(): number {
+    return this.#newest.at(-1)?.revision ?? 0
+  }
+  before(at_ms: number): number {
+    return this.#newest.findLast((one) => at_ms - one.at_ms > inFlight_ms)?.revision ?? 0
+  }
+}
+
+export interface Options {
+  readonly ahead_ms?: number
+  /** For audit logs: revisions do not rise and there are no lists, so only time releases a change. */
+  readonly isUnsorted?: true
+}
+
+export class Order {
+  readonly #held = new Heap<Sorted>()
+  readonly #streams = new Map<string, Stream>()
+  readonly #lately = new Lately()
+  readonly #ahead_ms: number
+  readonly #isUnsorted: boolean
+  /** The last revision released. */
+  #at = 0
+  #now_ms = -Infinity
+  /** By this time every watch is expected to have appeared. */
+  #begins_ms: number | undefined
+  #hasBegun = false
+  /** The changes that arrived after later ones had been released. */
+  stragglers = 0
+
+  constructor(options: Options = {}) {
+    this.#ahead_ms = options.ahead_ms ?? ahead_ms
+    this.#isUnsorted = options.isUnsorted === true
+  }
+
+  /** Appends to `into`, in order, whatever this arrival releases. */
+  hear(heard: Heard, into: Array<Heard>): void {
+    this.#now_ms = Math.max(this.#now_ms, heard.at_ms)
+    this.#begins_ms ??= heard.at_ms + this.#ahead_ms
+    const one = this.#note(heard)
+    if (!isSorted(one)) into.push(one)
+    // An initial observation may be of any age.
+    else if (one.what === "change" && positionOf(one) < this.#at && one.isAfterHole !== true) this.#late(one, into)
+    else this.#hold(one)
+    if (this.#now_ms >= this.#begins_ms) this.#let(into)
+  }
+
+  end(into: Array<Heard>): void {
+    this.#begin(into)
+    while (this.#held.first !== undefined) this.#go(into)
+  }
+
+  #hold(heard: Sorted): void {
+    this.#held.add(positionOf(heard), heard)
+  }
+  /** The first segment waits for the list of every resource. */
+  #begin(into: Array<Heard>): void {
+    if (this.#hasBegun || this.#isUnsorted) return
+    this.#hasBegun = true
+    // The time of the first record. A later one would shorten every wait that began in the lists.
+    const at_ms = (this.#begins_ms ?? 0) - this.#ahead_ms
+    for (const [resource, { passed }] of this.#streams) {
+      if (passed === 0) continue
+      into.push({ what: "gap", at_ms, where: "", resource, revision: 0, why: "it has not been listed" })
+    }
+  }
+  #let(into: Array<Heard>): void {
+    this.#begin(into)
+    if (this.#held.first === undefined) return
+    const [passed, patience_ms] = this.#patience()
+    for (let first = this.#held.first; first !== undefined; first = this.#held.first) {
+      if (positionOf(first) > passed && this.#now_ms - first.at_ms < patience_ms) break
+      this.#go(into)
+    }
+  }
+  #go(into: Array<Heard>): void {
+    const heard = this.#held.take()
+    this.#at = Math.max(this.#at, positionOf(heard))
+    into.push(heard)
+  }
+  #late(heard: Change, into: Array<Heard>): void {
+    this.stragglers++
+    const { at_ms, resource, revision, where } = heard
+    const why = `revision ${revision} of ${resource} arrived after revision ${this.#at} had been checked`
+    into.push({ what: "straggled", at_ms, where, why }, heard)
+  }
+
+  /** Updates the state of the event's watch. A gap gets the revision that its watch had reached. */
+  #note(heard: Heard): Heard {
+    if (!("resource" in heard)) return heard
+    if (heard.resource === "events") return { ...heard, position: Math.max(this.#lately.newest, this.#at) }
+    let stream = this.#streams.get(heard.resource)
+    if (stream === undefined) {
+      this.#streams.set(heard.resource, stream = { passed: 0, closedAt_ms: undefined, backAt_ms: -Infinity, stood: 0,
+        isLost: true })
+    }
+    if (heard.what === "closed") {
+      stream.closedAt_ms ??= heard.at_ms
+      if (!stream.isLost) stream.stood = Math.max(stream.passed, this.#lately.before(heard.at_ms))
+      return heard
+    }
+    if (heard.what === "gap") {
+      stream.isLost = true
+      return { ...heard, revision: Math.max(stream.passed, stream.stood) }
+    }
+    if (stream.closedAt_ms !== undefined) stream.backAt_ms = heard.at_ms
+    stream.closedAt_ms = undefined
+    if (heard.what === "listed") {
+      // A second list implies a gap, even without an ERROR event.
+      if (!stream.isLost) this.#hold(this.#gapIn(heard.resource, stream, heard, "the watch began again with a list"))
+      stream.isLost = false
+    }
+    stream.passed = Math.max(stream.passed, heard.revision)
+    // The watch has resumed without loss.
+    if (heard.what === "change") stream.stood = 0
+    this.#lately.note(heard.at_ms, heard.revision)
+    return heard
+  }
+  #gapIn(resource: string, { passed, stood }: Stream, { at_ms, where }: Heard, why: string): Sorted {
+    return { what: "gap", at_ms, where, resource, revision: Math.max(passed, stood), why }
+  }
+
+  /** The revision that every watch has passed, and how long later changes are held. */
+  #patience(): readonly [passed: number, patience_ms: number] {
+    let passed = Infinity
+    let patience_ms = this.#ahead_ms
+    for (const [resource, stream] of this.#streams) {
+      passed = Math.min(passed, stream.passed)
+      if (this.#now_ms - stream.backAt_ms < this.#ahead_ms) patience_ms = away_ms
+      if (stream.closedAt_ms === undefined) continue
+      if (this.#now_ms - stream.closedAt_ms < away_ms) patience_ms = away_ms
+      else if (!stream.isLost) {
+        stream.isLost = true
+        this.#hold({ what: "gap", at_ms: this.#now_ms, where: "", resource,
+          revision: Math.max(stream.passed, stream.stood), why: "its watch closed and did not resume" })
+      } else if (this.#now_ms - stream.closedAt_ms >= 2 * away_ms) {
+        this.#streams.delete(resource)
+        this.#hold({ what: "gap", at_ms: this.#now_ms, where: "", resource, revision: stream.passed,
+          isForGood: true, why: "its watch did not resume" })
+      }
+    }
+    return [this.#isUnsorted ? -Infinity : passed, patience_ms]
+  }
+}

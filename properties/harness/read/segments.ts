@@ -1,0 +1,260 @@
+/**
+ * Turns sorted input into trace events: an initial observation of each object, then its changes with the previous
+ * version. A gap ends the segment, and the next one begins when every resource has been listed again.
+ *
+ * Events (the resource) may be stored in an etcd of their own. Their revisions are never compared with others, and a
+ * gap in their watch ends no segment: no property relates an Event to another object.
+ */
+import type { Line } from "#model/events.ts"
+import { chartOf } from "#model/observed.ts"
+import {
+  atRevision, type Change, type ForeignObject, type Gap, type Heard, justAfter, type Listed, revisionOf, type Shortfall,
+  type Told
+} from "#properties/harness/read/observations.ts"
+import { displayName } from "#properties/harness/read/resource.ts"
+
+/** Receives the gap-free segments. */
+export interface Sink {
+  /** `resources`: those that the segment has in full. Absent if that is known only at the end of the input. */
+  begin(at_ms: number, resources?: ReadonlySet<string>): void
+  line(line: Line, where: string): void
+  /** `why` describes a gap. `isLast`: the input ends here; by default true if there is no gap. */
+  end(at_ms: number, why: string | undefined, isLast?: boolean): void
+  /** Changes of that object were missed: its next event is an initial observation. */
+  forget(resource: string, uid: string): void
+  /** The rest of the segment shows only a part of this resource or source. */
+  incomplete?(need: string): void
+  disturbed(at_ms: number, why: string): void
+}
+
+interface Known {
+  readonly object: ForeignObject
+  readonly where: string
+}
+
+/** "/registry/pods/default/web-1". */
+const keyOf = (resource: string, { metadata: { name, namespace } }: ForeignObject): string =>
+  `/registry/${resource}/${namespace === undefined ? "" : `${namespace}/`}${name}`
+
+const createdAt = ({ metadata }: ForeignObject): string =>
+  (metadata as { readonly creationTimestamp?: string | null }).creationTimestamp ?? ""
+/** Owners are older than their dependents. */
+const byAge = ({ object: a }: Known, { object: b }: Known): number =>
+  createdAt(a) < createdAt(b) ? -1 : createdAt(a) > createdAt(b) ? 1 : revisionOf(a) - revisionOf(b)
+
+const skipInGap = ({ account, where, wheres }: Listed): void => {
+  for (const one of wheres?.values() ?? [where]) account?.skip("gap", one)
+}
+
+export class Course {
+  readonly #sink: Sink
+  /** By resource, then by uid. */
+  readonly #present = new Map<string, Map<string, Known>>()
+  /** Resources whose next list the next segment waits for. */
+  readonly #lost = new Set<string>()
+  /** Resources that are left out until they are listed again. */
+  readonly #dropped = new Set<string>()
+  readonly #incomplete = new Set<string>()
+  /** Lists that no segment has begun with yet. */
+  readonly #unseen = new Map<string, Listed>()
+  /** Requests without a response so far. */
+  readonly #asked = new Set<string>()
+  #hasLists = false
+  #isRunning = false
+  #seq = 0
+  #revision = 0
+  /** The revision of the current segment's initial observation. */
+  #startRevision = 0
+  #at_ms = -Infinity
+  #now_ms = -Infinity
+  /** The resources that some segment had. */
+  readonly resources = new Set<string>()
+  /** Resources with an object that was updated without having been listed or created. */
+  readonly partial = new Set<string>()
+  readonly shortfalls = new Map<string, Shortfall>()
+
+  constructor(sink: Sink) {
+    this.#sink = sink
+  }
+
+  hear(heard: Heard): void {
+    // An audit log has the clock of another machine, and may cover a longer period than a recording.
+    if (heard.what === "told") return this.#tell(heard)
+    if (heard.what === "incomplete") {
+      this.#incomplete.add(heard.need)
+      return this.#isRunning ? this.#sink.incomplete?.(heard.need) : undefined
+    }
+    this.#now_ms = Math.max(this.#now_ms, heard.at_ms)
+    // A change has the time at which it arrived, not the time at which it was released in order.
+    if ("revision" in heard) this.#at_ms = Math.max(this.#at_ms, heard.at_ms)
+    switch (heard.what) {
+      case "change":
+        return this.#change(heard)
+      case "listed":
+        return this.#list(heard)
+      case "gap":
+        return this.#lose(heard)
+      case "straggled":
+        return this.#stop(heard.why)
+      case "expired":
+        this.#present.get("events")?.delete(heard.uid)
+        return this.#sink.forget("events", heard.uid)
+      case "disturbed":
+        return this.#sink.disturbed(heard.at_ms, heard.why)
+      default:
+    }
+  }
+  /** Ends the input. What is heard afterwards is an independent input, such as a snapshot. */
+  end(): void {
+    if (!this.#isRunning && this.#present.size > 0 && this.#lost.size === 0) this.#start()
+    this.#at_ms = this.#now_ms
+    this.#stop(undefined, true)
+    for (const listed of this.#unseen.values()) skipInGap(listed)
+    for (const one of [this.#unseen, this.#present, this.#lost, this.#dropped, this.#incomplete]) one.clear()
+    this.#at_ms = this.#now_ms = -Infinity
+  }
+
+  /** The response to a request from before the segment is left out too. */
+  #tell({ account, isBeside, line, revision, where }: Told): void {
+    const isRequest = line.event.type === "write.requested"
+    if (isBeside !== true) this.#now_ms = this.#at_ms = Math.max(this.#at_ms, line.at_ms)
+    if (isRequest && !this.#isRunning && this.#lost.size === 0 && (isBeside !== true || this.#hasLists)) this.#start()
+    if (!this.#isRunning) return void account?.skip("outside", where)
+    this.#revision = Math.max(this.#revision, Math.floor(revision))
+    if (isRequest) this.#asked.add(line.entity)
+    else if (!this.#asked.delete(line.entity)) return
+    this.#say({ ...line, at_ms: this.#at_ms, seq: this.#seq }, where)
+  }
+
+  #of(resource: string): Map<string, Known> {
+    let objects = this.#present.get(resource)
+    if (objects === undefined) this.#present.set(resource, objects = new Map())
+    return objects
+  }
+  #fallShort(resource: string, why: string, where: string): void {
+    if (!this.shortfalls.has(resource)) this.shortfalls.set(resource, { resource: displayName(resource), why, where })
+  }
+
+  #lose({ isForGood, resource, where, why }: Gap): void {
+    if (resource === "events") {
+      this.#dropped.add(resource)
+      return this.#fallShort(resource, why, where)
+    }
+    if (this.#dropped.has(resource)) return
+    this.#stop(this.#present.has(resource) ? `${displayName(resource)}: ${why}` : undefined)
+    if (isForGood === true) this.#drop(resource, why, where)
+    else this.#lost.add(resource)
+  }
+  #drop(resource: string, why: string, where: string): void {
+    this.#lost.delete(resource)
+    this.#present.delete(resource)
+    this.#dropped.add(resource)
+    this.#fallShort(resource, why, where)
+  }
+
+  #list(listed: Listed): void {
+    const { objects, resource, revision, where, wheres } = listed
+    const isAgain = !this.#lost.delete(resource) && this.#present.has(resource)
+    const why = `${displayName(resource)}: the watch began again with a list`
+    this.#dropped.delete(resource)
+    this.#hasLists = true
+    if (resource !== "events") {
+      // The segment also ends for a new resource, so that the properties that read it start with all of it.
+      this.#stop(isAgain ? why : undefined)
+      this.#revision = Math.max(this.#revision, revision)
+    } else if (isAgain) this.#fallShort(resource, "the watch began again with a list", where)
+    const present = this.#of(resource)
+    if (this.#isRunning) for (const uid of present.keys()) this.#sink.forget(resource, uid)
+    present.clear()
+    for (const object of objects) present.set(object.metadata.uid, { object, where: wheres?.get(object) ?? where })
+    if (this.#isRunning) {
+      this.resources.add(resource)
+      for (const known of present.values()) this.#see(resource, known)
+      return
+    }
+    const superseded = this.#unseen.get(resource)
+    if (superseded !== undefined) skipInGap(superseded)
+    this.#unseen.set(resource, listed)
+  }
+
+  #start(): void {
+    this.#isRunning = true
+    this.#startRevision = this.#revision
+    for (const [resource, listed] of this.#unseen) if (!this.#present.has(resource)) skipInGap(listed)
+    this.#unseen.clear()
+    this.#sink.begin(this.#at_ms, this.#hasLists ? new Set(this.#present.keys()) : undefined)
+    for (const need of this.#incomplete) this.#sink.incomplete?.(need)
+    const all = [...this.#present].flatMap(([resource, objects]) => {
+      this.resources.add(resource)
+      return [...objects.values()].map((known) => ({ ...known, resource }))
+    })
+    for (const known of all.sort(byAge)) this.#see(known.resource, known)
+  }
+  #stop(why: string | undefined, isLast = false): void {
+    if (this.#isRunning) this.#sink.end(this.#at_ms, why, isLast)
+    this.#isRunning = false
+    this.#asked.clear()
+  }
+
+  #see(resource: string, known: Known): void {
+    const revision = Math.max(resource === "events" ? 0 : this.#revision, revisionOf(known.object))
+    this.#committed({ type: "object.seen", revision }, resource, known)
+  }
+
+  #change(change: Change): void {
+    const { account, object, replaces, resource, revision, type, where } = change
+    // The other resources need not wait for a list that did not come.
+    if (this.#lost.has(resource)) this.#drop(resource, "its watch went on without a list", where)
+    if (this.#dropped.has(resource)) return void account?.skip("gap", where)
+    const present = this.#of(resource)
+    const before = present.get(object.metadata.uid)?.object
+    if (type === "deleted" ? before === undefined : before !== undefined && revisionOf(before) >= revision) {
+      return void account?.skip("duplicate", where)
+    }
+    if (replaces !== undefined && present.delete(replaces)) {
+      if (resource === "events") this.#sink.forget(resource, replaces)
+      else this.#stop(`${displayName(resource)}: the removal of an earlier ${object.metadata.name} is not in the input`)
+    }
+    const isApart = resource === "events"
+    // A list has the revision of the latest write to any resource, and may arrive before that write's event.
+    const isEarly = this.#hasLists && !isApart && type !== "deleted" &&
+      revision <= (this.#isRunning ? this.#startRevision : this.#revision)
+    if (isEarly) this.#stop(undefined)
+    else if (!this.#isRunning && this.#lost.size === 0) this.#start()
+    const isBehind = type === "deleted" && revision <= (isApart ? revisionOf(before!) : this.#revision)
+    const known = { where,
+      object: isBehind ? atRevision(object, justAfter(isApart ? revisionOf(before!) : this.#revision)) : object }
+    if (type === "deleted") present.delete(object.metadata.uid)
+    else present.set(object.metadata.uid, known)
+    if (!isApart) this.#revision = Math.max(this.#revision, revisionOf(known.object))
+    // The next initial observation includes an early change.
+    if (!this.#isRunning) return isEarly && this.#lost.size === 0 ? undefined : void account?.skip("gap", where)
+    this.resources.add(resource)
+    this.#step(change, known, before)
+  }
+  #step({ isAfterHole, resource, revision, type }: Change, known: Known, previous: ForeignObject | undefined): void {
+    if (type === "deleted") {
+      return this.#committed({ type: "object.deleted", revision: revisionOf(known.object) }, resource, known)
+    }
+    if (previous === undefined && type === "created") {
+      return this.#committed({ type: "object.created", revision }, resource, known)
+    }
+    if (previous !== undefined && isAfterHole !== true) {
+      return this.#committed({ type: "object.updated", revision, previous }, resource, known)
+    }
+    if (previous !== undefined) this.#sink.forget(resource, known.object.metadata.uid)
+    else if (!this.#hasLists) this.partial.add(resource)
+    this.#see(resource, known)
+  }
+
+  #committed(event: object, resource: string, { object, where }: Known): void {
+    this.#say({
+      seq: this.#seq, at_ms: this.#at_ms, clock_ms: this.#at_ms, actor: "etcd", chart: chartOf(resource),
+      entity: object.metadata.uid, event: { ...event, resource, key: keyOf(resource, object), object } as Line["event"]
+    }, where)
+  }
+  #say(line: Line, where: string): void {
+    this.#seq++
+    this.#sink.line(line, where)
+  }
+}

@@ -1,0 +1,175 @@
+/**
+ * Hunts one planted bug: draws runs until one breaks a guarantee that fits the bug, shrinks it, and runs the same
+ * inputs without the bug, where nothing may break. Several processes share a hunt: each takes every n-th run.
+ */
+import type { Parts } from "#impl/cluster.ts"
+import { drawRun } from "#properties/harness/generators.ts"
+import { onlyAbout } from "#properties/harness/generators/focus-areas.ts"
+import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
+import { Run, run, type Broken, type Options } from "#properties/harness/run.ts"
+import { reduce } from "#properties/harness/shrink/counterexample.ts"
+import type { Weights } from "#properties/harness/generators/swarm.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+
+/** CPU seconds that this process has used: who else uses the machine does not change what a hunt costs. */
+const used_s = (): number => {
+  const { system, user } = process.cpuUsage()
+  return (user + system) / 1e6
+}
+const stopwatch = (): (() => number) => {
+  const began = used_s()
+  return () => used_s() - began
+}
+
+/** Index of the first run and distance to the next. */
+export interface Share {
+  readonly first: number
+  readonly every: number
+}
+const alone: Share = { first: 0, every: 1 }
+
+/** The run with that index in a hunt of the seed. */
+const huntedRun = ({ about }: Bug, seed: number, index: number): RunInput =>
+  drawRun(seed, index, about === undefined ? {} : { weights: onlyAbout(about) })
+
+export interface Sighting {
+  /** Number of the run, from 1, as one process alone would count. */
+  readonly run: number
+  readonly input: RunInput
+  readonly broken: Broken
+  /** Whether the guarantee that broke is one of those that the catalogue names. */
+  readonly isNamed: boolean
+}
+export interface Search {
+  readonly found: Sighting | undefined
+  readonly runs: number
+  /** Of the CPU. */
+  readonly seconds: number
+}
+
+/** Whether the guarantee that broke is one that the catalogue names for the bug. */
+export const isNamed = ({ charts = [], names }: Bug, broken: Broken): boolean =>
+  names.some((name) => typeof name === "number" ? broken.invariants.includes(name) : broken.id === name)
+  || charts.some((prefix) => broken.property.startsWith(prefix))
+
+/**
+ * Until the time is over. What breaks first in a run may be a consequence far from the cause: then the run goes on, and
+ * when nothing that fits breaks in it either, so does the hunt. Such a run is the catch only when there is no better.
+ */
+export const search = (bug: Bug, seed: number, options: Options, find_s: number, share: Share = alone): Search => {
+  const planted: Options = { ...options, parts: bug.parts }
+  const seconds = stopwatch()
+  let runs = 0
+  let other: Sighting | undefined
+  for (let index = share.first; seconds() < find_s; index += share.every) {
+    const input = huntedRun(bug, seed, index)
+    runs++
+    const { broken } = run(input, planted)
+    if (broken === undefined) continue
+    const all = isNamed(bug, broken) ? [broken] : run(input, { ...planted, collect: true }).all
+    const fitting = all.find((one) => isNamed(bug, one))
+    if (fitting !== undefined) {
+      return { found: { run: index + 1, input, broken: fitting, isNamed: true }, runs, seconds: seconds() }
+    }
+    // Without the bug it may break as well: no catch, but a false alarm, which is looked for afterwards.
+    if (other === undefined && run(input, options).broken === undefined) {
+      other = { run: index + 1, input, broken, isNamed: false }
+    }
+  }
+  return { found: other, runs, seconds: seconds() }
+}
+
+/** As many of them, the first first, as replace different parts. */
+const plantable = (bugs: ReadonlyArray<Bug>): ReadonlyArray<Bug> => {
+  const taken = new Set<string>()
+  return bugs.filter(({ parts }) => {
+    const own = Object.entries(parts).flatMap(([of, replaced]) => Object.keys(replaced).map((part) => `${of}.${part}`))
+    if (own.some((part) => taken.has(part))) return false
+    for (const part of own) taken.add(part)
+    return true
+  })
+}
+const allParts = (bugs: ReadonlyArray<Bug>): Parts => {
+  const all: Record<string, object> = {}
+  for (const { parts } of bugs) {
+    for (const [of, replaced] of Object.entries(parts)) all[of] = { ...all[of], ...replaced }
+  }
+  return all
+}
+
+const long_s = 10 // ASSUMED: several bugs together may keep a cluster busy without end.
+/** All that breaks in the run, or in as much of it as can be had in that time. */
+const breaches = (input: RunInput, options: Options): ReadonlyArray<Broken> => {
+  const one = new Run(input, { ...options, collect: true })
+  const seconds = stopwatch()
+  while (one.step() && seconds() < long_s) { /* goes on */ }
+  return one.result().all
+}
+
+/**
+ * The same for several at once, planted in one cluster. Whom a breach fits is tried alone in that run, and taken out
+ * when it breaks there too: alone it would have been found by then. `found` hears of each, `seconds` without what the
+ * trying took. Those that nobody found are returned.
+ */
+export const searchTogether = (
+  bugs: ReadonlyArray<Bug>, seed: number, options: Options, find_s: number, found: (bug: Bug, one: Search) => void
+): { readonly left: ReadonlyArray<Bug>; readonly runs: number; readonly seconds: number } => {
+  const seconds = stopwatch()
+  let left = bugs
+  let runs = 0
+  let trying_s = 0
+  while (left.length > 0 && seconds() - trying_s < find_s) {
+    const input = drawRun(seed, runs++)
+    const planted = plantable(left)
+    const all = breaches(input, { ...options, parts: allParts(planted) })
+    const until_s = seconds()
+    for (const bug of planted.filter((one) => all.some((broken) => isNamed(one, broken)))) {
+      const broken = breaches(input, { ...options, parts: bug.parts }).find((one) => isNamed(bug, one))
+      if (broken === undefined) continue
+      left = left.filter((one) => one !== bug)
+      found(bug, { found: { run: runs, input, broken, isNamed: true }, runs, seconds: until_s - trying_s })
+    }
+    trying_s += seconds() - until_s
+  }
+  return { left, runs, seconds: seconds() - trying_s }
+}
+
+export interface Spotted {
+  /** Absent: not within the budget. */
+  readonly broken?: Broken
+  readonly runs: number
+  /** Of the CPU. */
+  readonly seconds: number
+}
+/** The first thing that breaks with these parts, and does not without them. */
+export const spot = (
+  parts: Parts, seed: number, options: Options, find_s: number, weights: Weights
+): Spotted => {
+  const seconds = stopwatch()
+  let runs = 0
+  while (seconds() < find_s) {
+    const input = drawRun(seed, runs++, { weights })
+    const { broken } = run(input, { ...options, parts })
+    if (broken !== undefined && run(input, options).broken === undefined) return { broken, runs, seconds: seconds() }
+  }
+  return { runs, seconds: seconds() }
+}
+
+export const shrunk = (bug: Bug, { broken, input }: Sighting, options: Options, shrink_ms: number): RunInput =>
+  reduce(input, broken, { ...options, parts: bug.parts }, shrink_ms).input
+
+export interface Alarm {
+  readonly run: number
+  readonly broke: string
+}
+/** What breaks in the first `runs` runs of that hunt with nothing planted: a defect of Plimsoll. */
+export const alarms = (
+  bug: Bug, seed: number, options: Options, runs: number, share: Share = alone
+): ReadonlyArray<Alarm> => {
+  const found: Array<Alarm> = []
+  for (let index = share.first; index < runs; index += share.every) {
+    const { broken } = run(huntedRun(bug, seed, index), options)
+    if (broken !== undefined) found.push({ run: index + 1, broke: `${broken.kind} ${broken.property}` })
+  }
+  return found
+}

@@ -1,0 +1,78 @@
+/**
+ * What kubectl asks of an API server for a line of a recorded story: set image, rollout status and undo, drain and
+ * uncordon. Source: kubectl pkg/drain/drain.go evictPods; pkg/polymorphichelpers/rollback.go and
+ * rollout_status.go, v1.36.
+ */
+import { Effect } from "effect"
+import type { Deployment } from "#model/objects/deployment.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import type { ReplicaSet } from "#model/objects/replica-set.ts"
+import type { Endings } from "#properties/harness/run/end-state.ts"
+
+export interface Hands {
+  readonly seen: Endings
+  /** "PATCH /api/v1/nodes/w1" with a strategic patch, or a POST. The code of the answer. */
+  readonly ask: (what: string, body: object) => Effect.Effect<number>
+  readonly until: (what: string, came: () => boolean) => Effect.Effect<void>
+}
+
+const refusedFor_ms = 5_000 // drain.go: after 429 it tries again in 5 s
+const revision = "deployment.kubernetes.io/revision"
+const hash = "pod-template-hash"
+
+const deployments = "/apis/apps/v1/namespaces/default/deployments/"
+const deploymentIn = ({ seen }: Hands, name: string): Deployment =>
+  seen.of("deployments").find(({ metadata }) => metadata.name === name) as unknown as Deployment
+
+const isRolledOut = ({ metadata, spec, status }: Deployment): boolean =>
+  status.observedGeneration === metadata.generation && status.updatedReplicas === spec.replicas
+  && status.replicas === spec.replicas && status.availableReplicas === spec.replicas
+
+const undo = (hands: Hands, name: string): Effect.Effect<unknown> => {
+  const { uid } = deploymentIn(hands, name).metadata
+  const revisionOf = ({ metadata }: ReplicaSet): number => Number(metadata.annotations?.[revision])
+  const sets = (hands.seen.of("replicasets") as unknown as ReadonlyArray<ReplicaSet>)
+    .filter(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid) === true)
+    .toSorted((a, b) => revisionOf(a) - revisionOf(b))
+  const { metadata, spec } = sets.at(-2)!.spec.template
+  const labels = Object.fromEntries(Object.entries(metadata?.labels ?? {}).filter(([label]) => label !== hash))
+  return hands.ask(`PATCH ${deployments}${name}`, { spec: { template: { metadata: { labels }, spec } } })
+}
+
+const cordon = ({ ask }: Hands, node: string, unschedulable: true | null): Effect.Effect<unknown> =>
+  ask(`PATCH /api/v1/nodes/${node}`, { spec: { unschedulable } })
+
+const drain = (hands: Hands, node: string): Effect.Effect<void> => Effect.gen(function*() {
+  yield* cordon(hands, node, true)
+  const left = () => (hands.seen.of("pods") as unknown as ReadonlyArray<Pod>)
+    .filter(({ spec }) => spec.nodeName === node)
+  yield* Effect.forEach(left(), ({ metadata: { name, namespace = "" } }) => Effect.gen(function*() {
+    const path = `/api/v1/namespaces/${namespace}/pods/${name}/eviction`
+    const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } }
+    while ((yield* hands.ask(`POST ${path}`, eviction)) === 429) yield* Effect.sleep(refusedFor_ms)
+  }), { concurrency: "unbounded" })
+  yield* hands.until(`${node} is empty`, () => left().length === 0)
+})
+
+/** Undefined: it is not known here. */
+export const kubectl = (line: string, hands: Hands): Effect.Effect<unknown> | undefined => {
+  const [, verb = "", ...rest] = line.split(" ")
+  const name = rest.find((word) => word.startsWith("deploy/"))?.slice("deploy/".length) ?? ""
+  switch (`${verb} ${name === "" ? "" : rest[0]}`.trim()) {
+    case "set image": {
+      const [container, image] = rest.at(-1)!.split("=")
+      return hands.ask(`PATCH ${deployments}${name}`,
+        { spec: { template: { spec: { containers: [{ name: container, image }] } } } })
+    }
+    case "rollout status":
+      return hands.until(`${name} is rolled out`, () => isRolledOut(deploymentIn(hands, name)))
+    case "rollout undo":
+      return undo(hands, name)
+    case "drain":
+      return drain(hands, rest[0]!)
+    case "uncordon":
+      return cordon(hands, rest[0]!, null)
+    default:
+      return undefined
+  }
+}

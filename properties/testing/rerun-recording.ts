@@ -1,0 +1,258 @@
+/**
+ * Tells the story of a recorded cluster again in ours: what its user asked for, what failed, what was waited for. Each
+ * step comes when what the story waited for has come about here, or as long after the one before as it did there.
+ */
+import { Effect } from "effect"
+import { type Answer, Transport } from "#impl/client/transport.ts"
+import { build } from "#impl/cluster.ts"
+import { Network, Process } from "#impl/ports.ts"
+import type { World } from "#impl/sim/world.ts"
+import type { Line } from "#model/events.ts"
+import type { Fault } from "#model/events/faults.ts"
+import { isResource } from "#model/kinds.ts"
+import { requestTimeout_ms } from "#model/limits.ts"
+import { askingOf } from "#properties/harness/fidelity/request.ts"
+import { conditionOf, type Ending, Endings, type Stored } from "#properties/harness/run/end-state.ts"
+import { kubectl } from "#properties/testing/kubectl.ts"
+import type { Step } from "#properties/testing/recordings.ts"
+import { groupBy } from "#properties/group-by.ts"
+
+export interface Retold {
+  readonly ending: Ending
+  /** What came otherwise: an answer, or something that never came about. */
+  readonly surprises: ReadonlyArray<string>
+  /** Undefined: the story is told to its end. */
+  readonly lacks: string | undefined
+}
+
+/** Nobody recorded them. */
+const unrecorded: ReadonlySet<string> = new Set(["ipaddresses"])
+const isRecorded = ({ event }: Line): boolean => !("resource" in event) || !unrecorded.has(event.resource)
+
+interface Given {
+  readonly kind?: string
+  readonly spec?: { readonly template?: { readonly metadata?: Stored["metadata"]; readonly spec?: object } }
+}
+/** kwok ends the pods of Jobs by their labels; here a container ends because of what it runs. */
+const playable = (body: string): unknown => {
+  const given = JSON.parse(body) as Given
+  const { spec, kind } = given
+  if (kind !== "Job") return given
+  const exitCode = spec?.template?.metadata?.labels?.["fail"] === "yes" ? 1 : 0
+  const containers = [{ name: "c", image: "job:1", args: ["--run-ms=1000", `--exit-code=${exitCode}`] }]
+  return { ...given, spec: { ...spec, template: { ...spec?.template, spec: { ...spec?.template?.spec, containers } } } }
+}
+
+const capacity = { cpu: "4", memory: "8Gi", pods: "20" }
+const workers = ["w1", "w2", "w3", "w4", "w5"]
+/** Nodes that come later: their kubelets start when the user makes them. */
+const comes = ({ body = "", what }: Step): string | undefined =>
+  what === "POST /api/v1/nodes" ? (JSON.parse(body) as Stored).metadata.name : undefined
+/** Processes of the recorded cluster; a kwok is the kubelets of some nodes. */
+const processes: Readonly<Record<string, ReadonlyArray<string>>> = {
+  "kwok-a": ["kubelet/w1", "kubelet/w2", "kubelet/w3"], "kwok-b": ["kubelet/w4", "kubelet/w5"],
+  kcm1: [], sched0: ["scheduler/0"]
+}
+/** The first controller-manager is the one that leads. */
+const leader = "kcm0"
+const machineOf = (process: string): string => process.replace(/^kubelet\//, "").replace(/^[a-z-]+\//, "cp-")
+
+const look_ms = 50 // ASSUMED
+const longest_ms = 180_000 // ASSUMED: a node is given up, and its pods are made anew.
+const settled_ms = 20_000 // ASSUMED: graces are over, states are told.
+
+type Came = (seen: Endings) => boolean
+/** All, or those of one workload: a story counts what it waits for. */
+const runs = (count: number): Came => (seen) => {
+  const running = seen.of("pods").filter((pod) =>
+    pod.metadata.deletionTimestamp === undefined && pod.status?.phase === "Running")
+  const apps = groupBy(running, ({ metadata }) => metadata.labels?.["app"])
+  return running.length === count || [...apps.values()].some((pods) => pods.length === count)
+}
+const hasEnded = (object: Parameters<typeof conditionOf>[0]): boolean => /Complete|Failed/.test(conditionOf(object))
+const cameAbout = (what: string): Came | undefined => {
+  const count = /^(\d+) (pods )?run$/.exec(what)?.[1]
+  if (count !== undefined) return runs(Number(count))
+  const gone = /^(.+) is gone$/.exec(what)?.[1]
+  if (gone !== undefined) return (seen) => seen.of("namespaces").every(({ metadata }) => metadata.name !== gone)
+  if (what === "no pods") return (seen) => seen.of("pods").length === 0
+  return what === "jobs ended" ? (seen) => seen.of("jobs").every(hasEnded) : undefined
+}
+const isUp: Came = (seen) => seen.of("serviceaccounts").some(({ metadata }) => metadata.namespace === "default")
+  && seen.of("nodes").filter((node) => conditionOf(node).includes("Ready")).length === workers.length
+
+class Teller {
+  readonly surprises: Array<string> = []
+  lacks: string | undefined
+  isOver = false
+  readonly #process: Process["Service"]
+  readonly #transport: Transport
+  readonly #seen: Endings
+  readonly #world: World
+  /** The controller-manager that leads, or did last. */
+  readonly #leads: () => string
+  #id = 0
+
+  constructor(
+    process: Process["Service"], network: Network["Service"], seen: Endings, world: World, leads: () => string
+  ) {
+    this.#leads = leads
+    this.#process = process
+    this.#transport = new Transport(process, network, "api-server", "kubectl")
+    this.#seen = seen
+    this.#world = world
+  }
+
+  readonly tell = (steps: ReadonlyArray<Step>): Effect.Effect<void> => Effect.gen({ self: this }, function*() {
+    yield* this.#until("the cluster is up", isUp)
+    this.#seen.begin()
+    let before_ms = steps[0]!.at_ms
+    for (const step of steps) {
+      if (step.type === "REACHED") {
+        const came = cameAbout(step.what)
+        if (came === undefined) this.lacks = `a way to see whether ${step.what}`
+        else yield* this.#until(step.what, came)
+      } else {
+        yield* Effect.sleep(Math.max(0, step.at_ms - before_ms))
+        if (step.type === "FAULT") this.#strike(step.what)
+        if (step.type === "USER") yield* this.#ask(step)
+      }
+      before_ms = step.at_ms
+      if (this.lacks !== undefined) return
+    }
+  })
+
+  /** What a Deployment made has another hash in its name here. */
+  #named(path: string): string {
+    const [, before = "", stem = "", hash = "", after = ""] =
+      /^(.+\/replicasets\/)(.+)-([0-9a-z]{8,10})(\/scale)?$/.exec(path) ?? []
+    const found = hash === "" ? undefined
+      : this.#seen.of("replicasets").find(({ metadata: { name } }) => name.startsWith(`${stem}-`))
+    return found === undefined ? path : `${before}${found.metadata.name}${after}`
+  }
+
+  #until(what: string, came: Came): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function*() {
+      const since_ms = this.#process.monotonic_ms()
+      while (!came(this.#seen)) {
+        if (this.#process.monotonic_ms() - since_ms > longest_ms) {
+          this.surprises.push(`it never came about that ${what}`)
+          return
+        }
+        yield* Effect.sleep(look_ms)
+      }
+    })
+  }
+
+  #ask(step: Step): Effect.Effect<void> {
+    const { body, code = 0, what } = step
+    const node = comes(step)
+    if (node !== undefined) return Effect.sync(() => this.#later(() => this.#world.heal([node])))
+    if (what.startsWith("kubectl ")) {
+      const done = kubectl(what, { seen: this.#seen, until: (sight, came) => this.#until(sight, came),
+        ask: (request, object) => this.#call(request, 200, JSON.stringify(object)) })
+      if (done === undefined) this.lacks = `a way to say "${what}"`
+      return done === undefined ? Effect.void : Effect.asVoid(done)
+    }
+    return Effect.map(this.#call(what, code, body), (ours) => {
+      if (ours < 300 !== code < 300) this.surprises.push(`${what}: ${ours}, not ${code}`)
+    })
+  }
+
+  /** The code of the answer. */
+  #call(what: string, code: number, body: string | undefined): Effect.Effect<number> {
+    const [method = "", path = ""] = what.split(" ")
+    const asking = askingOf({ method, path: this.#named(path), code,
+      type: method === "PATCH" ? "application/strategic-merge-patch+json" : "",
+      body: body === undefined ? undefined : playable(body),
+      at_ms: 0, why: "", accept: "", warning: "", by: "", answer: undefined })
+    if (asking.type === "later") {
+      this.lacks = `${asking.feature} ${asking.resource}`
+      return Effect.succeed(501)
+    }
+    const { request } = asking
+    const call = this.#transport.call(this.#id++, request, request.verb, { timeout_ms: requestTimeout_ms })
+    return Effect.map(call, codeOf)
+  }
+
+  /** Not in the midst of a process's work. */
+  #later(task: () => void): void {
+    this.#world.at(this.#world.now_ms + 0.001, task)
+  }
+
+  /** "kill9 kcm0", "stop kwok-b", "cont kwok-b", "start kcm0 sched0" */
+  #strike(what: string): void {
+    const [how, ...names] = what.split(" ")
+    const struck = names.flatMap((name) => name === leader ? [this.#leads()] : processes[name] ?? [])
+    if (names.some((name) => name !== leader && processes[name] === undefined)) this.lacks = `a way to ${what}`
+    this.#later(() => {
+      if (how === "start" || how === "cont") return this.#world.heal(struck.map(machineOf))
+      for (const process of struck) {
+        this.#world.inject(how === "stop" ? { type: "process.pause", process, id: this.#id++, at_ms: 0 }
+          : dead(process))
+      }
+    })
+  }
+}
+
+/** Until it is healed; no earlier than it has started. */
+const dead = (process: string): Fault =>
+  ({ type: "process.crash", process, restart_ms: never_ms, id: 0, at_ms: 1 })
+const never_ms = 1e9
+
+const codeOf = (answer: Answer): number => answer.type === "object" ? answer.code
+  : answer.type === "status" ? answer.status.code ?? 200 : answer.type === "list" ? 200 : 500
+
+/** Hears every line of the run as well. */
+export const retell = (steps: ReadonlyArray<Step>, listen: (line: Line) => void): Retold => {
+  const seen = new Endings()
+  let lead = ""
+  const late = steps.flatMap((step) => comes(step) ?? [])
+  const { world } = build({
+    seed: 1, listen: (line) => {
+      if (isRecorded(line)) seen.hear(line)
+      if (line.event.type === "controllerManager.led") lead = line.actor
+      listen(line)
+    },
+    topology: { etcds: 1, apiServers: 1, schedulers: 1,
+      controllerManagers: steps.some(({ what }) => what.includes("kcm1")) ? 2 : 1,
+      workers: [...workers, ...late].map((name) => ({ name, zone: "z1", capacity })) }
+  })
+  let teller: Teller | undefined
+  world.addMachine({ name: "user", role: "outside", capacity: {}, labels: {} })
+  world.addProcess({ name: "user/0", machine: "user", program: Effect.gen(function*() {
+    teller = new Teller(yield* Process, yield* Network, seen, world, () => lead)
+    yield* teller.tell(steps)
+    teller.isOver = true
+    return yield* Effect.never
+  }) })
+  for (const name of late) world.inject(dead(`kubelet/${name}`))
+  world.start()
+  let now_ms = 0
+  while (teller?.isOver !== true && now_ms < steps.length * longest_ms && world.panics.length === 0) {
+    world.run(now_ms += 1_000)
+  }
+  world.run(now_ms + settled_ms)
+  const [panic] = world.panics
+  if (panic !== undefined) throw panic.error
+  return { ending: seen.ending, surprises: teller!.surprises, lacks: teller!.lacks }
+}
+
+/** What the recorded story came to, in what ours has: from its beginning on, without the system's own. */
+export const endingOf = (lines: ReadonlyArray<Line>, began_ms: number): Ending => {
+  const seen = new Endings()
+  let hasBegun = false
+  for (const line of lines) {
+    if (!hasBegun && line.at_ms > began_ms) {
+      seen.begin()
+      hasBegun = true
+    }
+    const { key, resource } = line.event as { readonly key: string; readonly resource: string }
+    if (isResource(resource) && !key.includes("/kube-")) seen.hear(line)
+  }
+  return seen.ending
+}
+
+/** From its BEGINS to its ENDS. */
+export const storyOf = (steps: ReadonlyArray<Step>): ReadonlyArray<Step> =>
+  steps.slice(steps.findIndex(({ type }) => type === "BEGINS"), steps.findIndex(({ type }) => type === "ENDS") + 1)

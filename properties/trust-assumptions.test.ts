@@ -1,0 +1,37 @@
+/** Every property that trusts the component under test has a documented trust assumption. */
+import { describe, expect, it } from "vitest"
+import { byComponent, properties } from "#properties/all.ts"
+import { ownLines, words } from "#properties/trust-assumptions.ts"
+import { stated } from "#properties/trust-assumptions/cross-checked.ts"
+
+/**
+ * A component's properties that subscribe to its own events. One that receives all events checks only at quiescence.
+ */
+const hearing = (component: string): ReadonlyArray<string> => (byComponent[component] ?? [])
+  .filter(({ hears, kind }) => kind !== "sometimes" && hears !== undefined && hears.some((beginning) =>
+    ownLines[component]!.some((own) => own.startsWith(beginning) || beginning.startsWith(own))))
+  .map(({ id }) => id)
+const listed = [...stated, ...words.flatMap(({ taken, unchecked }) => [taken, unchecked].flatMap(Object.keys))]
+
+describe("the events of the component under test", () => {
+  it("are listed for every component", () => {
+    expect(Object.keys(ownLines).toSorted()).toEqual(Object.keys(byComponent).toSorted())
+  })
+  it("are classified for each property that subscribes to them (properties/trust-assumptions/)", () => {
+    expect(Object.keys(ownLines).flatMap(hearing).filter((id) => !listed.includes(id))).toEqual([])
+  })
+  it("are classified once per property, and only for properties that exist", () => {
+    const ids = new Set(properties.map(({ id }) => id))
+    expect(listed.filter((id) => !ids.delete(id))).toEqual([])
+  })
+  it("are not trusted for the pod garbage collector's choices, nor for a full disruption", () => {
+    expect(hearing("pod-garbage-collector-controller")).toEqual([])
+    const demands = properties.filter(({ kind }) => kind !== "sometimes")
+    const witnesses = ["podGc.", "nodeQuarantine.", "zone.evictionsStopped", "taintEviction."]
+    const heard = demands.filter(({ hears }) => hears?.some((one) => witnesses.some((own) => one.startsWith(own))))
+    // Its reports are compared with the committed pods, and give no exemption.
+    expect(heard.map(({ id }) => id)).toEqual([
+      "node-lifecycle.eviction-end-justified"
+    ])
+  })
+})
