@@ -38,7 +38,7 @@ export const addCloud = (
   const hosts: Hosts = {
     carry: (name, template) => {
       addWorker(name, template)
-      world.machines.get(name)!.hardware.switchOn()
+      world.machines.get(name)!.hardware.host.switchOn()
     },
     drop: (name) => world.machines.get(name)?.hardware.vanish(),
     onLoss: (task) => {
@@ -49,7 +49,7 @@ export const addCloud = (
       if (serving === undefined) world.cloud.serving.delete(ip)
       else world.cloud.serving.set(ip, serving)
     },
-    isOff: (name) => world.machines.get(name)?.hardware.isSwitchedOff === true,
+    isOff: (name) => world.machines.get(name)?.hardware.bmc.isSwitchedOff === true,
     has: (trouble) => world.cloud.troubles.includes(trouble)
   }
   world.addMachine({ name: machine, role: "outside", capacity: {}, labels: {} })

@@ -49,12 +49,12 @@ export class VirtualMachine {
   loseHost(): void {
     if (this.#state !== "running" || !this.#isThere) return
     this.#happened({ type: "vm.hostFailed" }, "homeless")
-    this.#hardware.loseHost()
+    this.#hardware.bmc.loseHypervisor()
   }
   restart(): void {
     if (this.#state !== "homeless") return
     this.#happened({ type: "vm.restarted", host: this.#nextHost() }, "running")
-    this.#hardware.findHost()
+    this.#hardware.bmc.findHypervisor()
   }
 
   /** The provider reclaims the machine after the notice period, then calls `then`. */

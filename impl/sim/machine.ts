@@ -153,8 +153,8 @@ export class SimMachine {
   port(process: string, scheduler: ProcessScheduler): Machine["Service"] {
     return {
       name: this.name,
-      bootId: () => this.hardware.bootId,
-      machineId: () => this.hardware.machineId,
+      bootId: () => this.hardware.host.bootId,
+      machineId: () => this.hardware.host.machineId,
       capacity: this.config.capacity,
       labels: this.config.labels,
       taints: this.config.taints ?? [],

@@ -126,7 +126,7 @@ export class World {
     this.#started = true
     for (const machine of this.machines.values()) {
       this.kernel.cause = noCause
-      machine.hardware.join()
+      machine.hardware.host.join()
     }
     this.kernel.cause = noCause
   }

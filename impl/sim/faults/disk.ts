@@ -6,5 +6,5 @@ export const diskEffects: FaultEffects<"disk.fail" | "disk.lose"> = {
     apply: (fault, { inForce, machine }) => machine(fault.machine)?.setDisk(
       inForce("disk.fail").findLast((other) => other.machine === fault.machine)?.state ?? "ok")
   },
-  "disk.lose": { apply: (fault, { machine }) => machine(fault.machine)?.hardware.loseDisk() }
+  "disk.lose": { apply: (fault, { machine }) => machine(fault.machine)?.hardware.host.loseDisk() }
 }

@@ -17,16 +17,16 @@ export const partEffects: FaultEffects<"memory.fail" | "cooling.fail" | "kernel.
     apply: (fault, { inForce, machine }) => {
       const [first] = inForce("cooling.fail").filter((other) => other.machine === fault.machine)
       const hardware = machine(fault.machine)?.hardware
-      if (first === undefined) hardware?.coolDown()
-      else hardware?.overheat(first.trips)
+      if (first === undefined) hardware?.cooling.coolDown()
+      else hardware?.cooling.overheat(first.trips)
     }
   },
   "kernel.hang": {
     apply: (fault, { inForce, machine }) => {
       const hardware = machine(fault.machine)?.hardware
       const here = inForce("kernel.hang").filter((other) => other.machine === fault.machine)
-      if (here.includes(fault)) hardware?.hang(fault.isWatched)
-      else if (here.length === 0) hardware?.wake()
+      if (here.includes(fault)) hardware?.host.hang(fault.isWatched)
+      else if (here.length === 0) hardware?.bmc.requestReset()
     }
   }
 }

@@ -7,8 +7,8 @@ const supply = (fault: { readonly machine: string }, { inForce, machine }: Targe
   const isHere = (other: { readonly machine: string }): boolean => other.machine === fault.machine
   const failed = new Set(inForce("supply.fail").filter(isHere).map(({ feed }) => feed)).size
   hardware?.components.setSupply(failed === 0 ? "redundant" : "single")
-  if (failed === 2 || inForce("machine.powerLoss").some(isHere)) hardware?.losePower()
-  else hardware?.restorePower()
+  if (failed === 2 || inForce("machine.powerLoss").some(isHere)) hardware?.bmc.losePower()
+  else hardware?.bmc.restorePower()
 }
 
 export const powerEffects: FaultEffects<"machine.powerLoss" | "supply.fail" | "bmc.fail" | "machine.switchOff"
@@ -18,18 +18,18 @@ export const powerEffects: FaultEffects<"machine.powerLoss" | "supply.fail" | "b
   "bmc.fail": {
     apply: (fault, { inForce, machine }) => {
       const hardware = machine(fault.machine)?.hardware
-      if (inForce("bmc.fail").some((other) => other.machine === fault.machine)) hardware?.hangBmc()
-      else hardware?.resetBmc()
+      if (inForce("bmc.fail").some((other) => other.machine === fault.machine)) hardware?.bmc.hang()
+      else hardware?.bmc.reset()
     }
   },
   "machine.switchOff": {
     apply: (fault, { inForce, machine }) => {
       const hardware = machine(fault.machine)?.hardware
       const [first] = inForce("machine.switchOff").filter((other) => other.machine === fault.machine)
-      if (first === undefined) hardware?.switchBackOn()
-      else hardware?.switchOff(first.heeds)
+      if (first === undefined) hardware?.bmc.switchBackOn()
+      else hardware?.bmc.switchOff(first.heeds)
     }
   },
-  "machine.kernelPanic": { apply: (fault, { machine }) => machine(fault.machine)?.hardware.panic() },
-  "machine.reboot": { apply: (fault, { machine }) => machine(fault.machine)?.hardware.reboot() }
+  "machine.kernelPanic": { apply: (fault, { machine }) => machine(fault.machine)?.hardware.host.panic() },
+  "machine.reboot": { apply: (fault, { machine }) => machine(fault.machine)?.hardware.host.reboot() }
 }
