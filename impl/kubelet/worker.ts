@@ -29,6 +29,11 @@ interface SeenRun {
   readonly running: boolean
 }
 
+interface Termination {
+  readonly reason: "deleted" | "evicted" | "finished" | "removed" | "orphan"
+  readonly grace_s: number
+}
+
 export interface Worker {
   readonly uid: string
   /** The last observed version; undefined for an orphan, which only the runtime knows. */
@@ -36,8 +41,7 @@ export interface Worker {
   state: Exclude<WorkerState, "none">
   grace_s: number
   /** A pending termination, or a shorter grace period, that takes effect when the current operation ends. */
-  wants: { readonly reason: "deleted" | "evicted" | "finished" | "removed" | "orphan"
-    readonly grace_s: number } | undefined
+  wants: Termination | undefined
   isBusy: boolean
   /** The API no longer has the pod. */
   isGone: boolean
@@ -62,6 +66,12 @@ export interface Worker {
   readonly backedOff: Map<string, { readonly id: string; readonly delay_ms: number }>
 }
 
+export const newWorker = (uid: string, pod: Pod | undefined): Worker => ({
+  uid, pod, state: "syncing", grace_s: Infinity, wants: undefined, isBusy: false, isGone: false, timer: undefined,
+  hooked: undefined, stops: [], probes: [], condemned: new Map(), initialised: undefined, rejection: undefined,
+  waiting: new Map(), imageRetry: new Map(), seen: new Map(), decided: new Map(), backedOff: new Map()
+})
+
 const overtaken: Effect.Effect<never, RuntimeFailed> = Effect.fail({ message: "something else is wanted of the pod" })
 /** Fails, which aborts the current operation, if a termination is pending. */
 export const undisturbed = (worker: Worker): Effect.Effect<void, RuntimeFailed> =>
@@ -73,9 +83,17 @@ export const withdrawable = (worker: Worker) => (withdraw: () => void): void => 
 }
 
 /** The pod's grace period: that of its deletion, or else that of its spec. */
-export const effectiveGrace_s = (pod: Pod): number =>
+const effectiveGrace_s = (pod: Pod): number =>
   Math.max(podGrace_min_s, pod.metadata.deletionGracePeriodSeconds ?? pod.spec.terminationGracePeriodSeconds
     ?? terminationGracePeriod_s)
+
+/** Requests the pod's termination, or a shorter grace period, and cancels the waits of the current operation. */
+export const requestTermination = (worker: Worker, reason: Termination["reason"], grace_s_max = Infinity): void => {
+  const grace_s = worker.pod === undefined ? podGrace_min_s : Math.min(grace_s_max, effectiveGrace_s(worker.pod))
+  if (grace_s >= (worker.wants ?? worker).grace_s) return
+  worker.wants = { reason: worker.wants?.reason ?? reason, grace_s }
+  for (const cancel of worker.stops) cancel()
+}
 
 /** The grace period that is passed to the runtime, which is at least `stopGrace_min_s`. */
 export const stopGrace_ms = (grace_s: number): number => Math.max(stopGrace_min_s, grace_s) * 1000

@@ -1,0 +1,175 @@
+/**
+ * The loop of a pod worker (podWorkerLoop): one operation at a time, which syncs the pod or stops it, and a retry after
+ * a failure. It is event-driven; only operations that call the runtime are fibers. Spec: model/kubelet/pod-worker.ts,
+ * model/kubelet/container.ts.
+ * Deviates: Pods are not resynced every minute: the kubelet's copy of the runtime's state is exact, and failures are
+ * retried.
+ * Deviates: A worker sleeps until a back-off ends, so pods show ErrImagePull but not ImagePullBackOff, and a crash loop
+ * restarts without Kubernetes' jitter of up to 30 s.
+ */
+import { Effect } from "effect"
+import { actionsFor, successorOf } from "#impl/kubelet/actions.ts"
+import { Handlers } from "#impl/kubelet/handlers.ts"
+import { Hooks } from "#impl/kubelet/hooks.ts"
+import type { Parts } from "#impl/kubelet/parts.ts"
+import { type Condemned, Prober } from "#impl/kubelet/prober.ts"
+import { Reporter } from "#impl/kubelet/reporter.ts"
+import { runsOf } from "#impl/kubelet/runs.ts"
+import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
+import { Starter } from "#impl/kubelet/starter.ts"
+import type { StatusManager } from "#impl/kubelet/status-manager.ts"
+import { Stopper } from "#impl/kubelet/stopper.ts"
+import type { VolumeManager } from "#impl/kubelet/volume-manager.ts"
+import { requestTermination, type Worker, type WorkerJournal } from "#impl/kubelet/worker.ts"
+import type { Draws, Machine, Process } from "#impl/ports.ts"
+import type { NodeNetwork } from "#impl/ports/node-network.ts"
+import type { ContainerState } from "#impl/ports/runtime.ts"
+import * as limits from "#model/limits/kubelet.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
+
+export interface Dependencies {
+  readonly process: Process["Service"]
+  readonly machine: Machine["Service"]
+  readonly draws: Draws["Service"]
+  readonly runtime: RuntimeClient
+  readonly network: NodeNetwork["Service"]
+  readonly journal: WorkerJournal
+  readonly parts: Parts
+  readonly statuses: StatusManager
+  readonly volumes: VolumeManager
+}
+
+export class WorkerLoop {
+  readonly #on: Dependencies
+  readonly #starter: Starter
+  readonly #stopper: Stopper
+  readonly #prober: Prober
+  readonly #reporter: Reporter
+  /** Called once a terminating pod's containers and sandboxes have stopped. */
+  readonly #stopped: (worker: Worker) => void
+
+  constructor(dependencies: Dependencies, stopped: (worker: Worker) => void) {
+    this.#on = dependencies
+    this.#stopped = stopped
+    const handlers = new Handlers(dependencies.runtime, dependencies.network)
+    const hooks = new Hooks(dependencies.process, handlers)
+    this.#prober = new Prober({ ...dependencies, handlers }, (worker) => this.#probed(worker))
+    this.#stopper = new Stopper(dependencies, hooks)
+    this.#starter = new Starter(dependencies, this.#stopper, hooks)
+    this.#reporter = new Reporter(dependencies, this.#prober)
+  }
+
+  /** Records the containers that already exist, as after a kubelet restart, and sets up the pod's probes. */
+  adopt(worker: Worker): void {
+    const view = this.#on.runtime.view(worker.uid)
+    for (const { name } of containersOf(worker.pod!.spec)) {
+      const latest = runsOf(view, name)[0]
+      if (latest !== undefined) this.#on.journal.found(worker, latest)
+    }
+    this.#prober.add(worker, worker.pod!)
+  }
+
+  /** Handles a container update from the runtime. */
+  observed(worker: Worker, container: ContainerState): void {
+    this.#on.journal.observed(worker, container)
+    if (worker.hooked !== container.name) this.#prober.observed(worker, container)
+  }
+
+  report(worker: Worker): void {
+    this.#reporter.report(worker)
+  }
+  stopProbes(worker: Worker): void {
+    this.#prober.remove(worker)
+  }
+  /** Drops the back-offs of a pod whose worker has been removed. */
+  forget(worker: Worker): void {
+    this.#starter.forget(worker)
+  }
+  /** Removes the sandboxes of a pod that is gone, unless it returns with the same UID. */
+  removeRemains(uid: string, isBack: () => boolean): void {
+    this.#stopper.removeRemains(uid, isBack)
+  }
+
+  /**
+   * Reports the pod's status and starts its next operation. A busy worker does this when its operation ends, since
+   * intermediate states are not worth a write.
+   */
+  kick(worker: Worker): void {
+    if (worker.isBusy) return
+    worker.timer?.cancel()
+    if (worker.wants !== undefined) {
+      const { grace_s, reason } = worker.wants
+      worker.wants = undefined
+      worker.grace_s = grace_s
+      worker.state = "terminating"
+      this.#on.journal.worker(worker, { type: "podWorker.terminating", grace_s, reason })
+    }
+    this.#reporter.report(worker)
+    // The runtime's state may be stale while disconnected. All workers are kicked on reconnection.
+    if (!this.#on.runtime.isConnected) return
+    if (worker.state === "terminating") {
+      this.#run(worker, Effect.map(this.#stopper.stop(worker), () => this.#stopped(worker)))
+    } else if (worker.state === "syncing") this.#sync(worker, worker.pod!)
+  }
+
+  #run(worker: Worker, operation: Effect.Effect<unknown, RuntimeFailed>): void {
+    worker.isBusy = true
+    this.#on.process.fork(Effect.match(operation, {
+      onSuccess: () => this.#ended(worker, false),
+      onFailure: () => this.#ended(worker, true)
+    }))
+  }
+  /** Runs an operation that starts containers, then removes the instances that they supersede. */
+  #renew(worker: Worker, operation: Effect.Effect<unknown, RuntimeFailed>): void {
+    this.#run(worker, Effect.andThen(operation, this.#stopper.sweep(worker)))
+  }
+  #ended(worker: Worker, hasFailed: boolean): void {
+    worker.isBusy = false
+    worker.hooked = undefined
+    worker.stops = []
+    this.#prober.look(worker)
+    if (worker.wants !== undefined || !hasFailed) return this.kick(worker)
+    this.#reporter.report(worker)
+    const jitter = 1 + limits.syncErrorJitter * this.#on.draws.unit("kubelet/sync", worker.uid)
+    this.#later(worker, limits.syncErrorBackOff_ms * jitter)
+  }
+  #later(worker: Worker, delay_ms: number): void {
+    worker.timer = this.#on.process.after(delay_ms, () => this.kick(worker))
+  }
+
+  #sync(worker: Worker, pod: Pod): void {
+    const condemned = this.#prober.condemned(worker)
+    if (condemned.length > 0) return this.#renew(worker, this.#replace(worker, pod, condemned))
+    const view = this.#on.runtime.view(worker.uid)
+    const actions = actionsFor(pod, view, this.#on.parts.shouldRestart,
+      (run) => this.#prober.standing(worker, run).started)
+    this.#on.journal.initialised(worker, actions)
+    const now_ms = this.#on.process.monotonic_ms()
+    const until_ms = actions.start.map((start) => this.#starter.waitsUntil(worker, start))
+    const due = actions.start.filter((_, i) => until_ms[i]! <= now_ms)
+    if (due.length > 0) return this.#renew(worker, this.#starter.start(worker, pod, { ...actions, start: due }))
+    if (until_ms.length > 0) {
+      this.#later(worker, Math.min(...until_ms) - now_ms)
+      this.#reporter.report(worker)
+    }
+    if (!actions.isOver) return
+    // Every container except the sidecars has terminated permanently.
+    requestTermination(worker, "finished")
+    this.kick(worker)
+  }
+
+  /** Kills and restarts the containers that failed a liveness or startup probe. The rest of the pod keeps running. */
+  #replace(worker: Worker, pod: Pod, condemned: ReadonlyArray<Condemned>): Effect.Effect<unknown, RuntimeFailed> {
+    return Effect.forEach(condemned, ({ grace_s, run }) => {
+      const next = successorOf(pod, this.#on.runtime.view(worker.uid), run)
+      return Effect.andThen(this.#stopper.kill(worker, run, grace_s),
+        Effect.suspend(() => next === undefined ? Effect.void : this.#starter.replace(worker, run, next)))
+    })
+  }
+
+  #probed(worker: Worker): void {
+    this.#reporter.probed(worker)
+    this.kick(worker)
+  }
+}
