@@ -8,7 +8,7 @@
 import { Effect } from "effect"
 import { Journal } from "#impl/journal.ts"
 import { Containers } from "#impl/container-runtime/containers.ts"
-import { Endings } from "#impl/container-runtime/endings.ts"
+import { Exits } from "#impl/container-runtime/exits.ts"
 import * as records from "#impl/container-runtime/records.ts"
 import { done, perform, type CallFailed, type Context } from "#impl/container-runtime/service.ts"
 import { RuntimeState } from "#impl/container-runtime/state.ts"
@@ -26,7 +26,7 @@ export interface Parts {
 export const defaultParts: Parts = { tellsOf: () => true }
 
 /** Recovers after a restart: running containers continue, and those lost in a reboot are recorded as exited. */
-const recover = ({ containers, endings, network, process, records: { append }, state }: Omit<Context, "callerIsThere">
+const recover = ({ containers, exits, network, process, records: { append }, state }: Omit<Context, "isCallerConnected">
 ) => {
   const lost: Array<records.Record> = []
   for (const sandbox of state.content.sandboxes.values()) {
@@ -40,20 +40,20 @@ const recover = ({ containers, endings, network, process, records: { append }, s
       const { started_ms } = running
       const started_wall = process.wall_ms() - process.monotonic_ms() + started_ms
       state.putContainer({ ...container, started_ms, started_wall })
-      endings.reap(container.id)
+      exits.reap(container.id)
     } else if (containers.begun.has(container.id)) {
       // The previous incarnation crashed after it recorded the start but before it started the container.
       state.putContainer({ ...container, state: "created" })
-    } else lost.push({ kind: "container", container: endings.lost(container) })
+    } else lost.push({ kind: "container", container: exits.lost(container) })
   }
   return Effect.forEach(lost, append)
 }
 
 class Server {
-  readonly #context: Omit<Context, "callerIsThere">
+  readonly #context: Omit<Context, "isCallerConnected">
   readonly #latency_ms: () => number
 
-  constructor(context: Omit<Context, "callerIsThere">, latency_ms: () => number) {
+  constructor(context: Omit<Context, "isCallerConnected">, latency_ms: () => number) {
     this.#context = context
     this.#latency_ms = latency_ms
   }
@@ -83,13 +83,13 @@ class Server {
   }
 
   #call(connection: Connection, stops: Map<number, () => void>, id: number, call: Call): void {
-    const { endings, process, state } = this.#context
+    const { exits, process, state } = this.#context
     const answer = (answer: Answer) =>
       connection.send({ type: "answer", id, answer } satisfies RuntimeFrame, spaced("answer", call.verb))
     if (call.verb === "stopContainer") {
       const container = state.content.containers.get(call.id)
       if (container?.state !== "running") return answer(done)
-      stops.set(id, endings.stop(container, call.grace_ms, () => {
+      stops.set(id, exits.stop(container, call.grace_ms, () => {
         stops.delete(id)
         answer(done)
       }))
@@ -98,7 +98,7 @@ class Server {
       return
     }
     if (call.verb === "status") return answer({ type: "status", networkReady: state.isNetworkReady })
-    const context: Context = { ...this.#context, callerIsThere: () => connection.isOpen }
+    const context: Context = { ...this.#context, isCallerConnected: () => connection.isOpen }
     process.fork(Effect.match(perform(context, call), {
       onSuccess: answer,
       onFailure: ({ reason }: CallFailed) => connection.send(
@@ -127,15 +127,15 @@ export const program = (
     machine.accounts(containers.memoryByPod)
     const state = new RuntimeState(content, journal, tellsOf)
     const nodeNetwork = yield* NodeNetwork
-    const endings = new Endings(process, containers, nodeNetwork, state, (container) =>
+    const exits = new Exits(process, containers, nodeNetwork, state, (container) =>
       process.fork(Effect.ignore(Effect.andThen(store.append({ kind: "container", container }), store.sync))))
     const context = {
-      process, draws: yield* Draws, registry: yield* ImageRegistry, records: store, state, containers, endings,
+      process, draws: yield* Draws, registry: yield* ImageRegistry, records: store, state, containers, exits,
       network: nodeNetwork, volumes: yield* NodeVolumes, pulls: new Map(), creations: new Map(),
       sandboxCreations: new Map()
     }
     yield* Effect.ignore(recover(context))
-    machine.onContainersKilled(() => endings.killAll())
+    machine.onContainersKilled(() => exits.killAll())
     const server = new Server(context, machine.runtimeLatency_ms)
     network.listen((connection) => server.accept(connection))
     return yield* Effect.never

@@ -14,7 +14,7 @@ import { Evictions } from "#impl/kubelet/evictions.ts"
 import { ImageCollector } from "#impl/kubelet/image-collector.ts"
 import { NodeAgent } from "#impl/kubelet/node-agent.ts"
 import { defaultParts, type Parts as KubeletParts } from "#impl/kubelet/parts.ts"
-import { PodRange } from "#impl/kubelet/pod-range.ts"
+import { PodCidr } from "#impl/kubelet/pod-cidr.ts"
 import { PodWorkers } from "#impl/kubelet/pod-workers.ts"
 import { RuntimeClient } from "#impl/kubelet/runtime-client.ts"
 import { Shutdown } from "#impl/kubelet/shutdown.ts"
@@ -74,19 +74,19 @@ const followPods = (pods: Informer<Pod>, workers: PodWorkers, statics: StaticPod
 
 /** Connects to the runtime. The returned cell completes once the runtime's initial state has been received. */
 const connect = (
-  process: Process["Service"], runtime: RuntimeClient, range: PodRange, workers: PodWorkers, statics: StaticPods
+  process: Process["Service"], runtime: RuntimeClient, podCidr: PodCidr, workers: PodWorkers, statics: StaticPods
 ) => {
   const hasRuntime = process.cell<void>()
   runtime.start({
     connected: () => {
-      range.tell()
-      workers.kickAll()
+      podCidr.push()
+      workers.wakeAll()
       hasRuntime.succeed(undefined)
     },
     container: (container) => workers.onContainer(container),
     changed: (uid) => {
       workers.onRuntimeChange(uid)
-      if (!workers.presence.has(uid)) statics.orphanChanged()
+      if (!workers.pods.has(uid)) statics.orphanChanged()
     }
   })
   return hasRuntime
@@ -101,7 +101,7 @@ const run = (parts: Parts) => Effect.gen(function*() {
   const runtime = new RuntimeClient(process, yield* Network, `container-runtime/${machine.name}`, parts.hears)
   const workerJournal = new WorkerJournal(journal, process)
   const statuses = new StatusManager(process, api, workerJournal, parts)
-  const shutdown = new Shutdown({ process, machine, journal, told: () => agent.postNow() })
+  const shutdown = new Shutdown({ process, machine, journal, began: () => agent.postNow() })
   const problem = problemOf(process, runtime, () => shutdown.isUnderWay)
   let isReady = false
   const { ip } = yield* NodeNetwork
@@ -111,7 +111,7 @@ const run = (parts: Parts) => Effect.gen(function*() {
   const agent = new NodeAgent({ process, machine, ip, draws, client: api, journal, problem, hasPods: () => isReady,
     images: () => images.listed,
     pressures: () => evictions.pressures })
-  const range = new PodRange(process, runtime, () => agent.postNow())
+  const podCidr = new PodCidr(process, runtime, () => agent.postNow())
   const informers = yield* parts.informers
   const node = informers.of("nodes", { fieldSelector: `metadata.name=${machine.name}` })
   const volumes = new VolumeManager({ process, draws, client: api, volumes: nodeVolumes, node,
@@ -119,13 +119,13 @@ const run = (parts: Parts) => Effect.gen(function*() {
   const workers = new PodWorkers({
     process, machine, draws, volumes, runtime, network: yield* NodeNetwork, journal: workerJournal, parts, statuses,
     node: () => nodeInfoOf(agent.known(parts.knowsNode), evictions.pressures, shutdown.isUnderWay),
-    look: agent.look, admitted: (pod) => statics.admitted(pod), forgotten: (uid) => statics.ended(uid)
+    refreshNode: agent.refreshNode, admitted: (pod) => statics.admitted(pod), forgotten: (uid) => statics.ended(uid)
   })
   const statics = new StaticPods({ process, disk: yield* Disk, client: api, machine: machine.name, node, workers,
     statuses, parts, hasGone: (mirror) => isPast(pods, mirror) })
   yield* statics.load
-  const hasRuntime = connect(process, runtime, range, workers, statics)
-  const nodeChanged = (one: Node): void => (agent.saw(one), range.follow(one))
+  const hasRuntime = connect(process, runtime, podCidr, workers, statics)
+  const nodeChanged = (one: Node): void => (agent.observe(one), podCidr.follow(one))
   node.addHandlers({ added: (one) => (nodeChanged(one), statics.mirrorAll()), updated: (_, after) => nodeChanged(after),
     deleted: () => {} })
   // Registration runs in the background: an already registered node has containers to manage.
@@ -150,17 +150,18 @@ const run = (parts: Parts) => Effect.gen(function*() {
   isReady = true
   // Deviates: After a restart the kubelet admits running pods first. Kubernetes admits by age alone and may reject a
   // running pod.
-  const isAlive = (pod: Pod): number => Number(workers.presence.isAlive(pod.metadata.uid))
+  const isAlive = (pod: Pod): number => Number(workers.pods.isAlive(pod.metadata.uid))
   const known = [...pods.values()].sort((a, b) => isAlive(b) - isAlive(a) || byCreation(a, b))
   journal.wrote("kubelet.process", machine.name, {
     type: "kubelet.synced", pods: known.length, sandboxes: runtime.sandboxCount()
   }, (agent.isRegistered ? "ready" : "synced") satisfies StateOf<(typeof charts)["kubelet.process"]>)
   for (const pod of known) podChanged(pod)
-  for (const pod of known) if (workers.presence.isAlive(pod.metadata.uid)) volumes.found(pod)
-  volumes.cleanOrphans((uid) => workers.presence.isAlive(uid) || known.some(({ metadata }) => metadata.uid === uid))
-  // A static pod that is not loaded yet would look like an orphan (sourcesReady in syncLoopIteration, kubelet.go).
+  for (const pod of known) if (workers.pods.isAlive(pod.metadata.uid)) volumes.found(pod)
+  volumes.cleanOrphans((uid) =>
+    workers.pods.isAlive(uid) || known.some(({ metadata }) => metadata.uid === uid))
+  // A static pod that is not loaded yet would refreshNode like an orphan (sourcesReady in syncLoopIteration, kubelet.go).
   yield* statics.isKnown.await
-  statics.show()
+  statics.mirrorsListed()
   workers.cleanOrphans()
   return yield* Effect.never
 })

@@ -10,7 +10,7 @@ import { Effect } from "effect"
 import type { Cell, Draws, ImageRegistry, Process } from "#impl/ports.ts"
 import { freeAddress } from "#impl/container-runtime/addresses.ts"
 import type { Containers, Running } from "#impl/container-runtime/containers.ts"
-import type { Endings } from "#impl/container-runtime/endings.ts"
+import type { Exits } from "#impl/container-runtime/exits.ts"
 import type { Record, Records } from "#impl/container-runtime/records.ts"
 import { labelsOf, type RuntimeState } from "#impl/container-runtime/state.ts"
 import type { NodeVolumes } from "#impl/ports/storage.ts"
@@ -34,14 +34,14 @@ export interface Context {
   readonly containers: Containers
   readonly network: NodeNetwork["Service"]
   readonly volumes: NodeVolumes["Service"]
-  readonly endings: Endings
+  readonly exits: Exits
   /** Pulls in progress, by image. A second request for the image waits for the same outcome. */
   readonly pulls: Map<string, Cell<Answer, CallFailed>>
   /** Creations that are being written to disk. Their names are reserved, but subscribers do not see them yet. */
   readonly creations: Map<string, ContainerState>
   readonly sandboxCreations: Map<string, SandboxStatus>
   /** False once the caller has disconnected. An operation that has not begun by then is abandoned. */
-  readonly callerIsThere: () => boolean
+  readonly isCallerConnected: () => boolean
 }
 
 const persist = ({ records }: Context, record: Record): Effect.Effect<void, CallFailed> =>
@@ -62,7 +62,7 @@ const runSandbox = (context: Context, call: Extract<Call, { verb: "runSandbox" }
   const { podCIDR } = state.content
   const isTaken = sandboxesOf(context).some(({ attempt, pod }) => pod.uid === call.pod.uid && attempt === call.attempt)
   // A slow runtime may get to the call long after the pod is gone.
-  if (isTaken || podCIDR === undefined || !context.callerIsThere()) return yield* refused
+  if (isTaken || podCIDR === undefined || !context.isCallerConnected()) return yield* refused
   const id = context.draws.uuid("container-runtime/sandbox", `${call.pod.uid}/${call.attempt}`)
   const ip = freeIp(context, podCIDR)
   if (ip === undefined) return yield* refused
@@ -82,9 +82,9 @@ const runSandbox = (context: Context, call: Extract<Call, { verb: "runSandbox" }
 const stopSandbox = (context: Context, id: string) => Effect.gen(function*() {
   const sandbox = context.state.content.sandboxes.get(id)
   // If the old kubelet evicted the pod without reporting it, the new kubelet may be running it in this sandbox.
-  if (!context.callerIsThere()) return yield* refused
+  if (!context.isCallerConnected()) return yield* refused
   if (sandbox?.state !== "ready") return done
-  context.endings.killAll(id)
+  context.exits.killAll(id)
   context.network.removeNamespace(id)
   yield* persist(context, { kind: "sandbox", sandbox: context.state.stopSandbox(sandbox, false) })
   return done
@@ -118,7 +118,7 @@ const createContainer = (context: Context, call: Extract<Call, { verb: "createCo
     const { args: _args, sandbox: home, verb: _verb, ...asked } = call
     const sandbox = state.content.sandboxes.get(home)
     // If the caller is gone, the new kubelet may already have used this attempt number and removed that container.
-    if (sandbox?.state !== "ready" || !state.content.images.has(call.image) || !context.callerIsThere()) {
+    if (sandbox?.state !== "ready" || !state.content.images.has(call.image) || !context.isCallerConnected()) {
       return yield* refused
     }
     const { pod } = sandbox
@@ -169,7 +169,7 @@ const startContainer = (context: Context, id: string) => Effect.gen(function*() 
   yield* persist(context, { kind: "container", container: { ...created, state: "running" } })
   // The container may have been started or removed during the write.
   const isThere = content.containers.get(id) === created && content.sandboxes.get(created.sandbox)?.state === "ready"
-  if (!isThere || !context.callerIsThere()) return yield* refused
+  if (!isThere || !context.isCallerConnected()) return yield* refused
   const running = context.containers.prepare(created)
   const how = begin(context, running)
   const started: ContainerState = {
@@ -179,7 +179,7 @@ const startContainer = (context: Context, id: string) => Effect.gen(function*() 
     type: "container.started", ...labelsOf(started), name: started.name, attempt: started.attempt, ...how
   }, "running")
   context.state.putContainer(started)
-  context.endings.arm(running)
+  context.exits.arm(running)
   context.volumes.use(context.containers.userOf(running))
   return { type: "container", container: started } satisfies Answer
 })

@@ -7,7 +7,7 @@ import type { Chassis, Running } from "#impl/ports/hardware.ts"
 import * as limits from "#model/limits/hardware.ts"
 
 /**
- * hardware: thermal throttling of the CPUs.
+ * Throttles the CPUs.
  * Deviates: A thermally throttled processor pauses at intervals; a real one runs evenly slower.
  */
 const throttled = ({ draw, stall }: Chassis): Effect.Effect<never> => Effect.gen(function* () {

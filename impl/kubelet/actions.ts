@@ -37,7 +37,7 @@ const startOf = (
 
 const none: ReadonlyArray<Start> = []
 /** The ephemeral containers that have not run yet. Each runs once, even while the pod is initializing. */
-const addedTo = (pod: Pod, view: PodView): ReadonlyArray<Start> =>
+const ephemeralStarts = (pod: Pod, view: PodView): ReadonlyArray<Start> =>
   pod.spec.ephemeralContainers === undefined ? none
     : pod.spec.ephemeralContainers.filter(({ name }) => runsOf(view, name).length === 0 && !hasRun(statusOf(pod, name)))
       .map((one) => nextRun(pod, one, undefined))
@@ -55,7 +55,7 @@ export const actionsFor = (pod: Pod, view: PodView, restarts: ShouldRestart, has
     if (one !== undefined || latest?.state === "running") isOver = false
   }
   if (isOver) return { sandbox, attempt, start, isOver }
-  const added = sandbox === undefined ? none : addedTo(pod, view)
+  const added = sandbox === undefined ? none : ephemeralStarts(pod, view)
   if (pod.spec.initContainers === undefined) return { sandbox, attempt, start: [...added, ...start], isOver }
   const initialisation = initialisationOf(pod, view, sandbox, restarts, hasStarted)
   const { hasFailed, isDone, start: first } = initialisation

@@ -8,17 +8,17 @@
 import { missingFor, type NodeInfo, type Rejection } from "#impl/kubelet/admission.ts"
 import type { Parts } from "#impl/kubelet/parts.ts"
 import { victimsFor } from "#impl/kubelet/preemption.ts"
-import type { Presence } from "#impl/kubelet/presence.ts"
+import type { NodePods } from "#impl/kubelet/node-pods.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isCritical } from "#model/objects/pod/static.ts"
 
 interface Dependencies {
   readonly parts: Parts
   readonly node: () => NodeInfo
-  readonly presence: Presence
+  readonly pods: NodePods
   readonly preempt: (victims: ReadonlyArray<Pod>, preemptor: Pod) => void
   /** Reads the Node from the API server, then calls `then`. */
-  readonly look: (then: () => void) => void
+  readonly refreshNode: (then: () => void) => void
   readonly again: (pod: Pod) => void
 }
 
@@ -36,15 +36,15 @@ export class Admitter {
 
   /** Returns undefined if the pod is admitted. */
   decide(pod: Pod): Rejection | "later" | undefined {
-    const { node, parts, preempt, presence } = this.#on
+    const { node, parts, preempt, pods } = this.#on
     const { uid } = pod.metadata
     this.#waiting.delete(uid)
-    const rejection = parts.admit(pod, presence.active(uid), node())
-    if (rejection?.reason === "NodeAffinity" && !presence.isAlive(uid) && !this.#isNodeFresh) {
+    const rejection = parts.admit(pod, pods.active(uid), node())
+    if (rejection?.reason === "NodeAffinity" && !pods.isAlive(uid) && !this.#isNodeFresh) {
       return this.#recheckWithLiveNode(pod)
     }
     if (rejection === undefined || !isCritical(pod) || !rejection.reason.startsWith("OutOf")) return rejection
-    const staying = presence.active(uid).filter((other) => !presence.isLeaving(other.metadata.uid))
+    const staying = pods.active(uid).filter((other) => !pods.isLeaving(other.metadata.uid))
     const victims = victimsFor(pod, staying, missingFor(pod, staying, node()))
     if (victims === undefined) return rejection
     if (victims.length > 0) preempt(victims, pod)
@@ -55,7 +55,7 @@ export class Admitter {
   #recheckWithLiveNode(pod: Pod): "later" {
     const { uid } = pod.metadata
     this.#awaitingNode.set(uid, pod)
-    this.#on.look(() => {
+    this.#on.refreshNode(() => {
       const latest = this.#awaitingNode.get(uid)
       if (latest === undefined) return
       this.#awaitingNode.delete(uid)

@@ -44,7 +44,7 @@ export const withDisruption = (
 ): ReadonlyArray<PodCondition> => [...conditions.filter(({ type }) => type !== "DisruptionTarget"),
   condition(conditions, "DisruptionTarget", { isTrue: true, reason: byKubelet, message }, wall_ms)]
 
-export interface Described {
+export interface PodState {
   readonly phase: PodPhase
   readonly containers: ReadonlyArray<ContainerStatus>
   readonly inits: ReadonlyArray<ContainerStatus>
@@ -59,7 +59,7 @@ export const isComplete = (pod: Pod, status: ContainerStatus): boolean =>
   isSidecarOf(pod, status) ? status.started === true : status.ready
 
 const initialised = (
-  pod: Pod, { containers, inits, phase }: Described, before: ReadonlyArray<PodCondition>
+  pod: Pod, { containers, inits, phase }: PodState, before: ReadonlyArray<PodCondition>
 ): Verdict => {
   if (phase === "Succeeded") return { isTrue: true, reason: "PodCompleted" }
   if (inits.length === 0 || containers.some(({ state }) => state.waiting === undefined)) return satisfied
@@ -71,7 +71,7 @@ const initialised = (
     : { isTrue: false, reason: "ContainersNotInitialized", message }
 }
 
-const containersReady = (pod: Pod, { containers, inits, phase }: Described): Verdict => {
+const containersReady = (pod: Pod, { containers, inits, phase }: PodState): Verdict => {
   const ended = over[phase]
   if (ended !== undefined) return ended
   const sidecars = inits.filter((one) => isSidecarOf(pod, one))
@@ -95,13 +95,13 @@ const ready = ({ spec, status }: Pod, containers: Verdict): Verdict => {
 
 /** Returns all conditions of the pod. Those that the kubelet does not own are copied from the API object. */
 export const conditionsOf = (
-  pod: Pod, described: Described, before: ReadonlyArray<PodCondition>, wall_ms: number
+  pod: Pod, state: PodState, before: ReadonlyArray<PodCondition>, wall_ms: number
 ): ReadonlyArray<PodCondition> => {
-  const running = containersReady(pod, described)
+  const running = containersReady(pod, state)
   return [
     ...(pod.status.conditions ?? []).filter(({ type }) => !ownedConditions.has(type)),
-    condition(before, "PodReadyToStartContainers", { isTrue: described.hasSandbox }, wall_ms),
-    condition(before, "Initialized", initialised(pod, described, before), wall_ms),
+    condition(before, "PodReadyToStartContainers", { isTrue: state.hasSandbox }, wall_ms),
+    condition(before, "Initialized", initialised(pod, state, before), wall_ms),
     condition(before, "ContainersReady", running, wall_ms),
     condition(before, "Ready", ready(pod, running), wall_ms)
   ]

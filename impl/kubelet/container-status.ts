@@ -1,5 +1,5 @@
 /** Computes a container's API status from its state in the runtime (convertToAPIContainerStatuses). Pure. */
-import type { Standing } from "#impl/kubelet/prober.ts"
+import type { ProbeResults } from "#impl/kubelet/prober.ts"
 import type { PodView } from "#impl/kubelet/runtime-client.ts"
 import { hasRun, lostExitCode, policyFor, runsOf, type ShouldRestart, statusOf } from "#impl/kubelet/runs.ts"
 import type { ContainerState as Run } from "#impl/ports/runtime.ts"
@@ -7,7 +7,7 @@ import type { Container, ContainerState, ContainerStatus, Pod } from "#model/obj
 import { isSidecar } from "#model/objects/pod/roles.ts"
 import { timeOf } from "#model/objects/time.ts"
 
-export interface Situation {
+export interface StatusInput {
   readonly pod: Pod
   readonly view: PodView
   /** The waiting reason, by container name. */
@@ -18,11 +18,11 @@ export interface Situation {
   readonly isTerminating: boolean
   readonly restarts: ShouldRestart
   /** The `started` and `ready` results of a container instance's probes. */
-  readonly standing: StandingOf
+  readonly probeResults: ProbeResultsOf
   readonly wall_ms: number
 }
 
-export type StandingOf = (run: Pick<Run, "id" | "name">) => Standing
+export type ProbeResultsOf = (run: Pick<Run, "id" | "name">) => ProbeResults
 
 /** Returns the object without its undefined fields. */
 export const given = <T extends object>(all: { readonly [Field in keyof T]: T[Field] | undefined }): T => {
@@ -60,8 +60,8 @@ const lastReported = (pod: Pod, name: string): { readonly lastState: ContainerSt
 const usualReason = ({ spec }: Pod): string =>
   (spec.initContainers?.length ?? 0) > 0 ? "PodInitializing" : "ContainerCreating"
 
-export const containerStatus = (situation: Situation, { image, name }: Container): ContainerStatus => {
-  const { isTerminated, isTerminating, pod, restarts, view, waiting } = situation
+export const containerStatus = (input: StatusInput, { image, name }: Container): ContainerStatus => {
+  const { isTerminated, isTerminating, pod, restarts, view, waiting } = input
   const [latest, ...older] = runsOf(view, name)
   // Skip instances that were created but never started.
   const before = older.find(({ state }) => state === "exited")
@@ -71,7 +71,7 @@ export const containerStatus = (situation: Situation, { image, name }: Container
   const common = { name, image, imageID: "", ready: false, started: false }
   if (latest?.state === "running") {
     const state = { running: { startedAt: timeOf(latest.started_wall!) } }
-    return { ...common, ...last, state, ...situation.standing(latest), restartCount: latest.attempt,
+    return { ...common, ...last, state, ...input.probeResults(latest), restartCount: latest.attempt,
       containerID: latest.id }
   }
   const reason = waiting.get(name) ?? usualReason(pod)
@@ -85,14 +85,14 @@ export const containerStatus = (situation: Situation, { image, name }: Container
     return { ...common, state: { waiting: { reason } }, lastState: ended, restartCount: latest.attempt,
       containerID: latest.id }
   }
-  if (latest === undefined) return withoutRun(situation, name, image, reason)
+  if (latest === undefined) return withoutRun(input, name, image, reason)
   if (isTerminated) return { ...common, ...last, state: unknownEnd, restartCount: latest.attempt }
   return { ...common, ...last, state: { waiting: { reason } }, restartCount: latest.attempt }
 }
 
 /** The status of a container that the runtime does not know: it never ran, or its records were lost. */
-const withoutRun = (situation: Situation, name: string, image: string, reason: string): ContainerStatus => {
-  const { isTerminated, isTerminating, pod, restarts } = situation
+const withoutRun = (input: StatusInput, name: string, image: string, reason: string): ContainerStatus => {
+  const { isTerminated, isTerminating, pod, restarts } = input
   const reported = statusOf(pod, name)
   const restartCount = reported?.restartCount ?? 0
   const common = { name, image, imageID: "", ready: false, started: false, restartCount, lastState: {} }
@@ -101,22 +101,22 @@ const withoutRun = (situation: Situation, name: string, image: string, reason: s
     ? reported!.lastState.terminated === undefined || reported!.state.running !== undefined
       ? unknownEnd : reported!.lastState
     : { terminated: reported!.state.terminated }
-  const goesOn = !isTerminated && !isTerminating
+  const willRestart = !isTerminated && !isTerminating
     && restarts(policyFor(pod.spec, name), lastEnd.terminated!.exitCode)
-  return goesOn ? { ...common, state: { waiting: { reason } }, lastState: lastEnd } : { ...common, state: lastEnd }
+  return willRestart ? { ...common, state: { waiting: { reason } }, lastState: lastEnd } : { ...common, state: lastEnd }
 }
 
 /** An init container is ready once it has succeeded. A sidecar is ready like a regular container. */
-export const initStatus = (situation: Situation, container: Container): ContainerStatus => {
-  const status = containerStatus(situation, container)
+export const initStatus = (input: StatusInput, container: Container): ContainerStatus => {
+  const status = containerStatus(input, container)
   if (isSidecar(container)) return status
   const ready = status.state.terminated?.exitCode === 0
   return status.ready === ready ? status : { ...status, ready }
 }
 
 /** The status of an ephemeral container, which is never ready. */
-export const addedStatus = (situation: Situation, container: Container): ContainerStatus => {
-  const { started: _started, ...status } = containerStatus(situation, container)
+export const ephemeralStatus = (input: StatusInput, container: Container): ContainerStatus => {
+  const { started: _started, ...status } = containerStatus(input, container)
   return { ...status, ready: false }
 }
 

@@ -10,7 +10,7 @@ import { Effect } from "effect"
 import type { Journal, StateOf } from "#impl/journal.ts"
 import type { ImageCollector } from "#impl/kubelet/image-collector.ts"
 import type { PodWorkers } from "#impl/kubelet/pod-workers.ts"
-import { firstToGo, type Scarce } from "#impl/kubelet/ranking.ts"
+import { firstToEvict, type Scarce } from "#impl/kubelet/ranking.ts"
 import type { Machine, Process } from "#impl/ports.ts"
 import type { NodeVolumes } from "#impl/ports/storage.ts"
 import type { Event } from "#model/events.ts"
@@ -72,16 +72,16 @@ export class Evictions {
 
   /** Evicts all pods that exceed an emptyDir limit or, if there are none and the node is under pressure, one pod. */
   #synchronize(workers: PodWorkers): ReadonlyArray<Pod> {
-    const running = workers.presence.running()
+    const running = workers.pods.running()
     const above = running.flatMap((pod) => this.#evictOverfull(workers, pod))
     const scarce = this.#scarce
     if (above.length > 0 || scarce === undefined) return above
     const held = this.#on.machine.memoryByPod()
     const uses: Readonly<Record<Resource, (one: Pod) => number>> = {
       memory: ({ metadata: { uid } }) => held.get(uid) ?? 0, disk: (pod) => this.#diskOf(pod),
-      pid: ({ metadata: { uid } }) => workers.presence.containersRunning(uid)
+      pid: ({ metadata: { uid } }) => workers.pods.containersRunning(uid)
     }
-    const victims = firstToGo(names[scarce], running.map((pod) => ({ pod, used: uses[scarce](pod) })))
+    const victims = firstToEvict(names[scarce], running.map((pod) => ({ pod, used: uses[scarce](pod) })))
     for (const victim of victims) this.#evict(workers, scarce, victim)
     return victims
   }
@@ -115,7 +115,7 @@ export class Evictions {
   #gone(workers: PodWorkers, { metadata: { uid } }: Pod): Effect.Effect<void> {
     return Effect.gen({ self: this }, function*() {
       const until_ms = this.#on.process.monotonic_ms() + limits.evictionCleanup_ms_max
-      while (workers.presence.holds(uid) && this.#on.process.monotonic_ms() < until_ms) {
+      while (workers.pods.holds(uid) && this.#on.process.monotonic_ms() < until_ms) {
         yield* Effect.sleep(limits.evictionCleanupPoll_ms)
       }
     })

@@ -51,7 +51,7 @@ export class Hooks {
     const process = this.#process
     return Effect.suspend(() => {
       const isOver = process.cell<boolean, RuntimeFailed>()
-      worker.stops.push(() => isOver.fail(withdrawn))
+      worker.cancels.push(() => isOver.fail(withdrawn))
       const { sleep } = hook
       process.after(Math.min(limit_s, sleep?.seconds ?? limit_s) * 1000, () =>
         isOver.succeed(sleep !== undefined))

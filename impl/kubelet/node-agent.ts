@@ -39,7 +39,7 @@ export interface NodeAgentDependencies {
 /** A Node as the kubelet registers it, without the metadata that the API server assigns. */
 type FreshNode = Omit<Node, "metadata"> & { readonly metadata: GivenMeta }
 
-type Words = readonly [reason: string, message: string]
+type Explanation = readonly [reason: string, message: string]
 
 const versionOf = ({ metadata }: Node): number => Number(metadata.resourceVersion)
 
@@ -69,7 +69,7 @@ export class NodeAgent {
   node(): FreshNode {
     return this.#node ?? this.fresh()
   }
-  readonly saw = (node: Node): void => {
+  readonly observe = (node: Node): void => {
     if (this.#node === undefined || versionOf(node) > versionOf(this.#node)) this.#node = node
   }
   /** The Node against which pods are admitted. */
@@ -77,9 +77,8 @@ export class NodeAgent {
     return isTrusted(this.#on.process.monotonic_ms() - this.#began_ms) ? this.node() : this.fresh()
   }
   /** Refreshes the Node with a live GET (getNodeSync, kubelet_nodecache.go). */
-  readonly look: Effect.Effect<void> = Effect.suspend(() => Effect.match(this.#on.client.get("nodes", "", this.name), {
-    onSuccess: this.saw, onFailure: () => {}
-  }))
+  readonly refreshNode: Effect.Effect<void> = Effect.suspend(() =>
+    Effect.match(this.#on.client.get("nodes", "", this.name), { onSuccess: this.observe, onFailure: () => {} }))
   get isRegistered(): boolean {
     return this.#isRegistered
   }
@@ -91,7 +90,7 @@ export class NodeAgent {
     const pressure = this.#on.pressures()
     const problem = this.#on.problem()
     let changed = false
-    const set = (type: string, isTrue: boolean, [reason, message]: Words): NodeCondition => {
+    const set = (type: string, isTrue: boolean, [reason, message]: Explanation): NodeCondition => {
       const status = isTrue ? "True" : "False"
       const known = before?.find((one) => one.type === type)
       const lastTransitionTime = known?.status === status ? known.lastTransitionTime ?? now : now
@@ -157,7 +156,7 @@ export class NodeAgent {
       for (;;) {
         const done = yield* Effect.match(once, { onSuccess: (one) => one, onFailure: () => undefined })
         if (done !== undefined) {
-          this.saw(done.node)
+          this.observe(done.node)
           this.#isRegistered = true
           journal.wrote("kubelet.process", this.name, {
             type: "kubelet.registered", bootId: machine.bootId(), created: done.created
@@ -222,7 +221,7 @@ export class NodeAgent {
     })
   }
   #posted(node: Node, conditions: ReadonlyArray<NodeCondition>, changed: boolean): void {
-    this.saw(node)
+    this.observe(node)
     this.#posted_ms = this.#on.process.monotonic_ms()
     const isTrue = (type: string) => hasCondition({ conditions }, type)
     const ready = isTrue("Ready")

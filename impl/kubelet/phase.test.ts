@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { actionsFor } from "#impl/kubelet/actions.ts"
 import { admit } from "#impl/kubelet/admission.ts"
-import type { Situation } from "#impl/kubelet/container-status.ts"
+import type { StatusInput } from "#impl/kubelet/container-status.ts"
 import { sameStatus, statusFor } from "#impl/kubelet/phase.ts"
 import type { PodView } from "#impl/kubelet/runtime-client.ts"
 import { shouldRestart } from "#impl/kubelet/runs.ts"
@@ -24,13 +24,13 @@ const viewOf = (runs: ReadonlyArray<ContainerState>, state: "ready" | "notReady"
   containers: new Map(runs.map((one) => [one.id, one]))
 })
 const empty: PodView = { sandboxes: new Map(), containers: new Map() }
-const situation = (pod: Pod, view: PodView, more: Partial<Situation> = {}): Situation => ({
+const input = (pod: Pod, view: PodView, more: Partial<StatusInput> = {}): StatusInput => ({
   pod, view, waiting: new Map(), isTerminated: false, isTerminating: false, restarts: shouldRestart, wall_ms: 9_000,
-  standing: () => ({ started: true, ready: true }),
+  probeResults: () => ({ started: true, ready: true }),
   ...more
 })
-const phase = (pod: Pod, view: PodView, more: Partial<Situation> = {}, holds = true) =>
-  statusFor(situation(pod, view, more), pod.status, holds).phase
+const phase = (pod: Pod, view: PodView, more: Partial<StatusInput> = {}, holds = true) =>
+  statusFor(input(pod, view, more), pod.status, holds).phase
 
 describe("the phase of a pod", () => {
   it("is Pending until a container has run, and Running while one runs", () => {
@@ -54,7 +54,7 @@ describe("the phase of a pod", () => {
   })
   it("is Failed for a pod that ends before its container ran", () => {
     const status = statusFor(
-      situation(podWith({}), empty, { isTerminated: true }), podWith({}).status, false)
+      input(podWith({}), empty, { isTerminated: true }), podWith({}).status, false)
     expect(status.phase).toBe("Failed")
     expect(status.containerStatuses?.[0]?.state.terminated)
       .toMatchObject({ exitCode: 137, reason: "ContainerStatusUnknown" })
@@ -68,15 +68,15 @@ describe("the phase of a pod", () => {
 describe("statuses", () => {
   it("are equal if they differ only in conditions that the kubelet does not own", () => {
     const pod = podWith({})
-    const status = statusFor(situation(pod, viewOf([run(0, {})])), pod.status, true)
+    const status = statusFor(input(pod, viewOf([run(0, {})])), pod.status, true)
     const conditions = [...status.conditions!, { type: "X", status: "True" } as const]
     expect(sameStatus(status, { ...status, conditions })).toBe(true)
     expect(sameStatus(status, { ...status, podIP: "10.0.0.2" })).toBe(false)
   })
   it("keep the lastTransitionTime of an unchanged condition", () => {
     const pod = podWith({})
-    const first = statusFor(situation(pod, viewOf([run(0, {})])), pod.status, true)
-    const later = statusFor(situation(pod, viewOf([run(0, {})]), { wall_ms: 20_000 }), first, true)
+    const first = statusFor(input(pod, viewOf([run(0, {})])), pod.status, true)
+    const later = statusFor(input(pod, viewOf([run(0, {})]), { wall_ms: 20_000 }), first, true)
     expect(later.conditions).toEqual(first.conditions)
   })
 })

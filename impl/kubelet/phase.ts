@@ -1,7 +1,7 @@
 /** Computes a pod's API status from its state in the runtime (generateAPIPodStatus, getPhase). Pure. */
 import { conditionsOf, isComplete, isOwned, isSidecarOf } from "#impl/kubelet/conditions.ts"
 import {
-  addedStatus, asEnded, containerStatus, given, initStatus, type Situation, type StandingOf
+  ephemeralStatus, asEnded, containerStatus, given, initStatus, type StatusInput, type ProbeResultsOf
 } from "#impl/kubelet/container-status.ts"
 import { hasBegun, newestSandbox, policyFor, policyOf } from "#impl/kubelet/runs.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
@@ -10,7 +10,7 @@ import type { ContainerStatus, Pod, PodCondition, PodPhase, PodStatus } from "#m
 import { isTerminal } from "#model/objects/pod/phase.ts"
 import { timeOf } from "#model/objects/time.ts"
 
-const regularPhase = (situation: Situation, statuses: ReadonlyArray<ContainerStatus>): PodPhase => {
+const regularPhase = (input: StatusInput, statuses: ReadonlyArray<ContainerStatus>): PodPhase => {
   let running = 0
   let stopped = 0
   let succeeded = 0
@@ -18,15 +18,15 @@ const regularPhase = (situation: Situation, statuses: ReadonlyArray<ContainerSta
   for (const status of statuses) {
     const end = status.state.terminated ?? status.lastState.terminated
     if (status.state.running !== undefined) running++
-    else if (end === undefined) return situation.isTerminated ? "Failed" : "Pending"
+    else if (end === undefined) return input.isTerminated ? "Failed" : "Pending"
     else {
       stopped++
       if (end.exitCode === 0) succeeded++
-      if (situation.restarts(policyOf(situation.pod.spec), end.exitCode)) isRestartable = true
+      if (input.restarts(policyOf(input.pod.spec), end.exitCode)) isRestartable = true
     }
   }
   if (running > 0) return "Running"
-  if (!situation.isTerminated && isRestartable) return "Running"
+  if (!input.isTerminated && isRestartable) return "Running"
   return succeeded === stopped ? "Succeeded" : "Failed"
 }
 
@@ -35,11 +35,11 @@ const regularPhase = (situation: Situation, statuses: ReadonlyArray<ContainerSta
  * new sandbox, and stays Running while a sidecar runs.
  */
 const phaseOf = (
-  situation: Situation, containers: ReadonlyArray<ContainerStatus>, inits: ReadonlyArray<ContainerStatus>
+  input: StatusInput, containers: ReadonlyArray<ContainerStatus>, inits: ReadonlyArray<ContainerStatus>
 ): PodPhase => {
-  const phase = regularPhase(situation, containers)
-  if (situation.isTerminated) return phase
-  const { pod, restarts, view } = situation
+  const phase = regularPhase(input, containers)
+  if (input.isTerminated) return phase
+  const { pod, restarts, view } = input
   const isInitialised = hasBegun(pod, view)
   let isPending = false
   let doesRun = false
@@ -59,10 +59,10 @@ const none: ReadonlyArray<ContainerStatus> = []
 const noConditions: ReadonlyArray<PodCondition> = []
 
 /** The statuses of all regular containers and all init containers. */
-const statusesOf = (situation: Situation): Readonly<Record<"containers" | "inits", ReadonlyArray<ContainerStatus>>> => {
-  const { isTerminated, pod } = situation
-  const containers = pod.spec.containers.map((one) => containerStatus(situation, one))
-  const inits = pod.spec.initContainers?.map((one) => initStatus(situation, one)) ?? none
+const statusesOf = (input: StatusInput): Readonly<Record<"containers" | "inits", ReadonlyArray<ContainerStatus>>> => {
+  const { isTerminated, pod } = input
+  const containers = pod.spec.containers.map((one) => containerStatus(input, one))
+  const inits = pod.spec.initContainers?.map((one) => initStatus(input, one)) ?? none
   const isInitialised = inits.every((one) => isComplete(pod, one) || isSidecarOf(pod, one) && one.state.terminated)
   return { containers: isTerminated && isInitialised ? containers.map(asEnded) : containers, inits }
 }
@@ -72,10 +72,10 @@ const statusesOf = (situation: Situation): Readonly<Record<"containers" | "inits
  * here, or else the API's. A terminal phase in the API is final regardless of the runtime's state, even after a kubelet
  * restart.
  */
-export const statusFor = (situation: Situation, before: PodStatus, holdsTerminal: boolean): PodStatus => {
-  const { pod, view, wall_ms } = situation
-  const { containers, inits } = statusesOf(situation)
-  const computed = phaseOf(situation, containers, inits)
+export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: boolean): PodStatus => {
+  const { pod, view, wall_ms } = input
+  const { containers, inits } = statusesOf(input)
+  const computed = phaseOf(input, containers, inits)
   const apiPhase = pod.status.phase
   const phase = isTerminal(apiPhase) ? apiPhase : holdsTerminal && isTerminal(computed) ? before.phase : computed
   const sandbox = newestSandbox(view)
@@ -87,7 +87,7 @@ export const statusFor = (situation: Situation, before: PodStatus, holdsTerminal
     conditions,
     containerStatuses: containers,
     initContainerStatuses: pod.spec.initContainers && inits,
-    ephemeralContainerStatuses: pod.spec.ephemeralContainers?.map((one) => addedStatus(situation, one)),
+    ephemeralContainerStatuses: pod.spec.ephemeralContainers?.map((one) => ephemeralStatus(input, one)),
     startTime: before.startTime ?? timeOf(wall_ms),
     podIP: sandbox?.ip ?? before.podIP,
     reason: before.reason,
@@ -95,9 +95,11 @@ export const statusFor = (situation: Situation, before: PodStatus, holdsTerminal
   })
 }
 /** Updates the status with the current probe results of its running containers. */
-export const withStanding = (pod: Pod, status: PodStatus, standing: StandingOf, wall_ms: number): PodStatus => {
+export const withProbeResults = (
+  pod: Pod, status: PodStatus, probeResults: ProbeResultsOf, wall_ms: number
+): PodStatus => {
   const now = (one: ContainerStatus): ContainerStatus => one.state.running === undefined ? one
-    : { ...one, ...standing({ id: one.containerID!, name: one.name }) }
+    : { ...one, ...probeResults({ id: one.containerID!, name: one.name }) }
   const { conditions: before, containerStatuses, initContainerStatuses } = status
   const containers = containerStatuses!.map(now)
   const inits = initContainerStatuses?.map((one) => isSidecarOf(pod, one) ? now(one) : one)

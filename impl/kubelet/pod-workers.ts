@@ -5,8 +5,8 @@
 import { Effect } from "effect"
 import type { NodeInfo, Rejection } from "#impl/kubelet/admission.ts"
 import { Admitter } from "#impl/kubelet/admitter.ts"
-import { conditionsOf, type Described } from "#impl/kubelet/conditions.ts"
-import { Presence } from "#impl/kubelet/presence.ts"
+import { conditionsOf, type PodState } from "#impl/kubelet/conditions.ts"
+import { NodePods } from "#impl/kubelet/node-pods.ts"
 import { type Dependencies as LoopDependencies, WorkerLoop } from "#impl/kubelet/worker-loop.ts"
 import { newWorker, requestTermination, type Worker } from "#impl/kubelet/worker.ts"
 import type { ContainerState } from "#impl/ports/runtime.ts"
@@ -17,7 +17,7 @@ import { isStatic } from "#model/objects/pod/static.ts"
 export interface Dependencies extends LoopDependencies {
   readonly node: () => NodeInfo
   /** Refreshes the Node from the API server. */
-  readonly look: Effect.Effect<void>
+  readonly refreshNode: Effect.Effect<void>
   /** Called when a static pod is admitted: at once, after a live read of the Node, or after a preemption. */
   readonly admitted: (pod: Pod) => void
   /** Called when a pod's worker has been removed. */
@@ -25,12 +25,12 @@ export interface Dependencies extends LoopDependencies {
 }
 
 const none: ReadonlyArray<PodCondition> = []
-const neverRan: Described = { phase: "Failed", containers: [], inits: [], hasSandbox: false }
+const neverRan: PodState = { phase: "Failed", containers: [], inits: [], hasSandbox: false }
 
 export class PodWorkers {
   readonly #on: Dependencies
   readonly #workers = new Map<string, Worker>()
-  readonly presence: Presence
+  readonly pods: NodePods
   readonly #admitter: Admitter
   readonly #loop: WorkerLoop
   /** True once all pods of the node are known. Any other running pod is then an orphan. */
@@ -38,10 +38,10 @@ export class PodWorkers {
 
   constructor(dependencies: Dependencies) {
     this.#on = dependencies
-    this.presence = new Presence(this.#workers, dependencies.runtime)
-    this.#admitter = new Admitter({ parts: dependencies.parts, node: dependencies.node, presence: this.presence,
-      preempt: (victims, preemptor) => this.#makeRoom(victims, preemptor),
-      look: (then) => dependencies.process.fork(Effect.map(dependencies.look, then)),
+    this.pods = new NodePods(this.#workers, dependencies.runtime)
+    this.#admitter = new Admitter({ parts: dependencies.parts, node: dependencies.node, pods: this.pods,
+      preempt: (victims, preemptor) => this.#preempt(victims, preemptor),
+      refreshNode: (then) => dependencies.process.fork(Effect.map(dependencies.refreshNode, then)),
       again: (pod) => this.onPod(pod) })
     this.#loop = new WorkerLoop(dependencies, (worker) => this.#terminated(worker))
   }
@@ -55,7 +55,7 @@ export class PodWorkers {
     if (!isStatic(pod)) this.#on.statuses.seen(pod)
     if (pod.metadata.deletionTimestamp !== undefined) requestTermination(known, "deleted")
     else if (isTerminal(pod.status.phase)) requestTermination(known, "finished")
-    this.#loop.kick(known)
+    this.#loop.wake(known)
   }
 
   /** Handles a pod that was removed from the API or from the static pod manifests. */
@@ -68,7 +68,7 @@ export class PodWorkers {
     worker.isGone = true
     if (worker.state === "finished") return this.#forget(worker)
     requestTermination(worker, "removed")
-    this.#loop.kick(worker)
+    this.#loop.wake(worker)
   }
 
   /** Cleans up the pods that only the runtime knows, which were deleted while the kubelet was down. */
@@ -76,7 +76,7 @@ export class PodWorkers {
     this.#knowsPods = true
     for (const uid of this.#on.runtime.uids()) {
       if (!this.#isOrphan(uid)) continue
-      if (this.presence.isAlive(uid)) this.#stopOrphan(uid)
+      if (this.pods.isAlive(uid)) this.#stopOrphan(uid)
       else this.#loop.removeRemains(uid, () => this.#workers.has(uid))
     }
   }
@@ -88,7 +88,7 @@ export class PodWorkers {
     const worker = this.#create(uid, undefined)
     worker.isGone = true
     requestTermination(worker, "orphan")
-    this.#loop.kick(worker)
+    this.#loop.wake(worker)
   }
 
   onContainer(container: ContainerState): void {
@@ -98,12 +98,12 @@ export class PodWorkers {
   onRuntimeChange(uid: string): void {
     const worker = this.#workers.get(uid)
     // A sandbox that the previous kubelet requested may appear only after its pod is gone (HandlePodCleanups).
-    if (this.#knowsPods && this.#isOrphan(uid) && this.presence.isAlive(uid)) return this.#stopOrphan(uid)
-    if (worker !== undefined) this.#loop.kick(worker)
+    if (this.#knowsPods && this.#isOrphan(uid) && this.pods.isAlive(uid)) return this.#stopOrphan(uid)
+    if (worker !== undefined) this.#loop.wake(worker)
   }
   /** Retries every worker after the runtime has reconnected. */
-  kickAll(): void {
-    for (const worker of this.#workers.values()) this.#loop.kick(worker)
+  wakeAll(): void {
+    for (const worker of this.#workers.values()) this.#loop.wake(worker)
   }
 
   /**
@@ -126,9 +126,9 @@ export class PodWorkers {
     if (worker === undefined) return
     worker.rejection = why
     requestTermination(worker, "evicted", grace_s)
-    this.#loop.kick(worker)
+    this.#loop.wake(worker)
   }
-  #makeRoom(victims: ReadonlyArray<Pod>, preemptor: Pod): void {
+  #preempt(victims: ReadonlyArray<Pod>, preemptor: Pod): void {
     const { name, namespace, uid } = preemptor.metadata
     this.#on.journal.preempted(uid, { type: "podWorker.preempted", namespace, pod: name,
       victims: victims.map((one) => one.metadata.uid), ...(isStatic(preemptor) ? { isStatic: true } : {}) })
@@ -147,7 +147,7 @@ export class PodWorkers {
     const worker = this.#create(pod.metadata.uid, pod)
     if (!isStatic(pod)) this.#on.statuses.seen(pod)
     const isOver = isTerminal(pod.status.phase)
-    if (pod.metadata.deletionTimestamp !== undefined || (isOver && this.presence.isAlive(worker.uid))) {
+    if (pod.metadata.deletionTimestamp !== undefined || (isOver && this.pods.isAlive(worker.uid))) {
       this.#loop.adopt(worker)
       requestTermination(worker, isOver ? "finished" : "deleted")
     } else if (isOver) {
@@ -163,11 +163,11 @@ export class PodWorkers {
       this.#loop.adopt(worker)
       if (isStatic(pod)) this.#on.admitted(pod)
     }
-    this.#loop.kick(worker)
+    this.#loop.wake(worker)
   }
 
   #reject(worker: Worker, pod: Pod, rejection: Rejection): void {
-    if (this.presence.isAlive(worker.uid)) return this.#stopRejected(worker, rejection)
+    if (this.pods.isAlive(worker.uid)) return this.#stopRejected(worker, rejection)
     worker.state = "terminated"
     this.#on.journal.worker(worker, {
       type: "podWorker.rejected", namespace: pod.metadata.namespace, pod: pod.metadata.name, reason: rejection.reason,
@@ -192,7 +192,7 @@ export class PodWorkers {
     worker.rejection = rejection
     this.#loop.adopt(worker)
     requestTermination(worker, "finished")
-    this.#loop.kick(worker)
+    this.#loop.wake(worker)
   }
 
   /** Called once no container of the pod runs. From here on, its final status may be posted. */
@@ -200,7 +200,7 @@ export class PodWorkers {
     const hadContainers = worker.state === "terminating"
     worker.state = "terminated"
     worker.grace_s = 0 // No later request can shorten the grace period.
-    worker.wants = undefined
+    worker.pending = undefined
     this.#on.journal.worker(worker, { type: "podWorker.terminated" })
     if (hadContainers) this.#loop.report(worker)
     this.#on.volumes.unmount(worker.uid, () => this.#finish(worker))

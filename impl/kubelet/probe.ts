@@ -47,11 +47,11 @@ export class Probe {
   run: Run | undefined
   state: ProbeState = "none"
   timer: Timer | undefined
-  isAsking = false
+  isProbing = false
   /** The number of executions so far, which gives each request a unique ID in the simulator. */
   count = 0
   /** The number of consecutive outcomes that contradict the result. */
-  #row = 0
+  #streak = 0
 
   constructor(kind: ProbeKind, container: Container, spec: ProbeSpec, thresholds: Thresholds, base_ms: number) {
     this.kind = kind
@@ -81,7 +81,7 @@ export class Probe {
   /** Resets the probe for a new container instance. `stays`: keep the good result from before a kubelet restart. */
   begin(run: Run, stays: boolean): void {
     this.run = run
-    this.#row = 0
+    this.#streak = 0
     this.state = this.kind === "liveness" ? "success"
       : this.kind === "readiness" ? stays ? "success" : "failure" : stays ? "passed" : "unknown"
   }
@@ -89,14 +89,14 @@ export class Probe {
   /** Records an outcome. Returns true if it contradicts the result, or ends a series of outcomes that did. */
   take({ isSuccess }: Outcome): boolean {
     if (isSuccess ? this.state === "success" : this.state === "failure") {
-      const isNews = this.#row > 0
-      this.#row = 0
-      return isNews
+      const endsStreak = this.#streak > 0
+      this.#streak = 0
+      return endsStreak
     }
-    this.#row++
+    this.#streak++
     const { failure, success } = this.thresholds
-    if (this.#row < (isSuccess ? success : failure)) return true
-    this.#row = 0
+    if (this.#streak < (isSuccess ? success : failure)) return true
+    this.#streak = 0
     if (isSuccess) this.state = this.kind === "startup" ? "passed" : "success"
     else this.state = this.kind === "readiness" ? "failure" : "condemned"
     return true

@@ -20,14 +20,14 @@ import { lastingOf } from "#model/objects/pod/roles.ts"
 const kinds = { startup: "startupProbe", readiness: "readinessProbe", liveness: "livenessProbe" } as const
 
 /** The probe results of a running container. */
-export interface Standing {
+export interface ProbeResults {
   readonly started: boolean
   readonly ready: boolean
 }
-const healthy: Standing = { started: true, ready: true }
+const healthy: ProbeResults = { started: true, ready: true }
 
 /** A container to kill for a failed probe, with the probe's grace period or else the pod's. */
-export interface Condemned {
+export interface ProbeKill {
   readonly run: Run
   readonly grace_s: number
 }
@@ -66,7 +66,7 @@ export class Prober {
       }
     }
     worker.probes = made
-    this.look(worker)
+    this.observeAll(worker)
   }
 
   /** Adds jitter after a kubelet start, so that not all probes run at once. */
@@ -86,7 +86,7 @@ export class Prober {
   }
 
   /** Checks all of the pod's containers, since updates are withheld from the prober while a postStart hook runs. */
-  look(worker: Worker): void {
+  observeAll(worker: Worker): void {
     for (const run of this.#on.runtime.view(worker.uid).containers.values()) this.observed(worker, run)
   }
 
@@ -106,7 +106,7 @@ export class Prober {
   /** Schedules each eligible probe of the container. A readiness probe without an initial delay runs at once. */
   #scheduleAll(worker: Worker, run: Run): void {
     for (const probe of worker.probes) {
-      if (probe.isAsking || probe.timer !== undefined || this.#target(worker, probe) !== run) continue
+      if (probe.isProbing || probe.timer !== undefined || this.#target(worker, probe) !== run) continue
       if (probe.kind === "readiness" && probe.state === "failure") {
         probe.base_ms = this.#on.process.monotonic_ms()
         if (probe.delay_ms === 0) this.#execute(worker, probe, run)
@@ -121,7 +121,7 @@ export class Prober {
    */
   #target(worker: Worker, { isOnHold, kind, run }: Probe): Run | undefined {
     if (run === undefined || isOnHold || (kind !== "readiness" && worker.state !== "syncing")) return undefined
-    return kind === "startup" || this.standing(worker, run).started ? run : undefined
+    return kind === "startup" || this.probeResults(worker, run).started ? run : undefined
   }
 
   #arm(worker: Worker, probe: Probe): void {
@@ -140,7 +140,7 @@ export class Prober {
     const { container, kind, spec, timeout_ms } = probe
     const asked_ms = this.#on.process.monotonic_ms()
     const id = `${run.id}/${kind}/${probe.count++}`
-    probe.isAsking = true
+    probe.isProbing = true
     const execution = this.#on.handlers.run(spec, container, run, timeout_ms, id)
     this.#on.process.fork(Effect.match(Effect.retry(execution, { times: probeRetries - 1 }), {
       onSuccess: (outcome) => this.#completed(worker, probe, run, asked_ms, outcome),
@@ -149,7 +149,7 @@ export class Prober {
   }
 
   #completed(worker: Worker, probe: Probe, run: Run, asked_ms: number, outcome: Outcome | undefined): void {
-    probe.isAsking = false
+    probe.isProbing = false
     const before = probe.state
     // An outcome counts only for the instance that was probed, and only while the probe still applies.
     if (outcome !== undefined && this.#target(worker, probe) === run && probe.take(outcome)) {
@@ -162,18 +162,18 @@ export class Prober {
     if (probe.state !== before) this.#changed(worker)
   }
 
-  standing(worker: Worker, run: Pick<Run, "id" | "name">): Standing {
-    let standing = healthy
+  probeResults(worker: Worker, run: Pick<Run, "id" | "name">): ProbeResults {
+    let probeResults = healthy
     for (const { container, kind, run: probed, state } of worker.probes) {
       if (kind === "liveness" || container.name !== run.name) continue
       const isGood = probed?.id === run.id && (state === "passed" || state === "success")
-      if (!isGood) standing = { started: standing.started && kind !== "startup", ready: false }
+      if (!isGood) probeResults = { started: probeResults.started && kind !== "startup", ready: false }
     }
-    return standing
+    return probeResults
   }
 
   /** The running containers that must be killed for a failed probe. */
-  condemned(worker: Worker): ReadonlyArray<Condemned> {
+  containersToKill(worker: Worker): ReadonlyArray<ProbeKill> {
     return worker.probes.flatMap(({ run, spec, state }) => {
       if (run === undefined || state !== "condemned" || !this.#runs(run)) return []
       const grace_s = spec.terminationGracePeriodSeconds ?? worker.pod!.spec.terminationGracePeriodSeconds

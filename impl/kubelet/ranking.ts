@@ -21,7 +21,7 @@ const rankOf = (resource: Scarce, { pod: { spec }, used }: Candidate): ReadonlyA
 }
 
 /** Returns at most one pod, never a critical one. Ties go to the earliest candidate. */
-export const firstToGo = (resource: Scarce, candidates: ReadonlyArray<Candidate>): ReadonlyArray<Pod> =>
+export const firstToEvict = (resource: Scarce, candidates: ReadonlyArray<Candidate>): ReadonlyArray<Pod> =>
   candidates.filter(({ pod }) => !isCritical(pod))
     .map(({ pod, used }) => ({ pod, rank: rankOf(resource, { pod, used }) }))
     .toSorted((a, b) => a.rank.map((value, i) => value - b.rank[i]!).find((difference) => difference !== 0) ?? 0)

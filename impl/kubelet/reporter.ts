@@ -1,9 +1,9 @@
 /** Computes a pod's status for its worker and passes it to the status manager. */
 import type { Rejection } from "#impl/kubelet/admission.ts"
 import { withDisruption } from "#impl/kubelet/conditions.ts"
-import type { Situation } from "#impl/kubelet/container-status.ts"
+import type { StatusInput } from "#impl/kubelet/container-status.ts"
 import type { Parts } from "#impl/kubelet/parts.ts"
-import { withStanding } from "#impl/kubelet/phase.ts"
+import { withProbeResults } from "#impl/kubelet/phase.ts"
 import type { Prober } from "#impl/kubelet/prober.ts"
 import type { RuntimeClient } from "#impl/kubelet/runtime-client.ts"
 import type { StatusManager } from "#impl/kubelet/status-manager.ts"
@@ -43,7 +43,7 @@ export class Reporter {
     if (before === undefined) return
     const wall_ms = Math.round(this.#on.process.wall_ms())
     this.#on.statuses.set(worker,
-      withStanding(worker.pod!, before, (run) => this.#prober.standing(worker, run), wall_ms))
+      withProbeResults(worker.pod!, before, (run) => this.#prober.probeResults(worker, run), wall_ms))
   }
 
   report(worker: Worker): void {
@@ -59,15 +59,15 @@ export class Reporter {
     // manager). The phase and conditions come from the API object, since other clients write them too.
     const before = this.#on.statuses.current(worker.uid) ?? pod.status
     const { conditions = none, phase } = pod.status
-    const situation: Situation = {
+    const input: StatusInput = {
       pod: { ...pod, status: { ...before, phase, conditions } },
       view: this.#on.runtime.view(worker.uid), waiting: worker.waiting, isTerminated,
       isTerminating: worker.state === "terminating", restarts: this.#on.parts.shouldRestart,
-      standing: (run) => this.#prober.standing(worker, run),
+      probeResults: (run) => this.#prober.probeResults(worker, run),
       wall_ms: Math.round(this.#on.process.wall_ms())
     }
-    const status = this.#on.parts.statusFor(situation, before, !isTerminated)
+    const status = this.#on.parts.statusFor(input, before, !isTerminated)
     this.#on.statuses.set(worker, isTerminated && worker.rejection !== undefined
-      ? failed(status, worker.rejection, situation.wall_ms) : status)
+      ? failed(status, worker.rejection, input.wall_ms) : status)
   }
 }

@@ -20,7 +20,7 @@ interface Dependencies {
   readonly machine: Machine["Service"]
   readonly journal: Journal["Service"]
   /** Called when the shutdown begins, to report the Node as not ready. */
-  readonly told: () => void
+  readonly began: () => void
 }
 const message = "Pod was terminated in response to imminent node shutdown."
 const why = { reason: "Terminated", message, disrupts: message }
@@ -43,7 +43,7 @@ export class Shutdown {
       // Record the shutdown before any pod is rejected because of it.
       this.#wrote({ type: "shutdown.began" }, "stopping")
       this.isUnderWay = true
-      this.#on.told()
+      this.#on.began()
       this.#on.process.fork(Effect.andThen(this.#stopAll(workers), Effect.sync(() => {
         this.#wrote({ type: "shutdown.allowed" }, "allowed")
         release()
@@ -53,7 +53,7 @@ export class Shutdown {
 
   #stopAll(workers: PodWorkers): Effect.Effect<void> {
     return Effect.gen({ self: this }, function*() {
-      const pods = workers.presence.running().filter((pod) => !isStatic(pod))
+      const pods = workers.pods.running().filter((pod) => !isStatic(pod))
       for (const [index, { grace_s, priority }] of shutdownPeriods.entries()) {
         const group = pods.filter((pod) => periodOf(pod) === index).map(({ metadata: { uid } }) => uid)
         if (group.length === 0) continue
@@ -67,7 +67,7 @@ export class Shutdown {
     const { process } = this.#on
     return Effect.gen(function*() {
       const until_ms = process.monotonic_ms() + wait_ms
-      while (process.monotonic_ms() < until_ms && group.some((uid) => workers.presence.holds(uid))) {
+      while (process.monotonic_ms() < until_ms && group.some((uid) => workers.pods.holds(uid))) {
         yield* Effect.sleep(shutdownPoll_ms)
       }
     })

@@ -12,7 +12,7 @@ import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.
 import type { Start } from "#impl/kubelet/runs.ts"
 import type { Stopper } from "#impl/kubelet/stopper.ts"
 import type { VolumeManager } from "#impl/kubelet/volume-manager.ts"
-import { undisturbed, withdrawable, type Worker, type WorkerJournal } from "#impl/kubelet/worker.ts"
+import { abortIfTerminating, cancelOnTermination, type Worker, type WorkerJournal } from "#impl/kubelet/worker.ts"
 import type { Machine, Process } from "#impl/ports.ts"
 import type { Answer, ContainerState as Run, SandboxStatus } from "#impl/ports/runtime.ts"
 import * as limits from "#model/limits/kubelet.ts"
@@ -72,8 +72,8 @@ export class Starter {
   /** Mounts volumes, creates the sandbox if needed and starts the due containers in order. Termination aborts it. */
   start(worker: Worker, pod: Pod, actions: Actions): Effect.Effect<void, RuntimeFailed> {
     return Effect.gen({ self: this }, function*() {
-      yield* this.#volumes.mount(pod, withdrawable(worker))
-      yield* undisturbed(worker)
+      yield* this.#volumes.mount(pod, cancelOnTermination(worker))
+      yield* abortIfTerminating(worker)
       const sandbox = actions.sandbox ?? (yield* this.#sandbox(pod, actions.attempt))
       for (const start of actions.start) yield* this.#startOne(worker, sandbox.id, start)
     })
@@ -87,10 +87,10 @@ export class Starter {
     const runtime = this.#runtime
     const { container } = start
     return Effect.gen({ self: this }, function*() {
-      yield* undisturbed(worker)
+      yield* abortIfTerminating(worker)
       this.#decide(worker, start)
-      const missing = yield* this.#images.ensure(worker.uid, container, withdrawable(worker))
-      yield* undisturbed(worker)
+      const missing = yield* this.#images.ensure(worker.uid, container, cancelOnTermination(worker))
+      yield* abortIfTerminating(worker)
       if (missing !== undefined) return this.#withoutImage(worker, container, missing)
       worker.imageRetry.delete(container.name)
       const created = yield* runtime.call({
@@ -98,7 +98,7 @@ export class Starter {
         args: container.args ?? [], mounts: (container.volumeMounts ?? []).map(({ name }) => name),
         ...allowanceOf(worker.pod!, container, this.#memory_bytes)
       })
-      yield* undisturbed(worker)
+      yield* abortIfTerminating(worker)
       const isHooked = container.lifecycle?.postStart !== undefined
       if (isHooked) worker.hooked = container.name
       const { id } = (created as AnswerOf<"container">).container

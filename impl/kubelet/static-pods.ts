@@ -75,8 +75,8 @@ export class StaticPods {
       const mirror = this.#mirrors.get(pod.metadata.name)
       if (mirror !== undefined && isOf(mirror, pod)) statuses.seen(mirror, uid)
       const isOver = this.#ended.has(uid) && !parts.startsAgain(uid)
-      const isHeld = parts.waitsForNamesake(pod) && workers.presence.hasNamesake(pod)
-      if (!workers.presence.has(uid) && !isHeld && !isOver) workers.onPod(pod)
+      const isHeld = parts.waitsForNamesake(pod) && workers.pods.hasNamesake(pod)
+      if (!workers.pods.has(uid) && !isHeld && !isOver) workers.onPod(pod)
     }
     this.mirrorAll()
   }
@@ -110,7 +110,7 @@ export class StaticPods {
     for (const pod of this.#wanted.values()) if (pod.metadata.name === name) return pod
     return undefined
   }
-  show(): void {
+  mirrorsListed(): void {
     this.#areMirrorsListed = true
     this.mirrorAll()
   }
@@ -126,12 +126,12 @@ export class StaticPods {
     const operation = this.#next(name)
     if (operation === undefined) return
     this.#busy.add(name)
-    const goOn = (): void => {
+    const proceed = (): void => {
       this.#busy.delete(name)
       this.#reconcile(name)
     }
     this.#on.process.fork(Effect.match(operation, {
-      onSuccess: goOn, onFailure: () => void this.#on.process.after(syncErrorBackOff_ms, goOn)
+      onSuccess: proceed, onFailure: () => void this.#on.process.after(syncErrorBackOff_ms, proceed)
     }))
   }
   #next(name: string): Effect.Effect<unknown, unknown> | undefined {
@@ -143,8 +143,8 @@ export class StaticPods {
     if (mirror !== undefined) {
       const { deletionTimestamp, namespace, uid } = mirror.metadata
       // A mirror is kept for as long as its pod has a worker or a running sandbox.
-      const isRight = pod === undefined ? workers.presence.isNamed(name)
-        : isOf(mirror, pod) && !(isTerminal(mirror.status.phase) && workers.presence.isWanted(pod.metadata.uid))
+      const isRight = pod === undefined ? workers.pods.isNamed(name)
+        : isOf(mirror, pod) && !(isTerminal(mirror.status.phase) && workers.pods.isWanted(pod.metadata.uid))
       if (isRight && deletionTimestamp === undefined) return undefined
       return Effect.map(client.delete("pods", namespace, name, { gracePeriodSeconds: 0, preconditions: { uid } }),
         () => void this.#mirrors.delete(name))

@@ -8,7 +8,7 @@ import { newestSandbox, runsOf } from "#impl/kubelet/runs.ts"
 import type { Hooks } from "#impl/kubelet/hooks.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
 import { TerminationOrder } from "#impl/kubelet/termination-order.ts"
-import { stopGrace_ms, undisturbed, type Worker } from "#impl/kubelet/worker.ts"
+import { stopGrace_ms, abortIfTerminating, type Worker } from "#impl/kubelet/worker.ts"
 import type { Process } from "#impl/ports.ts"
 import type { ContainerState as Run } from "#impl/ports/runtime.ts"
 import { runtimeRequestTimeout_ms, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
@@ -41,14 +41,14 @@ export class Stopper {
   kill(worker: Worker, run: Run, grace_s: number, order?: TerminationOrder): Effect.Effect<void, RuntimeFailed> {
     const container = worker.pod && containerNamed(worker.pod.spec, run.name)
     return Effect.gen({ self: this }, function*() {
-      yield* undisturbed(worker)
+      yield* abortIfTerminating(worker)
       const hooked_s = yield* this.#hooks.preStop(worker, container, run, grace_s)
       const waited_s = order === undefined ? 0 : yield* order.wait(run.name, grace_s - hooked_s)
-      yield* undisturbed(worker)
+      yield* abortIfTerminating(worker)
       const grace_ms = stopGrace_ms(grace_s - hooked_s - waited_s)
       const call = this.#runtime.begin({ verb: "stopContainer", id: run.id, grace_ms },
         grace_ms + runtimeRequestTimeout_ms)
-      worker.stops.push(call.cancel)
+      worker.cancels.push(call.cancel)
       yield* call.answer
       order?.ended(run.name)
     })
@@ -61,7 +61,7 @@ export class Stopper {
   sweep(worker: Worker): Effect.Effect<void, RuntimeFailed> {
     const runtime = this.#runtime
     return Effect.gen(function*() {
-      yield* undisturbed(worker)
+      yield* abortIfTerminating(worker)
       const view = runtime.view(worker.uid)
       // Fast path: most pods have nothing to remove.
       if (view.containers.size === 1 && view.sandboxes.size === 1) return

@@ -33,7 +33,7 @@ interface Waiting {
   readonly volume: string
   readonly cell: Cell<void, RuntimeFailed>
 }
-type GiveUp = (giveUp: () => void) => void
+type OnCancel = (cancel: () => void) => void
 
 const nameOf = ({ handle }: Mounted): string => `kubernetes.io/csi/${driver}^${handle}`
 
@@ -60,15 +60,15 @@ export class VolumeManager {
     dependencies.node.addHandlers({ added: nodeChanged, updated: (_before, node) => nodeChanged(node) })
   }
 
-  /** Sets up all of the pod's volumes. `waits` receives a function that cancels the wait for an attachment. */
-  mount(pod: Pod, waits: GiveUp): Effect.Effect<void, RuntimeFailed> {
+  /** Sets up all of the pod's volumes. `onCancel` receives a function that cancels the wait for an attachment. */
+  mount(pod: Pod, onCancel: OnCancel): Effect.Effect<void, RuntimeFailed> {
     const hasClaims = pod.spec.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined)
     const isLocal = this.#local.setUp(pod)
     return hasClaims !== true ? isLocal
-      : Effect.andThen(isLocal, Effect.catch(this.#mountClaimed(pod, waits), () => notYet))
+      : Effect.andThen(isLocal, Effect.catch(this.#mountClaimed(pod, onCancel), () => notYet))
   }
 
-  #mountClaimed(pod: Pod, waits: GiveUp): Effect.Effect<void, ApiError | RuntimeFailed | StorageFailed> {
+  #mountClaimed(pod: Pod, onCancel: OnCancel): Effect.Effect<void, ApiError | RuntimeFailed | StorageFailed> {
     const { uid } = pod.metadata
     return Effect.gen({ self: this }, function*() {
       const mounted = this.#mountsOf(uid)
@@ -81,7 +81,7 @@ export class VolumeManager {
       this.#wanted.set(uid, volumes.map(([, one]) => uniqueNameOf(one)!))
       yield* this.#post
       for (const [name, one] of volumes) {
-        yield* this.#attached(uniqueNameOf(one)!, waits)
+        yield* this.#attached(uniqueNameOf(one)!, onCancel)
         yield* this.#verify(one)
         const { volumeHandle } = one.spec.csi!
         const lock = this.#mounts.get(volumeHandle) ?? Semaphore.makeUnsafe(1)
@@ -190,16 +190,16 @@ export class VolumeManager {
   }
 
   /** Waits until the Node's status lists the volume as attached. */
-  #attached(volume: string, waits: GiveUp): Effect.Effect<void, RuntimeFailed> {
+  #attached(volume: string, onCancel: OnCancel): Effect.Effect<void, RuntimeFailed> {
     const { node, process } = this.#on
     return Effect.suspend(() => {
       const known = node.get(process.machine)
       if (known !== undefined && this.#isAttached(known, volume)) return Effect.void
       const waiting: Waiting = { volume, cell: process.cell<void, RuntimeFailed>() }
       this.#waiting.add(waiting)
-      const giveUp = (): void => waiting.cell.fail(notReady)
-      process.after(attachWait_ms, giveUp)
-      waits(giveUp)
+      const cancel = (): void => waiting.cell.fail(notReady)
+      process.after(attachWait_ms, cancel)
+      onCancel(cancel)
       return Effect.ensuring(waiting.cell.await, Effect.sync(() => this.#waiting.delete(waiting)))
     })
   }

@@ -12,7 +12,7 @@ import { actionsFor, successorOf } from "#impl/kubelet/actions.ts"
 import { Handlers } from "#impl/kubelet/handlers.ts"
 import { Hooks } from "#impl/kubelet/hooks.ts"
 import type { Parts } from "#impl/kubelet/parts.ts"
-import { type Condemned, Prober } from "#impl/kubelet/prober.ts"
+import { type ProbeKill, Prober } from "#impl/kubelet/prober.ts"
 import { Reporter } from "#impl/kubelet/reporter.ts"
 import { runsOf } from "#impl/kubelet/runs.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
@@ -95,18 +95,18 @@ export class WorkerLoop {
    * Reports the pod's status and starts its next operation. A busy worker does this when its operation ends, since
    * intermediate states are not worth a write.
    */
-  kick(worker: Worker): void {
+  wake(worker: Worker): void {
     if (worker.isBusy) return
     worker.timer?.cancel()
-    if (worker.wants !== undefined) {
-      const { grace_s, reason } = worker.wants
-      worker.wants = undefined
+    if (worker.pending !== undefined) {
+      const { grace_s, reason } = worker.pending
+      worker.pending = undefined
       worker.grace_s = grace_s
       worker.state = "terminating"
       this.#on.journal.worker(worker, { type: "podWorker.terminating", grace_s, reason })
     }
     this.#reporter.report(worker)
-    // The runtime's state may be stale while disconnected. All workers are kicked on reconnection.
+    // The runtime's state may be stale while disconnected. All workers are woken on reconnection.
     if (!this.#on.runtime.isConnected) return
     if (worker.state === "terminating") {
       this.#run(worker, Effect.map(this.#stopper.stop(worker), () => this.#stopped(worker)))
@@ -127,23 +127,23 @@ export class WorkerLoop {
   #ended(worker: Worker, hasFailed: boolean): void {
     worker.isBusy = false
     worker.hooked = undefined
-    worker.stops = []
-    this.#prober.look(worker)
-    if (worker.wants !== undefined || !hasFailed) return this.kick(worker)
+    worker.cancels = []
+    this.#prober.observeAll(worker)
+    if (worker.pending !== undefined || !hasFailed) return this.wake(worker)
     this.#reporter.report(worker)
     const jitter = 1 + limits.syncErrorJitter * this.#on.draws.unit("kubelet/sync", worker.uid)
     this.#later(worker, limits.syncErrorBackOff_ms * jitter)
   }
   #later(worker: Worker, delay_ms: number): void {
-    worker.timer = this.#on.process.after(delay_ms, () => this.kick(worker))
+    worker.timer = this.#on.process.after(delay_ms, () => this.wake(worker))
   }
 
   #sync(worker: Worker, pod: Pod): void {
-    const condemned = this.#prober.condemned(worker)
+    const condemned = this.#prober.containersToKill(worker)
     if (condemned.length > 0) return this.#renew(worker, this.#replace(worker, pod, condemned))
     const view = this.#on.runtime.view(worker.uid)
     const actions = actionsFor(pod, view, this.#on.parts.shouldRestart,
-      (run) => this.#prober.standing(worker, run).started)
+      (run) => this.#prober.probeResults(worker, run).started)
     this.#on.journal.initialised(worker, actions)
     const now_ms = this.#on.process.monotonic_ms()
     const until_ms = actions.start.map((start) => this.#starter.waitsUntil(worker, start))
@@ -156,11 +156,11 @@ export class WorkerLoop {
     if (!actions.isOver) return
     // Every container except the sidecars has terminated permanently.
     requestTermination(worker, "finished")
-    this.kick(worker)
+    this.wake(worker)
   }
 
   /** Kills and restarts the containers that failed a liveness or startup probe. The rest of the pod keeps running. */
-  #replace(worker: Worker, pod: Pod, condemned: ReadonlyArray<Condemned>): Effect.Effect<unknown, RuntimeFailed> {
+  #replace(worker: Worker, pod: Pod, condemned: ReadonlyArray<ProbeKill>): Effect.Effect<unknown, RuntimeFailed> {
     return Effect.forEach(condemned, ({ grace_s, run }) => {
       const next = successorOf(pod, this.#on.runtime.view(worker.uid), run)
       return Effect.andThen(this.#stopper.kill(worker, run, grace_s),
@@ -170,6 +170,6 @@ export class WorkerLoop {
 
   #probed(worker: Worker): void {
     this.#reporter.probed(worker)
-    this.kick(worker)
+    this.wake(worker)
   }
 }

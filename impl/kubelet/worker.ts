@@ -41,7 +41,7 @@ export interface Worker {
   state: Exclude<WorkerState, "none">
   grace_s: number
   /** A pending termination, or a shorter grace period, that takes effect when the current operation ends. */
-  wants: Termination | undefined
+  pending: Termination | undefined
   isBusy: boolean
   /** The API no longer has the pod. */
   isGone: boolean
@@ -49,7 +49,7 @@ export interface Worker {
   /** The container whose postStart hook is running. Its start is not reported yet. */
   hooked: string | undefined
   /** Functions that cancel the current operation's waits: for an image, a volume, a hook or a stop call. */
-  stops: Array<() => void>
+  cancels: Array<() => void>
   /** The probes of all its containers. */
   probes: ReadonlyArray<Probe>
   /** By container: the instance that was killed for a failed probe and restarted regardless of its exit code. */
@@ -67,19 +67,19 @@ export interface Worker {
 }
 
 export const newWorker = (uid: string, pod: Pod | undefined): Worker => ({
-  uid, pod, state: "syncing", grace_s: Infinity, wants: undefined, isBusy: false, isGone: false, timer: undefined,
-  hooked: undefined, stops: [], probes: [], condemned: new Map(), initialised: undefined, rejection: undefined,
+  uid, pod, state: "syncing", grace_s: Infinity, pending: undefined, isBusy: false, isGone: false, timer: undefined,
+  hooked: undefined, cancels: [], probes: [], condemned: new Map(), initialised: undefined, rejection: undefined,
   waiting: new Map(), imageRetry: new Map(), seen: new Map(), decided: new Map(), backedOff: new Map()
 })
 
-const overtaken: Effect.Effect<never, RuntimeFailed> = Effect.fail({ message: "something else is wanted of the pod" })
+const aborted: Effect.Effect<never, RuntimeFailed> = Effect.fail({ message: "the pod is terminating" })
 /** Fails, which aborts the current operation, if a termination is pending. */
-export const undisturbed = (worker: Worker): Effect.Effect<void, RuntimeFailed> =>
-  Effect.suspend(() => worker.wants === undefined ? Effect.void : overtaken)
+export const abortIfTerminating = (worker: Worker): Effect.Effect<void, RuntimeFailed> =>
+  Effect.suspend(() => worker.pending === undefined ? Effect.void : aborted)
 /** Registers a cancel function, and calls it at once if a termination was requested since the previous wait. */
-export const withdrawable = (worker: Worker) => (withdraw: () => void): void => {
-  worker.stops.push(withdraw)
-  if (worker.wants !== undefined) withdraw()
+export const cancelOnTermination = (worker: Worker) => (withdraw: () => void): void => {
+  worker.cancels.push(withdraw)
+  if (worker.pending !== undefined) withdraw()
 }
 
 /** The pod's grace period: that of its deletion, or else that of its spec. */
@@ -90,9 +90,9 @@ const effectiveGrace_s = (pod: Pod): number =>
 /** Requests the pod's termination, or a shorter grace period, and cancels the waits of the current operation. */
 export const requestTermination = (worker: Worker, reason: Termination["reason"], grace_s_max = Infinity): void => {
   const grace_s = worker.pod === undefined ? podGrace_min_s : Math.min(grace_s_max, effectiveGrace_s(worker.pod))
-  if (grace_s >= (worker.wants ?? worker).grace_s) return
-  worker.wants = { reason: worker.wants?.reason ?? reason, grace_s }
-  for (const cancel of worker.stops) cancel()
+  if (grace_s >= (worker.pending ?? worker).grace_s) return
+  worker.pending = { reason: worker.pending?.reason ?? reason, grace_s }
+  for (const cancel of worker.cancels) cancel()
 }
 
 /** The grace period that is passed to the runtime, which is at least `stopGrace_min_s`. */

@@ -3,36 +3,36 @@ import { Schema } from "effect"
 
 export const HardwareEvent = [
   // Actor "machine/<name>", chart "hardware.machine", entity: the machine's name.
-  /** It was serving already when the run began. */
+  /** The machine was already serving when the run began. */
   Schema.Struct({ type: Schema.tag("machine.joined"), bootId: Schema.String, machineId: Schema.String }),
   /**
-   * The host is without power at once: processes, memory and the page cache are gone, the disk's synced content stays.
-   * `by`: its management controller (BMC) switched it off, its processors did before they melted, or it is a virtual
-   * machine and its host failed; absent: the mains failed, and the controller is down too.
+   * The host lost power at once: processes, memory and the page cache are gone; synced disk content remains. `by`: the
+   * management controller (BMC), a thermal trip, or the failure of a virtual machine's host. Absent: mains power
+   * failed, and the BMC is down too.
    */
   Schema.Struct({ type: Schema.tag("machine.powerLost"),
     by: Schema.optionalKey(Schema.Literals(["bmc", "heat", "host"])) }),
-  /** How many of its two power supplies deliver. Without either its power is lost, which is told as that. */
+  /** How many of the two power supplies work. The loss of both is `machine.powerLost`. */
   Schema.Struct({ type: Schema.tag("machine.supplyChanged"), delivering: Schema.Literals([1, 2]) }),
-  /** The controller answers nobody any more; then somebody resets it. Neither touches the host. */
+  /** The BMC stops responding, and is later reset. Neither affects the host. */
   Schema.Struct({ type: Schema.tag("machine.bmcHung") }),
   Schema.Struct({ type: Schema.tag("machine.bmcReset") }),
-  /** Somebody had the controller press the button: the operating system may stop its units and switch off, or not. */
+  /** The BMC pressed the power button. The operating system may shut down, or ignore it. */
   Schema.Struct({ type: Schema.tag("machine.softOffAsked") }),
   /** Every unit has stopped or was killed, and the operating system switched the host off. */
   Schema.Struct({ type: Schema.tag("machine.poweredOff") }),
-  /** The controller runs: the mains are back, or it was reset. */
+  /** The BMC is up, after mains power returned or after a reset. */
   Schema.Struct({ type: Schema.tag("machine.bmcStarted") }),
-  /** It will never come back, nor its disk: a virtual machine that was deleted, or whose host is no more. */
+  /** The machine and its disk are gone permanently: a virtual machine was deleted or reclaimed. */
   Schema.Struct({ type: Schema.tag("machine.vanished") }),
-  /** The BMC switched the host on, or a host its new virtual machine: it begins its self-test. */
+  /** The BMC or hypervisor powered the host on, and its power-on self-test (POST) begins. */
   Schema.Struct({ type: Schema.tag("machine.poweredOn") }),
   Schema.Struct({ type: Schema.tag("machine.postPassed") }),
-  /** It has found lost memory, and goes no further. */
+  /** POST found an uncorrectable memory error, and the machine halts. */
   Schema.Struct({ type: Schema.tag("machine.postFailed") }),
   /**
-   * The boot loader handed over to the kernel, which drew its boot id. The machine id stands on the disk: a fresh one
-   * gets another, unless the machine is virtual and its host says who it is.
+   * The boot loader started the kernel, which generated a boot ID. The machine ID is stored on the disk, so a new disk
+   * gets a new one, except on a virtual machine, whose hypervisor assigns it.
    */
   Schema.Struct({ type: Schema.tag("machine.kernelLoaded"), bootId: Schema.String, machineId: Schema.String }),
   Schema.Struct({ type: Schema.tag("machine.initStarted") }),
@@ -42,51 +42,51 @@ export const HardwareEvent = [
   /** The kernel reboots itself after panic_timeout. */
   Schema.Struct({ type: Schema.tag("machine.panicTimedOut") }),
   Schema.Struct({ type: Schema.tag("machine.shutdownBegan") }),
-  /** Nothing executes any more, but memory is still there, until somebody resets the host. */
+  /** The kernel hangs: nothing executes, but memory is kept until the host is reset. */
   Schema.Struct({ type: Schema.tag("machine.hung") }),
-  /** The host tests itself again: every unit has stopped or was killed; or `by` whoever did not wait for that. */
+  /** The host begins POST again, after its units have stopped or, with `by`, after a hard reset. */
   Schema.Struct({ type: Schema.tag("machine.reset"), by: Schema.optionalKey(Schema.Literals(["bmc", "watchdog"])) }),
   Schema.Struct({ type: Schema.tag("machine.cpuChanged"), cpu: Schema.Literals(["ok", "throttled"]) }),
-  /** What memory modules report: nothing, errors that they corrected, or one that they could not. */
+  /** The memory modules report no errors, corrected errors, or an uncorrectable one. */
   Schema.Struct({ type: Schema.tag("machine.dimmsChanged"), dimms: Schema.Literals(["ok", "corrected", "uncorrected"])
   }),
   Schema.Struct({ type: Schema.tag("machine.nicChanged"),
     nic: Schema.Literals(["up", "down", "rxOnly", "txOnly", "flapping"]) }),
-  /** Of a card that flaps. */
+  /** A flapping NIC loses and regains its carrier. */
   Schema.Struct({ type: Schema.tag("machine.carrierLost") }),
   Schema.Struct({ type: Schema.tag("machine.carrierFound") }),
   Schema.Struct({ type: Schema.tag("machine.diskChanged"),
     disk: Schema.Literals(["ok", "slow", "full", "readonly", "io"]) }),
-  /** An empty disk took the place of the old one. Only while no kernel runs. */
+  /** An empty disk replaced the old one. This happens only while no kernel runs. */
   Schema.Struct({ type: Schema.tag("machine.diskReplaced") }),
   Schema.Struct({ type: Schema.tag("machine.pressureChanged"), resource: Schema.Literals(["memory", "disk", "pid"]),
     present: Schema.Boolean }),
-  /** The wall clock was set; the monotonic one goes on. */
+  /** The wall clock was set. The monotonic clock is unaffected. */
   Schema.Struct({ type: Schema.tag("machine.clockJumped"), by_ms: Schema.Number }),
   Schema.Struct({ type: Schema.tag("machine.clockRateChanged"), rate: Schema.Number }),
   // Actor "machine/<name>", chart "hardware.virtualMachine", entity: the machine's name.
   Schema.Struct({ type: Schema.tag("vm.placed"), host: Schema.String }),
-  /** Live migration: it stands still, then goes on elsewhere. */
+  /** Live migration: the machine is paused, then resumes on another host. */
   Schema.Struct({ type: Schema.tag("vm.paused") }),
   Schema.Struct({ type: Schema.tag("vm.resumed"), host: Schema.String }),
   Schema.Struct({ type: Schema.tag("vm.hostFailed") }),
-  /** Another host starts it. */
+  /** The machine is restarted on another host. */
   Schema.Struct({ type: Schema.tag("vm.restarted"), host: Schema.String }),
-  /** It will be taken back. */
+  /** A spot instance is notified that it will be reclaimed. */
   Schema.Struct({ type: Schema.tag("vm.noticed"), notice_ms: Schema.Number }),
   Schema.Struct({ type: Schema.tag("vm.reclaimed") }),
-  /** It may stay after all. */
+  /** The notice is withdrawn. */
   Schema.Struct({ type: Schema.tag("vm.kept") }),
   // Actor "machine/<name>", chart "hardware.process", entity: the process's name.
   Schema.Struct({ type: Schema.tag("process.started"), process: Schema.String, incarnation: Schema.Number }),
   /**
-   * It ended without warning: "killed", "panic", "SIGBUS", with its machine ("power lost", "kernel panic", "reset"), or
-   * by itself, for what it said when it exited.
+   * The process ended without cleanup. `reason`: "killed", "panic", "SIGBUS", a failure of its machine ("power lost",
+   * "kernel panic", "reset"), or the message with which it exited.
    */
   Schema.Struct({ type: Schema.tag("process.crashed"), process: Schema.String, reason: Schema.String }),
-  /** SIGTERM: it was asked to stop. */
+  /** The process received SIGTERM. */
   Schema.Struct({ type: Schema.tag("process.terminating"), process: Schema.String }),
-  /** It ended gracefully, after SIGTERM. */
+  /** The process exited gracefully after SIGTERM. */
   Schema.Struct({ type: Schema.tag("process.stopped"), process: Schema.String }),
   Schema.Struct({ type: Schema.tag("process.paused"), process: Schema.String }),
   Schema.Struct({ type: Schema.tag("process.resumed"), process: Schema.String })

@@ -6,11 +6,11 @@ import type { Program } from "#model/objects/programs.ts"
 const pod = { podUid: Schema.String, namespace: Schema.String, pod: Schema.String }
 const RestartPolicy = Schema.Literals(["Always", "OnFailure", "Never"])
 
-/** What really runs on a machine: ground truth, actor "container-runtime/<node>". */
+/** What runs on a machine: ground truth, actor "container-runtime/<node>". */
 const RuntimeEvent = [
   // chart "container-runtime.sandbox", entity: the sandbox's id.
   Schema.Struct({ type: Schema.tag("sandbox.created"), ...pod, attempt: Schema.Number, ip: Schema.String }),
-  /** Its network is gone; none of its containers runs. `lost`: found so after a boot. */
+  /** Its network is torn down and none of its containers runs. `lost`: it was found stopped after a reboot. */
   Schema.Struct({ type: Schema.tag("sandbox.stopped"), ...pod, lost: Schema.Boolean }),
   Schema.Struct({ type: Schema.tag("sandbox.removed"), ...pod }),
   // chart "container-runtime.container", entity: the container's id.
@@ -18,17 +18,17 @@ const RuntimeEvent = [
     sandbox: Schema.String, image: Schema.String, program: json<Program>(),
     /** In bytes. */
     memoryLimit: Schema.optionalKey(Schema.Number) }),
-  /** `portTaken`: where it wants to listen, another container of the pod does; it will exit with 1. */
+  /** `portTaken`: a port of the program that another container of the pod uses. The program exits with 1. */
   Schema.Struct({ type: Schema.tag("container.started"), ...pod, name: Schema.String, attempt: Schema.Number,
     portTaken: Schema.optionalKey(Schema.Number) }),
-  /** SIGTERM was sent; SIGKILL follows after the grace. */
+  /** SIGTERM was sent; SIGKILL follows after the grace period. */
   Schema.Struct({ type: Schema.tag("container.stopping"), ...pod, grace_ms: Schema.Number }),
-  /** SIGKILL was sent at the end of a grace. */
+  /** SIGKILL was sent at the end of a grace period. */
   Schema.Struct({ type: Schema.tag("container.killed"), ...pod }),
   /**
-   * It no longer runs. `finished_ms`: when, on the machine's monotonic clock; earlier than the line if the runtime
-   * was down. reason: "exited" by itself or after SIGTERM, "killed" by SIGKILL, "unknown": found dead after a boot,
-   * "oomKilled": it held more memory than its limit, or (`byNode`) all together held more than there is.
+   * `finished_ms`: the exit time on the machine's monotonic clock; earlier than the event if the runtime was down.
+   * `reason`: "exited" by itself or after SIGTERM, "killed" by SIGKILL, "unknown" if it was found dead after a reboot,
+   * "oomKilled" if it exceeded its memory limit or (`byNode`) the machine ran out of memory.
    */
   Schema.Struct({ type: Schema.tag("container.exited"), ...pod, exitCode: Schema.Number,
     signal: Schema.optionalKey(Schema.Number), finished_ms: Schema.Number,
@@ -39,118 +39,119 @@ const RuntimeEvent = [
   Schema.Struct({ type: Schema.tag("image.pullBegan") }),
   Schema.Struct({ type: Schema.tag("image.pulled") }),
   Schema.Struct({ type: Schema.tag("image.pullFailed"), reason: Schema.String }),
-  /** Nobody needs it, and the disk is short. */
+  /** Image garbage collection removed an unused image under disk pressure. */
   Schema.Struct({ type: Schema.tag("image.removed") })
 ] as const
 
 export const KubeletEvent = [
   ...RuntimeEvent,
   // chart "kubelet.process", entity: the node.
-  /** The Node object exists and is this machine's. */
+  /** The Node exists: the kubelet created or adopted it. */
   Schema.Struct({ type: Schema.tag("kubelet.registered"), bootId: Schema.String, created: Schema.Boolean }),
-  /** The pods bound to the node and the sandboxes on the machine are both known: pods are worked on from here. */
+  /** The kubelet has listed its pods and the runtime's sandboxes, and begins to sync the pods. */
   Schema.Struct({ type: Schema.tag("kubelet.synced"), pods: Schema.Number, sandboxes: Schema.Number }),
 
   // chart "kubelet.podWorker", entity: the pod's uid.
-  /** Admitted: its containers may start. */
+  /** The pod was admitted, so its containers may start. */
   Schema.Struct({ type: Schema.tag("podWorker.started"), namespace: Schema.String, pod: Schema.String,
-    /** The machine's disk wants it, not the API. */
+    /** The pod comes from a manifest on the machine's disk. */
     isStatic: Schema.optionalKey(Schema.Literal(true)) }),
-  /** It cannot be done without: others, by their uids, have to go before it can start. */
+  /** A critical pod does not fit. `victims`: the UIDs of the pods that are preempted for it. */
   Schema.Struct({ type: Schema.tag("podWorker.preempted"), namespace: Schema.String, pod: Schema.String,
     victims: Schema.Array(Schema.String), isStatic: Schema.optionalKey(Schema.Literal(true)) }),
-  /** Refused at admission: OutOfcpu, OutOfmemory, OutOfpods, NodeAffinity, Evicted, NodeShutdown. */
+  /** Rejected at admission: OutOfcpu, OutOfmemory, OutOfpods, NodeAffinity, Evicted or NodeShutdown. */
   Schema.Struct({ type: Schema.tag("podWorker.rejected"), namespace: Schema.String, pod: Schema.String,
     reason: Schema.String, isStatic: Schema.optionalKey(Schema.Literal(true)) }),
-  /** Its containers are being stopped and none will start again. Written anew when the grace became shorter. */
+  /** The containers are being stopped and none will restart. Emitted again when the grace period is shortened. */
   Schema.Struct({ type: Schema.tag("podWorker.terminating"), grace_s: Schema.Number,
     reason: Schema.Literals(["deleted", "evicted", "finished", "removed", "orphan"]) }),
   /** The runtime reports no running container. */
   Schema.Struct({ type: Schema.tag("podWorker.terminated") }),
-  /** Nothing of it is left on the node that the API's object must outlive. */
+  /** The pod's resources on the node are released, so its API object may be deleted. */
   Schema.Struct({ type: Schema.tag("podWorker.finished") }),
-  /** The API's object is gone, and so is the worker. */
+  /** The API object is gone, and the worker has been removed. */
   Schema.Struct({ type: Schema.tag("podWorker.forgotten") }),
   /**
-   * The API server took the pod's status. `shown`: the terminal phase that it had before. `mirror`: the uid of the
-   * object that shows a static pod.
+   * The API server accepted the pod's status. `shown`: the terminal phase that the pod already had. `mirror`: the UID
+   * of a static pod's mirror pod.
    */
   Schema.Struct({ type: Schema.tag("podStatus.posted"), phase: Schema.String, ready: Schema.Boolean,
     revision: Schema.Number, shown: Schema.optionalKey(Schema.String), mirror: Schema.optionalKey(Schema.String) }),
-  /** The API server took the last DELETE. `uid`: the precondition it was sent with, "" for none. */
+  /** The API server accepted the final DELETE. `uid`: its precondition, "" for none. */
   Schema.Struct({ type: Schema.tag("podStatus.deleted"), uid: Schema.String, phase: Schema.String }),
 
   // chart "kubelet.container", entity: "<pod uid>/<container name>".
-  /** The image could not be pulled; no new try before `delay_ms` from now. */
+  /** The pull failed. The next one waits for at least `delay_ms`. */
   Schema.Struct({ type: Schema.tag("containerStatus.pullFailed"), image: Schema.String, delay_ms: Schema.Number }),
   /**
-   * The runtime started it for the kubelet, which had decided so at `decided_ms` of the machine's monotonic clock.
-   * `uncounted`: a restart of which the runtime shows no end before it: it never ran, or its record was lost.
-   * `condemned`: the run before was stopped for a probe, and how it ended does not matter. `renewed`: that run was in
-   * another sandbox; in a new one all init containers run again. `policy`: a sidecar's is Always, that of another init
-   * container says whether it may fail.
+   * The runtime started the container, as the kubelet decided at `decided_ms` on the machine's monotonic clock.
+   * `uncounted`: the runtime has no exit of the previous instance, which never ran or whose record was lost.
+   * `condemned`: the previous instance was killed for a failed probe, so its exit code does not matter. `renewed`: it
+   * ran in another sandbox; all init containers run again in a new one. `policy`: the effective restart policy, which
+   * is Always for a sidecar and at most OnFailure for another init container.
    */
   Schema.Struct({ type: Schema.tag("containerStatus.started"), id: Schema.String, restartCount: Schema.Number,
     policy: RestartPolicy, decided_ms: Schema.Number, uncounted: Schema.optionalKey(Schema.Boolean),
     condemned: Schema.optionalKey(Schema.Boolean), renewed: Schema.optionalKey(Schema.Boolean) }),
-  /** A kubelet that has just started found it like this; or it ended before the kubelet heard that it had begun. */
+  /** A restarted kubelet found the container in this state, or it exited before the kubelet observed its start. */
   Schema.Struct({ type: Schema.tag("containerStatus.found"), id: Schema.String, restartCount: Schema.Number,
     running: Schema.Boolean, exitCode: Schema.optionalKey(Schema.Number),
     finished_ms: Schema.optionalKey(Schema.Number) }),
-  /** `finished_ms`: the runtime's record of when, on the machine's monotonic clock. */
+  /** `finished_ms`: the exit time that the runtime recorded, on the machine's monotonic clock. */
   Schema.Struct({ type: Schema.tag("containerStatus.exited"), id: Schema.String, exitCode: Schema.Number,
     finished_ms: Schema.Number }),
-  /** Nothing is left of a static pod. It may come back, under the same uid, and begins from the beginning. */
+  /** A static pod has been cleaned up. It may return with the same UID and start over. */
   Schema.Struct({ type: Schema.tag("containerStatus.forgotten") }),
-  /** It will start again, not before `delay_ms` from the moment that it finished. */
+  /** The container restarts no earlier than `delay_ms` after its exit. */
   Schema.Struct({ type: Schema.tag("containerStatus.backedOff"), delay_ms: Schema.Number }),
 
   // chart "kubelet.initialisation", entity: the uid of a pod that has init containers.
-  /** They run in that sandbox, one after the other. A new kubelet tells anew how far they are. */
+  /** The init containers run in order in sandbox number `attempt`. A restarted kubelet emits the progress again. */
   Schema.Struct({ type: Schema.tag("initialisation.began"), names: Schema.Array(Schema.String),
     attempt: Schema.Number }),
-  /** The next of them has succeeded; a sidecar has started. */
+  /** The next init container has succeeded or, if it is a sidecar, has started. */
   Schema.Struct({ type: Schema.tag("initialisation.advanced"), name: Schema.String }),
 
   // chart "kubelet.probe", entity: "<pod uid>/<container name>/<kind>".
   /**
-   * A run of the container is probed from here on, with these numbers of its spec. `started_ms`: when it started, on
-   * the machine's monotonic clock. `stays`: the kubelet found it running, and started or ready by the pod's status.
+   * The kubelet begins to probe a container instance, with these values from its spec. `started_ms`: the container's
+   * start, on the machine's monotonic clock. `stays`: a restarted kubelet keeps `started` or `ready` from the pod's
+   * status.
    */
   Schema.Struct({ type: Schema.tag("probe.began"), id: Schema.String,
     kind: Schema.Literals(["liveness", "readiness", "startup"]), started_ms: Schema.Number, delay_ms: Schema.Number,
     period_ms: Schema.Number, timeout_ms: Schema.Number, successThreshold: Schema.Number,
     failureThreshold: Schema.Number, stays: Schema.optionalKey(Schema.Boolean) }),
-  /** Told unless it is what the result says already. `asked_ms`: when the probe was made, on the same clock. */
+  /** Not emitted if it only confirms the current result. `asked_ms`: when the probe began, on the same clock. */
   Schema.Struct({ type: Schema.tag("probe.succeeded"), id: Schema.String, asked_ms: Schema.Number }),
   /** `why`: "refused", "timedOut", "code 503", "exit code 1" … */
   Schema.Struct({ type: Schema.tag("probe.failed"), id: Schema.String, asked_ms: Schema.Number, why: Schema.String }),
 
   // chart "kubelet.nodeStatus", entity: the node.
-  /** The API server took the node's status. */
+  /** The API server accepted the Node's status. */
   Schema.Struct({ type: Schema.tag("nodeStatus.posted"), ready: Schema.Boolean, memoryPressure: Schema.Boolean,
     diskPressure: Schema.Boolean, pidPressure: Schema.Boolean,
-    /** False: nothing new, the report that is due each 5 minutes. */
+    /** False for the periodic report of an unchanged status. */
     changed: Schema.Boolean }),
 
   // chart "kubelet.shortage", entity: "<node>/<resource>", of memory, disk and pid.
-  /** There is less than a threshold wants; `isHard`: pods have to go at once. */
+  /** An eviction threshold is crossed. `isHard`: a hard one, which evicts pods without a grace period. */
   Schema.Struct({ type: Schema.tag("shortage.observed"), isHard: Schema.Boolean }),
-  /** Below the soft threshold for as long as its grace. */
+  /** The soft threshold has been crossed for its whole grace period. */
   Schema.Struct({ type: Schema.tag("shortage.lasted") }),
-  /** `volume`: it has filled a directory of its own beyond its limit, whatever the node has. */
+  /** `volume`: the emptyDir that exceeds its sizeLimit, which evicts the pod regardless of node pressure. */
   Schema.Struct({ type: Schema.tag("shortage.evicted"), podUid: Schema.String, namespace: Schema.String,
     pod: Schema.String, volume: Schema.optionalKey(Schema.String) }),
   Schema.Struct({ type: Schema.tag("shortage.eased") }),
-  /** The Node says no longer that there is pressure. `seen_ms`: when there was too little for the last time. */
+  /** The pressure condition is cleared. `seen_ms`: when a threshold was last observed to be crossed. */
   Schema.Struct({ type: Schema.tag("shortage.over"), seen_ms: Schema.Number }),
 
   // chart "kubelet.shutdown", entity: the node.
-  /** The machine is to go down, and waits for the pods. */
+  /** The machine is about to shut down, and waits for the pods. */
   Schema.Struct({ type: Schema.tag("shutdown.began") }),
-  /** Those of that priority, and below the next one's, have so long to end. `pods`: their uids. */
+  /** The priority group that begins at `priority` has `grace_s` to terminate. `pods`: the UIDs of its pods. */
   Schema.Struct({ type: Schema.tag("shutdown.advanced"), priority: Schema.Number, grace_s: Schema.Number,
     pods: Schema.Array(Schema.String) }),
-  /** The machine may go on. */
+  /** The kubelet lets the machine shut down. */
   Schema.Struct({ type: Schema.tag("shutdown.allowed") })
 ] as const

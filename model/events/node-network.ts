@@ -1,35 +1,35 @@
 /**
- * What becomes of a request that a user or a container sends to a Service, hop by hop. Ground truth: told by the
- * network (actor "network/<machine of the client>", by its clock; entity: the request's id), whoever took part. Of
- * probes only their outcome is told, by who asks.
+ * The path of a request from a user or a container to a Service, hop by hop. This is ground truth that the network
+ * emits: actor "network/<the client's machine>", on that machine's clock; the entity is the request's ID. Probes emit
+ * none of these events.
  */
 import { Schema } from "effect"
 
-/** Where a packet was: the machine, and there a container's pod, unless the machine itself. */
+/** A packet's location: the machine and, unless it is on the host network, the pod. */
 const place = { node: Schema.String, podUid: Schema.optionalKey(Schema.String) }
 /** "<namespace>/<name>:<port name>" */
 const rule = { node: Schema.String, rule: Schema.String }
 
 export const NodeNetworkEvent = [
-  /** `service`: "<namespace>/<name>" that the client meant; `to` and `port`: what its name came to. */
+  /** `service`: the "<namespace>/<name>" that the client addressed. `to` and `port`: what that name resolved to. */
   Schema.Struct({ type: Schema.tag("connection.sent"), ...place, service: Schema.String, to: Schema.String,
     port: Schema.Number, timeout_ms: Schema.Number }),
-  /** A cloud's balancer, whose address was asked, passes it on to the port of that node. */
+  /** A cloud load balancer forwards the connection to that node's node port. */
   Schema.Struct({ type: Schema.tag("connection.balanced"), balancer: Schema.String, node: Schema.String }),
-  /** By the rules of that node, at that moment. `from`: the client's address; `local`: it asks its own node. */
+  /** That node's rules chose a backend. `from`: the client's address. `local`: the client is on that node. */
   Schema.Struct({ type: Schema.tag("connection.routed"), ...rule, via: Schema.Literals(["clusterIP", "nodePort"]),
     from: Schema.String, local: Schema.Boolean, ip: Schema.String, port: Schema.Number }),
-  /** By a rule that has nobody here: the client will knock again. */
+  /** A rule without local backends dropped the SYN. The client retransmits it. */
   Schema.Struct({ type: Schema.tag("connection.dropped"), ...rule }),
-  /** A container takes the connection. */
+  /** A container accepted the connection. */
   Schema.Struct({ type: Schema.tag("connection.arrived"), ...place, container: Schema.String, ip: Schema.String,
     port: Schema.Number }),
   /** `code`: HTTP status. */
   Schema.Struct({ type: Schema.tag("connection.answered"), code: Schema.Number }),
-  /** `by`: a rule that knows no backend at all, or a machine on which nobody listens at that port. */
+  /** `by`: a rule without any backend, or a machine on which no process listens at that port. */
   Schema.Struct({ type: Schema.tag("connection.refused"), node: Schema.String,
     by: Schema.Literals(["rule", "machine"]) }),
-  /** It broke: the container, its pod or the network did not last. */
+  /** The connection broke because the container, its pod or the network failed. */
   Schema.Struct({ type: Schema.tag("connection.reset") }),
   Schema.Struct({ type: Schema.tag("connection.timedOut") })
 ] as const

@@ -13,23 +13,23 @@ export const panicTimeout_ms = 10_000 // kernel.panic = 10, set by the kubelet; 
 export const watchdogTimeout_ms = 30_000 // ASSUMED: iTCO_wdt's default; drivers/watchdog/iTCO_wdt.c, Linux 6.12
 export const bmcStart_ms_min = 5_000 // ASSUMED: after the mains return
 export const bmcStart_ms_max = 20_000 // ASSUMED
-/** A controller that was reset sees and switches nothing for so long; its host runs on. */
+/** How long a BMC is unavailable after a reset. Its host keeps running. */
 export const bmcReset_ms_min = 60_000 // ASSUMED
 export const bmcReset_ms_max = 180_000 // ASSUMED
-/** Between a command to the controller and what it does to the host. */
+/** From a BMC command to its effect on the host. */
 export const bmcCommand_ms_min = 1_000 // ASSUMED
 export const bmcCommand_ms_max = 5_000 // ASSUMED
-/** An operating system that was asked to switch off and has not is switched off. */
+/** The BMC cuts the power this long after an ignored soft power-off. */
 export const softOffTimeout_ms = 180_000 // softPowerOffTimeout; baremetal-operator provisioner/ironic/ironic.go
-/** From the first throttling to the trip (PROCHOT to THERMTRIP), when nothing cools any more. */
+/** From the first throttling to the trip (PROCHOT to THERMTRIP), after cooling has failed. */
 export const trip_ms_min = 5_000 // ASSUMED
 export const trip_ms_max = 60_000 // ASSUMED
-/** A throttled machine stands still for so long, and then runs for so long. */
+/** A throttled machine alternates between stalling and running, for these durations. */
 export const throttledStall_ms_min = 50 // ASSUMED
 export const throttledStall_ms_max = 2_000 // ASSUMED
 export const throttledRun_ms_min = 500 // ASSUMED
 export const throttledRun_ms_max = 8_000 // ASSUMED
-/** Those who may delay a shutdown have so long together. */
+/** The total time for which inhibitors may delay a shutdown. */
 export const inhibitDelay_ms_max = 40_000 // InhibitDelayMaxSec, which the kubelet sets to the sum of its periods
 export const stopTimeout_ms = 90_000 // DefaultTimeoutStopSec=90s; systemd-system.conf(5), v257
 /** Between the service manager's start and that of the last of its units. */
@@ -49,10 +49,10 @@ export const carrierFound_ms_min = 1_000 // ASSUMED: ports come up in 1 to 30 s
 export const carrierFound_ms_max = 20_000 // ASSUMED
 
 // Virtual machines.
-/** A live migration stops the machine for so long. */
+/** How long a live migration pauses the machine. */
 export const migrationPause_ms_min = 100 // ASSUMED
 export const migrationPause_ms_max = 10_000 // ASSUMED: mostly below a second; longer where much memory is written
-/** How long before a machine is taken back it is told: Google and Azure, Amazon. */
+/** The notice before a spot instance is reclaimed: Google and Azure, then Amazon. */
 export const spotNotices_ms: ReadonlyArray<number> = [30_000, 120_000]
 
 // Network: one-way latencies. Drawn as min + (max - min) × u³: mostly near the minimum, with a tail.
@@ -77,7 +77,7 @@ export const sync_us_max = 8_000 // ASSUMED: below etcd's recommended 10 ms for 
 export const slowSync_us_min = 100_000 // ASSUMED: a failing disk, cloud throttling
 export const slowSync_us_max = 2_000_000 // ASSUMED
 export const diskCapacity_bytes = 100_000_000_000 // ASSUMED
-/** Damage to the record in which the power failed. */
+/** The probability that a power loss tears the record that is being written. */
 export const tornProbability = 0.5 // ASSUMED
 
 // Registry of images.
@@ -85,7 +85,7 @@ export const pull_ms_min = 300 // ASSUMED
 export const pull_ms_max = 8_000 // ASSUMED
 export const pullRefused_ms = 200 // ASSUMED: the registry's 404 or the refused connection
 /**
- * Seconds of a machine's clock in one of the world's: none that keeps the law is so slow. ASSUMED within what leader
+ * The lowest rate of a machine's clock relative to simulated time, in a valid input. ASSUMED within what leader
  * election tolerates (renewDeadline 10 s against leaseDuration 15 s; "clock skew rate" in leaderelection.go, v1.36).
  */
 export const slowestClock = 0.8

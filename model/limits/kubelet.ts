@@ -18,10 +18,10 @@ export const stopGrace_min_s = 2 // minimumGracePeriodInSeconds; kuberuntime_con
 export const podGrace_min_s = 1 // calculateEffectiveGracePeriod; pod_workers.go, v1.36
 export const statusFullSync_ms = 10_000 // syncPeriod of the status manager; status/status_manager.go, v1.36
 export const runtimeStatusPeriod_ms = 5_000 // updateRuntimeUp; kubelet.go, v1.36
-/** baseRuntimeSyncThreshold, and as long is waited at the start. */
+/** The runtime counts as down when its last status is this old. */
 export const runtimeStatusThreshold_ms = 30_000 // maxWaitForContainerRuntime; kubelet.go, v1.36
 export const probeRetries = 3 // maxProbeRetries, of a probe that could not be made; prober/prober.go, v1.36
-/** What started so long before its kubelet is as started and as ready as the pod's status says. */
+/** A container that started this long before its kubelet keeps `started` and `ready` from the pod's status. */
 export const restartedProbes_ms = 10_000 // kubeletRestartGracePeriod; prober/prober_manager.go, v1.36
 export const relistThreshold_ms = 180_000 // genericPlegRelistThreshold; kubelet.go, v1.36
 export const runtimeRequestTimeout_ms = 120_000 // runtimeRequestTimeout; kubelet/apis/config/v1beta1, v1.36
@@ -31,18 +31,18 @@ export const kubeletVersion = "v1.36.0"
 export const nodeLeaseJitter = 0.04 // leaseControllerJitter; component-helpers/apimachinery/lease, v1.36
 export const manifestsCheck_ms = 20_000 // FileCheckFrequency; apis/config/v1beta1/defaults.go, v1.36
 export const manifestsFile = "kubelet/manifests" // ASSUMED: staticPodPath is a directory, /etc/kubernetes/manifests
-/** What a node says of itself beside its boot, ASSUMED: one kind of machine. Source of the fields: NodeSystemInfo. */
+/** A Node's status.nodeInfo (NodeSystemInfo) without its IDs. ASSUMED: all machines are of one kind. */
 export const nodeInfo = {
   architecture: "amd64", containerRuntimeVersion: "containerd://2.1.0", kernelVersion: "6.12.0", kubeProxyVersion: "",
   kubeletVersion, operatingSystem: "linux", osImage: "plimsoll"
 } as const
 export const daemonEndpoints = { kubeletEndpoint: { Port: 10_250 } } as const // KubeletPort; pkg/cluster/ports, v1.36
-/** When the node shuts down, those up to the next priority have so long, and then the next ones. */
+/** Graceful node shutdown: each priority group, by its lowest priority, and its grace period. */
 export const shutdownPeriods = [
   { priority: 0, grace_s: 20 }, { priority: 1_000, grace_s: 10 }, { priority: 2_000_000_000, grace_s: 10 }
 ] as const // ASSUMED: shutdownGracePeriodByPodPriority, which is empty by default
-export const shutdownPoll_ms = 100 // ASSUMED: upstream is told by its workers
-/** Evictions. The kubelet is set up with soft thresholds, which it has none of by default. */
+export const shutdownPoll_ms = 100 // ASSUMED: upstream waits for its workers instead of polling
+/** Image garbage collection and eviction. The kubelet is configured with soft thresholds; by default it has none. */
 export const imageMinimumGcAge_ms = 120_000 // imageMinimumGCAge; kubelet/apis/config/v1beta1, v1.36
 export const imageListPeriod_ms = 30_000 // realImageGCManager.Start, its cache; images/image_gc_manager.go, v1.36
 export const imageDetectionPeriod_ms = 300_000 // realImageGCManager.Start; images/image_gc_manager.go, v1.36

@@ -3,5 +3,5 @@
 // One restore of all rules for Services.
 export const writeRules_us_min = 5_000 // ASSUMED: iptables-restore with some hundred rules takes tens of ms
 export const writeRules_us_max = 60_000 // ASSUMED
-/** How often somebody else holds the lock of xtables when kube-proxy writes. */
+/** The probability that another process holds the xtables lock when kube-proxy writes. */
 export const rulesLocked = 0.01 // ASSUMED

@@ -86,9 +86,9 @@ export const bugs: ReadonlyArray<Bug> = [{
   names: [44, 53],
   parts: {
     kubelet: {
-      statusFor: (situation, before, holdsTerminal) => situation.isTerminating
-        ? { ...statusFor(situation, before, holdsTerminal), phase: "Failed" }
-        : statusFor(situation, before, holdsTerminal)
+      statusFor: (input, before, holdsTerminal) => input.isTerminating
+        ? { ...statusFor(input, before, holdsTerminal), phase: "Failed" }
+        : statusFor(input, before, holdsTerminal)
     }
   }
 }, {

@@ -8,7 +8,7 @@ import type { Process } from "#impl/ports.ts"
 import { nodeStatusUpdateFrequency_ms } from "#model/limits/kubelet.ts"
 import type { Node } from "#model/objects/node.ts"
 
-export class PodRange {
+export class PodCidr {
   readonly #process: Process["Service"]
   readonly #runtime: RuntimeClient
   readonly #changed: () => void
@@ -26,10 +26,11 @@ export class PodRange {
   /** If the Node loses its podCIDR, or is re-created without one, the previous podCIDR stays in effect. */
   readonly follow = ({ spec: { podCIDR } }: Node): void => {
     if (podCIDR !== undefined) this.#wanted = podCIDR
-    this.tell()
+    this.push()
   }
 
-  tell(): void {
+  /** Sends the podCIDR to the runtime unless it has acknowledged it. */
+  push(): void {
     const podCIDR = this.#wanted
     if (podCIDR === undefined || podCIDR === this.#acknowledged) return
     if (this.#isUpdating || !this.#runtime.isConnected) return
@@ -40,11 +41,11 @@ export class PodRange {
         this.#acknowledged = podCIDR
         this.#runtime.networkIsReady = true
         this.#changed()
-        this.tell()
+        this.push()
       },
       onFailure: () => {
         this.#isUpdating = false
-        this.#process.after(nodeStatusUpdateFrequency_ms, () => this.tell())
+        this.#process.after(nodeStatusUpdateFrequency_ms, () => this.push())
       }
     }))
   }

@@ -21,7 +21,7 @@ interface Stop {
   readonly grace: Timer
 }
 
-export class Endings {
+export class Exits {
   readonly #process: Process["Service"]
   readonly #containers: Containers
   readonly #network: NodeNetwork["Service"]

@@ -4,7 +4,7 @@ import type { Worker } from "#impl/kubelet/worker.ts"
 import type { SandboxStatus } from "#impl/ports/runtime.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
-export class Presence {
+export class NodePods {
   readonly #workers: ReadonlyMap<string, Worker>
   readonly #runtime: RuntimeClient
 
