@@ -17,11 +17,8 @@ import { type Entry, Quotas } from "#impl/api-server/admission/resource-quota.ts
 import { ofNode } from "#impl/api-server/admission/topology-labels.ts"
 import { withDefaultClass, withProtection } from "#impl/api-server/admission/storage.ts"
 import { withServiceAccount } from "#impl/api-server/admission/service-account.ts"
-import type { Cachers } from "#impl/api-server/context.ts"
-import type { Parts } from "#impl/api-server/parts.ts"
+import type { Base } from "#impl/api-server/base.ts"
 import { ApiFailed, forbiddenTo } from "#impl/api-server/status.ts"
-import type { Storage } from "#impl/api-server/storage.ts"
-import type { Draws, Process } from "#impl/ports.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Binding, Pod } from "#model/objects/pod.ts"
@@ -30,14 +27,6 @@ export type Plugin = "NamespaceLifecycle" | "ServiceAccount" | "TaintNodesByCond
   | "PodTopologyLabels" | "Priority" | "DefaultTolerationSeconds" | "LimitRanger" | "ResourceQuota"
   | "DefaultStorageClass" | "StorageObjectInUseProtection"
 
-/** What plugins look at. */
-export interface Surroundings {
-  readonly process: Process["Service"]
-  readonly draws: Draws["Service"]
-  readonly storage: Storage
-  readonly cachers: Cachers
-  readonly parts: Parts
-}
 export type Admitted = Effect.Effect<ApiObject, ApiFailed>
 
 const notReady: Taint = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" }
@@ -49,12 +38,12 @@ const tainted = (node: Node): Node => {
 }
 
 export class Admission {
-  readonly #around: Surroundings
+  readonly #around: Base
   readonly #lifecycle: NamespaceLifecycle
   readonly #quotas: Quotas
   readonly #disabled: ReadonlySet<Plugin>
 
-  constructor(around: Surroundings, disabled: ReadonlyArray<Plugin>) {
+  constructor(around: Base, disabled: ReadonlyArray<Plugin>) {
     this.#around = around
     this.#lifecycle = new NamespaceLifecycle(around)
     this.#quotas = new Quotas(around)

@@ -1,27 +1,13 @@
 /** api-server/context: what every handler of one server process shares. Spec: model/api-server.ts. */
 import type { Admission } from "#impl/api-server/admission.ts"
-import type { Cacher } from "#impl/api-server/cacher.ts"
-import type { Parts } from "#impl/api-server/parts.ts"
+import type { Base } from "#impl/api-server/base.ts"
 import type { Gate } from "#impl/api-server/gate.ts"
 import type { Allocation } from "#impl/api-server/services/allocation.ts"
 import type { ApiFailed } from "#impl/api-server/status.ts"
 import type { EtcdClient } from "#impl/api-server/etcd-client.ts"
-import type { Storage } from "#impl/api-server/storage.ts"
 import type { Journal } from "#impl/journal.ts"
 import type { Request, ServerFrame } from "#impl/ports/api.ts"
-import type { Draws, Process } from "#impl/ports.ts"
-import type { Resource } from "#model/kinds.ts"
 
-export type Cachers = { readonly [R in Resource]: Cacher }
-
-/** What the stored objects are decided upon with. */
-export interface Base {
-  readonly process: Process["Service"]
-  readonly draws: Draws["Service"]
-  readonly parts: Parts
-  readonly storage: Storage
-  readonly cachers: Cachers
-}
 export interface ServerContext extends Base {
   readonly journal: Journal["Service"]
   readonly etcd: EtcdClient

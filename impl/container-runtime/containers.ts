@@ -106,7 +106,7 @@ export class Containers {
   }
 
   /** When the machine will next run out of memory if nothing changes, and the victim. Undefined if it never will. */
-  nextShortage(): Shortage | undefined {
+  nextShortage(): Shortage<Running> | undefined {
     return this.#memoryUsers.size === 0 ? undefined
       : shortageOf(this.#memoryUsers, this.#capacity_bytes, this.#enoughUntil_ms,
         (one) => endOf(one)?.finished_ms ?? Infinity)

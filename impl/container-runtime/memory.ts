@@ -4,8 +4,7 @@
  * computed.
  * Source: linux mm/oom_kill.c oom_badness; pkg/kubelet/qos/policy.go.
  */
-import type { Running } from "#impl/container-runtime/containers.ts"
-import { memoryOf } from "#model/objects/programs.ts"
+import { memoryOf, type Program } from "#model/objects/programs.ts"
 
 const usualScore = 1000
 const minute_ms = 60_000
@@ -17,7 +16,14 @@ export const exceedsIn_ms = (heldAfter: (ms: number) => number, limit_bytes: num
   return Math.max(0, Math.ceil((limit_bytes - held_bytes) / growth_bytes * minute_ms) + 1)
 }
 
-export interface Shortage {
+/** What the OOM killer reads of a running container. */
+interface Consumer {
+  readonly of: { readonly oomScoreAdj?: number | undefined }
+  readonly program: Program
+  readonly started_ms: number
+}
+
+export interface Shortage<Running> {
   readonly at_ms: number
   readonly victim: Running
 }
@@ -25,9 +31,9 @@ export interface Shortage {
 /**
  * The first time from `from_ms` on at which total usage exceeds the capacity. `endOf`: each container's own exit time.
  */
-export const shortageOf = (
+export const shortageOf = <Running extends Consumer>(
   running: Iterable<Running>, capacity_bytes: number, from_ms: number, endOf: (one: Running) => number
-): Shortage | undefined => {
+): Shortage<Running> | undefined => {
   const holders = [...running].map((one) => ({ one, end_ms: endOf(one) }))
   let since_ms = from_ms
   for (const until_ms of [...holders.map(({ end_ms }) => end_ms), Infinity].toSorted((a, b) => a - b)) {

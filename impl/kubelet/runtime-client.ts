@@ -4,11 +4,13 @@
  * delivers complete states in order. Its health comes from a status call, as in `updateRuntimeUp`.
  */
 import { Effect } from "effect"
-import type { Parts } from "#impl/kubelet/parts.ts"
 import type { Cell, Connection, Network, Process, Timer } from "#impl/ports.ts"
 import type { Answer, Call, ContainerState, RuntimeFrame, SandboxStatus } from "#impl/ports/runtime.ts"
 import { Few } from "#model/objects/few.ts"
 import { runtimeRedial_ms, runtimeRequestTimeout_ms, runtimeStatusPeriod_ms } from "#model/limits/kubelet.ts"
+
+/** Whether to process a runtime event, given the time since the last status response. */
+type EventFilter = (silent_ms: number) => boolean
 
 export interface RuntimeFailed {
   readonly message: string
@@ -54,9 +56,9 @@ export class RuntimeClient {
   /** The runtime's last reported NetworkReady condition: it can assign pod IPs. */
   networkIsReady = false
 
-  readonly #hears: Parts["hears"]
+  readonly #hears: EventFilter
 
-  constructor(process: Process["Service"], network: Network["Service"], address: string, hears: Parts["hears"]) {
+  constructor(process: Process["Service"], network: Network["Service"], address: string, hears: EventFilter) {
     this.#hears = hears
     this.#process = process
     this.#network = network

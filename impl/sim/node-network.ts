@@ -6,32 +6,16 @@ import { Effect, Exit, Scheduler } from "effect"
 import {
   type Listener, type NodeNetwork, type Question, type Response, RulesNotWritten, type ServiceRule
 } from "#impl/ports/node-network.ts"
-import type { SimMachine } from "#impl/sim/machine.ts"
 import { Exchange } from "#impl/sim/node-network/exchange.ts"
 import type { Fabric } from "#impl/sim/node-network/fabric.ts"
+import type { Namespace, NetworkHost, NetworkNode, Server } from "#impl/sim/node-network/node.ts"
 import { Rules } from "#impl/sim/node-network/rules.ts"
 import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import { suspension } from "#impl/sim/suspension.ts"
 import * as limits from "#model/limits/node-network.ts"
 
-/** A sandbox's network namespace. */
-export interface Namespace {
-  readonly ip: string
-  readonly podUid: string
-  readonly listeners: Map<number, Listener>
-  /** The connections that its containers accepted, and those that they opened. */
-  readonly serving: Set<Exchange>
-  readonly asking: Set<Exchange>
-}
-
-/** A process that listens on the host network. */
-export interface Server {
-  readonly owner: ProcessScheduler
-  readonly answer: (port: number) => number | undefined
-}
-
-export class SimNodeNetwork {
-  readonly machine: SimMachine
+export class SimNodeNetwork implements NetworkNode {
+  readonly machine: NetworkHost
   readonly ip: string
   readonly rules = new Rules()
   /** The number of times the machine lost its memory. */
@@ -44,7 +28,7 @@ export class SimNodeNetwork {
   readonly #namespaces = new Map<string, Namespace>()
   readonly #byIP = new Map<string, Namespace>()
 
-  constructor(machine: SimMachine, fabric: Fabric) {
+  constructor(machine: NetworkHost, fabric: Fabric) {
     this.machine = machine
     this.#fabric = fabric
     this.ip = fabric.join(this)
@@ -131,7 +115,7 @@ export class SimNodeNetwork {
   }
 
   #addNamespace(sandbox: string, ip: string, podUid: string): void {
-    const namespace = { ip, podUid, listeners: new Map(), serving: new Set<Exchange>(), asking: new Set<Exchange>() }
+    const namespace: Namespace = { ip, podUid, listeners: new Map(), serving: new Set(), asking: new Set() }
     this.#namespaces.set(sandbox, namespace)
     this.#byIP.set(ip, namespace)
     this.#fabric.settle(ip, this)

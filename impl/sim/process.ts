@@ -9,7 +9,7 @@ import { Disk, Draws, ImageRegistry, Machine, Network, Process } from "#impl/por
 import { NodeVolumes, Storage } from "#impl/ports/storage.ts"
 import { NodeNetwork } from "#impl/ports/node-network.ts"
 import { SimCell, SimMailbox } from "#impl/sim/mailbox.ts"
-import type { SimMachine } from "#impl/sim/machine.ts"
+import type { ProcessHost } from "#impl/sim/process-host.ts"
 import type { Address } from "#impl/sim/network.ts"
 import { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import type { Surroundings } from "#impl/sim/surroundings.ts"
@@ -40,7 +40,7 @@ export type Hold = "signal" | "stall" | "freeze" | "move"
 
 export class SimProcess {
   readonly name: string
-  readonly machine: SimMachine
+  readonly machine: ProcessHost
   state: State = "stopped"
   incarnation = 0
   readonly #world: Surroundings
@@ -54,7 +54,7 @@ export class SimProcess {
   /** The reasons for which the process is paused. It resumes when none is left. */
   readonly #held = new Set<Hold>()
 
-  constructor(world: Surroundings, machine: SimMachine, name: string, program: Program) {
+  constructor(world: Surroundings, machine: ProcessHost, name: string, program: Program) {
     this.#world = world
     this.machine = machine
     this.name = name

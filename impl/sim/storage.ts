@@ -8,7 +8,7 @@ import {
 } from "#impl/ports/storage.ts"
 import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import { LocalVolumes } from "#impl/sim/storage/local.ts"
-import type { Surroundings } from "#impl/sim/surroundings.ts"
+import type { CoreServices } from "#impl/sim/core-services.ts"
 import { suspension } from "#impl/sim/suspension.ts"
 import type { StateOf } from "#impl/journal.ts"
 import type { EventOf } from "#model/events.ts"
@@ -28,7 +28,7 @@ const failure = (reason: Reason): StorageFailed => new StorageFailed({ reason })
 const keyOf = (podUid: string, volume: string): string => `${podUid} ${volume}`
 
 export class SimStorage {
-  readonly #world: Pick<Surroundings, "kernel" | "chance" | "lines">
+  readonly #world: Pick<CoreServices, "kernel" | "chance" | "lines">
   readonly #volumes = new Map<string, Volume>()
   readonly #byName = new Map<string, Volume>()
   /** By machine. */
@@ -38,7 +38,7 @@ export class SimStorage {
 
   readonly local: LocalVolumes
 
-  constructor(world: Pick<Surroundings, "kernel" | "chance" | "lines">) {
+  constructor(world: Pick<CoreServices, "kernel" | "chance" | "lines">) {
     this.#world = world
     this.local = new LocalVolumes(world)
   }

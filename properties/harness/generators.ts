@@ -18,11 +18,11 @@ import { operations } from "#properties/harness/generators/operations.ts"
 import { moment, placed } from "#properties/harness/generators/fault-timing.ts"
 import { cutOffAtSeldom, halfDone, scenario } from "#properties/harness/generators/scenarios.ts"
 import { about } from "#properties/harness/generators/focus-areas.ts"
-import { features, swarm, type Swarm, type Weights } from "#properties/harness/generators/swarm.ts"
+import { features, swarm, type Weights } from "#properties/harness/generators/swarm.ts"
 import { variation } from "#properties/harness/generators/variations.ts"
 import { legal, survivable } from "#properties/harness/generators/fault-constraints.ts"
 import type { Example } from "#properties/harness/generators/corpus.ts"
-import type { RunInput, Topology, Worker } from "#properties/harness/generators/run-input.ts"
+import type { RunInput, Swarm, Topology, Worker } from "#properties/harness/generators/run-input.ts"
 
 const zones = ["zone-a", "zone-b", "zone-c"] as const
 const worker = (i: number, areas: number, on: Swarm): fc.Arbitrary<Worker> =>

@@ -6,7 +6,7 @@
  * Deviates: A LimitRange applies only once the API server's cache has it; Kubernetes also falls back to a live list
  * every 30 s. LimitRanges do not apply to PersistentVolumeClaims.
  */
-import type { Cachers } from "#impl/api-server/context.ts"
+import type { Cachers } from "#impl/api-server/base.ts"
 import type { LimitRange, LimitRangeItem } from "#model/objects/limit-range.ts"
 import type { Quantities } from "#model/objects/metadata.ts"
 import type { Container, Pod, PodSpec } from "#model/objects/pod.ts"

@@ -5,7 +5,7 @@
  * Source: apiserver pkg/admission/plugin/namespace/lifecycle/admission.go, v1.36.
  */
 import { Effect } from "effect"
-import type { Surroundings } from "#impl/api-server/admission.ts"
+import type { Base } from "#impl/api-server/base.ts"
 import { keyFor } from "#impl/api-server/codec.ts"
 import { ApiFailed, forbiddenTo } from "#impl/api-server/status.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
@@ -18,11 +18,11 @@ const immortal: ReadonlySet<string> = new Set(["default", "kube-system", "kube-p
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
 
 export class NamespaceLifecycle {
-  readonly #around: Surroundings
+  readonly #around: Base
   /** Namespaces whose deletion was asked for here, until when the cache is not believed, on the monotonic clock. */
   readonly #doubted = new Map<string, number>()
 
-  constructor(around: Surroundings) {
+  constructor(around: Base) {
     this.#around = around
   }
 

@@ -8,7 +8,7 @@
  */
 import { Effect } from "effect"
 import { keyFor } from "#impl/api-server/codec.ts"
-import type { Cachers } from "#impl/api-server/context.ts"
+import type { Cachers } from "#impl/api-server/base.ts"
 import { ApiFailed, forbiddenTo } from "#impl/api-server/status.ts"
 import { defaultTolerationSeconds_s } from "#model/limits.ts"
 import { ownValue } from "#model/objects/own.ts"

@@ -10,7 +10,7 @@
  * Updates are charged only for Services, so a change of a pod's deadline is counted later by the controller.
  */
 import { Effect, Result, Semaphore } from "effect"
-import type { Surroundings } from "#impl/api-server/admission.ts"
+import type { Base } from "#impl/api-server/base.ts"
 import { revisionOf } from "#impl/api-server/codec.ts"
 import { ApiFailed, forbiddenTo, internalError, modified, notFound } from "#impl/api-server/status.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
@@ -74,13 +74,13 @@ const charge = (quotas: ReadonlyArray<ResourceQuota>, entry: Entry, now_ms: numb
 }
 
 export class Quotas {
-  readonly #around: Surroundings
+  readonly #around: Base
   /** As this server wrote them last: the cache may not show it yet. */
   readonly #written = new Map<string, ResourceQuota>()
   /** One after the other in each namespace. */
   readonly #turns = new Map<string, Semaphore.Semaphore>()
 
-  constructor(around: Surroundings) {
+  constructor(around: Base) {
     this.#around = around
   }
 

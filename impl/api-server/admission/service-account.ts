@@ -8,7 +8,7 @@
  * Source: kubernetes plugin/pkg/admission/serviceaccount/admission.go, v1.36.
  */
 import { Effect } from "effect"
-import type { Surroundings } from "#impl/api-server/admission.ts"
+import type { Base } from "#impl/api-server/base.ts"
 import { keyFor } from "#impl/api-server/codec.ts"
 import { drawnAlphabet, drawnLength } from "#impl/api-server/registry/metadata.ts"
 import { ApiFailed, forbiddenTo } from "#impl/api-server/status.ts"
@@ -87,7 +87,7 @@ const asAccount = (spec: Pod["spec"], account: ServiceAccount): Pod["spec"] => {
 
 /** From the cache, else from etcd; the one that is made for each namespace is waited for. */
 const find = (
-  { cachers, draws, storage }: Surroundings, namespace: string, name: string, deadline_ms: number
+  { cachers, draws, storage }: Base, namespace: string, name: string, deadline_ms: number
 ): Effect.Effect<ServiceAccount, ApiFailed> => Effect.suspend(() => {
   const cached = cachers.serviceaccounts.cache.get(keyFor("serviceaccounts", namespace, name))
   if (cached !== undefined) return Effect.succeed(cached as ServiceAccount)
@@ -101,7 +101,7 @@ const find = (
 })
 
 export const withServiceAccount = (
-  around: Surroundings, pod: Pod, deadline_ms: number
+  around: Base, pod: Pod, deadline_ms: number
 ): Effect.Effect<Pod, ApiFailed> => {
   const { name, namespace } = pod.metadata
   const { serviceAccountName = "" } = pod.spec

@@ -5,7 +5,7 @@
  * Source: kubernetes plugin/pkg/admission/storage/{storageclass/setdefault,storageobjectinuseprotection}/admission.go;
  * pkg/volume/util/storageclass.go GetDefaultClass, v1.36.
  */
-import type { Cachers } from "#impl/api-server/context.ts"
+import type { Cachers } from "#impl/api-server/base.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import { defaultClassAmong, type StorageClass } from "#model/objects/storage-class.ts"

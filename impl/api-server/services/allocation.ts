@@ -10,7 +10,7 @@
  * Source: kubernetes registry/core/service/storage/{alloc,storage}.go, v1.36.
  */
 import { Effect } from "effect"
-import type { Base } from "#impl/api-server/context.ts"
+import type { Base } from "#impl/api-server/base.ts"
 import {
   freeAddress, takeAddress, takeAnyAddress, type TakenAddress
 } from "#impl/api-server/services/cluster-ips.ts"

@@ -8,7 +8,7 @@
  */
 import { Effect } from "effect"
 import { keyFor, revisionOf } from "#impl/api-server/codec.ts"
-import type { Base } from "#impl/api-server/context.ts"
+import type { Base } from "#impl/api-server/base.ts"
 import { named, prepareForCreate } from "#impl/api-server/registry.ts"
 import { ApiFailed, internalError, invalid, notFound } from "#impl/api-server/status.ts"
 import { invalidValue } from "#model/objects/causes.ts"

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { expect, it } from "vitest"
-import type { Base } from "#impl/api-server/context.ts"
+import type { Base } from "#impl/api-server/base.ts"
 import { NodePorts, type RangeAllocation } from "#impl/api-server/services/node-ports.ts"
 import { ApiFailed, internalError } from "#impl/api-server/status.ts"
 import type { Decision } from "#impl/api-server/storage.ts"

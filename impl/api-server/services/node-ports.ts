@@ -7,7 +7,7 @@
  * Source: kubernetes registry/core/service/allocator/storage/storage.go, portallocator/allocator.go, v1.36.
  */
 import { Effect } from "effect"
-import type { Base } from "#impl/api-server/context.ts"
+import type { Base } from "#impl/api-server/base.ts"
 import { ApiFailed, internalError, invalid, modified } from "#impl/api-server/status.ts"
 import type { Decision } from "#impl/api-server/storage.ts"
 import type { ApiObject } from "#model/kinds.ts"

@@ -9,7 +9,7 @@ import type { Serving } from "#impl/ports/cloud.ts"
 import type { Stream } from "#impl/sim/draws.ts"
 import type { Timer } from "#impl/sim/kernel.ts"
 import type { Fabric, Route } from "#impl/sim/node-network/fabric.ts"
-import type { Namespace, Server, SimNodeNetwork } from "#impl/sim/node-network.ts"
+import type { Connection, Namespace, NetworkNode, Server } from "#impl/sim/node-network/node.ts"
 import type { EventOf } from "#model/events.ts"
 import * as limits from "#model/limits/hardware.ts"
 
@@ -18,9 +18,9 @@ type Via = "clusterIP" | "nodePort"
 
 const isLoopback = (ip: string): boolean => ip.startsWith("127.")
 
-export class Exchange {
+export class Exchange implements Connection {
   readonly #fabric: Fabric
-  readonly #client: SimNodeNetwork
+  readonly #client: NetworkNode
   /** The client's network namespace, if the client is a container. */
   readonly #namespace: Namespace | undefined
   readonly #question: Question
@@ -33,7 +33,7 @@ export class Exchange {
   #deadline: Timer | undefined
   #backend: Backend | undefined
   /** The other node whose node port was addressed. It forwards packets in both directions. */
-  #relay: SimNodeNetwork | undefined
+  #relay: NetworkNode | undefined
   /** The machines from the client to the server, and the boot count of each. */
   #route: Route
   #boots: ReadonlyArray<number> = []
@@ -41,7 +41,7 @@ export class Exchange {
   #there: { readonly namespace: Namespace; readonly listener: Listener } | undefined
 
   constructor(
-    fabric: Fabric, client: SimNodeNetwork, namespace: Namespace | undefined, question: Question,
+    fabric: Fabric, client: NetworkNode, namespace: Namespace | undefined, question: Question,
     done: (response: Response) => void
   ) {
     this.#fabric = fabric
@@ -125,7 +125,7 @@ export class Exchange {
     this.#sendToNode(node, port)
   }
 
-  #sendToNode(node: SimNodeNetwork, port: number): void {
+  #sendToNode(node: NetworkNode, port: number): void {
     this.#relay = node === this.#client ? undefined : node
     this.#route = this.#way()
     this.#carry(this.#route, () => this.#arriveAtNode(node, port))
@@ -142,7 +142,7 @@ export class Exchange {
   }
 
   /** Handles a packet to a node's own address: a node port, a host network process, or a refusal. */
-  #arriveAtNode(node: SimNodeNetwork, port: number): void {
+  #arriveAtNode(node: NetworkNode, port: number): void {
     const rule = node.rules.ofNodePort(port)
     const server = rule === undefined ? node.serverAt(port) : undefined
     if (server !== undefined) return this.#ask(server, port)
@@ -166,7 +166,7 @@ export class Exchange {
   }
 
   /** Deviates: A client in a pod keeps its source address on the way to another node, as an external client does. */
-  #applyRule(node: SimNodeNetwork, rule: ServiceRule, verdict: Verdict, via: Via): void {
+  #applyRule(node: NetworkNode, rule: ServiceRule, verdict: Verdict, via: Via): void {
     // A retransmission on a slow link goes to the same backend as the first packet.
     if (this.#backend !== undefined) return this.#go(this.#backend)
     if (verdict.type === "reject") return this.#refused(node, "rule")
@@ -195,7 +195,7 @@ export class Exchange {
     this.#carry(this.#route, () => this.#arrive(home, home.at(backend.ip), backend.port))
   }
 
-  #arrive(home: SimNodeNetwork, namespace: Namespace | undefined, port: number): void {
+  #arrive(home: NetworkNode, namespace: Namespace | undefined, port: number): void {
     if (this.#isAccepted) return
     const listener = namespace?.listeners.get(port)
     // A released pod IP does not respond; the node's loopback address does.
@@ -231,7 +231,7 @@ export class Exchange {
       () => this.#answer(response, 2 * again_ms))
   }
 
-  #refused(node: SimNodeNetwork, by: "rule" | "machine"): void {
+  #refused(node: NetworkNode, by: "rule" | "machine"): void {
     const end = (): void => this.#end({ type: "refused" },
       { type: "connection.refused", node: node.machine.name, by })
     this.#carry(this.#route.toReversed(), end)

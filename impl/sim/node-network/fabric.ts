@@ -3,55 +3,53 @@
  * independent of processes: its traffic depends only on machines and their containers.
  */
 import type { Stream } from "#impl/sim/draws.ts"
-import type { Exchange } from "#impl/sim/node-network/exchange.ts"
-import type { SimNodeNetwork } from "#impl/sim/node-network.ts"
-import type { Surroundings } from "#impl/sim/surroundings.ts"
+import type { Connection, NetworkNode } from "#impl/sim/node-network/node.ts"
+import type { CoreServices } from "#impl/sim/core-services.ts"
 
-type World = Pick<Surroundings, "kernel" | "chance" | "cloud" | "lines" | "network">
 /** The machines that a packet passes through, starting with the sender. */
-export type Route = ReadonlyArray<SimNodeNetwork>
+export type Route = ReadonlyArray<NetworkNode>
 
-const none: ReadonlyArray<SimNodeNetwork> = []
+const none: ReadonlyArray<NetworkNode> = []
 
 export class Fabric {
-  readonly world: World
+  readonly world: CoreServices
   /** All open connections. */
-  readonly open = new Set<Exchange>()
-  readonly #nodes = new Map<string, SimNodeNetwork>()
+  readonly open = new Set<Connection>()
+  readonly #nodes = new Map<string, NetworkNode>()
   /**
    * The nodes that have a pod with the IP, most recent last. There can be two if a Node was re-created and its podCIDR
    * was assigned to another node. Lookups return the most recent.
    */
-  readonly #pods = new Map<string, ReadonlyArray<SimNodeNetwork>>()
+  readonly #pods = new Map<string, ReadonlyArray<NetworkNode>>()
 
-  constructor(world: World) {
+  constructor(world: CoreServices) {
     this.world = world
   }
 
   /** Registers a machine and returns its IP, which is outside the pod and Service CIDRs. */
-  join(node: SimNodeNetwork): string {
+  join(node: NetworkNode): string {
     const n = this.#nodes.size + 1
     const ip = `192.168.${n >> 8}.${n & 255}`
     this.#nodes.set(ip, node)
     return ip
   }
 
-  node(ip: string): SimNodeNetwork | undefined {
+  node(ip: string): NetworkNode | undefined {
     return this.#nodes.get(ip)
   }
   /** The node that has a pod with this IP, if any. */
-  homeOf(ip: string): SimNodeNetwork | undefined {
+  homeOf(ip: string): NetworkNode | undefined {
     return this.#pods.get(ip)?.at(-1)
   }
-  settle(ip: string, node: SimNodeNetwork): void {
+  settle(ip: string, node: NetworkNode): void {
     this.#pods.set(ip, [...this.#others(ip, node), node])
   }
-  leave(ip: string, node: SimNodeNetwork): void {
+  leave(ip: string, node: NetworkNode): void {
     const others = this.#others(ip, node)
     if (others.length === 0) this.#pods.delete(ip)
     else this.#pods.set(ip, others)
   }
-  #others(ip: string, node: SimNodeNetwork): ReadonlyArray<SimNodeNetwork> {
+  #others(ip: string, node: NetworkNode): ReadonlyArray<NetworkNode> {
     return (this.#pods.get(ip) ?? none).filter((one) => one !== node)
   }
 

@@ -1,7 +1,7 @@
 /** Pod volumes on a machine's local disk: directories that pods write to, and files that the kubelet writes. */
 import type { StateOf } from "#impl/journal.ts"
 import type { Files, User } from "#impl/ports/storage.ts"
-import type { Surroundings } from "#impl/sim/surroundings.ts"
+import type { CoreServices } from "#impl/sim/core-services.ts"
 import type { EventOf } from "#model/events.ts"
 import { record_bytes } from "#model/limits/storage.ts"
 import { contentOf } from "#model/objects/volume-words.ts"
@@ -10,7 +10,7 @@ import type { charts } from "#model/storage.ts"
 const placeOf = (machine: string, podUid: string, volume: string): string => `${machine} ${podUid} ${volume}`
 
 export class LocalVolumes {
-  readonly #world: Pick<Surroundings, "kernel" | "lines">
+  readonly #world: Pick<CoreServices, "kernel" | "lines">
   /** The record count of each directory, keyed by "<machine>:<path>". */
   readonly #directories = new Map<string, number>()
   readonly #bound = new Map<string, string>()
@@ -18,7 +18,7 @@ export class LocalVolumes {
   /** The content that each container last read from each volume. */
   readonly #read = new Map<string, string>()
 
-  constructor(world: Pick<Surroundings, "kernel" | "lines">) {
+  constructor(world: Pick<CoreServices, "kernel" | "lines">) {
     this.#world = world
   }
 

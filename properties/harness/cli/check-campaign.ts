@@ -1,6 +1,6 @@
 /** plimsoll check: validates the flags, plans the campaign, starts its workers, and reports the result. */
 import { availableParallelism } from "node:os"
-import type { CheckFlags } from "#properties/harness/cli/check.ts"
+import type { CheckFlags } from "#properties/harness/cli/check-flags.ts"
 import { CampaignProgress } from "#properties/harness/cli/check-progress.ts"
 import { workloadOf } from "#properties/harness/cli/check-workload.ts"
 import { atLeast } from "#properties/harness/cli/flags.ts"

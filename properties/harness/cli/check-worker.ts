@@ -1,20 +1,13 @@
 /** One worker's part of a campaign. The worker writes its results to a file, and reports its progress. */
 import { judging } from "#properties/harness/cli/checks.ts"
 import { Writer } from "#properties/harness/cli/results.ts"
-import type { Plan, Report, Worker } from "#properties/harness/cli/workers.ts"
+import type { Controls, Plan, Worker } from "#properties/harness/cli/workers.ts"
 import { examples } from "#properties/harness/generators/corpus.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { features } from "#properties/harness/generators/swarm.ts"
 import { campaign } from "#properties/harness/campaign.ts"
 import { nameOf } from "#properties/harness/campaign/tally.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
-
-export interface Controls {
-  readonly signal: AbortSignal
-  /** The index of the last generated run that is still wanted. */
-  readonly lastRun: () => number
-  readonly report: (report: Report) => void
-}
 
 /** `input`: a workload to run instead of generated inputs. */
 export const work = async (

@@ -1,5 +1,5 @@
 /** plimsoll check --nodes --pods: a recorded workload as the only input of a campaign. */
-import type { CheckFlags } from "#properties/harness/cli/check.ts"
+import type { CheckFlags } from "#properties/harness/cli/check-flags.ts"
 import { atLeast } from "#properties/harness/cli/flags.ts"
 import { BadInput, readText } from "#properties/harness/cli/outcome.ts"
 import { count, plural, row } from "#properties/harness/cli/terminal.ts"

@@ -1,5 +1,5 @@
 /** Runs `plimsoll judge`. The text, the JSON, the JUnit and the exit code all come from one conclusion. */
-import type { JudgeFlags } from "#properties/harness/cli/judge.ts"
+import type { JudgeFlags } from "#properties/harness/cli/judge-flags.ts"
 import { BadInput, exitCodes, writeText } from "#properties/harness/cli/outcome.ts"
 import { Progress } from "#properties/harness/cli/progress.ts"
 import { count } from "#properties/harness/cli/terminal.ts"

@@ -1,6 +1,6 @@
 /** plimsoll merge: joins the shards of one campaign into one verdict. */
 import { Argument, Command } from "effect/cli"
-import { reportFlags } from "#properties/harness/cli/check.ts"
+import { reportFlags } from "#properties/harness/cli/check-flags.ts"
 import { handler, type Values } from "#properties/harness/cli/flags.ts"
 import { exitCodes, probeDirectory, probeFile } from "#properties/harness/cli/outcome.ts"
 

@@ -1,6 +1,5 @@
 /** Runs the workers of a campaign as child processes. Each takes every n-th run and writes its own results file. */
 import { spawn } from "node:child_process"
-import type { Controls } from "#properties/harness/cli/check-worker.ts"
 import type { Subject } from "#properties/harness/generators/focus-area-names.ts"
 
 export interface Worker {
@@ -26,6 +25,13 @@ export interface Plan {
 export type Report =
   | { readonly type: "progress"; readonly virtual_ms: number }
   | { readonly type: "finished"; readonly run: number; readonly name: string; readonly violated: string | undefined }
+
+export interface Controls {
+  readonly signal: AbortSignal
+  /** The index of the last generated run that is still wanted. */
+  readonly lastRun: () => number
+  readonly report: (report: Report) => void
+}
 
 /** A run allocates many short-lived objects; a larger young generation collects them less often. */
 const v8Flags = ["--max-semi-space-size=64"]

@@ -25,8 +25,7 @@ import { vmKinds } from "#properties/harness/generators/faults/virtual-machine.t
 import { watchKinds } from "#properties/harness/generators/faults/watches.ts"
 import { roundedTime } from "#properties/harness/generators/numbers.ts"
 import type { Placed } from "#properties/harness/generators/fault-timing.ts"
-import type { Topology } from "#properties/harness/generators/run-input.ts"
-import type { Swarm } from "#properties/harness/generators/swarm.ts"
+import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
 
 export const faultKinds: FaultKinds = {
   ...processKinds, ...powerKinds, ...partKinds, ...pressureKinds, ...partitionKinds, ...linkKinds,

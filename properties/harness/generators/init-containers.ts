@@ -4,7 +4,7 @@ import type { GivenContainer } from "#model/objects/pod.ts"
 import { containerOf, type Program } from "#model/objects/programs.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
 import { hooks } from "#properties/harness/generators/probes.ts"
-import type { Swarm } from "#properties/harness/generators/swarm.ts"
+import type { Swarm } from "#properties/harness/generators/run-input.ts"
 
 const nothing = fc.constant<Partial<GivenContainer>>({})
 

@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import type { Swarm } from "#properties/harness/generators/swarm.ts"
+import type { Swarm } from "#properties/harness/generators/run-input.ts"
 import { replicaSetNames } from "#properties/harness/generators/operations/operation-kind.ts"
 
 type Company = Pick<GivenPodSpec, "affinity" | "topologySpreadConstraints">

@@ -6,8 +6,7 @@ import { logUniform } from "#properties/harness/generators/numbers.ts"
 import { company, portsSaid } from "#properties/harness/generators/pod-affinity.ts"
 import { initContainers } from "#properties/harness/generators/init-containers.ts"
 import { hooks, moods, probes } from "#properties/harness/generators/probes.ts"
-import type { Topology } from "#properties/harness/generators/run-input.ts"
-import type { Swarm } from "#properties/harness/generators/swarm.ts"
+import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
 import { readinessGate } from "#properties/harness/generators/operations/pod-readiness-gate.ts"
 
 export const programKinds = ["server", "job", "crasher", "stubborn"] as const

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import type { GivenContainer } from "#model/objects/pod.ts"
 import { portsOf, type Program } from "#model/objects/programs.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
-import type { Swarm } from "#properties/harness/generators/swarm.ts"
+import type { Swarm } from "#properties/harness/generators/run-input.ts"
 
 type Probe = NonNullable<GivenContainer["readinessProbe"]>
 

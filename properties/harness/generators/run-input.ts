@@ -108,3 +108,6 @@ export const processesOf = (topology: Topology): ReadonlyMap<string, ReadonlyArr
 export const sizeOf = (input: RunInput): number =>
   input.operations.length + input.faults.length + (input.coreFaults?.length ?? 0)
     + input.choices.reduce((n, choice) => n + (choice === 0 ? 0 : 1), 0)
+
+/** The swarm options that are on in a run. swarm.ts lists all of them. */
+export type Swarm = ReadonlySet<string>

@@ -12,7 +12,8 @@ import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
 import type { Placed } from "#properties/harness/generators/fault-timing.ts"
 import { duration, process, type Targets } from "#properties/harness/generators/faults/kind.ts"
 import { machineOf } from "#properties/faults.ts"
-import { likely, type ScenarioKind, type Swarm } from "#properties/harness/generators/swarm.ts"
+import { likely, type ScenarioKind } from "#properties/harness/generators/swarm.ts"
+import type { Swarm } from "#properties/harness/generators/run-input.ts"
 
 type Group = fc.Arbitrary<ReadonlyArray<Placed>>
 const body = (after_ms: number, fault: object): Placed => ({ ...defined(fault), after_ms: Math.round(after_ms) })

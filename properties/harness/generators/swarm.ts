@@ -8,6 +8,7 @@ import { programKinds } from "#properties/harness/generators/pod-spec.ts"
 import {
   about, isFeatureOf, likelihoodIn, likelihoodOf, subjectNames, type Subject
 } from "#properties/harness/generators/focus-areas.ts"
+import type { Swarm } from "#properties/harness/generators/run-input.ts"
 import { operationKinds } from "#properties/harness/generators/operations/table.ts"
 
 export const hardshipKinds = [
@@ -58,7 +59,6 @@ export const features: ReadonlyMap<string, number> = new Map<string, number>([
   ...subjectNames.map((subject) => [about(subject), likelihoodOf(subject)] as const)
 ])
 
-export type Swarm = ReadonlySet<string>
 /** Probability of each feature; those absent keep the one of `features`. */
 export type Weights = ReadonlyMap<string, number>
 

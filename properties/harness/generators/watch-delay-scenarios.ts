@@ -12,7 +12,7 @@ import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
 import type { Placed } from "#properties/harness/generators/fault-timing.ts"
 import { rushNames, tenants } from "#properties/harness/generators/operation-sequences.ts"
 import { about } from "#properties/harness/generators/focus-areas.ts"
-import type { Swarm } from "#properties/harness/generators/swarm.ts"
+import type { Swarm } from "#properties/harness/generators/run-input.ts"
 
 type Group = fc.Arbitrary<ReadonlyArray<Placed>>
 const hold = (process: string, resource: string, duration_ms: number | undefined, upon: Moment): Placed =>

@@ -8,9 +8,9 @@
 import type { Line } from "#model/events.ts"
 import { chartOf } from "#model/observed.ts"
 import {
-  atRevision, type Change, type ForeignObject, type Gap, type Heard, justAfter, type Listed, revisionOf, type Shortfall,
-  type Told
+  atRevision, type Change, type ForeignObject, type Gap, type Heard, justAfter, type Listed, revisionOf, type Told
 } from "#properties/harness/read/observations.ts"
+import type { Shortfall } from "#properties/harness/read/facts.ts"
 import { displayName } from "#properties/harness/read/resource.ts"
 
 /** Receives the gap-free segments. */

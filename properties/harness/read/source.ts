@@ -6,7 +6,8 @@ import { firstRecordsOf, recordsOf } from "#properties/harness/read/files/record
 import { describeSort, type Sort, sortOf, wrongSort } from "#properties/harness/read/files/file-kind.ts"
 import { Account, type Form } from "#properties/harness/read/account.ts"
 import { unwrap } from "#properties/harness/read/formats/audit/envelopes.ts"
-import { BadInputFile, type Facts, isStored } from "#properties/harness/read/observations.ts"
+import { BadInputFile, isStored } from "#properties/harness/read/observations.ts"
+import type { Facts } from "#properties/harness/read/facts.ts"
 import { isList } from "#properties/harness/read/formats/snapshot.ts"
 import { isWatchEvent } from "#properties/harness/read/formats/watch.ts"
 

@@ -4,9 +4,8 @@ import type { Fault, FaultOf } from "#model/events/faults.ts"
 import { machineOf } from "#properties/faults.ts"
 import type { Resource } from "#model/kinds.ts"
 import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
-import { controlPlane, processesOf, type Topology } from "#properties/harness/generators/run-input.ts"
+import { controlPlane, processesOf, type Swarm, type Topology } from "#properties/harness/generators/run-input.ts"
 import { watchedIn } from "#properties/harness/generators/focus-areas.ts"
-import type { Swarm } from "#properties/harness/generators/swarm.ts"
 
 const withServices = "run:services"
 

@@ -5,8 +5,7 @@ import type { Client } from "#impl/client.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import type { Operation, OperationOf } from "#model/events/operations.ts"
 import { defined } from "#properties/harness/generators/numbers.ts"
-import type { Topology } from "#properties/harness/generators/run-input.ts"
-import type { Swarm } from "#properties/harness/generators/swarm.ts"
+import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
 import type { Shell } from "#properties/harness/generators/operations/shell.ts"
 
 type Body<O> = O extends unknown ? Omit<O, "id" | "at_ms"> : never

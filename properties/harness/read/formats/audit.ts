@@ -6,8 +6,8 @@ import type { Line } from "#model/events.ts"
 import { AuditChanges } from "#properties/harness/read/formats/audit/changes.ts"
 import type { Moment } from "#properties/harness/read/formats/audit/timeline.ts"
 import type { Write } from "#properties/harness/read/formats/audit/write.ts"
-import { type Change, type Facts, type Heard, isStored, revisionOf, type Told } from
-  "#properties/harness/read/observations.ts"
+import { type Change, type Heard, isStored, revisionOf, type Told } from "#properties/harness/read/observations.ts"
+import type { Facts } from "#properties/harness/read/facts.ts"
 
 /** No property reads the requests for these resources, and they are most of a log. */
 const untold: ReadonlySet<string> = new Set(["leases", "events"])

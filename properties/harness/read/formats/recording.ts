@@ -5,8 +5,8 @@
 import { epoch_ms } from "#model/limits.ts"
 import { kindOf } from "#model/observed.ts"
 import { Account } from "#properties/harness/read/account.ts"
-import { BadInputFile, type Facts, type Heard, isStored, itemsOf, revisionOf } from
-  "#properties/harness/read/observations.ts"
+import { BadInputFile, type Heard, isStored, itemsOf, revisionOf } from "#properties/harness/read/observations.ts"
+import type { Facts } from "#properties/harness/read/facts.ts"
 import { Streams } from "#properties/harness/read/streams.ts"
 import { changeTypes, endsInLoss } from "#properties/harness/read/formats/watch.ts"
 

@@ -14,8 +14,9 @@ import { equal } from "#model/objects/equality.ts"
 import { Coverage } from "#properties/harness/read/formats/audit/coverage.ts"
 import type { Write } from "#properties/harness/read/formats/audit/write.ts"
 import {
-  atRevision, type Change, type Facts, type ForeignObject, type Heard, isStored, itemsOf, justAfter, revisionOf
+  atRevision, type Change, type ForeignObject, type Heard, isStored, itemsOf, justAfter, revisionOf
 } from "#properties/harness/read/observations.ts"
+import type { Facts } from "#properties/harness/read/facts.ts"
 
 /** Twice the default of kube-apiserver's --event-ttl. */
 const eventLife_ms = 7_200_000

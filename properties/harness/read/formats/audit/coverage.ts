@@ -1,7 +1,8 @@
 /** Works out which resources an audit log shows in full, and says why it does not show the others. */
 import type { Write } from "#properties/harness/read/formats/audit/write.ts"
 import type { Account } from "#properties/harness/read/account.ts"
-import type { Change, Facts, ForeignObject, Shortfall } from "#properties/harness/read/observations.ts"
+import type { Change, ForeignObject } from "#properties/harness/read/observations.ts"
+import type { Facts, Shortfall } from "#properties/harness/read/facts.ts"
 import { displayName } from "#properties/harness/read/resource.ts"
 
 interface Shown {

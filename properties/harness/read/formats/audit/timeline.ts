@@ -6,7 +6,8 @@ import { checkHeap, type InputRecord } from "#properties/harness/read/files/reco
 import { salvaged, unwrap, type Unwrapped } from "#properties/harness/read/formats/audit/envelopes.ts"
 import { timeOfEvent, type Write, writeOf } from "#properties/harness/read/formats/audit/write.ts"
 import { Heap } from "#properties/harness/read/heap.ts"
-import { BadInputFile, type Facts } from "#properties/harness/read/observations.ts"
+import { BadInputFile } from "#properties/harness/read/observations.ts"
+import type { Facts } from "#properties/harness/read/facts.ts"
 import { recordsOfSource, type Source } from "#properties/harness/read/source.ts"
 
 /** A request times out after 60 s, and a webhook batch waits up to 30 s. */

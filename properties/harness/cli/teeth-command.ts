@@ -1,15 +1,7 @@
-/** plimsoll teeth, trace mutation testing: its flags. teeth-traces.ts and teeth-recorded.ts run it. */
-import { Argument, Command, Flag } from "effect/cli"
-import { atLeast, defaulted, handler, json, type Values } from "#properties/harness/cli/flags.ts"
-
-const flags = {
-  seed: defaulted(Flag.Int("seed"), 1, "Seed for generating runs and choosing mutants"),
-  runs: defaulted(Flag.Int("runs"), 6, "Number of runs to generate if no file is given"),
-  perKind: defaulted(Flag.Int("per-kind"), 40, "Number of mutants of each kind: per trace, or over all recordings"),
-  survivors: defaulted(Flag.Int("survivors"), 40, "Number of undetected mutants to list"),
-  json
-}
-export type TeethFlags = Values<typeof flags>
+/** plimsoll teeth, trace mutation testing: the command. teeth-traces.ts and teeth-recorded.ts run it. */
+import { Argument, Command } from "effect/cli"
+import { atLeast, handler } from "#properties/harness/cli/flags.ts"
+import { flags, type TeethFlags } from "#properties/harness/cli/teeth-flags.ts"
 
 const run = async ({ files: given, ...options }: TeethFlags & { readonly files: ReadonlyArray<string> }) => {
   atLeast("runs", options.runs, 1)

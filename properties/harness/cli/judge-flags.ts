@@ -1,8 +1,8 @@
-/** `plimsoll judge`: checks recordings, audit logs, kubectl output and traces against the charts and properties. */
-import { Argument, Command, Flag } from "effect/cli"
-import { defaulted, handler, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
+/** The flags of `plimsoll judge`. */
+import { Flag } from "effect/cli"
+import { defaulted, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
 
-const flags = {
+export const flags = {
   allow: optional(Flag.String("allow"),
     "Accept known findings: a YAML or JSON list of {property, object, reason}; they are still counted"),
   flag: Flag.String("flag").pipe(Flag.withDescription("Name a non-default flag of the cluster, such as " +
@@ -18,11 +18,3 @@ const flags = {
   junit: optional(Flag.String("junit"), "Also write the results to this file as JUnit XML")
 }
 export type JudgeFlags = Values<typeof flags> & { readonly files: ReadonlyArray<string> }
-
-export const judge = Command.make("judge", {
-  files: Argument.String("file").pipe(Argument.withDescription("Recordings, audit logs or kubectl output (JSON or " +
-    "YAML) of one cluster, or one trace. Files may be gzipped; a directory, a glob or - for standard input also works"),
-  Argument.variadic()),
-  ...flags
-}, handler(async (given: JudgeFlags) => (await import("#properties/harness/cli/judge-run.ts")).runJudge(given)))
-  .pipe(Command.withDescription("Check a real cluster's recordings, audit logs or kubectl output, or a trace"))

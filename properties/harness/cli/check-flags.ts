@@ -1,6 +1,6 @@
-/** plimsoll check: its flags. check-campaign.ts runs it. */
-import { Command, Flag } from "effect/cli"
-import { defaulted, handler, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
+/** The flags of `plimsoll check`. */
+import { Flag } from "effect/cli"
+import { defaulted, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
 import { subjectNames } from "#properties/harness/generators/focus-area-names.ts"
 
 /** The flags that `merge` has too. */
@@ -12,7 +12,7 @@ export const reportFlags = {
   json
 }
 
-const flags = {
+export const flags = {
   seed: optional(Flag.Int("seed"), "Seed from which every run is generated (default: random; 1 with --bug)"),
   runs: optional(Flag.Int("runs"), "Number of generated runs, not counting the corpus (default: 10 without --minutes)"),
   minutes: optional(Flag.Finite("minutes"), "Wall time limit, in minutes (default: none; 5 with --bug)"),
@@ -37,7 +37,3 @@ const flags = {
   worker: Flag.String("worker").pipe(Flag.withHidden, Flag.withDefault(undefined))
 }
 export type CheckFlags = Values<typeof flags>
-
-export const check = Command.make("check", flags, handler(async (given: CheckFlags) =>
-  (await import("#properties/harness/cli/check-campaign.ts")).check(given))).pipe(
-  Command.withDescription("Run random workloads and faults on the simulated cluster, and check every property"))
