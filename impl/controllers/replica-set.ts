@@ -5,8 +5,9 @@
  */
 import { controller as make, controllerOf, ownerReference, type Plan, type Seen, type Write } from "#impl/controller.ts"
 import type * as kit from "#impl/controller.ts"
-import { readySince, victims } from "#impl/controllers/replica-set/ranking.ts"
+import { victims } from "#impl/controllers/replica-set/ranking.ts"
 import { perObjectCacheBy } from "#impl/controller/per-object-cache.ts"
+import { readySince } from "#impl/controller/pod-progress.ts"
 import { isSelected } from "#impl/controller/references.ts"
 import { type ApiError, messageOf } from "#impl/client/errors.ts"
 import * as limits from "#model/limits/controllers/replica-set.ts"

@@ -3,6 +3,7 @@
  * Source: pkg/controller/job/job_controller.go manageJob, activePodsForRemoval; indexed_job_utils.go, v1.36.
  */
 import { ownerReference, type Write } from "#impl/controller.ts"
+import { byRestarts, phaseRank, readySince } from "#impl/controller/pod-progress.ts"
 import { type BackOff, left_ms } from "#impl/controllers/job/back-off.ts"
 import {
   endedAt_ms, failuresAnnotation, failuresBefore, ignoredAnnotation, ignoredBefore, indexAnnotation, indexOf, isTracked,
@@ -19,17 +20,12 @@ import { millisOf } from "#model/objects/time.ts"
 export const withoutFinalizer = { metadata: { "$deleteFromPrimitiveList/finalizers": [trackingFinalizer] } }
 const generatedName_max = 58 // MaxGeneratedNameLength; apiserver storage/names/generate.go, v0.36
 
-/** Sort key for deletion, lowest first: bound, Running, ready, ready for longer, fewer restarts, older (ActivePods). */
-const progressOf = ({ metadata, spec, status }: Pod): ReadonlyArray<number> => {
-  const ready = status.conditions?.find((one) => one.type === "Ready" && one.status === "True")
-  const restarts = (status.containerStatuses ?? []).map(({ restartCount }) => restartCount)
-  return [spec.nodeName ? 1 : 0, Number(status.phase === "Running"), Number(ready !== undefined),
-    -(ready ? millisOf(ready.lastTransitionTime!) : 0), -Math.max(0, ...restarts),
-    -millisOf(metadata.creationTimestamp)]
-}
+/** Deletion order (ActivePods): unbound, earlier phase, not ready, ready for less time, more restarts, younger. */
 const byProgress = (a: Pod, b: Pod): number => {
-  const others = progressOf(b)
-  return progressOf(a).map((own, i) => own - others[i]!).find((difference) => difference !== 0) ?? 0
+  const by = (rank: (pod: Pod) => number): number => rank(a) === rank(b) ? 0 : rank(a) < rank(b) ? -1 : 1
+  return by(({ spec }) => spec.nodeName ? 1 : 0) || by(phaseRank) || by((pod) => Number(readySince(pod) !== undefined))
+    || by((pod) => -(readySince(pod) ?? 0)) || byRestarts(a, b)
+    || by(({ metadata }) => -millisOf(metadata.creationTimestamp))
 }
 
 /** The pods to delete. In an Indexed Job, pods with an invalid or duplicate index always go, and go first. */

@@ -1,37 +1,26 @@
 /**
  * Ranks the pods of a ReplicaSet for deletion on scale-down.
  * Source: pkg/controller/controller_utils.go ActivePodsWithRanks, and replicaset/replica_set.go getPodsToDelete, v1.36.
- * Deviates: When ReplicaSets and Jobs rank pods for deletion, sidecar restarts do not break ties, and the phase Unknown
- * ranks with Pending instead of after it.
  */
+import { byRestarts, phaseRank, readySince } from "#impl/controller/pod-progress.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
 
 const deletionCost = "controller.kubernetes.io/pod-deletion-cost"
 
-/** When the pod became ready, or undefined while it is not. */
-export const readySince = (pod: Pod): number | undefined => {
-  const ready = pod.status.conditions?.find(({ type }) => type === "Ready")
-  const stamp = ready?.lastTransitionTime ?? undefined
-  return ready?.status !== "True" ? undefined : stamp === undefined ? 0 : millisOf(stamp)
-}
-
 const costOf = (pod: Pod): number => {
   const cost = Number(pod.metadata.annotations?.[deletionCost])
   return Number.isInteger(cost) ? cost : 0
 }
-const restartsOf = (pod: Pod): number =>
-  (pod.status.containerStatuses ?? []).reduce((most, { restartCount }) => Math.max(most, restartCount), 0)
 /** Ages are compared on a log2 scale, so pods of similar age are ordered pseudo-randomly, by UID. */
 const ageRank = (since_ms: number, now_ms: number): number =>
-  now_ms > since_ms ? Math.floor(Math.log2((now_ms - since_ms) * 1e6)) : -1
+  since_ms === Infinity ? -2 : now_ms > since_ms ? Math.floor(Math.log2((now_ms - since_ms) * 1e6)) : -1
 
 interface Ranked {
   readonly pod: Pod
   /** Compared in order; the pod with the lower value is deleted first. */
   readonly ranks: ReadonlyArray<number>
   readonly ready_ms: number
-  readonly restarts: number
 }
 
 const compareAges = (a: Ranked, b: Ranked, a_ms: number, b_ms: number, now_ms: number): number =>
@@ -45,7 +34,8 @@ const compare = (a: Ranked, b: Ranked, now_ms: number): number => {
   const i = a.ranks.findIndex((rank, place) => rank !== b.ranks[place])
   if (i >= 0) return a.ranks[i]! - b.ranks[i]!
   if (a.ready_ms !== b.ready_ms) return compareAges(a, b, a.ready_ms, b.ready_ms, now_ms)
-  if (a.restarts !== b.restarts) return b.restarts - a.restarts
+  const restarts = byRestarts(a.pod, b.pod)
+  if (restarts !== 0) return restarts
   const [aMade_ms, bMade_ms] = [a.pod, b.pod].map(({ metadata }) => millisOf(metadata.creationTimestamp))
   return aMade_ms === bMade_ms ? 0 : compareAges(a, b, aMade_ms!, bMade_ms!, now_ms)
 }
@@ -60,9 +50,9 @@ export const victims = (
   return pods
     .map((pod): Ranked => {
       const ready_ms = readySince(pod)
-      const ranks = [nodeOf(pod) === "" ? 0 : 1, pod.status.phase === "Running" ? 1 : 0, ready_ms === undefined ? 0 : 1,
+      const ranks = [nodeOf(pod) === "" ? 0 : 1, phaseRank(pod), ready_ms === undefined ? 0 : 1,
         costOf(pod), -(onNode.get(nodeOf(pod)) ?? 0)]
-      return { pod, ranks, ready_ms: ready_ms ?? 0, restarts: restartsOf(pod) }
+      return { pod, ranks, ready_ms: ready_ms ?? 0 }
     })
     .sort((a, b) => compare(a, b, now_ms))
     .slice(0, count)

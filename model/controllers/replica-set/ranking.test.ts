@@ -24,3 +24,15 @@ it("of two pods that became ready together, the one with more restarts is delete
 it("accepts any order if a third pod of similar age makes it cyclic: c < a by restarts, a < b < c by UID", () => {
   expect(ofSteady(ready("b", 6_000, 0))).toBeUndefined()
 })
+
+it("of two pods with equal restarts, the one whose sidecar restarted more often is deleted first", () => {
+  const other = ready("b", 8_000, 0)
+  const restarted: Pod = {
+    ...other,
+    spec: { ...other.spec, initContainers: [{ ...other.spec.containers[0]!, name: "main", restartPolicy: "Always" }] },
+    status: { ...other.status, initContainerStatuses: shaky.status.containerStatuses! }
+  }
+  const deleting = (uid: string) => wrongVictim([steady, restarted], new Set([uid]), now_ms, alone)
+  expect(deleting("a")).toMatch(/spares b, which restarted more often/)
+  expect(deleting("b")).toBeUndefined()
+})

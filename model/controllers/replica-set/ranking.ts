@@ -28,6 +28,10 @@ const criteria: ReadonlyArray<Criterion> = [
 
 const restarts = ({ status }: Pod): number =>
   Math.max(0, ...(status.containerStatuses ?? []).map(({ restartCount }) => restartCount))
+/** Sidecars are the init containers with restartPolicy Always (maxContainerRestarts in controller_utils.go). */
+const sidecarRestarts = ({ spec: { initContainers = [] }, status: { initContainerStatuses = [] } }: Pod): number =>
+  Math.max(0, ...initContainers.filter(({ restartPolicy }) => restartPolicy === "Always")
+    .map(({ name }) => initContainerStatuses.find((one) => one.name === name)?.restartCount ?? 0))
 
 /** True if the first age is more than four times the second, which counts as at least 1 s. False without a clock. */
 const isMuchOlder = (since_ms: number, than_ms: number, now_ms: number | undefined): boolean =>
@@ -64,10 +68,12 @@ const betterReason = (
   const sparedReady_ms = readySince_ms(spared)
   const victimReady_ms = readySince_ms(victim)
   if (isReady(spared) && sparedReady_ms !== victimReady_ms) {
+    // A pod whose Ready condition has no timestamp is deleted first (afterOrZero).
+    if (sparedReady_ms === 0 || victimReady_ms === 0) return sparedReady_ms === 0 ? "became ready later" : undefined
     return isMuchOlder(victimReady_ms, sparedReady_ms, now_ms) ? "became ready later" : undefined
   }
   if (isReady(spared) && mayBeCircular(sparedReady_ms, ages, now_ms)) return undefined
-  const more = restarts(spared) - restarts(victim)
+  const more = restarts(spared) - restarts(victim) || sidecarRestarts(spared) - sidecarRestarts(victim)
   if (more !== 0) return more > 0 ? "restarted more often" : undefined
   const [made_ms, sparedMade_ms] = [victim, spared].map(({ metadata }) => createdAt_ms(metadata))
   return isMuchOlder(made_ms!, sparedMade_ms!, now_ms) ? "is younger" : undefined
