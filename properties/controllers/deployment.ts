@@ -28,6 +28,7 @@ import {
   deploymentOf, figuresOf, grows, isOf, isRolling, isSteady, isStuckInScaling, newest, noteOf, prefix, revisionOf, sum,
   wasPaused
 } from "#properties/controllers/deployment/sets.ts"
+import { byAge } from "#properties/controllers/deployment/sizes.ts"
 import { awaitsTermination } from "#properties/history/deadlines.ts"
 import { onceShown } from "#properties/history/informed.ts"
 import { type Committed, committed, type History } from "#properties/history.ts"
@@ -85,6 +86,20 @@ const staysWithinSurge = (history: History) => {
   }
 }
 
+/**
+ * True if an old ReplicaSet recently had more available pods than replicas, and an older one had unavailable replicas.
+ * If those use up the allowance, the controller scales down by the stale count (rolling.go cleanupUnhealthyReplicas).
+ */
+const mayUseStaleCount = (
+  { now }: History, deployment: Deployment, sets: ReadonlyArray<ReplicaSet>, at_ms: number
+): boolean => {
+  const old = sets.filter((set) => !isOf(deployment, set)).toSorted(byAge)
+  const had = (sign: 1 | -1) => ({ metadata: { uid } }: ReplicaSet): boolean => wasLately(now.replicasets, uid, at_ms,
+    ({ spec, status }) => spec.replicas > 0 && Math.sign((status.availableReplicas ?? 0) - spec.replicas) === sign)
+  const unhealthy = old.findIndex(had(-1))
+  return unhealthy >= 0 && old.slice(unhealthy + 1).some(had(1))
+}
+
 /** Invariant 82. An old ReplicaSet loses only pods that are unavailable or that maxUnavailable permits. */
 const keepsEnoughAvailable = (history: History) => {
   const eyes = history.part(Eyes)
@@ -123,6 +138,7 @@ const keepsEnoughAvailable = (history: History) => {
     // Unavailable pods may always be removed. The update's precondition shows that the controller saw `previous`.
     const { at_ms } = line
     if (change.object.spec.replicas >= (change.previous.status.availableReplicas ?? 0)) return kept
+    if (mayUseStaleCount(history, deployment, sets, at_ms)) return undefined
     const available = sum(sets.map((set) => Math.min(availableOf(deployment, set, at_ms),
       set === change.object ? set.spec.replicas : Infinity)))
     const needed = wanted - maxUnavailableOf(deployment)

@@ -2,8 +2,7 @@
  * controllers/deployment/scaling: pure functions that compute the next size of each ReplicaSet, one kind of step at a
  * time.
  * Source: pkg/controller/deployment/{rolling,recreate,sync}.go, util/deployment_util.go, v1.36.
- * Deviates: A rolling update scales nothing down while any old ReplicaSet has more available pods than replicas.
- * Kubernetes first shrinks older, unhealthy ReplicaSets.
+ * Deviates: An old ReplicaSet loses its unavailable and its surplus replicas in one update; Kubernetes sends two.
  */
 import { byAge, desiredOf, isOfTemplate, isRolling, margins, mostOf } from "#impl/controllers/deployment/sets.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
@@ -64,11 +63,14 @@ export const rolled = (deployment: Deployment, sets: Sets): Sizes => {
   const active = old.filter(isActive)
   const least = replicas - margins(deployment).unavailable
   const spare = totalReplicas(allOf(sets)) - least - unavailableOf(current)
-  // Wait while a ReplicaSet has more available pods than replicas: its status counts pods about to be deleted.
-  if (spare <= 0 || active.some((set) => unavailableOf(set) < 0)) return []
-  const unhealthy = shrunk(active, spare, unavailableOf)
-  const left = (set: ReplicaSet): number => set.spec.replicas - unhealthy.get(set.metadata.uid)!
-  const surplus = shrunk(active, available([...active, current]) - least, left)
+  if (spare <= 0) return []
+  // A ReplicaSet with more available pods than replicas still counts pods that are about to be deleted. The step ends
+  // there, unless the older ReplicaSets use up the allowance first (cleanupUnhealthyReplicas).
+  const stale = active.findIndex((set) => unavailableOf(set) < 0)
+  const unhealthy = shrunk(stale < 0 ? active : active.slice(0, stale), spare, unavailableOf)
+  const isCutShort = stale >= 0 && [...unhealthy.values()].reduce((sum, less) => sum + less, 0) < spare
+  const left = (set: ReplicaSet): number => set.spec.replicas - (unhealthy.get(set.metadata.uid) ?? 0)
+  const surplus = shrunk(active, isCutShort ? 0 : available([...active, current]) - least, left)
   return active.map((set) => [set, left(set) - surplus.get(set.metadata.uid)!] as const)
     .filter(([set, size]) => size !== set.spec.replicas)
 }

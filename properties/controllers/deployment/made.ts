@@ -110,16 +110,11 @@ export const wrongChange = (view: View, before: ReplicaSet, after: ReplicaSet): 
     : `was updated to ${JSON.stringify(written(after))}, expected one of ${JSON.stringify(lawful)}`
 }
 
-/**
- * Returns a ReplicaSet that this sync should have scaled but did not. Recreate waits for the old pods, and a rolling
- * update waits for an old ReplicaSet that has more available pods than spec.replicas.
- */
+/** Returns a ReplicaSet that this sync should have scaled but did not. Recreate may wait for the old pods. */
 export const unscaled = ({ deployment, sets }: View, done: ReadonlyMap<string, number>): ReplicaSet | undefined => {
   const current = newest(deployment, sets)
   const isRollingOut = !isHeld(deployment, sets)
-  const isAhead = ({ spec, status }: ReplicaSet): boolean => spec.replicas > 0
-    && (status.availableReplicas ?? 0) > spec.replicas
-  if (isGoing(deployment) || (isRollingOut && sets.some((set) => set !== current && isAhead(set)))) return undefined
+  if (isGoing(deployment)) return undefined
   const sizes = sizesOf(deployment, sets)
   return sets.find((set) => {
     const { metadata: { uid }, spec: { replicas } } = set

@@ -73,14 +73,20 @@ const lessened = (sets: Sets, most: number, may: (set: ReplicaSet) => number): S
     return { ...set, spec: { ...set.spec, replicas: set.spec.replicas - less } }
   })
 }
-/** Removes unhealthy replicas first, then those that minimum availability does not need. */
+/**
+ * Removes unhealthy replicas first, then those that minimum availability does not need. The first step fails, and ends
+ * both, if it reaches a ReplicaSet with more available pods than replicas while it may still remove some.
+ */
 const givenUp = (deployment: Deployment, old: Sets, current: ReplicaSet): Sizes => {
   const least = wantedBy(deployment) - maxUnavailableOf(deployment)
   const missing = current.spec.replicas - (current.status.availableReplicas ?? 0)
   const spare = asked([...old, current]) - least - missing
   if (spare <= 0) return new Map()
-  const well = lessened(old, spare, ({ spec, status }) => spec.replicas - (status.availableReplicas ?? 0))
-  const needed = lessened(well, available([...well, current]) - least, ({ spec }) => spec.replicas)
+  const unhealthy = ({ spec, status }: ReplicaSet): number => spec.replicas - (status.availableReplicas ?? 0)
+  const stale = old.toSorted(byAge).find((set) => unhealthy(set) < 0)
+  const well = lessened(old, spare, (set) => stale === undefined || byAge(set, stale) < 0 ? unhealthy(set) : 0)
+  const hasFailed = stale !== undefined && asked(old) - asked(well) < spare
+  const needed = lessened(well, hasFailed ? 0 : available([...well, current]) - least, ({ spec }) => spec.replicas)
   return new Map(well.map(({ metadata: { uid }, spec }, i) => [uid, [spec.replicas, needed[i]!.spec.replicas]]))
 }
 
