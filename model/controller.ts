@@ -264,6 +264,13 @@ export const controllerOf = (
 ): OwnerReference | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller === true)
 
+const generatedName_max = 58 // MaxGeneratedNameLength; apiserver storage/names/generate.go, v0.36
+
+/** True if the dependent's name may have been generated from its owner's, which the API server truncates. */
+export const isNamedAfter = (
+  owner: { readonly metadata: { readonly name: string } }, dependent: { readonly metadata: { readonly name: string } }
+): boolean => dependent.metadata.name.startsWith(`${owner.metadata.name}-`.slice(0, generatedName_max))
+
 const isMet = (
   { key, operator, values = [] }: NonNullable<LabelSelector["matchExpressions"]>[number],
   labels: Readonly<Record<string, string>>

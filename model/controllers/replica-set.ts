@@ -12,7 +12,7 @@ import { absent, isGoing, live, removed, terminating } from "#model/api-server/l
 import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
 import { stages } from "#model/api-server/stages.ts"
 import { observesByName } from "#model/api-server/status-laws.ts"
-import { controllerOf, isOwnersChange, isSelected, type Written } from "#model/controller.ts"
+import { controllerOf, isNamedAfter, isOwnersChange, isSelected, type Written } from "#model/controller.ts"
 import { alone, readySince_ms, wrongVictim } from "#model/controllers/replica-set/ranking.ts"
 import { burstReplicas_max } from "#model/limits/controllers/replica-set.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -138,7 +138,7 @@ const wrongPod = (set: ReplicaSet, pod: Pod): string | undefined => {
   const { template } = set.spec
   const owner = controllerOf(pod)
   if (!hasLabels(pod, template.metadata.labels)) return "creates a pod without the labels of its template"
-  if (!pod.metadata.name.startsWith(`${set.metadata.name}-`)) return `creates a pod under the name ${pod.metadata.name}`
+  if (!isNamedAfter(set, pod)) return `creates a pod under the name ${pod.metadata.name}`
   if (owner?.uid !== set.metadata.uid || owner.kind !== "ReplicaSet" || owner.apiVersion !== "apps/v1"
     || owner.name !== set.metadata.name || owner.blockOwnerDeletion !== true) {
     return `creates a pod with the controller ${JSON.stringify(owner)}`

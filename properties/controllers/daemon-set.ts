@@ -7,7 +7,7 @@
  * updateDaemonSetStatus), util/daemonset_util.go (AddOrUpdateDaemonPodTolerations, GetTargetNodeName), v1.36;
  * invariant 87.
  */
-import { controllerOf, isSelected } from "#model/controller.ts"
+import { controllerOf, isNamedAfter, isSelected } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
@@ -221,7 +221,7 @@ const isTrueAtRest = (history: History) => {
 const wrongPod = (owner: unknown, object: unknown): string | undefined => {
   const [set, pod] = [owner as DaemonSet, object as Pod]
   const { labels = {}, name } = pod.metadata
-  if (!name.startsWith(`${set.metadata.name}-`)) return `${name} is not named after its DaemonSet`
+  if (!isNamedAfter(set, pod)) return `${name} is not named after its DaemonSet`
   if (!isSelected(set.spec.selector, pod)) return `${name} is not selected by its DaemonSet`
   if (targetOf(pod) === undefined) return `${name} targets no node`
   return labels["controller-revision-hash"] === undefined ? `${name} lacks controller-revision-hash` : undefined

@@ -25,8 +25,8 @@ import { sharesItsSize } from "#properties/controllers/deployment/shares.ts"
 import { heardBySight, writesByItsSight } from "#properties/controllers/deployment/sight.ts"
 import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import {
-  deploymentOf, figuresOf, grows, isOf, isRolling, isSteady, isStuckInScaling, newest, noteOf, prefix, revisionOf, sum,
-  wasPaused
+  deploymentOf, figuresOf, grows, isOf, isRolling, isSteady, isStuckInScaling, newest, noteOf, prefix, revisionOf,
+  setName, sum, wasPaused
 } from "#properties/controllers/deployment/sets.ts"
 import { byAge } from "#properties/controllers/deployment/sizes.ts"
 import { awaitsTermination } from "#properties/history/deadlines.ts"
@@ -301,9 +301,8 @@ const isTrueAtRest = (history: History) => ({
 const wrongSet = (owner: unknown, made: unknown): string | undefined => {
   const [deployment, set] = [owner as Deployment, made as ReplicaSet]
   if (!isSelected(deployment.spec.selector, set)) return `${set.metadata.name} is not selected by its Deployment`
-  return set.metadata.name.startsWith(`${deployment.metadata.name}-`)
-    && set.metadata.name.endsWith(`-${set.metadata.labels?.["pod-template-hash"]}`) ? undefined
-    : `${set.metadata.name} is not named after its Deployment and its template`
+  const name = setName(deployment.metadata.name, set.metadata.labels?.["pod-template-hash"] ?? "")
+  return set.metadata.name === name ? undefined : `ReplicaSet ${set.metadata.name} should have been named ${name}`
 }
 
 const kinds = ["deployments", "replicasets", "leases", "times"] as const

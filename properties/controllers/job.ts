@@ -9,7 +9,7 @@
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
-import { controllerOf } from "#model/controller.ts"
+import { controllerOf, isNamedAfter } from "#model/controller.ts"
 import { isFinished, isIndexed } from "#model/controllers/job/laws.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -225,14 +225,10 @@ const endsWhenAllEnded = (history: History) => {
   }
 }
 
-const generatedName_max = 58 // MaxGeneratedNameLength; apiserver storage/names/generate.go, v0.36
-
 const wrongPod = (owner: unknown, object: unknown, line: Line, history: History): string | undefined => {
   const [job, pod] = [owner as Job, object as Pod]
   const { labels = {}, name } = pod.metadata
-  if (!isIndexed(job) && !name.startsWith(`${job.metadata.name}-`.slice(0, generatedName_max))) {
-    return `${name} is not named after its Job`
-  }
+  if (!isIndexed(job) && !isNamedAfter(job, pod)) return `${name} is not named after its Job`
   if (!isTracked(pod)) return `${name} lacks the job-tracking finalizer`
   const isLabelled = labels["batch.kubernetes.io/controller-uid"] === job.metadata.uid
     && labels["batch.kubernetes.io/job-name"] === job.metadata.name

@@ -22,6 +22,7 @@ const maxAnnotation = `${prefix}max-replicas`
 /** Deployment annotations that are not copied to its ReplicaSets. */
 const uncopiedAnnotations = ["kubectl.kubernetes.io/last-applied-configuration", revisionAnnotation,
   historyAnnotation, desiredAnnotation, maxAnnotation, "deprecated.deployment.rollback.to"]
+const name_max = 253 // DNS1123SubdomainMaxLength; sync.go generateReplicaSetName
 const hashLabel = "pod-template-hash"
 const alphabet = "bcdfghjklmnpqrstvwxz2456789" // SafeEncodeString; apimachinery util/rand, v0.36
 
@@ -109,7 +110,8 @@ export const made = (deployment: Deployment, hash: string, replicas: number, rev
   return {
     apiVersion: "apps/v1", kind: "ReplicaSet",
     metadata: {
-      name: `${name}-${hash}`, namespace, labels, ownerReferences: [ownerReference("deployments", deployment)],
+      name: `${name.slice(0, name_max - 1 - hash.length)}-${hash}`,
+      namespace, labels, ownerReferences: [ownerReference("deployments", deployment)],
       annotations: { ...annotationsFor(deployment, {}, revision), ...sized(deployment, margins(deployment).surge) }
     },
     spec: { replicas, selector: chosen, ...(minReadySeconds === undefined ? {} : { minReadySeconds }),

@@ -10,7 +10,7 @@ import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isComplete } from "#properties/controllers/deployment/progress.ts"
-import { isRolling, newest, prefix, revisionOf } from "#properties/controllers/deployment/sets.ts"
+import { isRolling, newest, prefix, revisionOf, setName } from "#properties/controllers/deployment/sets.ts"
 import { byAge, isHeld, roomFor, sizesOf, surgeOf } from "#properties/controllers/deployment/sizes.ts"
 
 /** The Deployment and its ReplicaSets as the controller has observed them. */
@@ -59,7 +59,7 @@ const madeFor = (view: View, named: string): object => {
   const labels = { ...template.metadata.labels, [hash]: named }
   return {
     metadata: {
-      name: `${name}-${named}`, namespace, labels,
+      name: setName(name, named), namespace, labels,
       annotations: { ...handedOn(view.deployment), ...sizeNotes(view.deployment),
         [`${prefix}revision`]: `${nextRevision(view)}` },
       ownerReferences: [{ apiVersion: "apps/v1", kind: "Deployment", name, uid, controller: true,

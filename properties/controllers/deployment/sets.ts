@@ -16,6 +16,11 @@ export const noteOf = ({ metadata }: ReplicaSet, name: string): number | undefin
 export const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((total, one) => total + one, 0)
 export const revisionOf = (set: ReplicaSet): number => noteOf(set, "revision") ?? 0
 
+const name_max = 253 // DNS1123SubdomainMaxLength; sync.go generateReplicaSetName
+/** The name of a Deployment's ReplicaSet with that pod-template-hash. */
+export const setName = (deployment: string, hash: string): string =>
+  `${deployment.slice(0, name_max - hash.length - 1)}-${hash}`
+
 /** True if the templates are equal, ignoring pod-template-hash. */
 export const isOf = ({ spec: { template } }: Deployment, { spec }: ReplicaSet): boolean => {
   const { "pod-template-hash": _, ...labels } = spec.template.metadata.labels ?? {}
