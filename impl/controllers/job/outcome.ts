@@ -35,10 +35,10 @@ const hasRestartedTooOften = ({ spec }: Job, pods: ReadonlyArray<Pod>): boolean 
   return spec.backoffLimit === 0 ? restarts > 0 : restarts >= spec.backoffLimit
 }
 
-/** Time left until activeDeadlineSeconds; Infinity if it is unset, or the Job is suspended or has not started. */
+/** Time left until activeDeadlineSeconds; Infinity if it is unset or the Job is suspended. The first sync starts it. */
 export const deadline_ms = ({ spec, status }: Job, now_ms: number): number =>
-  spec.activeDeadlineSeconds === undefined || spec.suspend || status.startTime === undefined ? Infinity
-    : millisOf(status.startTime) + spec.activeDeadlineSeconds * 1_000 - now_ms
+  spec.activeDeadlineSeconds === undefined || spec.suspend ? Infinity
+    : spec.activeDeadlineSeconds * 1_000 - (status.startTime === undefined ? 0 : now_ms - millisOf(status.startTime))
 
 const failure = (job: Job, { completed, failed, failedIndexes, pods }: Tally, now_ms: number):
   readonly [reason: string, message: string] | undefined => {

@@ -26,10 +26,10 @@ import { kept, type Said } from "#properties/property.ts"
 /** Whether the Job keeps running; undefined if that depends on more than this function examines. */
 const goesOn = ({ failed, job, pods }: Sight, at_ms: number): boolean | undefined => {
   if (isDecided(job)) return false
-  const { backoffLimit, backoffLimitPerIndex, successPolicy } = job.spec
+  const { activeDeadlineSeconds, backoffLimit, backoffLimitPerIndex, successPolicy } = job.spec
   // The deadline or the indexes may end the Job.
-  if (epoch_ms + at_ms > deadline_ms(job) - stamps_ms || backoffLimitPerIndex !== undefined
-    || successPolicy !== undefined) return undefined
+  if (epoch_ms + at_ms > deadline_ms(job) - stamps_ms || activeDeadlineSeconds === 0
+    || backoffLimitPerIndex !== undefined || successPolicy !== undefined) return undefined
   return failed <= backoffLimit && !isOverLimit(job, pods.filter((pod) => !isOver(pod)))
     && !pods.some((pod) => hasFailed(job, pod) && ruleOf(job, pod)?.action === "FailJob")
 }
