@@ -180,7 +180,10 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
       created: (object: Objects[R]) => this.#expectations?.creationObserved(keyOf(object)),
       deleted: (object: Objects[R], { metadata }: ApiObject) =>
         this.#expectations?.deletionObserved(keyOf(object), metadata.uid),
-      gone: (object: Objects[R]) => this.#expectations?.forget(keyOf(object))
+      gone: (object: Objects[R]) => {
+        this.#consistency?.clear(keyOf(object), object.metadata.uid)
+        this.#expectations?.forget(keyOf(object))
+      }
     }
     const handlers = objectHandlers(context)
     this.#objects.addHandlers({

@@ -30,9 +30,13 @@ export class Consistency {
     written.revisions.set(resource, Math.max(revision, written.revisions.get(resource) ?? 0))
   }
 
+  /** Drops the writes for a deleted object, so that they do not postpone the syncs of a new one of that name. */
+  clear(key: string, uid: string): void {
+    if (this.#written.get(key)?.uid === uid) this.#written.delete(key)
+  }
+
   /**
-   * Returns a write that an informer has not observed yet. Once all are observed, drops the key's record, which also
-   * cleans up after a deleted object.
+   * Returns a write that an informer has not observed yet. Once all are observed, drops the key's record.
    */
   behind(key: string): Behind | undefined {
     const written = this.#written.get(key)
