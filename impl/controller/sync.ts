@@ -133,7 +133,7 @@ export class Sync<R extends Resource> {
           const adoption = yield* Effect.result(this.#patchOwners(kind, object, owners, held(object, true)))
           if (Result.isSuccess(adoption)) {
             this.#noteWrite(kind, adoption.success)
-            adopted.push(object)
+            adopted.push(adoption.success)
           } else if (!isGone(adoption.failure)) failure ??= adoption.failure
         }
       }
