@@ -35,6 +35,8 @@ interface Sync {
   readonly victims: ReadonlyArray<string>
   /** Failed writes that make the sync fail. */
   readonly failures: number
+  /** Failed writes after which the sync may either fail or succeed. */
+  readonly tolerated: number
   /** Failed attempts to write the status. */
   readonly tries: number
 }
@@ -43,15 +45,26 @@ type Answer = Judged<Extract<EventOf<"sync">, { readonly type: "sync.wrote" | "s
 
 const isAnswer = (event: SyncEvent): event is Answer => event.type === "sync.wrote" || event.type === "sync.failed"
 /**
+ * Some controllers ignore these failures: AlreadyExists for a ServiceAccount (syncNamespace), Invalid for a release,
+ * whose object was replaced (ReleasePod), and a failed scale-down of a ReplicaSet (reconcileOldReplicaSets).
+ */
+const isTolerated = (event: SyncEvent): boolean => event.type === "sync.failed" && event.subresource === undefined && (
+  (event.verb === "create" && event.resource === "serviceaccounts" && event.reason === "AlreadyExists")
+  || (event.verb === "patch" && event.reason === "Invalid")
+  || (event.verb === "update" && event.resource === "replicasets"))
+/**
  * NotFound is not a failure, except for a status write or a creation (whose namespace is then gone). Neither is a
  * creation that a terminating namespace rejects.
  */
-const isFailure = (event: SyncEvent): boolean => event.type === "sync.failed" && !(
+const isFailure = (event: SyncEvent): boolean => event.type === "sync.failed" && !isTolerated(event) && !(
   (event.reason === "NotFound" && event.verb !== "create" && event.subresource !== "status")
   || (event.verb === "create" && event.reason === "NamespaceTerminating"))
 const isStatus = (event: SyncEvent): boolean => isAnswer(event) && event.subresource === "status"
 const isFinished = ({ inBatch, refused, remaining, victims }: Sync): boolean =>
   inBatch === 0 && victims.length === 0 && (remaining === 0 || refused > 0)
+
+const nothingYet: Omit<Sync, "limits"> =
+  { remaining: 0, inBatch: 0, batchSize: 0, refused: 0, victims: [], failures: 0, tolerated: 0, tries: 0 }
 
 const sync = setup({
   types: { context: {} as Sync, events: {} as SyncEvent, input: {} as Input },
@@ -72,7 +85,7 @@ const sync = setup({
     isReport: ({ context, event }) => isStatus(event) && isFinished(context),
     triesAgain: ({ context, event }) => isStatus(event) && context.tries <= context.limits.statusUpdateRetries,
     allWentWell: ({ context, event }) => event.type === "sync.ended" && isFinished(context)
-      && event.outcome === (context.failures === 0 ? "done" : "failed"),
+      && (event.outcome === "done" ? context.failures === 0 : context.failures + context.tolerated > 0),
     reportsFailures: ({ context, event }) => isStatus(event) && isFinished(context) && context.failures > 0,
     needsNoReport: ({ context, event }) => event.type === "sync.ended" && event.outcome === "failed"
       && isFinished(context) && context.failures > 0,
@@ -82,7 +95,7 @@ const sync = setup({
       && (event.outcome === "failed" || context.failures === 0)
   },
   actions: {
-    begin: assign({ remaining: 0, inBatch: 0, batchSize: 0, refused: 0, victims: [], failures: 0, tries: 0 }),
+    begin: assign(nothingYet),
     plan: assign(({ context, event }) => event.type !== "sync.planned" ? context
       : { ...context, remaining: event.creates, victims: event.deletes }),
     startBatch: assign(({ context, event }) => event.type !== "sync.batchStarted" ? context : {
@@ -90,6 +103,7 @@ const sync = setup({
     }),
     answerCreation: assign(({ context, event }) => ({
       inBatch: context.inBatch - 1, failures: context.failures + Number(isFailure(event)),
+      tolerated: context.tolerated + Number(isTolerated(event)),
       refused: context.refused + Number(event.type === "sync.failed" && event.reason !== "NamespaceTerminating")
     })),
     answerDeletion: assign(({ context, event }) => ({
@@ -109,10 +123,7 @@ const sync = setup({
   }
 }).createMachine({
   id: "sync",
-  context: ({ input }) => ({
-    limits: { ...defaults, ...input?.limits },
-    remaining: 0, inBatch: 0, batchSize: 0, refused: 0, victims: [], failures: 0, tries: 0
-  }),
+  context: ({ input }) => ({ limits: { ...defaults, ...input?.limits }, ...nothingYet }),
   initial: "idle",
   states: {
     idle: {

@@ -19,3 +19,11 @@ it("a sync continues with an adopted pod as if it had always had the controller'
   const [adopted] = Effect.runSync(sync.claim([], [orphan], "pods", "tracking"))
   expect(adopted?.metadata.finalizers).toEqual(["tracking"])
 })
+
+it("AlreadyExists fails a creation unless the object may exist", () => {
+  const sync = syncWith({ create: () => Effect.fail({ _tag: "AlreadyExists", status: { reason: "AlreadyExists" } }) })
+  const failureOf = (mayExist: boolean) =>
+    Effect.runSync(sync.carryOut([{ verb: "create", resource: "serviceaccounts", object: {}, mayExist }])).failure
+  expect(failureOf(false)).toBeDefined()
+  expect(failureOf(true)).toBeUndefined()
+})

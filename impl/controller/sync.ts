@@ -25,6 +25,8 @@ export interface Creation {
   readonly verb: "create"
   readonly resource: Resource
   readonly object: GivenObjects[Resource]
+  /** Whether AlreadyExists counts as success. */
+  readonly mayExist?: boolean
 }
 export interface Deletion {
   readonly verb: "delete"
@@ -226,14 +228,15 @@ export class Sync<R extends Resource> {
   }
 
   /** NamespaceTerminating is not a failure: a terminating namespace needs no new objects. */
-  #create({ object, resource }: Creation): Effect.Effect<ApiError | undefined> {
+  #create({ mayExist = false, object, resource }: Creation): Effect.Effect<ApiError | undefined> {
     return Effect.match(this.write({ verb: "create", resource },
       Effect.suspend(() => this.#shared.client.create(resource, object))), {
       onSuccess: (created): ApiError | undefined => {
         this.#noteWrite(resource, created)
         return undefined
       },
-      onFailure: (error): ApiError | undefined => isTerminating(error) ? undefined : error
+      onFailure: (error): ApiError | undefined =>
+        isTerminating(error) || (mayExist && error._tag === "AlreadyExists") ? undefined : error
     })
   }
 

@@ -11,7 +11,7 @@ const plan = ({ object, view }: Seen<"namespaces", never, {}>): Plan<"namespaces
   const { metadata: { name: namespace }, status: { phase } } = object
   const isThere = view.of("serviceaccounts").get(`${namespace}/${defaultAccount}`) !== undefined
   return { writes: phase !== "Active" || isThere ? [] : [{
-    verb: "create", resource: "serviceaccounts",
+    verb: "create", resource: "serviceaccounts", mayExist: true,
     object: { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: defaultAccount, namespace } }
   }] }
 }
@@ -19,7 +19,6 @@ const plan = ({ object, view }: Seen<"namespaces", never, {}>): Plan<"namespaces
 export const controller = make<"namespaces">("serviceaccount-controller", {
   queue: "serviceaccount", of: "namespaces", workers, parts: {}, plan,
   also: {
-    serviceaccounts: ({ metadata: { name, namespace } }, _, change) =>
-      change === "deleted" && name === defaultAccount ? [namespace] : []
+    serviceaccounts: ({ metadata: { namespace } }, _, change) => change === "deleted" ? [namespace] : []
   }
 })

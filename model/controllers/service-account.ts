@@ -3,7 +3,7 @@
  *
  * States: those of the shared controller sync (model/controller.ts); a ServiceAccount's lifecycle is api-server.object.
  * Time:   none.
- * Errors: a rejection by a terminating namespace is not a failure; the sync is retried after AlreadyExists.
+ * Errors: neither AlreadyExists nor a rejection by a terminating namespace is a failure.
  * Source: kubernetes.io, "Managing Service Accounts", from which `lawful` is written.
  */
 import type { Written } from "#model/controller.ts"
