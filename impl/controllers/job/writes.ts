@@ -100,10 +100,13 @@ const missingIndexes = (job: Job, { active, completed, failedIndexes, pods }: Ta
   return missing
 }
 
+/** A delayed sync is never sooner than a batched one (enqueueSyncJobWithDelay). */
+const waiting = (wait_ms: number): Wanted => ({ writes: [], wait_ms: Math.max(wait_ms, limits.batch_ms) })
+
 const creations = (job: Job, tally: Tally, count: number, backOff: BackOff, now_ms: number): Wanted => {
   if (job.spec.backoffLimitPerIndex === undefined) {
     const wait_ms = left_ms(backOff, now_ms)
-    if (wait_ms > 0) return { writes: [], wait_ms }
+    if (wait_ms > 0) return waiting(wait_ms)
   }
   if (!isIndexed(job)) {
     const object = podOf(job, undefined, undefined)
@@ -116,7 +119,7 @@ const creations = (job: Job, tally: Tally, count: number, backOff: BackOff, now_
       { failures: failuresBefore(last) + ignoredBefore(last) + 1, last_ms: endedAt_ms(last) }, now_ms)]
   }))
   const due = [...waits].filter(([, wait_ms]) => wait_ms === 0).map(([index]) => index)
-  if (due.length === 0) return { writes: [], wait_ms: Math.min(...waits.values()) }
+  if (due.length === 0) return waiting(Math.min(...waits.values()))
   return { writes: due.map((index) =>
     ({ verb: "create", resource: "pods", object: podOf(job, index, awaited.get(index)) })) }
 }
