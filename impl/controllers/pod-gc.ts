@@ -60,14 +60,15 @@ class Census {
   }
 }
 
-const failedPatch = (pod: Pod, now_ms: number): object => {
+/** Sets the phase to Failed. Only a pod whose node is gone also gets the DisruptionTarget condition. */
+const failedPatch = (pod: Pod, reason: Reason, now_ms: number): object => {
   const condition: PodCondition = { type: "DisruptionTarget", status: "True", reason: "DeletionByPodGC",
-    lastTransitionTime: timeOf(now_ms) }
+    message: "PodGC: node no longer exists", lastTransitionTime: timeOf(now_ms) }
   const others = (pod.status.conditions ?? []).filter(({ type }) => type !== condition.type)
   return {
     // A merge patch replaces the whole list, so the precondition protects other clients' conditions.
     metadata: { uid: pod.metadata.uid, resourceVersion: pod.metadata.resourceVersion },
-    status: { phase: "Failed", conditions: [...others, condition] }
+    status: { phase: "Failed", ...(reason === "orphaned" ? { conditions: [...others, condition] } : {}) }
   }
 }
 
@@ -166,7 +167,7 @@ class Collector {
       Effect.suspend(() => client.delete("pods", namespace, name, { gracePeriodSeconds: 0 })),
       () => this.#writePod(uid, { type: "podGc.deleted" }, "deleted"))
     const marking = Effect.map(
-      Effect.suspend(() => client.patchStatus("pods", namespace, name, failedPatch(pod, process.wall_ms()))),
+      Effect.suspend(() => client.patchStatus("pods", namespace, name, failedPatch(pod, reason, process.wall_ms()))),
       () => this.#writePod(uid, { type: "podGc.markedFailed" }, "toBeDeleted"))
     const chosen = { type: "podGc.chosen", pod: keyOf(pod), node: pod.spec.nodeName ?? "", phase: pod.status.phase,
       reason } as const
