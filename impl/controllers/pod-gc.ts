@@ -1,7 +1,7 @@
 /**
  * pod-gc: force-deletes pods that no other component will remove. Spec: model/controllers/pod-gc.ts.
- * Deviates: The out-of-service taint is not modelled. Terminated pods are ordered by age alone, whether or not they
- * were evicted.
+ * Deviates: The out-of-service taint is not modelled. Terminated pods are deleted one by one, not concurrently. A pod
+ * is marked Failed only if it is unchanged since it was observed; Kubernetes checks only its UID.
  */
 import { Effect } from "effect"
 import { reasonOf } from "#impl/client/errors.ts"
@@ -60,6 +60,16 @@ class Census {
   }
 }
 
+const isEvicted = ({ status }: Pod): boolean => status.phase === "Failed" && status.reason === "Evicted"
+
+/** The terminated pods beyond the threshold: evicted ones first, then the oldest. A threshold of 0 disables this. */
+export const surplusOf = (terminated: ReadonlyMap<string, Pod>, threshold: number): ReadonlyArray<Pod> =>
+  threshold <= 0 || terminated.size <= threshold ? [] : [...terminated.values()]
+    .sort((a, b) => Number(isEvicted(b)) - Number(isEvicted(a))
+      || millisOf(a.metadata.creationTimestamp) - millisOf(b.metadata.creationTimestamp)
+      || (a.metadata.name < b.metadata.name ? -1 : 1))
+    .slice(0, terminated.size - threshold)
+
 /** Sets the phase to Failed. Only a pod whose node is gone also gets the DisruptionTarget condition. */
 const failedPatch = (pod: Pod, reason: Reason, now_ms: number): object => {
   const condition: PodCondition = { type: "DisruptionTarget", status: "True", reason: "DeletionByPodGC",
@@ -101,14 +111,9 @@ class Collector {
 
   /** One pass. Like gc(), it lists its candidates at the start; later ones wait for the next pass. */
   readonly round = Effect.gen({ self: this }, function*() {
-    const { terminated } = this.#census
     const unscheduled = Array.from(this.#census.unscheduledTerminating.values())
     const suspects = this.#suspects()
-    if (terminated.size > this.#terminated_max) {
-      const oldest = [...terminated.values()]
-        .sort((a, b) => millisOf(a.metadata.creationTimestamp) - millisOf(b.metadata.creationTimestamp))
-      for (const pod of oldest.slice(0, oldest.length - this.#terminated_max)) yield* this.#collect(pod, "terminated")
-    }
+    for (const pod of surplusOf(this.#census.terminated, this.#terminated_max)) yield* this.#collect(pod, "terminated")
     const orphans: Array<Pod> = []
     for (const [name, pods] of suspects) if (yield* this.#isMissing(name)) orphans.push(...pods)
     for (const pod of orphans) yield* this.#collect(pod, "orphaned")
