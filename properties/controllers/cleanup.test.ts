@@ -26,3 +26,10 @@ it("the pod garbage collector fails an unscheduled terminating pod without a Dis
     .map((line) => committed(line, "pods")?.object).find((pod) => pod?.status.phase === "Failed")
   expect(failed?.status.conditions?.map(({ type }) => type)).toEqual(["PodScheduled"])
 })
+
+it("a namespace whose pods are removed at once does not wait for their grace period", () => {
+  const removal = linesOf([{ id: 0, at_ms: 15_000, type: "namespace.fill", name: "team", pods: 1, spec: unschedulable },
+    { id: 1, at_ms: 20_000, type: "namespace.delete", name: "team" }])
+    .find((line) => committed(line, "namespaces")?.type === "object.deleted")
+  expect(removal?.at_ms).toBeLessThan(28_000)
+})

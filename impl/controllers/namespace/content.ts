@@ -39,7 +39,6 @@ export const deleteContent = (
   const empty = (resource: Resource) => Effect.gen(function*() {
     const grace_s = resource !== "pods" ? 0
       : graceOf((yield* client.list("pods", { namespace })).items, process.wall_ms() - millisOf(deletionTimestamp!))
-    left.estimate_s = Math.max(left.estimate_s, grace_s)
     yield* sync.write({ verb: "deletecollection", resource, uid },
       client.deleteCollection(resource, { namespace, propagationPolicy: "Background" }))
     const { items } = yield* client.list(resource, { namespace })
@@ -48,7 +47,7 @@ export const deleteContent = (
     const held = items.flatMap(({ metadata: { finalizers = [] } }) => finalizers)
     for (const finalizer of held) left.finalizers.set(finalizer, (left.finalizers.get(finalizer) ?? 0) + 1)
     if (grace_s === 0 && held.length === 0) return yield* Effect.fail(new StillThere(`${resource} in ${namespace}`))
-    if (grace_s === 0) left.estimate_s = Math.max(left.estimate_s, finalizerEstimate_s)
+    left.estimate_s = Math.max(left.estimate_s, grace_s === 0 ? finalizerEstimate_s : grace_s)
   }).pipe(Effect.catch((failure) => Effect.sync(() => void left.failures.push(failure))))
   yield* empty("pods")
   if (waitsForPods && left.remaining.has("pods")) return left
