@@ -4,7 +4,8 @@
  *
  * Source: pkg/controller/garbagecollector/garbagecollector.go, v1.36.
  * Deviates: The set of kinds is fixed, so discovery is not polled every 30 s. No Events are written. Informer handlers
- * update the graph directly instead of through a queue.
+ * update the graph directly instead of through a queue. An owner is read before its dependents are orphaned, and
+ * they are left alone if it is gone; Kubernetes removes the references regardless.
  */
 import { Effect, Result } from "effect"
 import { reasonOf } from "#impl/client/errors.ts"

@@ -4,6 +4,10 @@
  * Source: pkg/controller/job/job_controller.go syncJob, orphan workers, v1.36.
  * Deviates: The controller detects its own unobserved writes only through the stale-cache check that all controllers
  * share; Kubernetes also tracks the finalizers that it removed. Pod groups are not modelled.
+ * Deviates: Deletions are expected by UID, including those of a finishing Job. Kubernetes counts any pod's deletion,
+ * and sets no expectations for a finishing Job.
+ * Deviates: status.active is always the number of active pods. Kubernetes 1.36 reports 0 while a back-off delays a
+ * creation, and the API server rejects that status if a pod is ready.
  */
 import { Effect, Result } from "effect"
 import {

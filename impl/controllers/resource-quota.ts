@@ -6,7 +6,9 @@
  * `hard` for a while. Kubernetes has the same race: the object is counted only at the next deletion or periodic resync.
  * Source: pkg/controller/resourcequota/{resource_quota_controller,resource_quota_monitor}.go; quota/v1/install
  * update_filter.go, v1.36.
- * Deviates: All quotas share one queue; Kubernetes has a priority queue for those whose usage is not computed yet.
+ * Deviates: All quotas share one queue; Kubernetes has a priority queue for those whose usage is not computed yet. Each
+ * quota has its own resync timer; Kubernetes enqueues all at once. Updates of a claim's or a pod's resources trigger no
+ * recount.
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
