@@ -77,3 +77,16 @@ it("a failed creation exempts duplicate pods of that Job only", () => {
   expect(twinsAfter("job:default/work")).toBeUndefined()
   expect(twinsAfter("replicaset:default/web")).toContain("duplicates index 0 of u")
 })
+
+it("a Job may report no active pods only while a back-off may delay a missing one", () => {
+  const reporting = (failed: object) => {
+    const commits = new Commits()
+    const spec = { parallelism: 2, completions: 2, backoffLimit: 6 }
+    return broken(named(properties, "job.status-matches-recent-pods"), [
+      commits.put(0, "jobs", jobOf(spec, { active: 2 })),
+      commits.put(0, "pods", podOf("work-1", "u", {}, {}, { ownerReferences })),
+      commits.put(60_000, "jobs", jobOf(spec, failed))])
+  }
+  expect(reporting({ failed: 1 })).toBeUndefined()
+  expect(reporting({})).toContain("matching no recent state")
+})

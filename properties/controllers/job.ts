@@ -168,6 +168,13 @@ const makesNoneTooMany = (history: History) => {
   }
 }
 
+/**
+ * True if the status has no active pods while a back-off may delay a missing one. Kubernetes then reports none,
+ * whatever their number (manageJob returns 0).
+ */
+const isZeroInBackOff = (job: Job, active: number): boolean => (job.status.active ?? 0) === 0 && active < mostOf(job)
+  && ((job.status.failed ?? 0) + uncountedOf(job, "failed").length > 0 || hasPolicy(job))
+
 /** status.active may include pods that the sync has just created. */
 const isActiveSaid = (said: number, there: number, most: number): boolean =>
   said >= there && said <= Math.max(there, most)
@@ -198,7 +205,8 @@ const saysWhatWas = (history: History) => {
       const pods = history.at(revision).pods.by("owner", line.entity)
       const active = pods.filter(isActive)
       const ending = pods.filter((pod) => !isActive(pod) && !isOver(pod))
-      if (isActiveSaid(status.active ?? 0, active.length, mostOf(previous))
+      if ((isActiveSaid(status.active ?? 0, active.length, mostOf(previous))
+        || isZeroInBackOff(change.object, active.length))
         && (status.ready ?? 0) === active.filter(isReady).length && (status.terminating ?? 0) === ending.length) {
         return kept
       }
@@ -283,9 +291,13 @@ const wrongAtRest = (history: History, job: Job, isRefused: boolean): string | u
   }
   if (isTrue(status.conditions, "Suspended")) return "has the Suspended condition but is not suspended"
   if (status.startTime === undefined) return "has no startTime"
-  if (said !== active.length) return `has status.active ${said}, expected ${active.length}`
+  // During a back-off Kubernetes' status has no active pods, and is rejected if one is ready.
+  const mayBeStale = history.end_ms !== undefined && active.length < mostOf(job)
+    && podChangedBeforeEnd(history, "owner", job.metadata.uid, podBackOff_ms_max + reaction_ms)
+    && (failed > 0 || pods.some((pod) => pod.status.phase === "Failed"))
+  if (said !== active.length && !mayBeStale) return `has status.active ${said}, expected ${active.length}`
   const up = active.filter(isReady).length
-  if (ready !== up) return `has status.ready ${ready}, expected ${up}`
+  if (ready !== up && !mayBeStale) return `has status.ready ${ready}, expected ${up}`
   if (isOverLimit(job, active)) return "has exceeded its backoffLimit but has not failed"
   const wants = spec.completions === undefined && succeeded > 0 ? active.length : mostOf(job)
   // Ignored failures appear in no count, and per-index failures only once the pod is replaced. Their backoffs count
