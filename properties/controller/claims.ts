@@ -7,6 +7,7 @@
  * Source: pkg/controller/controller_ref_manager.go (ClaimObject), replicaset/replica_set_utils.go (calculateStatus),
  * v1.36; invariants 74, 75, 81.
  */
+import { isFinished, type Job } from "#model/controllers/job/laws.ts"
 import { selects } from "#model/controllers/replica-set.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
 import type { ApiObject } from "#model/kinds.ts"
@@ -16,14 +17,23 @@ import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
 import { mayReportOnNamesake } from "#properties/controller/namesakes.ts"
 import { Eyes, revisionsLately } from "#properties/controller/recent.ts"
+import { isForeign } from "#properties/controllers/job/said.ts"
 import { committed, type History } from "#properties/history.ts"
 import { alsoReading, always, eventually, kept, needing, type Property, type Said } from "#properties/property.ts"
 
 interface Selecting {
+  readonly kind?: string
   readonly metadata: ApiObject["metadata"]
   readonly spec: { readonly selector?: ReplicaSet["spec"]["selector"] }
 }
 const adopters = ["replicasets", "statefulsets", "daemonsets", "jobs"] as const
+
+/** The Job controller does not sync a Job that is finished or has another manager. */
+const isSynced = (owner: Selecting): boolean =>
+  owner.kind !== "Job" || !(isFinished(owner as Job) || isForeign(owner as Job))
+/** A StatefulSet adopts only pods that are named after it and an ordinal (isMemberOf). */
+const mayAdopt = (owner: Selecting, { metadata: { name } }: ApiObject): boolean => isSynced(owner)
+  && (owner.kind !== "StatefulSet" || name.replace(/-\d+$/, "/") === `${owner.metadata.name}/`)
 
 const claimsAtRest = (history: History) => {
   const wrong = (
@@ -37,13 +47,13 @@ const claimsAtRest = (history: History) => {
       const reference = controllerOf(thing)
       const owner = byUid.get(reference?.uid ?? "")
       if (owner !== undefined) {
-        if (!isSelected(owner.spec.selector ?? {}, thing)) {
+        if (!isSelected(owner.spec.selector ?? {}, thing) && isSynced(owner)) {
           return `${name} is controlled by ${reference!.name}, whose selector does not match it`
         }
         held++
       } else if (reference === undefined) {
         const [one] = owners.filter((other) => other.metadata.namespace === namespace
-          && isSelected(other.spec.selector ?? {}, thing))
+          && isSelected(other.spec.selector ?? {}, thing) && mayAdopt(other, thing))
         if (one !== undefined) return `${name} has no controller, although ${one.metadata.name} selects it`
       }
     }

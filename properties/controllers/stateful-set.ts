@@ -112,14 +112,21 @@ const wrongPods = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | undefin
     if (pod === undefined) return `has no pod ${ordinal}`
     if (isOrdered(set) && !isUp(pod)) return undefined
   }
-  const surplus = pods.find((pod) => (ordinalOf(pod, set) ?? start) >= start + wanted)
+  const condemned = pods.filter((pod) => {
+    const ordinal = ordinalOf(pod, set) ?? start
+    return ordinal < start || ordinal >= start + wanted
+  }).toSorted((a, b) => (ordinalOf(b, set) ?? 0) - (ordinalOf(a, set) ?? 0))
+  const [surplus] = condemned
+  // In order, a pod that is not up is deleted only if all lower ones are up (processCondemned).
+  if (surplus !== undefined && isOrdered(set) && !isUp(surplus) && !condemned.slice(1).every(isUp)) return undefined
   return surplus === undefined ? undefined : `still has ${surplus.metadata.name}, and wants ${wanted}`
 }
 /** Once all pods are ready, none has an older revision than the update strategy permits. */
 const wrongRevision = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | undefined => {
   const { type, rollingUpdate } = set.spec.updateStrategy ?? {}
   if (type === "OnDelete" || !pods.every(isUp)) return undefined
-  const partition = Math.max(rollingUpdate?.partition ?? 0, startOf(set))
+  // The partition counts from the first ordinal.
+  const partition = startOf(set) + (rollingUpdate?.partition ?? 0)
   const old = pods.find((pod) =>
     (ordinalOf(pod, set) ?? 0) >= partition && revisionOf(pod) !== set.status.updateRevision)
   if (old !== undefined) return `leaves ${old.metadata.name} at revision ${revisionOf(old)}`

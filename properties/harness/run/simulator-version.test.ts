@@ -10,7 +10,8 @@ import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 /** Add a row for a new version. Never change a row: stored traces name its version. */
 const digests = new Map([
   [1, "06b6c66d54e77de4"],
-  [2, "a7272c5b0b8ef868"]
+  [2, "a7272c5b0b8ef868"],
+  [3, "fd9461b8d32828bf"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
