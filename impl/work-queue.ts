@@ -4,6 +4,7 @@
  * Plain state with one mailbox-like cell per waiting worker; only `take` is an Effect.
  */
 import { Effect } from "effect"
+import { exponentialBackoff_ms } from "#impl/backoff.ts"
 import { Journal, type StateOf } from "#impl/journal.ts"
 import { type Cell, Process, type Timer } from "#impl/ports.ts"
 import type { charts } from "#model/work-queue.ts"
@@ -64,7 +65,7 @@ export class TokenBucket {
 const defaultLimiter: Limiter = { first_ms: queueBackoff_ms, max_ms: queueBackoff_max_ms }
 /** Delay after the n-th failure in a row, n from 0. */
 export const failureDelay_ms = (failures: number, { first_ms, max_ms }: Limiter = defaultLimiter): number =>
-  Math.min(first_ms * 2 ** Math.min(failures, 40), max_ms)
+  exponentialBackoff_ms(first_ms, max_ms, failures)
 
 interface Delayed {
   readonly due_ms: number

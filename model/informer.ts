@@ -8,6 +8,7 @@
  * Source: client-go tools/cache/reflector.go v0.37.
  */
 import { assign, setup } from "xstate"
+import { nextBackoff_ms } from "#model/backoff.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import {
   clockGrain_ms, reflectorBackoff_max_ms, reflectorBackoff_ms, reflectorBackoffReset_ms
@@ -69,7 +70,7 @@ const chart = setup({
       return {
         failedAt_ms: event.clock_ms,
         notBefore_ms: event.clock_ms + wait_ms,
-        backoff_ms: Math.min(wait_ms * 2, limits.reflectorBackoff_max_ms),
+        backoff_ms: nextBackoff_ms(wait_ms, limits.reflectorBackoff_max_ms),
         ...(isLost ? { resourceVersion: 0 } : {})
       }
     })

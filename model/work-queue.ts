@@ -8,6 +8,7 @@
  * Source: client-go util/workqueue/{queue,delaying_queue,default_rate_limiters}.go v0.37.
  */
 import { assign, setup } from "xstate"
+import { exponentialBackoff_ms } from "#model/backoff.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import {
   clockGrain_ms, firstRetry_ms, queueBackoff_max_ms, queueBackoff_ms, slowestRetry_ms
@@ -43,8 +44,8 @@ interface RetryContext {
 }
 /** The back-off of a key in `queue` after `failures` consecutive failures. */
 export const backoff_ms = (queue: string, failures: number, of = limits): number =>
-  Math.min((of.firstRetry_ms[queue] ?? of.queueBackoff_ms) * 2 ** Math.min(failures - 1, 40),
-    of.slowestRetry_ms[queue] ?? of.queueBackoff_max_ms)
+  exponentialBackoff_ms(of.firstRetry_ms[queue] ?? of.queueBackoff_ms,
+    of.slowestRetry_ms[queue] ?? of.queueBackoff_max_ms, failures - 1)
 
 const rateLimit = setup({
   types: {

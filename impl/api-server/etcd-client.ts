@@ -5,6 +5,7 @@
  * on another member. Plain state and callbacks: the only fibers are those that dial.
  */
 import { Effect, Schema } from "effect"
+import { exponentialBackoff_ms } from "#impl/backoff.ts"
 import type { ClientFrame, Request, Response, ServerFrame, WatchEvent } from "#impl/ports/etcd.ts"
 import type { Cell, Connection, Draws, Network, Process, Timer } from "#impl/ports.ts"
 import {
@@ -174,7 +175,7 @@ export class EtcdClient {
     this.#process.fork(this.#network.dial(link.address).pipe(Effect.match({
       onSuccess: (connection) => this.#connected(link, connection),
       onFailure: () => {
-        const wait_ms = Math.min(etcdDialBackoff_ms * 2 ** link.failedDials, etcdDialBackoff_max_ms)
+        const wait_ms = exponentialBackoff_ms(etcdDialBackoff_ms, etcdDialBackoff_max_ms, link.failedDials)
         link.failedDials += 1
         this.#process.after(wait_ms, () => this.#dial(link))
       }
@@ -262,7 +263,7 @@ export class EtcdClient {
   #reopen(stream: Stream): void {
     stream.link = undefined
     stream.isBroken = true
-    const wait_ms = Math.min(etcdWatchRetry_ms * 2 ** stream.breaks, etcdWatchRetry_max_ms)
+    const wait_ms = exponentialBackoff_ms(etcdWatchRetry_ms, etcdWatchRetry_max_ms, stream.breaks)
     stream.breaks += 1
     this.#process.after(wait_ms, () => this.#open(stream))
   }

@@ -6,6 +6,7 @@
  * outcome. It uses plain state and callbacks; its only fiber is the one that dials.
  */
 import { Effect } from "effect"
+import { exponentialBackoff_ms } from "#impl/backoff.ts"
 import type { ClientFrame, Request, ServerFrame, WatchFrameEvent } from "#impl/ports/api.ts"
 import type { Cell, Connection, Mailbox, Network, Process, Timer } from "#impl/ports.ts"
 import { Few } from "#model/objects/few.ts"
@@ -139,7 +140,7 @@ export class Transport {
 
   #dialFailed(): void {
     this.#isDialling = false
-    const wait_ms = Math.min(redialBackoff_ms * 2 ** this.#failedDials, redialBackoff_max_ms)
+    const wait_ms = exponentialBackoff_ms(redialBackoff_ms, redialBackoff_max_ms, this.#failedDials)
     this.#failedDials += 1
     this.#notBefore_ms = this.#process.monotonic_ms() + wait_ms
     for (const call of this.#calls.values()) this.#finish(call, unsent)

@@ -9,6 +9,7 @@
  * Source: cluster-autoscaler core/static_autoscaler.go RunOnce, clusterstate/clusterstate.go, 2026-08.
  */
 import { Effect } from "effect"
+import { exponentialBackoff_ms } from "#impl/backoff.ts"
 import { periodic, type Services } from "#impl/controller.ts"
 import { scaleUpFor, type Simulate, templateOf } from "#impl/controllers/node-group/scale-up.ts"
 import {
@@ -110,7 +111,7 @@ class Autoscaler {
     const groupState = this.#stateOf(name)
     const past_ms = this.#on.process.monotonic_ms() - groupState.since_ms
     if (groupState.state === "backedOff") {
-      const backoff_ms = Math.min(limits.backoff_ms * 2 ** (groupState.failures - 1), limits.backoff_ms_max)
+      const backoff_ms = exponentialBackoff_ms(limits.backoff_ms, limits.backoff_ms_max, groupState.failures - 1)
       if (past_ms >= backoff_ms) this.#record(name, { type: "nodeGroup.reopened" }, "steady")
     } else if (groupState.state === "growing") {
       if (upcoming.get(name) === 0) {

@@ -1,5 +1,6 @@
 /** informer/reflector: keeps a store in sync with one resource by listing, then watching. Spec: model/informer.ts. */
 import { Effect, Result } from "effect"
+import { nextBackoff_ms } from "#impl/backoff.ts"
 import type { Client, WatchStream } from "#impl/client.ts"
 import { reasonOf } from "#impl/client/errors.ts"
 import { consistentList, type Listing, type InitialList, type Selectors } from "#impl/informer/initial-list.ts"
@@ -245,7 +246,7 @@ export class Reflector<R extends Resource> {
     if (now_ms - this.#backedOffAt_ms > reflectorBackoffReset_ms) this.#backoff_ms = reflectorBackoff_ms
     this.#backedOffAt_ms = now_ms
     const delay_ms = this.#backoff_ms * (1 + this.#services.draws.unit("informer/backoff", this.#identity()))
-    this.#backoff_ms = Math.min(this.#backoff_ms * 2, reflectorBackoff_max_ms)
+    this.#backoff_ms = nextBackoff_ms(this.#backoff_ms, reflectorBackoff_max_ms)
     return Effect.sleep(delay_ms)
   }
 

@@ -1,4 +1,5 @@
 /** Exponential back-off by key: the delay doubles up to a cap and resets after a quiet period. It reads no clock. */
+import { nextBackoff_ms } from "#impl/backoff.ts"
 
 interface Entry {
   readonly delay_ms: number
@@ -30,7 +31,7 @@ export class BackOff {
   /** Records a failure and returns the new delay. */
   next(key: string, event_ms: number, now_ms: number): number {
     const before_ms = this.delay_ms(key, event_ms)
-    const delay_ms = before_ms === 0 ? this.#first_ms : Math.min(before_ms * 2, this.#max_ms)
+    const delay_ms = before_ms === 0 ? this.#first_ms : nextBackoff_ms(before_ms, this.#max_ms)
     this.#entries.set(key, { delay_ms, updated_ms: now_ms })
     return delay_ms
   }

@@ -4,6 +4,7 @@
  * Source: pkg/kubelet/kubelet_node_status.go, component-helpers/apimachinery/lease, v1.36.
  */
 import { Effect, Semaphore } from "effect"
+import { nextBackoff_ms } from "#impl/backoff.ts"
 import type { Client } from "#impl/client.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import type { Journal, StateOf } from "#impl/journal.ts"
@@ -164,7 +165,7 @@ export class NodeAgent {
           return
         }
         yield* Effect.sleep(delay_ms)
-        delay_ms = Math.min(delay_ms * 2, limits.registrationRetry_max_ms)
+        delay_ms = nextBackoff_ms(delay_ms, limits.registrationRetry_max_ms)
       }
     })
   }
@@ -242,7 +243,7 @@ export class NodeAgent {
         const isOwned = yield* NodeAgent.#renewAFewTimes(this)
         if (!isOwned) {
           yield* Effect.sleep(delay_ms)
-          delay_ms = Math.min(delay_ms * 2, limits.registrationRetry_max_ms)
+          delay_ms = nextBackoff_ms(delay_ms, limits.registrationRetry_max_ms)
           continue
         }
         const jitter = 1 + limits.nodeLeaseJitter * this.#on.draws.unit("kubelet/lease", this.name)

@@ -2,7 +2,8 @@
  * The scheduling queue: active, back-off, unschedulable, gated and in-flight pods. A pure state machine except for its
  * clock, its two timers and its journal. Spec: model/scheduler/queue-pod.ts.
  */
-import { Heap } from "#impl/scheduler/heap.ts"
+import { exponentialBackoff_ms } from "#impl/backoff.ts"
+import { Heap } from "#impl/heap.ts"
 import type { ClusterEvent, Plugin } from "#impl/scheduler/framework.ts"
 import { type PodInfo, podInfo, sameRecord } from "#impl/scheduler/node-info.ts"
 import type { StateOf } from "#impl/journal.ts"
@@ -220,7 +221,7 @@ export class SchedulingQueue {
   #startBackoff(entry: QueuedPod, failures: number): void {
     entry.timestamp_ms = this.#process.monotonic_ms()
     entry.backoffUntil_ms = entry.timestamp_ms +
-      Math.min(limits.podMaxBackoff_ms, limits.podInitialBackoff_ms * 2 ** Math.min(failures - 1, 30))
+      exponentialBackoff_ms(limits.podInitialBackoff_ms, limits.podMaxBackoff_ms, failures - 1)
   }
 
   #activate(entry: QueuedPod, event: EventOf<"schedulingQueue">): void {

@@ -8,6 +8,7 @@
  * Source: kubernetes/autoscaler cluster-autoscaler core/static_autoscaler.go, clusterstate/clusterstate.go, FAQ.md.
  */
 import { assign, setup } from "xstate"
+import { exponentialBackoff_ms } from "#model/backoff.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as limits from "#model/limits/controllers/node-group.ts"
 import { typed } from "#model/typed.ts"
@@ -27,7 +28,7 @@ const group = setup({
   guards: {
     isNeeded: when("nodeGroup.asked", (_context, { by, pods }) => by > 0 && pods >= by),
     waitedLong: ({ context: { failures, since_ms }, event }) => event.clock_ms - since_ms >=
-      Math.min(limits.backoff_ms * 2 ** (failures - 1), limits.backoff_ms_max) - slack_ms
+      exponentialBackoff_ms(limits.backoff_ms, limits.backoff_ms_max, failures - 1) - slack_ms
   },
   actions: {
     fail: assign(({ context, event }) => ({ failures: context.failures + 1, since_ms: event.clock_ms })),

@@ -8,6 +8,7 @@
  * Source: pkg/kubelet/kuberuntime (doBackOff, computePodActions), images/image_manager.go, v1.36.
  */
 import { assign, setup } from "xstate"
+import { nextBackoff_ms } from "#model/backoff.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as defaults from "#model/limits/kubelet.ts"
 
@@ -44,13 +45,13 @@ const restartDelay_ms = (context: ContainerContext): number =>
 const nextBackOff_ms = (context: ContainerContext): number => {
   const before_ms = restartDelay_ms(context)
   return before_ms === 0 ? context.limits.crashLoopBackOff_ms
-    : Math.min(before_ms * 2, context.limits.crashLoopBackOff_max_ms)
+    : nextBackoff_ms(before_ms, context.limits.crashLoopBackOff_max_ms)
 }
 /** The back-off resets when the last failure is older than twice the maximum. */
 const nextPullBackOff_ms = (context: ContainerContext, now_ms: number): number =>
   context.pullBackOff_ms === 0 || now_ms - context.pullFailed_ms > 2 * context.limits.imagePullBackOff_max_ms
     ? context.limits.imagePullBackOff_ms
-    : Math.min(context.pullBackOff_ms * 2, context.limits.imagePullBackOff_max_ms)
+    : nextBackoff_ms(context.pullBackOff_ms, context.limits.imagePullBackOff_max_ms)
 /** True if the delay is in the sequence `first_ms`, twice that, …, `max_ms`. */
 const isBackOffStep = (delay_ms: number, first_ms: number, max_ms: number): boolean => {
   for (let step = first_ms; step < max_ms; step *= 2) if (delay_ms === step) return true

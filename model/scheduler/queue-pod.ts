@@ -7,6 +7,7 @@
  * Source: pkg/scheduler/backend/queue/{scheduling_queue,backoff_queue}.go, v1.36.
  */
 import { assign, emit, setup } from "xstate"
+import { exponentialBackoff_ms } from "#model/backoff.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as defaults from "#model/limits/scheduler.ts"
 
@@ -29,7 +30,7 @@ export interface QueuePod {
 }
 
 const backoff = (limits: QueueLimits, failures: number): number =>
-  Math.min(limits.podMaxBackoff_ms, limits.podInitialBackoff_ms * 2 ** Math.min(failures - 1, 30))
+  exponentialBackoff_ms(limits.podInitialBackoff_ms, limits.podMaxBackoff_ms, failures - 1)
 
 export const chart = setup({
   types: {

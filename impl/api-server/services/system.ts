@@ -14,6 +14,7 @@ import type { ServerContext } from "#impl/api-server/context.ts"
 import { Repair } from "#impl/api-server/services/repair.ts"
 import type { ApiFailed } from "#impl/api-server/status.ts"
 import { create, update } from "#impl/api-server/writes.ts"
+import { nextBackoff_ms } from "#impl/backoff.ts"
 import { systemNamespaces_ms, systemServicesRetry_ms } from "#model/limits/api-server.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { parseRange, showAddress } from "#model/objects/ip.ts"
@@ -81,7 +82,7 @@ export const keepSystemServices = (
   let wait_ms = systemServicesRetry_ms
   while (true) {
     const isComplete = yield* makeMissing(context, flags)
-    wait_ms = isComplete ? systemNamespaces_ms : Math.min(2 * wait_ms, systemNamespaces_ms)
+    wait_ms = isComplete ? systemNamespaces_ms : nextBackoff_ms(wait_ms, systemNamespaces_ms)
     // An address that was taken for the Service, which then was not made, is in its way too.
     if (wait_ms === systemNamespaces_ms) yield* repair.round
     yield* Effect.sleep(wait_ms)

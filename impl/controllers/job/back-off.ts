@@ -3,6 +3,7 @@
  * success. It is kept in memory, so a leader change resets it.
  * Source: pkg/controller/job/backoff_utils.go, v1.36.
  */
+import { exponentialBackoff_ms } from "#impl/backoff.ts"
 import { endedAt_ms } from "#impl/controllers/job/pods.ts"
 import * as limits from "#model/limits/controllers/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -23,6 +24,6 @@ export const after = (before: BackOff, succeeded: ReadonlyArray<Pod>, failed: Re
 
 /** The remaining delay; 0 if there were no failures. */
 export const left_ms = ({ failures, last_ms }: BackOff, now_ms: number): number => {
-  const whole_ms = Math.min(limits.podBackOff_ms_max, limits.podBackOff_ms * 2 ** (failures - 1))
+  const whole_ms = exponentialBackoff_ms(limits.podBackOff_ms, limits.podBackOff_ms_max, failures - 1)
   return Math.max(0, last_ms + whole_ms - now_ms)
 }

@@ -6,7 +6,7 @@
  * for, since it may resume. A change that comes later than that is a straggler, and ends the segment. Events (the
  * resource) may have an etcd of their own, so they keep the place at which they arrived.
  */
-import { Heap } from "#properties/harness/read/heap.ts"
+import { KeyedQueue } from "#properties/harness/read/keyed-queue.ts"
 import { type Change, type Heard, positionOf } from "#properties/harness/read/observations.ts"
 
 const ahead_ms = 5_000 // ASSUMED: 70 ms was the most that was seen on a loaded machine
@@ -57,7 +57,7 @@ export interface Options {
 }
 
 export class Order {
-  readonly #held = new Heap<Sorted>()
+  readonly #held = new KeyedQueue<Sorted>()
   readonly #streams = new Map<string, Stream>()
   readonly #lately = new Lately()
   readonly #ahead_ms: number

@@ -2,6 +2,7 @@
  * Outputs that must follow: what a chart emitted, until a later line discharges it, a crash of its actor waives it,
  * or its time is up. While its process is paused an obligation's time stands still.
  */
+import { Heap } from "#impl/heap.ts"
 
 /** What a chart emits: the event that must follow and where. */
 export interface Emitted {
@@ -31,8 +32,8 @@ interface Debtor {
 
 export class Obligations {
   readonly #debtors = new Map<string, Debtor>()
-  /** A binary heap by due time. Closed ones leave it when they come up. */
-  readonly #heap: Array<Obligation> = []
+  /** Ordered by due time. A closed obligation stays until it is due. */
+  readonly #heap = new Heap<Obligation>((a, b) => a.due_ms < b.due_ms)
 
   /** Two of the same kind for the same entity are one: a single line discharges both, the earlier deadline holds. */
   owe(obligation: Obligation): void {
@@ -44,7 +45,7 @@ export class Obligations {
     if (open === undefined) debtor.byEntity.set(obligation.entity, [obligation])
     else if (open.some((other) => other.type === obligation.type && other.chart === obligation.chart)) return
     else open.push(obligation)
-    this.#push(obligation)
+    this.#heap.push(obligation)
   }
 
   discharge(actor: string, chart: string, entity: string, type: string): void {
@@ -82,13 +83,13 @@ export class Obligations {
       for (const obligation of open) obligation.due_ms += at_ms - debtor.paused_ms
     }
     debtor.paused_ms = undefined
-    for (const obligation of debtor.held.splice(0)) this.#push(obligation)
+    for (const obligation of debtor.held.splice(0)) this.#heap.push(obligation)
   }
 
   /** The first obligation whose time was up before now; it is reported once. */
   overdue(now_ms: number): Obligation | undefined {
-    while (this.#heap.length > 0 && this.#heap[0]!.due_ms < now_ms) {
-      const first = this.#pop()
+    while (this.next_ms < now_ms) {
+      const first = this.#heap.pop()!
       if (!first.open) continue
       const debtor = this.#debtors.get(first.actor)!
       if (debtor.paused_ms !== undefined) {
@@ -103,37 +104,6 @@ export class Obligations {
 
   /** The earliest deadline that may still be open: before it nothing can be overdue. */
   get next_ms(): number {
-    return this.#heap.length === 0 ? Infinity : this.#heap[0]!.due_ms
-  }
-
-  #push(obligation: Obligation): void {
-    const heap = this.#heap
-    let i = heap.length
-    heap.push(obligation)
-    while (i > 0) {
-      const up = (i - 1) >> 1
-      if (heap[up]!.due_ms <= obligation.due_ms) break
-      heap[i] = heap[up]!
-      i = up
-    }
-    heap[i] = obligation
-  }
-
-  #pop(): Obligation {
-    const heap = this.#heap
-    const first = heap[0]!
-    const last = heap.pop()!
-    if (heap.length === 0) return first
-    let i = 0
-    for (;;) {
-      let down = 2 * i + 1
-      if (down >= heap.length) break
-      if (down + 1 < heap.length && heap[down + 1]!.due_ms < heap[down]!.due_ms) down++
-      if (heap[down]!.due_ms >= last.due_ms) break
-      heap[i] = heap[down]!
-      i = down
-    }
-    heap[i] = last
-    return first
+    return this.#heap.peek()?.due_ms ?? Infinity
   }
 }

@@ -5,7 +5,7 @@
 import { checkHeap, type InputRecord } from "#properties/harness/read/files/record.ts"
 import { salvaged, unwrap, type Unwrapped } from "#properties/harness/read/formats/audit/envelopes.ts"
 import { timeOfEvent, type Write, writeOf } from "#properties/harness/read/formats/audit/write.ts"
-import { Heap } from "#properties/harness/read/heap.ts"
+import { KeyedQueue } from "#properties/harness/read/keyed-queue.ts"
 import { BadInputFile } from "#properties/harness/read/observations.ts"
 import type { Facts } from "#properties/harness/read/facts.ts"
 import { recordsOfSource, type Source } from "#properties/harness/read/source.ts"
@@ -50,7 +50,7 @@ export class Timeline {
   readonly #facts: Facts
   readonly #logs: ReadonlyArray<Log>
   readonly #window_ms: number
-  readonly #moments = new Heap<Moment>()
+  readonly #moments = new KeyedQueue<Moment>()
   #released_ms = -Infinity
   /** The writes released at `#released_ms`: overlapping files repeat them. */
   readonly #released = new Set<string>()
@@ -62,7 +62,7 @@ export class Timeline {
   }
 
   async *moments(): AsyncGenerator<ReadonlyArray<Moment>> {
-    const open = new Heap<Log>()
+    const open = new KeyedQueue<Log>()
     for (const log of this.#logs) open.add(log.at_ms, log)
     try {
       while (open.first !== undefined) {

@@ -1,10 +1,13 @@
-/** A binary heap with lazy deletion: an item for which `isCurrent` is false is dropped when it reaches the top. */
+/**
+ * A binary heap with lazy deletion: an item for which `isCurrent` is false is dropped when it reaches the top. The
+ * kernel's timers need immediate removal and have a heap of their own, sim/heap.ts.
+ */
 export class Heap<A> {
   readonly #items: Array<A> = []
   readonly #isBefore: (a: A, b: A) => boolean
   readonly #isCurrent: (item: A) => boolean
 
-  constructor(isBefore: (a: A, b: A) => boolean, isCurrent: (item: A) => boolean) {
+  constructor(isBefore: (a: A, b: A) => boolean, isCurrent: (item: A) => boolean = () => true) {
     this.#isBefore = isBefore
     this.#isCurrent = isCurrent
   }
