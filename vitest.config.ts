@@ -24,7 +24,6 @@ export default defineConfig({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     // The V8 settings of the command; and "plimsoll" resolves to the source instead of dist/.
     execArgv: ["--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--conditions=plimsoll-source"],
-    setupFiles: ["impl/sim/plain-fibers.ts"],
     env: { NODE_COMPILE_CACHE: fileURLToPath(new URL("node_modules/.cache/node", import.meta.url)) },
     testTimeout: 300_000,
     hookTimeout: 300_000

@@ -22,26 +22,9 @@ const bundled = ["effect", "@effect/platform-node", "@effect/platform-node-share
 const importsOf = (packages) => packages.map((name) => new RegExp(`^${name}(/|$)`))
 const common = { platform: "node", transform: { target: "node20.19" } }
 
-/** Does at build time what impl/sim/plain-fibers.ts does at load time, since bundling changes the load order. */
-const plainFibers = () => {
-  const lookup = "globalThis.process?.getBuiltinModule?.(\"node:async_hooks\")?.AsyncResource"
-  let isReplaced = false
-  return {
-    name: "plain-fibers",
-    load: { filter: { id: /plain-fibers\.ts$/ }, handler: () => "" },
-    transform: { filter: { code: lookup }, handler: (code) => {
-      isReplaced = true
-      return code.replace(lookup, "undefined")
-    } },
-    generateBundle() {
-      if (!isReplaced) this.error("Effect no longer looks up AsyncResource as expected: update plainFibers()")
-    }
-  }
-}
-
 const buildCli = async () => {
   await build({
-    ...common, input: "properties/main.ts", plugins: [plainFibers()],
+    ...common, input: "properties/main.ts",
     external: importsOf(dependencies.filter((name) => !bundled.includes(name))),
     output: { dir: "dist/cli", cleanDir: true, chunkFileNames: "[name]-[hash].js", comments: false }
   })

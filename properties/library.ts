@@ -1,5 +1,4 @@
 /** The entry point of `import … from "plimsoll"`. docs/library.md describes it. */
-import "#impl/sim/plain-fibers.ts"
 import { properties as all } from "#properties/all.ts"
 import type { Property } from "#properties/property.ts"
 

@@ -3,7 +3,6 @@
  * runs, so that `--help` stays quick.
  */
 import "#properties/harness/run/v8.ts"
-import "#impl/sim/plain-fibers.ts"
 // Not from the package's index, which loads 850 modules more at every start.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Cause, Console, Effect, Exit } from "effect"

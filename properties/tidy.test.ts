@@ -141,6 +141,13 @@ describe("time and randomness", () => {
   })
 })
 
+describe("Effect's private fiber methods", () => {
+  it("are called in one file only", () => {
+    const callers = sources.filter((file) => !isTest(file) && /\.yieldWith\(|\bEffectable\b/.test(code(file)))
+    expect(callers).toEqual(["impl/sim/suspension.ts"])
+  })
+})
+
 describe("names", () => {
   it("are parallel in the three top-level directories", () => {
     const missing = components.flatMap((one) => ["model", "impl", "properties"].map((dir) => `${dir}/${one}.ts`))

@@ -5,7 +5,6 @@
  * Usage: npm run bench [-- --json] [-- --only kernel|cluster|traffic|size|answers|decisions|judge|search]
  */
 import "#properties/harness/run/v8.ts"
-import "#impl/sim/plain-fibers.ts"
 import type { Measured } from "#properties/harness/bench/measured.ts"
 
 const args = process.argv.slice(2)
