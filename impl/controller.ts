@@ -31,17 +31,17 @@ export interface Parts {
   /** Whether a sync may create and delete. By default, only once the key's expectations are satisfied or expired. */
   readonly mayAct: (expectations: Expectations, key: string) => boolean
   /** Whether to postpone a sync while the informer caches are older than an earlier sync's writes. */
-  readonly putsOff: (behind: Behind) => boolean
+  readonly postpones: (behind: Behind) => boolean
   /** Whether to reconcile the object. Always true by default: actions follow from observed state, not from memory. */
-  readonly looks: (object: ApiObject, owned: ReadonlyArray<ApiObject>, view: Informers["Service"]) => boolean
+  readonly reconciles: (object: ApiObject, owned: ReadonlyArray<ApiObject>, view: Informers["Service"]) => boolean
   /** Whether to handle an add event. Always true by default: the object may have a history that was not observed. */
-  readonly hearsOf: (object: ApiObject) => boolean
+  readonly handlesAdd: (object: ApiObject) => boolean
 }
 export const defaultParts: Parts = {
   mayAct: (expectations, key) => expectations.outstanding(key) === 0 || expectations.isExpired(key),
-  putsOff: () => true,
-  looks: () => true,
-  hearsOf: () => true
+  postpones: () => true,
+  reconciles: () => true,
+  handlesAdd: () => true
 }
 
 export interface Seen<R extends Resource, W extends Resource, P, M = undefined> {
@@ -187,7 +187,7 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
     }
     const handlers = objectHandlers(context)
     this.#objects.addHandlers({
-      ...handlers, added: (object) => this.#parts.hearsOf(object) ? handlers.added!(object) : undefined
+      ...handlers, added: (object) => this.#parts.handlesAdd(object) ? handlers.added!(object) : undefined
     })
     this.#owned?.addHandlers(ownedHandlers(context))
     for (const [resource, keysOf] of Object.entries(also)) {
@@ -214,7 +214,7 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
 
   #sync(key: string): Effect.Effect<void, ApiError | Behind | MayNotAdopt | NotYet | StillThere> {
     const behind = this.#consistency?.behind(key)
-    if (behind !== undefined && this.#parts.putsOff(behind)) {
+    if (behind !== undefined && this.#parts.postpones(behind)) {
       this.#shared.tell()
       this.#on.journal.wrote("controller.sync", `${this.#rule.queue}:${key}`, { type: "sync.stale", ...behind }, "idle")
       return Effect.fail(behind)
@@ -237,7 +237,7 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
     const { key, object } = sync
     const mayAct = self.#expectations === undefined || self.#parts.mayAct(self.#expectations, key)
     const owned = yield* self.#claimed(sync)
-    if (!self.#parts.looks(object, owned, self.#on.informers)) return
+    if (!self.#parts.reconciles(object, owned, self.#on.informers)) return
     const { process } = self.#on
     const began_ms = process.monotonic_ms()
     const seen: Seen<R, W, P, M> = {

@@ -23,14 +23,15 @@ const machine = setup({
   types: { context: {} as Context, events: {} as ProcessEvent },
   guards: {
     isNewer: when("process.started", (context, { incarnation }) => incarnation > context.incarnation),
-    isThisOne: when("controllerManager.started", (context, { incarnation }) => incarnation === context.incarnation),
+    isSameIncarnation: when("controllerManager.started", (context, { incarnation }) =>
+      incarnation === context.incarnation),
     /** Controllers start in any order: each has its own goroutine and its own jitter. */
     isFirst: when("controllerManager.controllerStarted", (context, { controller }) =>
       !context.running.includes(controller))
   },
   actions: {
     start: assign(take("process.started", (_context, { incarnation }) => ({ incarnation, running: [] }))),
-    hearOf: assign(take("controllerManager.started", (_context, { incarnation }) => ({ incarnation }))),
+    recordIncarnation: assign(take("controllerManager.started", (_context, { incarnation }) => ({ incarnation }))),
     run: assign(take("controllerManager.controllerStarted", (context, { controller }) =>
       ({ running: [...context.running, controller] })))
   }
@@ -44,7 +45,7 @@ const process = machine.createMachine({
   states: {
     unheard: {
       description: "The process has emitted no event yet. Its first event gives its incarnation.",
-      on: { "controllerManager.started": { target: "standby", actions: "hearOf" } }
+      on: { "controllerManager.started": { target: "standby", actions: "recordIncarnation" } }
     },
     ended: {
       description: "The process has exited, usually after losing its lease. Only its machine restarts it.",
@@ -52,7 +53,7 @@ const process = machine.createMachine({
     },
     starting: {
       description: "The process is running but has not emitted an event yet.",
-      on: { ...ends, "controllerManager.started": { guard: "isThisOne", target: "standby" } }
+      on: { ...ends, "controllerManager.started": { guard: "isSameIncarnation", target: "standby" } }
     },
     standby: {
       description: "The process competes for the lease. No informer or controller runs.",

@@ -84,14 +84,14 @@ const sync = setup({
       && context.victims.includes(event.uid ?? ""),
     isReport: ({ context, event }) => isStatus(event) && isFinished(context),
     triesAgain: ({ context, event }) => isStatus(event) && context.tries <= context.limits.statusUpdateRetries,
-    allWentWell: ({ context, event }) => event.type === "sync.ended" && isFinished(context)
+    outcomeMatchesResponses: ({ context, event }) => event.type === "sync.ended" && isFinished(context)
       && (event.outcome === "done" ? context.failures === 0 : context.failures + context.tolerated > 0),
     reportsFailures: ({ context, event }) => isStatus(event) && isFinished(context) && context.failures > 0,
     needsNoReport: ({ context, event }) => event.type === "sync.ended" && event.outcome === "failed"
       && isFinished(context) && context.failures > 0,
     isFailed: ({ event }) => event.type === "sync.ended" && event.outcome === "failed",
     /** A sync may fail without a failed write, because a read may have failed. */
-    failsForAReason: ({ context, event }) => event.type === "sync.ended"
+    failsIfAWriteFailed: ({ context, event }) => event.type === "sync.ended"
       && (event.outcome === "failed" || context.failures === 0)
   },
   actions: {
@@ -119,7 +119,7 @@ const sync = setup({
     answerAct: assign({ failures: ({ context, event }) => context.failures + Number(isFailure(event)
       && !isStatus(event)
       && !(event.type === "sync.failed" && (event.reason === "Conflict" || event.reason === "AlreadyExists"))) }),
-    putOff: () => {}
+    postpone: () => {}
   }
 }).createMachine({
   id: "sync",
@@ -131,7 +131,7 @@ const sync = setup({
       tags: ["gone"],
       on: {
         "sync.began": { target: "looking", actions: "begin" },
-        "sync.stale": { guard: "isBehind", actions: "putOff" }
+        "sync.stale": { guard: "isBehind", actions: "postpone" }
       }
     },
     looking: {
@@ -145,7 +145,7 @@ const sync = setup({
           { guard: "onlyReports", target: "working.reporting", actions: "plan" },
           { guard: "onlyWorks", target: "working.plain", actions: "plan" }
         ],
-        "sync.ended": { guard: "failsForAReason", target: "idle" }
+        "sync.ended": { guard: "failsIfAWriteFailed", target: "idle" }
       }
     },
     working: {
@@ -168,7 +168,7 @@ const sync = setup({
           on: {
             "sync.wrote": { guard: "reportsFailures", target: "#sync.reported" },
             "sync.failed": { guard: "reportsFailures", target: "#sync.retrying", actions: "tryStatus" },
-            "sync.ended": { guard: "allWentWell", target: "#sync.idle" }
+            "sync.ended": { guard: "outcomeMatchesResponses", target: "#sync.idle" }
           }
         },
         reporting: {
@@ -191,7 +191,7 @@ const sync = setup({
     },
     reported: {
       description: "The status now reflects what the sync observed.",
-      on: { "sync.ended": { guard: "allWentWell", target: "idle" } }
+      on: { "sync.ended": { guard: "outcomeMatchesResponses", target: "idle" } }
     },
     acting: {
       description: "The controller performs writes specific to it. A failed status write, Conflict or AlreadyExists " +
@@ -206,7 +206,7 @@ const sync = setup({
           { guard: "isCreation", actions: "answerCreation" }, { guard: "isDeletion", actions: "answerDeletion" },
           { actions: "answerAct" }
         ],
-        "sync.ended": { guard: "failsForAReason", target: "idle" }
+        "sync.ended": { guard: "failsIfAWriteFailed", target: "idle" }
       }
     }
   }

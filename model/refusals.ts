@@ -247,7 +247,7 @@ export const refusals: Readonly<Record<string, Readonly<Record<string, Reasons>>
   "deployment.deployment": {
     ...ofForeign, isSeenUnobserved: ofSight, isSeenProgressing: ofSight, isSeenComplete: ofSight,
     isSeenStalled: ofSight, isSeenPaused: ofSight, isUnobserved: ofRollOut, progresses: ofRollOut,
-    isComplete: ofRollOut, isStalled: ofRollOut, failsAnew: ofRollOut, isPaused: ofRollOut
+    isComplete: ofRollOut, isStalled: ofRollOut, failsToRecreate: ofRollOut, isPaused: ofRollOut
   },
   "stateful-set.statefulSet": {
     ...ofForeign, isSeenUnobserved: ofSight, isSeenRolling: ofSight, isSeenCurrent: ofSight,

@@ -11,14 +11,14 @@
  */
 import { Effect, Result } from "effect"
 import { byController, controller as make, controllerOf, type Seen, type Services } from "#impl/controller.ts"
-import type * as kit from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
 import { type ApiError, hasCause, messageOf } from "#impl/client/errors.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import {
   growth, isRescaled, rescaled, rolled, type Sets, type Sizes, split
 } from "#impl/controllers/deployment/scaling.ts"
 import {
-  byAge, hashOf, isOfTemplate, isRolling, made, annotated, resized, revisionAnnotation, revisionOf
+  byAge, hashOf, isOfTemplate, isRolling, newReplicaSet, annotated, resized, revisionAnnotation, revisionOf
 } from "#impl/controllers/deployment/sets.ts"
 import {
   conditionIn, countedStatus, hasDeadline, isComplete, overdueIn_ms, progress, rolloutStatus, withCondition
@@ -29,7 +29,7 @@ import { equal } from "#model/objects/equality.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 
-export interface Parts extends kit.Parts {
+export interface Parts extends framework.Parts {
   /** Separates the new ReplicaSet from the old ones. */
   readonly split: typeof split
   readonly rolled: typeof rolled
@@ -136,7 +136,8 @@ class Rollout {
     return Effect.gen({ self: this }, function*() {
       const { wall_ms } = this.#input
       const deployment = this.#deployment
-      const set = made(deployment, hashOf(deployment), growth(deployment, { current: undefined, old }), revision)
+      const replicas = growth(deployment, { current: undefined, old })
+      const set = newReplicaSet(deployment, hashOf(deployment), replicas, revision)
       this.#begin()
       const creation = yield* Effect.result(this.#sync.write({ verb: "create", resource: "replicasets" },
         Effect.suspend(() => this.#client.create("replicasets", set))))

@@ -41,8 +41,8 @@ export const defaultParts: Parts = {
 }
 
 /** Requeues a virtual node although nothing failed: an informer may observe the object in the meantime. */
-class Unseen {
-  readonly _tag = "Unseen"
+class StillVirtual {
+  readonly _tag = "StillVirtual"
 }
 
 /** An object's owners: existing (solid), missing (dangling), or in foreground deletion (waiting). */
@@ -112,7 +112,7 @@ class Collector {
     return Effect.forEach(informers, ({ synced }) => synced, { discard: true })
   }
 
-  readonly attemptToDelete = (uid: string): Effect.Effect<void, Failure | Unseen> => Effect.suspend(() => {
+  readonly attemptToDelete = (uid: string): Effect.Effect<void, Failure | StillVirtual> => Effect.suspend(() => {
     const node = this.#graph.get(uid)
     if (node === undefined || (node.isBeingDeleted && !node.isDeletingDependents)) return Effect.void
     return Effect.gen({ self: this }, function*() {
@@ -122,15 +122,15 @@ class Collector {
       if (node.isDeletingDependents) return yield* this.#releaseAfterDependents(node, latest)
       if ((latest.metadata.ownerReferences ?? []).length > 0) yield* this.#checkOwners(node, latest)
       // Requeue, or an object created and deleted during a watch gap would stay in the graph forever.
-      if (node.isVirtual) return yield* Effect.fail(new Unseen())
+      if (node.isVirtual) return yield* Effect.fail(new StillVirtual())
     }).pipe(Effect.catchTag("NeverResolved", () => Effect.void))
   })
 
-  #miss(identity: Identity): Effect.Effect<void, Unseen> {
+  #miss(identity: Identity): Effect.Effect<void, StillVirtual> {
     // During the GET, the object may have been observed, deleted and referenced again.
     const isSupposed = this.#graph.get(identity.uid)?.isVirtual === true
     if (isSupposed) this.#record.owner(identity.uid, { type: "garbageOwner.missed" }, "unasked")
-    return this.#graph.missed(identity) ? Effect.fail(new Unseen()) : Effect.void
+    return this.#graph.missed(identity) ? Effect.fail(new StillVirtual()) : Effect.void
   }
 
   /** Runs `act` in a `Sync` of the controller framework, so that each write is recorded in the journal. */

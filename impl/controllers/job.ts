@@ -13,7 +13,7 @@ import { Effect, Result } from "effect"
 import {
   byController, controller as make, controllerOf, type Outcome as Done, type Seen, together
 } from "#impl/controller.ts"
-import type * as kit from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import { after, type BackOff, none } from "#impl/controllers/job/back-off.ts"
@@ -33,7 +33,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { isReady } from "#model/objects/pod/phase.ts"
 import { timeOf } from "#model/objects/time.ts"
 
-export interface Parts extends kit.Parts {
+export interface Parts extends framework.Parts {
   /** Decides which pods to create and delete for an unfinished Job. */
   readonly writes: typeof writesOf
 }
@@ -46,7 +46,7 @@ type Memory = Map<string, BackOff>
 type SyncInput = Seen<"jobs", "pods", Pick<Parts, "writes">, Memory>
 
 /** Returns the new Suspended condition if spec.suspend has changed. */
-const pauseOf = ({ spec: { suspend }, status }: Job, now_ms: number): Outcome | undefined =>
+const suspendedCondition = ({ spec: { suspend }, status }: Job, now_ms: number): Outcome | undefined =>
   hasCondition(status, "Suspended") === suspend ? undefined
     : suspend ? condition("Suspended", "True", "JobSuspended", "Job suspended", now_ms)
       : condition("Suspended", "False", "JobResumed", "Job resumed", now_ms)
@@ -69,7 +69,7 @@ const foundOf = (
     : completes(job, tally.succeeded, active)
       ? condition("SuccessCriteriaMet", "True", "CompletionsReached", "Reached expected number of succeeded pods",
         wall_ms) : undefined
-  const pause = isManaged && outcome === undefined ? pauseOf(job, wall_ms) : undefined
+  const pause = isManaged && outcome === undefined ? suspendedCondition(job, wall_ms) : undefined
   const { active: _active, startTime, ...status } = job.status
   const now = job.spec.suspend ? undefined : timeOf(wall_ms)
   const began = pause === undefined ? startTime ?? now : now

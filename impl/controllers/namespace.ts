@@ -8,20 +8,20 @@
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
-import { controller as make, type Parts as KitParts, type Seen, type Services } from "#impl/controller.ts"
+import { controller as make, type Parts as FrameworkParts, type Seen, type Services } from "#impl/controller.ts"
 import type { StillThere, Sync } from "#impl/controller/sync.ts"
 import { conditionsAfter, deleteContent } from "#impl/controllers/namespace/content.ts"
 import { queueBackoff_ms, slowestRetry_ms } from "#model/limits/client.ts"
-import { look_ms, workers } from "#model/limits/controllers/namespace.ts"
+import { syncDelay_ms, workers } from "#model/limits/controllers/namespace.ts"
 import { contentFinalizer, type Namespace } from "#model/objects/namespace.ts"
 
 interface Own {
   /** Reads the live namespace, since the cached one may be an earlier one of that name. Undefined if it is gone. */
-  readonly live: (on: Services, shown: Namespace) => Effect.Effect<Namespace | undefined, ApiError>
+  readonly live: (on: Services, cached: Namespace) => Effect.Effect<Namespace | undefined, ApiError>
   /** Whether other resources are kept until all pods are gone, since they may protect or serve the pods. */
   readonly waitsForPods: boolean
 }
-export type Parts = KitParts & Own
+export type Parts = FrameworkParts & Own
 
 const live = ({ client }: Services, { metadata: { name } }: Namespace) =>
   Effect.catchTag(client.get("namespaces", "", name), "NotFound", () => Effect.succeed(undefined))
@@ -56,7 +56,7 @@ const act = (
 })
 
 export const controller = make<"namespaces", never, Own>("namespace-controller", {
-  queue: "namespace", of: "namespaces", workers, delay_ms: look_ms, parts: { waitsForPods: true, live },
+  queue: "namespace", of: "namespaces", workers, delay_ms: syncDelay_ms, parts: { waitsForPods: true, live },
   limiter: { first_ms: queueBackoff_ms, max_ms: slowestRetry_ms["namespace"]! },
   wakes: ({ metadata }) => metadata.deletionTimestamp !== undefined, act
 })

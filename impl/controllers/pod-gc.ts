@@ -24,13 +24,13 @@ export interface Config {
 
 export interface Parts {
   /** Whether a node that is missing from the cache is checked with a live GET before its pods are deleted. */
-  readonly asksLive: boolean
+  readonly readsLiveNode: boolean
   /** Whether to delete a collectable pod. Always true by default, even if an earlier leader already marked it. */
   readonly mustCollect: (pod: Pod) => boolean
   /** Whether to handle a pod's add event. */
-  readonly hearsOf: (pod: Pod) => boolean
+  readonly handlesAdd: (pod: Pod) => boolean
 }
-export const defaultParts: Parts = { asksLive: true, mustCollect: () => true, hearsOf: () => true }
+export const defaultParts: Parts = { readsLiveNode: true, mustCollect: () => true, handlesAdd: () => true }
 
 type Reason = Extract<EventOf<"podGc">, { readonly type: "podGc.chosen" }>["reason"]
 
@@ -38,7 +38,7 @@ const isUnscheduledTerminating = (pod: Pod): boolean =>
   pod.metadata.deletionTimestamp !== undefined && (pod.spec.nodeName ?? "") === ""
 
 /** Indexes that informer events keep up to date, so that an idle pass does not scan all pods. */
-class Census {
+class PodIndexes {
   readonly podsByNode = new Map<string, number>()
   readonly unscheduledTerminating = new Map<string, Pod>()
   readonly terminated = new Map<string, Pod>()
@@ -88,7 +88,7 @@ class Collector {
   readonly #podsOf: Index<Pod>
   readonly #terminated_max: number
   readonly #parts: Parts
-  readonly #census = new Census()
+  readonly #indexes = new PodIndexes()
   readonly #quarantinedSince_ms = new Map<string, number>()
 
   constructor(on: Services, terminated_max: number, parts: Parts) {
@@ -98,22 +98,22 @@ class Collector {
     this.#nodes = on.informers.of("nodes")
     const pods = on.informers.of("pods")
     this.#podsOf = pods.index("node", ({ spec: { nodeName = "" } }) => nodeName === "" ? [] : [nodeName])
-    const census = this.#census
+    const indexes = this.#indexes
     pods.addHandlers({
-      added: (pod) => parts.hearsOf(pod) ? census.add(pod) : undefined,
+      added: (pod) => parts.handlesAdd(pod) ? indexes.add(pod) : undefined,
       updated: (before, pod) => {
-        census.remove(before)
-        census.add(pod)
+        indexes.remove(before)
+        indexes.add(pod)
       },
-      deleted: (pod) => census.remove(pod)
+      deleted: (pod) => indexes.remove(pod)
     })
   }
 
   /** One pass. Like gc(), it lists its candidates at the start; later ones wait for the next pass. */
   readonly round = Effect.gen({ self: this }, function*() {
-    const unscheduled = Array.from(this.#census.unscheduledTerminating.values())
+    const unscheduled = Array.from(this.#indexes.unscheduledTerminating.values())
     const suspects = this.#suspects()
-    for (const pod of surplusOf(this.#census.terminated, this.#terminated_max)) yield* this.#collect(pod, "terminated")
+    for (const pod of surplusOf(this.#indexes.terminated, this.#terminated_max)) yield* this.#collect(pod, "terminated")
     const orphans: Array<Pod> = []
     for (const [name, pods] of suspects) if (yield* this.#isMissing(name)) orphans.push(...pods)
     for (const pod of orphans) yield* this.#collect(pod, "orphaned")
@@ -123,15 +123,15 @@ class Collector {
   /** The nodes that were missing for the whole quarantine, with their pods. A live GET then confirms each one. */
   #suspects(): ReadonlyMap<string, ReadonlyArray<Pod>> {
     const now_ms = this.#on.process.monotonic_ms()
-    const [census, nodes, quarantinedSince_ms] = [this.#census, this.#nodes, this.#quarantinedSince_ms]
-    for (const name of census.podsByNode.keys()) {
+    const [indexes, nodes, quarantinedSince_ms] = [this.#indexes, this.#nodes, this.#quarantinedSince_ms]
+    for (const name of indexes.podsByNode.keys()) {
       if (nodes.get(name) !== undefined || quarantinedSince_ms.has(name)) continue
       quarantinedSince_ms.set(name, now_ms)
       this.#writeNode(name, { type: "nodeQuarantine.began" }, "quarantined")
     }
     const suspects = new Map<string, ReadonlyArray<Pod>>()
     for (const [name, since_ms] of Array.from(quarantinedSince_ms)) {
-      if (nodes.get(name) !== undefined || !census.podsByNode.has(name)) {
+      if (nodes.get(name) !== undefined || !indexes.podsByNode.has(name)) {
         quarantinedSince_ms.delete(name)
         this.#writeNode(name, { type: "nodeQuarantine.ended" }, "present")
       } else if (now_ms - since_ms >= limits.quarantine_ms) {
@@ -145,7 +145,7 @@ class Collector {
   /** Checks with a live GET whether the node is gone. If the request fails, the quarantine restarts. */
   #isMissing(name: string): Effect.Effect<boolean> {
     const gone = { type: "nodeQuarantine.checked", isMissing: true } as const
-    if (!this.#parts.asksLive) {
+    if (!this.#parts.readsLiveNode) {
       this.#writeNode(name, gone, "missing")
       return Effect.succeed(true)
     }

@@ -4,7 +4,7 @@
  * Source: pkg/controller/replicaset/replica_set.go manageReplicas, replica_set_utils.go calculateStatus, v1.36.
  */
 import { controller as make, controllerOf, ownerReference, type Plan, type Seen, type Write } from "#impl/controller.ts"
-import type * as kit from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
 import { victims } from "#impl/controllers/replica-set/ranking.ts"
 import { perObjectCacheBy } from "#impl/controller/per-object-cache.ts"
 import { readySince } from "#impl/controller/pod-progress.ts"
@@ -17,7 +17,7 @@ import type { GivenPod, Pod } from "#model/objects/pod.ts"
 import { isActive, isTerminating } from "#model/objects/pod/phase.ts"
 import type { ReplicaSet, ReplicaSetStatus } from "#model/objects/replica-set.ts"
 
-export interface Parts extends kit.Parts {
+export interface Parts extends framework.Parts {
   readonly victims: typeof victims
 }
 

@@ -13,7 +13,7 @@
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
 import { controller as make, type ObjectChange, type Seen, type Services } from "#impl/controller.ts"
-import type * as kit from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import type { Informers } from "#impl/informer.ts"
 import { type ApiObject, keyOf, kinds, type Resource, resources } from "#model/kinds.ts"
@@ -27,7 +27,7 @@ import {
 type View = Informers["Service"]
 type Status = ResourceQuota["status"]
 
-export interface Parts extends kit.Parts {
+export interface Parts extends framework.Parts {
   /** Writes the computed status. */
   readonly report: (sync: Sync<"resourcequotas">, status: Status, client: Services["client"]) =>
     Effect.Effect<unknown, ApiError>

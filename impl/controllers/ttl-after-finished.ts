@@ -7,13 +7,13 @@
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
 import { controller as make, type Seen, type Services } from "#impl/controller.ts"
-import type * as kit from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import { workers } from "#model/limits/controllers/ttl-after-finished.ts"
 import type { Job } from "#model/objects/job.ts"
 import { millisOf } from "#model/objects/time.ts"
 
-export interface Parts extends kit.Parts {
+export interface Parts extends framework.Parts {
   /** Reads the live Job, since its TTL may have been extended after the cached version. */
   readonly live: (on: Services, cached: Job) => Effect.Effect<Job | undefined, ApiError>
 }

@@ -132,7 +132,7 @@ const deployment = setup({
     isComplete: becomes("complete"),
     isStalled: becomes("stalled"),
     /** A complete rollout has no deadline, but its ReplicaSet may be deleted and fail to be recreated. */
-    failsAnew: (args: Args) => becomes("stalled")(args)
+    failsToRecreate: (args: Args) => becomes("stalled")(args)
       && conditionOf(deploymentOf(args.event).status.conditions, "Progressing")?.reason !== "ProgressDeadlineExceeded",
     isPaused: becomes("paused"),
     ...ends
@@ -155,7 +155,7 @@ const deployment = setup({
       progresses: "progressing", isComplete: "complete", isStalled: "stalled", isUnobserved: "unobserved"
     }),
     complete: live("The latest rollout completed. Pods may have been lost and replaced since.", {
-      isComplete: "complete", progresses: "progressing", failsAnew: "stalled", isUnobserved: "unobserved"
+      isComplete: "complete", progresses: "progressing", failsToRecreate: "stalled", isUnobserved: "unobserved"
     }),
     stalled: live("The progress deadline passed, or creating the ReplicaSet failed. The controller keeps trying.", {
       isStalled: "stalled", progresses: "progressing", isComplete: "complete", isUnobserved: "unobserved"

@@ -43,8 +43,8 @@ const dependent = setup({
   guards: {
     isOwned: judged(({ dangling, solid, waiting }) => solid > 0 && dangling + waiting === 0),
     isPartlyOwned: judged(({ dangling, solid, waiting }) => solid > 0 && dangling + waiting > 0),
-    isAwaitedWithItsOwn: judged(({ dependents, solid, waiting }) => solid === 0 && waiting > 0 && dependents > 0),
-    isNobodys: judged(({ dependents, solid, waiting }) => solid === 0 && (waiting === 0 || dependents === 0)),
+    isAwaitedAndHasDependents: judged(({ dependents, solid, waiting }) => solid === 0 && waiting > 0 && dependents > 0),
+    hasNoLiveOwner: judged(({ dependents, solid, waiting }) => solid === 0 && (waiting === 0 || dependents === 0)),
     isInTheForeground: deletes((policy) => policy === "Foreground"),
     isDeleted: deletes(() => true)
   }
@@ -59,8 +59,8 @@ const dependent = setup({
         "garbage.judged": [
           { guard: "isOwned", target: "kept" },
           { guard: "isPartlyOwned", target: "losingOwners" },
-          { guard: "isAwaitedWithItsOwn", target: "following" },
-          { guard: "isNobodys", target: "condemned" }
+          { guard: "isAwaitedAndHasDependents", target: "following" },
+          { guard: "hasNoLiveOwner", target: "condemned" }
         ]
       }
     },

@@ -1,34 +1,34 @@
-/** Events of the kit that all controllers share. Actor "controller-manager/<n>", entity "<queue>:<key>". */
+/** Events of the framework that all controllers share. Actor "controller-manager/<n>", entity "<queue>:<key>". */
 import { Schema } from "effect"
 
 const optional = Schema.optionalKey
 const Verb = Schema.Literals(["create", "update", "patch", "delete", "deletecollection"])
 
 export const SyncEvent = [
-  // Chart "controller.sync". A sync that has nothing to do says nothing.
-  /** What stands in the informers now is what this sync is about, and this is its object. */
+  // Chart "controller.sync". A sync that has nothing to do emits no event.
+  /** The sync reads the informer caches as they are now. `uid` identifies its object. */
   Schema.Struct({ type: Schema.tag("sync.began"), uid: Schema.String }),
-  /** Put off: the informer of that resource shows less than what an earlier sync has written. */
+  /** The sync is postponed: the cache of `resource` is at revision `shown`, before an earlier write at `wrote`. */
   Schema.Struct({ type: Schema.tag("sync.stale"), resource: Schema.String, wrote: Schema.Number,
     shown: Schema.Number }),
-  /** What will be done, for display and causes. `acts`: in a way of its own, else what is counted here. */
+  /** The planned writes. `acts` is true if the controller also performs writes that are specific to it. */
   Schema.Struct({ type: Schema.tag("sync.planned"), creates: Schema.Number, deletes: Schema.Array(Schema.String),
     reports: Schema.Boolean, acts: Schema.Boolean }),
-  /** Slow start: 1, 2, 4, … creations at once while all goes well. */
+  /** Slow start: 1, 2, 4, … creations at once, until one fails. */
   Schema.Struct({ type: Schema.tag("sync.batchStarted"), size: Schema.Number }),
-  /** `revision`: of the object in the answer; a deletion is answered without. */
+  /** `revision` is that of the object in the response. The response to a deletion has none. */
   Schema.Struct({ type: Schema.tag("sync.wrote"), verb: Verb, resource: Schema.String,
     subresource: optional(Schema.String), uid: Schema.String, revision: optional(Schema.Number) }),
-  /** `reason`: of the Status; "unknown": it may have been done nevertheless; "unreachable". */
+  /** `reason` is the Status reason, "unreachable", or "unknown" if the write may have committed. */
   Schema.Struct({ type: Schema.tag("sync.failed"), verb: Verb, resource: Schema.String,
     subresource: optional(Schema.String), uid: optional(Schema.String), reason: Schema.String }),
   Schema.Struct({ type: Schema.tag("sync.ended"), outcome: Schema.Literals(["done", "failed"]) }),
 
-  // Chart "controller.expectations": what has been asked for and the informers have not shown.
+  // Chart "controller.expectations": the creations and deletions that the informers have not observed yet.
   Schema.Struct({ type: Schema.tag("expectations.set"), creates: Schema.Number, deletes: Schema.Number }),
-  /** The informer has shown it, or it has failed. */
+  /** Every expected write was observed or has failed. */
   Schema.Struct({ type: Schema.tag("expectations.met") }),
   Schema.Struct({ type: Schema.tag("expectations.expired") }),
-  /** Its object is gone. */
+  /** The object was deleted. */
   Schema.Struct({ type: Schema.tag("expectations.forgotten") })
 ] as const

@@ -188,11 +188,11 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
     "the write is not a planned deletion": ["isDeletion"],
     "the write is not a status update, or planned work is unfinished": ["isReport"],
     "the write is not a status update, or exceeds the limit on status retries": ["triesAgain"],
-    "planned work is unfinished, or the outcome does not match the responses": ["allWentWell"],
+    "planned work is unfinished, or the outcome does not match the responses": ["outcomeMatchesResponses"],
     "an unplanned status update requires finished work and a failed write": ["reportsFailures"],
     "the sync ends without its planned status update, which requires finished work and a failure": ["needsNoReport"],
     "the status update failed, but the sync's outcome is not a failure": ["isFailed"],
-    "a write failed, but the sync's outcome is not a failure": ["failsForAReason"]
+    "a write failed, but the sync's outcome is not a failure": ["failsIfAWriteFailed"]
   },
   "controller.expectations": {
     "the expectations contain no creations or deletions": ["expectsSomething"],
@@ -200,7 +200,7 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
   },
   "controller-manager.process": {
     "the incarnation is not higher than the previous one": ["isNewer"],
-    "the incarnation differs from the running one": ["isThisOne"],
+    "the incarnation differs from the running one": ["isSameIncarnation"],
     "that controller is already running": ["isFirst"]
   },
   "scheduler.queuePod": {
@@ -267,7 +267,8 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
     "the update is not based on a committed revision": ["isOnSomethingCommitted"]
   },
   "garbage-collector.dependent": {
-    "the classification counts no owners": ["isOwned", "isPartlyOwned", "isAwaitedWithItsOwn", "isNobodys"],
+    "the classification counts no owners":
+      ["isOwned", "isPartlyOwned", "isAwaitedAndHasDependents", "hasNoLiveOwner"],
     "the deletion does not use foreground propagation": ["isInTheForeground"],
     "the event is not a deletion": ["isDeleted"]
   },

@@ -4,7 +4,7 @@
  * Source: pkg/controller/deployment/{rolling,recreate,sync}.go, util/deployment_util.go, v1.36.
  * Deviates: An old ReplicaSet loses its unavailable and its surplus replicas in one update; Kubernetes sends two.
  */
-import { byAge, desiredOf, isOfTemplate, isRolling, margins, mostOf } from "#impl/controllers/deployment/sets.ts"
+import { byAge, desiredOf, isOfTemplate, isRolling, margins, maxReplicasOf } from "#impl/controllers/deployment/sets.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 
@@ -86,7 +86,7 @@ const isSaturated = ({ spec }: Deployment, set: ReplicaSet | undefined): boolean
 const shareOf = (deployment: Deployment, set: ReplicaSet): number => {
   const { spec: { replicas }, status } = deployment
   if (replicas === 0) return -set.spec.replicas
-  const before = mostOf(set) || (status.replicas ?? 0)
+  const before = maxReplicasOf(set) || (status.replicas ?? 0)
   const most = replicas + margins(deployment).surge
   return before === 0 ? 0 : Math.round((set.spec.replicas * most) / before) - set.spec.replicas
 }

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest"
-import { made } from "#impl/controllers/deployment/sets.ts"
+import { newReplicaSet } from "#impl/controllers/deployment/sets.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 
 it("a Deployment's name is truncated so that its ReplicaSet's name stays valid", () => {
-  const nameFor = (name: string) => made({
+  const nameFor = (name: string) => newReplicaSet({
     metadata: { name }, spec: { replicas: 1, selector: {}, strategy: { type: "Recreate" }, template: { metadata: {} } }
   } as Deployment, "5d4f8b6c7", 1, 1).metadata!.name
   expect(nameFor("shop")).toBe("shop-5d4f8b6c7")

@@ -34,7 +34,7 @@ const numberIn = (set: ReplicaSet, annotation: string): number | undefined => {
 }
 export const revisionOf = (set: ReplicaSet): number => numberIn(set, revisionAnnotation) ?? 0
 export const desiredOf = (set: ReplicaSet): number | undefined => numberIn(set, desiredAnnotation)
-export const mostOf = (set: ReplicaSet): number | undefined => numberIn(set, maxAnnotation)
+export const maxReplicasOf = (set: ReplicaSet): number | undefined => numberIn(set, maxAnnotation)
 
 export const byAge = (a: ReplicaSet, b: ReplicaSet): number =>
   millisOf(a.metadata.creationTimestamp) - millisOf(b.metadata.creationTimestamp)
@@ -103,7 +103,9 @@ export const resized = (deployment: Deployment, set: ReplicaSet, replicas: numbe
     : { ...set, metadata: { ...set.metadata, annotations }, spec: { ...set.spec, replicas } }
 }
 
-export const made = (deployment: Deployment, hash: string, replicas: number, revision: number): GivenReplicaSet => {
+export const newReplicaSet = (
+  deployment: Deployment, hash: string, replicas: number, revision: number
+): GivenReplicaSet => {
   const { metadata: { name, namespace }, spec: { minReadySeconds, selector, template } } = deployment
   const labels = { ...template.metadata.labels, [hashLabel]: hash }
   const chosen: LabelSelector = { ...selector, matchLabels: { ...selector.matchLabels, [hashLabel]: hash } }

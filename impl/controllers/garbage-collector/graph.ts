@@ -32,21 +32,21 @@ export interface Parts {
   /** Returns a key for the identity. Identities with equal keys are the same object. */
   readonly identify: (identity: Identity) => string
   /** Whether to check a dependent whose owner reference has the owner's UID but different coordinates. */
-  readonly doubts: (dependent: Node, owner: Node) => boolean
+  readonly checksMismatch: (dependent: Node, owner: Node) => boolean
   /** Whether this event starts a deletion that the collector must handle for the finalizer. */
   readonly begins: (before: ApiObject | undefined, object: ApiObject, finalizer: string) => boolean
   /** Whether an update replaces the object with another of the same name, which implies a deletion. */
-  readonly isAnother: (before: ApiObject, object: ApiObject) => boolean
+  readonly isReplacement: (before: ApiObject, object: ApiObject) => boolean
 }
 
-const isLeaving = ({ metadata: { deletionTimestamp, finalizers = [] } }: ApiObject, finalizer: string): boolean =>
+const isDeletingWith = ({ metadata: { deletionTimestamp, finalizers = [] } }: ApiObject, finalizer: string): boolean =>
   deletionTimestamp !== undefined && finalizers.includes(finalizer)
 export const defaultParts: Parts = {
   identify: ({ apiVersion, kind, name, namespace, uid }) => `${apiVersion}/${kind}/${namespace}/${name}/${uid}`,
-  doubts: () => true,
+  checksMismatch: () => true,
   begins: (before, object, finalizer) =>
-    isLeaving(object, finalizer) && (before === undefined || !isLeaving(before, finalizer)),
-  isAnother: (before, object) => before.metadata.uid !== object.metadata.uid
+    isDeletingWith(object, finalizer) && (before === undefined || !isDeletingWith(before, finalizer)),
+  isReplacement: (before, object) => before.metadata.uid !== object.metadata.uid
 }
 
 /** The callbacks through which the graph enqueues work and reports changes. */
@@ -94,7 +94,7 @@ export class Graph {
 
   /** Handles an add or update event. `before` is undefined for an add. */
   changed(resource: Resource, before: ApiObject | undefined, object: ApiObject): void {
-    if (before !== undefined && this.#parts.isAnother(before, object)) {
+    if (before !== undefined && this.#parts.isReplacement(before, object)) {
       this.deleted(before)
       before = undefined
     }
@@ -176,14 +176,14 @@ export class Graph {
     node.isVirtual = false
     if (!this.#hasIdentity(node, identity)) {
       node.identity = identity
-      this.#partition(node, identity)[1].filter((other) => this.#parts.doubts(other, node))
+      this.#partition(node, identity)[1].filter((other) => this.#parts.checksMismatch(other, node))
         .forEach(this.#callbacks.attemptToDelete)
     }
     this.#callbacks.observed(node)
   }
 
   #join(node: Node, owners: ReadonlyArray<OwnerReference>): void {
-    let isDoubtful = false
+    let hasMismatch = false
     for (const reference of owners) {
       let owner = this.#nodes.get(reference.uid)
       if (owner === undefined) {
@@ -194,10 +194,10 @@ export class Graph {
         this.#callbacks.attemptToDelete(owner)
       } else {
         owner.dependents.add(node)
-        isDoubtful ||= !this.#references(node, owner.identity) && this.#parts.doubts(node, owner)
+        hasMismatch ||= !this.#references(node, owner.identity) && this.#parts.checksMismatch(node, owner)
       }
     }
-    if (isDoubtful) this.#callbacks.attemptToDelete(node)
+    if (hasMismatch) this.#callbacks.attemptToDelete(node)
   }
 
   #leave(node: Node, owners: ReadonlyArray<OwnerReference>): void {

@@ -21,7 +21,7 @@ export const condition = (
 }
 
 /** Turns an interim condition into the terminal one, with the same reason and message. */
-export const inTheEnd = (decision: JobCondition, type: "Failed" | "Complete", now_ms: number): Outcome => {
+export const terminalCondition = (decision: JobCondition, type: "Failed" | "Complete", now_ms: number): Outcome => {
   const now = timeOf(now_ms)
   return { ...decision, type, lastProbeTime: now, lastTransitionTime: now }
 }
@@ -63,7 +63,7 @@ export const outcomeOf = (job: Job, tally: Tally, now_ms: number): Outcome | und
   const success = known("SuccessCriteriaMet")
   if (success !== undefined) return success as Outcome
   const target = known("FailureTarget")
-  if (target !== undefined) return inTheEnd(target, "Failed", now_ms)
+  if (target !== undefined) return terminalCondition(target, "Failed", now_ms)
   const failed = failure(job, tally, now_ms)
   if (failed !== undefined) return condition("FailureTarget", "True", ...failed, now_ms)
   const met = successOf(job, tally.completed)

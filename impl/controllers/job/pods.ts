@@ -16,10 +16,10 @@ export const ignoredAnnotation = "batch.kubernetes.io/job-index-ignored-failure-
 export const isTracked = ({ metadata: { finalizers = [] } }: Pod): boolean => finalizers.includes(trackingFinalizer)
 
 /** Whether pods are replaced only once Failed, not while terminating. Always true with a podFailurePolicy. */
-export const waitsForEnds = ({ spec }: Job): boolean => spec.podReplacementPolicy === "Failed"
+export const replacesOnlyFailed = ({ spec }: Job): boolean => spec.podReplacementPolicy === "Failed"
 /** A terminating pod counts as failed unless the Job waits for it, since it may never report phase Failed. */
 export const hasFailed = (job: Job, pod: Pod): boolean => pod.status.phase === "Failed"
-  || (!waitsForEnds(job) && pod.metadata.deletionTimestamp !== undefined && pod.status.phase !== "Succeeded")
+  || (!replacesOnlyFailed(job) && pod.metadata.deletionTimestamp !== undefined && pod.status.phase !== "Succeeded")
 
 /** NaN if the annotation is missing. */
 const numberIn = ({ metadata: { annotations = {} } }: Pod, name: string): number => Number(annotations[name])

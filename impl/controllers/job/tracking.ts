@@ -7,7 +7,7 @@
  * Deviates: A failed index is never also reported as completed. Kubernetes may do so; the API server rejects that
  * status, and the controller retries forever.
  */
-import { inTheEnd, type Outcome } from "#impl/controllers/job/outcome.ts"
+import { terminalCondition, type Outcome } from "#impl/controllers/job/outcome.ts"
 import { counts, hasFailed, indexOf, isTracked } from "#impl/controllers/job/pods.ts"
 import { failureOf } from "#impl/controllers/job/policies.ts"
 import { type Tally, uncountedOf } from "#impl/controllers/job/tally.ts"
@@ -52,7 +52,7 @@ const withOutcome = (
   return {
     status: hasCondition(status, outcome.type) ? status
       : { ...status, conditions: [...status.conditions ?? [], outcome] },
-    end: inTheEnd(outcome, outcome.type === "FailureTarget" ? "Failed" : "Complete", now_ms)
+    end: terminalCondition(outcome, outcome.type === "FailureTarget" ? "Failed" : "Complete", now_ms)
   }
 }
 

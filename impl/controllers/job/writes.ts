@@ -7,7 +7,7 @@ import { byRestarts, phaseRank, readySince } from "#impl/controller/pod-progress
 import { type BackOff, left_ms } from "#impl/controllers/job/back-off.ts"
 import {
   endedAt_ms, failuresAnnotation, failuresBefore, ignoredAnnotation, ignoredBefore, indexAnnotation, indexOf, isTracked,
-  waitsForEnds
+  replacesOnlyFailed
 } from "#impl/controllers/job/pods.ts"
 import { failureOf } from "#impl/controllers/job/policies.ts"
 import type { Tally } from "#impl/controllers/job/tally.ts"
@@ -94,7 +94,7 @@ export const deletions = (pods: ReadonlyArray<Pod>, removesFinalizer: boolean): 
 const missingIndexes = (job: Job, { active, completed, failedIndexes, pods }: Tally, count: number):
   ReadonlyArray<number> => {
   const taken = new Set<number | undefined>([...completed, ...failedIndexes ?? [],
-    ...[...active, ...waitsForEnds(job) ? pods.filter(isTerminating) : []].map((pod) => indexOf(job, pod))])
+    ...[...active, ...replacesOnlyFailed(job) ? pods.filter(isTerminating) : []].map((pod) => indexOf(job, pod))])
   const missing: Array<number> = []
   for (let i = 0; i < (job.spec.completions ?? 0) && missing.length < count; i++) if (!taken.has(i)) missing.push(i)
   return missing
@@ -139,6 +139,6 @@ export const writesOf = (job: Job, tally: Tally, backOff: BackOff, now_ms: numbe
     : Math.max(0, Math.min(parallelism, completions - succeeded))
   const surplus = victims(job, active, Math.max(0, active.length - wanted)).slice(0, limits.burst_max)
   if (surplus.length > 0) return { writes: deletions(surplus, true) }
-  const missing = wanted - active.length - (waitsForEnds(job) ? terminating : 0)
+  const missing = wanted - active.length - (replacesOnlyFailed(job) ? terminating : 0)
   return missing <= 0 ? { writes: [] } : creations(job, tally, Math.min(missing, limits.burst_max), backOff, now_ms)
 }

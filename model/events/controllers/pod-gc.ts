@@ -2,15 +2,15 @@
 import { Schema } from "effect"
 
 export const PodGcEvent = [
-  // Chart "pod-gc.node", entity: node name. Some pod names a node that the informer does not show.
+  // Chart "pod-gc.node", entity: node name. A pod is bound to a Node that is not in the informer cache.
   Schema.Struct({ type: Schema.tag("nodeQuarantine.began") }),
-  /** The informer shows the node again, or no pod names it any more, or the live GET had no answer. */
+  /** The Node is in the cache again, no pod is bound to it any more, or the live GET failed. */
   Schema.Struct({ type: Schema.tag("nodeQuarantine.ended") }),
-  /** A live GET found it missing, or not. */
+  /** A live GET determined whether the Node exists. */
   Schema.Struct({ type: Schema.tag("nodeQuarantine.checked"), isMissing: Schema.Boolean }),
 
   // Chart "pod-gc.pod", entity: pod uid.
-  /** `phase`: as the informer shows it; one that is not terminal is marked Failed before it is deleted. */
+  /** `phase` is that in the informer cache. A pod that is not terminal is marked Failed before it is deleted. */
   Schema.Struct({ type: Schema.tag("podGc.chosen"), pod: Schema.String, node: Schema.String, phase: Schema.String,
     reason: Schema.Literals(["terminated", "orphaned", "unscheduledTerminating"]) }),
   Schema.Struct({ type: Schema.tag("podGc.markedFailed") }),

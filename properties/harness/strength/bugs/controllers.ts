@@ -9,7 +9,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   violates: ["S-BOUND"],
   names: [80],
   charts: ["controller.expectations"],
-  parts: { replicaSet: { mayAct: () => true, putsOff: () => false } }
+  parts: { replicaSet: { mayAct: () => true, postpones: () => false } }
 }, {
   id: "NOD-02",
   about: "outages",

@@ -34,7 +34,7 @@ export const bugs: ReadonlyArray<Bug> = [{
     + "is known",
   violates: ["S-GC"],
   names: [94],
-  parts: { garbageCollector: { doubts: () => false } }
+  parts: { garbageCollector: { checksMismatch: () => false } }
 }, {
   id: "GC-CRASH",
   source: `${sieve}: intermediate states`,
@@ -66,5 +66,5 @@ export const bugs: ReadonlyArray<Bug> = [{
   violates: ["S-GC"],
   names: [94],
   about: "owners",
-  parts: { garbageCollector: { isAnother: () => false } }
+  parts: { garbageCollector: { isReplacement: () => false } }
 }]

@@ -27,7 +27,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   names: ["job.no-excess-active-pods", plansWell, 80],
   charts: ["controller.expectations"],
   about: "jobs",
-  parts: { job: { mayAct: () => true, putsOff: () => false } }
+  parts: { job: { mayAct: () => true, postpones: () => false } }
 }, {
   id: "CTL-04",
   source: "kubernetes/kubernetes#28486, pull 99963",

@@ -10,7 +10,7 @@ import type { Parts } from "#impl/cluster.ts"
 import * as informer from "#impl/informer.ts"
 import { consistentList } from "#impl/informer/initial-list.ts"
 import type { Informers } from "#impl/informer.ts"
-import type * as kit from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
 import { type ApiObject, keyOf, type Objects, type Resource } from "#model/kinds.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Namespace } from "#model/objects/namespace.ts"
@@ -54,12 +54,12 @@ export const trustsWhatIsBegun = (isBegun: (object: ApiObject, owned: ReadonlyAr
 /** Who begins where this has been done for some takes it for done for all that are there. */
 const trustsItsPredecessor = <R extends Resource>(
   resource: R, isDone: (object: Objects[R], view: Informers["Service"]) => boolean
-): Partial<kit.Parts> => {
+): Partial<framework.Parts> => {
   const served = remembered((view) => {
     const found = [...view.of(resource).values()]
     return new Set(found.some((object) => isDone(object, view)) ? found.map(({ metadata }) => metadata.uid) : [])
   })
-  return { looks: ({ metadata }, _, view) => !served(view).has(metadata.uid) }
+  return { reconciles: ({ metadata }, _, view) => !served(view).has(metadata.uid) }
 }
 
 /** After a start these are listed from the cache of whichever API server answers, of whatever age. */
@@ -91,7 +91,7 @@ const overdue_ms = 2_000 // ASSUMED: longer than it takes to look.
 const isOverdue = ({ spec, status }: Job, wall_ms: number): boolean => (status.conditions ?? []).some((condition) =>
   millisOf(condition.lastTransitionTime!) + 1_000 * spec.ttlSecondsAfterFinished! + overdue_ms < wall_ms)
 /** What has another uid than the first of its name is not looked at. */
-const isKnownByName = (): kit.Parts["looks"] => {
+const isKnownByName = (): framework.Parts["reconciles"] => {
   const known = remembered(() => new Map<string, string>())
   return (object, _, view) => {
     const { uid } = object.metadata
@@ -104,7 +104,7 @@ const isKnownByName = (): kit.Parts["looks"] => {
 export const defects: ReadonlyArray<Defect> = [{
   controller: "replica-set", class: "intermediate",
   mechanism: "a new leader that finds pods of a ReplicaSet treats the ReplicaSet as complete",
-  parts: { replicaSet: { looks: trustsWhatIsBegun((_, owned) => owned.length > 0) } }
+  parts: { replicaSet: { reconciles: trustsWhatIsBegun((_, owned) => owned.length > 0) } }
 }, {
   controller: "replica-set", class: "stale",
   mechanism: "the controller counts pods before its own creations are in its cache (CTL-19)",
@@ -112,11 +112,11 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "replica-set", class: "unobserved",
   mechanism: "the controller ignores a ReplicaSet that was changed before it was first observed",
-  parts: { replicaSet: { hearsOf: ({ metadata }) => metadata.generation === 1 } }
+  parts: { replicaSet: { handlesAdd: ({ metadata }) => metadata.generation === 1 } }
 }, {
   controller: "namespace", class: "intermediate",
   mechanism: "a new leader skips a namespace that already has conditions about its content",
-  parts: { namespace: { looks: trustsWhatIsBegun((object) =>
+  parts: { namespace: { reconciles: trustsWhatIsBegun((object) =>
     ((object as Namespace).status.conditions ?? []).length > 0) } }
 }, {
   controller: "namespace", class: "stale",
@@ -126,7 +126,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "namespace", class: "unobserved",
   mechanism: "the controller ignores a namespace that was deleted before it was first observed",
-  parts: { namespace: { hearsOf: ({ metadata }) => metadata.deletionTimestamp === undefined } }
+  parts: { namespace: { handlesAdd: ({ metadata }) => metadata.deletionTimestamp === undefined } }
 }, {
   controller: "node-lifecycle", class: "intermediate",
   mechanism: "a new leader that finds a node Unknown assumes that its pods are already marked (NOD-02)",
@@ -148,27 +148,27 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "pod-gc", class: "stale",
   mechanism: "a restarted collector trusts a stale API server and treats a Node that the server lacks as deleted",
-  parts: { ...listsFromAnyCache("nodes"), podGc: { asksLive: false } }
+  parts: { ...listsFromAnyCache("nodes"), podGc: { readsLiveNode: false } }
 }, {
   controller: "pod-gc", class: "unobserved",
   mechanism: "the collector ignores a pod that was deleted before it was first observed",
-  parts: { podGc: { hearsOf: ({ metadata }) => metadata.deletionTimestamp === undefined } }
+  parts: { podGc: { handlesAdd: ({ metadata }) => metadata.deletionTimestamp === undefined } }
 }, {
   controller: "job", class: "intermediate",
   mechanism: "a new leader skips a Job that already has pods",
-  parts: { job: { looks: trustsWhatIsBegun((_, owned) => owned.length > 0) } }
+  parts: { job: { reconciles: trustsWhatIsBegun((_, owned) => owned.length > 0) } }
 }, {
   controller: "job", class: "stale",
   mechanism: "the controller counts pods before its own creations are in its cache",
-  parts: { job: { mayAct: () => true, putsOff: () => false } }
+  parts: { job: { mayAct: () => true, postpones: () => false } }
 }, {
   controller: "job", class: "unobserved",
   mechanism: "the controller ignores a Job that had started before it was first observed",
-  parts: { job: { hearsOf: (job) => (job as Job).status.startTime === undefined } }
+  parts: { job: { handlesAdd: (job) => (job as Job).status.startTime === undefined } }
 }, {
   controller: "deployment", class: "intermediate",
   mechanism: "a new leader that finds ReplicaSets of two templates treats the rollout as finished",
-  parts: { deployment: { looks: trustsWhatIsBegun((_, owned) => owned.length > 1) } }
+  parts: { deployment: { reconciles: trustsWhatIsBegun((_, owned) => owned.length > 1) } }
 }, {
   controller: "deployment", class: "stale",
   mechanism: "a restarted controller trusts the ReplicaSets of a stale API server",
@@ -176,7 +176,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "deployment", class: "unobserved",
   mechanism: "the controller ignores a Deployment that was changed before it was first observed",
-  parts: { deployment: { hearsOf: ({ metadata }) => metadata.generation === 1 } }
+  parts: { deployment: { handlesAdd: ({ metadata }) => metadata.generation === 1 } }
 }, {
   controller: "ttl-after-finished", class: "intermediate",
   mechanism: "a new leader treats a Job whose TTL has already expired as deleted",
@@ -189,7 +189,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "ttl-after-finished", class: "unobserved",
   mechanism: "the controller ignores a Job that had finished before it was first observed",
-  parts: { ttlAfterFinished: { hearsOf: (job) => ((job as Job).status.conditions ?? []).length === 0 } }
+  parts: { ttlAfterFinished: { handlesAdd: (job) => ((job as Job).status.conditions ?? []).length === 0 } }
 }, {
   controller: "service-account", class: "intermediate",
   mechanism: "a new leader that finds a ServiceAccount in one namespace assumes that all existing namespaces have one",
@@ -202,7 +202,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "service-account", class: "unobserved",
   mechanism: "the controller mistakes a recreated namespace for the earlier one, which had its ServiceAccount",
-  parts: { serviceAccount: { looks: isKnownByName() } }
+  parts: { serviceAccount: { reconciles: isKnownByName() } }
 }, {
   controller: "node-ipam", class: "intermediate",
   mechanism: "a new leader that finds one Node with a podCIDR assumes that all existing Nodes have one",
@@ -214,11 +214,11 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "node-ipam", class: "unobserved",
   mechanism: "the controller mistakes a recreated Node for the earlier one, which had its podCIDR",
-  parts: { nodeIpam: { looks: isKnownByName() } }
+  parts: { nodeIpam: { reconciles: isKnownByName() } }
 }, {
   controller: "endpoint-slice", class: "intermediate",
   mechanism: "a new leader assumes that an existing Service already has its EndpointSlices",
-  parts: { endpointSlice: { looks: trustsWhatIsBegun((service) => service.metadata.generation !== 1) } }
+  parts: { endpointSlice: { reconciles: trustsWhatIsBegun((service) => service.metadata.generation !== 1) } }
 }, {
   controller: "endpoint-slice", class: "stale",
   mechanism: "the controller syncs a Service before its own EndpointSlice writes are in its cache",
@@ -230,7 +230,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "disruption", class: "intermediate",
   mechanism: "a new leader skips a PodDisruptionBudget that has disruptedPods entries",
-  parts: { disruption: { looks: trustsWhatIsBegun((budget) =>
+  parts: { disruption: { reconciles: trustsWhatIsBegun((budget) =>
     Object.keys((budget as PodDisruptionBudget).status.disruptedPods ?? {}).length > 0) } }
 }, {
   controller: "disruption", class: "stale",
@@ -239,12 +239,12 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "disruption", class: "unobserved",
   mechanism: "the controller ignores a PodDisruptionBudget that had a status before it was first observed",
-  parts: { disruption: { hearsOf: (budget) =>
+  parts: { disruption: { handlesAdd: (budget) =>
     (budget as PodDisruptionBudget).status.observedGeneration === undefined } }
 }, {
   controller: "resource-quota", class: "intermediate",
   mechanism: "a new leader skips a ResourceQuota whose usage is already set",
-  parts: { resourceQuota: { looks: trustsWhatIsBegun(isCounted) } }
+  parts: { resourceQuota: { reconciles: trustsWhatIsBegun(isCounted) } }
 }, {
   controller: "resource-quota", class: "stale",
   mechanism: "after a conflict the controller overwrites concurrent charges with its old count",
@@ -255,7 +255,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "resource-quota", class: "unobserved",
   mechanism: "the controller ignores a ResourceQuota that had been counted before it was first observed",
-  parts: { resourceQuota: { hearsOf: (quota) => !isCounted(quota) } }
+  parts: { resourceQuota: { handlesAdd: (quota) => !isCounted(quota) } }
 }, {
   controller: "garbage-collector", class: "intermediate",
   mechanism: "the collector ignores an owner that is already terminating when it starts (GC-CRASH)",
