@@ -1,6 +1,7 @@
 /**
  * Informer event handlers that update the queue and the cache. Source: pkg/scheduler/eventhandlers.go, v1.36.
- * Deviates: `spec.schedulerName` is ignored: every unbound pod is queued.
+ * Deviates: A pod that is deleted while it is being bound counts on its node until the binding ends. Kubernetes forgets
+ * it at once (`handleAssumedPodDeletion`).
  */
 import type { Handlers } from "#impl/informer.ts"
 import { podInfo, sameRecord } from "#impl/scheduler/node-info.ts"
@@ -9,6 +10,9 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 type Known = Pick<SchedulerState, "queue" | "cache" | "nominator">
+
+/** The scheduler has one profile. Pods of other schedulers count only once they are bound. */
+const isResponsibleFor = ({ spec }: Pod): boolean => spec.schedulerName === "default-scheduler"
 
 export const podHandlers = (
   known: Known, isSamePod: Parts["isSamePod"], isBinding: (uid: string) => boolean
@@ -22,7 +26,7 @@ export const podHandlers = (
       cache.confirm(info, pod.spec.nodeName!)
       queue.moved({ kind: "assignedPodAdded", pod: info })
       queue.remove(uid, "bound")
-    } else if (cache.pod(pod) === undefined) {
+    } else if (isResponsibleFor(pod) && cache.pod(pod) === undefined) {
       queue.add(pod)
       const { nominatedNodeName = "" } = pod.status
       if (nominatedNodeName !== "") nominator.nominate(queue.find(uid)!.info, nominatedNodeName)

@@ -17,9 +17,10 @@ import { isOver } from "#model/pod/phase.ts"
 import { lag_ms, latelyNamed } from "#properties/controller/recent.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, eventually, kept, needing, type Property, type Said } from "#properties/property.ts"
-import { add, allocatableOf, isWelcome, lacks, nodeOf, type Sums } from "#properties/scheduler/fit.ts"
+import {
+  add, allocatableOf, hasDefaultScheduler, isWelcome, lacks, nodeOf, type Sums
+} from "#properties/scheduler/fit.ts"
 
-const ours = "default-scheduler"
 /** A new leader lists again, and the old leader's bindings may still arrive. */
 const handover_ms = 60_000 // ASSUMED: the same as for controllers.
 
@@ -59,7 +60,7 @@ const bindsToFeasibleNode = (history: History) => {
       return undefined
     }
     if (name === "" || nodeOf(change.previous) !== "") return undefined
-    if ((pod.spec.schedulerName ?? ours) !== ours) return undefined
+    if (!hasDefaultScheduler(pod)) return undefined
     // A new leader may not know the old leader's bindings yet, but it knows the node.
     const used = bypassed.has(name) || line.at_ms < unclearUntil_ms ? new Map() as Sums : usedOn(history, name, pod)
     let why: string | undefined
@@ -86,9 +87,9 @@ const attemptsEveryPod = ({ now }: History) => {
       let held = 0
       for (const pod of now.pods.all()) {
         const { deletionTimestamp, name, uid } = pod.metadata
-        const { schedulerName = ours, schedulingGates = [] } = pod.spec
+        const { schedulingGates = [] } = pod.spec
         if (nodeOf(pod) !== "" || deletionTimestamp !== undefined || isOver(pod)) continue
-        if (schedulerName !== ours || schedulingGates.length > 0) continue
+        if (!hasDefaultScheduler(pod) || schedulingGates.length > 0) continue
         const since_ms = now.pods.versions(uid).at(-1)?.at_ms ?? Infinity
         if (renewed_ms - since_ms < attempt_ms) continue
         const isRefused = pod.status.conditions
@@ -134,7 +135,7 @@ const actsWhileItLeads = () => {
       && pod.object.metadata.ownerReferences?.some(({ kind }) => kind === "ReplicaSet") === true
     const isReported = set?.type === "object.updated" && set.object.status.replicas !== set.previous.status.replicas
     const isBound = pod?.type === "object.updated" && nodeOf(pod.object) !== "" && nodeOf(pod.previous) === ""
-      && (pod.object.spec.schedulerName ?? ours) === ours
+      && hasDefaultScheduler(pod.object)
     const leader = isBound ? "kube-scheduler" : isMade || isReported ? "kube-controller-manager" : undefined
     const held = leases.get(leader ?? "")
     if (held === undefined) return undefined

@@ -10,7 +10,7 @@ import { isOver } from "#model/pod/phase.ts"
 import { heardByHealth } from "#properties/etcd/health.ts"
 import { caughtUp_ms } from "#properties/history/bounds.ts"
 import { committed, type Committed, type History } from "#properties/history.ts"
-import { nodeOf } from "#properties/scheduler/fit.ts"
+import { hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 import { matchesCached } from "#properties/scheduler/snapshot.ts"
 
 /** The latency of a watch, and of a binding in flight, which counts before it is committed. */
@@ -31,8 +31,8 @@ interface Known {
 /** A pod's node name, "" if it is pending, or undefined if schedulers may ignore it. */
 type Place = string | undefined
 
-const placeOf = (pod: Pod): Place => isOver(pod) ? undefined
-  : nodeOf(pod) !== "" ? nodeOf(pod) : pod.metadata.deletionTimestamp === undefined ? "" : undefined
+const placeOf = (pod: Pod): Place => isOver(pod) ? undefined : nodeOf(pod) !== "" ? nodeOf(pod)
+  : pod.metadata.deletionTimestamp === undefined && hasDefaultScheduler(pod) ? "" : undefined
 
 const needsClaim = (volume: NonNullable<Pod["spec"]["volumes"]>[number]): boolean =>
   volume.persistentVolumeClaim !== undefined || volume.ephemeral !== undefined

@@ -16,7 +16,7 @@ import { committed, type History } from "#properties/history.ts"
 import { isHookedForEver } from "#properties/kubelet/programs.ts"
 import type { Obligation } from "#properties/property.ts"
 import { domainOf, keysOf, looksAround } from "#properties/scheduler/inter-pod-constraints.ts"
-import { isReady, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
+import { hasDefaultScheduler, isReady, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/room-left.ts"
 
 /**
@@ -34,7 +34,8 @@ const start_ms = 180_000 // ASSUMED
 const keyOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name} (${metadata.uid})`
 /** properties/storage/uses.ts covers pods with claims. */
 const isPending = (pod: Pod): boolean => nodeOf(pod) === "" && !isOver(pod) && !hasClaims(pod) &&
-  pod.metadata.deletionTimestamp === undefined && (pod.spec.schedulingGates?.length ?? 0) === 0
+  pod.metadata.deletionTimestamp === undefined && (pod.spec.schedulingGates?.length ?? 0) === 0 &&
+  hasDefaultScheduler(pod)
 
 interface Pending {
   readonly pod: Pod

@@ -8,6 +8,9 @@ import { toleratesTaint } from "#model/objects/taints.ts"
 
 export const priorityOf = ({ spec }: Pod): number => spec.priority ?? 0
 export const nodeOf = (pod: Pod): string => pod.spec.nodeName ?? ""
+/** True if kube-scheduler is responsible for the pod. It leaves the pods of other schedulers pending. */
+export const hasDefaultScheduler = ({ spec: { schedulerName = "default-scheduler" } }: Pod): boolean =>
+  schedulerName === "default-scheduler"
 
 /** Sums of requests, by resource. */
 export type Sums = Map<string, number>

@@ -8,7 +8,7 @@ import { isOver } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { kept, type Said } from "#properties/property.ts"
-import { nodeOf } from "#properties/scheduler/fit.ts"
+import { hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 
 /** A pod is removed from the queue, or skipped, only for a reason that is true. */
 export const dequeuesWithReason = ({ now }: History): (line: Line) => string | undefined => {
@@ -56,9 +56,12 @@ export const dequeuesWithReason = ({ now }: History): (line: Line) => string | u
   }
 }
 
-/** A gated pod is not attempted. Gates are only ever removed, so a stale cache has at least as many. */
+/** Gates are only ever removed, so a stale cache has at least as many. A schedulerName never changes. */
 export const gatedIsNotTried = ({ now }: History) => ({ actor, entity }: Line): string | undefined => {
   const pod = now.pods.get(entity)
+  if (pod !== undefined && !hasDefaultScheduler(pod)) {
+    return `${actor} popped pod ${pod.metadata.name}, whose schedulerName is ${pod.spec.schedulerName}`
+  }
   const isGated = (pod?.spec.schedulingGates?.length ?? 0) > 0
   return isGated ? `${actor} popped pod ${pod!.metadata.name}, which has scheduling gates` : undefined
 }

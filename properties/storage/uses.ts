@@ -11,7 +11,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/history.ts"
 import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
-import { isReady, nodeOf } from "#properties/scheduler/fit.ts"
+import { hasDefaultScheduler, isReady, nodeOf } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/room-left.ts"
 import { isInZones, Places, placesHear, volumeAt, waitsInVain, zonesOf } from "#properties/storage/places.ts"
 import { Strays, straysHear } from "#properties/storage/strays.ts"
@@ -90,6 +90,7 @@ class Claimers {
       const node = this.#now.nodes.named(own)
       return node !== undefined && isReady(node)
     }
+    if (!hasDefaultScheduler(pod)) return false
     const zones = zonesOf({ now: this.#now }, pod)
     // A WaitForFirstConsumer claim may already have a selected node, which may be full by now.
     return this.#now.nodes.all().every(({ metadata: { name } }) => this.#hasCapacity(name))

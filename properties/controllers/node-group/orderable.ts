@@ -18,7 +18,7 @@ import { noticed_ms, relist_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Obligation } from "#properties/property.ts"
 import { isKeptOff } from "#properties/scheduler/inter-pod-constraints.ts"
-import { fits, nodeOf } from "#properties/scheduler/fit.ts"
+import { fits, hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/room-left.ts"
 
 const boot_ms_max = hardware.post_ms_max + hardware.bootLoader_ms_max + hardware.kernel_ms_max + hardware.units_ms_max
@@ -41,7 +41,7 @@ export const emptyOf = ({ capacity, name, zone }: Group): Node => ({
 
 const isWaiting = (pod: Pod): boolean => nodeOf(pod) === "" && !isOver(pod)
   && pod.metadata.deletionTimestamp === undefined && (pod.spec.schedulingGates?.length ?? 0) === 0
-  && (pod.spec.priority ?? 0) >= groups.priority_min
+  && (pod.spec.priority ?? 0) >= groups.priority_min && hasDefaultScheduler(pod)
 
 /** Finds where a pod could run: on a ready node, or on a machine that a group can still add. */
 export class Places {

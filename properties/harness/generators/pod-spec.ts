@@ -123,18 +123,20 @@ const affinityOf = (place: Partial<GivenPodSpec> | undefined, wishes: Partial<Gi
   place?.affinity === undefined || wishes.affinity === undefined ? {}
     : { affinity: { ...place.affinity, ...wishes.affinity } }
 
+const gated: Partial<GivenPodSpec> = { schedulingGates: [{ name: "plimsoll.test/gate" }] }
 /** What only a pod of its own may ask for: a set would make such pods for ever. */
 const ownWishes = (on: Swarm, topology: Topology): fc.Arbitrary<Partial<GivenPodSpec>> => fc.record({
   nodeName: !on.has("spec:nodeNames") ? fc.constant(undefined)
     : fc.option(fc.constantFrom(...topology.workers.map(({ name }) => name)), { freq: 2, nil: undefined }),
-  schedulingGates: !on.has("spec:gates") ? fc.constant(undefined)
-    : fc.option(fc.constant([{ name: "plimsoll.test/gate" }]), { freq: 2, nil: undefined }),
+  heldBack: !on.has("spec:gates") ? fc.constant(undefined)
+    : fc.option(fc.constantFrom(gated, gated, gated, { schedulerName: "other-scheduler" }),
+      { freq: 2, nil: undefined }),
   readinessGates: !on.has("spec:readinessGates") ? fc.constant(undefined)
     : fc.option(fc.constant([{ conditionType: readinessGate }]), { freq: 2, nil: undefined })
-}).map(({ nodeName, readinessGates, schedulingGates }) => ({
+}).map(({ heldBack, nodeName, readinessGates }) => ({
   ...(readinessGates === undefined ? {} : { readinessGates }),
   // The API forbids both at once.
-  ...(nodeName !== undefined ? { nodeName } : schedulingGates === undefined ? {} : { schedulingGates })
+  ...(nodeName !== undefined ? { nodeName } : heldBack)
 }))
 
 export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any"): fc.Arbitrary<GivenPodSpec> => {

@@ -1,0 +1,30 @@
+/** Short runs of the scheduler and the volume controllers, checked by every chart and property. */
+import { expect, it } from "vitest"
+import type { Line } from "#model/events.ts"
+import { properties } from "#properties/all.ts"
+import { committed } from "#properties/history.ts"
+import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
+import { run } from "#properties/harness/run.ts"
+
+type Step = readonly [at_ms: number, body: object]
+const eventsOf = (safety_ms: number, operations: ReadonlyArray<Step>, faults: ReadonlyArray<Step> = []) => {
+  const numbered = (steps: ReadonlyArray<Step>, first: number) =>
+    steps.map(([at_ms, body], i) => ({ id: first + i, at_ms, ...body }))
+  const workers = [{ name: "worker-1", zone: "zone-a", capacity: { cpu: "4", memory: "8Gi", pods: "20" } }]
+  const input = decodeRunInput({
+    seed: 1, swarm: [], choices: [], safety_ms, core_ms: 0, healed_ms: 0,
+    topology: { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1, hasStorage: true, workers },
+    operations: numbered(operations, 1), faults: numbered(faults, 100)
+  })
+  const lines: Array<Line> = []
+  expect(run(input, { properties, record: (line) => lines.push(line) }).broken).toBeUndefined()
+  return lines
+}
+const podsIn = (lines: ReadonlyArray<Line>) => lines.flatMap((line) => committed(line, "pods")?.object ?? [])
+const pod = (spec: object, image = "web:1") =>
+  ({ type: "pod.create", name: "p", spec: { containers: [{ name: "main", image }], ...spec } })
+
+it("a pod that names another scheduler stays pending, without a PodScheduled condition", () => {
+  const versions = podsIn(eventsOf(60_000, [[20_000, pod({ schedulerName: "other-scheduler" })]]))
+  expect(versions.map(({ spec, status }) => [spec.nodeName, status.conditions ?? []])).toEqual([[undefined, []]])
+})
