@@ -52,3 +52,10 @@ test("a pod that a PodDisruptionBudget protects is preempted only if there is no
   expect(push(pod("p", "2", 9), full, [budgetOf("a", 0)])).toBe("n1 b1")
   expect(push(pod("p", "4", 9), full, [budgetOf("a", 0), budgetOf("b", 0)])).toBe("n2 a2 c2")
 })
+
+test("a pod without labels is not protected by a budget whose selector matches it", () => {
+  const [first, ...rest] = full
+  const selector = { matchExpressions: [{ key: "app", operator: "DoesNotExist" }] }
+  const unlabelled = { ...first!, metadata: { ...first!.metadata, labels: {} } }
+  expect(push(pod("p", "2", 9), [unlabelled, ...rest], [{ ...budgetOf("a", 0), spec: { selector } }])).toBe("n1 a1")
+})

@@ -3,8 +3,6 @@
  *
  * Source: plugins/defaultpreemption/default_preemption.go, framework/preemption/preemption.go, v1.36.
  * Deviates: Preemption has no extenders and treats pods of a pod group like any others.
- * Deviates: A pod without labels counts against a budget whose selector has only NotIn or DoesNotExist; Kubernetes'
- * preemption skips such pods.
  */
 import { reasonsOf, sentence } from "#impl/scheduler/condition.ts"
 import type { Refusal } from "#impl/scheduler/framework.ts"
@@ -71,6 +69,8 @@ export const againstBudgets = (
   const violating = new Set<PodInfo>()
   for (const victim of victims) {
     const { metadata } = victim.pod
+    // A pod without labels counts against no budget, even one whose selector matches it.
+    if (Object.keys(metadata.labels ?? {}).length === 0) continue
     budgets.forEach((budget, i) => {
       // In preemption, an empty selector matches no pod.
       if (!covers(budget, metadata) || isEmptySelector(budget.spec.selector!)) return

@@ -43,7 +43,8 @@ const hasNoTerms = ({ spec: { selector } }: PodDisruptionBudget): boolean =>
 const brokenBy = (pods: ReadonlyArray<Pod>, budgets: ReadonlyArray<PodDisruptionBudget>): ReadonlySet<Pod> => {
   const left = new Map(budgets.map((budget) => [budget, budget.status.disruptionsAllowed]))
   const broken = new Set<Pod>()
-  for (const pod of pods) {
+  // filterPodsWithPDBViolation skips pods without labels.
+  for (const pod of pods.filter(({ metadata }) => Object.keys(metadata.labels ?? {}).length > 0)) {
     for (const budget of budgets) {
       const isOut = ownValue(budget.status.disruptedPods, pod.metadata.name) !== undefined
       if (isOut || !covers(budget, pod) || hasNoTerms(budget)) continue
