@@ -4,18 +4,19 @@
  * One fiber runs the scheduling cycles, one after the other; each binding is a fiber of its own.
  * Deviates: There are no permit plugins or extenders, and namespace labels are not read. Only volumes are reserved and
  * bound before a pod.
- * Deviates: `status.nominatedNodeName` is not set while a pod waits for its volumes to be bound
- * (`NominatedNodeNameForExpectation`).
+ * Deviates: A write of a pod's condition or nomination has a resourceVersion precondition and is not retried.
+ * Kubernetes patches unconditionally, so it may mark a pod that is already bound as unschedulable.
+ * Deviates: A cycle never reuses the ranking of the previous, similar pod (`OpportunisticBatching`).
  */
 import { Effect } from "effect"
 import { Client, make as makeClient } from "#impl/client.ts"
-import { reasonOf } from "#impl/client/errors.ts"
+import { type ApiError, messageOf as errorMessageOf, reasonOf } from "#impl/client/errors.ts"
 import { make as makeInformers } from "#impl/informer.ts"
 import { Journal } from "#impl/journal.ts"
 import { run as runElected } from "#impl/leader-election.ts"
 import { Draws, type Network, Process } from "#impl/ports.ts"
 import { SchedulerCache } from "#impl/scheduler/cache.ts"
-import { messageOf, reasonsOf, unschedulablePatch } from "#impl/scheduler/condition.ts"
+import { type Failure, failurePatch, messageOf, reasonsOf } from "#impl/scheduler/condition.ts"
 import { execute } from "#impl/scheduler/executor.ts"
 import { nodeHandlers, podHandlers } from "#impl/scheduler/handlers.ts"
 import type { NodeInfo, PodInfo } from "#impl/scheduler/node-info.ts"
@@ -27,7 +28,7 @@ import { Demands, type Placed, type Placement, Placer, type Unplaced } from "#im
 import type { Candidate, Preemption } from "#impl/scheduler/preemption.ts"
 import { type Recorder, recorder } from "#impl/scheduler/recorder.ts"
 import { type QueuedPod, SchedulingQueue } from "#impl/scheduler/queue.ts"
-import { Volumes } from "#impl/scheduler/volumes.ts"
+import { type NotBound, Volumes } from "#impl/scheduler/volumes.ts"
 import * as limits from "#model/limits/scheduler.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
@@ -55,14 +56,50 @@ interface Instance extends SchedulerState {
   readonly seen: () => string
 }
 
-const bindingEnded = (scheduler: Instance, entry: QueuedPod, node: string, failure: string | undefined): void => {
+/** The newest observed version of the pod, unless it has been bound or replaced. */
+const pendingPod = ({ current }: Instance, { key, uid }: PodInfo): Pod | undefined => {
+  const pod = current(key)
+  return pod?.metadata.uid === uid && !isAssigned(pod) ? pod : undefined
+}
+
+const updateCondition = (scheduler: Instance, pod: Pod, failure: Failure): void => {
+  const nominated = scheduler.nominator.nodeOf(pod.metadata.uid) ?? ""
+  const patch = failurePatch(pod, failure, nominated, scheduler.process.wall_ms())
+  if (patch === undefined) return
+  const { namespace, name } = pod.metadata
+  // A failure only loses the message; the next attempt writes it again.
+  scheduler.process.fork(Effect.ignore(scheduler.client.patchStatus("pods", namespace, name, patch)))
+}
+
+/** Sets `status.nominatedNodeName`, so that other components know where the pod is going while its volumes bind. */
+const announce = (scheduler: Instance, info: PodInfo, node: string): Effect.Effect<void> => Effect.suspend(() => {
+  const pod = pendingPod(scheduler, info)
+  if (pod === undefined || pod.status.nominatedNodeName === node) return Effect.void
+  const { name, namespace, resourceVersion, uid } = pod.metadata
+  return Effect.ignore(scheduler.client.patchStatus("pods", namespace, name,
+    { metadata: { resourceVersion, uid }, status: { nominatedNodeName: node } }))
+})
+
+interface BindingFailure {
+  /** The extension point and plugin that failed, in Kubernetes' wording. */
+  readonly step: string
+  readonly error: ApiError | NotBound
+}
+const failsAs = (step: string) => (error: BindingFailure["error"]): BindingFailure => ({ step, error })
+
+const bindingEnded = (scheduler: Instance, entry: QueuedPod, node: string, failure?: BindingFailure): void => {
   const { binding, cache, current, parts, queue, record } = scheduler
   const { uid, key } = entry.info
   binding.delete(uid)
   cache.volumes?.unreserve(entry.info.pod)
   if (failure !== undefined) {
-    record.binding(uid, { type: "podBinding.failed", node, reason: failure }, "waiting")
+    const { error, step } = failure
+    const [reason, message] = error._tag === "NotBound" ? [error._tag, `binding volumes: ${error.message}`]
+      : [reasonOf(error), errorMessageOf(error)]
+    record.binding(uid, { type: "podBinding.failed", node, reason }, "waiting")
     parts.bindingFailed(scheduler, entry)
+    const pod = pendingPod(scheduler, entry.info)
+    if (pod !== undefined) updateCondition(scheduler, pod, { reason: "SchedulerError", message: `${step}: ${message}` })
     return
   }
   record.binding(uid, { type: "podBinding.succeeded", node }, "bound")
@@ -81,26 +118,18 @@ const bind = (scheduler: Instance, entry: QueuedPod, node: string): void => {
   scheduler.binding.add(entry.info.uid)
   scheduler.record.binding(entry.info.uid, { type: "podBinding.began", pod: entry.info.key, node }, "binding")
   const { volumes } = scheduler.cache
-  const binding = scheduler.client.bind({
+  const binding = Effect.mapError(scheduler.client.bind({
     apiVersion: "v1", kind: "Binding",
     metadata: { name: metadata.name, namespace: metadata.namespace, uid: metadata.uid },
     target: { kind: "Node", name: node }
-  })
+  }), failsAs('running Bind plugin "DefaultBinder"'))
   const bound = volumes === undefined || claimsOf(entry.info.pod).length === 0 ? binding
-    : Effect.andThen(volumes.preBind(entry.info.pod, nodeNamed(scheduler, node)), binding)
+    : volumes.preBind(entry.info.pod, nodeNamed(scheduler, node), announce(scheduler, entry.info, node)).pipe(
+      Effect.mapError(failsAs('running PreBind plugin "VolumeBinding"')), Effect.andThen(binding))
   scheduler.process.fork(Effect.match(bound, {
-    onSuccess: () => bindingEnded(scheduler, entry, node, undefined),
-    onFailure: (error) => bindingEnded(scheduler, entry, node, error._tag === "NotBound" ? error._tag : reasonOf(error))
+    onSuccess: () => bindingEnded(scheduler, entry, node),
+    onFailure: (failure) => bindingEnded(scheduler, entry, node, failure)
   }))
-}
-
-const updateCondition = (scheduler: Instance, pod: Pod, message: string): void => {
-  const nominated = scheduler.nominator.nodeOf(pod.metadata.uid) ?? ""
-  const patch = unschedulablePatch(pod, message, nominated, scheduler.process.wall_ms())
-  if (patch === undefined) return
-  const { namespace, name } = pod.metadata
-  // A failure only loses the message; the next attempt writes it again.
-  scheduler.process.fork(Effect.ignore(scheduler.client.patchStatus("pods", namespace, name, patch)))
 }
 
 /** Deletes the victims asynchronously, while scheduling cycles continue. */
@@ -130,7 +159,7 @@ const placed = (scheduler: Instance, entry: QueuedPod, { evaluated, feasible, no
 }
 
 const unplaced = (scheduler: Instance, entry: QueuedPod, placement: Unplaced, preemption?: Preemption): void => {
-  const { current, parts, queue, record } = scheduler
+  const { parts, queue, record } = scheduler
   const { nodes, refusals, refusedBy, rejected } = placement
   const { info } = entry
   const refused: Record<string, number> = {}
@@ -138,15 +167,14 @@ const unplaced = (scheduler: Instance, entry: QueuedPod, placement: Unplaced, pr
   for (const { by } of refusals.values()) refused[by.name]!++
   const reasons = reasonsOf(refusals.values())
   record.cycle({ type: "scheduling.failed", uid: info.uid, nodes, refused, reasons }, "idle")
-  const pod = current(info.key)
-  const isWaiting = pod?.metadata.uid === info.uid && !isAssigned(pod)
-  if (preemption?.kind === "chosen" && isWaiting) startPreemption(scheduler, info, preemption.candidate)
+  const pod = pendingPod(scheduler, info)
+  if (preemption?.kind === "chosen" && pod !== undefined) startPreemption(scheduler, info, preemption.candidate)
   if (nodes === 0) queue.returnError(entry)
   else queue.returnUnschedulable(entry, refusedBy)
   parts.nominate(scheduler, info, preemption)
-  if (!isWaiting) return
-  updateCondition(scheduler, pod, messageOf(nodes, reasons,
-    preemption === undefined || preemption.kind === "chosen" ? undefined : preemption.message, rejected))
+  if (pod === undefined) return
+  updateCondition(scheduler, pod, { reason: "Unschedulable", message: messageOf(nodes, reasons,
+    preemption === undefined || preemption.kind === "chosen" ? undefined : preemption.message, rejected) })
 }
 
 interface Decision {

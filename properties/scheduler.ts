@@ -92,7 +92,7 @@ export const properties: ReadonlyArray<Property> = [
     [], choosesWell, [...decided, "nodes."]),
   always("scheduler.condition-matches-cycle",
     "the scheduler writes a PodScheduled condition that a cycle produced, and changes no other condition",
-    [], conditionIsTrue, ["pods.", "scheduling.failed"]),
+    [], conditionIsTrue, ["pods.", "scheduling.failed", "podBinding.failed"]),
   always("scheduler.unschedulable-message-correct",
     "an unschedulable pod's message describes one of its scheduling attempts, in Kubernetes' wording", [],
     messageIsCorrect, [...decided, "pods.updated", "pods.deleted"]),

@@ -1,18 +1,23 @@
-/** Builds the PodScheduled condition, which explains why a pod is unschedulable. */
+/** Builds the PodScheduled condition, which explains why a pod has not been scheduled. */
 import type { Refusal } from "#impl/scheduler/framework.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { timeOf } from "#model/objects/time.ts"
+
+export interface Failure {
+  /** SchedulerError: a binding failed. */
+  readonly reason: "Unschedulable" | "SchedulerError"
+  readonly message: string
+}
 
 /**
  * Returns a merge patch, which replaces the whole list of conditions, or undefined if the status is up to date.
  * `nominated`: the value for nominatedNodeName, "" for none.
  */
-export const unschedulablePatch = (
-  pod: Pod, message: string, nominated: string, now_ms: number
+export const failurePatch = (
+  pod: Pod, { message, reason }: Failure, nominated: string, now_ms: number
 ): object | undefined => {
   const conditions = pod.status.conditions ?? []
   const before = conditions.find((condition) => condition.type === "PodScheduled")
-  const reason = "Unschedulable"
   const isUpToDate = before?.status === "False" && before.reason === reason && before.message === message
   const isNominated = (pod.status.nominatedNodeName ?? "") === nominated
   if (isUpToDate && isNominated) return undefined

@@ -25,8 +25,11 @@ import { annotationOf, bindCompleted, claimsOf, driver, noProvisioner, selectedN
 /** Error: the claims were not bound, or were bound to volumes that this node cannot reach. */
 export interface NotBound {
   readonly _tag: "NotBound"
+  readonly message: string
 }
-const notBound: NotBound = { _tag: "NotBound" }
+const notBound = (message: string): Effect.Effect<never, NotBound> => Effect.fail({ _tag: "NotBound", message })
+const claimIsGone = "failed to check provisioning pvc: not found"
+const nodeIsGone = "failed to get node: not found"
 
 export const isBound = (claim: PersistentVolumeClaim): boolean => annotationOf(claim, bindCompleted) !== undefined
 
@@ -142,21 +145,28 @@ export class Volumes {
 
   /**
    * Writes the volumes' claimRefs and the claims' selected-node annotations, then waits until the claims are bound or
-   * the pod or its node is gone. A failure does not roll back the writes.
+   * the pod or its node is gone. A failure does not roll back the writes. `announce` runs first, unless all claims are
+   * bound already.
+   * Deviates: The scheduler checks a pod's claims whenever one changes; Kubernetes polls every second. The message of a
+   * failure does not name the object.
    * Deviates: If another client reverts the scheduler's write to a claim or volume, the scheduler notices only when the
    * binding times out.
    */
-  preBind(pod: Pod, node: NodeInfo | undefined): Effect.Effect<void, ApiError | NotBound> {
+  preBind(
+    pod: Pod, node: NodeInfo | undefined, announce: Effect.Effect<void>
+  ): Effect.Effect<void, ApiError | NotBound> {
     const until_ms = this.#process.monotonic_ms() + bindTimeout_ms
     const claims = claimsOf(pod)
     return Effect.gen({ self: this }, function*() {
       /** UIDs by claim key. A re-created claim has lost its selected node, so waiting for it would never end. */
       const uids = new Map(claims.map((key) => [key, this.claim(key)?.metadata.uid]))
-      if (node === undefined || claims.some((key) => uids.get(key) === undefined)) return yield* Effect.fail(notBound)
+      if (node === undefined) return yield* notBound(nodeIsGone)
+      if (claims.some((key) => uids.get(key) === undefined)) return yield* notBound(claimIsGone)
       const offer = this.#offers.get(pod.metadata.uid)
         ?? (claims.every((key) => isBound(this.claim(key)!)) ? nothing : undefined)
       // The reservation failed: another pod took the volume after this pod was filtered.
-      if (offer === undefined) return yield* Effect.fail(notBound)
+      if (offer === undefined) return yield* notBound("the volume is reserved for another claim")
+      if (offer.bindings.length + offer.orders.length > 0) yield* announce
       for (const { claim, volume } of offer.bindings) {
         yield* this.#client.update("persistentvolumes", claimed(volume, claim))
       }
@@ -166,16 +176,19 @@ export class Volumes {
         yield* this.#client.patch("persistentvolumeclaims", namespace, name,
           { metadata: { resourceVersion, annotations: { [selectedNode]: node.name } } })
       }
-      const isObsolete = (): boolean => node.node === undefined
-        || claims.some((key) => (this.claim(key)?.metadata.uid ?? "gone") !== uids.get(key))
+      const whyObsolete = (): string | undefined => node.node === undefined ? nodeIsGone
+        : claims.some((key) => this.claim(key)?.metadata.uid !== uids.get(key)) ? claimIsGone : undefined
       while (!this.#isReady(claims)) {
         const isGone = this.#pods.get(keyOf(pod))?.metadata.uid !== pod.metadata.uid
         // Check before the first wait too: the pod may have been deleted while the claims were written.
-        if (isGone || isObsolete() || this.#process.monotonic_ms() >= until_ms) return yield* Effect.fail(notBound)
+        const why = isGone ? "pod does not exist any more" : whyObsolete()
+        if (why !== undefined) return yield* notBound(why)
+        if (this.#process.monotonic_ms() >= until_ms) return yield* notBound("context deadline exceeded")
         yield* this.#change(until_ms)
       }
-      const isThere = !isObsolete() && claims.every((key) => isReachable(this.volumeOf(key)!, node))
-      if (!isThere) return yield* Effect.fail(notBound)
+      const isThere = claims.every((key) => isReachable(this.volumeOf(key)!, node))
+      const why = whyObsolete() ?? (isThere ? undefined : "pv node affinity doesn't match node")
+      if (why !== undefined) return yield* notBound(why)
     })
   }
 

@@ -234,8 +234,9 @@ export const nominatesWithVictims = (history: History): (line: Line) => string |
     let broken: string | undefined
     for (const one of new Set([...failed.keys(), ...due.keys()])) broken ??= check(one, at_ms)
     const cycle = cycles.line(line)
-    // A pod with unusable claims keeps its nomination, since no node is evaluated.
-    const isOpen = cycle !== undefined && cycle.rejected === undefined
+    // A pod keeps the nomination from an earlier binding cycle if its claims are unusable or it may not preempt, since
+    // no candidate node is evaluated then.
+    const isOpen = cycle !== undefined && cycle.rejected === undefined && cycle.pod.spec.preemptionPolicy !== "Never"
     if (event.type === "scheduling.began") shown.set(actor, event.revision)
     else if (event.type === "scheduling.failed" && isOpen) {
       failed.set(actor, { at_ms, cycle, revision: shown.get(actor)! })

@@ -1,5 +1,5 @@
 /**
- * The PodScheduled condition that a scheduler writes for an unschedulable pod.
+ * The PodScheduled condition that a scheduler writes for a pod that is unschedulable, or whose binding failed.
  *
  * Checked on the committed conditions and the results of the scheduler's cycles.
  */
@@ -15,6 +15,7 @@ const scheduledOf = (pod: Pod): PodCondition | undefined =>
 
 /** What a failed cycle's message must contain: the number of nodes, and the count for each reason. */
 interface Finding {
+  readonly reason: "Unschedulable" | "SchedulerError"
   readonly at_ms: number
   readonly begin: string
   readonly reasons: ReadonlyArray<string>
@@ -23,11 +24,14 @@ interface Finding {
 }
 type Failed = Extract<Line["event"], { readonly type: "scheduling.failed" }>
 const findingOf = ({ nodes, reasons }: Failed, at_ms: number): Finding => ({
-  at_ms,
+  at_ms, reason: "Unschedulable",
   begin: nodes === 0 ? "no nodes available" : `0/${nodes} nodes are available: `,
   reasons: Object.entries(reasons).map(([reason, count]) => `${count} ${reason}`),
   whole: `0/${nodes} nodes are available: ${Object.keys(reasons).join()}.`
 })
+/** The message of a failed binding begins with the plugin that failed. */
+const bindingFailure = (at_ms: number): Finding =>
+  ({ at_ms, reason: "SchedulerError", begin: "running Bind plugin ", reasons: [], whole: "running PreBind plugin " })
 const describes = ({ message = "" }: PodCondition, { begin, reasons, whole }: Finding): boolean =>
   message.startsWith(whole) || message.startsWith(begin) && reasons.every((reason) => message.includes(reason))
 
@@ -66,6 +70,8 @@ export const conditionIsTrue = ({ calm }: History): (line: Line) => string | und
     const change = committed(line, "pods")
     if (event.type === "scheduling.failed") {
       failed.set(event.uid, (failed.get(event.uid) ?? []).concat(findingOf(event, at_ms)))
+    } else if (event.type === "podBinding.failed") {
+      failed.set(entity, (failed.get(entity) ?? []).concat(bindingFailure(at_ms)))
     } else if (change?.type === "object.deleted") failed.delete(entity)
     else if (change?.type === "object.updated") {
       const { key, object: pod, previous } = change
@@ -73,9 +79,8 @@ export const conditionIsTrue = ({ calm }: History): (line: Line) => string | und
       const now = scheduledOf(pod)
       const before = scheduledOf(previous)
       if (now === before || now?.status !== "False" || now.message === before?.message) return undefined
-      const findings = failed.get(entity)?.filter((finding) => describes(now, finding)) ?? []
-      const isTrue = now.reason === "Unschedulable" && findings.length > 0
-      const wrong = isTrue ? wrongList(pod, previous, findings, calm.doClocksAgree)
+      const findings = failed.get(entity)?.filter((one) => one.reason === now.reason && describes(now, one)) ?? []
+      const wrong = findings.length > 0 ? wrongList(pod, previous, findings, calm.doClocksAgree)
         : `with reason ${now.reason} and a message that no cycle produced: ${now.message}`
       return wrong === undefined ? undefined : `pod ${key} is reported as unschedulable ${wrong}`
     }

@@ -28,3 +28,21 @@ it("a pod that names another scheduler stays pending, without a PodScheduled con
   const versions = podsIn(eventsOf(60_000, [[20_000, pod({ schedulerName: "other-scheduler" })]]))
   expect(versions.map(({ spec, status }) => [spec.nodeName, status.conditions ?? []])).toEqual([[undefined, []]])
 })
+
+const claim = (storageClass: string) => ({ type: "claim.create", name: "data", mode: "ReadWriteOnce", storageClass })
+const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }]
+
+it.each([["standard", ["worker-1"]], ["immediate", []]])(
+  "a pod is nominated to its node only while it waits for a volume (class %s)", (storageClass, nominations) => {
+    const versions = podsIn(eventsOf(90_000, [[20_000, claim(storageClass)], [50_000, pod({ volumes })]]))
+    expect(versions.flatMap(({ status }) => status.nominatedNodeName ?? [])).toEqual(nominations)
+    expect(versions.at(-1)?.spec.nodeName).toBe("worker-1")
+  })
+
+it("a failed binding is reported as a SchedulerError, and clears the nomination", () => {
+  const versions = podsIn(eventsOf(45_000,
+    [[20_000, claim("standard")], [30_000, pod({ volumes })], [40_000, { type: "claim.delete", name: "data" }]],
+    [[25_000, { type: "process.crash", process: "csi-driver/0", restart_ms: 60_000 }]]))
+  expect(versions.map(({ status }) => [status.nominatedNodeName, status.conditions?.[0]?.reason])).toEqual([
+    [undefined, undefined], ["worker-1", undefined], [undefined, "SchedulerError"], [undefined, "Unschedulable"]])
+})
