@@ -18,13 +18,15 @@ export const failurePatch = (
 ): object | undefined => {
   const conditions = pod.status.conditions ?? []
   const before = conditions.find((condition) => condition.type === "PodScheduled")
+  const { generation: observedGeneration } = pod.metadata
   const isUpToDate = before?.status === "False" && before.reason === reason && before.message === message
+    && before.observedGeneration === observedGeneration
   const isNominated = (pod.status.nominatedNodeName ?? "") === nominated
   if (isUpToDate && isNominated) return undefined
   // An unchanged status keeps its lastTransitionTime, even a missing one: SchedulingGated is set without it.
   const since_ms = before?.status === "False" ? before.lastTransitionTime : timeOf(now_ms)
   const condition: PodCondition = {
-    type: "PodScheduled", status: "False", reason, message,
+    type: "PodScheduled", status: "False", reason, message, observedGeneration,
     ...(since_ms === undefined ? {} : { lastTransitionTime: since_ms })
   }
   return {

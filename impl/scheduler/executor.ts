@@ -4,6 +4,8 @@
  * Source: framework/preemption/executor.go prepareCandidateAsync, v1.36.
  * Deviates: Preemption victims are deleted by UID; Kubernetes deletes by name. If one deletion fails, the others
  * continue; Kubernetes cancels them.
+ * Deviates: A victim that is waiting for its volumes to be bound is deleted like any other. Kubernetes cancels its
+ * binding and requeues it.
  */
 import { Effect, Result } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -49,8 +51,8 @@ const withRetries = Effect.fnUntraced(function*(request: () => Effect.Effect<unk
 
 /** Adds the DisruptionTarget condition to the victim, then deletes it with its grace period. */
 const deleteVictim = Effect.fnUntraced(function*(client: Api, victim: PodInfo, condition: PodCondition) {
-  const { name, namespace, uid } = victim.pod.metadata
-  const patch = { metadata: { uid }, status: { conditions: [condition] } }
+  const { generation, name, namespace, uid } = victim.pod.metadata
+  const patch = { metadata: { uid }, status: { conditions: [{ ...condition, observedGeneration: generation }] } }
   const isThere = isMarked(victim, condition) ||
     (yield* unlessGone(withRetries(() => client.patchStatus("pods", namespace, name, patch, "strategic"))))
   if (isThere) yield* unlessGone(client.delete("pods", namespace, name, { preconditions: { uid } }))

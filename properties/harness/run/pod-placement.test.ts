@@ -46,3 +46,8 @@ it("a failed binding is reported as a SchedulerError, and clears the nomination"
   expect(versions.map(({ status }) => [status.nominatedNodeName, status.conditions?.[0]?.reason])).toEqual([
     [undefined, undefined], ["worker-1", undefined], [undefined, "SchedulerError"], [undefined, "Unschedulable"]])
 })
+
+it("an unschedulable pod's condition has the pod's generation", () => {
+  const versions = podsIn(eventsOf(30_000, [[20_000, pod({ nodeSelector: { disk: "none" } })]]))
+  expect(versions.at(-1)?.status.conditions).toMatchObject([{ reason: "Unschedulable", observedGeneration: 1 }])
+})
