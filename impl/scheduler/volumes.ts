@@ -31,7 +31,8 @@ const notBound = (message: string): Effect.Effect<never, NotBound> => Effect.fai
 const claimIsGone = "failed to check provisioning pvc: not found"
 const nodeIsGone = "failed to get node: not found"
 
-export const isBound = (claim: PersistentVolumeClaim): boolean => annotationOf(claim, bindCompleted) !== undefined
+export const isBound = (claim: PersistentVolumeClaim): boolean =>
+  (claim.spec.volumeName ?? "") !== "" && annotationOf(claim, bindCompleted) !== undefined
 
 const nothing: Offer = { bindings: [], orders: [] }
 

@@ -51,3 +51,7 @@ it("a pod whose claim names a volume waits until it is bound, regardless of the 
   expect(refusedBy(volumeBinding, undefined, waiting({ volumeName: "v" }))).toEqual(["all"])
   expect(refusedBy(volumeBinding, undefined, waiting({}))).toEqual([])
 })
+
+it("a claim with the bind-completed annotation but no volumeName is not bound", () => {
+  expect(refusedBy(volumeBinding, undefined, { ...claim, spec: {} })).toEqual([])
+})
