@@ -209,6 +209,10 @@ export class SchedulingQueue {
     this.#wake(entry, "preemptionEnded", this.#process.monotonic_ms())
   }
 
+  /**
+   * Deviates: A requeued pod whose back-off has just expired becomes active at once. Kubernetes keeps it in the
+   * back-off queue until the next full second.
+   */
   #wake(entry: QueuedPod, by: string, now_ms: number): void {
     this.#unschedulable.delete(entry)
     const woken = { type: "schedulingQueue.woken", by } as const

@@ -21,8 +21,12 @@ export const SchedulerEvent = [
    */
   Schema.Struct({ type: Schema.tag("schedulingQueue.returned"), reason: Schema.Literals(["unschedulable", "error"]),
     plugins: Schema.Array(Schema.String), failures: Schema.Number, woken: Schema.Boolean }),
-  /** An event that may make the pod schedulable, in the words of the framework's cluster events. */
-  Schema.Struct({ type: Schema.tag("schedulingQueue.woken"), by: Schema.String }),
+  /**
+   * An event may have made the pod schedulable. `by`: the kind of cluster event. `backingOff`: whether the pod enters
+   * the back-off queue; if absent, it does exactly when its back-off has not expired.
+   */
+  Schema.Struct({ type: Schema.tag("schedulingQueue.woken"), by: Schema.String,
+    backingOff: Schema.optionalKey(Schema.Boolean) }),
   /** It lay among the unschedulable for too long and is tried whatever happened. */
   Schema.Struct({ type: Schema.tag("schedulingQueue.flushed") }),
   Schema.Struct({ type: Schema.tag("schedulingQueue.backoffEnded") }),

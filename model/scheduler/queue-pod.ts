@@ -14,6 +14,7 @@ import * as defaults from "#model/limits/scheduler.ts"
 export interface QueueLimits {
   readonly podInitialBackoff_ms: number
   readonly podMaxBackoff_ms: number
+  readonly backoffOrderingWindow_ms: number
   readonly unschedulableStay_ms_max: number
 }
 
@@ -56,6 +57,12 @@ export const chart = setup({
       event.reason === "unschedulable" && !event.woken && event.plugins.length > 0 &&
       event.failures === context.unschedulable + 1,
     backoffIsOver: ({ context, event }) => event.clock_ms >= context.backoffUntil_ms,
+    /** The end of a preemption may activate its pod regardless of the back-off (Activate, after a failure). */
+    mayBeActivated: ({ context, event }) => event.type === "schedulingQueue.woken" && event.backingOff !== true &&
+      (event.clock_ms >= context.backoffUntil_ms || event.backingOff === false && event.by === "preemptionEnded"),
+    /** A back-off may last until the end of the one-second window in which it expires (isPodBackingoff). */
+    mayBeBackingOff: ({ context, event }) => event.type === "schedulingQueue.woken" && event.backingOff !== false &&
+      event.clock_ms < context.backoffUntil_ms + context.limits.backoffOrderingWindow_ms,
     stayedTooLong: ({ context, event }) =>
       event.clock_ms - context.returned_ms >= context.limits.unschedulableStay_ms_max
   },
@@ -115,7 +122,10 @@ export const chart = setup({
     unschedulable: {
       description: "No node passed the filters, and nothing that could change this has happened since.",
       on: {
-        "schedulingQueue.woken": [{ guard: "backoffIsOver", target: "active" }, { target: "backoff" }],
+        "schedulingQueue.woken": [
+          { guard: "mayBeActivated", target: "active" },
+          { guard: "mayBeBackingOff", target: "backoff" }
+        ],
         "schedulingQueue.flushed": { guard: "stayedTooLong", target: "active" },
         "schedulingQueue.removed": { target: "gone" }
       }
