@@ -1,6 +1,6 @@
 /** The reason and plugins with which a pod returns to the queue. */
 import { expect, it } from "vitest"
-import { broken, type Given, named } from "#properties/testing/history.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const says = (at_ms: number, event: object): Given => [at_ms, "scheduler/0", event, "u"]
@@ -14,4 +14,13 @@ it("an attempt in which nodes rejected a pod is not reported as an error", () =>
   expect(endsInError(failed(0))).toBeUndefined()
   expect(endsInError(failed(1), says(1, { type: "scheduling.began", uid: "u", revision: 2 }))).toBeUndefined()
   expect(endsInError(failed(1))).toContain('expected "NodePorts"')
+})
+
+it("a pod is forgotten during its binding only if it has been deleted", () => {
+  const forgets = (meta: object): string | undefined =>
+    broken(named(properties, "scheduler.forgets-only-after-binding"), [
+      new Commits().put(0, "pods", podOf("p", "u", {}, {}, meta)),
+      says(1, { type: "podBinding.began", node: "n" }), says(2, { type: "schedulerCache.forgotten", node: "n" })])
+  expect(forgets({ deletionTimestamp: "2026-01-01T00:00:00Z" })).toBeUndefined()
+  expect(forgets({})).toContain("while it was being bound")
 })

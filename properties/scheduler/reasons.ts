@@ -96,8 +96,8 @@ export const returnsWithItsPlugins = (): (line: Line) => string | undefined => {
   }
 }
 
-/** An assumed pod is forgotten only after its binding has ended, since it may take effect until then. */
-export const forgottenAfterItsBinding = (): (line: Line) => string | undefined => {
+/** A binding may take effect until it has ended, unless the pod is deleted (handleAssumedPodDeletion, v1.36). */
+export const forgottenAfterItsBinding = ({ now }: History): (line: Line) => string | undefined => {
   const binding = new ByActor<string>()
   return ({ actor, entity, event }) => {
     switch (event.type) {
@@ -114,6 +114,8 @@ export const forgottenAfterItsBinding = (): (line: Line) => string | undefined =
         return undefined
       case "schedulerCache.forgotten": {
         const node = binding.get(actor, entity)
+        const pod = now.pods.get(entity)
+        if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return undefined
         return node === undefined ? undefined : `${actor} forgot pod ${entity} while it was being bound to ${node}`
       }
       default:

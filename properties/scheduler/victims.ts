@@ -5,12 +5,13 @@
  * deleted, and the preemption has failed unless all of them were.
  */
 import { isGoing } from "#model/api-server/life.ts"
+import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
-import { priorityOf } from "#properties/scheduler/fit.ts"
+import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 
 type Began = Extract<EventOf<"preemption">, { readonly type: "preemption.began" }>
 
@@ -135,7 +136,8 @@ export const preemptionIsComplete = (history: History): (line: Line) => Said => 
         if (event.hasFailed || preemption === undefined) return undefined
         const staying = preemption.victims.find((uid) => {
           const pod = now.pods.get(uid)
-          return pod !== undefined && !isGoing(pod)
+          // A victim in PreBind is not deleted: its binding is cancelled (PreemptPod in executor.go, v1.36).
+          return pod !== undefined && !isGoing(pod) && (nodeOf(pod) !== "" || !hasClaims(pod))
         })
         if (staying !== undefined) {
           return `${actor} completed the preemption for ${entity} without deleting victim ${staying}`
