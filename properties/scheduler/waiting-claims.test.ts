@@ -32,3 +32,9 @@ it("a pod may stay unschedulable if another bypassed the scheduler after its att
   expect(sleepsOn(...attempt, ...passesBy)).toBeUndefined()
   expect(sleepsOn(...passesBy, ...attempt)).toContain("its claims are usable on n")
 })
+
+it("only a scheduler's own preemption lets it leave a pod unschedulable", () => {
+  const preempts = (actor: string): Given => [1, actor, { type: "preemption.began" }, "u"]
+  expect(sleepsOn(preempts("scheduler/0"), ...attempt)).toBeUndefined()
+  expect(sleepsOn(preempts("scheduler/1"), ...attempt)).toContain("its claims are usable on n")
+})

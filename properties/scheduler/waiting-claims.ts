@@ -22,7 +22,8 @@ export const claimersAreTriedAgain = (history: History): (line: Line) => Said =>
   const cycles = new Cycles(history)
   /** The unschedulable pods, with the time of the last change that has not been checked yet. */
   const unschedulable = new ByActor<{ readonly since_ms: number }>()
-  const preempting = new Set<string>()
+  /** A paused leader and its successor may both be preempting for the same pod. */
+  const preempting = new ByActor<true>()
   /** Schedulers for which a claim was released or moved without an event since their last cycle began; see below. */
   const unnotified = new Set<string>()
   const assumed = new ByActor<true>()
@@ -41,7 +42,8 @@ export const claimersAreTriedAgain = (history: History): (line: Line) => Said =>
   const check = (actor: string, uid: string, now_ms: number): Said => {
     const pod = history.now.pods.get(uid)
     // properties/scheduler/decisions.ts covers pods with inter-pod constraints.
-    if (pod === undefined || isGoing(pod) || nodeOf(pod) !== "" || looksAround(pod) || preempting.has(uid)) return 0
+    if (pod === undefined || isGoing(pod) || nodeOf(pod) !== "" || looksAround(pod)) return 0
+    if (preempting.get(actor, uid) === true) return 0
     const cycle = cycles.of(actor, uid, Infinity, now_ms)
     if (cycle === undefined) return undefined
     if (cycle.around.placed.some(({ pod: other }) => looksAround(other))) return 0
@@ -63,14 +65,15 @@ export const claimersAreTriedAgain = (history: History): (line: Line) => Said =>
       unschedulable.set(by, uid, { since_ms: Infinity })
     }
     cycles.line(line)
-    if (event.type === "process.crashed" || event.type === "process.stopped") unschedulable.forget(event.process)
-    // The claim's user disappeared with its node, or was never bound. That requeues no waiting pod.
-    else if (event.type === "schedulerNode.removed" || event.type === "podBinding.failed" || isBypass(line)) {
+    if (event.type === "process.crashed" || event.type === "process.stopped") {
+      for (const known of [unschedulable, preempting, assumed]) known.forget(event.process)
+    } else if (event.type === "schedulerNode.removed" || event.type === "podBinding.failed" || isBypass(line)) {
+      // The claim's user disappeared with its node, or was never bound. That requeues no waiting pod.
       unschedulable.forget(actor)
       unnotified.add(actor)
     } else if (event.type === "scheduling.began") unnotified.delete(actor)
-    else if (event.type === "preemption.began") preempting.add(entity)
-    else if (event.type === "preemption.ended") preempting.delete(entity)
+    else if (event.type === "preemption.began") preempting.set(actor, entity, true)
+    else if (event.type === "preemption.ended") preempting.take(actor, entity)
     else if (event.type.startsWith("schedulingQueue.")) {
       const pod = state === "unschedulable" && !unnotified.has(actor) ? history.now.pods.get(entity) : undefined
       if (pod !== undefined && hasClaims(pod)) unschedulable.set(actor, entity, { since_ms: at_ms })
