@@ -8,8 +8,10 @@
  * side always observes the other's write.
  * Source: pkg/controller/volume/attachdetach/reconciler/reconciler.go, statusupdater, v1.36.
  * Deviates: The controller syncs a volume when an event concerns it; Kubernetes reconciles all volumes every 100 ms.
- * Deviates: A deleted pod keeps its volume attached until its phase is terminal. Kubernetes releases it as soon as the
- * pod's status shows no running container.
+ * Deviates: A volume on a deleted Node is always detached by force, after six minutes. Kubernetes detaches it at once
+ * if the Node's last status did not report it in use.
+ * Deviates: If a detach is abandoned because the node still uses the volume, the volume stays out of
+ * `status.volumesAttached` until a pod needs it there again. Kubernetes lists it again at once.
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
@@ -21,7 +23,7 @@ import type { Informers } from "#impl/informer.ts"
 import { unmountTimeout_ms, workers } from "#model/limits/controllers/attach-detach.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
-import type { Pod } from "#model/objects/pod.ts"
+import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import type { VolumeAttachment } from "#model/objects/volume-attachment.ts"
 import { attachmentNameOf, claimsOf, isForOneNode, outOfService, uniqueNameOf } from "#model/objects/volume-words.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
@@ -47,9 +49,14 @@ const forces: Parts["forces"] = (node, unwanted_ms) => isOutOfService(node)
 const volumeOf = ({ spec: { source } }: VolumeAttachment): ReadonlyArray<string> =>
   source.persistentVolumeName === undefined ? [] : [source.persistentVolumeName]
 
-const isOver = ({ status: { phase } }: Pod): boolean => phase === "Succeeded" || phase === "Failed"
+const noneRuns = (statuses: ReadonlyArray<Pick<ContainerStatus, "state">> = []): boolean =>
+  statuses.every(({ state }) => state.terminated !== undefined || state.waiting !== undefined)
+/** Source: IsPodTerminated in pkg/volume/util/util.go, v1.36. */
+const isTerminated = ({ metadata, status }: Pod): boolean => status.phase === "Succeeded" || status.phase === "Failed"
+  || (metadata.deletionTimestamp !== undefined && noneRuns(status.initContainerStatuses)
+    && noneRuns(status.containerStatuses) && noneRuns(status.ephemeralContainerStatuses))
 
-/** The nodes of the unfinished pods that use the volume's claim, including terminating pods. */
+/** The nodes of the pods that use the volume's claim and have not terminated. */
 const wantedOn = ({ metadata: { name }, spec: { claimRef } }: PersistentVolume, view: Informers["Service"]) => {
   const nodes = new Set<string>()
   if (claimRef === undefined) return nodes
@@ -58,7 +65,7 @@ const wantedOn = ({ metadata: { name }, spec: { claimRef } }: PersistentVolume, 
   if (claim?.metadata.uid !== claimRef.uid || claim?.spec.volumeName !== name) return nodes
   for (const pod of view.of("pods").index("claim", claimsOf)(key)) {
     const { nodeName = "" } = pod.spec
-    if (nodeName !== "" && !isOver(pod)) nodes.add(nodeName)
+    if (nodeName !== "" && !isTerminated(pod)) nodes.add(nodeName)
   }
   return nodes
 }

@@ -14,7 +14,17 @@ import {
 } from "#model/api-server/object-laws.ts"
 import { isLawfulUpdate } from "#model/api-server/object.ts"
 import { equal } from "#model/objects/equality.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import type { VolumeAttachment } from "#model/objects/volume-attachment.ts"
+import { isOver } from "#model/pod/phase.ts"
+
+/** A pod needs its volumes until its phase is terminal, or it is deleted and its status shows no running container. */
+export const needsVolumes = (pod: Pod): boolean => {
+  const { containerStatuses = [], ephemeralContainerStatuses = [], initContainerStatuses = [] } = pod.status
+  return !isOver(pod) && (pod.metadata.deletionTimestamp === undefined
+    || [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses]
+      .some(({ state }) => !state.waiting && !state.terminated))
+}
 
 const isAttached = ({ object }: ObjectEvent): boolean => (object as VolumeAttachment).status.attached
 const isLawful = (args: Args): boolean => isLawfulUpdate(args) && (args.event.type !== "object.updated"

@@ -2,6 +2,7 @@
  * storage/uses: liveness of volumes. A pod whose claims no other pod needs runs, an unneeded volume is detached, and a
  * released volume is deleted.
  */
+import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import { hasClaims, isUsedBy } from "#model/controllers/volume-protection.ts"
 import { isGoing } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
@@ -123,7 +124,7 @@ const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
     const strays = new Strays(history)
     const isWanted = (handle: string, node: string): boolean => {
       const claimRef = now.persistentvolumes.all().find(({ spec }) => spec.csi?.volumeHandle === handle)?.spec.claimRef
-      return now.pods.by("node", node).some((pod) => !isOver(pod)
+      return now.pods.by("node", node).some((pod) => needsVolumes(pod)
         && isUsedBy(claimRef?.namespace ?? "", claimRef?.name ?? "", pod))
     }
     return {

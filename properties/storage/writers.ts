@@ -1,11 +1,11 @@
 /**
  * storage/writers: which nodes and pods have a volume, and when it may be detached. Uses the storage system's events.
  */
+import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import type { Line } from "#model/events.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import type { Node } from "#model/objects/node.ts"
 import { attachmentNameOf } from "#model/objects/volume-words.ts"
-import { isOver } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, type Property } from "#properties/property.ts"
 import { isForOneNode, type Mount, Places, placesHear, volumeAt } from "#properties/storage/places.ts"
@@ -115,13 +115,12 @@ const decidedAt = (history: History, { at_ms, entity }: Line, node: string): num
     .find(({ object }) => object?.metadata.deletionTimestamp !== undefined)?.at_ms ?? at_ms
 }
 
-/** Since when the pod has not needed the volume. Undefined if it still does. */
-const unwantedSince = ({ now }: History, { node, podUid }: Mount): number | undefined => {
-  const versions = now.pods.versions(podUid)
-  const first = versions.findLastIndex(({ object }) => object !== undefined && !isOver(object)
-    && object.spec.nodeName === node) + 1
-  return versions[first]?.at_ms
-}
+/**
+ * When the pod first ceased to need the volume. A later status may show a running container again, after the detach was
+ * decided.
+ */
+const unwantedSince = ({ now }: History, { podUid }: Mount): number | undefined =>
+  now.pods.versions(podUid).find(({ object }) => object === undefined || !needsVolumes(object))?.at_ms
 
 const forceDetachIsJustified = always(
   "storage.force-detach-justified",

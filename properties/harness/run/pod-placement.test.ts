@@ -51,3 +51,11 @@ it("an unschedulable pod's condition has the pod's generation", () => {
   const versions = podsIn(eventsOf(30_000, [[20_000, pod({ nodeSelector: { disk: "none" } })]]))
   expect(versions.at(-1)?.status.conditions).toMatchObject([{ reason: "Unschedulable", observedGeneration: 1 }])
 })
+
+it("a deleted pod without a running container releases its volume on a dead node after six minutes", () => {
+  const lines = eventsOf(540_000,
+    [[20_000, claim("immediate")], [30_000, pod({ volumes }, "missing/web:1")],
+      [100_000, { type: "writer.delete", name: "p" }]],
+    [[90_000, { type: "process.crash", process: "kubelet/worker-1", restart_ms: 900_000 }]])
+  expect(lines.find(({ event }) => event.type === "volume.detached")?.at_ms).toBeGreaterThan(460_000)
+})
