@@ -70,6 +70,14 @@ const wantedOn = ({ metadata: { name }, spec: { claimRef } }: PersistentVolume, 
   return nodes
 }
 
+/**
+ * A volume is attached only to a Node that exists, and only once its claim is Bound (ProcessPodVolumes).
+ * Deviates: The controller manages every Node, with or without the `controller-managed-attach-detach` annotation.
+ */
+const mayAttach = ({ spec: { claimRef } }: PersistentVolume, node: string, view: Informers["Service"]): boolean =>
+  view.of("nodes").get(node) !== undefined
+    && view.of("persistentvolumeclaims").get(`${claimRef?.namespace}/${claimRef?.name}`)?.status.phase === "Bound"
+
 const isInUse = (node: Node, name: string): boolean => node.status.volumesInUse?.includes(name) === true
 
 /** Adds the volume to the Node's status.volumesAttached, or removes it. Returns the live Node, if it exists. */
@@ -140,6 +148,7 @@ const act = (sync: Sync<Volumes>, seen: SyncInput, on: Services): Effect.Effect<
     }
     for (const nodeName of wanted) {
       if (attachments.some(({ spec }) => spec.nodeName === nodeName)) continue
+      if (!mayAttach(volume, nodeName, view)) continue
       // Deviates: No FailedAttachVolume Event is written while a single-node volume is attached to another node.
       if (isForOneNode(volume) && attachments.some(parts.excludes)) continue
       yield* attach(sync, volume, nodeName)
@@ -164,6 +173,9 @@ const volumesOn = ({ status: { volumesAttached, volumesInUse } }: Node): Readonl
 const attachedTo = ({ metadata: { name } }: Node, view: Informers["Service"]): ReadonlyArray<string> =>
   view.of("volumeattachments").index("node", ({ spec }) => [spec.nodeName])(name).flatMap(volumeOf)
 
+const neededOn = ({ metadata: { name } }: Node, view: Informers["Service"]): ReadonlyArray<string> => volumesOf(view,
+  view.of("pods").index("node", ({ spec }) => [spec.nodeName ?? ""])(name).flatMap(claimsOf))
+
 export const controller = make<Volumes, never, Own, Memory>("persistentvolume-attach-detach-controller", {
   queue: "attach-detach", of: "persistentvolumes", workers, parts: { excludes: () => true, forces }, isConsistent: true,
   memory: () => new Map(),
@@ -172,7 +184,7 @@ export const controller = make<Volumes, never, Own, Memory>("persistentvolume-at
     persistentvolumeclaims: ({ spec: { volumeName } }) => volumeName === undefined ? [] : [volumeName],
     volumeattachments: volumeOf,
     nodes: (node, view, _change, before) => [
-      ...before === undefined ? attachedTo(node, view) : [],
+      ...before === undefined ? [...attachedTo(node, view), ...neededOn(node, view)] : [],
       ...[...new Set([...volumesOn(node), ...before === undefined ? [] : volumesOn(before)])].flatMap((name) =>
         view.of("persistentvolumes").index("unique", uniqueNames)(name).map(({ metadata }) => metadata.name))
     ]

@@ -59,3 +59,9 @@ it("a deleted pod without a running container releases its volume on a dead node
     [[90_000, { type: "process.crash", process: "kubelet/worker-1", restart_ms: 900_000 }]])
   expect(lines.find(({ event }) => event.type === "volume.detached")?.at_ms).toBeGreaterThan(460_000)
 })
+
+it("no volume is attached for a pod on a Node that does not exist", () => {
+  const lines = eventsOf(70_000, [[20_000, claim("immediate")], [50_000, pod({ volumes, nodeName: "worker-9" })]])
+  expect(lines.some((line) => committed(line, "persistentvolumeclaims")?.object.status.phase === "Bound")).toBe(true)
+  expect(lines.filter((line) => committed(line, "volumeattachments"))).toEqual([])
+})
