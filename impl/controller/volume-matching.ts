@@ -33,13 +33,22 @@ export const wantedBytes = ({ spec }: PersistentVolumeClaim): number => storageO
 
 const isFree = ({ spec, status }: PersistentVolume): boolean =>
   spec.claimRef === undefined && status.phase === "Available"
-/** Checks volume mode and access modes. Applies to pre-bound volumes too (index.go findByClaim). */
-const allows = ({ spec }: PersistentVolume, { spec: wanted }: PersistentVolumeClaim): boolean =>
-  spec.volumeMode === wanted.volumeMode && wanted.accessModes.every((mode) => spec.accessModes.includes(mode))
-/** Whether the volume matches the claim's storage class and selector. */
-const fits = ({ spec: wanted }: PersistentVolumeClaim, { metadata, spec }: PersistentVolume): boolean =>
+/** The checks that apply to pre-bound volumes too (index.go findByClaim). */
+const allows = ({ metadata, spec }: PersistentVolume, claim: PersistentVolumeClaim): boolean =>
+  metadata.deletionTimestamp === undefined && storageOf(spec.capacity) >= wantedBytes(claim)
+    && spec.volumeMode === claim.spec.volumeMode
+    && (spec.volumeAttributesClassName ?? "") === (claim.spec.volumeAttributesClassName ?? "")
+    && claim.spec.accessModes.every((mode) => spec.accessModes.includes(mode))
+/** Deviates: The `volume.beta.kubernetes.io/storage-class` annotation is not read. */
+const hasSameClass = ({ spec }: PersistentVolume, { spec: wanted }: PersistentVolumeClaim): boolean =>
   (spec.storageClassName ?? "") === (wanted.storageClassName ?? "")
-    && (wanted.selector === undefined || selects(wanted.selector, metadata.labels ?? {}))
+/** Whether the volume matches the claim's storage class and selector. */
+const fits = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean => hasSameClass(volume, claim)
+  && (claim.spec.selector === undefined || selects(claim.spec.selector, volume.metadata.labels ?? {}))
+
+/** Whether a claim may bind the unclaimed volume that it names. Source: checkVolumeSatisfyClaim, pv_controller.go. */
+export const satisfies = (volume: PersistentVolume, claim: PersistentVolumeClaim): boolean =>
+  allows(volume, claim) && hasSameClass(volume, claim)
 
 /**
  * Returns a volume that is pre-bound to the claim, or else the smallest available match. `isReachable` restricts the
@@ -54,10 +63,9 @@ export const matching = (
 ): PersistentVolume | undefined => {
   let smallest: PersistentVolume | undefined
   for (const volume of volumes) {
-    const { metadata, spec } = volume
+    const { spec } = volume
     const isPreBound = isClaimedBy(volume, claim)
-    if (metadata.deletionTimestamp !== undefined || !allows(volume, claim)
-      || storageOf(spec.capacity) < wantedBytes(claim)) continue
+    if (!allows(volume, claim)) continue
     if (isPreBound) return isReachable(volume) ? volume : undefined
     if (isPreBoundOnly || !isFree(volume) || !fits(claim, volume) || !isReachable(volume)) continue
     if (smallest === undefined || storageOf(spec.capacity) < storageOf(smallest.spec.capacity)) smallest = volume

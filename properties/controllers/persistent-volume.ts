@@ -12,7 +12,7 @@ import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import {
   alsoReading, always, eventually, kept, leadsTo, needing, type Obligation, type Property
 } from "#properties/property.ts"
-import { waitsInVain } from "#properties/storage/places.ts"
+import { namesUnusableVolume } from "#properties/storage/places.ts"
 
 const provision_ms = converge_ms + 300_000 // ASSUMED: the driver's longest back-off, after some failures in a row
 
@@ -21,7 +21,7 @@ const immediateIsBound = leadsTo("persistent-volume.immediate-claim-bound",
     const open = new Map<string, Obligation>()
     const mayBeBound = (uid: string): boolean => {
       const claim = now.persistentvolumeclaims.get(uid)
-      return claim === undefined || !waitsInVain({ now }, claim)
+      return claim === undefined || !namesUnusableVolume({ now }, claim)
     }
     return {
       line: (line) => {

@@ -10,7 +10,6 @@ import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
-import { quantity } from "#model/objects/quantity.ts"
 import { annotationOf, claimsOf, selectedNode } from "#model/objects/volume-words.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -18,8 +17,7 @@ import { backTo, type Version } from "#properties/history/kept.ts"
 import { kept, type Said } from "#properties/property.ts"
 import { shows_ms } from "#properties/scheduler/claims.ts"
 import { isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
-
-const storageOf = (amounts: Readonly<Record<string, string>>): number => quantity(amounts["storage"] ?? "0")
+import { meetsRequest } from "#properties/storage/places.ts"
 
 export const assignsUsableVolumes = (history: History): (line: Line) => Said => {
   const { now } = history
@@ -36,15 +34,13 @@ export const assignsUsableVolumes = (history: History): (line: Line) => Said => 
     const { metadata: { name }, spec: volume } = change.object
     const claim = now.persistentvolumeclaims.known(holderOf(change.object))
     if (claim === undefined || (claim.spec.volumeName ?? "") !== "") return undefined
-    const { accessModes, resources, storageClassName = "" } = claim.spec
+    const { storageClassName = "" } = claim.spec
     if (now.storageclasses.named(storageClassName)?.volumeBindingMode !== "WaitForFirstConsumer") return undefined
     const terms = volume.nodeAffinity?.required?.nodeSelectorTerms
     const nodes = nodesOf(claim)
     const isThere = terms === undefined || nodes.some((node) => [...now.nodes.history(node)].some(({ object }) =>
       object !== undefined && isSelectedBy(terms, object)))
-    const fits = storageOf(volume.capacity) >= storageOf(resources.requests)
-      && (volume.storageClassName ?? "") === storageClassName
-      && accessModes.every((mode) => volume.accessModes.includes(mode))
+    const fits = meetsRequest(change.object, claim)
     return isThere && fits ? kept : `claim ${claim.metadata.name} got volume ${name}, which ${
       fits ? `is not usable on ${nodes.join(" or ")}` : "does not match its size, class or access modes"}`
   }

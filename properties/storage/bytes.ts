@@ -5,12 +5,12 @@ import { committed, type History } from "#properties/history.ts"
 import { always, kept, needing, type Property } from "#properties/property.ts"
 import { Places, placesHear, volumeAt } from "#properties/storage/places.ts"
 
-/**
- * A claim that names a terminating volume gets it without its data: the binder checks nothing else for a named volume.
- */
-const wasTerminating = ({ now }: History, volume: PersistentVolume, claim: string): boolean =>
-  now.persistentvolumes.versions(volume.metadata.uid).find(({ object }) => object?.spec.claimRef?.uid === claim)
-    ?.object?.metadata.deletionTimestamp !== undefined
+/** A terminating volume that is pre-bound to a claim that names it is bound without a check (syncUnboundClaim). */
+const wasPreBoundWhileTerminating = ({ now }: History, volume: PersistentVolume, claim: string): boolean => {
+  const versions = now.persistentvolumes.versions(volume.metadata.uid)
+  const before = versions[versions.findIndex(({ object }) => object?.spec.claimRef?.uid === claim) - 1]?.object
+  return before?.metadata.deletionTimestamp !== undefined && before.spec.claimRef !== undefined
+}
 
 const claimedStays = always("storage.claimed-volume-not-deleted",
   "a volume is deleted only when no claim is bound to it", [61], (history) =>
@@ -20,7 +20,7 @@ const claimedStays = always("storage.claimed-volume-not-deleted",
       const claim = history.now.persistentvolumeclaims.get(volume?.spec.claimRef?.uid ?? "")
       // The claim may be bound to another volume. While it names none, this is the volume provisioned for it.
       return claim === undefined || (claim.spec.volumeName ?? volume!.metadata.name) !== volume!.metadata.name
-        || wasTerminating(history, volume!, claim.metadata.uid) ? kept
+        || wasPreBoundWhileTerminating(history, volume!, claim.metadata.uid) ? kept
         : `volume ${volume!.metadata.name} was deleted with its data while claim ${claim.metadata.name} had it`
     }, ["volume.deleted"])
 

@@ -5,6 +5,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { quantity } from "#model/objects/quantity.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import type { History } from "#properties/history.ts"
 
@@ -63,15 +64,26 @@ export class Places {
 export const volumeAt = ({ now }: History, handle: string): PersistentVolume | undefined =>
   now.persistentvolumes.all().find(({ spec }) => spec.csi?.volumeHandle === handle)
 
-/** A claim that names a volume waits forever if the volume is gone or has another claim (syncUnboundClaim, v1.36). */
-export const waitsInVain = (
-  { now }: Pick<History, "now">, { metadata: { name, namespace, uid }, spec: { volumeName = "" }, status }: Claim
-): boolean => {
+const bytesOf = (amounts: Readonly<Record<string, string>>): number => quantity(amounts["storage"] ?? "0")
+/** True if the volume has the size, class and modes that the claim requests. */
+export const meetsRequest = ({ spec: volume }: PersistentVolume, { spec: claim }: Claim): boolean =>
+  bytesOf(volume.capacity) >= bytesOf(claim.resources.requests) && volume.volumeMode === claim.volumeMode
+    && (volume.storageClassName ?? "") === (claim.storageClassName ?? "")
+    && (volume.volumeAttributesClassName ?? "") === (claim.volumeAttributesClassName ?? "")
+    && claim.accessModes.every((mode) => volume.accessModes.includes(mode))
+
+/**
+ * True for a pending claim that names a volume which is gone, has another claim, or is unclaimed but terminating or
+ * unsuitable. Source: syncUnboundClaim in pv_controller.go, v1.36.
+ */
+export const namesUnusableVolume = ({ now }: Pick<History, "now">, claim: Claim): boolean => {
+  const { metadata: { name, namespace, uid }, spec: { volumeName = "" }, status } = claim
   if (status.phase !== "Pending" || volumeName === "") return false
   const volume = now.persistentvolumes.named(volumeName)
-  const holder = volume?.spec.claimRef
-  return volume === undefined || (holder !== undefined
-    && (holder.name !== name || holder.namespace !== namespace || (holder.uid ?? uid) !== uid))
+  if (volume === undefined) return true
+  const holder = volume.spec.claimRef
+  return holder === undefined ? isGoing(volume) || !meetsRequest(volume, claim)
+    : holder.name !== name || holder.namespace !== namespace || (holder.uid ?? uid) !== uid
 }
 
 /** True if only one node at a time may attach the volume. */

@@ -14,7 +14,7 @@ import { committed, type History } from "#properties/history.ts"
 import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 import { hasDefaultScheduler, isReady, nodeOf } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/room-left.ts"
-import { isInZones, Places, placesHear, volumeAt, waitsInVain, zonesOf } from "#properties/storage/places.ts"
+import { isInZones, namesUnusableVolume, Places, placesHear, volumeAt, zonesOf } from "#properties/storage/places.ts"
 import { Strays, straysHear } from "#properties/storage/strays.ts"
 
 /** A new leader restarts the timeout, and the storage system may fail several times in a row. */
@@ -68,7 +68,7 @@ class Claimers {
       if (wanted === undefined) return true
       const claim = this.#now.persistentvolumeclaims.named(`${namespace}/${wanted.claimName}`)
       return claim !== undefined && !isGoing(claim) && claim.status.phase !== "Lost"
-        && (!isPlaced || claim.status.phase === "Bound") && !waitsInVain({ now: this.#now }, claim)
+        && (!isPlaced || claim.status.phase === "Bound") && !namesUnusableVolume({ now: this.#now }, claim)
         && !this.#isGoing(claim.spec.volumeName)
         && ![...this.pods.values()].some((other) => other.metadata.uid !== uid
           && isUsedBy(namespace, wanted.claimName, other))

@@ -8,7 +8,7 @@ import type { ApiError } from "#impl/client/errors.ts"
 import type { Seen, Services } from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import { bind } from "#impl/controllers/persistent-volume/binding.ts"
-import { isClaimedBy, matching } from "#impl/controller/volume-matching.ts"
+import { isClaimedBy, matching, satisfies } from "#impl/controller/volume-matching.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import { defaultClassAmong, type StorageClass } from "#model/objects/storage-class.ts"
 import { annotationOf, bindCompleted, provisioner, selectedNode } from "#model/objects/volume-words.ts"
@@ -45,11 +45,11 @@ const syncUnbound = (sync: Sync<Claims>, seen: SyncInput, on: Services): Done =>
   const { object: claim, view } = seen
   const volumes = view.of("persistentvolumes")
   const { storageClassName = "", volumeName = "" } = claim.spec
-  // Deviates: a claim that names an unclaimed volume binds to it without a check of its size, class or access modes.
   if (volumeName !== "") {
     const volume = volumes.get(volumeName)
-    return volume !== undefined && (volume.spec.claimRef === undefined || isClaimedBy(volume, claim))
-      ? bind(sync, claim, volume, on) : nothing
+    const mayBind = volume !== undefined
+      && (volume.spec.claimRef === undefined ? satisfies(volume, claim) : isClaimedBy(volume, claim))
+    return mayBind ? bind(sync, claim, volume, on) : nothing
   }
   const one = storageClassName === "" ? undefined : view.of("storageclasses").get(storageClassName)
   const isForConsumers = one?.volumeBindingMode === "WaitForFirstConsumer"

@@ -1,0 +1,38 @@
+/** Single syncs of a claim or a volume, against fixed informer caches. */
+import { Effect } from "effect"
+import { expect, it } from "vitest"
+import { syncClaim } from "#impl/controllers/persistent-volume/claims.ts"
+
+const claimOf = (spec: object = {}, phase = "Pending", annotations: object = {}) => ({
+  metadata: { name: "data", namespace: "default", uid: "c", annotations }, status: { phase },
+  spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "2Gi" } }, storageClassName: "", ...spec }
+})
+const volumeOf = (name: string, spec: object = {}, metadata: object = {}, phase = "Available") => ({
+  metadata: { name, uid: name, ...metadata }, status: { phase },
+  spec: { accessModes: ["ReadWriteOnce"], capacity: { storage: "2Gi" }, ...spec }
+})
+type Stored = { readonly metadata: { readonly name: string } }
+
+/** Returns the bodies that the sync writes, in order. */
+const writesOf = (act: Function, object: object, caches: Record<string, ReadonlyArray<Stored>>, parts = {}) => {
+  const writes: Array<unknown> = []
+  const record = (body: unknown) => Effect.sync(() => (writes.push(body), body))
+  const view = { of: (resource: string) => ({ values: () => caches[resource] ?? [],
+    get: (key: string) => caches[resource]?.find(({ metadata }) => metadata.name === key) }) }
+  const last = (...args: ReadonlyArray<unknown>) => record(args.at(-1))
+  const sync = { acts: () => {}, write: (_: unknown, request: unknown) => request, put: record }
+  Effect.runSync(act(sync, { object, parts, view }, { client: { update: last, updateStatus: last, patch: last } }))
+  return writes
+}
+const synced = (claim: object, ...persistentvolumes: ReadonlyArray<Stored>) =>
+  writesOf(syncClaim, claim, { persistentvolumes })
+
+it("a claim binds the unclaimed volume that it names only if the volume satisfies it", () => {
+  const claim = claimOf({ volumeName: "v" })
+  expect(synced(claim, volumeOf("v")).at(-1)).toMatchObject({ phase: "Bound" })
+  const unsuitable = [{ capacity: { storage: "1Gi" } }, { storageClassName: "other" }, { volumeMode: "Block" },
+    { accessModes: ["ReadOnlyMany"] }, { volumeAttributesClassName: "fast" }].map((spec) => volumeOf("v", spec))
+  for (const volume of [...unsuitable, volumeOf("v", {}, { deletionTimestamp: "2026-01-01T00:00:00Z" })]) {
+    expect(synced(claim, volume)).toEqual([])
+  }
+})
