@@ -36,3 +36,9 @@ it("a claim binds the unclaimed volume that it names only if the volume satisfie
     expect(synced(claim, volume)).toEqual([])
   }
 })
+
+it("a claim prefers the volume with the fewest access modes to a smaller one", () => {
+  const versatile = volumeOf("versatile", { accessModes: ["ReadWriteOnce", "ReadWriteMany"] })
+  expect(synced(claimOf(), versatile, volumeOf("large", { capacity: { storage: "9Gi" } }))[0])
+    .toMatchObject({ metadata: { name: "large" } })
+})

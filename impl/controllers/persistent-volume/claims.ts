@@ -10,6 +10,7 @@ import type { Sync } from "#impl/controller/sync.ts"
 import { bind } from "#impl/controllers/persistent-volume/binding.ts"
 import { isClaimedBy, matching, satisfies } from "#impl/controller/volume-matching.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
+import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { defaultClassAmong, type StorageClass } from "#model/objects/storage-class.ts"
 import { annotationOf, bindCompleted, provisioner, selectedNode } from "#model/objects/volume-words.ts"
 
@@ -41,6 +42,18 @@ const assignClass = (sync: Sync<Claims>, { object: claim, view }: SyncInput, { c
       { ...claim, spec: { ...claim.spec, storageClassName: defaultClass.metadata.name } })), undefined)
 }
 
+/** Prefers volumes with fewer access modes, even to smaller ones. */
+const bestMatch = (
+  claim: PersistentVolumeClaim, volumes: ReadonlyArray<PersistentVolume>, isPreBoundOnly: boolean
+): PersistentVolume | undefined => {
+  const counts = new Set(volumes.map(({ spec }) => spec.accessModes.length))
+  for (const count of [...counts].toSorted((a, b) => a - b)) {
+    const volume = matching(claim, volumes.filter(({ spec }) => spec.accessModes.length === count), { isPreBoundOnly })
+    if (volume !== undefined) return volume
+  }
+  return undefined
+}
+
 const syncUnbound = (sync: Sync<Claims>, seen: SyncInput, on: Services): Done => {
   const { object: claim, view } = seen
   const volumes = view.of("persistentvolumes")
@@ -54,7 +67,7 @@ const syncUnbound = (sync: Sync<Claims>, seen: SyncInput, on: Services): Done =>
   const one = storageClassName === "" ? undefined : view.of("storageclasses").get(storageClassName)
   const isForConsumers = one?.volumeBindingMode === "WaitForFirstConsumer"
   const waits = isForConsumers && annotationOf(claim, selectedNode) === undefined
-  const volume = matching(claim, volumes.values(), { isPreBoundOnly: isForConsumers })
+  const volume = bestMatch(claim, [...volumes.values()], isForConsumers)
   if (volume !== undefined) return bind(sync, claim, volume, on)
   if (claim.spec.storageClassName === undefined) return assignClass(sync, seen, on)
   return waits ? nothing : requestProvisioning(sync, claim, one, on)
