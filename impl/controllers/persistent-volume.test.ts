@@ -2,6 +2,8 @@
 import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { syncClaim } from "#impl/controllers/persistent-volume/claims.ts"
+import { syncVolume } from "#impl/controllers/persistent-volume/volumes.ts"
+import { bindCompleted } from "#model/objects/volume-words.ts"
 
 const claimOf = (spec: object = {}, phase = "Pending", annotations: object = {}) => ({
   metadata: { name: "data", namespace: "default", uid: "c", annotations }, status: { phase },
@@ -41,4 +43,19 @@ it("a claim prefers the volume with the fewest access modes to a smaller one", (
   const versatile = volumeOf("versatile", { accessModes: ["ReadWriteOnce", "ReadWriteMany"] })
   expect(synced(claimOf(), versatile, volumeOf("large", { capacity: { storage: "9Gi" } }))[0])
     .toMatchObject({ metadata: { name: "large" } })
+})
+
+it("a Lost claim becomes Pending when its bind-completed annotation is removed", () => {
+  expect(synced(claimOf({ volumeName: "gone" }, "Lost"))).toEqual([{ phase: "Pending" }])
+})
+
+it("a bound claim is Lost if its volume's claimRef no longer has its UID", () => {
+  const volume = volumeOf("v", { claimRef: { name: "data", namespace: "default" } })
+  expect(synced(claimOf({ volumeName: "v" }, "Bound", { [bindCompleted]: "yes" }), volume)).toEqual([{ phase: "Lost" }])
+})
+
+it("a volume whose claim is gone becomes Released, unless it is Failed", () => {
+  const parts = { shownClaim: () => undefined, liveClaim: () => Effect.succeed(undefined) }
+  const after = (phase: string) => writesOf(syncVolume, volumeOf("v", { claimRef: { uid: "c" } }, {}, phase), {}, parts)
+  expect([after("Bound"), after("Failed")]).toEqual([[{ phase: "Released" }], []])
 })

@@ -26,12 +26,11 @@ const actions = { remember: assign<Remembered, ObjectEvent, undefined, ObjectEve
 /** The UID of the volume's claim, or "" if it has none. */
 export const holderOf = ({ spec: { claimRef } }: PersistentVolume): string => claimRef?.uid ?? ""
 
-/** volumeHandle never changes, and claimRef must be cleared before it can name another claim. */
+/** volumeHandle never changes. claimRef is not validated: an administrator may point it at another claim. */
 const staysItself = (event: ObjectEvent): boolean => {
   if (event.type !== "object.updated") return true
   const [before, after] = [event.previous as PersistentVolume, volumeOf(event)]
-  const [had, has] = [holderOf(before), holderOf(after)]
-  return before.spec.csi?.volumeHandle === after.spec.csi?.volumeHandle && (had === "" || has === "" || had === has)
+  return before.spec.csi?.volumeHandle === after.spec.csi?.volumeHandle
 }
 const isVolumeLawful = (args: Args): boolean => isLawfulUpdate(args) && staysItself(args.event)
 /** `isHeld` requires claimRef to have a UID, or to have none: claimRef is written before the phase. */
@@ -93,6 +92,9 @@ const claimBecomes = (phase: string) => (args: Args): boolean => claimIs(phase)(
 /** The binding completed, but the volume was deleted before the phase was set to Bound (syncBoundClaim). */
 const wasNamed = (args: Args): boolean => claimBecomes("Lost")(args)
   && annotationOf(claimOf(args.event), bindCompleted) !== undefined
+/** A user has removed the bind-completed annotation, so the controller treats the claim as new (syncUnboundClaim). */
+const isUnboundAgain = (args: Args): boolean => claimBecomes("Pending")(args)
+  && annotationOf(claimOf(args.event), bindCompleted) === undefined
 const claimSeen = (phase: string) => (args: Args): boolean => claimIs(phase)(args) && isLawfulSight(args.event)
 
 const persistentVolumeClaim = setup({
@@ -102,7 +104,7 @@ const persistentVolumeClaim = setup({
     isSeenPending: claimSeen("Pending"), isSeenBound: claimSeen("Bound"), isSeenLost: claimSeen("Lost"),
     isSeenTerminating: ({ event }: Args) => !isLive(event) && isLawfulSight(event),
     staysPending: claimBecomes("Pending"), isBound: claimBecomes("Bound"), isLost: claimBecomes("Lost"),
-    wasNamed,
+    wasNamed, isUnboundAgain,
     ...endings(isClaimLawful)
   },
   actions
@@ -117,8 +119,12 @@ const persistentVolumeClaim = setup({
     pending: live("The claim has no volume, or its phase does not show the binding yet.", {
       staysPending: "pending", isBound: "bound", wasNamed: "lost"
     }),
-    bound: live("The claim is bound, and its volumeName never changes.", { isBound: "bound", isLost: "lost" }),
-    lost: live("The claim's volume is gone, and its data with it.", { isLost: "lost", isBound: "bound" }),
+    bound: live("The claim is bound, and its volumeName never changes.", {
+      isBound: "bound", isLost: "lost", isUnboundAgain: "pending"
+    }),
+    lost: live("The claim's volume is gone, and its data with it.", {
+      isLost: "lost", isBound: "bound", isUnboundAgain: "pending"
+    }),
     terminating: { ...terminating, description: "The claim is deleted, but kept while a pod uses it." },
     removed
   }

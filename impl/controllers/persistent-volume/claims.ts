@@ -2,6 +2,9 @@
  * persistent-volume/claims: syncs a claim. It binds to an existing volume, waits for its first consumer, requests
  * provisioning or becomes Lost. Only the scheduler assigns an available volume to a WaitForFirstConsumer claim.
  * Source: pv_controller.go syncUnboundClaim, syncBoundClaim; index.go findBestMatchForClaim, v1.36.
+ * Deviates: A terminating claim is neither provisioned nor given the default StorageClass; Kubernetes does both. The
+ * `volume.beta.kubernetes.io/storage-provisioner` annotation is not written.
+ * Deviates: A bound claim's `status.accessModes` does not follow later changes of its volume.
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
@@ -42,6 +45,14 @@ const assignClass = (sync: Sync<Claims>, { object: claim, view }: SyncInput, { c
       { ...claim, spec: { ...claim.spec, storageClassName: defaultClass.metadata.name } })), undefined)
 }
 
+/** Sets the phase of a claim without a volume. Lost: its volume is gone or is bound to another claim. */
+const setPhase = (sync: Sync<Claims>, claim: PersistentVolumeClaim, phase: "Pending" | "Lost"): Done => {
+  if (claim.status.phase === phase) return nothing
+  sync.acts()
+  const { accessModes: _modes, capacity: _capacity, ...status } = claim.status
+  return Effect.as(sync.put({ ...status, phase }), undefined)
+}
+
 /** Prefers volumes with fewer access modes, even to smaller ones. */
 const bestMatch = (
   claim: PersistentVolumeClaim, volumes: ReadonlyArray<PersistentVolume>, isPreBoundOnly: boolean
@@ -62,7 +73,7 @@ const syncUnbound = (sync: Sync<Claims>, seen: SyncInput, on: Services): Done =>
     const volume = volumes.get(volumeName)
     const mayBind = volume !== undefined
       && (volume.spec.claimRef === undefined ? satisfies(volume, claim) : isClaimedBy(volume, claim))
-    return mayBind ? bind(sync, claim, volume, on) : nothing
+    return mayBind ? bind(sync, claim, volume, on) : setPhase(sync, claim, "Pending")
   }
   const one = storageClassName === "" ? undefined : view.of("storageclasses").get(storageClassName)
   const isForConsumers = one?.volumeBindingMode === "WaitForFirstConsumer"
@@ -73,25 +84,17 @@ const syncUnbound = (sync: Sync<Claims>, seen: SyncInput, on: Services): Done =>
   return waits ? nothing : requestProvisioning(sync, claim, one, on)
 }
 
-/** Marks the claim Lost: its volume is gone or is bound to another claim. */
-const markLost = (sync: Sync<Claims>, claim: PersistentVolumeClaim): Done => {
-  if (claim.status.phase === "Lost") return nothing
-  sync.acts()
-  const { accessModes: _modes, capacity: _capacity, ...status } = claim.status
-  return Effect.as(sync.put({ ...status, phase: "Lost" }), undefined)
-}
-
 export const syncClaim = (sync: Sync<Claims>, seen: SyncInput, on: Services): Done => Effect.suspend(() => {
   const { object: claim, view } = seen
   if (annotationOf(claim, bindCompleted) === undefined) return syncUnbound(sync, seen, on)
   const { volumeName = "" } = claim.spec
   const cached = view.of("persistentvolumes").get(volumeName)
-  if (volumeName === "") return markLost(sync, claim)
+  if (volumeName === "") return setPhase(sync, claim, "Lost")
   // Deviates: Before a claim is marked Lost, its volume is read from the API server. Kubernetes trusts its cache, and
   // binds the claim again when the volume appears there.
   const found = cached !== undefined ? Effect.succeed(cached)
     : Effect.catchTag(on.client.get("persistentvolumes", "", volumeName), "NotFound", () => Effect.succeed(undefined))
   return Effect.flatMap(found, (volume) => volume !== undefined
-    && (volume.spec.claimRef === undefined || isClaimedBy(volume, claim)) ? bind(sync, claim, volume, on)
-    : markLost(sync, claim))
+    && (volume.spec.claimRef === undefined || volume.spec.claimRef.uid === claim.metadata.uid)
+    ? bind(sync, claim, volume, on) : setPhase(sync, claim, "Lost"))
 })

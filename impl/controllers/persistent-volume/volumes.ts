@@ -2,6 +2,8 @@
  * persistent-volume/volumes: syncs a volume's phase: Available, Bound, or Released once its claim is gone. Depending on
  * the reclaim policy, a Released volume is deleted by its driver or retained for an administrator.
  * Source: pv_controller.go syncVolume, reclaimVolume, unbindVolume, v1.36.
+ * Deviates: There are no in-tree volume plugins. A released volume that no driver deletes stays Released; Kubernetes
+ * deletes it or marks it Failed.
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
@@ -27,11 +29,11 @@ export const liveClaim: Parts["liveClaim"] = ({ client }, { name = "", namespace
 type Phase = PersistentVolume["status"]["phase"]
 type Done = Effect.Effect<undefined, ApiError>
 
-/** Clears the binding. A claimRef that a user set is kept, without its UID and resourceVersion. */
+/** Clears the binding. A claimRef that a user set is kept, without its UID. */
 const unbind = (sync: Sync<"persistentvolumes">, volume: PersistentVolume, { client }: Services): Done => {
   const { claimRef, ...spec } = volume.spec
   const { [boundByController]: own, ...annotations } = volume.metadata.annotations ?? {}
-  const { resourceVersion: _version, uid: _uid, ...kept } = claimRef ?? {}
+  const { uid: _uid, ...kept } = claimRef ?? {}
   sync.acts()
   return Effect.as(sync.write({ verb: "update", resource: "persistentvolumes", uid: volume.metadata.uid },
     client.update("persistentvolumes", {
@@ -45,7 +47,8 @@ export const syncVolume = (
   on: Services
 ): Done => Effect.gen(function*() {
   const become = (phase: Phase): Done => {
-    if (volume.status.phase === phase) return Effect.succeed(undefined)
+    const isSettled = volume.status.phase === phase || (phase === "Released" && volume.status.phase === "Failed")
+    if (isSettled) return Effect.succeed(undefined)
     sync.acts()
     return Effect.as(sync.put({ phase }), undefined)
   }

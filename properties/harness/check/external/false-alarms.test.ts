@@ -224,6 +224,15 @@ describe("a chart accepts what Kubernetes allows", () => {
     expect(await after({ tolerationSeconds: 10 })).toEqual([])
     expect(await after({ key: "other" })).toEqual(["pod.pod"])
   })
+  it("an administrator may point a volume at another claim, and make a Lost claim Pending", async () => {
+    const volume = (uid) => ({ metadata: { name: "v", generation: undefined }, status: { phase: "Released" },
+      spec: { claimRef: { namespace: "shop", name: "gone", uid } } })
+    const claim = (phase) => ({ metadata: { name: "c", namespace: "shop", generation: undefined }, status: { phase },
+      spec: { volumeName: "gone" } })
+    expect(await violated({ persistentvolumes: [volume("a")], persistentvolumeclaims: [claim("Lost")] },
+      [[1, "MODIFIED", "persistentvolumes", volume("b")], [2, "MODIFIED", "persistentvolumeclaims", claim("Pending")]],
+      5)).toEqual([])
+  })
   it("a released volume becomes Failed if it cannot be reclaimed, and a bound one does not", async () => {
     const volume = (phase) => ({ metadata: { name: "v", generation: undefined }, status: { phase }, spec: {
       persistentVolumeReclaimPolicy: "Recycle", claimRef: { namespace: "shop", name: "gone", uid: "uid-gone" } } })
