@@ -1,6 +1,6 @@
 /**
  * volume-protection: removes the protection finalizer from a terminating claim that no pod uses, and from a terminating
- * volume that is not bound. Spec: model/controllers/volume-protection.ts.
+ * volume that is not bound. It restores a missing finalizer. Spec: model/controllers/volume-protection.ts.
  *
  * Source: pkg/controller/volume/{pvcprotection/pvc_protection_controller,pvprotection/pv_protection_controller}.go,
  * v1.36.
@@ -10,6 +10,7 @@ import type { ApiError } from "#impl/client/errors.ts"
 import { controller as make, type Services, together } from "#impl/controller.ts"
 import type * as kit from "#impl/controller.ts"
 import { claimsConcerned } from "#impl/controller/claims.ts"
+import type { Sync } from "#impl/controller/sync.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { protectionWorkers as workers } from "#model/limits/controllers/persistent-volume.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
@@ -24,15 +25,26 @@ export interface Parts extends kit.Parts {
 const livePods: Parts["livePods"] = ({ client }, { metadata: { namespace } }) =>
   Effect.map(client.list("pods", { namespace }), ({ items }) => items)
 
-const isDue = ({ metadata }: PersistentVolumeClaim | PersistentVolume, finalizer: string): boolean =>
-  metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(finalizer) === true
+type Protected = PersistentVolumeClaim | PersistentVolume
+const isTerminating = ({ metadata }: Protected): boolean => metadata.deletionTimestamp !== undefined
+/** True for a terminating object with the finalizer, and for a live one from which a user has removed it. */
+export const isDue = (object: Protected, finalizer: string): boolean =>
+  isTerminating(object) === (object.metadata.finalizers?.includes(finalizer) === true)
+
 /**
- * A patch that removes the finalizer. It is conditional because the name may have been reused. After a conflict, the
- * other client's update requeues the key.
+ * Removes the finalizer from a terminating object, or adds it to a live one. The patch is conditional because the name
+ * may have been reused. After a conflict, the other client's update requeues the key.
  */
-const without = ({ metadata: { resourceVersion } }: PersistentVolumeClaim | PersistentVolume, finalizer: string) =>
-  ({ metadata: { resourceVersion, "$deleteFromPrimitiveList/finalizers": [finalizer] } })
-const overtaken = ["NotFound", "Conflict"] as const
+export const patchFinalizer = <R extends "persistentvolumeclaims" | "persistentvolumes">(
+  sync: Sync<R>, finalizer: string
+): Effect.Effect<undefined, ApiError> => {
+  const { object, resource } = sync
+  const field = isTerminating(object) ? "$deleteFromPrimitiveList/finalizers" : "finalizers"
+  const patch = { metadata: { resourceVersion: object.metadata.resourceVersion, [field]: [finalizer] } }
+  sync.acts()
+  return Effect.as(Effect.catchTag(sync.patch(resource, object, patch), ["NotFound", "Conflict"], () => Effect.void),
+    undefined)
+}
 
 /** A finished pod still uses its claims. An unscheduled pod does not. */
 const uses = (pod: Pod, key: string): boolean => (pod.spec.nodeName ?? "") !== "" && claimsOf(pod).includes(key)
@@ -45,12 +57,10 @@ const claims = make<"persistentvolumeclaims", never, Pick<Parts, "livePods">>("p
     const { name, namespace } = claim.metadata
     const key = `${namespace}/${name}`
     if (!isDue(claim, claimProtection)) return undefined
+    if (!isTerminating(claim)) return yield* patchFinalizer(sync, claimProtection)
     if (view.of("pods").index("claim", claimsOf)(key).some((pod) => uses(pod, key))) return undefined
     if ((yield* parts.livePods(on, claim)).some((pod) => uses(pod, key))) return undefined
-    sync.acts()
-    yield* Effect.catchTag(sync.patch("persistentvolumeclaims", claim, without(claim, claimProtection)), overtaken,
-      () => Effect.void)
-    return undefined
+    return yield* patchFinalizer(sync, claimProtection)
   })
 })
 
@@ -58,11 +68,8 @@ const volumes = make<"persistentvolumes">("persistentvolume-protection", {
   queue: "pvprotection", of: "persistentvolumes", workers, parts: {},
   wakes: (volume) => isDue(volume, volumeProtection),
   act: (sync, { object: volume }) => Effect.gen(function*() {
-    if (!isDue(volume, volumeProtection) || volume.status.phase === "Bound") return undefined
-    sync.acts()
-    yield* Effect.catchTag(sync.patch("persistentvolumes", volume, without(volume, volumeProtection)), overtaken,
-      () => Effect.void)
-    return undefined
+    if (!isDue(volume, volumeProtection) || (isTerminating(volume) && volume.status.phase === "Bound")) return undefined
+    return yield* patchFinalizer(sync, volumeProtection)
   })
 })
 

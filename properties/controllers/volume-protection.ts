@@ -3,12 +3,14 @@
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { isUsedBy } from "#model/controllers/volume-protection.ts"
+import { claimProtection } from "#model/objects/volume-words.ts"
 import { eventually, type Property } from "#properties/property.ts"
 
 const unusedGoes = eventually("volume-protection.unused-claim-removed",
-  "at quiescence a terminating claim remains only if a pod uses it", [63], ({ now }) => ({
+  "at quiescence a terminating claim keeps its protection finalizer only if a pod uses it", [63], ({ now }) => ({
     holds: () => {
-      const going = now.persistentvolumeclaims.all().filter(isGoing)
+      const going = now.persistentvolumeclaims.all()
+        .filter((claim) => isGoing(claim) && claim.metadata.finalizers?.includes(claimProtection) === true)
       const left = going.find(({ metadata: { name, namespace } }) =>
         !now.pods.by("namespace", namespace).some((pod) => isUsedBy(namespace, name, pod)))
       return left === undefined ? going.length : `${left.metadata.name} is terminating and unused, but remains`
