@@ -166,6 +166,7 @@ const scaleOf = ({ now }: Pick<History, "now">, pods: ReadonlyArray<Pod>): numbe
 /** Computes expectedPods and desiredHealthy. */
 const demandOf = (history: History, { spec }: Budget, pods: ReadonlyArray<Pod>) => {
   const { maxUnavailable, minAvailable } = spec
+  if (maxUnavailable === undefined && minAvailable === undefined) return { expected: 0, desired: 0 }
   if (maxUnavailable === undefined && typeof minAvailable === "number") {
     return { expected: pods.length, desired: minAvailable }
   }

@@ -45,8 +45,10 @@ export interface Counted {
   readonly again_ms: number | undefined
 }
 export const counted = (
-  budget: Budget, pods: ReadonlyArray<Pod>, expectedPods: number, now_ms: number
+  budget: Budget, pods: ReadonlyArray<Pod>, expected: number, now_ms: number
 ): Counted => {
+  // A budget with neither field expects no pods, so it allows no disruption.
+  const expectedPods = (budget.spec.maxUnavailable ?? budget.spec.minAvailable) === undefined ? 0 : expected
   const { again_ms, pods: disruptedPods } = disruptedOf(budget, pods, now_ms)
   const currentHealthy = pods.filter((pod) =>
     isHealthy(pod) && ownValue(disruptedPods, pod.metadata.name) === undefined).length

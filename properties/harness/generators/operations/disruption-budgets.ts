@@ -16,7 +16,7 @@ type Demand = Pick<PodDisruptionBudgetSpec, "maxUnavailable" | "minAvailable">
 /** Mostly somebody may go. */
 const demand = fc.constantFrom<Demand>({ maxUnavailable: 1 }, { maxUnavailable: 1 }, { maxUnavailable: 2 },
   { maxUnavailable: 2 }, { maxUnavailable: "50%" }, { minAvailable: 1 }, { minAvailable: 1 }, { minAvailable: "50%" },
-  { maxUnavailable: 0 })
+  { maxUnavailable: 0 }, {})
 /** Now and then two budgets have the same pods, or one has pods of several controllers. */
 const selector = fc.constantFrom<PodDisruptionBudgetSpec["selector"]>(
   ...[...covered, ...covered].map((name) => ({ matchLabels: { [selectorLabel]: name } })), {})
