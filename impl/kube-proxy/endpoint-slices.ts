@@ -95,7 +95,8 @@ export class EndpointSlices {
         if (found === undefined) byPort.set(name, found = new Map())
         for (const endpoint of endpoints ?? []) {
           const one = this.#endpoint(endpoint, port)
-          if (!one.terminating || !found.has(one.ip)) found.set(one.ip, one)
+          const address = `${one.ip}:${port}`
+          if (!one.terminating || !found.has(address)) found.set(address, one)
         }
       }
     }

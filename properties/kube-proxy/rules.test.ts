@@ -55,6 +55,11 @@ describe("the rules of a Service's port", () => {
       externalFromHere
     }])
   })
+  it("have both backends if two slices give one IP different target ports", () => {
+    const moved = slice("y", [endpoint("a", node)], [{ name: "http", port: 9090, protocol: "TCP" }])
+    expect(written(service({}), [slice("x", [endpoint("a", node)]), moved])[0]?.internal)
+      .toEqual({ type: "backends", backends: [{ ip: "a", port: 8080 }, { ip: "a", port: 9090 }] })
+  })
   it("are absent for headless and ExternalName Services", () => {
     expect(written(service({ clusterIP: "None" }), [])).toEqual([])
     expect(written(service({ type: "ExternalName", clusterIP: undefined }), [])).toEqual([])
