@@ -3,13 +3,11 @@
  *
  * States: region rules: starting, dirty, syncing, overtaken, clean, failed (initial: starting);
  *         region health: healthy, unhealthy (initial: healthy).
- * Time:   a sync begins no earlier than minSyncPeriod after the previous one ended. A failed sync is retried after
- *         syncPeriod, or earlier on a change. Without changes, a sync runs every fullSyncPeriod. The proxier becomes
- *         unhealthy when a change has waited for healthTimeout.
+ * Time:   a sync begins no earlier than minSyncPeriod after the previous one ended; the first sync and forced ones do
+ *         not count. A failed sync is retried after syncPeriod, or earlier on a change. Without changes, a sync runs
+ *         every fullSyncPeriod. The proxier becomes unhealthy when a change has waited for healthTimeout.
  * Errors: the kernel applies the whole table or nothing; after a failure the next sync is a full one.
  * Source: pkg/proxy/iptables/proxier.go, pkg/proxy/runner, pkg/proxy/healthcheck/proxy_health.go, v1.36.
- * Deviates: The first write of the rules counts toward the minimum sync period. In Kubernetes it does not, so the
- * second may follow at once.
  */
 import { assign, setup } from "xstate"
 import type { EventOf, Judged } from "#model/events.ts"
@@ -24,6 +22,8 @@ interface Context {
   readonly limits: Limits
   /** When the last sync ended, successfully or not. */
   readonly ended_ms: number
+  /** Whether the last sync counts toward minSyncPeriod. The first one, and one after a flush, bypass the runner. */
+  readonly isRateLimited: boolean
   /** The last full sync that succeeded, if none has failed since. */
   readonly full_ms: number
   /** The time of the oldest change that is not yet synced. */
@@ -35,12 +35,16 @@ const { take, when } = typed<Context, ProxierEvent>()
 type Began = Extract<ProxierEvent, { readonly type: "proxier.syncBegan" }>
 const hasPassed = (since_ms: number, period_ms: number, { clock_ms }: ProxierEvent): boolean =>
   clock_ms + clockGrain_ms >= since_ms + period_ms
-/** A sync is full after a start, after a failure, and after fullSyncPeriod; otherwise it is partial. */
+/** A sync is full after a start or a failure and, except in a large cluster, after fullSyncPeriod. */
 const isAsFull = ({ full_ms, limits }: Context, event: Began): boolean =>
   event.full ? hasPassed(full_ms, limits.fullSyncPeriod_ms, event)
     : event.clock_ms - clockGrain_ms < full_ms + limits.fullSyncPeriod_ms
+      || (event.largeCluster === true && full_ms > -Infinity)
+const isDue = (context: Context, period: keyof Limits, event: Began): boolean =>
+  (period === "minSyncPeriod_ms" && !context.isRateLimited)
+    || hasPassed(context.ended_ms, context.limits[period], event)
 const began = (period: keyof Limits) => when("proxier.syncBegan", (context, event) =>
-  isAsFull(context, event) && hasPassed(context.ended_ms, context.limits[period], event))
+  event.forced === true ? event.full : isAsFull(context, event) && isDue(context, period, event))
 
 const proxier = setup({
   types: {} as { context: Context; events: ProxierEvent; input: { readonly limits?: Partial<Limits> } | undefined },
@@ -54,8 +58,8 @@ const proxier = setup({
   actions: {
     noteChange: assign(take("proxier.changed", ({ waits_ms }, { clock_ms }) =>
       ({ waits_ms: Math.min(waits_ms, clock_ms) }))),
-    noteKind: assign(take("proxier.syncBegan", ({ full_ms }, { clock_ms, full }) =>
-      ({ full_ms: full ? clock_ms : full_ms }))),
+    noteKind: assign(take("proxier.syncBegan", ({ ended_ms, full_ms }, { clock_ms, forced, full }) =>
+      ({ full_ms: full ? clock_ms : full_ms, isRateLimited: ended_ms > -Infinity && forced !== true }))),
     noteSuccess: assign(take("proxier.synced", (_context, { clock_ms }) =>
       ({ ended_ms: clock_ms, waits_ms: Infinity }))),
     noteOvertaken: assign(take("proxier.synced", (_context, { clock_ms }) =>
@@ -67,7 +71,8 @@ const proxier = setup({
   id: "kube-proxy.proxier",
   type: "parallel",
   context: ({ input }) => ({
-    limits: { ...limits, ...input?.limits }, ended_ms: -Infinity, full_ms: -Infinity, waits_ms: Infinity
+    limits: { ...limits, ...input?.limits }, ended_ms: -Infinity, full_ms: -Infinity, waits_ms: Infinity,
+    isRateLimited: false
   }),
   states: {
     rules: {

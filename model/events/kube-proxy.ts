@@ -8,8 +8,12 @@ export const KubeProxyEvent = [
   Schema.Struct({ type: Schema.tag("proxier.initialized") }),
   /** Something has changed that the rules do not show yet; told once until a sync takes it. */
   Schema.Struct({ type: Schema.tag("proxier.changed") }),
-  /** What the informers show now is being written. `full`: of every Service, else of those that changed. */
-  Schema.Struct({ type: Schema.tag("proxier.syncBegan"), full: Schema.Boolean }),
+  /**
+   * The informer caches are being written. `full`: all Services, not only those that changed. `forced`: the node's
+   * topology labels changed or its rules were flushed. `largeCluster`: there are more than 1,000 endpoints.
+   */
+  Schema.Struct({ type: Schema.tag("proxier.syncBegan"), full: Schema.Boolean,
+    forced: Schema.optionalKey(Schema.Boolean), largeCluster: Schema.optionalKey(Schema.Boolean) }),
   /** The kernel has taken the whole table. `checks`: what load balancers are told from now on, if they ask. */
   Schema.Struct({ type: Schema.tag("proxier.synced"), rules: json<ReadonlyArray<ServiceRule>>(),
     checks: Schema.optionalKey(json<ReadonlyArray<HealthCheck>>()) }),

@@ -52,14 +52,18 @@ const rulesMatchCache = (history: History) => {
   }
 }
 
-/** Measured on the node's clock. A restarted kube-proxy does not know the time of the previous write. */
+/** Measured on the node's clock. The first sync of a process and forced syncs bypass the rate limit. */
 const respectsMinSyncPeriod = () => {
   const last = new Map<string, number>()
+  const bypassing = new Set<string>()
   return ({ actor, clock_ms, event }: Line): string | number | undefined => {
     if (event.type === "process.started") {
       last.delete(event.process)
+      bypassing.add(event.process)
       return undefined
     }
+    if (event.type === "proxier.syncBegan") return void (event.forced === true && bypassing.add(actor))
+    if (bypassing.delete(actor)) return undefined
     const before_ms = last.get(actor)
     last.set(actor, clock_ms)
     if (before_ms === undefined) return undefined
@@ -81,7 +85,7 @@ export const sight: ReadonlyArray<Property> = [
     [101], rulesMatchCache,
     ["proxier.syncBegan", "proxier.synced", "reflector.listed", "reflector.reported", "process.started"]),
   always("kube-proxy.min-sync-period-respected", "kube-proxy writes a node's rules at most once a second",
-    [], respectsMinSyncPeriod, ["proxier.synced", "process.started"]),
+    [], respectsMinSyncPeriod, ["proxier.syncBegan", "proxier.synced", "process.started"]),
   listedFirst("kube-proxy.no-rules-before-services-synced", "services"),
   listedFirst("kube-proxy.no-rules-before-slices-synced", "endpointslices")
 ]
