@@ -4,6 +4,8 @@
  * One finalizer keeps the VolumeAttachment until the volume is detached. Another keeps the PersistentVolume, which
  * holds the volume handle.
  * Source: kubernetes-csi/external-attacher csi_handler.go syncAttach, syncDetach, v4.
+ * Deviates: Only a failed attach call is reported in a VolumeAttachment's status, and the node's CSINode is not read. A
+ * VolumeAttachment whose PersistentVolume is gone loses its finalizer; the external attacher keeps retrying.
  */
 import { Effect, Result } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
@@ -39,6 +41,9 @@ const attach = (
   const { nodeName, source } = attachment.spec
   const volume = view.of("persistentvolumes").get(source.persistentVolumeName ?? "")
   if (volume?.spec.csi === undefined) return yield* Effect.fail(new NotYet("its PersistentVolume"))
+  if (volume.metadata.deletionTimestamp !== undefined) {
+    return yield* Effect.fail(new NotYet("its PersistentVolume is marked for deletion"))
+  }
   if (!isHeld(volume)) yield* sync.patch("persistentvolumes", volume, hold)
   const held = isHeld(attachment) ? attachment
     : yield* sync.patch("volumeattachments", attachment, hold) as Effect.Effect<VolumeAttachment, ApiError>

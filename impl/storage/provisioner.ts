@@ -2,6 +2,8 @@
  * storage/provisioner: creates a volume and its PersistentVolume for a claim that requests one. The volume is named
  * after the claim's uid, so a retry gets the same volume.
  * Source: sig-storage-lib-external-provisioner controller.go provisionClaimOperation.
+ * Deviates: Every provisioned volume gets the provisioner's finalizer, and a terminating claim gets no volume. The
+ * external provisioner keeps the finalizer only with the reclaim policy Delete, and does not check the claim.
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
