@@ -157,9 +157,8 @@ const run = (parts: Parts) => Effect.gen(function*() {
   }, (agent.isRegistered ? "ready" : "synced") satisfies StateOf<(typeof charts)["kubelet.process"]>)
   for (const pod of known) podChanged(pod)
   for (const pod of known) if (workers.pods.isAlive(pod.metadata.uid)) volumes.found(pod)
-  volumes.cleanOrphans((uid) =>
-    workers.pods.isAlive(uid) || known.some(({ metadata }) => metadata.uid === uid))
-  // A static pod that is not loaded yet would refreshNode like an orphan (sourcesReady in syncLoopIteration, kubelet.go).
+  volumes.cleanOrphans((uid) => workers.pods.isAlive(uid) || known.some(({ metadata }) => metadata.uid === uid))
+  // A static pod that is not loaded yet would look like an orphan (sourcesReady in syncLoopIteration, kubelet.go).
   yield* statics.isKnown.await
   statics.mirrorsListed()
   workers.cleanOrphans()
