@@ -285,12 +285,15 @@ const waitsForBackOff = always("container-runtime.restart-backoff-respected",
       }
       const wait_ms = due_ms(one)
       const early_ms = one.finished_ms + wait_ms - clock_ms
-      here.set(key, { finished_ms: 0, delay_ms: wait_ms, decided_ms: one.finished_ms + wait_ms,
-        restarts: wait_ms === 0 ? 1 : one.restarts + 1 })
+      const isPrompt = calm.isUntouched && isAlone(now.pods.get(event.podUid))
+      const decided_ms = Math.max(one.finished_ms + wait_ms, isPrompt ? clock_ms - prompt_ms : 0)
+      here.set(key, { finished_ms: 0, delay_ms: wait_ms, decided_ms, restarts: wait_ms === 0 ? 1 : one.restarts + 1 })
       const restart = `restart ${one.restarts + 1} of container ${event.pod}/${event.name}`
       if (early_ms > rounding_ms) return `${restart} came ${early_ms} ms before the end of its ${wait_ms} ms backoff`
-      return -early_ms <= prompt_ms || !calm.isUntouched || !isAlone(now.pods.get(event.podUid)) ? undefined
-        : `${restart} came ${-early_ms} ms after the end of its ${wait_ms} ms backoff`
+      // The worker's timer has jitter (completeWork, pod_workers.go v1.36).
+      const late_ms_max = Math.min(wait_ms, limits.podResync_ms) * limits.syncErrorJitter + prompt_ms
+      return -early_ms <= late_ms_max || !isPrompt ? undefined
+        : `${restart} came ${-early_ms} ms after the end of its ${wait_ms} ms backoff; expected at most ${late_ms_max}`
     }
   }, ["container.started", "container.exited", "container.stopping", "probe.failed", "process.started",
     "podWorker.started", ...ends, ...memoryLost])

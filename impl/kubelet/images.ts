@@ -7,14 +7,12 @@ import { BackOff } from "#impl/kubelet/back-off.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
 import type { Cell, Process } from "#impl/ports.ts"
 import type { Answer } from "#impl/ports/runtime.ts"
-import { imagePullBackOff_max_ms, imagePullBackOff_ms, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
+import { imagePullBackOff_max_ms, imagePullBackOff_ms } from "#model/limits/kubelet.ts"
 import type { Container } from "#model/objects/pod.ts"
 
 /** Why a container's image is not available. */
 export interface NoImage {
   readonly reason: "ErrImagePull" | "ImagePullBackOff" | "ErrImageNeverPull"
-  /** On the machine's monotonic clock. */
-  readonly retryAt_ms: number
   /** The new back-off; set only if a pull has just failed. */
   readonly delay_ms?: number
 }
@@ -46,13 +44,9 @@ export class Images {
     return Effect.gen({ self: this }, function*() {
       const isAlways = imagePullPolicy === "Always"
       if (!isAlways && (yield* this.#isPresent(image))) return undefined
-      const asked_ms = this.#process.monotonic_ms()
-      if (imagePullPolicy === "Never") {
-        return { reason: "ErrImageNeverPull", retryAt_ms: asked_ms + syncErrorBackOff_ms } satisfies NoImage
-      }
+      if (imagePullPolicy === "Never") return { reason: "ErrImageNeverPull" } satisfies NoImage
       const key = `${uid}_${image}`
-      const mayAt_ms = this.#mayPullAt_ms(key)
-      if (asked_ms < mayAt_ms) return { reason: "ImagePullBackOff", retryAt_ms: mayAt_ms } satisfies NoImage
+      if (this.#isInBackOff(key)) return { reason: "ImagePullBackOff" } satisfies NoImage
       const outcome = this.#process.cell<boolean>()
       abandon(() => outcome.succeed(false))
       this.#queue.push({ image, isAlways, outcome })
@@ -60,13 +54,13 @@ export class Images {
       if (yield* outcome.await) return undefined
       const failed_ms = this.#process.monotonic_ms()
       const delay_ms = this.#backOff.next(key, failed_ms, failed_ms)
-      return { reason: "ErrImagePull", retryAt_ms: this.#mayPullAt_ms(key), delay_ms } satisfies NoImage
+      return { reason: "ErrImagePull", delay_ms } satisfies NoImage
     })
   }
 
-  /** When the current back-off expires, or expired. */
-  #mayPullAt_ms(key: string): number {
-    return this.#backOff.updated_ms(key) + this.#backOff.delay_ms(key, this.#process.monotonic_ms())
+  #isInBackOff(key: string): boolean {
+    const now_ms = this.#process.monotonic_ms()
+    return now_ms < this.#backOff.updated_ms(key) + this.#backOff.delay_ms(key, now_ms)
   }
 
   #isPresent(image: string): Effect.Effect<boolean, RuntimeFailed> {

@@ -49,7 +49,7 @@ export class Starter {
     this.#images = new Images(on.process, on.runtime)
   }
 
-  /** The time until which the image pull or crash loop back-off blocks the start; 0 if there is none. */
+  /** The time until which an image error or the crash loop back-off blocks the start; 0 if there is none. */
   waitsUntil(worker: Worker, start: Start): number {
     const name = start.container.name
     const image_ms = worker.imageRetry.get(name) ?? 0
@@ -129,8 +129,9 @@ export class Starter {
     if (start.finished_ms !== undefined) this.#crashLoop.next(keyOf(worker, name), start.finished_ms, now_ms)
   }
 
-  #withoutImage(worker: Worker, { image, name }: Container, { delay_ms, reason, retryAt_ms }: NoImage): void {
-    worker.imageRetry.set(name, retryAt_ms)
+  /** An image error carries no back-off expiry, so the next sync comes after the usual delay for a failed one. */
+  #withoutImage(worker: Worker, { image, name }: Container, { delay_ms, reason }: NoImage): void {
+    worker.imageRetry.set(name, this.#process.monotonic_ms() + limits.syncErrorBackOff_ms)
     worker.waiting.set(name, reason)
     if (delay_ms !== undefined) this.#journal.pullFailed(worker, name, image, delay_ms)
   }

@@ -4,8 +4,6 @@
  * model/kubelet/container.ts.
  * Deviates: Pods are not resynced every minute: the kubelet's copy of the runtime's state is exact, and failures are
  * retried.
- * Deviates: A worker sleeps until a back-off ends, so pods show ErrImagePull but not ImagePullBackOff, and a crash loop
- * restarts without Kubernetes' jitter of up to 30 s.
  */
 import { Effect } from "effect"
 import { actionsFor, successorOf } from "#impl/kubelet/actions.ts"
@@ -131,10 +129,12 @@ export class WorkerLoop {
     this.#prober.observeAll(worker)
     if (worker.pending !== undefined || !hasFailed) return this.wake(worker)
     this.#reporter.report(worker)
-    const jitter = 1 + limits.syncErrorJitter * this.#on.draws.unit("kubelet/sync", worker.uid)
-    this.#later(worker, limits.syncErrorBackOff_ms * jitter)
+    this.#retryIn(worker, limits.syncErrorBackOff_ms)
   }
-  #later(worker: Worker, delay_ms: number): void {
+  /** Syncs again after the back-off or the resync period, whichever is shorter, plus jitter (completeWork). */
+  #retryIn(worker: Worker, backOff_ms: number): void {
+    const jitter = 1 + limits.syncErrorJitter * this.#on.draws.unit("kubelet/sync", worker.uid)
+    const delay_ms = Math.min(backOff_ms, limits.podResync_ms) * jitter
     worker.timer = this.#on.process.after(delay_ms, () => this.wake(worker))
   }
 
@@ -150,7 +150,7 @@ export class WorkerLoop {
     const due = actions.start.filter((_, i) => until_ms[i]! <= now_ms)
     if (due.length > 0) return this.#renew(worker, this.#starter.start(worker, pod, { ...actions, start: due }))
     if (until_ms.length > 0) {
-      this.#later(worker, Math.min(...until_ms) - now_ms)
+      this.#retryIn(worker, Math.min(...until_ms) - now_ms)
       this.#reporter.report(worker)
     }
     if (!actions.isOver) return

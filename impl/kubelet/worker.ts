@@ -58,7 +58,7 @@ export interface Worker {
   initialised: number | undefined
   /** Why the pod was evicted, or rejected while running. */
   rejection: Rejection | undefined
-  /** By container: waiting reason, next image pull time, last seen instance, last start decision, last back-off. */
+  /** By container: waiting reason, next image check, last seen instance, last start decision, last back-off. */
   readonly waiting: Map<string, string>
   readonly imageRetry: Map<string, number>
   readonly seen: Map<string, SeenRun>

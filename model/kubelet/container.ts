@@ -173,7 +173,7 @@ export const container = setup({
       }
     },
     crashLoopBackOff: {
-      description: "CrashLoopBackOff: the container restarts when the back-off ends.",
+      description: "CrashLoopBackOff: the container restarts in the first sync after the back-off has ended.",
       on: {
         "containerStatus.started": {
           target: "running", guard: "mayRestart", actions: ["rememberBackOff", "rememberStart"]

@@ -18,7 +18,7 @@ import { Manifests } from "#properties/kubelet/manifests.ts"
 import { Dues, isPlain, prompt_ms } from "#properties/kubelet/promptness.ts"
 import { always, kept, ours, type Property } from "#properties/property.ts"
 
-/** With imagePullPolicy Never, the kubelet checks for the image on each sync of the pod. */
+/** After an image error, the kubelet checks for the image and for the end of its backoff on each retried sync. */
 const resync_ms = syncErrorBackOff_ms * (1 + syncErrorJitter)
 
 /** The images present on each machine, and the one being pulled. */
@@ -54,7 +54,7 @@ class Waiting {
   readonly #synced = new Set<string>()
   readonly #all = new Set<string>()
   readonly #done = new Set<string>()
-  /** By pod: when its image pull backoff ends. */
+  /** By pod: the latest sync that can follow the end of its image pull backoff. */
   readonly #backsOffUntil_ms = new Map<string, number>()
   /** By pod and image. */
   readonly #pullsAgain_ms = new Map<string, number>()
@@ -74,7 +74,7 @@ class Waiting {
     else if (event.type === "podWorker.rejected") this.#forget(entity)
     else if (event.type === "container.created") this.#forget(event.podUid)
     else if (event.type === "containerStatus.pullFailed") {
-      this.#backsOffUntil_ms.set(entity.slice(0, entity.indexOf("/")), at_ms + event.delay_ms)
+      this.#backsOffUntil_ms.set(entity.slice(0, entity.indexOf("/")), at_ms + event.delay_ms + resync_ms)
     }
     for (const uid of this.#all) {
       const one = this.#history.now.pods.get(uid)

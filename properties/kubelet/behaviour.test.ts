@@ -1,0 +1,43 @@
+/** Kubelet behaviour that is specified by upstream's source, in small runs that also check all charts and properties. */
+import { expect, it } from "vitest"
+import { judging } from "#properties/harness/cli/checks.ts"
+import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
+import { run } from "#properties/harness/run.ts"
+
+const { options } = judging()
+/** Runs the pods, created at 5 s, on one worker. Returns a function that selects the events of a type. */
+const runOf = (pods: Record<string, object>, safety_ms: number, faults: ReadonlyArray<object> = []) => {
+  const lines: Array<any> = []
+  const { broken } = run(decodeRunInput({
+    seed: 1, swarm: [], choices: [], safety_ms, core_ms: 0, healed_ms: 0, faults,
+    topology: { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1,
+      workers: [{ name: "worker-1", zone: "zone-a", capacity: { cpu: "4", memory: "16Gi", pods: "110" } }] },
+    operations: Object.entries(pods).map(([name, spec], id) => ({ id, at_ms: 5_000, type: "pod.create", name, spec }))
+  }), { ...options, record: (line) => lines.push(line) })
+  expect(broken?.message).toBeUndefined()
+  return (type: string, resource?: string) =>
+    lines.filter(({ event }) => event.type === type && (resource === undefined || event.resource === resource))
+}
+const podOf = (image: string, more: object = {}, args: ReadonlyArray<string> = []) =>
+  ({ containers: [{ name: "main", image, args }], ...more })
+
+it("a pod shows ImagePullBackOff from the first sync after a failed pull until the next pull", () => {
+  const events = runOf({ p: podOf("missing/web:1") }, 120_000)
+  const reasons = events("object.updated", "pods").map(({ at_ms, event }) =>
+    ({ at_ms, reason: event.object.status.containerStatuses?.[0].state.waiting.reason }))
+  const first = reasons.findIndex(({ reason }) => reason === "ImagePullBackOff")
+  expect(reasons.slice(first - 1, first + 2).map(({ reason }) => reason))
+    .toEqual(["ErrImagePull", "ImagePullBackOff", "ErrImagePull"])
+  const failed_ms = events("containerStatus.pullFailed").findLast(({ at_ms }) => at_ms < reasons[first]!.at_ms).at_ms
+  expect(reasons[first]!.at_ms - failed_ms).toBeGreaterThanOrEqual(10_000)
+  expect(reasons[first]!.at_ms - failed_ms).toBeLessThan(15_500)
+})
+
+it("a crash loop restarts up to half of its back-off late", () => {
+  const events = runOf({ p: podOf("crasher:1", {}, ["--run-ms=100"]) }, 150_000)
+  const [starts, exits] = [events("container.started"), events("container.exited")]
+  const ratios = [10_000, 20_000, 40_000].map((delay_ms, i) => (starts[i + 2].at_ms - exits[i + 1].at_ms) / delay_ms)
+  expect(Math.min(...ratios)).toBeGreaterThanOrEqual(1)
+  expect(Math.max(...ratios)).toBeGreaterThan(1.1)
+  expect(Math.max(...ratios)).toBeLessThan(1.55)
+})
