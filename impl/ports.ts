@@ -182,7 +182,8 @@ export class Machine extends Context.Service<Machine, {
  * name begins with "missing/" do not exist.
  */
 export class ImageRegistry extends Context.Service<ImageRegistry, {
-  readonly pull: (image: string, identity: string) => Effect.Effect<void, ImagePullFailed>
+  /** `isCached`: the machine has the layers, so only the manifest is fetched. */
+  readonly pull: (image: string, identity: string, isCached: boolean) => Effect.Effect<void, ImagePullFailed>
 }>()("impl/ImageRegistry") {}
 export class ImagePullFailed extends Schema.TaggedError<ImagePullFailed>()("ImagePullFailed", {
   image: Schema.String,

@@ -240,7 +240,8 @@ const image = setup({
       on: { "image.pulled": "present", "image.pullFailed": "absent", "image.removed": "pulling" }
     },
     present: {
-      description: "The image is on the machine's disk. It is pulled again only for imagePullPolicy Always.",
+      description: "The image is on the machine's disk. It is pulled again for imagePullPolicy Always, or for a " +
+        "request that was queued before it arrived.",
       on: { "image.pullBegan": "pulling", "image.removed": "absent" }
     }
   }

@@ -201,8 +201,9 @@ const execSync = (context: Context, { command, id, timeout_ms }: Extract<Call, {
 /** Pulls the image. Returns the reason if the pull fails. */
 const pull = (context: Context, image: string): Effect.Effect<string | undefined> => Effect.match(
   Effect.gen(function*() {
-    yield* context.registry.pull(image, `${context.process.machine}/${image}`)
-    if (context.state.content.images.has(image)) return
+    const { images } = context.state.content
+    yield* context.registry.pull(image, `${context.process.machine}/${image}`, images.has(image))
+    if (images.has(image)) return
     yield* Effect.mapError(persist(context, { kind: "image", image }), ({ reason }) => ({ reason: `disk: ${reason}` }))
   }),
   { onSuccess: () => undefined, onFailure: ({ reason }) => reason }

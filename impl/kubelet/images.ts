@@ -1,5 +1,7 @@
 /**
  * Ensures that images are present. Pulls are serialized (serializeImagePulls), with a back-off per pod and image.
+ * Deviates: A terminating pod stops waiting for its image, and its queued pull is dropped. In Kubernetes the sync, and
+ * so the termination, waits for the pull (kubernetes#113606).
  * Source: pkg/kubelet/images/image_manager.go, v1.36.
  */
 import { Effect } from "effect"
@@ -19,7 +21,6 @@ export interface NoImage {
 
 interface Pull {
   readonly image: string
-  readonly isAlways: boolean
   readonly outcome: Cell<boolean>
 }
 
@@ -42,14 +43,13 @@ export class Images {
     uid: string, { image, imagePullPolicy }: Container, abandon: (stop: () => void) => void
   ): Effect.Effect<NoImage | undefined, RuntimeFailed> {
     return Effect.gen({ self: this }, function*() {
-      const isAlways = imagePullPolicy === "Always"
-      if (!isAlways && (yield* this.#isPresent(image))) return undefined
+      if (imagePullPolicy !== "Always" && (yield* this.#isPresent(image))) return undefined
       if (imagePullPolicy === "Never") return { reason: "ErrImageNeverPull" } satisfies NoImage
       const key = `${uid}_${image}`
       if (this.#isInBackOff(key)) return { reason: "ImagePullBackOff" } satisfies NoImage
       const outcome = this.#process.cell<boolean>()
       abandon(() => outcome.succeed(false))
-      this.#queue.push({ image, isAlways, outcome })
+      this.#queue.push({ image, outcome })
       this.#next()
       if (yield* outcome.await) return undefined
       const failed_ms = this.#process.monotonic_ms()
@@ -72,7 +72,7 @@ export class Images {
     if (this.#isPulling) return
     const pull = this.#queue.shift()
     if (pull === undefined) return
-    // Skip a request that was cancelled, or satisfied by another pull.
+    // Skip a request that was cancelled. One whose image has arrived meanwhile is still sent (puller.go).
     if (pull.outcome.isDone) return this.#next()
     this.#isPulling = true
     const call = this.#runtime.begin({ verb: "pullImage", image: pull.image }, pullTimeout_ms)
@@ -81,16 +81,12 @@ export class Images {
       onFailure: () => this.#pulled(pull, false)
     }))
   }
-  #pulled({ image, outcome }: Pull, isPresent: boolean): void {
+  #pulled({ outcome }: Pull, isPresent: boolean): void {
     this.#isPulling = false
     outcome.succeed(isPresent)
-    // This pull also satisfies the queued IfNotPresent requests for the image.
-    for (const other of this.#queue) {
-      if (isPresent && other.image === image && !other.isAlways) other.outcome.succeed(true)
-    }
     this.#next()
   }
 }
 
-/** Upstream, a pull has no deadline of its own; it ends with the pod's worker. */
+/** Upstream, a pull has no deadline. */
 const pullTimeout_ms = 3_600_000

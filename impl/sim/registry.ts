@@ -14,13 +14,15 @@ export class Registry {
   }
 
   port(owner: ProcessScheduler): ImageRegistry["Service"] {
-    return { pull: (image, identity) => this.#pull(image, identity, owner) }
+    return { pull: (image, identity, isCached) => this.#pull(image, identity, isCached, owner) }
   }
 
-  #pull(image: string, identity: string, owner: ProcessScheduler): Effect.Effect<void, ImagePullFailed> {
+  #pull(
+    image: string, identity: string, isCached: boolean, owner: ProcessScheduler
+  ): Effect.Effect<void, ImagePullFailed> {
     return Effect.suspend(() => {
       if (this.isDown || !isKnownImage(image)) return this.#refuse(image, owner)
-      const u = this.#chance.stream("registry/pull", `${image} ${identity}`).unit()
+      const u = isCached ? 0 : this.#chance.stream("registry/pull", `${image} ${identity}`).unit()
       const pull_ms = limits.pull_ms_min + Math.floor((limits.pull_ms_max - limits.pull_ms_min) * u * u)
       return Effect.flatMap(owner.sleep(pull_ms), () =>
         // A registry that went down meanwhile breaks the transfer.

@@ -7,12 +7,7 @@ import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { Slowness } from "#properties/kubelet/slowness.ts"
 import { always } from "#properties/property.ts"
-
-/**
- * A kubelet may find an image absent just as a pull completes. Pulls are serialized, so an earlier request waits for
- * the pull in progress.
- */
-export const pullRace_ms = 1_000 // ASSUMED
+import { pullRace_ms } from "#properties/kubelet/images.ts"
 
 /**
  * The delay between finding an image absent and pulling it: the latency of a slow runtime, or the time that the kubelet

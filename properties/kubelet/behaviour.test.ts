@@ -41,3 +41,9 @@ it("a crash loop restarts up to half of its back-off late", () => {
   expect(Math.max(...ratios)).toBeGreaterThan(1.1)
   expect(Math.max(...ratios)).toBeLessThan(1.55)
 })
+
+it("each queued pull of an image is made, even after the image has arrived", () => {
+  const events = runOf({ p: podOf("web:1"), q: podOf("web:1"), r: podOf("web:1") }, 30_000)
+  expect(events("image.pulled")).toHaveLength(3)
+  expect(events("container.started")).toHaveLength(3)
+})

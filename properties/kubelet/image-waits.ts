@@ -17,34 +17,10 @@ import { machineOf } from "#properties/kubelet/facts.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { Dues, isPlain, prompt_ms } from "#properties/kubelet/promptness.ts"
 import { always, kept, ours, type Property } from "#properties/property.ts"
+import { Images } from "#properties/kubelet/images.ts"
 
 /** After an image error, the kubelet checks for the image and for the end of its backoff on each retried sync. */
 const resync_ms = syncErrorBackOff_ms * (1 + syncErrorJitter)
-
-/** The images present on each machine, and the one being pulled. */
-class Images {
-  static readonly hears = ["image.pullBegan", "image.pulled", "image.pullFailed", "image.removed"] as const
-  readonly #present = new ByActor<true>()
-  readonly #pulled = new Map<string, string>()
-
-  hear({ actor, entity, event }: Line): void {
-    const machine = machineOf(actor)
-    if (event.type === "image.pullBegan") this.#pulled.set(machine, entity)
-    else if (event.type === "image.pullFailed") this.#pulled.delete(machine)
-    else if (event.type === "image.removed") this.#present.take(machine, entity)
-    else if (event.type === "image.pulled") {
-      this.#pulled.delete(machine)
-      this.#present.set(machine, entity, true)
-    }
-  }
-  has(machine: string, image: string): boolean {
-    return this.#present.get(machine, image) === true
-  }
-  /** The image that the machine is pulling, if any. */
-  pulledOn(machine: string): string | undefined {
-    return this.#pulled.get(machine)
-  }
-}
 
 /** Bound pods for which no container has been created yet. */
 class Waiting {
@@ -112,7 +88,7 @@ class Waiting {
     // Other properties cover the other reasons to wait.
     if (!isPlain(pod)) return
     const wanted = containers.filter(({ image, imagePullPolicy }) =>
-      imagePullPolicy === "Always" || !this.#images.has(nodeName, image))
+      imagePullPolicy === "Always" || !this.#images.has(nodeName, image, at_ms))
     const isHeld = wanted.length > 0 && (this.#images.pulledOn(nodeName) !== undefined
       || at_ms < (this.#backsOffUntil_ms.get(uid) ?? 0) || wanted.some((one) => one.imagePullPolicy === "Never"))
     if (isHeld) return this.#dues.pay(uid, "run")
@@ -179,7 +155,7 @@ const pullsInTurn = (history: History) => {
       const other = images.pulledOn(machine)
       if (other !== undefined) return `${machine} began pulling ${entity} while it was still pulling ${other}`
       const all = demands.of(machine, entity, at_ms)
-      if (images.has(machine, entity) && !all.some(({ isAlways }) => isAlways)) {
+      if (images.has(machine, entity, at_ms) && !all.some(({ isAlways }) => isAlways)) {
         return `${machine} pulled ${entity} although it is already present and no pod has imagePullPolicy Always`
       }
       return all.length > 0 ? undefined : `${machine} pulled ${entity} although no pod needs it`

@@ -16,6 +16,7 @@ import { committed, type History } from "#properties/history.ts"
 import { machineOf } from "#properties/kubelet/facts.ts"
 import { isJudged, Programs, unwell } from "#properties/kubelet/programs.ts"
 import { always, kept, type Property } from "#properties/property.ts"
+import { Images } from "#properties/kubelet/images.ts"
 
 /** A few sequential requests and as many disk syncs. Shorter than any backoff. */
 export const prompt_ms = 5_000 // ASSUMED
@@ -32,17 +33,17 @@ const isProbed = ({ livenessProbe, startupProbe }: Container): boolean =>
 
 /** The images on each machine, and the kubelets that have synced. */
 class Ready {
-  readonly #images = new Set<string>()
+  readonly #images = new Images()
   readonly #synced = new Set<string>()
 
-  hear({ actor, entity, event }: Line): void {
-    if (event.type === "image.pulled") this.#images.add(`${machineOf(actor)} ${entity}`)
-    else if (event.type === "image.removed") this.#images.delete(`${machineOf(actor)} ${entity}`)
-    else if (event.type === "kubelet.synced") this.#synced.add(machineOf(actor))
+  hear(line: Line): void {
+    const { actor, event } = line
+    this.#images.hear(line)
+    if (event.type === "kubelet.synced") this.#synced.add(machineOf(actor))
   }
-  isFor({ spec: { containers, nodeName = "" } }: Pod): boolean {
+  isFor({ spec: { containers, nodeName = "" } }: Pod, at_ms: number): boolean {
     return this.#synced.has(nodeName) && containers.every(({ image, imagePullPolicy }) =>
-      imagePullPolicy !== "Always" && this.#images.has(`${nodeName} ${image}`))
+      imagePullPolicy !== "Always" && this.#images.has(nodeName, image, at_ms))
   }
 }
 
@@ -144,7 +145,7 @@ class Promptness {
       this.#dues.owe(pod, "stop", "is terminating but has not got SIGTERM", at_ms)
     }
     const isNew = !this.#begun.has(uid) && pod.status.containerStatuses === undefined && !isOver(pod) && !isGoing
-    if (isNew && !isCritical(pod) && node !== undefined && readyOf(node) === "True" && this.#ready.isFor(pod)) {
+    if (isNew && !isCritical(pod) && node !== undefined && readyOf(node) === "True" && this.#ready.isFor(pod, at_ms)) {
       this.#dues.owe(pod, "start", "can start but has not started", at_ms)
     }
   }

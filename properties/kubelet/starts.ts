@@ -12,9 +12,10 @@ import type { Container, Pod } from "#model/objects/pod.ts"
 import { containersOf, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/history.ts"
-import { machineOf, statusesOf } from "#properties/kubelet/facts.ts"
+import { statusesOf } from "#properties/kubelet/facts.ts"
 import { Dues, isPlain } from "#properties/kubelet/promptness.ts"
 import { always, kept, type Property } from "#properties/property.ts"
+import { Images } from "#properties/kubelet/images.ts"
 
 type EventOf<Type extends Line["event"]["type"]> = Extract<Line["event"], { readonly type: Type }>
 interface Run {
@@ -30,7 +31,7 @@ const restartOrWait = (name: string): string => `goes on ${name}`
 class Starts {
   /** Lease renewals are frequent, so they serve to advance the time. */
   static readonly hears = ["container.started", "container.stopping", "container.exited", "probe.failed",
-    "image.pulled", "image.removed", "podWorker.terminating", "pods.", "leases."] as const
+    ...Images.hears, "podWorker.terminating", "pods.", "leases."] as const
   readonly #now: History["now"]
   readonly #dues = new Dues()
   readonly #runs = new Map<string, Run>()
@@ -39,8 +40,7 @@ class Starts {
   /** Containers that failed a probe, and those of them that have since got SIGTERM. */
   readonly #condemned = new Set<string>()
   readonly #stopped = new Set<string>()
-  /** "<machine> <image>" */
-  readonly #images = new Set<string>()
+  readonly #images = new Images()
   /** Pods that their kubelets are terminating. */
   readonly #ending = new Set<string>()
 
@@ -51,10 +51,9 @@ class Starts {
   hear(line: Line): string | number | undefined {
     const late = this.#dues.late(line)
     if (late !== undefined) return late
-    const { actor, at_ms, entity, event } = line
+    this.#images.hear(line)
+    const { at_ms, entity, event } = line
     switch (event.type) {
-      case "image.pulled": return void this.#images.add(`${machineOf(actor)} ${entity}`)
-      case "image.removed": return void this.#images.delete(`${machineOf(actor)} ${entity}`)
       case "probe.failed": return line.state === "condemned" ? void this.#condemned.add(event.id) : undefined
       case "container.stopping": return this.#condemned.has(entity) ? void this.#stopped.add(entity) : undefined
       case "podWorker.terminating": return this.#ends(entity, event)
@@ -97,7 +96,7 @@ class Starts {
 
   #exited(id: string, { exitCode, podUid }: EventOf<"container.exited">, at_ms: number): undefined {
     const run = this.#runs.get(id)
-    const pod = this.#checked(podUid)
+    const pod = this.#checked(podUid, at_ms)
     if (run === undefined || pod === undefined) return
     if (exitCode === 0) this.#hasDone(podUid, run.name, (one) => !isSidecar(one), at_ms)
     const { containers, restartPolicy } = pod.spec
@@ -113,7 +112,7 @@ class Starts {
 
   /** If the container is an init container of that kind, the next container is now due to start. */
   #hasDone(uid: string, name: string, isOfKind: (one: Container) => boolean, at_ms: number): void {
-    const pod = this.#checked(uid)
+    const pod = this.#checked(uid, at_ms)
     if (pod === undefined || containersOf(pod.spec).some(isProbed)) return
     const inits = initsOf(pod.spec)
     const at = inits.findIndex((one) => one.name === name && isOfKind(one))
@@ -123,13 +122,13 @@ class Starts {
   }
 
   /** The pod, if it is active and only its programs take time. */
-  #checked(uid: string): Pod | undefined {
+  #checked(uid: string, at_ms: number): Pod | undefined {
     const pod = this.#now.pods.get(uid)
     if (pod === undefined || !isActive(pod) || this.#ending.has(uid)) return undefined
-    const { ephemeralContainers = [], nodeName, volumes = [] } = pod.spec
+    const { ephemeralContainers = [], nodeName = "", volumes = [] } = pod.spec
     const isReady = ephemeralContainers.length === 0 && volumes.every(({ projected }) => projected !== undefined)
       && containersOf(pod.spec).every(({ image, imagePullPolicy, lifecycle }) => lifecycle === undefined
-        && imagePullPolicy !== "Always" && this.#images.has(`${nodeName} ${image}`))
+        && imagePullPolicy !== "Always" && this.#images.has(nodeName, image, at_ms))
     return isReady ? pod : undefined
   }
 }
