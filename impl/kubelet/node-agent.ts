@@ -1,6 +1,8 @@
 /**
  * Maintains the Node and its Lease: registration, the status (checked every 10 s, posted on a change or every 5
  * minutes) and the heartbeat. Spec: model/kubelet.ts.
+ * Deviates: A failed Node status update waits for the next check; Kubernetes tries five times at once. Removed os and
+ * arch labels return only when the kubelet restarts. Allocatable resources equal the capacity.
  * Source: pkg/kubelet/kubelet_node_status.go, component-helpers/apimachinery/lease, v1.36.
  */
 import { Effect, Semaphore } from "effect"
@@ -43,6 +45,9 @@ type FreshNode = Omit<Node, "metadata"> & { readonly metadata: GivenMeta }
 type Explanation = readonly [reason: string, message: string]
 
 const versionOf = ({ metadata }: Node): number => Number(metadata.resourceVersion)
+
+/** The labels that a kubelet restores on a Node that already exists (updateDefaultLabels). */
+const defaultLabel = /^([a-z.-]+\.)?kubernetes\.io\/(hostname|os|arch|zone|region|instance-type)$/
 
 const leaseNamespace = "kube-node-lease"
 
@@ -119,7 +124,7 @@ export class NodeAgent {
     return {
       apiVersion: "v1",
       kind: "Node",
-      metadata: { name, labels: { "kubernetes.io/hostname": name, ...labels } },
+      metadata: { name, labels: { "kubernetes.io/hostname": name, ...limits.platformLabels, ...labels } },
       spec: taints.length === 0 ? {} : { taints },
       status: {
         capacity, allocatable: capacity, conditions: this.#conditions().own, addresses: this.#addresses(),
@@ -136,7 +141,7 @@ export class NodeAgent {
     return { ...limits.nodeInfo, bootID: machine.bootId(), machineID: machine.machineId(), systemUUID: machine.name }
   }
 
-  /** Creates the Node, or adopts an existing one of that name and updates its labels. Retries until it succeeds. */
+  /** Creates the Node, or adopts an existing one and updates its default labels. Retries until it succeeds. */
   register(): Effect.Effect<void> {
     const { client, journal, machine } = this.#on
     const once = Effect.gen({ self: this }, function*() {
@@ -147,7 +152,8 @@ export class NodeAgent {
       if (!("_tag" in created)) return { node: created, created: true }
       if (created._tag !== "AlreadyExists") return yield* Effect.fail(created)
       const node = yield* client.get("nodes", "", this.name)
-      const labels = this.fresh().metadata.labels!
+      const all = Object.entries(this.fresh().metadata.labels!)
+      const labels = Object.fromEntries(all.filter(([key]) => defaultLabel.test(key)))
       const isSame = Object.keys(labels).every((key) => node.metadata.labels?.[key] === labels[key])
       return { node: isSame ? node : yield* client.patch("nodes", "", this.name, { metadata: { labels } }),
         created: false }

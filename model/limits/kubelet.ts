@@ -36,6 +36,11 @@ export const nodeInfo = {
   architecture: "amd64", containerRuntimeVersion: "containerd://2.1.0", kernelVersion: "6.12.0", kubeProxyVersion: "",
   kubeletVersion, operatingSystem: "linux", osImage: "plimsoll"
 } as const
+/** The labels that every kubelet registers, beside its hostname. Source: initialNode, kubelet_node_status.go, v1.36. */
+export const platformLabels = {
+  "beta.kubernetes.io/arch": nodeInfo.architecture, "beta.kubernetes.io/os": nodeInfo.operatingSystem,
+  "kubernetes.io/arch": nodeInfo.architecture, "kubernetes.io/os": nodeInfo.operatingSystem
+} as const
 export const daemonEndpoints = { kubeletEndpoint: { Port: 10_250 } } as const // KubeletPort; pkg/cluster/ports, v1.36
 /** Graceful node shutdown: each priority group, by its lowest priority, and its grace period. */
 export const shutdownPeriods = [

@@ -47,3 +47,8 @@ it("each queued pull of an image is made, even after the image has arrived", () 
   expect(events("image.pulled")).toHaveLength(3)
   expect(events("container.started")).toHaveLength(3)
 })
+
+it("a pod that selects kubernetes.io/os and kubernetes.io/arch runs", () => {
+  const nodeSelector = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64" }
+  expect(runOf({ p: podOf("web:1", { nodeSelector }) }, 20_000)("container.started")).toHaveLength(1)
+})

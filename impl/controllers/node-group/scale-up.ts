@@ -5,6 +5,7 @@
 import type { InstanceGroup } from "#impl/ports/cloud.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { platformLabels } from "#model/limits/kubelet.ts"
 
 /** Predicts the scheduler's decisions. */
 export interface Simulation {
@@ -18,7 +19,8 @@ export type Simulate = (nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>) =>
 export const templateOf = ({ capacity, name: group, zone }: InstanceGroup, which: string): Node => {
   const name = `${group}-${which}`
   return {
-    metadata: { name, labels: { "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone } },
+    metadata: { name,
+      labels: { ...platformLabels, "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone } },
     spec: {}, status: { allocatable: { pods: "110", ...capacity } }
   } as unknown as Node
 }

@@ -20,6 +20,7 @@ import type { Obligation } from "#properties/property.ts"
 import { isKeptOff } from "#properties/scheduler/inter-pod-constraints.ts"
 import { fits, hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/room-left.ts"
+import { platformLabels } from "#model/limits/kubelet.ts"
 
 const boot_ms_max = hardware.post_ms_max + hardware.bootLoader_ms_max + hardware.kernel_ms_max + hardware.units_ms_max
 /** The time until the leader has observed the pod and the group's backoff has ended. */
@@ -34,7 +35,7 @@ export const emptyOf = ({ capacity, name, zone }: Group): Node => ({
   apiVersion: "v1", kind: "Node",
   metadata: {
     name: `a machine of ${name}`, uid: "", resourceVersion: "", creationTimestamp: "",
-    labels: { "topology.kubernetes.io/zone": zone, "kubernetes.io/hostname": `a machine of ${name}` }
+    labels: { ...platformLabels, "topology.kubernetes.io/zone": zone, "kubernetes.io/hostname": `a machine of ${name}` }
   },
   spec: {}, status: { allocatable: { pods: "110", ...capacity } } as unknown as Node["status"]
 })
