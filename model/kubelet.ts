@@ -3,7 +3,8 @@
  *
  * States: process starting, registered, synced, ready (initial: starting). nodeStatus unposted, ready, notReady
  *         (initial: unposted).
- * Time:   an unchanged status is posted at most every 5 minutes. node-lifecycle checks the Leases.
+ * Time:   an unchanged status is posted every 5 minutes, the first time after a change up to half of that earlier or
+ *         later. node-lifecycle checks the Leases.
  * Errors: registration and status updates are retried forever; only writes that the API server accepted are journalled.
  * Source: pkg/kubelet/kubelet.go, kubelet_node_status.go, v1.36. Charts of pods: kubelet/*.ts.
  */
@@ -15,7 +16,7 @@ import { podWorker } from "#model/kubelet/pod-worker.ts"
 import { probe } from "#model/kubelet/probe.ts"
 import { shutdown } from "#model/kubelet/shutdown.ts"
 import { shortage } from "#model/kubelet/shortage.ts"
-import { nodeStatusReportFrequency_ms } from "#model/limits/kubelet.ts"
+import { nodeStatusReportFrequency_ms, nodeStatusReportJitter } from "#model/limits/kubelet.ts"
 
 const process = setup({
   types: {} as { events: Judged<EventOf<"kubelet">>; input: object | undefined }
@@ -54,9 +55,12 @@ interface StatusContext {
 const rounding_ms = 1
 
 type Posted = Extract<Judged<EventOf<"nodeStatus">>, { readonly type: "nodeStatus.posted" }>
-/** True if the status changed or the periodic report is due. The response to an earlier update may have been lost. */
+/**
+ * True if the status changed or the periodic report may be due. Any report may come early, because an update that
+ * failed also draws a new delay (tryUpdateNodeStatus).
+ */
 const isDue = ({ limits, posted_ms }: StatusContext, { changed, clock_ms }: Posted): boolean =>
-  changed || clock_ms >= posted_ms + limits.nodeStatusReportFrequency_ms - rounding_ms
+  changed || clock_ms >= posted_ms + limits.nodeStatusReportFrequency_ms * (1 - nodeStatusReportJitter) - rounding_ms
 
 const nodeStatus = setup({
   types: {} as {

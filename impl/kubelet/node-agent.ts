@@ -1,5 +1,5 @@
 /**
- * Maintains the Node and its Lease: registration, the status (checked every 10 s, posted on a change or every 5
+ * Maintains the Node and its Lease: registration, the status (checked every 10 s, posted on a change or about every 5
  * minutes) and the heartbeat. Spec: model/kubelet.ts.
  * Deviates: A failed Node status update waits for the next check; Kubernetes tries five times at once. Removed os and
  * arch labels return only when the kubelet restarts. Allocatable resources equal the capacity.
@@ -60,6 +60,8 @@ export class NodeAgent {
   #lease: Lease | undefined
   /** Undefined: this kubelet has not reported yet. */
   #posted_ms: number | undefined
+  /** The time from the last report to the next periodic one. */
+  #period_ms = limits.nodeStatusReportFrequency_ms
   /** Serializes status updates (syncNodeStatusMux). */
   readonly #statusLock = Semaphore.makeUnsafe(1)
 
@@ -217,7 +219,7 @@ export class NodeAgent {
     const last_ms = this.#posted_ms
     const isNew = changed || node.status.nodeInfo.bootID !== machine.bootId() || last_ms === undefined
       || !equal(node.status.images ?? [], images())
-    if (!isNew && process.monotonic_ms() < last_ms + limits.nodeStatusReportFrequency_ms) return Effect.void
+    if (!isNew && process.monotonic_ms() < last_ms + this.#period_ms) return Effect.void
     const status = this.#status(own)
     // Conditions are merged by type, as in PatchNodeStatus, so other clients' conditions are preserved.
     return Effect.matchEffect(client.patchStatus("nodes", "", this.name, { status }, "strategic"), {
@@ -230,6 +232,8 @@ export class NodeAgent {
   #posted(node: Node, conditions: ReadonlyArray<NodeCondition>, changed: boolean): void {
     this.observe(node)
     this.#posted_ms = this.#on.process.monotonic_ms()
+    const shift = changed ? 2 * this.#on.draws.unit("kubelet/nodeStatus", this.name) - 1 : 0
+    this.#period_ms = limits.nodeStatusReportFrequency_ms * (1 + limits.nodeStatusReportJitter * shift)
     const isTrue = (type: string) => hasCondition({ conditions }, type)
     const ready = isTrue("Ready")
     this.#on.journal.wrote("kubelet.nodeStatus", this.name, {

@@ -2,6 +2,8 @@
 
 export const nodeStatusUpdateFrequency_ms = 10_000 // nodeStatusUpdateFrequency; kubelet/apis/config/v1beta1, v1.36
 export const nodeStatusReportFrequency_ms = 300_000 // nodeStatusReportFrequency; same
+/** After a change, the next periodic report is earlier or later by up to this fraction of the period. */
+export const nodeStatusReportJitter = 0.5 // calculateDelay; kubelet_node_status.go, v1.36
 export const nodeLeaseUpdateRetries_max = 5 // maxUpdateRetries; component-helpers/apimachinery/lease, v1.36
 export const nodeLeaseRetryBase_ms = 200 // ASSUMED: between retries of an update; upstream retries at once
 export const registrationRetryBase_ms = 100 // registerWithAPIServer, doubled up to 7 s; kubelet_node_status.go, v1.36

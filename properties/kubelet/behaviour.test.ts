@@ -52,3 +52,11 @@ it("a pod that selects kubernetes.io/os and kubernetes.io/arch runs", () => {
   const nodeSelector = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64" }
   expect(runOf({ p: podOf("web:1", { nodeSelector }) }, 20_000)("container.started")).toHaveLength(1)
 })
+
+it("the first periodic Node status after a change has jitter, and the next one has none", () => {
+  const posts = runOf({}, 780_000)("nodeStatus.posted")
+  const [changed, first, second] =
+    posts.slice(posts.findLastIndex(({ event }) => event.changed)).map((one) => one.at_ms)
+  expect(Math.abs(first - changed - 305_000)).toBeGreaterThan(10_000)
+  expect(Math.abs(second - first - 305_000)).toBeLessThan(10_000)
+})

@@ -6,7 +6,8 @@
 import type { Line } from "#model/events.ts"
 import { epoch_ms, nodeLeaseDuration_s, nodeLeaseRenewInterval_ms } from "#model/limits.ts"
 import {
-  daemonEndpoints, nodeInfo, nodeLeaseJitter, nodeStatusReportFrequency_ms, nodeStatusUpdateFrequency_ms
+  daemonEndpoints, nodeInfo, nodeLeaseJitter, nodeStatusReportFrequency_ms, nodeStatusReportJitter,
+  nodeStatusUpdateFrequency_ms
 } from "#model/limits/kubelet.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Lease } from "#model/objects/lease.ts"
@@ -35,6 +36,10 @@ const words: Readonly<Record<string, ReadonlyArray<Words>>> = {
 /** The duration of a request, and the resolution of a timestamp. */
 const slack_ms = 5_000 // ASSUMED
 const stamp_ms = 1_000
+
+/** The bounds of the period of an unchanged status. */
+const period_ms_min = nodeStatusReportFrequency_ms * (1 - nodeStatusReportJitter)
+const period_ms_max = nodeStatusReportFrequency_ms * (1 + nodeStatusReportJitter)
 
 const isWorded = ({ message = "", reason = "", status, type }: NodeCondition): boolean =>
   words[`${type} ${status}`]?.some(([why, what]) => why === reason && what === message) !== false
@@ -69,10 +74,10 @@ const contentOf = ({ status: { conditions = [], ...rest } }: Node): object =>
   ({ ...rest, conditions: conditions.map(({ lastHeartbeatTime: _at, ...one }) => one) })
 const reportedAt_ms = ({ status }: Node): number =>
   millisOf(status.conditions?.find(({ type }) => type === "Ready")?.lastHeartbeatTime ?? "1970-01-01T00:00:00Z")
-/** An unchanged status is reported every 5 minutes, but once more after registration, and two reports may cross. */
+/** An unchanged status is reported periodically, but once more after registration, and two reports may cross. */
 const isTooOften = (before: Node, after: Node, first: Node | undefined): boolean => {
   const since_ms = reportedAt_ms(after) - reportedAt_ms(before)
-  return since_ms > stamp_ms && since_ms < nodeStatusReportFrequency_ms - stamp_ms
+  return since_ms > stamp_ms && since_ms < period_ms_min - stamp_ms
     && equal(contentOf(before), contentOf(after))
     && first !== undefined && reportedAt_ms(first) !== reportedAt_ms(before)
 }
@@ -86,7 +91,7 @@ const reportsItsNode = ({ calm, now }: History) => (line: Line): string | number
   }
   const isNews = change.type !== "object.updated" || !calm.isUntouched
     || !isTooOften(change.previous, change.object, now.nodes.first(line.entity)?.object)
-  if (!isNews) return `Node ${name} reported an unchanged status again within ${nodeStatusReportFrequency_ms} ms`
+  if (!isNews) return `Node ${name} reported an unchanged status again within ${period_ms_min} ms`
   const before = change.type === "object.updated" ? change.previous.status.conditions ?? [] : []
   const wrong = conditions.find((one) => !isWorded(one)
     || (calm.isUntouched && !hasValidTimes(one, before.find(({ type }) => type === one.type), line.at_ms)))
@@ -138,9 +143,9 @@ const renewsItsLease = ({ calm, now }: History) => (line: Line): string | number
   }
   const heartbeat = now.nodes.named(name)?.status.conditions?.find(({ type }) => type === "Ready")?.lastHeartbeatTime
   const silent_ms = heartbeat === undefined || heartbeat === null ? 0 : renewed_ms - millisOf(heartbeat)
-  return silent_ms <= nodeStatusReportFrequency_ms + nodeStatusUpdateFrequency_ms + slack_ms ? kept
+  return silent_ms <= period_ms_max + nodeStatusUpdateFrequency_ms + slack_ms ? kept
     : `Node ${name} has not reported its status for ${silent_ms} ms; ` +
-      `expected a report every ${nodeStatusReportFrequency_ms} ms`
+      `expected a report at least every ${period_ms_max} ms`
 }
 
 export const nodeStatus: ReadonlyArray<Property> = [
