@@ -1,6 +1,7 @@
 /**
  * Kubelet admission: checks a bound pod against the node's capacity, conditions and labels. Pure.
  * Deviates: Kubelet admission leaves NoExecute taints to the node lifecycle controller and host ports to the scheduler.
+ * It does not check `spec.os`, sysctls or AppArmor.
  * Source: pkg/kubelet/lifecycle/predicate.go, v1.36.
  */
 import type { Node } from "#model/objects/node.ts"
@@ -10,6 +11,7 @@ import type { GivenMeta } from "#model/objects/metadata.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
 import { isCritical } from "#model/objects/pod/static.ts"
 import { toleratesTaint } from "#model/objects/taints.ts"
+import { isExtended } from "#model/objects/resource-names.ts"
 
 export interface Rejection {
   readonly reason: string
@@ -59,6 +61,8 @@ export const missingFor = (pod: Pod, active: Iterable<Pod>, node: NodeInfo): Amo
   const requests = requestsOf(pod.spec)
   const missing: Record<string, number> = {}
   for (const resource in requests) {
+    // An extended resource that the node lacks may be cluster-level (removeMissingExtendedResources).
+    if (allocatable[resource] === undefined && isExtended(resource)) continue
     const asked = requests[resource]!
     let free = allocatable[resource] ?? 0
     for (const other of others) free -= other[resource] ?? 0
@@ -72,24 +76,28 @@ const rejected = (reason: string, message: string): Rejection => ({ reason, mess
 /** `active`: the pods that were admitted earlier and may still use their requested resources. */
 export type Admit = (pod: Pod, active: Iterable<Pod>, node: NodeInfo) => Rejection | undefined
 
+/** The order in which shortfalls are reported (fitsRequest); any other resource comes after these. */
+const reportedFirst = ["pods", "cpu", "memory", "ephemeral-storage"]
+
+const outOf = (pod: Pod, missing: Amounts, node: NodeInfo): Rejection | undefined => {
+  const resource = reportedFirst.find((name) => name in missing) ?? Object.keys(missing)[0]
+  if (resource === undefined) return undefined
+  const requested = requestsOf(pod.spec)[resource]!
+  const capacity = amountsOf(node.allocatable)[resource] ?? 0
+  return rejected(`OutOf${resource}`,
+    `Node didn't have enough resource: ${resource}, requested: ${requested}, used: ${
+      missing[resource]! + capacity - requested}, capacity: ${capacity}`)
+}
+
+/** The handlers run in upstream's order: eviction manager, predicates, shutdown manager. */
 export const admit: Admit = (pod, active, node) => {
-  if (node.isShuttingDown) {
-    return rejected("NodeShutdown", "Pod was rejected as the node is shutting down.")
-  }
   if (!isCritical(pod) && !toleratesPressure(pod, node.pressures)) {
     return rejected("Evicted", `The node had condition: [${namesOf(node.pressures)}]. `)
   }
-  if (!matchesNode(pod.spec, node)) {
-    return rejected("NodeAffinity",
-      "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector")
-  }
-  const missing = missingFor(pod, active, node)
-  for (const resource in missing) {
-    const requested = requestsOf(pod.spec)[resource]!
-    const capacity = amountsOf(node.allocatable)[resource] ?? 0
-    return rejected(`OutOf${resource}`,
-      `Node didn't have enough resource: ${resource}, requested: ${requested}, used: ${
-        missing[resource]! + capacity - requested}, capacity: ${capacity}`)
-  }
-  return undefined
+  const shortfall = outOf(pod, missingFor(pod, active, node), node)
+  const mismatch = matchesNode(pod.spec, node) ? undefined
+    : rejected("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector")
+  // Preemption cannot help a critical pod that does not match its node (HandleAdmissionFailure).
+  return (isCritical(pod) ? mismatch ?? shortfall : shortfall ?? mismatch)
+    ?? (node.isShuttingDown ? rejected("NodeShutdown", "Pod was rejected as the node is shutting down.") : undefined)
 }

@@ -10,6 +10,7 @@ import type { History } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { machineOf } from "#properties/kubelet/facts.ts"
 import { always, type Property } from "#properties/property.ts"
+import { isExtended } from "#model/objects/resource-names.ts"
 
 /**
  * Describes the first resource for which the pods request more than is allocatable. Nothing is checked before the Node
@@ -26,7 +27,8 @@ const exceeded = ({ now }: History, node: string, pods: Iterable<Pod>): string |
     for (const resource in requests) used[resource] = (used[resource] ?? 0) + requests[resource]!
   }
   for (const resource in used) {
-    const has = allocatable[resource] ?? 0
+    // The kubelet ignores an extended resource that its node lacks (removeMissingExtendedResources).
+    const has = allocatable[resource] ?? (isExtended(resource) ? Infinity : 0)
     if (used[resource]! > has) {
       return `${node} can allocate ${has} of ${resource}, but its pods request ${used[resource]}`
     }
