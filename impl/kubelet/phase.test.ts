@@ -135,3 +135,17 @@ describe("admission", () => {
     expect(admit(podWith({ nodeSelector: { zone: "b" } }), [], node)?.reason).toBe("NodeAffinity")
   })
 })
+
+describe("container statuses", () => {
+  const named = (...names: ReadonlyArray<string>) => names.map((name) => ({ name, image: "web:1" }))
+  const pod = podWith({ containers: named("z", "a"), initContainers: named("y", "b") })
+  it("are sorted by name, except for those of init containers", () => {
+    const status = statusFor(input(pod, empty), pod.status, true)
+    expect(status.containerStatuses!.map(({ name }) => name)).toEqual(["a", "z"])
+    expect(status.initContainerStatuses!.map(({ name }) => name)).toEqual(["y", "b"])
+  })
+  it("show the first init container as terminated in a pod that ends before it ran", () => {
+    const status = statusFor(input(pod, empty, { isTerminated: true }), pod.status, false)
+    expect(status.initContainerStatuses!.map(({ state }) => state.terminated?.exitCode)).toEqual([137, undefined])
+  })
+})

@@ -1,4 +1,8 @@
-/** Computes a pod's API status from its state in the runtime (generateAPIPodStatus, getPhase). Pure. */
+/**
+ * Computes a pod's API status from its state in the runtime (generateAPIPodStatus, getPhase). Pure.
+ * Deviates: The kubelet does not report hostIP, observedGeneration, or a container's resources and volume mounts, and
+ * does not add PodScheduled to a pod that was created with a nodeName.
+ */
 import { conditionsOf, isComplete, isOwned, isSidecarOf } from "#impl/kubelet/conditions.ts"
 import {
   ephemeralStatus, asEnded, containerStatus, given, initStatus, type StatusInput, type ProbeResultsOf
@@ -58,13 +62,20 @@ const phaseOf = (
 const none: ReadonlyArray<ContainerStatus> = []
 const noConditions: ReadonlyArray<PodCondition> = []
 
+/** Statuses other than those of init containers are reported in the order of their names. */
+const byName = (statuses: ReadonlyArray<ContainerStatus>): ReadonlyArray<ContainerStatus> =>
+  statuses.length === 1 ? statuses : statuses.toSorted((a, b) => a.name < b.name ? -1 : 1)
+
 /** The statuses of all regular containers and all init containers. */
 const statusesOf = (input: StatusInput): Readonly<Record<"containers" | "inits", ReadonlyArray<ContainerStatus>>> => {
   const { isTerminated, pod } = input
   const containers = pod.spec.containers.map((one) => containerStatus(input, one))
   const inits = pod.spec.initContainers?.map((one) => initStatus(input, one)) ?? none
   const isInitialised = inits.every((one) => isComplete(pod, one) || isSidecarOf(pod, one) && one.state.terminated)
-  return { containers: isTerminated && isInitialised ? containers.map(asEnded) : containers, inits }
+  if (!isTerminated) return { containers, inits }
+  // The first init container counts as terminated even if it never ran (initializedContainers in status_manager.go).
+  return { containers: isInitialised ? containers.map(asEnded) : containers,
+    inits: inits.map((one, index) => index === 0 ? asEnded(one) : one) }
 }
 
 /**
@@ -85,9 +96,10 @@ export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: 
     phase,
     qosClass: pod.status.qosClass,
     conditions,
-    containerStatuses: containers,
+    containerStatuses: byName(containers),
     initContainerStatuses: pod.spec.initContainers && inits,
-    ephemeralContainerStatuses: pod.spec.ephemeralContainers?.map((one) => ephemeralStatus(input, one)),
+    ephemeralContainerStatuses: pod.spec.ephemeralContainers
+      && byName(pod.spec.ephemeralContainers.map((one) => ephemeralStatus(input, one))),
     startTime: before.startTime ?? timeOf(wall_ms),
     podIP: sandbox?.ip ?? before.podIP,
     reason: before.reason,
@@ -101,12 +113,13 @@ export const withProbeResults = (
   const now = (one: ContainerStatus): ContainerStatus => one.state.running === undefined ? one
     : { ...one, ...probeResults({ id: one.containerID!, name: one.name }) }
   const { conditions: before, containerStatuses, initContainerStatuses } = status
-  const containers = containerStatuses!.map(now)
+  const containers = pod.spec.containers.map(({ name }) => now(containerStatuses!.find((one) => one.name === name)!))
   const inits = initContainerStatuses?.map((one) => isSidecarOf(pod, one) ? now(one) : one)
   const hasSandbox = hasCondition(status, "PodReadyToStartContainers")
   const conditions = conditionsOf(pod, { phase: status.phase, containers, inits: inits ?? none, hasSandbox }, before!,
     wall_ms)
-  return { ...status, conditions, containerStatuses: containers, ...(inits && { initContainerStatuses: inits }) }
+  return { ...status, conditions, containerStatuses: byName(containers),
+    ...(inits && { initContainerStatuses: inits }) }
 }
 
 /** The status fields that the kubelet owns. */

@@ -146,9 +146,9 @@ const matchesRuntime = always("kubelet.container-status-matches-runtime",
       if (pod === undefined || pod.status.containerStatuses === undefined) return undefined
       const reported = statusesOf(pod).map(({ name }) => name)
       const { containers, initContainers = [] } = pod.spec
-      if (reported.join() !== [...containers, ...initContainers].map(({ name }) => name).join()) {
-        return `pod ${pod.metadata.name} has statuses for [${reported.join(", ")}]; expected one per container, ` +
-          "in spec order"
+      const names = [...containers, ...initContainers].map(({ name }) => name)
+      if (reported.toSorted().join() !== names.toSorted().join()) {
+        return `pod ${pod.metadata.name} has statuses for [${reported.join(", ")}]; expected [${names.join(", ")}]`
       }
       for (const one of allOf(pod)) {
         const { image, name, state } = one
