@@ -25,6 +25,7 @@ import type { ContainerState } from "#impl/ports/runtime.ts"
 import * as limits from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
+import { millisOf } from "#model/objects/time.ts"
 
 export interface Dependencies {
   readonly process: Process["Service"]
@@ -37,6 +38,9 @@ export interface Dependencies {
   readonly statuses: StatusManager
   readonly volumes: VolumeManager
 }
+
+const deadlineExceeded =
+  { reason: "DeadlineExceeded", message: "Pod was active on the node longer than the specified deadline" }
 
 export class WorkerLoop {
   readonly #on: Dependencies
@@ -96,6 +100,7 @@ export class WorkerLoop {
   wake(worker: Worker): void {
     if (worker.isBusy) return
     worker.timer?.cancel()
+    worker.deadline?.cancel()
     if (worker.pending !== undefined) {
       const { grace_s, reason } = worker.pending
       worker.pending = undefined
@@ -138,7 +143,26 @@ export class WorkerLoop {
     worker.timer = this.#on.process.after(delay_ms, () => this.wake(worker))
   }
 
+  /**
+   * Fails a pod that has been active for its activeDeadlineSeconds, and returns whether it did. Otherwise sets a timer,
+   * which is checked again every resync period since the wall clock may jump. Source: active_deadline.go.
+   */
+  #enforceDeadline(worker: Worker, { spec: { activeDeadlineSeconds } }: Pod): boolean {
+    if (activeDeadlineSeconds === undefined) return false
+    const { process, statuses } = this.#on
+    const { startTime } = statuses.current(worker.uid)!
+    const left_ms = millisOf(startTime!) + activeDeadlineSeconds * 1000 - process.wall_ms()
+    if (left_ms > 0) {
+      worker.deadline = process.after(Math.min(Math.ceil(left_ms), limits.podResync_ms), () => this.wake(worker))
+      return false
+    }
+    worker.rejection = deadlineExceeded
+    requestTermination(worker, "finished")
+    return true
+  }
+
   #sync(worker: Worker, pod: Pod): void {
+    if (this.#enforceDeadline(worker, pod)) return this.wake(worker)
     const condemned = this.#prober.containersToKill(worker)
     if (condemned.length > 0) return this.#renew(worker, this.#replace(worker, pod, condemned))
     const view = this.#on.runtime.view(worker.uid)

@@ -45,7 +45,9 @@ export interface Worker {
   isBusy: boolean
   /** The API no longer has the pod. */
   isGone: boolean
+  /** The timers of the next retry and of the pod's activeDeadlineSeconds. */
   timer: Timer | undefined
+  deadline: Timer | undefined
   /** The container whose postStart hook is running. Its start is not reported yet. */
   hooked: string | undefined
   /** Functions that cancel the current operation's waits: for an image, a volume, a hook or a stop call. */
@@ -56,7 +58,7 @@ export interface Worker {
   readonly condemned: Map<string, string>
   /** The number of completed init containers that the journal has recorded. */
   initialised: number | undefined
-  /** Why the pod was evicted, or rejected while running. */
+  /** Why the pod was evicted, rejected while running, or failed at its deadline. */
   rejection: Rejection | undefined
   /** By container: waiting reason, next image check, last seen instance, last start decision, last back-off. */
   readonly waiting: Map<string, string>
@@ -68,8 +70,9 @@ export interface Worker {
 
 export const newWorker = (uid: string, pod: Pod | undefined): Worker => ({
   uid, pod, state: "syncing", grace_s: Infinity, pending: undefined, isBusy: false, isGone: false, timer: undefined,
-  hooked: undefined, cancels: [], probes: [], condemned: new Map(), initialised: undefined, rejection: undefined,
-  waiting: new Map(), imageRetry: new Map(), seen: new Map(), decided: new Map(), backedOff: new Map()
+  deadline: undefined, hooked: undefined, cancels: [], probes: [], condemned: new Map(), initialised: undefined,
+  rejection: undefined, waiting: new Map(), imageRetry: new Map(), seen: new Map(), decided: new Map(),
+  backedOff: new Map()
 })
 
 const aborted: Effect.Effect<never, RuntimeFailed> = Effect.fail({ message: "the pod is terminating" })

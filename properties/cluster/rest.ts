@@ -57,6 +57,7 @@ const hasPortConflict = (containers: ReadonlyArray<Container>): boolean => {
 export const livesItsOwnLife = (spec: PodSpec, pod?: Pod): boolean =>
   lastingOf(spec).some((container) => ends.has(programOf(container)?.kind ?? "") || mayRestartLater(container)
     || failsItsHook(programOf(container) ?? { kind: "job" }, container)) || hasPortConflict(lastingOf(spec)) ||
+  spec.activeDeadlineSeconds !== undefined ||
   initsOf(spec).some((container) => !isSidecar(container) && failsForEver(container)) ||
   [...pod?.status.containerStatuses ?? [], ...pod?.status.initContainerStatuses ?? []].some(({ state }) =>
     state.waiting?.reason === "ErrImagePull" || state.waiting?.reason === "ImagePullBackOff" ||

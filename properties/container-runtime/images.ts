@@ -6,10 +6,11 @@
 import type { Line } from "#model/events.ts"
 import { slowSync_us_max } from "#model/limits/hardware.ts"
 import { imageMinimumGcAge_ms } from "#model/limits/kubelet.ts"
-import { Hesitations, pullRace_ms } from "#properties/container-runtime/pulls.ts"
+import { Hesitations } from "#properties/container-runtime/pulls.ts"
 import type { History } from "#properties/history.ts"
 import { machineOf } from "#properties/kubelet/facts.ts"
 import { always, kept, type Property, sometimes } from "#properties/property.ts"
+import { pullRace_ms } from "#properties/kubelet/images.ts"
 
 const fastest = 1.25 // A clock that is fast by clock.rate.
 

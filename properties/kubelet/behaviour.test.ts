@@ -1,4 +1,4 @@
-/** Kubelet behaviour that is specified by upstream's source, in small runs that also check all charts and properties. */
+/** Kubelet behaviour from upstream's source, in small runs that also check all charts and properties. */
 import { expect, it } from "vitest"
 import { judging } from "#properties/harness/cli/checks.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
@@ -59,4 +59,11 @@ it("the first periodic Node status after a change has jitter, and the next one h
     posts.slice(posts.findLastIndex(({ event }) => event.changed)).map((one) => one.at_ms)
   expect(Math.abs(first - changed - 305_000)).toBeGreaterThan(10_000)
   expect(Math.abs(second - first - 305_000)).toBeLessThan(10_000)
+})
+
+it("a pod fails with DeadlineExceeded after its activeDeadlineSeconds", () => {
+  const events = runOf({ p: podOf("web:1", { activeDeadlineSeconds: 20 }) }, 40_000)
+  expect(Math.round(events("container.stopping")[0].at_ms / 1000)).toBe(25)
+  expect(events("object.updated", "pods").at(-1).event.object.status)
+    .toMatchObject({ phase: "Failed", reason: "DeadlineExceeded" })
 })

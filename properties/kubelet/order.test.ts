@@ -17,7 +17,7 @@ describe("a kubelet reports", () => {
     const promise = named(order, "kubelet.works-only-on-bound-pods")
     const { started, written } = manifestOf()
     expect(broken(promise, [...written, started])).toBeUndefined()
-    expect(broken(promise, [...manifestOf({ image: "agent:2" }).written, started])).toContain("came before")
+    expect(broken(promise, [...manifestOf({ image: "agent:2" }).written, started])).toContain("was not preceded by")
   })
   it("that the phase was already terminal only if it was", () => {
     const promise = named(order, "kubelet.posted-status-committed")

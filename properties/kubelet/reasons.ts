@@ -30,6 +30,9 @@ const isExplained = (pod: Pod, reason: string, message: string, isRun: boolean):
     case "NodeAffinity":
       return why === "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"
     case "NodeShutdown": return why === "Pod was rejected as the node is shutting down."
+    case "DeadlineExceeded":
+      return pod.spec.activeDeadlineSeconds !== undefined
+        && message === "Pod was active on the node longer than the specified deadline"
     case "Terminated": return message === shutdown
     case "Preempting": return message === "Preempted in order to admit critical pod"
     case "Evicted":

@@ -90,7 +90,9 @@ class Starts {
     for (const { name } of pod === undefined ? [] : containersOf(pod.spec)) {
       this.#dues.pay(uid, next(name), restartOrWait(name))
       // If the kubelet alone considers the pod finished, it should have restarted the container.
-      if (reason !== "finished" || !isActive(pod!)) this.#dues.pay(uid, restart(name))
+      if (reason !== "finished" || !isActive(pod!) || pod!.spec.activeDeadlineSeconds !== undefined) {
+        this.#dues.pay(uid, restart(name))
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 /**
  * kubelet/termination-reasons: the reason that a kubelet gives for terminating a pod is true: the pod was deleted,
- * removed from the API or the manifests, evicted, or has finished. A pod is an orphan only if the kubelet can have
+ * removed from the API or the manifests, evicted, or has finished or exceeded its deadline.
+ * A pod is an orphan only if the kubelet can have
  * missed it: not if its informer has observed the pod, or the manifest has existed since before the kubelet started.
  *
  * Exemption: a kubelet terminates as finished a pod that its predecessor ran and that it rejects. refusals.ts checks
@@ -72,7 +73,13 @@ class Outcomes {
   }
 }
 
-const terminatesWithReason = ({ now, processes }: History) => {
+/** startTime comes after the pod's creation, but is truncated to seconds and read from the node's wall clock. */
+const mayBePastDeadline = ({ calm, now }: History, { metadata: { uid }, spec }: Pod, at_ms: number): boolean =>
+  spec.activeDeadlineSeconds !== undefined && (!calm.doClocksAgree
+    || at_ms - (now.pods.first(uid)?.at_ms ?? 0) >= (spec.activeDeadlineSeconds - 1) * 1000)
+
+const terminatesWithReason = (history: History) => {
+  const { now, processes } = history
   const condemned = new Condemned()
   const manifests = new Manifests()
   const outcomes = new Outcomes()
@@ -88,22 +95,23 @@ const terminatesWithReason = ({ now, processes }: History) => {
     const bound = now.pods.versions(uid).find(({ object }) => object?.spec.nodeName === machineOf(kubelet))
     return now.pods.get(uid) === undefined || bound === undefined || (shown !== undefined && shown < bound.revision)
   }
-  const reasons: Readonly<Record<Reason, (uid: string, kubelet: string) => boolean>> = {
+  const reasons: Readonly<Record<Reason, (uid: string, kubelet: string, at_ms: number) => boolean>> = {
     deleted: (uid) => now.pods.known(uid)?.metadata.deletionTimestamp !== undefined,
     removed: (uid, kubelet) =>
       now.pods.get(uid) === undefined && manifests.keptSince(uid, startOf(kubelet)) === undefined,
     evicted: (uid, kubelet) => condemned.has(kubelet, uid),
     orphan: (uid, kubelet) => !held.has(kubelet, uid) && mayBeMissed(uid, kubelet),
-    finished: (uid, kubelet) => {
+    finished: (uid, kubelet, at_ms) => {
       const pod = now.pods.known(uid) ?? manifests.get(uid)
-      return pod !== undefined && (!held.has(kubelet, uid) || isOver(pod) || outcomes.isDone(pod))
+      return pod !== undefined
+        && (!held.has(kubelet, uid) || isOver(pod) || outcomes.isDone(pod) || mayBePastDeadline(history, pod, at_ms))
     }
   }
   const parts = [condemned, manifests, outcomes, held, told]
   return (line: Line): string | number | undefined => {
     const { actor, entity, event } = line
     const said = event.type !== "podWorker.terminating" ? undefined
-      : reasons[event.reason]?.(entity, actor) === true ? kept
+      : reasons[event.reason]?.(entity, actor, line.at_ms) === true ? kept
       : `${actor} terminated pod ${entity} with reason "${event.reason}", which does not apply`
     for (const part of parts) part.hear(line)
     return said

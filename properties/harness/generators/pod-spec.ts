@@ -132,8 +132,11 @@ const ownWishes = (on: Swarm, topology: Topology): fc.Arbitrary<Partial<GivenPod
     : fc.option(fc.constantFrom(gated, gated, gated, { schedulerName: "other-scheduler" }),
       { freq: 2, nil: undefined }),
   readinessGates: !on.has("spec:readinessGates") ? fc.constant(undefined)
-    : fc.option(fc.constant([{ conditionType: readinessGate }]), { freq: 2, nil: undefined })
-}).map(({ heldBack, nodeName, readinessGates }) => ({
+    : fc.option(fc.constant([{ conditionType: readinessGate }]), { freq: 2, nil: undefined }),
+  activeDeadlineSeconds: !on.has("spec:graces") ? fc.constant(undefined)
+    : fc.constantFrom(undefined, undefined, undefined, undefined, 5, 60)
+}).map(({ activeDeadlineSeconds, heldBack, nodeName, readinessGates }) => ({
+  ...(activeDeadlineSeconds === undefined ? {} : { activeDeadlineSeconds }),
   ...(readinessGates === undefined ? {} : { readinessGates }),
   // The API forbids both at once.
   ...(nodeName !== undefined ? { nodeName } : heldBack)
