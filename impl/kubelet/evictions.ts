@@ -4,7 +4,7 @@
  * Source: pkg/kubelet/eviction/eviction_manager.go, v1.36.
  * Deviates: The system's own resource use is not measured; it is injected as pressure. Eviction does not shorten the
  * grace period of a pod that is already stopping. Local storage limits apply only to volume directories, not to
- * container layers and logs.
+ * container layers and logs. Eviction messages omit the threshold and the usage.
  */
 import { Effect } from "effect"
 import type { Journal, StateOf } from "#impl/journal.ts"
@@ -142,11 +142,12 @@ export class Evictions {
       return this.#wrote(resource, { type: "shortage.observed", isHard: level === "hard" }, state)
     }
     known.seen_ms = now_ms
-    if (known.state !== "scarce") return
-    if (level === "hard") this.#become(resource, known, { type: "shortage.observed", isHard: true }, "short")
-    else if (now_ms >= known.since_ms + limits.softEvictionGrace_ms) {
-      this.#become(resource, known, { type: "shortage.lasted" }, "short")
-    }
+    // Each threshold has its own grace period, so evictions pause when only the soft one is still crossed.
+    const isHard = level === "hard"
+    const state = isHard || now_ms >= known.since_ms + limits.softEvictionGrace_ms ? "short" : "scarce"
+    if (state === known.state) return
+    this.#become(resource, known,
+      state === "short" && !isHard ? { type: "shortage.lasted" } : { type: "shortage.observed", isHard }, state)
   }
   #eased(resource: Resource, known: Shortage, now_ms: number): void {
     if (known.state !== "lately") this.#become(resource, known, { type: "shortage.eased" }, "lately")

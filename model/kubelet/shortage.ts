@@ -37,6 +37,8 @@ export const shortage = setup({
     isSoft: when("shortage.observed", (_, { isHard }) => !isHard),
     graceIsOver: when("shortage.lasted", ({ limits: { softEvictionGrace_ms: grace_ms }, since_ms }, { clock_ms }) =>
       clock_ms >= since_ms + grace_ms),
+    isSoftWithinGrace: when("shortage.observed", (context, { clock_ms, isHard }) =>
+      !isHard && clock_ms < context.since_ms + context.limits.softEvictionGrace_ms),
     isForItself: when("shortage.evicted", (_, { volume }) => volume !== undefined),
     /** The period counts from the last observation of pressure, one before the observation that found none. */
     isLongAgo: when("shortage.over", ({ limits: { pressureTransitionPeriod_ms: period_ms }, seen_ms }, event) =>
@@ -73,8 +75,10 @@ export const shortage = setup({
       }
     },
     short: {
-      description: "Pods are evicted one at a time.",
+      description: "Pods are evicted one at a time, while the hard threshold is crossed or the soft one has been for " +
+        "its grace period.",
       on: {
+        "shortage.observed": { target: "scarce", guard: "isSoftWithinGrace" },
         "shortage.evicted": { actions: "noteEviction" },
         "shortage.eased": "lately"
       }

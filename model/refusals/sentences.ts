@@ -100,6 +100,7 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
   "kubelet.shortage": {
     "the shortage did not cross the hard threshold": ["isHard", "isSoft"],
     "the soft threshold has been crossed for less than its grace period": ["graceIsOver"],
+    "the hard threshold is still crossed, or the soft threshold's grace period is over": ["isSoftWithinGrace"],
     "the pressure transition period has not passed since the threshold was last crossed": ["isLongAgo"],
     "no eviction threshold is met, and the eviction is not for a volume that exceeds its own limit": ["isForItself"]
   },

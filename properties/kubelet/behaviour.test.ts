@@ -67,3 +67,11 @@ it("a pod fails with DeadlineExceeded after its activeDeadlineSeconds", () => {
   expect(events("object.updated", "pods").at(-1).event.object.status)
     .toMatchObject({ phase: "Failed", reason: "DeadlineExceeded" })
 })
+
+it("evictions pause when hard pressure ends within the soft threshold's grace period", () => {
+  const pressure = { type: "machine.pressure", machine: "worker-1", resource: "pid" }
+  const events = runOf({}, 70_000, [{ ...pressure, id: 1, at_ms: 15_000, duration_ms: 10_000 },
+    { ...pressure, id: 2, at_ms: 16_000, isSoft: true }])
+  expect(events("shortage.observed").map(({ state }) => state)).toEqual(["short", "scarce"])
+  expect(events("shortage.lasted")).toHaveLength(1)
+})
