@@ -108,6 +108,8 @@ const endsByMemory = ({ memoryLimit, program, started_ms }: ContainerContext, { 
   return held_mib > 0 && (byNode === true || held_mib * 2 ** 20 >= memoryLimit)
 }
 type Exited = Extract<ContainerEvent, { readonly type: "container.exited" }>
+const isUnknown = ({ exitCode, reason }: Exited): boolean =>
+  reason === "unknown" && exitCode === defaults.unknownExitCode
 /** A forced exit: by SIGKILL, by an OOM kill, or unobserved because the machine went down. */
 const endsByForce = (context: ContainerContext, event: Exited): boolean => event.reason === "unknown"
   ? event.exitCode === defaults.unknownExitCode
@@ -137,8 +139,10 @@ const container = setup({
         : endsByForce(context, event)),
     endIsByKill: ({ event }) => event.type === "container.exited" && event.reason === "killed"
       && event.exitCode === defaults.sigkillExitCode && event.signal === 9,
-    endIsUnknown: ({ event }) => event.type === "container.exited" && event.reason === "unknown"
-      && event.exitCode === defaults.unknownExitCode
+    endIsUnknown: ({ event }) => event.type === "container.exited" && isUnknown(event),
+    /** The start failed (StartError), or the machine went down while it was being recorded. */
+    endsUnstarted: ({ event }) => event.type === "container.exited"
+      && (isUnknown(event) || (event.reason === "exited" && event.exitCode === defaults.startErrorExitCode))
   },
   actions: {
     rememberProgram: assign({
@@ -183,7 +187,7 @@ const container = setup({
       description: "The container is created but not started.",
       on: {
         ...survives, "container.started": { target: "running", actions: "rememberStart" },
-        "container.exited": { target: "exited", guard: "endIsUnknown" },
+        "container.exited": { target: "exited", guard: "endsUnstarted" },
         "container.removed": "removed"
       }
     },

@@ -92,7 +92,9 @@ export const KubeletEvent = [
    */
   Schema.Struct({ type: Schema.tag("containerStatus.started"), id: Schema.String, restartCount: Schema.Number,
     policy: RestartPolicy, decided_ms: Schema.Number, uncounted: Schema.optionalKey(Schema.Boolean),
-    condemned: Schema.optionalKey(Schema.Boolean), renewed: Schema.optionalKey(Schema.Boolean) }),
+    condemned: Schema.optionalKey(Schema.Boolean), renewed: Schema.optionalKey(Schema.Boolean),
+    /** The container's definition, such as its image, has changed since the previous instance. */
+    changed: Schema.optionalKey(Schema.Boolean) }),
   /** A restarted kubelet found the container in this state, or it exited before the kubelet observed its start. */
   Schema.Struct({ type: Schema.tag("containerStatus.found"), id: Schema.String, restartCount: Schema.Number,
     running: Schema.Boolean, exitCode: Schema.optionalKey(Schema.Number),
@@ -121,7 +123,9 @@ export const KubeletEvent = [
   Schema.Struct({ type: Schema.tag("probe.began"), id: Schema.String,
     kind: Schema.Literals(["liveness", "readiness", "startup"]), started_ms: Schema.Number, delay_ms: Schema.Number,
     period_ms: Schema.Number, timeout_ms: Schema.Number, successThreshold: Schema.Number,
-    failureThreshold: Schema.Number, stays: Schema.optionalKey(Schema.Boolean) }),
+    failureThreshold: Schema.Number, stays: Schema.optionalKey(Schema.Boolean),
+    /** The consecutive failures (for a readiness probe: successes) that still count from the previous instance. */
+    carried: Schema.optionalKey(Schema.Number) }),
   /** Not emitted if it only confirms the current result. `asked_ms`: when the probe began, on the same clock. */
   Schema.Struct({ type: Schema.tag("probe.succeeded"), id: Schema.String, asked_ms: Schema.Number }),
   /** `why`: "refused", "timedOut", "code 503", "exit code 1" … */

@@ -29,6 +29,8 @@ export interface ContainerContext {
   /** 0 until this kubelet has restarted the container. */
   readonly backOff_ms: number
   readonly backOffSince_ms: number
+  /** The image of the last failed pull. Another image has a back-off of its own. */
+  readonly image?: string
   readonly pullFailed_ms: number
   readonly pullBackOff_ms: number
 }
@@ -69,12 +71,13 @@ export const container = setup({
       && event.decided_ms <= event.clock_ms + rounding_ms,
     mayRestart: ({ context, event }) => event.type === "containerStatus.started"
       && event.restartCount > context.restartCount && event.id !== context.id
-      && (event.policy === "Always"
+      // A container whose definition changed, or of which the runtime has no exit, restarts under any policy.
+      && (event.policy === "Always" || event.changed === true || event.uncounted === true
         || (event.policy === "OnFailure"
           && (context.exitCode !== 0 || event.condemned === true || event.renewed === true)))
       && event.decided_ms <= event.clock_ms + rounding_ms
       // After a probe kills the container, the back-off counts from the previous exit, so this bound does not apply.
-      && (event.uncounted === true || event.condemned === true
+      && (event.uncounted === true || event.condemned === true || event.changed === true
         || event.decided_ms >= context.finished_ms + restartDelay_ms(context) - rounding_ms),
     foundRunning: ({ event }) => event.type === "containerStatus.found" && event.running,
     foundExited: ({ event }) => event.type === "containerStatus.found" && !event.running
@@ -94,8 +97,8 @@ export const container = setup({
       && isBackOffStep(event.delay_ms, context.limits.crashLoopBackOff_ms, context.limits.crashLoopBackOff_max_ms),
     /** A longer delay is valid: containers of one pod that use the same image share the back-off. */
     pullBackOffIsLawful: ({ context, event }) => event.type === "containerStatus.pullFailed"
-      && event.clock_ms >= context.pullFailed_ms + context.pullBackOff_ms - rounding_ms
-      && event.delay_ms >= nextPullBackOff_ms(context, event.clock_ms)
+      && (event.image !== context.image || (event.delay_ms >= nextPullBackOff_ms(context, event.clock_ms)
+        && event.clock_ms >= context.pullFailed_ms + context.pullBackOff_ms - rounding_ms))
       && isBackOffStep(event.delay_ms, context.limits.imagePullBackOff_ms, context.limits.imagePullBackOff_max_ms)
   },
   actions: {
@@ -104,6 +107,8 @@ export const container = setup({
     // doBackOff (kuberuntime_manager.go) uses the exit that the runtime reports; without one it counts nothing.
     rememberBackOff: assign(({ context, event }) =>
       event.type !== "containerStatus.started" || event.uncounted === true || event.condemned === true ? {}
+        // The back-off's key includes the container's image and resources (GetBackoffKey).
+        : event.changed === true ? { backOff_ms: 0 }
         : { backOff_ms: nextBackOff_ms(context), backOffSince_ms: event.decided_ms }),
     rememberFound: assign(({ event }) => event.type !== "containerStatus.found" ? {} : {
       id: event.id, restartCount: event.restartCount,
@@ -115,7 +120,7 @@ export const container = setup({
       : { backOff_ms: Math.max(event.delay_ms, context.backOff_ms) }),
     forget: assign({ id: "", restartCount: 0, exitCode: 0, finished_ms: 0, backOff_ms: 0, backOffSince_ms: 0 }),
     rememberPullFailure: assign(({ event }) => event.type !== "containerStatus.pullFailed" ? {}
-      : { pullFailed_ms: event.clock_ms, pullBackOff_ms: event.delay_ms })
+      : { image: event.image, pullFailed_ms: event.clock_ms, pullBackOff_ms: event.delay_ms })
   }
 }).createMachine({
   id: "kubelet.container",

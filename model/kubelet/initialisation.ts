@@ -16,6 +16,8 @@ type InitialisationEvent = Judged<EventOf<"initialisation">>
 export interface InitialisationContext {
   /** The names of the remaining init containers, in order. */
   readonly left: ReadonlyArray<string>
+  /** The attempt number of the sandbox in which they run. */
+  readonly attempt?: number
 }
 
 const { take, when } = typed<InitialisationContext, InitialisationEvent>()
@@ -24,11 +26,13 @@ export const initialisation = setup({
   types: {} as { context: InitialisationContext; events: InitialisationEvent; input: object | undefined },
   guards: {
     hasSome: when("initialisation.began", (_, { names }) => names.length > 0),
+    isInNewSandbox: when("initialisation.began", ({ attempt = 0 }, event) =>
+      event.names.length > 0 && event.attempt > attempt),
     isNext: when("initialisation.advanced", ({ left }, { name }) => left.length > 1 && name === left[0]),
     isLast: when("initialisation.advanced", ({ left }, { name }) => left.length === 1 && name === left[0])
   },
   actions: {
-    rememberNames: assign(take("initialisation.began", (_, { names }) => ({ left: names }))),
+    rememberNames: assign(take("initialisation.began", (_, { attempt, names }) => ({ left: names, attempt }))),
     advance: assign(({ context }) => ({ left: context.left.slice(1) }))
   }
 }).createMachine({
@@ -43,6 +47,7 @@ export const initialisation = setup({
     initialising: {
       description: "The init containers run in order. No regular container runs.",
       on: {
+        "initialisation.began": { guard: "isInNewSandbox", actions: "rememberNames" },
         "initialisation.advanced": [
           { target: "initialised", guard: "isLast", actions: "advance" },
           { guard: "isNext", actions: "advance" }
@@ -50,7 +55,9 @@ export const initialisation = setup({
       }
     },
     initialised: {
-      description: "The regular containers may run. A failing sidecar no longer blocks them."
+      description: "The regular containers may run. A failing sidecar no longer blocks them. If the sandbox dies, " +
+        "the init containers run again in a new one.",
+      on: { "initialisation.began": { target: "initialising", guard: "isInNewSandbox", actions: "rememberNames" } }
     }
   }
 })

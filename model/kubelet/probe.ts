@@ -60,9 +60,12 @@ const isLastFailure = (context: ProbeContext): boolean => context.row + 1 >= con
 const isLastSuccess = (context: ProbeContext): boolean => context.row + 1 >= context.successThreshold
 
 const { take, when } = typed<ProbeContext, ProbeEvent>()
+/** A probe worker keeps its streak (resultRun) when the container restarts, so part of it may carry over. */
+const isCarried = ({ id, row }: ProbeContext, { carried = 0, kind, successThreshold }: Began): boolean =>
+  carried === 0 || (id !== "" && carried > 0 && carried <= (kind === "readiness" ? successThreshold - 1 : row))
 /** Matches a container instance that this kubelet has not probed yet. */
 const begins = (is: (event: Began) => boolean) =>
-  when("probe.began", ({ id }, event) => event.id !== id && is(event))
+  when("probe.began", (context, event) => event.id !== context.id && isCarried(context, event) && is(event))
 
 export const probe = setup({
   types: {} as { context: ProbeContext; events: ProbeEvent; input: object | undefined },
@@ -86,7 +89,8 @@ export const probe = setup({
     rememberRun: assign(take("probe.began", (_, event) => ({
       id: event.id, kind: event.kind, notBefore_ms: event.started_ms + event.delay_ms - stamp_ms,
       period_ms: event.period_ms, timeout_ms: event.timeout_ms, successThreshold: event.successThreshold,
-      failureThreshold: event.failureThreshold, row: 0, rowSince_ms: 0
+      failureThreshold: event.failureThreshold, row: event.carried ?? 0,
+      rowSince_ms: (event.carried ?? 0) === 0 ? 0 : -Infinity
     }))),
     countOutcome: assign(({ context, event }) => event.type === "probe.began" || event.type === "process.resumed" ? {}
       : { row: context.row + 1, rowSince_ms: context.row === 0 ? dueSince_ms(context, event) : context.rowSince_ms }),

@@ -6,3 +6,4 @@ export const recordBytes = 512 // ASSUMED: size of one record of a sandbox, cont
 export const unknownExitCode = 255
 export const sigkillExitCode = 137 // 128 + SIGKILL
 export const sigtermExitCode = 143 // 128 + SIGTERM
+export const startErrorExitCode = 128 // errorStartExitCode; containerd v2 internal/cri/server

@@ -59,7 +59,8 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
       ["endIsLawfulStopping"],
     "the container was sent SIGKILL, but its exit does not report SIGKILL's reason, signal and exit code":
       ["endIsByKill"],
-    "the exit was not observed, so it must report the reason and exit code of an unknown exit": ["endIsUnknown"]
+    "the exit was not observed, so it must report the reason and exit code of an unknown exit": ["endIsUnknown"],
+    "the container never ran, so its exit must be a failed start or an unknown exit": ["endsUnstarted"]
   },
   "kubelet.podWorker": {
     "the preemption has no victims": ["hasVictims"],
@@ -73,6 +74,7 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
   },
   "kubelet.initialisation": {
     "the pod has no init containers": ["hasSome"],
+    "the sandbox is not a newer one, or the pod has no init containers": ["isInNewSandbox"],
     "that init container is not the next in order": ["isNext", "isLast"]
   },
   "kubelet.container": {
@@ -90,7 +92,7 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
       ["pullBackOffIsLawful"]
   },
   "kubelet.probe": {
-    "probing already began for this container ID":
+    "probing already began for this container ID, or more outcomes carry over than the previous instance had":
       ["hadPassed", "isToStart", "isTakenForWell", "isNotReadyYet"]
   },
   "kubelet.nodeStatus": {
