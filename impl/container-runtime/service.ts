@@ -4,6 +4,8 @@
  * appended, and a start or a removal after it is durable.
  * Deviates: When the disk does not confirm a write, the caller gets an error but the sandbox or container remains;
  * containerd rolls it back.
+ * Deviates: A container whose start fails stays created; containerd records an exit with code 128 and reason
+ * StartError. Removing a running container is refused; containerd kills it first. A pull outlives its caller.
  * Source: containerd v2 internal/cri/server (sandbox_run.go, container_create.go, container_start.go).
  */
 import { Effect } from "effect"

@@ -1,7 +1,8 @@
 /**
  * Computes what to start so that a pod matches its spec (computePodActions). Pure. Init containers and sidecars are
  * handled in init-containers.ts.
- * Deviates: Containers are not changed in place, and `restartPolicyRules` is ignored.
+ * Deviates: A running container is neither restarted when its image changes nor resized. A regular container's own
+ * `restartPolicy` and `restartPolicyRules` are ignored.
  */
 import { type Initialisation, initialisationOf } from "#impl/kubelet/init-containers.ts"
 import type { PodView } from "#impl/kubelet/runtime-client.ts"

@@ -166,6 +166,9 @@ export class PodWorkers {
     this.#loop.wake(worker)
   }
 
+  /**
+   * Deviates: A rejected pod gets the kubelet's conditions with reason PodFailed. In Kubernetes it has no conditions.
+   */
   #reject(worker: Worker, pod: Pod, rejection: Rejection): void {
     if (this.pods.isAlive(worker.uid)) return this.#stopRejected(worker, rejection)
     worker.state = "terminated"
