@@ -18,6 +18,8 @@ export interface Rejection {
   readonly message: string
   /** The message for the DisruptionTarget condition, if the pod was evicted, preempted or stopped by a shutdown. */
   readonly disrupts?: string
+  /** Set for an eviction, which does not override the phase Succeeded. */
+  readonly unlessSucceeded?: true
 }
 /** The Node's pressure conditions. */
 export type Pressures = Readonly<Record<"memory" | "disk" | "pid", boolean>>

@@ -120,11 +120,11 @@ export class PodWorkers {
     const worker = this.#workers.get(uid)
     if (worker !== undefined) this.#loop.report(worker)
   }
-  /** Evicts a pod. Its phase becomes Failed regardless of its containers' exit codes. */
+  /** Evicts a pod. It fails with the given reason, unless all of its containers exit with 0. */
   evict(uid: string, why: Rejection, grace_s = Infinity): void {
     const worker = this.#workers.get(uid)
     if (worker === undefined) return
-    worker.rejection = why
+    worker.rejection = { ...why, unlessSucceeded: true }
     requestTermination(worker, "evicted", grace_s)
     this.#loop.wake(worker)
   }

@@ -19,9 +19,12 @@ interface Dependencies {
 }
 
 const none: ReadonlyArray<PodCondition> = []
-/** Sets the phase to Failed, regardless of the containers' exit codes. */
-const failed = (status: PodStatus, { disrupts, ...why }: Rejection, wall_ms: number): PodStatus => ({
-  ...status, phase: "Failed", ...why,
+/**
+ * Sets the phase Failed and its reason. An evicted pod whose containers all exit with 0 stays Succeeded and has no
+ * reason, because generateAPIPodStatus keeps the earlier phase only over a computed one that is not terminal.
+ */
+const failed = (status: PodStatus, { disrupts, unlessSucceeded, ...why }: Rejection, wall_ms: number): PodStatus => ({
+  ...status, ...(unlessSucceeded && status.phase === "Succeeded" ? {} : { phase: "Failed", ...why }),
   ...(disrupts === undefined ? {} : { conditions: withDisruption(status.conditions ?? none, disrupts, wall_ms) })
 })
 

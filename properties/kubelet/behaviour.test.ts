@@ -75,3 +75,12 @@ it("evictions pause when hard pressure ends within the soft threshold's grace pe
   expect(events("shortage.observed").map(({ state }) => state)).toEqual(["short", "scarce"])
   expect(events("shortage.lasted")).toHaveLength(1)
 })
+
+it("an evicted pod is Succeeded if its container exits with 0, and Failed otherwise", () => {
+  const events = runOf({ p: podOf("web:1"), q: podOf("stubborn:1") }, 60_000,
+    [{ type: "machine.pressure", machine: "worker-1", resource: "pid", id: 1, at_ms: 30_000 }])
+  const [p, q] = ["p", "q"].map((name) => events("object.updated", "pods")
+    .findLast(({ event }) => event.object.metadata.name === name).event.object.status)
+  expect([p.phase, p.reason, q.phase, q.reason]).toEqual(["Succeeded", undefined, "Failed", "Evicted"])
+  expect(p.conditions).toContainEqual(expect.objectContaining({ type: "DisruptionTarget" }))
+})

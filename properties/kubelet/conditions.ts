@@ -8,7 +8,7 @@ import type { ContainerStatus, Pod, PodCondition } from "#model/objects/pod.ts"
 import { initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
 import { isTerminal } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
-import { postedPod, statusesOf } from "#properties/kubelet/facts.ts"
+import { endOf, haveSucceeded, postedPod, statusesOf } from "#properties/kubelet/facts.ts"
 import { always, kept, type Property } from "#properties/property.ts"
 
 type Verdict = Pick<PodCondition, "status" | "reason" | "message">
@@ -21,12 +21,9 @@ const isAs = (condition: PodCondition | undefined, verdict: Verdict): boolean =>
 const conditionOf = ({ status }: Pod, type: string): PodCondition | undefined =>
   status.conditions?.find((one) => one.type === type)
 const namesOf = (all: ReadonlyArray<{ readonly name: string }>): string => `[${all.map(({ name }) => name).join(" ")}]`
-const endOf = ({ lastState, state }: ContainerStatus) => state.terminated ?? lastState.terminated
 
 /** True if the kubelet failed the pod for a reason such as eviction. Its containers may still have exited with 0. */
 const wasFailedByKubelet = ({ status }: Pod): boolean => status.phase === "Failed" && status.reason !== undefined
-const haveSucceeded = ({ status: { containerStatuses = [] } }: Pod): boolean =>
-  containerStatuses.every((one) => endOf(one)?.exitCode === 0)
 
 /** An evicted pod whose containers succeeded may have either reason, depending on whether they would restart. */
 const containersReady = (pod: Pod): Verdict => {

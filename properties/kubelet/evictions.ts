@@ -15,10 +15,11 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { Holders } from "#properties/container-runtime/memory.ts"
 import { committed, type History } from "#properties/history.ts"
-import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
+import { haveSucceeded, machineOf, postedPod, memoryLost } from "#properties/kubelet/facts.ts"
 import { Working } from "#properties/kubelet/shutdown.ts"
 import { Statics } from "#properties/kubelet/static-pods.ts"
 import { always, kept, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import { isOver } from "#model/pod/phase.ts"
 
 /** The resource pressure on each machine, from machine events. */
 class Pressures {
@@ -130,15 +131,20 @@ const oneByOne = always("kubelet.one-eviction-at-a-time", "a kubelet under resou
   }, ["shortage.evicted", "podWorker.finished", "process.started"])
 
 const evictedPodFails = always("kubelet.evicted-pod-failed",
-  "a pod evicted for resource pressure ends in phase Failed, whatever its containers' exit codes", [], () => {
+  "a pod evicted for resource pressure fails with a reason, unless all of its containers exit with 0", [],
+  (history) => {
     const gone = new Set<string>()
-    return ({ actor, entity, event }) => {
+    return (line) => {
+      const { actor, entity, event } = line
       if (event.type === "process.started") {
         for (const key of gone) if (key.startsWith(`${event.process} `)) gone.delete(key)
       } else if (event.type === "shortage.evicted") gone.add(`${actor} ${event.podUid}`)
       else if (event.type === "podStatus.posted" && gone.has(`${actor} ${entity}`) && event.shown === undefined) {
-        return event.phase === "Succeeded"
-          ? `${actor} posted phase Succeeded for evicted pod ${entity} (expected Failed)` : kept
+        const pod = postedPod(history, line)
+        if (pod === undefined || !isOver(pod)) return undefined
+        const { phase, reason } = pod.status
+        return (phase === "Succeeded" ? haveSucceeded(pod) : reason !== undefined) ? kept
+          : `${actor} posted phase ${phase} without a reason for evicted pod ${entity}; expected Failed with a reason`
       }
       return undefined
     }

@@ -17,6 +17,12 @@ export const statusesOf = (pod: Pod | undefined): ReadonlyArray<ContainerStatus>
 }
 const none: ReadonlyArray<ContainerStatus> = []
 
+/** The container's last termination. */
+export const endOf = ({ lastState, state }: ContainerStatus) => state.terminated ?? lastState.terminated
+/** True if every regular container last exited with 0. */
+export const haveSucceeded = ({ status: { containerStatuses = [] } }: Pod): boolean =>
+  containerStatuses.every((one) => endOf(one)?.exitCode === 0)
+
 /** The pod or mirror pod as the kubelet wrote it. Undefined if nothing was written or the write removed the pod. */
 export const postedPod = ({ now }: History, { entity, event }: Line): Pod | undefined =>
   event.type === "podStatus.posted" ? now.pods.written(event.mirror ?? entity, event.revision)?.object : undefined

@@ -11,7 +11,7 @@ import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 const digests = new Map([
   [1, "06b6c66d54e77de4"],
   [2, "a7272c5b0b8ef868"],
-  [3, "46ed8bf8c4bb2f20"]
+  [3, "54da9dd753eac9da"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
