@@ -1,21 +1,21 @@
 /**
- * Properties common to all controllers. `controllerPromises` instantiates more for each controller's own objects:
+ * Properties common to all controllers. `controllerProperties` instantiates more for each controller's own objects:
  * eventually stable reconciliation, no endless writes, no excess creations from one cache view, valid owners, and a
  * correct status at quiescence.
  */
 import { kinds, type Resource } from "#model/kinds.ts"
 import { saysSomethingNew } from "#properties/cluster/idle-writes.ts"
 import { claimsWhatItSaw, heardByAdoptions } from "#properties/controller/adoptions.ts"
-import { asksAtOnce, expectsFirst } from "#properties/controller/at-once.ts"
+import { asksAtOnce, expectsFirst } from "#properties/controller/batches.ts"
 import { actsSoon, adoptsOrphans, comesToItsNumber, isTrueAtRest } from "#properties/controller/converge.ts"
-import { forgetsOnlyTheGone, heardByForgetting } from "#properties/controller/forgotten.ts"
-import { heardByLowered, lowersWhatFailed } from "#properties/controller/lowered.ts"
+import { forgetsOnlyTheGone, heardByForgetting } from "#properties/controller/expectations-deleted.ts"
+import { heardByLowered, lowersWhatFailed } from "#properties/controller/expectations-lowered.ts"
 import { neverOvershoots } from "#properties/controller/overshoot.ts"
 import {
   adoptsWhatCounts, changesOneOwner, livesWithTheLiving, movesByItsController, oneController
 } from "#properties/controller/owners.ts"
-import { keyIn, type Ruled } from "#properties/controller/ruled.ts"
-import { heardBySight, writesByItsSight } from "#properties/controller/sight.ts"
+import { keyIn, type Controller } from "#properties/controller/description.ts"
+import { heardBySight, writesByItsSight } from "#properties/controller/writes-match-cache.ts"
 import { failsForAReason, forgetsTheGone, looksForAReason, triesAgain } from "#properties/controller/syncs.ts"
 import { after, said } from "#properties/order.ts"
 import { alsoReading, always, eventually, leadsTo, needing, type Property, sometimes } from "#properties/property.ts"
@@ -57,7 +57,7 @@ export const properties: ReadonlyArray<Property> = [
     }, ["sync.began", "sync.ended", "expectations.met"])
 ]
 
-const owning = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>): ReadonlyArray<Property> => {
+const owning = <R extends Resource, W extends Resource>(ruled: Controller<R, W>): ReadonlyArray<Property> => {
   const { component, name, of, owns } = ruled
   const owned = kinds[owns].kind
   const changes = [`${of}.`, `${owns}.`]
@@ -89,7 +89,7 @@ const owning = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>): Rea
   ]
 }
 
-const reached = ({ component, owns, ownerOf, queue }: Ruled<never, never>): ReadonlyArray<Property> => {
+const reached = ({ component, owns, ownerOf, queue }: Controller<never, never>): ReadonlyArray<Property> => {
   const write = (claim: string, does: string, type: "sync.wrote" | "sync.failed", verb: string): Property =>
     sometimes(`${component}.${claim}`, `the ${queue} controller ${does} a ${kinds[owns as Resource].kind}`,
       () => ({ entity, event }) => event.type === type && event.verb === verb && keyIn(queue, entity) !== undefined,
@@ -104,8 +104,8 @@ const reached = ({ component, owns, ownerOf, queue }: Ruled<never, never>): Read
   ]
 }
 
-export const controllerPromises = <R extends Resource, W extends Resource>(
-  ruled: Ruled<R, W>
+export const controllerProperties = <R extends Resource, W extends Resource>(
+  ruled: Controller<R, W>
 ): ReadonlyArray<Property> => {
   const { component, name, of, owns } = ruled
   const owned = `${kinds[owns].kind}s`

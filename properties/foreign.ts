@@ -4,7 +4,7 @@
  * run creates such objects, so none could violate or reach them.
  */
 import { identityProperties } from "#properties/api-server/identity.ts"
-import { claimProperties } from "#properties/controller/claims.ts"
+import { claimProperties } from "#properties/controller/selectors.ts"
 import { properties as daemonSet, situations as daemonSets } from "#properties/controllers/daemon-set.ts"
 import { shown as endpointSlice } from "#properties/controllers/endpoint-slice.ts"
 import { properties as statefulSet, situations as statefulSets } from "#properties/controllers/stateful-set.ts"

@@ -11,7 +11,7 @@ import { decodeTrace } from "#traces/format.ts"
 
 /** The inputs that an external implementation can provide without emitting Plimsoll's internal events. */
 const visible: ReadonlySet<Need> = new Set(["objects", "times", "versions", "requests"])
-/** Kinds that explain why a creation is rejected (controller/refused.ts). A property is checked without them too. */
+/** Kinds that explain why a creation is rejected (controller/rejections.ts). A property is checked without them too. */
 const exempting: ReadonlyArray<Need> = ["namespaces", "resourcequotas", "limitranges", "serviceaccounts"]
 const isSource = (need: Need): boolean => need in sources
 const isForOthers = (property: Property): boolean => property.kind !== "sometimes" && property.isOurs !== true

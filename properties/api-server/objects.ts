@@ -6,7 +6,7 @@ import { equal } from "#model/objects/equality.ts"
 import { generationsOf } from "#model/observed.ts"
 import { at, isObject, ofUpdates, versionOf } from "#properties/api-server/history.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { mayReportOnNamesake, type Reported, retriedByName } from "#properties/controller/namesakes.ts"
+import { mayBePredecessorsStatus, type Reported, retriedByName } from "#properties/controller/reused-names.ts"
 import { always, kept, needing, type Property } from "#properties/property.ts"
 import type { Line } from "#model/events.ts"
 import { Latest } from "#traces/latest.ts"
@@ -230,7 +230,7 @@ export const objectProperties: ReadonlyArray<Property> = [
       const { metadata: { generation }, status: { observedGeneration = 0 } } = event.object as unknown as Reported
       if (observedGeneration <= generation) return kept
       const isCarriedOver = (event.previous as unknown as Reported).status.observedGeneration === observedGeneration
-      return isCarriedOver || mayReportOnNamesake(history, line) ? undefined
+      return isCarriedOver || mayBePredecessorsStatus(history, line) ? undefined
         : `${at(event)}: observedGeneration is ${observedGeneration}, but generation is only ${generation}`
     }, ["object.updated"]),
   // A binding writes spec.nodeName and the PodScheduled condition in one step.

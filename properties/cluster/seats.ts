@@ -16,7 +16,7 @@ import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { livesItsOwnLife } from "#properties/cluster/rest.ts"
-import { refusals } from "#properties/controller/refused.ts"
+import { rejections } from "#properties/controller/rejections.ts"
 import { heardByWaiting, Waiting } from "#properties/controller/waiting.ts"
 import { Places } from "#properties/controllers/node-group/orderable.ts"
 import type { History } from "#properties/history.ts"
@@ -37,7 +37,7 @@ const seatsAreFilled = (history: History) => {
   const { now } = history
   const places = new Places(history)
   const machines = history.part(CloudMachines)
-  const { isRefused, longer_ms } = refusals(history, "replicaset")
+  const { mayBeRejected, longer_ms } = rejections(history, "replicaset")
   const waiting = new Waiting("replicaset")
   /** By ReplicaSet uid. */
   const since = new Map<string, Line>()
@@ -45,7 +45,7 @@ const seatsAreFilled = (history: History) => {
   let last: Line | undefined
 
   const isJudged = ({ metadata, spec: { replicas, template } }: ReplicaSet): boolean =>
-    metadata.deletionTimestamp === undefined && replicas > 0 && !isRefused({ metadata })
+    metadata.deletionTimestamp === undefined && replicas > 0 && !mayBeRejected({ metadata })
     && !livesItsOwnLife(template.spec) && mayBePlaced(template.spec)
   /** Describes what the pod is waiting for, if some component must provide it. */
   const lacks = (pod: Pod): string | undefined => {

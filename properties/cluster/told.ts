@@ -6,7 +6,7 @@ import { Iterable } from "effect"
 import { isGoing } from "#model/api-server/life.ts"
 import type { Event } from "#model/events.ts"
 import { keyOf, resources } from "#model/kinds.ts"
-import { isBygone } from "#properties/controller/bygones.ts"
+import { isLongPast } from "#properties/controller/expiry.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
 import type { History } from "#properties/history.ts"
 import { backTo } from "#properties/history/kept.ts"
@@ -36,7 +36,7 @@ const isNamed = ({ now }: History, uid: string, { key, resource }: Sent): boolea
  */
 const wasTerminating = (history: History, { key }: Sent, at_ms: number): boolean =>
   Iterable.some(backTo(history.now.namespaces.history(key.slice(0, key.indexOf("/"))), (version) =>
-    history.calm.isUntouched ? at_ms - version.at_ms > lag_ms : isBygone(history, version.at_ms, at_ms)),
+    history.calm.isUntouched ? at_ms - version.at_ms > lag_ms : isLongPast(history, version.at_ms, at_ms)),
   ({ object }) => object !== undefined && isGoing(object))
 
 /** `sent` is undefined for a request that was never sent, whose details no event records. */

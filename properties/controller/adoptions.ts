@@ -12,7 +12,7 @@ import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import type { Resource } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { isCollectors } from "#properties/controller/ruled.ts"
+import { isCollectors } from "#properties/controller/description.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 

@@ -9,9 +9,9 @@ import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf, type Objects, type Resource } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { Census, type Known } from "#properties/controller/census.ts"
-import { refusals } from "#properties/controller/refused.ts"
-import type { Ruled } from "#properties/controller/ruled.ts"
+import { Census, type Known } from "#properties/controller/dependent-counts.ts"
+import { rejections } from "#properties/controller/rejections.ts"
+import type { Controller } from "#properties/controller/description.ts"
 import { Unseen } from "#properties/controller/unseen.ts"
 import { Waiting } from "#properties/controller/waiting.ts"
 import type { History } from "#properties/history.ts"
@@ -32,11 +32,11 @@ const acts_ms = 10_000 // ASSUMED
 class Orphans<R extends Resource, W extends Resource> {
   /** By uid: the event since which the object has been an orphan with its current labels. Oldest first. */
   readonly since = new Map<string, Line>()
-  readonly #ruled: Ruled<R, W>
+  readonly #ruled: Controller<R, W>
   readonly #census: Census<R, W>
   readonly #labels = new Map<string, object | undefined>()
 
-  constructor(ruled: Ruled<R, W>, census: Census<R, W>) {
+  constructor(ruled: Controller<R, W>, census: Census<R, W>) {
     this.#ruled = ruled
     this.#census = census
   }
@@ -88,10 +88,10 @@ class Orphans<R extends Resource, W extends Resource> {
  * time and its first adoption fails, the retry waits for the accumulated backoff.
  */
 export const adoptsOrphans = <R extends Resource, W extends Resource>(
-  ruled: Ruled<R, W>
+  ruled: Controller<R, W>
 ): LeadsTo["make"] => (history) => {
   const census = new Census(ruled)
-  const { longer_ms } = refusals(history, ruled.queue)
+  const { longer_ms } = rejections(history, ruled.queue)
   const orphans = new Orphans(ruled, census)
   const waiting = new Waiting(ruled.queue)
   return {
@@ -123,12 +123,12 @@ const eviction_ms = 60_000 // ASSUMED
  * expire, because its informer never observes an object that was created and deleted before a relist.
  */
 export const comesToItsNumber = <R extends Resource, W extends Resource>(
-  ruled: Ruled<R, W>
+  ruled: Controller<R, W>
 ): LeadsTo["make"] => (history) => {
   const census = new Census(ruled)
   const since = new Map<string, Line>()
   const waiting = new Waiting(ruled.queue)
-  const { isRefused, longer_ms } = refusals(history, ruled.queue)
+  const { mayBeRejected, longer_ms } = rejections(history, ruled.queue)
   const unseen = new Unseen(ruled, history)
   /** By owner uid: when one of its pods was last evicted. */
   const evictedAt_ms = new Map<string, number>()
@@ -162,7 +162,7 @@ export const comesToItsNumber = <R extends Resource, W extends Resource>(
         const wanted = ruled.wants(object!)
         const isLacking = active < wanted
         const wasEvicted = now_ms - (evictedAt_ms.get(uid) ?? -Infinity) < eviction_ms
-        if (isLacking && (unseen.has(uid) || isRefused(object!) || wasEvicted)) {
+        if (isLacking && (unseen.has(uid) || mayBeRejected(object!) || wasEvicted)) {
           exempt.add(uid)
           continue
         }
@@ -180,11 +180,11 @@ export const comesToItsNumber = <R extends Resource, W extends Resource>(
 
 /** At quiescence an owner has its desired number of dependents and a correct status. */
 export const isTrueAtRest = <R extends Resource, W extends Resource>(
-  ruled: Ruled<R, W>
+  ruled: Controller<R, W>
 ): Eventually["make"] => (history) => {
   const census = new Census(ruled)
   const changed_ms = new Map<string, number>()
-  const { isRefused } = refusals(history)
+  const { mayBeRejected } = rejections(history)
   const unseen = new Unseen(ruled, history)
   let now_ms = 0
   return {
@@ -201,7 +201,7 @@ export const isTrueAtRest = <R extends Resource, W extends Resource>(
         count++
         const isSettled = history.calm.doClocksAgree && now_ms - (changed_ms.get(uid) ?? 0) > settled_ms
           && !awaitsAvailability(history, uid, ruled.minReadySeconds?.(object))
-        const what = census.wrong(known, isSettled, isRefused(object) || unseen.has(uid))
+        const what = census.wrong(known, isSettled, mayBeRejected(object) || unseen.has(uid))
         if (what !== undefined) return `${keyOf(object)}: ${what}`
       }
       return count
@@ -210,11 +210,11 @@ export const isTrueAtRest = <R extends Resource, W extends Resource>(
 }
 
 /** In a fault-free cluster an owner converges within 10 s. Consecutive mismatches share one deadline. */
-export const actsSoon = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>) => (history: History) => {
+export const actsSoon = <R extends Resource, W extends Resource>(ruled: Controller<R, W>) => (history: History) => {
   const { calm } = history
-  const { isRefused, longer_ms } = refusals(history, ruled.queue)
+  const { mayBeRejected, longer_ms } = rejections(history, ruled.queue)
   /** After a rejected creation the controller may still be in backoff. */
-  const mayWait = (object: Objects[R]): boolean => isRefused(object) || longer_ms(object) > 0
+  const mayWait = (object: Objects[R]): boolean => mayBeRejected(object) || longer_ms(object) > 0
   const census = new Census(ruled)
   const orphans = new Orphans(ruled, census)
   const within_ms = acts_ms + (ruled.delay_ms ?? 0)

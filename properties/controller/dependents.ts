@@ -11,7 +11,7 @@ import { apiVersionOf } from "#model/kinds.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import { queueBackoff_max_ms, queueBackoff_ms } from "#model/limits/client.ts"
 import { kindOf, type KeptResource } from "#model/observed.ts"
-import { Eyes } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { namespaceMayBeTerminating } from "#properties/history/deadlines.ts"
 import { kept, type Obligation, type Said } from "#properties/property.ts"
@@ -41,12 +41,12 @@ const crossing_ms = 130_000 // ASSUMED: two requests of at most 60 s, and what l
  * A new dependent's controller exists and has the name in the ownerReference, which sets blockOwnerDeletion. `wrong`
  * adds further checks.
  */
-export const madeForTheLiving = (
+export const createdForExistingOwner = (
   of: KeptResource, owns: KeptResource,
   wrong?: (owner: unknown, made: unknown, line: Line, history: History) => string | undefined
 ) => (history: History) => {
   const kind = kindOf(of)!
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   return (line: Line): Said => {
     const { event } = line
     if (event.type !== "object.created" || event.resource !== owns) return undefined
@@ -128,7 +128,7 @@ export const isEnding = (history: History, namespace = ""): boolean => {
 
 /** observedGeneration never decreases, except that a paused former leader may write an older status. */
 export const reportsInOrder = (of: KeptResource) => (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   return (line: Line): Said => {
     const { entity, event } = line
     if (event.type !== "object.updated" || event.resource !== of) return undefined

@@ -17,8 +17,8 @@ import { type ApiObject, keyOf, type Objects, type Resource } from "#model/kinds
 import { epoch_ms, requestTimeout_ms } from "#model/limits.ts"
 import { createdAt_ms } from "#model/objects/time.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { Census } from "#properties/controller/census.ts"
-import { identityOf, keyIn, ownerOf, type Ruled } from "#properties/controller/ruled.ts"
+import { Census } from "#properties/controller/dependent-counts.ts"
+import { identityOf, keyIn, ownerOf, type Controller } from "#properties/controller/description.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
@@ -79,14 +79,14 @@ class UnderWay {
 
 /** The owner's highest desired number in any controller's informer cache. */
 const mostShown = <R extends Resource, W extends Resource>(
-  { of, ownerOf: byKey, wants }: Ruled<R, W>, history: History, owner: string, shown: ByActor<number>
+  { of, ownerOf: byKey, wants }: Controller<R, W>, history: History, owner: string, shown: ByActor<number>
 ): number => Math.max(0, ...Array.from(shown, ([, , revision]) => {
   const objects = history.at(revision)[of]
   const object = byKey === undefined ? objects.get(owner) : objects.named(owner)
   return object === undefined ? 0 : wants(object as Objects[R])
 }))
 
-export const neverOvershoots = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>) =>
+export const neverOvershoots = <R extends Resource, W extends Resource>(ruled: Controller<R, W>) =>
   (history: History): ((line: Line) => Said) => {
     const { holders } = history
     const census = new Census(ruled)

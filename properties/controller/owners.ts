@@ -7,8 +7,8 @@ import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, apiVersionOf, kinds, type Objects, type Resource, resourceOfKind } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
-import { Eyes } from "#properties/controller/recent.ts"
-import { changeOf, isCollectors, keyIn, type Ruled } from "#properties/controller/ruled.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { changeOf, isCollectors, keyIn, type Controller } from "#properties/controller/description.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type LeadsTo, type Obligation, type Said } from "#properties/property.ts"
 
@@ -39,9 +39,9 @@ const comesTo = (before: ApiObject | undefined, after: ApiObject): Owners[number
 
 /** An inactive object is not adopted, unless it became inactive in a race with the adoption. */
 export const adoptsWhatCounts = <R extends Resource, W extends Resource>(
-  { counts, of, owns }: Ruled<R, W>
+  { counts, of, owns }: Controller<R, W>
 ): Always => (history) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   const endedAt_ms = new Map<string, number>()
   return (line) => {
     const change = changeOf(line)
@@ -66,10 +66,10 @@ export const adoptsWhatCounts = <R extends Resource, W extends Resource>(
  * GET precedes a creation, so a controller that was paused or has a stale cache may create one much later.
  */
 export const livesWithTheLiving = <R extends Resource, W extends Resource>(
-  { of, owns }: Ruled<R, W>
+  { of, owns }: Controller<R, W>
 ): Always => (history) => {
   const { calm } = history
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   const live = new Set<string>()
   const goneAt_ms = new Map<string, number>()
   return (line) => {
@@ -100,7 +100,7 @@ export const livesWithTheLiving = <R extends Resource, W extends Resource>(
  * or unblock all references to owners that are deleted or terminating.
  */
 export const changesOneOwner = <R extends Resource, W extends Resource>(
-  { of, owns }: Ruled<R, W>
+  { of, owns }: Controller<R, W>
 ): Always => ({ now }) => {
   const names = new Map<string, string>()
   const isEnding = ({ apiVersion, kind, uid }: Owners[number]): boolean => {
@@ -143,9 +143,9 @@ const tell_ms = 75_000 // ASSUMED
  * deleted owners. The writer is exempt if it exited or received no response.
  */
 export const movesByItsController = <R extends Resource, W extends Resource>(
-  { of, owns, queue }: Ruled<R, W>
+  { of, owns, queue }: Controller<R, W>
 ): LeadsTo["make"] => (history) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   const open = new Map<string, Obligation>()
   /**
    * When a controller last abandoned a request. The request may still commit unreported, and a paused server may delay

@@ -1,7 +1,8 @@
 /** Checks whether the state that a controller had observed when it wrote is known. */
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
-import { Eyes, revisionsLately } from "#properties/controller/recent.ts"
+import { revisionsLately } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
 import { Commits, type Given, podOf } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
 
@@ -17,7 +18,7 @@ const isClear = (before: ReadonlyArray<Given>, made_ms = 1_000): boolean => {
   const lines = [made, ...before, commits.put(30_000, "pods", podOf("web-2", "v"))]
     .map(([at_ms, by, event, entity], seq) => ({ at_ms, actor: by, event, entity, seq }) as unknown as Line)
   const history = new History()
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   for (const line of lines) history.hear(line)
   return eyes.areClear(lines.at(-1)!, "s")
 }

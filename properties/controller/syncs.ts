@@ -10,8 +10,8 @@ import { type ApiObject, keyOf, type Objects, type Resource } from "#model/kinds
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { queueBackoff_max_ms, queueBackoff_ms } from "#model/limits/client.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { Census } from "#properties/controller/census.ts"
-import { changeOf, isCollectors, keyIn, ownerOf, type Ruled } from "#properties/controller/ruled.ts"
+import { Census } from "#properties/controller/dependent-counts.ts"
+import { changeOf, isCollectors, keyIn, ownerOf, type Controller } from "#properties/controller/description.ts"
 import type { LeadsTo, Obligation } from "#properties/property.ts"
 
 /** How far the sync got between a worker taking the key and marking it done. */
@@ -117,7 +117,7 @@ const learns_ms = 2_000 // ASSUMED
 
 /** Tracks what may trigger a sync, by key. */
 class Reasons<R extends Resource, W extends Resource> {
-  readonly #ruled: Ruled<R, W>
+  readonly #ruled: Controller<R, W>
   readonly #census: Census<R, W>
   /** By uid. Deleted owners stay, because their dependents can still change. */
   readonly #keys = new Map<string, string>()
@@ -126,7 +126,7 @@ class Reasons<R extends Resource, W extends Resource> {
   readonly #expectedAt_ms = new Map<string, number>()
   #listedAt_ms = -Infinity
 
-  constructor(ruled: Ruled<R, W>) {
+  constructor(ruled: Controller<R, W>) {
     this.#ruled = ruled
     this.#census = new Census(ruled)
   }
@@ -207,7 +207,7 @@ class Reasons<R extends Resource, W extends Resource> {
 }
 
 /** Before any fault, an object is enqueued only after it or a dependent changed, or when a timer fires. */
-export const looksForAReason = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>) =>
+export const looksForAReason = <R extends Resource, W extends Resource>(ruled: Controller<R, W>) =>
   (): ((line: Line) => string | undefined) => {
     const reasons = new Reasons(ruled)
     let isCalm = true
@@ -229,7 +229,7 @@ const notice_ms = 150_000 // ASSUMED
 
 /** A controller eventually deletes the expectations of a deleted object. */
 export const forgetsTheGone = <R extends Resource, W extends Resource>(
-  { of, queue }: Ruled<R, W>
+  { of, queue }: Controller<R, W>
 ): LeadsTo["make"] => () => {
   const expecting = new ByActor<true>()
   const owing = new ByActor<Obligation>()

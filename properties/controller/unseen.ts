@@ -6,7 +6,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { Resource } from "#model/kinds.ts"
-import { ownerOf, type Ruled } from "#properties/controller/ruled.ts"
+import { ownerOf, type Controller } from "#properties/controller/description.ts"
 import { type History, isChange } from "#properties/history.ts"
 
 export const heardByUnseen = ["reflector.listed", "reflector.reported"]
@@ -18,7 +18,7 @@ interface Gone {
 }
 
 export class Unseen<R extends Resource, W extends Resource> {
-  readonly #ruled: Ruled<R, W>
+  readonly #ruled: Controller<R, W>
   readonly #now: History["now"]
   /** By owner, until it gets a new dependent. */
   readonly #gone = new Map<string, Gone>()
@@ -26,7 +26,7 @@ export class Unseen<R extends Resource, W extends Resource> {
   readonly #shown = new Map<string, number>()
   readonly #owners = new Set<string>()
 
-  constructor(ruled: Ruled<R, W>, { now }: History) {
+  constructor(ruled: Controller<R, W>, { now }: History) {
     this.#ruled = ruled
     this.#now = now
   }

@@ -4,7 +4,7 @@ import { clockGrain_ms } from "#model/limits/client.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { backoff_ms } from "#model/work-queue.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { keyIn } from "#properties/controller/ruled.ts"
+import { keyIn } from "#properties/controller/description.ts"
 import type { LeadsTo, Obligation } from "#properties/property.ts"
 
 export const heardByWaiting = ["expectations.", "sync.began", "sync.stale", "sync.failed", "retry.", "process.crashed",

@@ -12,7 +12,7 @@ import { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms, requestTimeout_ms } fr
 import type { Node } from "#model/objects/node.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { converge_ms } from "#properties/controller/converge.ts"
-import { notBygone } from "#properties/controller/bygones.ts"
+import { unexpired } from "#properties/controller/expiry.ts"
 import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
@@ -29,7 +29,7 @@ const takesOnlyTheGone = (history: History) => {
     if (event.verb !== "delete" || !event.key.startsWith(prefix)) return undefined
     const name = event.key.slice(prefix.length)
     if (machines.get(name)?.isThere === true) return `${name} was deleted, but its machine still exists`
-    const wasUnready = Iterable.some(notBygone(history, history.now.nodes.history(name), at_ms), ({ object }) =>
+    const wasUnready = Iterable.some(unexpired(history, history.now.nodes.history(name), at_ms), ({ object }) =>
       object !== undefined && readyOf(object) !== "True")
     return wasUnready ? kept : `${name} was deleted, but has long been Ready`
   }

@@ -15,10 +15,10 @@ import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { converge_ms } from "#properties/controller/converge.ts"
-import { inVainHears, neverInVain } from "#properties/controller/in-vain.ts"
-import { keyIn } from "#properties/controller/ruled.ts"
+import { needlessWorkEvents, noNeedlessWork } from "#properties/controller/needless-work.ts"
+import { keyIn } from "#properties/controller/description.ts"
 import { heardByTrying, onceTried } from "#properties/controller/waiting.ts"
-import { heardByUnanswered, notBygone, Unanswered } from "#properties/controller/bygones.ts"
+import { unansweredEvents, unexpired, Unanswered } from "#properties/controller/expiry.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
 import type { Line } from "#model/events.ts"
@@ -54,7 +54,7 @@ const keepsPodsOff = (history: History) => {
     const node = now.nodes.named(nodeName)
     if (node === undefined || !isUninitialised(node) || tolerates(change.object)) return undefined
     // The scheduler waits for volumes between choosing a node and binding the pod.
-    const seen = notBygone(history, now.nodes.history(nodeName), line.at_ms,
+    const seen = unexpired(history, now.nodes.history(nodeName), line.at_ms,
       hasClaims(change.object) ? bindTimeout_ms : 0)
     const hadAnother = Iterable.some(seen, ({ object }) =>
       object !== undefined && object.metadata.uid !== node.metadata.uid && !isUninitialised(object))
@@ -125,13 +125,13 @@ export const properties: ReadonlyArray<Property> = [
     startsAsKnown, ["nodes.updated"])),
   needing(["pods", "nodes"], always("cloud-node.no-pod-before-initialization",
     "no pod is bound to a Node that the cloud controller has not initialized", [77], keepsPodsOff,
-    ["pods.updated", ...heardByUnanswered])),
+    ["pods.updated", ...unansweredEvents])),
   needing(["nodes", "cloud"], leadsTo("cloud-node.node-initialized",
     "the Node of every cloud machine is eventually initialized", [77],
     onceTried("cloud_node", comeToStart), ["nodes.", ...heardByTrying])),
   always("cloud-node.queries-only-uninitialized-nodes", "the cloud node controller works only on uninitialized Nodes",
-    [], neverInVain("cloud_node", "nodes",
-    (node) => isUninitialised(node) ? undefined : "is already initialized"), inVainHears),
+    [], noNeedlessWork("cloud_node", "nodes",
+    (node) => isUninitialised(node) ? undefined : "is already initialized"), needlessWorkEvents),
   always("cloud-node.conflict-retries-bounded",
     "the cloud node controller retries a Node update only after a conflict, at most 20 times", [],
     triesAfterConflicts, ["sync.began", "sync.wrote", "sync.failed", "sync.ended"]),

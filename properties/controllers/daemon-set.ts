@@ -16,10 +16,11 @@ import type { NodeSelectorTerm, Pod, Toleration } from "#model/objects/pod.ts"
 import { toleratesTaint } from "#model/objects/taints.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
-import { isReportedOn, madeForTheLiving, reportsInOrder } from "#properties/controller/dependents.ts"
-import { mayReportOnNamesake } from "#properties/controller/namesakes.ts"
-import { Eyes, lag_ms, revisionsLately } from "#properties/controller/recent.ts"
-import { refusals } from "#properties/controller/refused.ts"
+import { isReportedOn, createdForExistingOwner, reportsInOrder } from "#properties/controller/dependents.ts"
+import { mayBePredecessorsStatus } from "#properties/controller/reused-names.ts"
+import { lag_ms, revisionsLately } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { rejections } from "#properties/controller/rejections.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
   alsoReading, always, eventually, kept, leadsTo, needing, type Obligation, type Property, type Said, sometimes
@@ -51,7 +52,7 @@ const old_ms = 60_000 // ASSUMED
 
 /** Invariant 87, for a controller that acts on its own cache. */
 const makesNoSecond = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "pods")
     if (change?.type !== "object.created") return undefined
@@ -154,11 +155,11 @@ const isSaid = ({ status }: DaemonSet, figures: Readonly<Record<string, number>>
 
 /** The status matches the pods at one recent revision and the nodes at one recent revision. */
 const saysWhatWas = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "daemonsets")
     if (change?.type !== "object.updated" || !eyes.areClear(line, line.entity)) return undefined
-    if (mayReportOnNamesake(history, line)) return undefined
+    if (mayBePredecessorsStatus(history, line)) return undefined
     const { metadata, status } = change.object
     if (equal(change.previous.status, status) || status.observedGeneration !== metadata.generation) return undefined
     const { nodes } = history.now
@@ -180,12 +181,12 @@ const saysWhatWas = (history: History) => {
   }
 }
 
-const wrongPods = (history: History, set: DaemonSet, isRefused: boolean): string | undefined => {
+const wrongPods = (history: History, set: DaemonSet, mayBeRejected: boolean): string | undefined => {
   for (const node of history.now.nodes.all()) {
     const { name } = node.metadata
     const { is, stays } = runsOn(set, node)
     const pods = podsFor(history, set.metadata.uid, name)
-    if (is && pods.length === 0 && !isRefused && !isHindered(history, set, name)) return `has no pod for ${name}`
+    if (is && pods.length === 0 && !mayBeRejected && !isHindered(history, set, name)) return `has no pod for ${name}`
     if (!stays && pods.length > 0) return `still has ${pods[0]!.metadata.name} on ${name}`
     if (pods.length > 1 && !isSurging(set)) return `has ${pods.length} pods on ${name}`
   }
@@ -195,20 +196,20 @@ const wrongPods = (history: History, set: DaemonSet, isRefused: boolean): string
 const isHindered = ({ now }: History, { metadata }: DaemonSet, node: string): boolean =>
   now.pods.by("owner", metadata.uid).some((pod) => targetOf(pod) === node && !isActive(pod))
 
-const wrongAtRest = (history: History, set: DaemonSet, isRefused: boolean): string | undefined => {
+const wrongAtRest = (history: History, set: DaemonSet, mayBeRejected: boolean): string | undefined => {
   const pods = history.now.pods.by("owner", set.metadata.uid)
   const figures = figuresOf(set, history.now.nodes.all(), pods, isUpdated(history, set))
-  return wrongPods(history, set, isRefused) ?? (isSaid(set, figures) ? undefined
+  return wrongPods(history, set, mayBeRejected) ?? (isSaid(set, figures) ? undefined
     : `has status ${JSON.stringify(set.status)}, expected ${JSON.stringify(figures)}`)
 }
 const isTrueAtRest = (history: History) => {
-  const { isRefused } = refusals(history)
+  const { mayBeRejected } = rejections(history)
   return {
     holds: (): Said => {
       let held = 0
       for (const set of history.now.daemonsets.all()) {
         if (set.metadata.deletionTimestamp !== undefined) continue
-        const wrong = wrongAtRest(history, set, isRefused(set))
+        const wrong = wrongAtRest(history, set, mayBeRejected(set))
         if (wrong !== undefined) return `${set.metadata.namespace}/${set.metadata.name} ${wrong}`
         held++
       }
@@ -231,7 +232,7 @@ const ofPods = ["daemonsets", "pods", "leases", "times"] as const
 export const properties: ReadonlyArray<Property> = [
   needing(["daemonsets", "pods", "times"], always("daemon-set.pod-has-owner-and-node",
     "a DaemonSet's pod is created for an existing DaemonSet and for one node",
-    [81], madeForTheLiving("daemonsets", "pods", wrongPod), ["pods.created"])),
+    [81], createdForExistingOwner("daemonsets", "pods", wrongPod), ["pods.created"])),
   needing(ofPods, always("daemon-set.no-duplicate-pod-created",
     "a DaemonSet creates no second pod for a node that has one", [87], makesNoSecond, ["pods.created"])),
   needing(["daemonsets", "pods", "times"], leadsTo("daemon-set.duplicate-pod-deleted",

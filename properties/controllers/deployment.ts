@@ -16,13 +16,14 @@ import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { isEnding, isReportedOn, madeForTheLiving } from "#properties/controller/dependents.ts"
-import { Eyes, lag_ms, lately, revisionsLately, wasLately } from "#properties/controller/recent.ts"
+import { isEnding, isReportedOn, createdForExistingOwner } from "#properties/controller/dependents.ts"
+import { lag_ms, lately, revisionsLately, wasLately } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
 import { heardByTrying, onceTried } from "#properties/controller/waiting.ts"
-import { forgettable } from "#properties/controllers/deployment/made.ts"
+import { forgettable } from "#properties/controllers/deployment/set-writes.ts"
 import { isSoonTold, tellsItsProgress } from "#properties/controllers/deployment/progress.ts"
 import { sharesItsSize } from "#properties/controllers/deployment/shares.ts"
-import { heardBySight, writesByItsSight } from "#properties/controllers/deployment/sight.ts"
+import { heardBySight, writesByItsSight } from "#properties/controllers/deployment/sync.ts"
 import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import {
   deploymentOf, figuresOf, grows, isOf, isRolling, isSteady, isStuckInScaling, newest, noteOf, prefix, revisionOf,
@@ -66,7 +67,7 @@ const isGuessed = (history: History, deployment: Deployment, change: Committed<"
 
 /** Invariant 82. The `max-replicas` annotation is the limit that the controller used when it scaled the ReplicaSet. */
 const staysWithinSurge = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   const scaledBy = history.part(ScaledBy)
   return (line: Line): Said => {
     const change = committed(line, "replicasets")
@@ -102,7 +103,7 @@ const mayUseStaleCount = (
 
 /** Invariant 82. An old ReplicaSet loses only pods that are unavailable or that maxUnavailable permits. */
 const keepsEnoughAvailable = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   const scaledBy = history.part(ScaledBy)
   /** True if it is, or recently was, the Deployment's new ReplicaSet. */
   const isNew = ({ metadata: { uid } }: Deployment, set: ReplicaSet, at_ms: number): boolean =>
@@ -155,7 +156,7 @@ const isScaled = (change: Committed<"replicasets">): boolean => change.type === 
 
 /** Invariant 83. Adopting a ReplicaSet may give the Deployment old pods again. */
 const recreatesInTurn = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   const scaledBy = history.part(ScaledBy)
   return (line: Line): Said => {
     const change = committed(line, "replicasets")
@@ -218,7 +219,7 @@ const takenSince = (
  * ReplicaSet, which it has just written.
  */
 const saysWhatWas = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "deployments")
     if (change?.type !== "object.updated") return undefined
@@ -310,7 +311,7 @@ export const properties: ReadonlyArray<Property> = [
   needing(["deployments", "replicasets", "times"], always(
     "deployment.replica-set-has-owner",
     "a Deployment's ReplicaSet is created for an existing Deployment and is named after it", [],
-    madeForTheLiving("deployments", "replicasets", wrongSet), ["replicasets.created"])),
+    createdForExistingOwner("deployments", "replicasets", wrongSet), ["replicasets.created"])),
   needing(kinds, always("deployment.max-surge-respected",
     "a rolling update scales no ReplicaSet up beyond replicas plus maxSurge in total", [82],
     staysWithinSurge, ["replicasets."])),

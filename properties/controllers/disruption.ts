@@ -17,10 +17,11 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruption-budget.ts"
 import { isReady } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { isBygone } from "#properties/controller/bygones.ts"
+import { isLongPast } from "#properties/controller/expiry.ts"
 import { isReportedOn } from "#properties/controller/dependents.ts"
 import { heardByTrying, onceTried } from "#properties/controller/waiting.ts"
-import { Eyes, lag_ms, latePods, lately } from "#properties/controller/recent.ts"
+import { lag_ms, latePods, lately } from "#properties/controller/recent.ts"
+import { staleSync, staleWrite, WriteOrigins } from "#properties/controller/staleness.ts"
 import { covers, forgotten, hasFailed, isSoonForgotten } from "#properties/controllers/disruption/permits.ts"
 import { isSoonTold, isToldInTime } from "#properties/controllers/disruption/spared.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -43,13 +44,13 @@ const evicts_ms = 1_000 // ASSUMED
  * start to cover the pod. That window lasts as long as the eviction, during which etcd or the server may be paused.
  */
 const evictsWithAPermit = (history: History) => {
-  const eyes = history.part(Eyes)
+  history.part(WriteOrigins)
   /** By request: the evictions without a response. */
   const asked = new ByActor<{ readonly pod: string; readonly at_ms: number }>()
   const within_ms = (pod: string, at_ms: number): number => {
     let first_ms = at_ms - evicts_ms
     for (const [, , one] of asked) {
-      if (one.pod === pod && !isBygone(history, one.at_ms, at_ms)) first_ms = Math.min(first_ms, one.at_ms)
+      if (one.pod === pod && !isLongPast(history, one.at_ms, at_ms)) first_ms = Math.min(first_ms, one.at_ms)
     }
     return at_ms - first_ms
   }
@@ -70,7 +71,7 @@ const evictsWithAPermit = (history: History) => {
     const [budget] = budgets
     if (budget === undefined || budgets.length > 1) return undefined
     // The API server takes the permit based on a read from etcd, not on a controller's cache.
-    if (!eyes.areClearWithoutLook(line, budget.metadata.uid)) return undefined
+    if (staleWrite(history, line, budget.metadata.uid) !== undefined) return undefined
     const { poddisruptionbudgets } = history.now
     const since_ms = poddisruptionbudgets.first(budget.metadata.uid)?.at_ms ?? line.at_ms
     const long_ms = within_ms(`${namespace}/${name}`, line.at_ms)
@@ -87,10 +88,10 @@ const evictsWithAPermit = (history: History) => {
 
 /** The status matches the pods at one recent revision. */
 const saysWhatWas = (history: History) => {
-  const eyes = history.part(Eyes)
+  history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "poddisruptionbudgets")
-    if (change?.type !== "object.updated" || !eyes.areClear(line, line.entity)) return undefined
+    if (change?.type !== "object.updated" || staleSync(history, line, line.entity) !== undefined) return undefined
     const { object, previous } = change
     const { currentHealthy, expectedPods, observedGeneration } = object.status
     if (observedGeneration !== object.metadata.generation || (currentHealthy === previous.status.currentHealthy
@@ -132,13 +133,13 @@ const leavesEnough = (): (line: Line) => Said => (line) => {
  * a pod that is not in its informer cache (buildDisruptedPodMap).
  */
 const keepsPermits = (history: History) => {
-  const eyes = history.part(Eyes)
+  history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "poddisruptionbudgets")
     if (change?.type !== "object.updated" || change.previous.status.disruptedPods === undefined) return undefined
     for (const { goneSince, name } of forgotten(history, change, line.at_ms)) {
       if (goneSince !== undefined) continue
-      return !eyes.areClear(line, line.entity) ? undefined
+      return staleSync(history, line, line.entity) !== undefined ? undefined
         : `${change.object.metadata.name} removed ${name} from disruptedPods, but that pod is not terminating`
     }
     return kept

@@ -16,9 +16,10 @@ import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { retry_max_ms, retry_ms } from "#model/limits/controllers/endpoint-slice.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import type { Service } from "#model/objects/service.ts"
-import { isEnding, madeForTheLiving } from "#properties/controller/dependents.ts"
-import { Eyes, lately, latelyNamed, wasLately } from "#properties/controller/recent.ts"
-import { keyIn } from "#properties/controller/ruled.ts"
+import { isEnding, createdForExistingOwner } from "#properties/controller/dependents.ts"
+import { lately, latelyNamed, wasLately } from "#properties/controller/recent.ts"
+import { staleSync, WriteOrigins } from "#properties/controller/staleness.ts"
+import { keyIn } from "#properties/controller/description.ts"
 import { heardBySight, queue, writesByItsSight } from "#properties/controllers/endpoint-slice/sight.ts"
 import { isJudged, wrongSlices } from "#properties/controllers/endpoint-slice/truth.ts"
 import { type Committed, committed, type History, isChange } from "#properties/history.ts"
@@ -27,14 +28,14 @@ import {
 } from "#properties/property.ts"
 
 const tellsOfPods = (history: History) => {
-  const eyes = history.part(Eyes)
+  history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "endpointslices")
     if (change === undefined || change.type === "object.deleted" || !isManaged(change.object)) return undefined
     const { now } = history
     const owner = controllerOf(change.object)?.uid ?? ""
     const services = [...lately(now.services, owner, line.at_ms)].filter((one) => one !== undefined)
-    if (services.length === 0 || !eyes.areClear(line, owner)) return undefined
+    if (services.length === 0 || staleSync(history, line, owner) !== undefined) return undefined
     const before = change.type === "object.updated" ? endpointsOf(change.previous) : []
     let held = 0
     for (const endpoint of endpointsOf(change.object)) {
@@ -220,7 +221,7 @@ export const properties: ReadonlyArray<Property> = [
 export const shown: ReadonlyArray<Property> = [
   needing(["services", "endpointslices", "times"], always("endpoint-slice.slice-has-owner",
     "an EndpointSlice is created for an existing Service and is named after it",
-    [], madeForTheLiving("services", "endpointslices", wrongSlice), ["endpointslices.created"])),
+    [], createdForExistingOwner("services", "endpointslices", wrongSlice), ["endpointslices.created"])),
   needing(["services", "endpointslices", "pods", "nodes", "leases", "times"], always(
     "endpoint-slice.endpoint-matches-recent-pod",
     "an endpoint's conditions, address and zone match a recent state of its pod",

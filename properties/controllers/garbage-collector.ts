@@ -10,8 +10,8 @@ import type { Line } from "#model/events.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
 import {
   collectsWhatNobodyOwns, heardByCollecting, heardByLettingGo, heardByTrying, letsGoInTime, triesAgain
-} from "#properties/controllers/garbage-collector/deeds.ts"
-import { type Dependent, holds, Owned, ownersOf, type Thing } from "#properties/controllers/garbage-collector/owned.ts"
+} from "#properties/controllers/garbage-collector/actions.ts"
+import { type Dependent, holds, Owned, ownersOf, type Thing } from "#properties/controllers/garbage-collector/graph.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
 import { always, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
 

@@ -17,27 +17,28 @@ import { batch_ms, podBackOff_ms_max } from "#model/limits/controllers/job.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
-import { madeForTheLiving } from "#properties/controller/dependents.ts"
-import { heardByLowered, lowersWhatFailed } from "#properties/controller/lowered.ts"
-import { Eyes, lag_ms, lately, revisionsLately } from "#properties/controller/recent.ts"
-import { refusals } from "#properties/controller/refused.ts"
+import { createdForExistingOwner } from "#properties/controller/dependents.ts"
+import { heardByLowered, lowersWhatFailed } from "#properties/controller/expectations-lowered.ts"
+import { lag_ms, lately, revisionsLately } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { rejections } from "#properties/controller/rejections.ts"
 import { heardByWaiting } from "#properties/controller/waiting.ts"
 import { areDone } from "#properties/controllers/job/done.ts"
-import { getsItsPods } from "#properties/controllers/job/goes-on.ts"
+import { getsItsPods } from "#properties/controllers/job/missing-pods.ts"
 import { endsIndexes, makesEachOnce, wrongIndex } from "#properties/controllers/job/indexes.ts"
-import { countsNoneItGaveUp, givesUpTheLeast } from "#properties/controllers/job/given-up.ts"
-import { canGoAlone, isLetGo, leavesToOthers } from "#properties/controllers/job/let-go.ts"
-import { waitsAfterFailures } from "#properties/controllers/job/patience.ts"
-import { saysNews } from "#properties/controllers/job/listed.ts"
-import { heardByPlans, plansByItsSight } from "#properties/controllers/job/planned.ts"
+import { countsNoneItGaveUp, givesUpTheLeast } from "#properties/controllers/job/scale-down.ts"
+import { canGoAlone, isLetGo, leavesToOthers } from "#properties/controllers/job/finalizers.ts"
+import { waitsAfterFailures } from "#properties/controllers/job/back-off.ts"
+import { saysNews } from "#properties/controllers/job/uncounted.ts"
+import { heardByPlans, plansByItsSight } from "#properties/controllers/job/sync.ts"
 import {
   hasPolicy, ignoresFailures, indexesIn, isFailing, isForeign, isTracked, jobOf, uncountedOf
-} from "#properties/controllers/job/said.ts"
-import { isAskedFor } from "#properties/controllers/job/sight.ts"
+} from "#properties/controllers/job/fields.ts"
+import { isAskedFor } from "#properties/controllers/job/observed.ts"
 import { lacksOfTemplate } from "#properties/controllers/job/template.ts"
 import {
   decidesAtOnce, endsForAReason, hasEnough, isDecided, isOverLimit, isSoonDecided, staysWithIt
-} from "#properties/controllers/job/verdict.ts"
+} from "#properties/controllers/job/outcome.ts"
 import { awaitsTermination, changedBeforeEnd, podChangedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import { onceShown } from "#properties/history/informed.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -102,7 +103,7 @@ const listsWhoEnded = ({ now }: History) => (line: Line): Said => {
  * the same write. A deleted pod counts as failed.
  */
 const countsBeforeItLetsGo = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   /** The pods that the controller planned to delete. A duplicate created after a lost response is not counted. */
   const givenUp = new Set<string>()
   return (line: Line): Said => {
@@ -147,7 +148,7 @@ const mostOf = ({ spec, status }: Job): number => {
  * Exemption: a creation whose outcome is unknown.
  */
 const makesNoneTooMany = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   /** By key: when a creation last had an unknown outcome. */
   const unsure = new Map<string, number>()
   return (line: Line): Said => {
@@ -181,7 +182,7 @@ const isActiveSaid = (said: number, there: number, most: number): boolean =>
 
 /** Unless the controller is deleting pods, active, ready and terminating match the pods at one recent revision. */
 const saysWhatWas = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   /** By key: when it last planned deletions. A surplus pod may be removed at once and still count as terminating. */
   const gaveUp = new Map<string, number>()
   return (line: Line): Said => {
@@ -218,7 +219,7 @@ const saysWhatWas = (history: History) => {
 
 /** Invariant 90: a Job finishes only after all its pods have terminated. */
 const endsWhenAllEnded = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   const { pods } = history.now
   return (line: Line): Said => {
     const change = committed(line, "jobs")
@@ -260,7 +261,7 @@ const isTooEarly = ({ calm }: History, { status }: Job): boolean =>
   !calm.doClocksAgree && isTrue(status.conditions, "SuccessCriteriaMet")
 
 /** A Job may have too few pods during the backoff after a failure. */
-const wrongAtRest = (history: History, job: Job, isRefused: boolean): string | undefined => {
+const wrongAtRest = (history: History, job: Job, mayBeRejected: boolean): string | undefined => {
   const { now } = history
   const { spec, status } = job
   const pods = now.pods.by("owner", job.metadata.uid)
@@ -303,7 +304,7 @@ const wrongAtRest = (history: History, job: Job, isRefused: boolean): string | u
   // Ignored failures appear in no count, and per-index failures only once the pod is replaced. Their backoffs count
   // from timestamps, which may come from a clock that is far ahead.
   const isUnsaid = ignoresFailures(job) || spec.backoffLimitPerIndex !== undefined
-  const mayLack = isRefused || failed > 0 || uncountedOf(job, "failed").length > 0
+  const mayLack = mayBeRejected || failed > 0 || uncountedOf(job, "failed").length > 0
     || (isUnsaid && !history.calm.doClocksAgree)
     || (isUnsaid && podChangedBeforeEnd(history, "owner", job.metadata.uid, podBackOff_ms_max + reaction_ms))
     || (spec.podReplacementPolicy === "Failed" && awaitsTermination(history, job.metadata.uid))
@@ -311,7 +312,7 @@ const wrongAtRest = (history: History, job: Job, isRefused: boolean): string | u
     : `has ${active.length} active pods, expected ${wants}`
 }
 const isTrueAtRest = (history: History) => {
-  const { isRefused } = refusals(history)
+  const { mayBeRejected } = rejections(history)
   return {
     holds: (): Said => {
       let held = 0
@@ -320,7 +321,7 @@ const isTrueAtRest = (history: History) => {
         // The controller batches the changes of a Job and its pods before it syncs.
         if (podChangedBeforeEnd(history, "owner", job.metadata.uid, 2 * batch_ms)
           || changedBeforeEnd(history, history.now.jobs, job.metadata.uid, 2 * batch_ms)) continue
-        const wrong = wrongAtRest(history, job, isRefused(job))
+        const wrong = wrongAtRest(history, job, mayBeRejected(job))
         if (wrong !== undefined) return `${job.metadata.namespace}/${job.metadata.name} ${wrong}`
         held++
       }
@@ -333,7 +334,7 @@ const ofPods = ["jobs", "pods", "leases", "times"] as const
 export const properties: ReadonlyArray<Property> = [
   needing(["jobs", "pods", "times"], always("job.pod-has-owner-and-finalizer",
     "a Job's pod is created for an existing Job and has the job-tracking finalizer",
-    [81, 88], madeForTheLiving("jobs", "pods", wrongPod), ["pods.created"])),
+    [81, 88], createdForExistingOwner("jobs", "pods", wrongPod), ["pods.created"])),
   needing(ofPods, always("job.no-excess-active-pods",
     "the Job controller creates no more active pods than the Job requests", [], makesNoneTooMany,
     ["pods.created", "sync.failed"])),

@@ -8,7 +8,7 @@ import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { keptResources, kindOf } from "#model/observed.ts"
 import { contentFinalizer, type Namespace } from "#model/objects/namespace.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { keyIn } from "#properties/controller/ruled.ts"
+import { keyIn } from "#properties/controller/description.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
 import { always, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
 

@@ -13,7 +13,7 @@ import { clusterCidr, nodeMaskSize } from "#model/limits/controllers/node-ipam.t
 import { overlap, parseRange, type Range } from "#model/objects/ip.ts"
 import type { Node } from "#model/objects/node.ts"
 import { converge_ms } from "#properties/controller/converge.ts"
-import { heardByUnanswered, Unanswered } from "#properties/controller/bygones.ts"
+import { unansweredEvents, Unanswered } from "#properties/controller/expiry.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, leadsTo, type Obligation, type Property, type Said, sometimes } from "#properties/property.ts"
 
@@ -108,7 +108,7 @@ const comesToHaveOne = ({ now }: History) => {
 
 export const properties: ReadonlyArray<Property> = [
   always("node-ipam.pod-cidrs-disjoint", "no two Nodes have overlapping podCIDRs", [], isItsOwn,
-    ["nodes.", ...heardByUnanswered, "controllerManager.led"]),
+    ["nodes.", ...unansweredEvents, "controllerManager.led"]),
   always("node-ipam.pod-cidr-in-cluster-cidr",
     "a Node's podCIDR lies within the cluster CIDR and has the configured size", [], isOfTheCluster,
     ["nodes.", "controllerManager.led"]),

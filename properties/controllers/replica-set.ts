@@ -11,10 +11,10 @@ import { epoch_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
-import { controllerPromises } from "#properties/controller.ts"
-import { Census } from "#properties/controller/census.ts"
-import { madeForTheLiving } from "#properties/controller/dependents.ts"
-import { keyIn, type Ruled } from "#properties/controller/ruled.ts"
+import { controllerProperties } from "#properties/controller.ts"
+import { Census } from "#properties/controller/dependent-counts.ts"
+import { createdForExistingOwner } from "#properties/controller/dependents.ts"
+import { keyIn, type Controller } from "#properties/controller/description.ts"
 import { isMadeAfterTemplate } from "#properties/controllers/replica-set/template.ts"
 import { thinsOutCrowds } from "#properties/controllers/replica-set/crowds.ts"
 import { committed } from "#properties/history.ts"
@@ -28,7 +28,7 @@ const waits = ({ spec }: ReplicaSet): boolean => (spec.minReadySeconds ?? 0) > 0
 const due_ms = ({ spec }: ReplicaSet, pod: Pod): number =>
   readySince_ms(pod) - epoch_ms + (spec.minReadySeconds ?? 0) * 1_000
 
-const replicaSet: Ruled<"replicasets", "pods"> = {
+const replicaSet: Controller<"replicasets", "pods"> = {
   component: "replica-set", name: "a ReplicaSet", queue: "replicaset", of: "replicasets", owns: "pods",
   counts: isActive, selects, wants: ({ spec }) => spec.replicas, lawful,
   minReadySeconds: ({ spec }) => spec.minReadySeconds,
@@ -86,7 +86,7 @@ const availableInTime = (): (line: Line) => string | undefined => {
 }
 
 export const properties: ReadonlyArray<Property> = [
-  ...controllerPromises(replicaSet),
+  ...controllerProperties(replicaSet),
   always("replica-set.ready-pod-becomes-available",
     "before any fault, a pod that has been Ready for minReadySeconds is soon counted as available", [79],
     availableInTime, ["fault.injected", "object."]),
@@ -96,7 +96,7 @@ export const properties: ReadonlyArray<Property> = [
   needing(["replicasets", "pods", "times"], always(
     "replica-set.pod-matches-template",
     "a ReplicaSet's pod is created for an existing ReplicaSet and matches its template", [81],
-    madeForTheLiving("replicasets", "pods", isMadeAfterTemplate), ["pods.created"])),
+    createdForExistingOwner("replicasets", "pods", isMadeAfterTemplate), ["pods.created"])),
   sometimes("replica-set.terminating-status-updated", "the status of a terminating ReplicaSet is updated", () => {
     const going = new Set<string>()
     return ({ entity, event }) => {

@@ -9,7 +9,7 @@ import { balancerOf, isBalanced, isHost } from "#model/controllers/service.ts"
 import { cleanupFinalizer } from "#model/limits/controllers/service.ts"
 import type { Line } from "#model/events.ts"
 import { heardByOverruled, Overruled } from "#properties/cloud-provider/overruled.ts"
-import { inVainHears, neverInVain } from "#properties/controller/in-vain.ts"
+import { needlessWorkEvents, noNeedlessWork } from "#properties/controller/needless-work.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, eventually, type Property, sometimes } from "#properties/property.ts"
 
@@ -52,7 +52,7 @@ const balancersAreTheirs = ({ now }: History) => {
 }
 
 /** A controller that has observed the Service terminating must not add a finalizer, which would always be rejected. */
-const skipsFinalizedServices = neverInVain("service_lb", "services", ({ metadata }) =>
+const skipsFinalizedServices = noNeedlessWork("service_lb", "services", ({ metadata }) =>
   metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(cleanupFinalizer) !== true
     ? "is being deleted and has no balancer" : undefined)
 
@@ -62,7 +62,7 @@ export const properties: ReadonlyArray<Property> = [
     balancersAreTheirs, ["run.started", ...heardByOverruled]),
   always("service.no-sync-of-finalized-service",
     "the service controller does nothing for a terminating Service that has no load balancer", [22],
-    skipsFinalizedServices, inVainHears),
+    skipsFinalizedServices, needlessWorkEvents),
   sometimes("service.load-balancer-created", "a Service gets a load balancer", () => () => true, ["balancer.ensured"]),
   sometimes("service.deletion-waited-for-load-balancer",
     "the deletion of a Service waits for its load balancer to be deleted", () => (line) => {

@@ -1,6 +1,6 @@
 /** States in which the StatefulSet controller has nothing left to do, and similar ones in which it has. */
 import { expect, it } from "vitest"
-import { claimProperties } from "#properties/controller/claims.ts"
+import { claimProperties } from "#properties/controller/selectors.ts"
 import { properties } from "#properties/controllers/stateful-set.ts"
 import { Commits, lined, podOf } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"

@@ -11,10 +11,11 @@ import { isSelected } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isReportedOn, madeForTheLiving, reportsInOrder } from "#properties/controller/dependents.ts"
-import { mayReportOnNamesake } from "#properties/controller/namesakes.ts"
-import { Eyes, lately, latelyNamed, revisionsLately } from "#properties/controller/recent.ts"
-import { refusals } from "#properties/controller/refused.ts"
+import { isReportedOn, createdForExistingOwner, reportsInOrder } from "#properties/controller/dependents.ts"
+import { mayBePredecessorsStatus } from "#properties/controller/reused-names.ts"
+import { lately, latelyNamed, revisionsLately } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { rejections } from "#properties/controller/rejections.ts"
 import { respectsMinReady } from "#properties/controllers/stateful-set/min-ready.ts"
 import {
   isOrdered, isUp, made, nameOf, ordinalOf, revisionOf, startOf, type StatefulSet
@@ -41,7 +42,7 @@ const wrongPod = (owner: unknown, object: unknown, { at_ms }: Line, { now }: His
 
 /** Invariant 84: pods are created in order. */
 const startsInOrder = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   return (line: Line): Said => {
     const { pod, set } = made(line, history) ?? {}
     const ordinal = pod === undefined ? undefined : ordinalOf(pod, set!)
@@ -82,11 +83,11 @@ const figuresOf = ({ status }: StatefulSet, pods: ReadonlyArray<Pod>): Readonly<
 }
 /** The status matches the pods at one recent revision. */
 const saysWhatWas = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "statefulsets")
     if (change?.type !== "object.updated" || !eyes.areClear(line, line.entity)) return undefined
-    if (mayReportOnNamesake(history, line)) return undefined
+    if (mayBePredecessorsStatus(history, line)) return undefined
     const { metadata: { name }, status } = change.object
     if (equal(change.previous.status, status) || status.observedGeneration !== change.object.metadata.generation) {
       return undefined
@@ -133,24 +134,24 @@ const wrongRevision = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | und
   return partition > startOf(set) || set.status.currentRevision === set.status.updateRevision ? undefined
     : `has currentRevision ${set.status.currentRevision}, expected ${set.status.updateRevision}`
 }
-const wrongAtRest = (history: History, set: StatefulSet, isRefused: boolean): string | undefined => {
+const wrongAtRest = (history: History, set: StatefulSet, mayBeRejected: boolean): string | undefined => {
   const pods = history.now.pods.by("owner", set.metadata.uid)
   for (const [field, figure] of Object.entries(figuresOf(set, pods))) {
     const said = (set.status as Readonly<Record<string, unknown>>)[field] ?? 0
     if (said !== figure) return `has ${field} ${String(said)}, expected ${figure}`
   }
-  const isWaiting = isRefused || pods.some(isGoing)
+  const isWaiting = mayBeRejected || pods.some(isGoing)
     || awaitsAvailability(history, set.metadata.uid, set.spec.minReadySeconds)
   return isWaiting ? undefined : wrongPods(set, pods) ?? wrongRevision(set, pods)
 }
 const isTrueAtRest = (history: History) => {
-  const { isRefused } = refusals(history)
+  const { mayBeRejected } = rejections(history)
   return {
     holds: (): Said => {
       let held = 0
       for (const set of history.now.statefulsets.all()) {
         if (set.metadata.deletionTimestamp !== undefined) continue
-        const wrong = wrongAtRest(history, set, isRefused(set))
+        const wrong = wrongAtRest(history, set, mayBeRejected(set))
         if (wrong !== undefined) return `${set.metadata.namespace}/${set.metadata.name} ${wrong}`
         held++
       }
@@ -163,7 +164,7 @@ const ofPods = ["statefulsets", "pods", "leases", "times"] as const
 export const properties: ReadonlyArray<Property> = [
   needing(["statefulsets", "pods", "times"], always("stateful-set.pod-has-owner-and-ordinal",
     "a StatefulSet's pod is created for an existing StatefulSet and is named after a desired ordinal",
-    [81], madeForTheLiving("statefulsets", "pods", wrongPod), ["pods.created"])),
+    [81], createdForExistingOwner("statefulsets", "pods", wrongPod), ["pods.created"])),
   needing(ofPods, always("stateful-set.ordered-creation",
     "an OrderedReady StatefulSet creates a pod only when all pods with lower ordinals are Running and Ready",
     [84], startsInOrder, ["pods.created"])),

@@ -6,7 +6,7 @@ import { isGoing } from "#model/api-server/life.ts"
 import { expiresAt_ms } from "#model/controllers/ttl-after-finished.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { converge_ms } from "#properties/controller/converge.ts"
-import { keyIn } from "#properties/controller/ruled.ts"
+import { keyIn } from "#properties/controller/description.ts"
 import { committed } from "#properties/history.ts"
 import { always, kept, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
 

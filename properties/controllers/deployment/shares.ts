@@ -7,7 +7,8 @@ import type { Line } from "#model/events.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { createdAt_ms } from "#model/objects/time.ts"
-import { Eyes, lag_ms } from "#properties/controller/recent.ts"
+import { lag_ms } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
 import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import { deploymentOf, isOf, isRolling, isSteady, noteOf, sum } from "#properties/controllers/deployment/sets.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -80,7 +81,7 @@ const hasGivenUpAll = (
  * ReplicaSet is saturated, the others are simply scaled to zero.
  */
 export const sharesItsSize = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   const scaledBy = history.part(ScaledBy)
   /** The ReplicaSets that were scaled by a controller whose caches may have been too stale. */
   const vague = new Set<string>()

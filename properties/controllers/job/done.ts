@@ -8,7 +8,7 @@ import { isFinished } from "#model/controllers/job/laws.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { programOf } from "#model/objects/programs.ts"
 import { isActive } from "#model/pod/phase.ts"
-import { isForeign } from "#properties/controllers/job/said.ts"
+import { isForeign } from "#properties/controllers/job/fields.ts"
 import type { History } from "#properties/history.ts"
 import type { Said } from "#properties/property.ts"
 

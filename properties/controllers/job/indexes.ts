@@ -15,12 +15,13 @@ import { equal } from "#model/objects/equality.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
-import { Eyes, lag_ms, latePods, lately } from "#properties/controller/recent.ts"
-import { backOffAfter_ms, endOf_ms } from "#properties/controllers/job/remembered.ts"
+import { lag_ms, latePods, lately } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { backOffAfter_ms, endOf_ms } from "#properties/controllers/job/back-off-record.ts"
 import {
   indexesIn, indexNote, indexOf, isForeign, isTracked, jobOf, numberOf
-} from "#properties/controllers/job/said.ts"
-import { ruleOf } from "#properties/controllers/job/verdict.ts"
+} from "#properties/controllers/job/fields.ts"
+import { ruleOf } from "#properties/controllers/job/outcome.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
@@ -112,7 +113,7 @@ const isTooEarly = (
  * its owner, possibly long before if the controller's cache is stale.
  */
 export const endsIndexes = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "jobs")
     if (change?.type !== "object.updated" || !isIndexed(change.object) || isForeign(change.object)) return undefined
@@ -139,7 +140,7 @@ const hasSucceeded = ({ status }: Pod): boolean => status.phase === "Succeeded"
 
 /** An index has one active pod at a time. */
 export const makesEachOnce = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   /** By key: when a pod creation last failed or had an unknown outcome. */
   const failedAt_ms = new Map<string, number>()
   return (line: Line): Said => {

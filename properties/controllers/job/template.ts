@@ -7,8 +7,9 @@ import { isIndexed } from "#model/controllers/job/laws.ts"
 import type { Line } from "#model/events.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { Eyes, lately } from "#properties/controller/recent.ts"
-import { indexNote } from "#properties/controllers/job/said.ts"
+import { lately } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { indexNote } from "#properties/controllers/job/fields.ts"
 import type { History } from "#properties/history.ts"
 
 type Fields = Readonly<Record<string, unknown>>
@@ -47,7 +48,7 @@ const missing = (pod: Pod, job: Job): string | undefined => {
 export const lacksOfTemplate = (job: Job, pod: Pod, line: Line, history: History): string | undefined => {
   const lacks = missing(pod, job)
   const { uid } = job.metadata
-  if (lacks === undefined || !history.part(Eyes).areClear(line, uid)) return undefined
+  if (lacks === undefined || !history.part(WriteOrigins).areClear(line, uid)) return undefined
   const isOfAnother = [...lately(history.now.jobs, uid, line.at_ms)]
     .some((one) => one !== undefined && missing(pod, one) === undefined)
   return isOfAnother ? undefined : `${pod.metadata.name} lacks ${lacks} of its Job's template`

@@ -8,7 +8,7 @@
 import type { Line } from "#model/events.ts"
 import { failedKept_ms } from "#model/limits/cloud-provider.ts"
 import { Account, heardByAccount } from "#properties/cloud-provider/account.ts"
-import { isBygone } from "#properties/controller/bygones.ts"
+import { isLongPast } from "#properties/controller/expiry.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
@@ -102,7 +102,7 @@ class Orders {
     if (reason === "timeout") return true
     const failed_ms = this.#failed_ms.get(group)
     return reason === "no machine came" && failed_ms !== undefined
-      && !isBygone(this.#history, failed_ms + failedKept_ms, at_ms)
+      && !isLongPast(this.#history, failed_ms + failedKept_ms, at_ms)
   }
 }
 

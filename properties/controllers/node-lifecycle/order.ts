@@ -4,7 +4,7 @@
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import { noExecuteTaints, zoneLabel } from "#model/objects/taints.ts"
-import { notBygone, sinceStart } from "#properties/controller/bygones.ts"
+import { unexpired, sinceStart } from "#properties/controller/expiry.ts"
 import { after, said } from "#properties/order.ts"
 import { anywhere, registered } from "#properties/order/keys.ts"
 import { always, type Property } from "#properties/property.ts"
@@ -51,7 +51,7 @@ const taintsWereThere = always("node-lifecycle.reported-taint-committed",
   (history) => ({ actor, at_ms, entity, event }) => {
     if (event.type !== "nodeTaint.added" && event.type !== "nodeTaint.swapped") return undefined
     const versions = sinceStart(history, history.now.nodes.history(entity), actor)
-    for (const { object } of notBygone(history, versions, at_ms)) {
+    for (const { object } of unexpired(history, versions, at_ms)) {
       if (object !== undefined && noExecuteTaints(object).some(({ key }) => key === event.key)) return undefined
     }
     return `${actor} reported ${event.type} for ${entity}, but no version that it can have observed has ${event.key}`

@@ -6,7 +6,7 @@ import { nodeLeaseRenewInterval_ms, requestTimeout_ms } from "#model/limits.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { noExecuteTaints, toleratedSeconds, zoneLabel } from "#model/objects/taints.ts"
-import { Eyes } from "#properties/controller/recent.ts"
+import { recentOutage, WriteOrigins } from "#properties/controller/staleness.ts"
 import {
   type Episode, episodeOf, evictingKeys, hasDisruptionTarget, heartbeats_ms, isTaintedByController, readyOf
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
@@ -130,7 +130,7 @@ const tolerationsAreKept = needing(["pods", "nodes", "leases", "times"], always(
   "node-lifecycle.no-eviction-before-toleration-expires",
   "no pod is evicted for a taint before its tolerationSeconds have passed", [75], (history) => {
     const { now } = history
-    const eyes = history.part(Eyes)
+    history.part(WriteOrigins)
     return (line) => {
       const { at_ms } = line
       const change = committed(line, "pods")
@@ -145,7 +145,7 @@ const tolerationsAreKept = needing(["pods", "nodes", "leases", "times"], always(
       const { taintedSince_ms, untaintedSince_ms } = episode
       const stays_ms = episode.taints.length === 0 ? untaintedSince_ms : mayStaySince_ms(now, node, pod)
       if (stays_ms !== undefined && at_ms - stays_ms >= inFlight_ms) {
-        return !eyes.areOpen(at_ms) ? undefined
+        return recentOutage(history, at_ms) !== undefined ? undefined
           : `${key} is evicted at ${at_ms} ms, but has tolerated ${node.metadata.name} since ${stays_ms} ms`
       }
       if (episode.taints.length === 0) return kept
@@ -163,7 +163,7 @@ const tolerationsAreKept = needing(["pods", "nodes", "leases", "times"], always(
       const isOver = (at_ms - taintedSince_ms) * fastestClock >= seconds * 1000
       if (isOver || at_ms - untaintedSince_ms < inFlight_ms) return kept
       // A paused API server may have delayed a write that was meant for an earlier taint.
-      return !eyes.areOpen(at_ms) ? undefined
+      return recentOutage(history, at_ms) !== undefined ? undefined
         : `${key} tolerates ${seconds} s and is evicted at ${at_ms} ms from a node tainted since ${taintedSince_ms} ms`
     }
   }, ["pods.updated"]))

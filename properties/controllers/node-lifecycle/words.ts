@@ -9,7 +9,7 @@ import type { OperationOf } from "#model/events/operations.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node, NodeCondition, Taint } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { notBygone, sinceStart } from "#properties/controller/bygones.ts"
+import { unexpired, sinceStart } from "#properties/controller/expiry.ts"
 import { evictingKeys, mirroringTaints, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, needing, type Property, type Said } from "#properties/property.ts"
@@ -122,7 +122,7 @@ const evictedAreTold = (history: History) => (line: Line): Said => {
   const own = now.pods.versions(pod.metadata.uid).flatMap(({ object }) => object ?? [])
   if (own.some(hasOwner)) return undefined
   if (own.some(isTold)) return kept
-  const mayBeAnothers = Iterable.some(notBygone(history, now.pods.history(key), line.at_ms), ({ object }) =>
+  const mayBeAnothers = Iterable.some(unexpired(history, now.pods.history(key), line.at_ms), ({ object }) =>
     object !== undefined && now.pods.versions(object.metadata.uid).some((one) =>
       one.object !== undefined && (hasOwner(one.object) || isTold(one.object))))
   return mayBeAnothers ? undefined : `${key} was deleted without a DisruptionTarget condition`
@@ -155,7 +155,7 @@ const clearedForAReason = (history: History) => ({ actor, at_ms, entity, event }
   if (event.type !== "nodeTaint.cleared") return undefined
   const seen = sinceStart(history, history.now.nodes.history(entity), actor)
   // The controller notices that another client removed the taint only when the node needs it again.
-  const versions = [...event.why === "removed" ? seen : notBygone(history, seen, at_ms)].map(({ object }) => object)
+  const versions = [...event.why === "removed" ? seen : unexpired(history, seen, at_ms)].map(({ object }) => object)
   return versions.some((node, i) => reasons[event.why]?.(node, versions[i + 1]) === true) ? kept
     : `${actor} reported clearing the taints of ${entity} for "${event.why}", which it cannot have observed`
 }

@@ -8,7 +8,7 @@ import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.
 import { slowestClock } from "#model/limits/hardware.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { isBygone } from "#properties/controller/bygones.ts"
+import { isLongPast } from "#properties/controller/expiry.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
 import { committed, type History } from "#properties/history.ts"
 import { Course } from "#properties/history/course.ts"
@@ -191,7 +191,7 @@ export class Collectable {
         const made_ms = nodes.first(object.metadata.uid)?.at_ms ?? 0
         const missed_ms = this.#missed.until_ms(name, gone.seq)
         if (gone.at_ms - made_ms >= comeBack_ms || missed_ms === undefined
-          || isBygone(this.#history, missed_ms, now_ms, lastQuarantine_ms)) return { made_ms, gone_ms: gone.at_ms }
+          || isLongPast(this.#history, missed_ms, now_ms, lastQuarantine_ms)) return { made_ms, gone_ms: gone.at_ms }
         gone = undefined
       }
     }

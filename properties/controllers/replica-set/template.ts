@@ -4,7 +4,8 @@
  */
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { Eyes, lately } from "#properties/controller/recent.ts"
+import { lately } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
 import type { Line } from "#model/events.ts"
 import type { History } from "#properties/history.ts"
 
@@ -32,7 +33,7 @@ export const isMadeAfterTemplate = (
   const [set, pod] = [owner as ReplicaSet, made as Pod]
   const { uid } = set.metadata
   const lacks = missing(pod, set)
-  if (lacks === undefined || !history.part(Eyes).areClear(line, uid)) return undefined
+  if (lacks === undefined || !history.part(WriteOrigins).areClear(line, uid)) return undefined
   const isOfAnother = [...lately(history.now.replicasets, uid, line.at_ms)]
     .some((one) => one !== undefined && missing(pod, one) === undefined)
   return isOfAnother ? undefined : `${pod.metadata.name} lacks ${lacks} of its ReplicaSet's template`

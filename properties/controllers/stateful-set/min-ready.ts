@@ -13,8 +13,9 @@ import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
 import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { mayReportOnNamesake } from "#properties/controller/namesakes.ts"
-import { Eyes, lag_ms, lately, latelyNamed, revisionsLately } from "#properties/controller/recent.ts"
+import { mayBePredecessorsStatus } from "#properties/controller/reused-names.ts"
+import { lag_ms, lately, latelyNamed, revisionsLately } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
 import {
   isOrdered, isUp, made, nameOf, ordinalOf, revisionOf, startOf, type StatefulSet
 } from "#properties/controllers/stateful-set/pods.ts"
@@ -84,7 +85,7 @@ const deletesAfterWait = (history: History, { at_ms }: Line, pod: Pod, set: Stat
 
 const countsAfterWait = (history: History, line: Line, set: StatefulSet): Said => {
   const seconds = minReady_s(history, set, line.at_ms)
-  if (seconds === 0 || mayReportOnNamesake(history, line)) return undefined
+  if (seconds === 0 || mayBePredecessorsStatus(history, line)) return undefined
   const { metadata: { name, namespace, uid }, status: { availableReplicas = 0 } } = set
   let most = 0
   for (const revision of revisionsLately(history, "pods", line)) {
@@ -97,7 +98,7 @@ const countsAfterWait = (history: History, line: Line, set: StatefulSet): Said =
 }
 
 export const respectsMinReady = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   return (line: Line): Said => {
     const isClear = (set: StatefulSet): boolean => eyes.areClear(line, set.metadata.uid)
     const report = committed(line, "statefulsets")

@@ -12,7 +12,7 @@ import type { History } from "#properties/history.ts"
 import type { View } from "#properties/history/kept.ts"
 import type { Served } from "#properties/history/store.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { identityOf, keyIn, type Ruled } from "#properties/controller/ruled.ts"
+import { identityOf, keyIn, type Controller } from "#properties/controller/description.ts"
 
 type Answer = Extract<EventOf<"sync">, { readonly type: "sync.wrote" | "sync.failed" }>
 
@@ -31,7 +31,7 @@ interface Own {
 }
 
 class Sight<R extends Resource, W extends Resource> {
-  readonly #ruled: Ruled<R, W>
+  readonly #ruled: Controller<R, W>
   readonly #history: History
   /** The revision of each informer cache, by resource. */
   readonly #shown = new ByActor<number>()
@@ -40,7 +40,7 @@ class Sight<R extends Resource, W extends Resource> {
   /** The uids that the process deleted for a key and expects to observe as deleted. */
   readonly #deleted = new ByActor<Set<string>>()
 
-  constructor(ruled: Ruled<R, W>, history: History) {
+  constructor(ruled: Controller<R, W>, history: History) {
     this.#ruled = ruled
     this.#history = history
   }
@@ -193,7 +193,7 @@ export const heardBySight = ["sync.", "expectations.expired", "expectations.forg
   "reflector.reported", "process.crashed", "process.stopped"]
 
 /** Every write in a sync is justified by the controller's informer caches. */
-export const writesByItsSight = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>) =>
+export const writesByItsSight = <R extends Resource, W extends Resource>(ruled: Controller<R, W>) =>
   (history: History): ((line: Line) => string | undefined) => {
     const sight = new Sight(ruled, history)
     return (line) => sight.line(line)

@@ -7,7 +7,7 @@
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf, type Resource } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { keyIn } from "#properties/controller/ruled.ts"
+import { keyIn } from "#properties/controller/description.ts"
 import type { History } from "#properties/history.ts"
 
 export const heardByForgetting = (of: Resource): ReadonlyArray<string> => [`${of}.deleted`, "sync.began",

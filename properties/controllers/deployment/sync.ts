@@ -12,11 +12,11 @@ import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { keyIn } from "#properties/controller/ruled.ts"
+import { keyIn } from "#properties/controller/description.ts"
 import {
   isNoted, unscaled, type View, wrongChange, wrongCreation, wrongRemoval
-} from "#properties/controllers/deployment/made.ts"
-import { mayBeLate, measures, nextRefused, nextTold, timeOf } from "#properties/controllers/deployment/told.ts"
+} from "#properties/controllers/deployment/set-writes.ts"
+import { mayBeLate, measures, nextRefused, nextTold, timeOf } from "#properties/controllers/deployment/next-status.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 

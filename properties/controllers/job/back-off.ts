@@ -11,8 +11,8 @@ import { epoch_ms } from "#model/limits.ts"
 import { podBackOff_ms } from "#model/limits/controllers/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { Eyes } from "#properties/controller/recent.ts"
-import { jobOf, uncountedOf } from "#properties/controllers/job/said.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { jobOf, uncountedOf } from "#properties/controllers/job/fields.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
@@ -32,7 +32,7 @@ const endOf_ms = ({ metadata, status: { containerStatuses = [] } }: Pod): number
 }
 
 export const waitsAfterFailures = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   /** By Job: the pods that the controller is known to have listed as failed, and the latest batch of them. */
   const listed = new Map<string, { readonly all: Set<string>; last: ReadonlyArray<string> }>()
   const learn = (job: string, fresh: ReadonlyArray<string>): void => {

@@ -19,7 +19,7 @@ import { equal } from "#model/objects/equality.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { latePods } from "#properties/controller/recent.ts"
 import { Waiting } from "#properties/controller/waiting.ts"
-import { indexesIn, indexOf, isForeign, isTracked, uncountedOf } from "#properties/controllers/job/said.ts"
+import { indexesIn, indexOf, isForeign, isTracked, uncountedOf } from "#properties/controllers/job/fields.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept, type LeadsTo, type Obligation, type Said } from "#properties/property.ts"
 

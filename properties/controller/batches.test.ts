@@ -1,6 +1,6 @@
 /** Checks on synthetic events whether a client's rate limit leaves capacity for a whole batch. */
 import { expect, it } from "vitest"
-import { asksAtOnce } from "#properties/controller/at-once.ts"
+import { asksAtOnce } from "#properties/controller/batches.ts"
 import { broken, type Given } from "#properties/testing/history.ts"
 import { always, type Always } from "#properties/property.ts"
 

@@ -15,9 +15,10 @@ import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
-import { mayReportOnNamesake } from "#properties/controller/namesakes.ts"
-import { Eyes, revisionsLately } from "#properties/controller/recent.ts"
-import { isForeign } from "#properties/controllers/job/said.ts"
+import { mayBePredecessorsStatus } from "#properties/controller/reused-names.ts"
+import { revisionsLately } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { isForeign } from "#properties/controllers/job/fields.ts"
 import { committed, type History } from "#properties/history.ts"
 import { alsoReading, always, eventually, kept, needing, type Property, type Said } from "#properties/property.ts"
 
@@ -89,14 +90,14 @@ const isSaid = (set: ReplicaSet, pods: ReadonlyArray<Pod>): boolean => {
  * Source: util/workqueue Get; reflector's relistResourceVersion, v1.36.
  */
 const saysWhatWas = (history: History) => {
-  const eyes = history.part(Eyes)
+  const eyes = history.part(WriteOrigins)
   /** By ReplicaSet: the earliest revision that its last status can reflect. */
   const views = new Map<string, number>()
   return (line: Line): Said => {
     const change = committed(line, "replicasets")
     if (change?.type === "object.deleted") views.delete(line.entity)
     if (change?.type !== "object.updated") return undefined
-    if (!eyes.areClear(line, line.entity) || mayReportOnNamesake(history, line)) {
+    if (!eyes.areClear(line, line.entity) || mayBePredecessorsStatus(history, line)) {
       views.delete(line.entity)
       return undefined
     }

@@ -11,7 +11,7 @@ import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer } from "#model/objects/metadata-rules.ts"
 import { createdAt_ms, millisOf } from "#model/objects/time.ts"
 import { type AnyResource, anyResourceOf, type KeptResource, keptResources, kindOf } from "#model/observed.ts"
-import { Eyes } from "#properties/controller/recent.ts"
+import { WriteOrigins } from "#properties/controller/staleness.ts"
 import { type History, isChange } from "#properties/history.ts"
 import type { Version } from "#properties/history/kept.ts"
 
@@ -57,7 +57,7 @@ export interface Dependent {
 
 export class Owned {
   readonly #history: History
-  readonly #eyes: Eyes
+  readonly #eyes: WriteOrigins
   readonly #dependents = new Map<string, Dependent>()
   readonly #byOwner = new Map<string, Set<string>>()
   /** By uid: the last change to the object or to one of its dependents. */
@@ -67,7 +67,7 @@ export class Owned {
 
   constructor(history: History) {
     this.#history = history
-    this.#eyes = history.part(Eyes)
+    this.#eyes = history.part(WriteOrigins)
   }
 
   hear(line: Line): void {

@@ -14,7 +14,7 @@ import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import type { ApiObject, Objects, Resource } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { keyIn, type Ruled } from "#properties/controller/ruled.ts"
+import { keyIn, type Controller } from "#properties/controller/description.ts"
 import type { History } from "#properties/history.ts"
 import type { View } from "#properties/history/kept.ts"
 import type { Served } from "#properties/history/store.ts"
@@ -30,7 +30,7 @@ interface Expected {
   due_ms: number
 }
 
-type Expecting<R extends Resource, W extends Resource> = Pick<Ruled<R, W>, "of" | "owns" | "queue">
+type Expecting<R extends Resource, W extends Resource> = Pick<Controller<R, W>, "of" | "owns" | "queue">
 
 class Lowered<R extends Resource, W extends Resource> {
   readonly #ruled: Expecting<R, W>

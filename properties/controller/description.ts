@@ -12,7 +12,7 @@ export interface Figure<O, W> {
   readonly isSlow?: (object: O) => boolean
 }
 
-export interface Ruled<R extends Resource, W extends Resource> {
+export interface Controller<R extends Resource, W extends Resource> {
   /** The component in the ids of its properties: "replica-set". */
   readonly component: string
   /** In a sentence: "a ReplicaSet". */
@@ -43,12 +43,13 @@ export interface Ruled<R extends Resource, W extends Resource> {
 }
 
 export const ownerOf = <R extends Resource, W extends Resource>(
-  ruled: Ruled<R, W>, owned: Objects[W]
+  ruled: Controller<R, W>, owned: Objects[W]
 ): string | undefined => ruled.ownerOf === undefined ? controllerOf(owned)?.uid : ruled.ownerOf(owned)
 
 /** The value that `ownerOf` returns for this object's dependents. */
-export const identityOf = <R extends Resource, W extends Resource>(ruled: Ruled<R, W>, object: ApiObject): string =>
-  ruled.ownerOf === undefined ? object.metadata.uid : keyOf(object)
+export const identityOf = <R extends Resource, W extends Resource>(
+  ruled: Controller<R, W>, object: ApiObject
+): string => ruled.ownerOf === undefined ? object.metadata.uid : keyOf(object)
 
 export interface Change {
   readonly resource: string

@@ -1,6 +1,6 @@
 /** Checks where a controller's creations may have been rejected, so that it may be in backoff. */
 import { expect, it } from "vitest"
-import { refusals } from "#properties/controller/refused.ts"
+import { rejections } from "#properties/controller/rejections.ts"
 import { Commits, type Given, lined } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
 
@@ -8,7 +8,7 @@ const thing = (kind: string, uid: string, metadata: object = {}) =>
   ({ kind, metadata: { name: "shop", uid, ...metadata }, spec: {}, status: {} })
 const takesLonger = (given: ReadonlyArray<Given>): boolean => {
   const history = new History()
-  const { longer_ms } = refusals(history)
+  const { longer_ms } = rejections(history)
   for (const line of lined(given)) history.hear(line)
   return longer_ms({ metadata: { namespace: "shop" } }) > 0
 }

@@ -2,15 +2,15 @@
 import type { Objects, Resource } from "#model/kinds.ts"
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { keyIn } from "#properties/controller/ruled.ts"
+import { keyIn } from "#properties/controller/description.ts"
 import type { History } from "#properties/history.ts"
 import type { Always } from "#properties/property.ts"
 import { kept } from "#properties/property.ts"
 
-export const inVainHears = ["reflector.listed", "reflector.reported", "sync.began", "sync.planned"]
+export const needlessWorkEvents = ["reflector.listed", "reflector.reported", "sync.began", "sync.planned"]
 
 /** `why` returns the reason that the object needs no work, or undefined if it may need some. */
-export const neverInVain = <R extends Resource>(
+export const noNeedlessWork = <R extends Resource>(
   queue: string, resource: R, why: (object: Objects[R]) => string | undefined
 ): Always["make"] => (history: History) => {
   const shown = new ByActor<number>()

@@ -13,9 +13,9 @@ import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { converge_ms } from "#properties/controller/converge.ts"
-import { refusals } from "#properties/controller/refused.ts"
+import { rejections } from "#properties/controller/rejections.ts"
 import { Waiting } from "#properties/controller/waiting.ts"
-import { indexesIn, isForeign } from "#properties/controllers/job/said.ts"
+import { indexesIn, isForeign } from "#properties/controllers/job/fields.ts"
 import { type History, isChange } from "#properties/history.ts"
 import type { LeadsTo, Obligation } from "#properties/property.ts"
 
@@ -34,7 +34,7 @@ const wantsOf = (job: Job): number => {
 
 export const getsItsPods: LeadsTo["make"] = (history: History) => {
   const waiting = new Waiting("job")
-  const { isRefused, longer_ms } = refusals(history, "job")
+  const { mayBeRejected, longer_ms } = rejections(history, "job")
   /** By Job: its failed pods. */
   const failures = new Map<string, Set<string>>()
   const open = new Map<string, Obligation & { readonly failed: number }>()
@@ -45,7 +45,7 @@ export const getsItsPods: LeadsTo["make"] = (history: History) => {
     const job = history.now.jobs.get(uid)
     const pods = job === undefined ? [] : history.now.pods.by("owner", uid).filter((pod) => !isOver(pod))
     // Count terminating pods too: the Job may wait for them before it replaces them.
-    if (job === undefined || isRefused(job) || pods.length >= wantsOf(job)) {
+    if (job === undefined || mayBeRejected(job) || pods.length >= wantsOf(job)) {
       open.delete(uid)
       return 0
     }
@@ -77,7 +77,7 @@ export const getsItsPods: LeadsTo["make"] = (history: History) => {
       for (const uid of open.keys()) {
         const job = history.now.jobs.get(uid)!
         // Other pods may have used up the quota since.
-        if (isRefused(job)) {
+        if (mayBeRejected(job)) {
           refused.add(uid)
           continue
         }

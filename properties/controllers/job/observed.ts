@@ -7,9 +7,9 @@ import { isIndexed } from "#model/controllers/job/laws.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isOver } from "#model/pod/phase.ts"
-import type { News } from "#properties/controllers/job/remembered.ts"
-import { indexesIn, indexOf, isTracked, uncountedOf } from "#properties/controllers/job/said.ts"
-import { ruleOf } from "#properties/controllers/job/verdict.ts"
+import type { News } from "#properties/controllers/job/back-off-record.ts"
+import { indexesIn, indexOf, isTracked, uncountedOf } from "#properties/controllers/job/fields.ts"
+import { ruleOf } from "#properties/controllers/job/outcome.ts"
 
 /** True if a pod is replaced only once it has terminated, not when it begins terminating. */
 export const waitsForEnds = ({ spec }: Job): boolean =>

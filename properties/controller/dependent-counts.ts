@@ -5,7 +5,7 @@
 import { isGoing } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
 import type { Objects, Resource } from "#model/kinds.ts"
-import { changeOf, identityOf, ownerOf, type Ruled } from "#properties/controller/ruled.ts"
+import { changeOf, identityOf, ownerOf, type Controller } from "#properties/controller/description.ts"
 
 export interface Known<R extends Resource, W extends Resource> {
   /** Undefined if the owner does not exist yet or has been deleted. */
@@ -15,7 +15,7 @@ export interface Known<R extends Resource, W extends Resource> {
   active: number
   /** The number of active dependents that do not match the selector. */
   unselected: number
-  /** The actual value of each status field, in the order of `Ruled.status`. */
+  /** The actual value of each status field, in the order of `Controller.status`. */
   readonly sums: Array<number>
 }
 
@@ -24,10 +24,10 @@ export class Census<R extends Resource, W extends Resource> {
   readonly known = new Map<string, Known<R, W>>()
   /** Active dependents without a controller, by uid. */
   readonly orphans = new Map<string, Objects[W]>()
-  readonly #ruled: Ruled<R, W>
+  readonly #ruled: Controller<R, W>
   readonly #owners = new Map<string, string>()
 
-  constructor(ruled: Ruled<R, W>) {
+  constructor(ruled: Controller<R, W>) {
     this.#ruled = ruled
   }
 

@@ -10,16 +10,16 @@ import { backTo, type Version } from "#properties/history/kept.ts"
 import type { History } from "#properties/history.ts"
 
 /** The time until every informer is up to date and all work based on stale caches has finished or timed out. */
-export const bygone_ms = caughtUp_ms + settled_ms
+export const longPast_ms = caughtUp_ms + settled_ms
 
 /** True if no component can still act on a state that ended at `over_ms`. `longer_ms` extends the bound. */
-export const isBygone = ({ calm }: Pick<History, "calm">, over_ms: number, at_ms: number, longer_ms = 0): boolean =>
-  at_ms - over_ms > bygone_ms + longer_ms && calm.wasWellFor(bygone_ms + longer_ms, at_ms)
+export const isLongPast = ({ calm }: Pick<History, "calm">, over_ms: number, at_ms: number, longer_ms = 0): boolean =>
+  at_ms - over_ms > longPast_ms + longer_ms && calm.wasWellFor(longPast_ms + longer_ms, at_ms)
 
 /** Yields those versions of a name, newest first, that a component may still act on. */
-export const notBygone = <T>(
+export const unexpired = <T>(
   history: History, versions: Iterable<Version<T>>, at_ms: number, longer_ms = 0
-): Generator<Version<T>> => backTo(versions, (version) => isBygone(history, version.at_ms, at_ms, longer_ms))
+): Generator<Version<T>> => backTo(versions, (version) => isLongPast(history, version.at_ms, at_ms, longer_ms))
 
 /** Yields the versions that a process can have observed since it started. Its initial list is never stale. */
 export const sinceStart = <T>(
@@ -29,7 +29,7 @@ export const sinceStart = <T>(
   return backTo(versions, ({ seq }) => seq < started)
 }
 
-export const heardByUnanswered = ["request.sent", "request.answered", "request.unreached"]
+export const unansweredEvents = ["request.sent", "request.answered", "request.unreached"]
 
 interface Request<Note> {
   readonly key: string
@@ -54,7 +54,7 @@ export class Unanswered<Note> {
   }
   /** Call when a request for the key takes effect. Returns the notes of all candidates, and removes a sole one. */
   arrived(key: string, at_ms: number): ReadonlyArray<Note> {
-    const all = [...this.#sent].filter(([, , one]) => one.key === key && !isBygone(this.#history, one.sent_ms, at_ms))
+    const all = [...this.#sent].filter(([, , one]) => one.key === key && !isLongPast(this.#history, one.sent_ms, at_ms))
     if (all.length === 1) this.#sent.take(all[0]![0], all[0]![1])
     return all.map(([, , { note }]) => note)
   }

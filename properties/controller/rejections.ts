@@ -14,7 +14,7 @@ import type { LimitRange } from "#model/objects/limit-range.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import type { ServiceAccount } from "#model/objects/service-account.ts"
-import { isBygone } from "#properties/controller/bygones.ts"
+import { isLongPast } from "#properties/controller/expiry.ts"
 import { Calm } from "#properties/history/calm.ts"
 import { namespaceMayBeTerminating } from "#properties/history/deadlines.ts"
 import { latest, type Moment } from "#properties/history/kept.ts"
@@ -59,7 +59,7 @@ export class Bounded implements Part {
       if (this.#spans.get(name)?.at(-1)?.until === Infinity) this.#renewed_ms.set(name, at_ms)
     }
     for (const [name, renewed_ms] of this.#renewed_ms) {
-      if (!this.#calm.isUntouched && !isBygone({ calm: this.#calm }, renewed_ms, at_ms, longestWait_ms())) continue
+      if (!this.#calm.isUntouched && !isLongPast({ calm: this.#calm }, renewed_ms, at_ms, longestWait_ms())) continue
       this.#renewed_ms.delete(name)
       this.#spans.get(name)!.at(-1)!.until = seq
     }
@@ -87,14 +87,14 @@ interface Placed {
 const reportsFailure = ({ status }: Placed): boolean =>
   isTrue((status as { readonly conditions?: ReadonlyArray<Condition> } | undefined)?.conditions, "ReplicaFailure")
 
-export interface Refusals {
+export interface Rejections {
   /** True if creations in the object's namespace may be rejected now. */
-  readonly isRefused: (object: Placed) => boolean
+  readonly mayBeRejected: (object: Placed) => boolean
   /** The extra time allowed until freed quota is visible and the controller retries. */
   readonly longer_ms: (object: Placed) => number
 }
 /** Call when the monitor is created. `queue` is the work queue of the controller being checked. */
-export const refusals = (history: History, queue = ""): Refusals => {
+export const rejections = (history: History, queue = ""): Rejections => {
   const bounded = history.part(Bounded)
   const { now } = history
   const longest_ms = longestWait_ms(queue)
@@ -110,7 +110,7 @@ export const refusals = (history: History, queue = ""): Refusals => {
     return last !== undefined && last.object === undefined
   }
   return {
-    isRefused: (object) => {
+    mayBeRejected: (object) => {
       const { namespace } = object.metadata
       return namespace !== undefined && (isGoing(namespace) || (history.end_ms !== undefined && reportsFailure(object))
         || (bounded.has(namespace) && (lacksAccount(namespace)

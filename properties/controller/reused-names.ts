@@ -18,7 +18,7 @@ export interface Reported {
 }
 
 /** True if the event is an object's first status write, and the status may have been computed for a predecessor. */
-export const mayReportOnNamesake = ({ now }: History, { event }: Line): boolean => {
+export const mayBePredecessorsStatus = ({ now }: History, { event }: Line): boolean => {
   if (event.type !== "object.updated") return false
   const resource = retriedByName.find((one) => one === event.resource)
   const { metadata: { name, namespace, uid }, status } = event.object as unknown as Reported
