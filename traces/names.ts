@@ -1,14 +1,12 @@
 /**
- * Stable names: what lines are about, without what is drawn or counted anew in each run.
- *
- * Uids, the five letters that end a generated name, ids of containers and numbers of requests change with every chance
- * and with whatever else happens. Whoever wants to find a thing again in another run of the same input calls it
- *   - an object: by resource, namespace and name ("pods/default/solo-0", "nodes/worker-1"); the second of that name
- *     "pods/default/solo-0#2". One with a generated name: by what generated it and its place among those that were made
- *     for the same owner, "pods/default/web-0-#2"; of the second set of that name, "pods/default/web-0#2-#1";
- *   - a container "<pod>/<its name>", a sandbox "<pod>/sandbox", whichever attempt it is;
- *   - a request of a client, an API server or a watch by what it asks for: "patch pods default/web-0-#1".
- * All else has stable names already: processes, machines, zones, leases, queues' keys (with objects' names in them).
+ * Stable names for the subjects of events. Uids, the suffixes of generated names, container ids and request numbers
+ * differ between runs of similar inputs. A stable name finds the same thing again in another run:
+ *   - an object is named by resource, namespace and name ("pods/default/solo-0", "nodes/worker-1"), and the second
+ *     object of that name is "pods/default/solo-0#2". An object with a generated name is numbered among those of its
+ *     owner: "pods/default/web-0-#2", or "pods/default/web-0#2-#1" for the second ReplicaSet of that name;
+ *   - a container is "<pod>/<container name>" and a sandbox is "<pod>/sandbox", whatever the attempt;
+ *   - a request or a watch is named by what it requests: "patch pods default/web-0-#1".
+ * Processes, machines, zones, Leases and work queue keys already have stable names.
  */
 import type { Line } from "#model/events.ts"
 import { Latest } from "#traces/latest.ts"
@@ -18,7 +16,7 @@ interface Owner {
   readonly name: string
   readonly controller?: boolean
 }
-interface Made {
+interface Created {
   readonly metadata: {
     readonly uid: string
     readonly name: string
@@ -31,8 +29,8 @@ interface Made {
 const uid = /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g
 const word = /[a-z0-9][-a-z0-9.]*/g
 
-/** What a request asks for, from its first line. */
-const asked = ({ event }: Line): string | undefined => {
+/** Describes a request from its first event. */
+const requestText = ({ event }: Line): string | undefined => {
   switch (event.type) {
     case "request.sent": {
       const { key, resource, subresource, verb } = event
@@ -51,52 +49,61 @@ const asked = ({ event }: Line): string | undefined => {
   }
 }
 
-/** As many requests are forgotten at once: they last a minute at most. */
+/** The number of recent requests whose names are kept. A request lasts a minute at most. */
 const remembered_max = 50_000 // ASSUMED: some minutes of a large cluster
 
 export class Names {
   /** Objects, containers and sandboxes by uid or id. */
   readonly #byUid = new Map<string, string>()
-  /** Generated names, as they stand in keys. */
+  /** Stable names by generated name. */
   readonly #generated = new Map<string, string>()
-  /** Those that end by themselves, the last ones; and watches, which stay. */
+  /** Only recent requests are kept. Watches are long-lived, so all of them are kept. */
   readonly #requests = new Latest<string, string>(remembered_max)
   readonly #watches = new Map<string, string>()
   readonly #made = new Map<string, number>()
+  readonly #keepsGenerated: boolean
 
-  /** Every line, in order: names are given when things are made. `ofRequests`: also of what they ask for. */
+  /** `keepsGenerated` leaves generated names as they are, to match a message about this one run. */
+  constructor({ keepsGenerated = false } = {}) {
+    this.#keepsGenerated = keepsGenerated
+  }
+
+  /** Must receive every event in order, because names are assigned at creation. `ofRequests`: name requests too. */
   hear(line: Line, ofRequests = true): void {
     const { entity, event } = line
-    if (event.type === "object.created") this.#name(event.resource, event.object as Made)
+    if (event.type === "object.created") this.#name(event.resource, event.object as Created)
     else if (event.type === "container.created") this.#byUid.set(entity, `${this.of(event.podUid)}/${event.name}`)
     else if (event.type === "sandbox.created") this.#byUid.set(entity, `${this.of(event.podUid)}/sandbox`)
     else if (ofRequests) {
-      const what = asked(line)
+      const what = requestText(line)
       if (what === undefined) return
       const names = event.type.endsWith("Watch.opened") ? this.#watches : this.#requests
       names.set(requestOf(line), this.of(what))
     }
   }
 
-  /** What the line is about. The line itself must have been heard. */
+  /** The subject of an event that `hear` has received. */
   about(line: Line): string {
     const request = requestOf(line)
     return this.#requests.get(request) ?? this.#watches.get(request) ?? this.of(line.entity)
   }
 
-  /** The text with the name of what has a uid behind it, for whoever looks for either. */
+  /** The text with a name in parentheses after each known uid. */
   beside(text: string): string {
     return text.replace(uid, (one) => this.#byUid.has(one) ? `${one} (${this.#byUid.get(one)})` : one)
   }
 
-  /** The text with stable names in it for whatever was drawn. */
+  /** The text with stable names in place of uids and generated names. */
   of(text: string): string {
-    return text.replace(uid, (one) => this.#byUid.get(one) ?? one)
+    // A provisioned volume is named "pvc-" and its claim's uid.
+    return text.replace(uid, (one, at: number) =>
+      this.#keepsGenerated && text[at - 1] === "-" ? one : this.#byUid.get(one) ?? one)
       .replace(word, (one) => this.#generated.get(one) ?? one)
   }
 
-  #name(resource: string, { metadata }: Made): void {
-    const { name, namespace = "", generateName = "", ownerReferences = [] } = metadata
+  #name(resource: string, { metadata }: Created): void {
+    const { name, namespace = "", ownerReferences = [] } = metadata
+    const generateName = this.#keepsGenerated ? "" : metadata.generateName ?? ""
     const place = namespace === "" ? resource : `${resource}/${namespace}`
     const owner = ownerReferences.find(({ controller }) => controller === true)
     const stem = generateName === "" ? name : owner === undefined ? generateName

@@ -1,7 +1,6 @@
-/**
- * A trace as text: one line per event in columns, or only what led to one of them.
- */
+/** Formats events as the rows of a table, and finds the causal past of an event. */
 import type { Line, StateValue } from "#model/events.ts"
+import { changesText } from "#traces/changes.ts"
 import type { Names } from "#traces/names.ts"
 
 /** "a.b" for a nested state, "x: a.b, y: c" for parallel regions. */
@@ -24,18 +23,35 @@ const short = (value: unknown): string => {
   return text.length > 60 ? `${text.slice(0, 57)}...` : text
 }
 
-/** An event's fields without its type, most telling first, cut to fit. */
-const eventText = (event: Line["event"]): string => {
-  const fields = Object.entries(event).filter(([key]) => key !== "type" && key !== "previous" && key !== "key")
-  const text = fields.map(([key, value]) => `${key} ${short(value)}`).join(", ")
-  return text === "" ? event.type : `${event.type}  ${text}`
+const fieldsText = (fields: object, omitted: ReadonlyArray<string>, isShown = (_value: string) => true): string =>
+  Object.entries(fields).filter(([key]) => !omitted.includes(key)).map(([key, value]) => [key, short(value)] as const)
+    .filter(([, value]) => isShown(value)).map(([key, value]) => `${key} ${value}`).join(", ")
+
+/** An event's fields without its type. */
+const detailsOf = (event: Line["event"]): string => fieldsText(event, ["type", "previous", "key"])
+
+/** The same for an explanation: operations and faults are spelled out, and an update lists the changed fields. */
+const explainedDetailsOf = ({ event }: Line, subject: string, names: Names): string => {
+  const step = event.type === "operation.invoked" ? event.operation
+    : event.type === "fault.injected" || event.type === "fault.ended" ? event.fault : undefined
+  if (step !== undefined) return `${step.type} ${fieldsText(step, ["type", "id", "at_ms", "upon"])}`.trim()
+  if (event.type === "object.created" || event.type === "object.deleted") return `revision ${event.revision}`
+  if (event.type === "object.updated" && event.previous !== undefined) {
+    return `revision ${event.revision}: ${changesText(event.previous, event.object) || "only timestamps changed"}`
+  }
+  // Omits the names that the subject already contains.
+  const parts = `/${subject.replace(/[ :?]/g, "/")}/`
+  return fieldsText(event, ["type", "previous", "key"], (value) => {
+    const name = names.of(value).replace(/^[a-z]+\/(?=.*\/)/, "")
+    return /^\d+$/.test(value) || !parts.includes(`/${name}/`)
+  })
 }
 
 const instance = (line: Line): string => `${line.actor}\u0000${line.chart}\u0000${line.entity}`
 
 /**
- * The causal past of a line: what it was caused by, what each of those was caused by, and the last step before it of
- * the same chart instance, on and on. In order, the line itself last.
+ * The causal past of an event: the transitive closure of its cause and of the previous step of the same chart instance.
+ * The result is in the order of the trace and ends with the event itself.
  */
 export const causalPast = (lines: ReadonlyArray<Line>, seq: number): ReadonlyArray<Line> => {
   const before = new Map<string, number>()
@@ -64,21 +80,35 @@ export interface Columns {
   readonly actor: number
 }
 
-/** With names: what the line is about, after what happened to it. */
-const told = (line: Line, names: Names | undefined): string => {
-  if (names === undefined) return eventText(line.event)
-  const [type, ...fields] = eventText(line.event).split("  ")
-  return [type, names.about(line), ...fields.map((field) => names.of(field))].join("  ")
-}
+const start = (seq: string, at: string, actor: string, width: number): string =>
+  `${seq.padStart(6)} ${at.padStart(10)}  ${clip(actor, width).padEnd(width)} `
+const startOf = ({ actor, at_ms, seq }: Line, width: number): string =>
+  start(String(seq), `${(at_ms / 1000).toFixed(3)} s`, actor, width)
+const stateOf = ({ state }: Line): string => clip(state === undefined ? "" : stateText(state), 60)
+const joined = (...parts: ReadonlyArray<string>): string => parts.filter((part) => part !== "").join("  ")
 
-/** Header and rows. `mark` is the seq of the line to point at; `names` have heard the lines. */
+/** The header and the rows of a whole trace. `mark` is the seq of the event to mark. */
 export const rows = (
-  lines: ReadonlyArray<Line>, mark?: number, width: Columns = { event: 58, actor: 24 }, names?: Names
+  lines: ReadonlyArray<Line>, mark?: number, width: Columns = { event: 58, actor: 24 }
 ): ReadonlyArray<string> => [
-  `${"seq".padStart(6)} ${"at".padStart(10)}  ${"actor".padEnd(width.actor)} ${"event".padEnd(width.event)} state`,
-  ...lines.map((line) =>
-    `${String(line.seq).padStart(6)} ${`${(line.at_ms / 1000).toFixed(3)} s`.padStart(10)}  ` +
-    `${clip(line.actor, width.actor).padEnd(width.actor)} ` +
-    `${clip(told(line, names), width.event).padEnd(width.event)} ` +
-    `${clip(line.state === undefined ? "" : stateText(line.state), 60)}${line.seq === mark ? "  ✗" : ""}`)
+  `${start("seq", "at", "actor", width.actor)}${"event".padEnd(width.event)} state`,
+  ...lines.map((line) => startOf(line, width.actor) +
+    `${clip(joined(line.event.type, detailsOf(line.event)), width.event).padEnd(width.event)} ` +
+    `${stateOf(line)}${line.seq === mark ? "  ✗" : ""}`)
 ]
+
+const explainedDetails_max = 100
+
+/** The same for an explanation: each event with its subject, and names in place of uids. */
+export const explainedRows = (
+  lines: ReadonlyArray<Line>, mark: number | undefined, names: Names
+): ReadonlyArray<string> => {
+  const width = lines.reduce((widest, { actor }) => Math.max(widest, actor.length), "actor".length) + 1
+  return [`${start("seq", "at", "actor", width)}event, subject, details, [state]`, ...lines.map((line) => {
+    const isOfRun = line.chart.startsWith("run.")
+    const subject = isOfRun ? "" : names.about(line)
+    const details = clip(names.of(explainedDetailsOf(line, subject, names)), explainedDetails_max)
+    const state = isOfRun || line.state === undefined ? "" : `[${stateOf(line)}]`
+    return startOf(line, width) + joined(line.event.type, subject, details, state, line.seq === mark ? "✗" : "")
+  })]
+}

@@ -1,15 +1,16 @@
-/** What `show --why` shows: for what came too late, what opened it; and what those concerned had seen. */
+/** The explanations that `show --why` prints. */
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
+import { changesText } from "#traces/changes.ts"
 import { Names } from "#traces/names.ts"
-import { rows } from "#traces/timeline.ts"
+import { explainedRows } from "#traces/timeline.ts"
 import { seenBy, why } from "#traces/why.ts"
 
 const uid = "00000001-0000-4000-8000-000000000000"
 const other = "00000002-0000-4000-8000-000000000000"
-type Said = readonly [at_ms: number, actor: string, chart: string, entity: string, event: object, cause?: number]
-const lined = (...said: ReadonlyArray<Said>): ReadonlyArray<Line> =>
-  said.map(([at_ms, actor, chart, entity, event, cause], seq) => ({ seq, at_ms, clock_ms: at_ms, actor, chart, entity,
+type Row = readonly [at_ms: number, actor: string, chart: string, entity: string, event: object, cause?: number]
+const lined = (...given: ReadonlyArray<Row>): ReadonlyArray<Line> =>
+  given.map(([at_ms, actor, chart, entity, event, cause], seq) => ({ seq, at_ms, clock_ms: at_ms, actor, chart, entity,
     event, state: "s", ...(cause === undefined ? {} : { cause }) }) as unknown as Line)
 const pod = (of: string, name: string, type: string, revision: number) => ({ type, revision, resource: "pods",
   key: `/registry/pods/default/${name}`, object: { metadata: { uid: of, name, namespace: "default" } } })
@@ -33,46 +34,46 @@ const lines = lined(
 const broke = (entity: string, since_ms: number, more: object = {}) =>
   ({ property: "a pod whose binding failed is queued again", obligation: { entity, since_ms, ...more } })
 
-describe("why something came too late", () => {
-  it("is told by the line that opened it, the entity's lines and those of who should have acted", () => {
+describe("the explanation of a missed deadline", () => {
+  it("has the starting event, the entity's events and those of the responsible actor", () => {
     const explained = why(broke(`${uid} at scheduler/0`, 10), lines)
     expect(explained.seq).toBe(5)
     expect(explained.actors).toEqual(["scheduler/0"])
-    // Its past and what is of the pod since; not the other pod's, not etcd's own, not the last line.
+    // Its causal past and the pod's later events, but not those of the other pod or of etcd members.
     expect(explained.lines.map(({ seq }) => seq)).toEqual([1, 4, 5, 7, 8, 10])
   })
-  it("is found by the name of the object, and then those acted who had to do with it", () => {
+  it("finds the object by name, and takes the actors that handled it", () => {
     const explained = why(broke("web on n", 5), lines)
     expect(explained.seq).toBe(1)
     expect(explained.actors).toEqual(["scheduler/0", "kubelet/n"])
   })
-  it("is the line that the chart or the promise names, where it names one", () => {
+  it("starts at the event that the chart or property names", () => {
     expect(why(broke(uid, 10, { actor: "scheduler/0", seq: 4 }), lines)).toMatchObject(
       { seq: 4, actors: ["scheduler/0"] })
   })
-  it("is the causal past of a line when that is asked for, or broke", () => {
+  it("is the causal past for a requested or violating event", () => {
     expect(why(broke(uid, 10), lines, 4).lines.map(({ seq }) => seq)).toEqual([1, 4])
     expect(why({ property: "p", seq: 4 }, lines)).toMatchObject({ seq: 4, actors: ["scheduler/0"] })
     expect(why(undefined, lines).seq).toBe(11)
   })
 })
 
-describe("what a component had seen", () => {
+describe("what a component had observed", () => {
   const pods = new Set(["pods"])
-  it("is its last copy against what was committed", () => {
+  it("compares its latest cache with the committed changes", () => {
     expect(seenBy(["scheduler/0"], lines, pods)).toEqual(["scheduler/0 had observed pods?a=b up to revision 7 " +
       "(event 3, 0.009 s); 2 changes to pods followed, the last at revision 9 (event 10, 0.015 s), " +
       "counting those outside its selector"])
     expect(seenBy(["scheduler/0"], lines.slice(0, 10), pods)[0]).toContain("1 change to pods followed")
     expect(why(broke(uid, 10), lines).seen).toHaveLength(1)
   })
-  it("is told when nothing is missing only where it matters", () => {
+  it("reports an up-to-date cache only for a named resource", () => {
     const all = [...lines,
       ...lined([100, "scheduler/0", "informer.reflector", "pods?a=b", copy(9, "reflector.listed")])]
     expect(seenBy(["scheduler/0"], all, pods)[0]).toContain("no change to pods was committed later")
     expect(seenBy(["scheduler/0"], all, new Set())).toEqual([])
   })
-  it("is nothing after a new start, and nothing of another kind", () => {
+  it("is empty after a restart and for another resource", () => {
     const started = { type: "process.started" }
     const again = [...lines, ...lined([100, "machine/cp", "hardware.process", "scheduler/0", started])]
     expect(seenBy(["scheduler/0"], again, pods)).toEqual([])
@@ -83,9 +84,43 @@ describe("what a component had seen", () => {
 describe("names", () => {
   const names = new Names()
   for (const line of lines) names.hear(line)
-  it("stand beside uids, and in the rows instead of them", () => {
+  it("follow uids in messages, and replace them in rows", () => {
     expect(names.beside(`${uid} is late`)).toBe(`${uid} (pods/default/web) is late`)
-    expect(rows(lines.slice(4, 5), 4, { event: 60, actor: 12 }, names)[1]).toBe("     4    0.010 s  scheduler/0  " +
-      "podBinding.began  pods/default/web  pod default/web          s  ✗")
+    expect(explainedRows(lines.slice(4, 5), 4, names)[1])
+      .toBe("     4    0.010 s  scheduler/0  podBinding.began  pods/default/web  [s]  ✗")
   })
+})
+
+describe("the relevant events", () => {
+  const heartbeats = Array.from({ length: 300 }, (_, i): Row =>
+    [20 + i, "etcd/0", "etcd.raft", "etcd/0", { type: "entry.applied", index: i }, 3 + i])
+  const updates = Array.from({ length: 40 }, (_, i): Row =>
+    [400 + i, "etcd", "pod.pod", uid, pod(uid, "web", "object.updated", 9 + i), 303 + i])
+  const operation = { type: "operation.invoked", operation: { type: "pod.create", name: "web" } }
+  const long = lined(
+    [1, "world", "run.operation", "0", operation],
+    [5, "etcd", "pod.pod", uid, pod(uid, "web", "object.created", 7)],
+    [5, "etcd", "pod.pod", other, pod(other, "idle", "object.created", 8)],
+    [9, "machine/n", "hardware.process", "kubelet/m", { type: "process.crashed" }],
+    ...heartbeats, ...updates)
+  const { lines: past, relevant } = why({ property: "p", message: "pod web is Failed", seq: 343 }, long)
+
+  it("are the operations and the object's latest changes, without heartbeats and other objects", () => {
+    expect(past.length).toBeGreaterThan(300)
+    expect(relevant.length).toBeLessThanOrEqual(20)
+    expect(relevant.slice(0, 2).map(({ seq }) => seq)).toEqual([0, 1])
+    expect(relevant.slice(-3).map(({ seq }) => seq)).toEqual([341, 342, 343])
+    expect(relevant.slice(1).filter(({ entity }) => entity !== uid)).toEqual([])
+  })
+  it("are none in an empty trace", () => {
+    expect(why(undefined, []).relevant).toEqual([])
+  })
+})
+
+it("describes an update by its changed fields", () => {
+  const version = (phase: string, ready: string, more: object) => ({
+    metadata: { resourceVersion: phase, ...more }, status: { conditions: [{ type: "Ready", status: ready }], phase }
+  })
+  expect(changesText(version("Running", "True", { finalizers: ["a"] }), version("Failed", "False", { labels: {} })))
+    .toBe("labels set, finalizers removed, status.phase Running → Failed, status.conditions.Ready.status True → False")
 })

@@ -1,126 +1,110 @@
 /**
- * Why a run broke, from its lines. A promise that was not kept in time broke by what did not come: its cause is the
- * line that opened it, and what matters since then are the lines about its entity and those of who should have acted.
- * For anything else it is the causal past of the line at which it broke. Beside it stands what the components concerned
- * had seen by then.
+ * Explains a violation from its trace. For a missed deadline the explanation is the event that started it, followed by
+ * the events of its object and of the components that should have acted. For any other violation it is the causal past
+ * of the violating event. Both come with what those components had observed in their informer caches.
  */
 import type { Line } from "#model/events.ts"
 import type { Header } from "#traces/format.ts"
+import { objectsIn, objectsNamedIn, type Reference, referenceTo } from "#traces/mentions.ts"
+import { relevantEvents } from "#traces/relevance.ts"
 import { causalPast } from "#traces/timeline.ts"
 
 export interface Why {
-  /** The line that opened the obligation, or at which it broke. */
+  /** The event that started the deadline, or that violated the property. */
   readonly seq: number
+  /** The whole explanation, often hundreds of events. */
   readonly lines: ReadonlyArray<Line>
-  /** Who should have acted, or did. */
+  /** The few events that concern the violation's object most. They need not all be in `lines`. */
+  readonly relevant: ReadonlyArray<Line>
+  /** The components that acted, or should have. */
   readonly actors: ReadonlyArray<string>
-  /** What they had seen, a sentence for each of their copies that says something. */
+  /** One sentence for each of their informer caches that matters. */
   readonly seen: ReadonlyArray<string>
 }
-type Owed = NonNullable<NonNullable<Header["broke"]>["obligation"]>
+type Explanation = Omit<Why, "relevant">
+type Obligation = NonNullable<NonNullable<Header["broke"]>["obligation"]>
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`
-/** Who only stores and passes on what others decide, or is no component at all. */
+/** True of an actor that only stores and forwards what others decide, or that is not a component. */
 const isBystander = (actor: string): boolean => /^(etcd|api-server|machine|world|user)(\/|$)/.test(actor)
-
-interface Thing {
-  readonly uid: string
-  readonly resource: string
-  /** "default/web", or "worker-1". */
-  readonly key: string
-}
-
-/** Objects that the entity of an obligation names, by uid, name or key. Of a node, its Lease is not meant. */
-const thingsIn = (entity: string, lines: ReadonlyArray<Line>): ReadonlyArray<Thing> => {
-  const words = new Set(entity.split(/[\s,()]+/))
-  const found = new Map<string, Thing>()
-  for (const { entity: uid, event } of lines) {
-    if (event.type !== "object.created" && event.type !== "object.seen") continue
-    const path = event.key.replace("/registry/", "")
-    const key = path.slice(event.resource.length + 1)
-    const names = [uid, path, key, key.split("/").at(-1)!, event.key]
-    if (names.some((name) => words.has(name))) found.set(uid, { uid, resource: event.resource, key })
-  }
-  const things = [...found.values()]
-  const others = things.filter(({ resource }) => resource !== "leases")
-  return others.length > 0 ? others : things
-}
-
-/** Whether a line is about the entity: 2 it is its own, 1 it mentions it. */
-const relation = (entity: string, things: ReadonlyArray<Thing>) => {
-  const words = new Set(entity.split(/[\s,()]+/))
-  const keys = things.map(({ key }) => key)
-  const isNamed = (text: string): boolean => things.some(({ uid }) => text.includes(uid)) ||
-    keys.some((key) => text === key || text.endsWith(`/${key}`) || text.endsWith(`:${key}`))
-  return (line: Line): 0 | 1 | 2 => {
-    if (line.entity === entity || (things.length === 0 && words.has(line.entity)) || isNamed(line.entity)) return 2
-    return Object.values(line.event).some((value) => typeof value === "string" && isNamed(value)) ? 1 : 0
-  }
-}
 
 const wordsOf = (text: string): ReadonlyArray<string> =>
   text.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`).match(/[a-z]+/g) ?? []
 
 /**
- * Most promises, and charts, tell the line at which the premise came true. Some tell the instant only: of its lines it
- * is one of the entity's own if there is any, and the one whose event has most of the words of the promise.
+ * The event that started a deadline. Charts and most properties name it. Some give only the time; among the events at
+ * that time, this prefers the entity's own, and then the one whose type shares the most words with the property.
  */
-const openedBy = (owed: Owed, property: string, lines: ReadonlyArray<Line>, related: (line: Line) => 0 | 1 | 2) => {
-  if (owed.seq !== undefined) return lines[owed.seq]
-  const promised = new Set(wordsOf(property))
-  const before = lines.filter(({ at_ms }) => at_ms <= owed.since_ms)
-  const then = before.filter(({ at_ms }) => at_ms === owed.since_ms)
-  const near = [2, 1].map((rank) => then.filter((line) => related(line) === rank)).find(({ length }) => length > 0)
-  const shared = ({ event }: Line) => wordsOf(event.type).filter((word) => promised.has(word)).length
+const startOf = (
+  { seq, since_ms }: Obligation, property: string, lines: ReadonlyArray<Line>, reference: (line: Line) => Reference
+): Line | undefined => {
+  if (seq !== undefined) return lines[seq]
+  const words = new Set(wordsOf(property))
+  const before = lines.filter(({ at_ms }) => at_ms <= since_ms)
+  const then = before.filter(({ at_ms }) => at_ms === since_ms)
+  const near = ["own", "mentioned"].map((kind) => then.filter((line) => reference(line) === kind))
+    .find(({ length }) => length > 0)
+  const shared = ({ event }: Line) => wordsOf(event.type).filter((word) => words.has(word)).length
   return near?.reduce((best, line) => shared(line) > shared(best) ? line : best) ??
-    before.findLast((line) => related(line) === 2) ?? then[0] ?? before.at(-1)
+    before.findLast((line) => reference(line) === "own") ?? then[0] ?? before.at(-1)
 }
 
-/** An actor's own life: that it ended, came back, leads. Not each of its requests, copies and queues. */
-const isOfLife = ({ actor, chart, entity, event }: Line, actors: ReadonlySet<string>): boolean =>
+/** True of faults, phases, and the actors' starts, stops and elections. */
+const isLifecycleEvent = ({ actor, chart, entity, event }: Line, actors: ReadonlySet<string>): boolean =>
   event.type === "fault.injected" || event.type === "fault.ended" || event.type === "phase.began" ||
   (chart === "hardware.process" && actors.has(entity)) ||
   (actors.has(actor) && (event.type.startsWith("elector.") || entity === actor))
 
-const ofObligation = (owed: Owed, property: string, lines: ReadonlyArray<Line>): Why | undefined => {
-  const things = thingsIn(owed.entity, lines)
-  const related = relation(owed.entity, things)
-  const opened = openedBy(owed, property, lines, related)
-  if (opened === undefined) return undefined
-  const isKnown = new Set(lines.map(({ actor }) => actor))
-  const named = [...(owed.actor === undefined ? [] : [owed.actor]), ...owed.entity.split(/[\s,()]+/)]
-    .filter((word) => isKnown.has(word))
-  const busy = lines.filter((line) => !isBystander(line.actor) && related(line) > 0).map(({ actor }) => actor)
-  const actors = new Set(named.length > 0 ? named : busy)
-  const past = new Set(causalPast(lines, opened.seq).slice(-8).map(({ seq }) => seq))
-  // Of those who store and pass on only the committed history counts, unless it is they who owe.
+const resourcesOf = (line: Line | undefined): ReadonlyArray<string> =>
+  line !== undefined && "resource" in line.event && typeof line.event.resource === "string" ? [line.event.resource] : []
+
+const ofDeadline = (obligation: Obligation, property: string, lines: ReadonlyArray<Line>): Explanation | undefined => {
+  const { actor, entity } = obligation
+  const words = entity.split(/[\s,()]+/)
+  const objects = objectsNamedIn(entity, objectsIn(lines))
+  const toObjects = referenceTo(objects)
+  const reference = (line: Line): Reference =>
+    line.entity === entity || (objects.length === 0 && words.includes(line.entity)) ? "own" : toObjects(line)
+  const start = startOf(obligation, property, lines, reference)
+  if (start === undefined) return undefined
+  const known = new Set(lines.map(({ actor }) => actor))
+  const named = [...(actor === undefined ? [] : [actor]), ...words].filter((word) => known.has(word))
+  const involved = lines.filter((line) => !isBystander(line.actor) && reference(line) !== undefined)
+  const actors = new Set(named.length > 0 ? named : involved.map(({ actor }) => actor))
+  const past = new Set(causalPast(lines, start.seq).slice(-8).map(({ seq }) => seq))
+  // Of etcd and the API servers only the committed history counts, unless the deadline is theirs.
   const counts = ({ actor }: Line) => actor === "etcd" || !isBystander(actor) || actors.has(actor)
-  const shown = lines.filter((line) => past.has(line.seq) || (line.seq >= opened.seq &&
-    ((related(line) > 0 && counts(line)) || isOfLife(line, actors))))
-  return { seq: opened.seq, lines: shown, actors: [...actors],
-    seen: seenBy([...actors], lines, new Set(things.map(({ resource }) => resource))) }
+  const shown = lines.filter((line) => past.has(line.seq) || (line.seq >= start.seq &&
+    ((reference(line) !== undefined && counts(line)) || isLifecycleEvent(line, actors))))
+  return { seq: start.seq, lines: shown, actors: [...actors],
+    seen: seenBy([...actors], lines, new Set([...objects.map(({ resource }) => resource), ...resourcesOf(start)])) }
 }
 
-/** Who did it: the actor of the line, or who asked for it. */
-const doerOf = (lines: ReadonlyArray<Line>, seq: number): string | undefined =>
-  causalPast(lines, seq).findLast(({ actor }) => !isBystander(actor))?.actor
+const ofEvent = (seq: number, lines: ReadonlyArray<Line>): Explanation => {
+  const past = causalPast(lines, seq)
+  // The actor of the event, or the client that requested it. No client requests what an etcd member does.
+  const actors = lines[seq]?.actor.startsWith("etcd/") ? []
+    : past.filter(({ actor }) => !isBystander(actor)).slice(-1).map(({ actor }) => actor)
+  const resources = new Set(resourcesOf(lines[seq]))
+  return { seq, lines: past, actors, seen: seenBy(actors, lines.slice(0, seq + 1), resources) }
+}
 
-interface Copy { readonly resource: string; readonly revision: number; readonly line: Line }
-/** Each copy of the actor as of the last line: the newest that its reflector said since its process began. */
-const copiesOf = (actor: string, lines: ReadonlyArray<Line>): ReadonlyMap<string, Copy> => {
-  const copies = new Map<string, Copy>()
+interface Cache { readonly resource: string; readonly revision: number; readonly line: Line }
+/** The latest revision that each of the actor's reflectors has reported since its process started. */
+const cachesOf = (actor: string, lines: ReadonlyArray<Line>): ReadonlyMap<string, Cache> => {
+  const caches = new Map<string, Cache>()
   for (const line of lines) {
     const { event } = line
-    if (line.chart === "hardware.process" && line.entity === actor && event.type === "process.started") copies.clear()
+    if (line.chart === "hardware.process" && line.entity === actor && event.type === "process.started") caches.clear()
     if (line.actor !== actor || (event.type !== "reflector.listed" && event.type !== "reflector.reported")) continue
-    copies.set(line.entity, { resource: event.resource, revision: event.resourceVersion, line })
+    caches.set(line.entity, { resource: event.resource, revision: event.resourceVersion, line })
   }
-  return copies
+  return caches
 }
 
 /**
- * What each had seen, against what was committed, by the last of the lines; of `resources` only, if there are any. A
- * copy that lacks nothing is told only when resources are named.
+ * Compares each actor's informer caches with what was committed by the end of `lines`. If `resources` is not empty, it
+ * reports the caches of those resources; otherwise it reports every cache that is behind, except of Leases.
  */
 export const seenBy = (
   actors: ReadonlyArray<string>, lines: ReadonlyArray<Line>, resources: ReadonlySet<string>
@@ -132,8 +116,8 @@ export const seenBy = (
     if (!changes.has(event.resource)) changes.set(event.resource, [])
     changes.get(event.resource)!.push({ revision: event.revision, line })
   }
-  return actors.flatMap((actor) => [...copiesOf(actor, lines)].flatMap(([what, { resource, revision, line }]) => {
-    if (resources.size > 0 && !resources.has(resource)) return []
+  return actors.flatMap((actor) => [...cachesOf(actor, lines)].flatMap(([what, { resource, revision, line }]) => {
+    if (resources.size > 0 ? !resources.has(resource) : resource === "leases") return []
     const missing = (changes.get(resource) ?? []).filter((change) => change.revision > revision)
     if (missing.length === 0 && resources.size === 0) return []
     const last = missing.at(-1)
@@ -145,18 +129,14 @@ export const seenBy = (
   }))
 }
 
-type Broke = Pick<NonNullable<Header["broke"]>, "obligation" | "property" | "seq">
+type Violation = Pick<NonNullable<Header["broke"]>, "obligation" | "property" | "seq"> & { readonly message?: string }
 
-/** `at`: a line that is to be explained instead of what broke. */
-export const why = (broke: Broke | undefined, lines: ReadonlyArray<Line>, at?: number): Why => {
-  const owed = at === undefined ? broke?.obligation : undefined
-  const explained = owed === undefined ? undefined : ofObligation(owed, broke!.property, lines)
-  if (explained !== undefined) return explained
-  const seq = at ?? broke?.seq ?? lines.length - 1
-  const doer = doerOf(lines, seq)
-  const actors = doer === undefined ? [] : [doer]
-  const event = lines[seq]?.event
-  const resource = event !== undefined && "resource" in event ? event.resource : undefined
-  const resources = new Set(typeof resource === "string" ? [resource] : [])
-  return { seq, lines: causalPast(lines, seq), actors, seen: seenBy(actors, lines.slice(0, seq + 1), resources) }
+/** `at`: an event to explain instead of the violation. */
+export const why = (violation: Violation | undefined, lines: ReadonlyArray<Line>, at?: number): Why => {
+  const { message = "", obligation, property = "", seq } = at === undefined ? violation ?? {} : {} as Partial<Violation>
+  const deadline = obligation === undefined ? undefined : ofDeadline(obligation, property, lines)
+  const explanation = deadline ?? ofEvent(at ?? seq ?? lines.length - 1, lines)
+  const text = `${message} ${obligation?.entity ?? ""}`
+  const relevant = relevantEvents({ ...explanation, isDeadline: deadline !== undefined, text }, lines)
+  return { ...explanation, relevant }
 }

@@ -1,5 +1,6 @@
 /** The text of a campaign's summary, of its failures, and of its verdict. */
 import type { Line } from "#model/events.ts"
+import { explanationText, namesIn } from "#properties/harness/cli/explanation.ts"
 import { count, duration, plural, row, verdictLine } from "#properties/harness/cli/terminal.ts"
 import { violationText } from "#properties/harness/cli/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
@@ -7,8 +8,7 @@ import type { Coverage } from "#properties/harness/check/conformance/coverage.ts
 import type { Broken } from "#properties/harness/run.ts"
 import { nameOf, type Summary } from "#properties/harness/campaign/tally.ts"
 import type { Property } from "#properties/property.ts"
-import { Names } from "#traces/names.ts"
-import { rows } from "#traces/timeline.ts"
+import type { Names } from "#traces/names.ts"
 import { why } from "#traces/why.ts"
 
 export interface Size { readonly operations: number; readonly faults: number; readonly choices: number }
@@ -91,7 +91,7 @@ export interface Found {
   readonly note?: string | undefined
 }
 
-const events_max = 20
+const steps_max = 20
 
 /** The operations and faults of a shrunk run are the counterexample. A longer list is left to `show`. */
 const stepsOf = (lines: ReadonlyArray<Line>): ReadonlyArray<string> => {
@@ -105,27 +105,25 @@ const stepsOf = (lines: ReadonlyArray<Line>): ReadonlyArray<string> => {
     const kind = event.type === "fault.injected" ? "fault" : "user "
     return [`  ${`${(at_ms / 1000).toFixed(3)} s`.padStart(10)}  ${kind}  ${step.type}  ${fields.join(", ")}`.trimEnd()]
   })
-  return steps.length === 0 || steps.length > events_max ? [] : ["Operations and faults:", ...steps, ""]
+  return steps.length === 0 || steps.length > steps_max ? [] : ["Operations and faults:", ...steps, ""]
 }
 
-const eventsOf = ({ line, obligation, property }: Broken, lines: ReadonlyArray<Line>): ReadonlyArray<string> => {
-  const seq = line?.seq
-  const explained = why({ property, ...(seq === undefined ? {} : { seq }),
+const eventsOf = (
+  { line, message, obligation, property }: Broken, lines: ReadonlyArray<Line>, names: Names
+): ReadonlyArray<string> => {
+  const explained = why({ message, property, ...(line === undefined ? {} : { seq: line.seq }),
     ...(obligation === undefined ? {} : { obligation }) }, lines)
   return [
-    ...obligation === undefined
-      ? ["Events that led to the violation (✗):", ...rows(explained.lines.slice(-events_max), seq)]
-      : ["The event that started the deadline (✗), and what followed:",
-        ...rows(explained.lines.slice(0, events_max), explained.seq)],
-    ...explained.seen.length === 0 ? [] : ["", ...explained.seen]
+    obligation === undefined ? "Events that led to the violation (✗):"
+      : "Events before and after the one that started the deadline (✗):",
+    ...explanationText(explained, explained.relevant, obligation === undefined ? line?.seq : explained.seq, names)
   ]
 }
 
 /** A failure: the violation, how far it was shrunk, what led to it, and the commands that show it again. */
 export const foundText = (found: Found): string => {
   const { after, before, broken, file, lines, note } = found
-  const names = new Names()
-  for (const line of lines) names.hear(line)
+  const names = namesIn(lines)
   const shrunk = (of: keyof Size, name: string = of): string => `${name} ${before[of]} → ${after[of]}`
   return [
     ...violationText({ ...broken, message: names.beside(broken.message) },
@@ -136,7 +134,7 @@ export const foundText = (found: Found): string => {
       ...note === undefined ? [] : [["Note", note] as const]),
     "",
     ...lines.length === 0 ? [row("Record", `npx plimsoll replay ${file} --to ${file}`)] : [
-      ...stepsOf(lines), ...eventsOf(broken, lines), "",
+      ...stepsOf(lines), ...eventsOf(broken, lines, names), "",
       row("Replay", `npx plimsoll replay ${file}`), row("Explain", `npx plimsoll show ${file} --why`)
     ],
     ""

@@ -1,16 +1,19 @@
 /** Prints a trace as a timeline: all of it, or the events that led to its violation. */
+import type { Line } from "#model/events.ts"
+import { explanationText, namesIn } from "#properties/harness/cli/explanation.ts"
 import { atLeast } from "#properties/harness/cli/flags.ts"
 import { BadInput } from "#properties/harness/cli/outcome.ts"
 import { readTrace, type StoredTrace } from "#properties/harness/cli/stored.ts"
 import { plural, row } from "#properties/harness/cli/terminal.ts"
 import { describeViolation, violationText } from "#properties/harness/cli/violation.ts"
-import { Names } from "#traces/names.ts"
+import type { Names } from "#traces/names.ts"
 import { rows } from "#traces/timeline.ts"
-import { why as explain } from "#traces/why.ts"
+import { type Why, why as explain } from "#traces/why.ts"
 
 export interface ShowFlags {
   readonly file: string
   readonly why: boolean
+  readonly all: boolean
   readonly at: number | undefined
   readonly chart: string | undefined
   readonly last: number | undefined
@@ -27,10 +30,12 @@ const heading = ({ header: { broke, bug, simulator, version, why }, lines }: Sto
   ""
 ]
 
-const wide = { event: 78, actor: 24 }
+/** Both selections of an explanation together, in the order of the trace. */
+const wholeOf = ({ lines, relevant }: Why): ReadonlyArray<Line> =>
+  [...new Set([...lines, ...relevant])].sort((a, b) => a.seq - b.seq)
 
 /** Returns the exit code. */
-export const show = ({ at, chart = "", file, json, last, why }: ShowFlags): number => {
+export const show = ({ all, at, chart = "", file, json, last, why }: ShowFlags): number => {
   atLeast("last", last, 0)
   const trace = readTrace(file)
   const { header } = trace
@@ -39,21 +44,30 @@ export const show = ({ at, chart = "", file, json, last, why }: ShowFlags): numb
   }
   const explained = why ? explain(header.broke, trace.lines, at) : undefined
   const { actors = [], seen = [], seq = at ?? header.broke?.seq ?? trace.lines.length - 1 } = explained ?? {}
-  const lines = (explained?.lines ?? trace.lines).filter((line) => line.chart.startsWith(chart)).slice(-(last ?? 0))
+  const filtered = (lines: ReadonlyArray<Line>): ReadonlyArray<Line> =>
+    lines.filter((line) => line.chart.startsWith(chart)).slice(-(last ?? 0))
   if (json) {
-    console.log(JSON.stringify({ header, at: seq, lines, actors, seen }))
+    console.log(JSON.stringify({ header, at: seq, lines: filtered(explained?.lines ?? trace.lines), actors, seen,
+      ...explained === undefined ? {} : { relevant: explained.relevant } }))
     return 0
   }
-  const names = new Names()
-  for (const line of trace.lines) names.hear(line)
+  const names = namesIn(trace.lines)
   const mark = header.broke === undefined && at === undefined ? undefined : seq
-  const isDeadline = why && at === undefined && header.broke?.obligation !== undefined
+  if (explained === undefined) {
+    console.log([...heading(trace, names), ...rows(filtered(trace.lines), mark)].join("\n"))
+    return 0
+  }
+  const whole = filtered(wholeOf(explained))
+  // --chart and --last make a selection of their own.
+  const shown = all || chart !== "" || last !== undefined ? whole : explained.relevant
+  const omitted = whole.length - shown.length
+  const isDeadline = at === undefined && header.broke?.obligation !== undefined
   console.log([
     ...heading(trace, names),
     ...!isDeadline ? [] : [`Event ${seq} (✗) started the deadline.` +
       (actors.length === 0 ? "" : ` The later events show what ${actors.join(", ")} did since.`), ""],
-    ...why ? rows(lines, mark, wide, names) : rows(lines, mark),
-    ...seen.length === 0 ? [] : ["", ...seen]
+    ...explanationText(explained, shown, mark, names),
+    ...omitted === 0 ? [] : ["", `Left out: ${plural(omitted, "less relevant event")}; --all prints them.`]
   ].join("\n"))
   return 0
 }

@@ -1,14 +1,16 @@
-/** A failure by deadline, recorded and explained: a real one, of a planted bug. */
+/** Explanations of real violations, of planted bugs. */
 import { expect, it } from "vitest"
 import { judging, record } from "#properties/harness/cli/checks.ts"
 import { readKept } from "#properties/harness/cli/stored.ts"
 import { foundText } from "#properties/harness/cli/report.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
+import { packageFile } from "#properties/harness/package-files.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
+import { plimsoll } from "#properties/testing/cli.ts"
 import { decodeTrace } from "#traces/format.ts"
 import { why } from "#traces/why.ts"
 
-it("a promise that was not kept in time is explained by the line that opened it", () => {
+it("a missed deadline is explained by the event that started it", () => {
   const kept = readKept(new URL("../../../traces/bugs/sch-03.json", import.meta.url).pathname)
   const input = decodeRunInput(kept.input)
   const { result, text } = record(input, judging(partsOf("SCH-03")).options, { why: "a test" }, kept.broke)
@@ -26,3 +28,17 @@ it("a promise that was not kept in time is explained by the line that opened it"
   expect(said).toMatch(/[0-9a-f]{12} \(pods\/default\/solo-0\) at scheduler\/0/)
   expect(said).toContain(seen[0])
 }, 60_000)
+
+it("show --why prints at most 20 events, counts the rest, and prints them with --all", () => {
+  const show = (...flags: Array<string>) =>
+    plimsoll("show", packageFile("traces/golden.ndjson"), "--why", ...flags).stdout
+  const events = (text: string) => text.match(/^ +\d+ +[\d.]+ s /gm)!.length
+  const short = show()
+  expect(events(short)).toBeLessThanOrEqual(20)
+  expect(short)
+    .toMatch(/pod\.create[^]*process\.crashed +kubelet[^]*read\.served.*source cache[^]*reflector\.listed.*✗/)
+  const omitted = Number(/Left out: (\d+) less relevant events/.exec(short)![1])
+  expect(events(show("--all"))).toBe(events(short) + omitted)
+  const { lines, relevant } = JSON.parse(show("--json"))
+  expect([lines.length > 100, relevant.length]).toEqual([true, events(short)])
+})

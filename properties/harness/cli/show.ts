@@ -5,7 +5,8 @@ import type { ShowFlags } from "#properties/harness/cli/show-trace.ts"
 
 export const show = Command.make("show", {
   file: Argument.String("file").pipe(Argument.withDescription("A trace; - reads standard input")),
-  why: toggle("why", "Print only the events that led to the violation, or to the event of --at"),
+  why: toggle("why", "Print the 20 events that best explain the violation, or the event of --at"),
+  all: toggle("all", "With --why, print every event that led to it"),
   at: optional(Flag.Int("at"), "Sequence number of the event to mark and explain (default: the violation)"),
   chart: optional(Flag.String("chart"), "Print only events of charts with this prefix, such as etcd (default: all)"),
   last: optional(Flag.Int("last"), "Print only the last N events (default: all)"),
