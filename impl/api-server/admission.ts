@@ -12,7 +12,7 @@
 import { Effect } from "effect"
 import { NamespaceLifecycle } from "#impl/api-server/admission/namespace-lifecycle.ts"
 import { beyondLimits, rangesOf, withDefaultLimits } from "#impl/api-server/admission/limit-ranger.ts"
-import { keepPriority, withDefaultTolerations, withPriority } from "#impl/api-server/admission/pods.ts"
+import { keepPriority, secondDefault, withDefaultTolerations, withPriority } from "#impl/api-server/admission/pods.ts"
 import { type Entry, Quotas } from "#impl/api-server/admission/resource-quota.ts"
 import { ofNode } from "#impl/api-server/admission/topology-labels.ts"
 import { withDefaultClass, withProtection } from "#impl/api-server/admission/storage.ts"
@@ -22,6 +22,7 @@ import { ApiFailed, forbiddenTo } from "#impl/api-server/status.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Binding, Pod } from "#model/objects/pod.ts"
+import type { Status } from "#model/objects/status.ts"
 
 export type Plugin = "NamespaceLifecycle" | "ServiceAccount" | "TaintNodesByCondition"
   | "PodTopologyLabels" | "Priority" | "DefaultTolerationSeconds" | "LimitRanger" | "ResourceQuota"
@@ -103,6 +104,12 @@ export class Admission {
     return this.#has("DefaultTolerationSeconds") ? withDefaultTolerations(prioritised) : prioritised
   }
 
+  /** The validating plugins that decide without waiting. Returns undefined if they admit the object. */
+  rejects(object: ApiObject, existing: ApiObject | undefined): Status | undefined {
+    return object.kind === "PriorityClass" && this.#has("Priority")
+      ? secondDefault(object, existing === undefined, this.#around.cachers) : undefined
+  }
+
   /** Whether a quota may have something to say of what comes into the namespace. */
   isCounted(namespace: string): boolean {
     return this.#has("ResourceQuota") && this.#quotas.of(namespace).length > 0
@@ -114,6 +121,8 @@ export class Admission {
    */
   validate(entry: Entry): Effect.Effect<void, ApiFailed> | undefined {
     const { object, resource } = entry
+    const status = this.rejects(object, entry.existing)
+    if (status !== undefined) return Effect.fail(new ApiFailed({ status }))
     if (object.kind === "Pod" && this.#has("LimitRanger")) {
       const why = beyondLimits(object, rangesOf(this.#around.cachers, object.metadata.namespace))
       if (why !== undefined) {

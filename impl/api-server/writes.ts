@@ -143,7 +143,9 @@ const replaced = (
   if (refusal !== undefined) return refuse(refusal)
   const admitted = part === undefined ? context.admission.update(given, existing) : given
   const prepared = prepareForUpdate(resource, existing, admitted, part, context.process.wall_ms())
-  return prepared.type === "refused" ? refuse(prepared.status) : writeOrRemove(context, existing, prepared.object)
+  if (prepared.type === "refused") return refuse(prepared.status)
+  const rejection = context.admission.rejects(prepared.object, existing)
+  return rejection === undefined ? writeOrRemove(context, existing, prepared.object) : refuse(rejection)
 }
 
 /** Writes over what is there; a Service takes what it needs before that. */

@@ -131,3 +131,18 @@ it("writes a Deployment's scale to the Deployment, with the client's preconditio
     has(0)
   ])).toEqual([])
 })
+
+it("rejects a second default PriorityClass, whether it is created or updated", () => {
+  const classes = "/apis/scheduling.k8s.io/v1/priorityclasses"
+  const priorityClass = (name: string, globalDefault: boolean): Body =>
+    ({ apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name }, value: 1, globalDefault })
+  const rejection = "priorityclasses.scheduling.k8s.io \"b\" is forbidden: PriorityClass a is already marked as "
+    + "default. Only one default can exist"
+  expect(parted([
+    ask("POST", classes, priorityClass("a", true), 201),
+    ask("POST", classes, priorityClass("b", true), 403, rejection),
+    ask("POST", classes, priorityClass("b", false), 201),
+    ask("PATCH", `${classes}/b`, { globalDefault: true }, 403, rejection),
+    ask("PATCH", `${classes}/a`, { description: "still the default" }, 200)
+  ])).toEqual([])
+})

@@ -4,7 +4,6 @@
  * What was added to a spec is remembered with it: pods of one template share it.
  * Source: kubernetes plugin/pkg/admission/{priority,defaulttolerationseconds}/admission.go; scheduling
  * SystemPriorityClasses in pkg/apis/scheduling/v1/helpers.go, v1.36.
- * Deviates: A second PriorityClass with `globalDefault` is accepted; Kubernetes rejects it.
  */
 import { Effect } from "effect"
 import { keyFor } from "#impl/api-server/codec.ts"
@@ -14,21 +13,34 @@ import { defaultTolerationSeconds_s } from "#model/limits.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod, Toleration } from "#model/objects/pod.ts"
 import { type PriorityClass, systemPriorities } from "#model/objects/priority-class.ts"
+import type { Status } from "#model/objects/status.ts"
 
 const defaultPolicy = "PreemptLowerPriority"
 type Class = Pick<PriorityClass, "preemptionPolicy" | "value"> & { readonly name: string }
 
-/** The class of that name; without a name the lowest of those that are for everybody, or none. */
-const classOf = (name: string, { priorityclasses: { cache } }: Cachers): Class | undefined => {
+/** The class with `globalDefault`. If a race has produced several, the one with the lowest value. */
+const defaultClass = ({ priorityclasses: { cache } }: Cachers): PriorityClass | undefined => cache.size === 0
+  ? undefined
+  : (cache.list({ index: undefined, matches: (one) => (one as PriorityClass).globalDefault === true }) as
+    ReadonlyArray<PriorityClass>).toSorted((a, b) => a.value - b.value)[0]
+
+/** Rejects a second default class (validatePriorityClass). Returns undefined if the class is admitted. */
+export const secondDefault = (one: PriorityClass, isNew: boolean, cachers: Cachers): Status | undefined => {
+  const other = one.globalDefault === true ? defaultClass(cachers)?.metadata.name : undefined
+  return other === undefined || (!isNew && other === one.metadata.name) ? undefined
+    : forbiddenTo("priorityclasses", one.metadata.name,
+      `PriorityClass ${other} is already marked as default. Only one default can exist`)
+}
+
+/** The class with that name, or the default class if the name is empty. */
+const classOf = (name: string, cachers: Cachers): Class | undefined => {
+  const { cache } = cachers.priorityclasses
   if (name !== "") {
     const found = cache.get(keyFor("priorityclasses", "", name)) as PriorityClass | undefined
     const value = found?.value ?? ownValue(systemPriorities, name)
     return value === undefined ? undefined : { name, value, preemptionPolicy: found?.preemptionPolicy ?? defaultPolicy }
   }
-  const usual = cache.size === 0 ? []
-    : (cache.list({ index: undefined, matches: (one) => (one as PriorityClass).globalDefault === true }) as
-      ReadonlyArray<PriorityClass>).toSorted((a, b) => a.value - b.value)
-  const [first] = usual
+  const first = defaultClass(cachers)
   return first === undefined ? { name: "", value: 0, preemptionPolicy: defaultPolicy }
     : { name: first.metadata.name, value: first.value, preemptionPolicy: first.preemptionPolicy }
 }
