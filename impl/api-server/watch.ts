@@ -4,7 +4,6 @@
  *
  * Deviates: A slow watcher is not closed when its buffer fills. The transport keeps everything sent, and a client that
  * does not read loses its connection to the keep-alive.
- * Deviates: A bookmark is never repeated for the same revision; Kubernetes sends one every minute.
  */
 import { revisionOf, withVersion } from "#impl/api-server/codec.ts"
 import type { Selector, Selection } from "#impl/api-server/selectors.ts"
@@ -67,7 +66,8 @@ export class ServerWatch {
   #isOpen = true
   #deadline_ms = 0
   #timer: Timer | undefined
-  #bookmarkedRevision = 0
+  /** The revision that the initial or replayed events brought the client to. */
+  #startRevision = 0
 
   constructor(
     process: Process["Service"], journal: Journal["Service"], connection: Connection, options: WatchOptions
@@ -87,6 +87,7 @@ export class ServerWatch {
   open(from: number, initial: ReadonlyArray<ApiObject> | undefined, replayed: ReadonlyArray<CacheEvent>): void {
     const { agent, bookmarks, id, required, selection, timeout_ms } = this.options
     this.#isSynced = required === 0
+    this.#startRevision = replayed.at(-1)?.revision ?? from
     this.#deadline_ms = this.#process.monotonic_ms() + timeout_ms
     this.#connection.send({ type: "watching", id } satisfies ServerFrame, this.#kind)
     let versions = 0
@@ -115,7 +116,7 @@ export class ServerWatch {
   reached(revision: number): void {
     if (this.#isSynced || revision < this.options.required) return
     this.#isSynced = true
-    this.#bookmarkedRevision = revision
+    this.#startRevision = revision
     this.#send({ type: "BOOKMARK", resourceVersion: String(revision), initialEventsEnd: true })
     this.#wrote({ type: "serverWatch.synced", revision, ...this.#takeDelivered() }, "bookmarking")
   }
@@ -140,10 +141,12 @@ export class ServerWatch {
     } else this.#timer = this.#process.after(Math.max(0, left_ms), () => this.options.timedOut(this))
   }
 
-  /** Tells the client how far it has come; a line only when that says something new about what was delivered. */
+  /**
+   * Sends a bookmark, even a repeated one, once the cache is past the watch's start (cacheWatcher.process). It is
+   * journalled only if events were delivered since the last one.
+   */
   bookmark(revision: number): void {
-    if (!this.#isSynced || revision <= this.#bookmarkedRevision) return
-    this.#bookmarkedRevision = revision
+    if (!this.#isSynced || revision <= this.#startRevision) return
     this.#send({ type: "BOOKMARK", resourceVersion: String(revision), initialEventsEnd: false })
     if (this.#events === 0) return
     this.#wrote({ type: "serverWatch.bookmarked", revision, ...this.#takeDelivered() }, "bookmarking")

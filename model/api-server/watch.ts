@@ -3,14 +3,14 @@
  *
  * States: opening, waitingForBookmark, live, bookmarking, closed, refused (initial: opening).
  * Time:   a bookmark comes no earlier than bookmarkPeriod_ms after the last one, or bookmarkBeforeDeadline_ms before
- *         the deadline; a watch does not time out before its deadline.
+ *         the deadline, less a second of rounding; a watch does not time out before its deadline.
  * Errors: a watch is rejected with Expired if its revision has left the history, and with Timeout if the cache does not
  *         reach it.
  * Source: apiserver storage/cacher/{cacher,cache_watcher}.go, v1.36.
  */
 import { assign, setup } from "xstate"
 import type { EventOf, Judged } from "#model/events.ts"
-import { bookmarkBeforeDeadline_ms, bookmarkPeriod_ms } from "#model/limits/api-server.ts"
+import { bookmarkBeforeDeadline_ms, bookmarkBucket_ms, bookmarkPeriod_ms } from "#model/limits/api-server.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { typed } from "#model/typed.ts"
 
@@ -56,8 +56,8 @@ export const watch = setup({
       && goesForward(context, event) && event.revision >= context.required,
     isBookmarkDue: ({ context, event }: Args) => event.type === "serverWatch.bookmarked"
       && event.revision > context.revision && event.events > 0
-      && (isDue(context.bookmarkedAt_ms + context.limits.bookmarkPeriod_ms, event)
-        || isDue(context.deadline_ms - context.limits.bookmarkBeforeDeadline_ms, event)),
+      && (isDue(context.bookmarkedAt_ms + context.limits.bookmarkPeriod_ms - bookmarkBucket_ms, event)
+        || isDue(context.deadline_ms - context.limits.bookmarkBeforeDeadline_ms - bookmarkBucket_ms, event)),
     mayClose: ({ context, event }: Args) => event.type === "serverWatch.closed" && goesForward(context, event)
       && (event.reason !== "timeout" || isDue(context.deadline_ms, event))
   },

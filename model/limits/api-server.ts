@@ -4,6 +4,7 @@ export const waitForRevision_ms = 3_000 // blockTimeout; apiserver storage/cache
 export const shutdownRetry_s = 5 // Retry-After of the 429 while it drains; server/filters/with_retry_after.go, v1.36
 export const tooLargeRetry_s = 1 // resourceVersionTooHighRetrySeconds; storage/cacher/watch_cache.go, v1.36
 export const progressRequestPeriod_ms = 100 // progressRequestPeriod; storage/cacher/progress, v1.36
+export const bookmarkBucket_ms = 1_000 // watcherBookmarkTimeBuckets rounds down; storage/cacher/cacher.go, v1.36
 export const bookmarkPeriod_ms = 60_000 // defaultBookmarkFrequency; storage/cacher/cacher.go, v1.36
 export const bookmarkBeforeDeadline_ms = 2_000 // a watcher is told before its deadline; cacher/cache_watcher.go, v1.36
 export const watchTimeout_min_ms = 1_800_000 // --min-request-timeout: random in [1, 2) of it; server/config.go, v1.36
