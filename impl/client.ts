@@ -3,6 +3,8 @@
  *
  * Deviates: The client abandons a request without a timeout after 60 s; client-go leaves that to the server. The
  * journal has only mutating requests, without Lease renewals.
+ * Deviates: A read whose connection is lost fails at once, and its caller retries. client-go itself retries it after
+ * 1 s, up to ten times. A retry after Retry-After does not wait for the client's rate limiter again.
  */
 import { Context, Effect, Layer } from "effect"
 import { type ApiError, OutcomeUnknown, refused, Unreachable } from "#impl/client/errors.ts"
