@@ -3,8 +3,8 @@
  *
  * States: opening, fresh, live, canceled, closed (initial: opening).
  * Time:   none; a committed change is sent as soon as the member applies it.
- * Errors: `etcdWatch.canceled` if the start revision was compacted, or the member has had no leader for too long.
- * Source: etcd-io/etcd tests/robustness/validate/watch.go, v3.8.
+ * Errors: `etcdWatch.canceled` if the next revision was compacted, or the member has had no leader for too long.
+ * Source: etcd-io/etcd tests/robustness/validate/watch.go, v3.8; server/storage/mvcc/watcher_group.go, v3.6.
  */
 import { assign, setup } from "xstate"
 import type { EventOf, Judged } from "#model/events.ts"
@@ -34,8 +34,9 @@ const machine = setup({
     /** Bookmarkable: progress is never behind a revision already sent or notified, or the one before the start. */
     isNotBehind: when("etcdWatch.progressed", (context, { revision }) => revision >= context.told),
     hasNoLeader: when("etcdWatch.canceled", (_context, { reason }) => reason === "noLeader"),
+    /** A slow watcher can fall behind a compaction at any time (watcherGroup.chooseAll). */
     isCompacted: when("etcdWatch.canceled", (context, { compactRevision, reason }) =>
-      reason === "compacted" && context.start > 0 && context.start < compactRevision)
+      reason === "compacted" && context.next < compactRevision)
   },
   actions: {
     open: assign(take("etcdWatch.opened", (_context, { prefix, revision, startRevision }) => {
@@ -52,9 +53,9 @@ const machine = setup({
 const follows = {
   "etcdWatch.sent": { guard: "isNextRevision", target: "live", actions: "send" },
   "etcdWatch.progressed": { guard: "isNotBehind", target: "live", actions: "tell" },
+  "etcdWatch.canceled": [{ guard: "hasNoLeader", target: "canceled" }, { guard: "isCompacted", target: "canceled" }],
   "etcdWatch.closed": { target: "closed" }
 } as const
-const losesItsLeader = { guard: "hasNoLeader", target: "canceled" } as const
 
 export const chart = machine.createMachine({
   id: "etcd.watch",
@@ -68,11 +69,11 @@ export const chart = machine.createMachine({
     fresh: {
       description: "The watch is confirmed and has sent nothing. Its start revision may still turn out to be " +
         "compacted.",
-      on: { ...follows, "etcdWatch.canceled": [losesItsLeader, { guard: "isCompacted", target: "canceled" }] }
+      on: follows
     },
     live: {
       description: "Every change from the start revision on is sent, each revision in one response.",
-      on: { ...follows, "etcdWatch.canceled": losesItsLeader }
+      on: follows
     },
     canceled: { description: "The member canceled the watch and gave a reason.", type: "final", tags: "gone" },
     closed: { description: "The client closed the watch, or its connection broke.", type: "final", tags: "gone" }

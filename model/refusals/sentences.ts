@@ -133,7 +133,7 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
       ["isNextRevision"],
     "the progress notification is behind a revision that the watcher already knows": ["isNotBehind"],
     "the cancellation is not for lack of a leader": ["hasNoLeader"],
-    "the start revision was not compacted": ["isCompacted"]
+    "the watch's next revision was not compacted": ["isCompacted"]
   },
   "etcd.request": {
     "the request ID differs from the event's entity, or the key is empty": ["isNamed"],
