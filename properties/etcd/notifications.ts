@@ -1,19 +1,32 @@
 /**
- * etcd/notifications: a member reports its progress to a watch on request; the simulated one only if it has advanced.
+ * A watch learns of each revision once. Real etcd repeats a progress notification on request; the simulated member
+ * sends one only if its revision has advanced since the last.
  */
 import { ByActor } from "#properties/by-actor.ts"
 import { always, kept, ours, type Property } from "#properties/property.ts"
 
 export const notifications: ReadonlyArray<Property> = [
-  ours(always("etcd.watch-no-duplicates", "an etcd member sends no revision twice on one watch", [], () => {
-    const reported = new ByActor<number>()
-    return ({ actor, entity, event }) => {
-      if (event.type === "process.crashed" || event.type === "process.stopped") reported.forget(event.process)
-      if (event.type !== "etcdWatch.progressed") return undefined
-      const before = reported.get(actor, entity)
-      reported.set(actor, entity, event.revision)
-      return before === event.revision
-        ? `${actor} reported progress to ${event.revision} twice on watch ${entity}` : kept
-    }
-  }, ["etcdWatch.progressed", "process.crashed", "process.stopped"]))
+  ours(always("etcd.watch-no-duplicates",
+    "an etcd watch repeats no progress notification, and sends no revision that it has already sent or notified", [],
+    () => {
+      const notified = new ByActor<number>()
+      const covered = new ByActor<number>()
+      return ({ actor, entity, event }) => {
+        if (event.type === "process.crashed" || event.type === "process.stopped") {
+          notified.forget(event.process)
+          covered.forget(event.process)
+        }
+        if (event.type !== "etcdWatch.sent" && event.type !== "etcdWatch.progressed") return undefined
+        const { revision } = event
+        const coveredUpTo = covered.get(actor, entity) ?? 0
+        covered.set(actor, entity, Math.max(coveredUpTo, revision))
+        if (event.type === "etcdWatch.sent") {
+          return revision > coveredUpTo ? kept
+            : `${actor} sent revision ${revision} on watch ${entity}, expected one after ${coveredUpTo}`
+        }
+        const before = notified.get(actor, entity)
+        notified.set(actor, entity, revision)
+        return before === revision ? `${actor} reported progress to ${revision} twice on watch ${entity}` : kept
+      }
+    }, ["etcdWatch.sent", "etcdWatch.progressed", "process.crashed", "process.stopped"]))
 ]

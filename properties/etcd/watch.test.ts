@@ -1,5 +1,7 @@
 /** What the chart and the properties accept of an etcd watch. */
 import { expect, it } from "vitest"
+import { notifications } from "#properties/etcd/notifications.ts"
+import { broken, named } from "#properties/testing/history.ts"
 import { firstRejected } from "#properties/testing/scripted-cluster.ts"
 
 it("a watch that has sent events can be canceled as compacted, but only if it is behind the compaction", () => {
@@ -9,4 +11,14 @@ it("a watch that has sent events can be canceled as compacted, but only if it is
     [2, { type: "etcdWatch.canceled", reason: "compacted", compactRevision }]
   ])
   expect([canceledAt(7), canceledAt(6)]).toEqual([-1, 2])
+})
+
+it("a revision is neither sent twice, sent after its progress notification, nor notified twice", () => {
+  const violation = (...types: ReadonlyArray<"sent" | "progressed">) =>
+    broken(named(notifications, "etcd.watch-no-duplicates"),
+      types.map((type, at_ms) => [at_ms, "etcd/0", { type: `etcdWatch.${type}`, revision: 5 }, "1/1"]))
+  expect(violation("sent", "progressed")).toBeUndefined()
+  expect(violation("sent", "sent")).toContain("sent revision 5")
+  expect(violation("progressed", "sent")).toContain("sent revision 5")
+  expect(violation("progressed", "progressed")).toContain("twice")
 })
