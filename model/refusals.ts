@@ -195,11 +195,12 @@ export const refusals: Readonly<Record<string, Readonly<Record<string, Reasons>>
     ],
     wonPreVote: [
       ["it campaigns in a term other than the next one", (before, event) => event.term !== before.term + 1],
-      ["its pre-votes are not a majority", (before, event) => event.voters.length * 2 <= before.members]
+      ["its pre-votes are not a majority", (before, event) => event.voters.length * 2 <= before.members],
+      ["its pre-votes do not include its own", (_, event) => !event.voters.includes(event.actor)]
     ],
     wonVote: [
       ["it is elected in a term other than its current one", (before, event) => event.term !== before.term],
-      ["it did not vote for itself", (before, event) => before.vote !== event.actor],
+      ["it did not vote for itself", (_, event) => !event.voters.includes(event.actor)],
       ["its votes are not a majority", (before, event) => event.voters.length * 2 <= before.members]
     ],
     hasItsVoteLeft: [

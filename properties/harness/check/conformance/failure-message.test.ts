@@ -81,6 +81,8 @@ describe("a refusal", () => {
     expect(reasonOf("etcd.raft", ["keptItsPromises"], raft, recovered)).toBe("its log is shorter than what it applied")
     expect(reasonOf("etcd.raft", ["keptItsPromises"], raft, { ...recovered, vote: "" }))
       .toBe("its vote in this term was lost or changed")
+    expect(reasonOf("etcd.raft", ["wonVote"], raft, { actor: "etcd/2", term: 3, voters: ["etcd/0", "etcd/1"] }))
+      .toBe("it did not vote for itself")
     expect(reasonOf("pod.pod", ["becomesRunning", "staysLive"], { phase: "Failed" },
       { type: "object.updated", object: { metadata: {}, spec: {}, status: { phase: "Running" } } }))
       .toBe("its phase regressed")
