@@ -2,8 +2,8 @@
  * informer: a reflector, which keeps a store in sync with a resource through an initial list and then a watch.
  *
  * States: idle, listing, listBackoff, watching, disconnected, watchBackoff (initial: idle).
- * Time:   a retry waits for the back-off: 800 ms, doubled up to 30 s, and reset when two failures are two minutes
- *         apart.
+ * Time:   a retry waits for the back-off: 800 ms, doubled up to 30 s, and reset by the first failure that comes more
+ *         than two minutes after the last reset.
  * Errors: every failure is `reflector.failed`; after "Expired" the next list must be a consistent read.
  * Source: client-go tools/cache/reflector.go v0.37.
  */
@@ -24,7 +24,8 @@ interface Context {
   readonly told: number
   /** The shortest wait after the next failure. */
   readonly backoff_ms: number
-  readonly failedAt_ms: number | undefined
+  /** When the back-off was last reset, or the reflector started. */
+  readonly resetAt_ms: number
   readonly notBefore_ms: number
 }
 
@@ -54,6 +55,7 @@ const chart = setup({
     canGoOn: ({ event }) => event.type === "reflector.failed" && event.step === "watch"
   },
   actions: {
+    start: assign({ resetAt_ms: ({ event }) => event.clock_ms }),
     /** Leaves `resourceVersion` alone: a watch cannot resume from the store's version once its history has expired. */
     noteReport: assign({ told: ({ event }) => versionOf(event) }),
     remember: assign(({ context, event }) => ({
@@ -61,14 +63,13 @@ const chart = setup({
       told: event.type === "reflector.listed" || event.type === "reflector.reported" ? versionOf(event) : context.told
     })),
     backOff: assign(({ context, event }) => {
-      const { limits, failedAt_ms } = context
-      const isQuiet = failedAt_ms === undefined
-        || event.clock_ms - failedAt_ms > limits.reflectorBackoffReset_ms - clockGrain_ms
-      const wait_ms = isQuiet ? limits.reflectorBackoff_ms : context.backoff_ms
+      const { limits, resetAt_ms } = context
+      const isReset = event.clock_ms - resetAt_ms > limits.reflectorBackoffReset_ms
+      const wait_ms = isReset ? limits.reflectorBackoff_ms : context.backoff_ms
       const isLost = event.type === "reflector.failed"
         && (lostHistory.has(event.reason) || (event.step === "list" && event.reason === "Timeout"))
       return {
-        failedAt_ms: event.clock_ms,
+        resetAt_ms: isReset ? event.clock_ms : resetAt_ms,
         notBefore_ms: event.clock_ms + wait_ms,
         backoff_ms: nextBackoff_ms(wait_ms, limits.reflectorBackoff_max_ms),
         ...(isLost ? { resourceVersion: 0 } : {})
@@ -80,13 +81,13 @@ const chart = setup({
   context: ({ input }) => ({
     limits: { ...limits, ...input?.limits },
     resourceVersion: 0, told: 0, backoff_ms: input?.limits?.reflectorBackoff_ms ?? reflectorBackoff_ms,
-    failedAt_ms: undefined, notBefore_ms: 0
+    resetAt_ms: 0, notBefore_ms: 0
   }),
   initial: "idle",
   states: {
     idle: {
       description: "The reflector has not started.",
-      on: { "reflector.listStarted": { guard: "asksForFirstCopy", target: "listing" } }
+      on: { "reflector.listStarted": { guard: "asksForFirstCopy", target: "listing", actions: "start" } }
     },
     listing: {
       description: "The reflector waits for a complete list.",

@@ -1,4 +1,11 @@
-/** informer/reflector: keeps a store in sync with one resource by listing, then watching. Spec: model/informer.ts. */
+/**
+ * informer/reflector: keeps a store in sync with one resource by listing, then watching. Spec: model/informer.ts.
+ *
+ * Deviates: The reflector resumes after any failure to open a watch, and relists after any error in the stream.
+ * client-go resumes in both cases only after a refused connection or a 429, and otherwise relists.
+ * Deviates: After its watch has expired, the reflector backs off and lists with a consistent read. client-go first asks
+ * for its last resourceVersion, and retries at once with a consistent read if that is rejected. There is no resync.
+ */
 import { Effect, Result } from "effect"
 import { nextBackoff_ms } from "#impl/backoff.ts"
 import type { Client, WatchStream } from "#impl/client.ts"
@@ -60,7 +67,7 @@ export class Reflector<R extends Resource> {
   #state: State = "idle"
   #lagging: Array<Timer> = []
   #backoff_ms = reflectorBackoff_ms
-  #backedOffAt_ms = Number.NEGATIVE_INFINITY
+  #backoffResetAt_ms = 0
   #isReportPending = false
   #reportedVersion = ""
 
@@ -82,6 +89,7 @@ export class Reflector<R extends Resource> {
   readonly run: Effect.Effect<never> = Effect.gen({ self: this }, function*() {
     let stream: WatchStream | undefined
     let needsList = true
+    this.#backoffResetAt_ms = this.#services.process.monotonic_ms()
     for (;;) {
       if (needsList) {
         const listed = yield* Reflector.#list(this)
@@ -236,15 +244,15 @@ export class Reflector<R extends Resource> {
       objects: this.store.size, digest: this.store.digest }, this.#state)
   }
 
-  /**
-   * client-go's exponential back-off manager, shared by lists and watches and reset after two minutes without failure.
-   */
+  /** client-go's Backoff.DelayWithReset, shared by lists and watches. It resets every two minutes of an outage. */
   #fail(step: "list" | "watch", reason: string, isHistoryGone: boolean) {
     if (isHistoryGone) this.#watchVersion = ""
     this.#wrote({ type: "reflector.failed", step, reason }, step === "list" ? "listBackoff" : "watchBackoff")
     const now_ms = this.#services.process.monotonic_ms()
-    if (now_ms - this.#backedOffAt_ms > reflectorBackoffReset_ms) this.#backoff_ms = reflectorBackoff_ms
-    this.#backedOffAt_ms = now_ms
+    if (now_ms - this.#backoffResetAt_ms > reflectorBackoffReset_ms) {
+      this.#backoff_ms = reflectorBackoff_ms
+      this.#backoffResetAt_ms = now_ms
+    }
     const delay_ms = this.#backoff_ms * (1 + this.#services.draws.unit("informer/backoff", this.#identity()))
     this.#backoff_ms = nextBackoff_ms(this.#backoff_ms, reflectorBackoff_max_ms)
     return Effect.sleep(delay_ms)
