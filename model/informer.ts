@@ -4,7 +4,8 @@
  * States: idle, listing, listBackoff, watching, disconnected, watchBackoff (initial: idle).
  * Time:   a retry waits for the back-off: 800 ms, doubled up to 30 s, and reset by the first failure that comes more
  *         than two minutes after the last reset.
- * Errors: every failure is `reflector.failed`; after "Expired" the next list must be a consistent read.
+ * Errors: every failure is `reflector.failed`, with the step that is tried next. A list whose resourceVersion the
+ *         server does not have may be repeated at once, as a consistent read.
  * Source: client-go tools/cache/reflector.go v0.37.
  */
 import { assign, setup } from "xstate"
@@ -27,10 +28,17 @@ interface Context {
   /** When the back-off was last reset, or the reflector started. */
   readonly resetAt_ms: number
   readonly notBefore_ms: number
+  /** Whether the current list asks for a minimum resourceVersion. */
+  readonly listsFromVersion: boolean
 }
 
-const lostHistory = new Set(["Expired", "Gone"])
+/** The server has compacted the requested resourceVersion, or has not reached it. */
+const hasLostHistory = (event: ReflectorEvent): boolean => event.type === "reflector.failed"
+  && (event.reason === "Expired" || event.reason === "Gone" || (event.step === "list" && event.reason === "Timeout"))
 const versionOf = (event: ReflectorEvent): number => "resourceVersion" in event ? event.resourceVersion : 0
+
+const relists = { guard: "needsCopy", target: "listBackoff", actions: "backOff" } as const
+const resumes = { guard: "canGoOn", target: "watchBackoff", actions: "backOff" } as const
 
 const chart = setup({
   types: {
@@ -52,9 +60,14 @@ const chart = setup({
     needsCopy: ({ event }) => event.type === "reflector.failed" && event.step === "list",
     triesAgainInTime: ({ context, event }) => event.type === "reflector.failed" && event.step === "watch"
       && event.clock_ms + clockGrain_ms >= context.notBefore_ms,
+    givesUpWatchInTime: ({ context, event }) => event.type === "reflector.failed" && event.step === "list"
+      && event.clock_ms + clockGrain_ms >= context.notBefore_ms,
+    lostHistory: ({ context, event }) =>
+      context.listsFromVersion && event.type === "reflector.failed" && event.step === "list" && hasLostHistory(event),
     canGoOn: ({ event }) => event.type === "reflector.failed" && event.step === "watch"
   },
   actions: {
+    noteList: assign({ listsFromVersion: ({ event }) => event.type === "reflector.listStarted" && event.atLeast > 0 }),
     start: assign({ resetAt_ms: ({ event }) => event.clock_ms }),
     /** Leaves `resourceVersion` alone: a watch cannot resume from the store's version once its history has expired. */
     noteReport: assign({ told: ({ event }) => versionOf(event) }),
@@ -62,17 +75,17 @@ const chart = setup({
       resourceVersion: versionOf(event),
       told: event.type === "reflector.listed" || event.type === "reflector.reported" ? versionOf(event) : context.told
     })),
+    /** client-go retries without touching its back-off. */
+    forgetVersion: assign(({ event }) => ({ resourceVersion: 0, notBefore_ms: event.clock_ms })),
     backOff: assign(({ context, event }) => {
       const { limits, resetAt_ms } = context
       const isReset = event.clock_ms - resetAt_ms > limits.reflectorBackoffReset_ms
       const wait_ms = isReset ? limits.reflectorBackoff_ms : context.backoff_ms
-      const isLost = event.type === "reflector.failed"
-        && (lostHistory.has(event.reason) || (event.step === "list" && event.reason === "Timeout"))
       return {
         resetAt_ms: isReset ? event.clock_ms : resetAt_ms,
         notBefore_ms: event.clock_ms + wait_ms,
         backoff_ms: nextBackoff_ms(wait_ms, limits.reflectorBackoff_max_ms),
-        ...(isLost ? { resourceVersion: 0 } : {})
+        ...(hasLostHistory(event) ? { resourceVersion: 0 } : {})
       }
     })
   }
@@ -81,7 +94,7 @@ const chart = setup({
   context: ({ input }) => ({
     limits: { ...limits, ...input?.limits },
     resourceVersion: 0, told: 0, backoff_ms: input?.limits?.reflectorBackoff_ms ?? reflectorBackoff_ms,
-    resetAt_ms: 0, notBefore_ms: 0
+    resetAt_ms: 0, notBefore_ms: 0, listsFromVersion: false
   }),
   initial: "idle",
   states: {
@@ -96,7 +109,7 @@ const chart = setup({
           { guard: "isStreamedCopy", target: "watching", actions: "remember" },
           { guard: "isNotOlder", target: "disconnected", actions: "remember" }
         ],
-        "reflector.failed": { guard: "needsCopy", target: "listBackoff", actions: "backOff" },
+        "reflector.failed": [{ guard: "lostHistory", target: "listBackoff", actions: "forgetVersion" }, relists],
         // Reading the stale store in the meantime also emits a report.
         "reflector.reported": { guard: "isNews", actions: "noteReport" }
       }
@@ -104,7 +117,7 @@ const chart = setup({
     listBackoff: {
       description: "The reflector backs off before it lists again.",
       on: {
-        "reflector.listStarted": { guard: "asksAgainInTime", target: "listing" },
+        "reflector.listStarted": { guard: "asksAgainInTime", target: "listing", actions: "noteList" },
         "reflector.reported": { guard: "isNews", actions: "noteReport" }
       }
     },
@@ -113,7 +126,7 @@ const chart = setup({
       on: {
         "reflector.reported": { guard: "isNews", target: "watching", actions: "remember" },
         "reflector.watchEnded": { guard: "isNotOlder", target: "disconnected", actions: "remember" },
-        "reflector.failed": { guard: "needsCopy", target: "listBackoff", actions: "backOff" }
+        "reflector.failed": [relists, resumes]
       }
     },
     disconnected: {
@@ -121,7 +134,7 @@ const chart = setup({
       on: {
         "reflector.watched": { guard: "isNotOlder", target: "watching", actions: "remember" },
         "reflector.reported": { guard: "isNews", target: "disconnected", actions: "remember" },
-        "reflector.failed": { guard: "canGoOn", target: "watchBackoff", actions: "backOff" }
+        "reflector.failed": [resumes, relists]
       }
     },
     watchBackoff: {
@@ -129,7 +142,7 @@ const chart = setup({
       on: {
         "reflector.watched": { guard: "watchesAgainInTime", target: "watching", actions: "remember" },
         "reflector.reported": { guard: "isNews", target: "watchBackoff", actions: "remember" },
-        "reflector.failed": { guard: "triesAgainInTime", target: "watchBackoff", actions: "backOff" }
+        "reflector.failed": [{ ...resumes, guard: "triesAgainInTime" }, { ...relists, guard: "givesUpWatchInTime" }]
       }
     }
   }

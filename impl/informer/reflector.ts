@@ -3,8 +3,8 @@
  *
  * Deviates: The reflector resumes after any failure to open a watch, and relists after any error in the stream.
  * client-go resumes in both cases only after a refused connection or a 429, and otherwise relists.
- * Deviates: After its watch has expired, the reflector backs off and lists with a consistent read. client-go first asks
- * for its last resourceVersion, and retries at once with a consistent read if that is rejected. There is no resync.
+ * Deviates: After its watch has expired, the reflector lists with a consistent read; client-go first asks for its last
+ * resourceVersion. There is no periodic resync.
  */
 import { Effect, Result } from "effect"
 import { nextBackoff_ms } from "#impl/backoff.ts"
@@ -115,7 +115,9 @@ export class Reflector<R extends Resource> {
       self.#parts.initialList(client, self.#resource, self.#selectors, atLeast, self.#timeout_s()))
     if (Result.isFailure(result)) {
       const reason = reasonOf(result.failure)
-      yield* self.#fail("list", reason, isExpired(reason) || reason === "Timeout")
+      const isVersionUnavailable = isExpired(reason) || reason === "Timeout"
+      if (isVersionUnavailable && atLeast !== "") self.#noteFailure("list", reason, true)
+      else yield* self.#fail("list", reason, isVersionUnavailable)
       return undefined
     }
     const listing = result.success
@@ -244,10 +246,14 @@ export class Reflector<R extends Resource> {
       objects: this.store.size, digest: this.store.digest }, this.#state)
   }
 
-  /** client-go's Backoff.DelayWithReset, shared by lists and watches. It resets every two minutes of an outage. */
-  #fail(step: "list" | "watch", reason: string, isHistoryGone: boolean) {
+  #noteFailure(step: "list" | "watch", reason: string, isHistoryGone: boolean): void {
     if (isHistoryGone) this.#watchVersion = ""
     this.#wrote({ type: "reflector.failed", step, reason }, step === "list" ? "listBackoff" : "watchBackoff")
+  }
+
+  /** client-go's Backoff.DelayWithReset, shared by lists and watches. It resets every two minutes of an outage. */
+  #fail(step: "list" | "watch", reason: string, isHistoryGone: boolean) {
+    this.#noteFailure(step, reason, isHistoryGone)
     const now_ms = this.#services.process.monotonic_ms()
     if (now_ms - this.#backoffResetAt_ms > reflectorBackoffReset_ms) {
       this.#backoff_ms = reflectorBackoff_ms

@@ -158,6 +158,8 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
     "the reflector watches before its back-off ended, or from an older resourceVersion": ["watchesAgainInTime"],
     "the failed step is not the list": ["needsCopy"],
     "the failed step is not the watch, or it was tried before the back-off ended": ["triesAgainInTime"],
+    "the failed step is not the list, or the watch was tried before the back-off ended": ["givesUpWatchInTime"],
+    "the server did not reject the resourceVersion of the list": ["lostHistory"],
     "the failed step is not the watch": ["canGoOn"]
   },
   "work-queue.rateLimit": {
