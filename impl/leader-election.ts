@@ -4,8 +4,8 @@
  * Follows client-go's LeaderElector (tryAcquireOrRenew) line by line: expiry is measured on the local monotonic clock,
  * from the last observed change of the record. There is no fencing: an old leader's requests may still take effect
  * after a new leader has started.
- * Deviates: A leader that cannot renew its Lease exits at once. With `ReleaseOnCancel`, as in kube-scheduler, client-go
- * first tries to release the Lease for up to 10 s while the leader's work continues.
+ * Deviates: A leader releases the Lease only if the Lease that it has just read names it. client-go goes by the last
+ * record that it observed while renewing, so a deposed leader can clear its successor's Lease.
  */
 import { Effect, Fiber } from "effect"
 import { Client } from "#impl/client.ts"
@@ -175,7 +175,7 @@ class Elector {
     const { process } = self.#services
     for (let failures = 0; ; failures++) {
       const startedAt_ms = process.monotonic_ms()
-      const attempt = yield* Elector.#attemptUntil(self, deadline_ms)
+      const attempt = yield* Elector.#attemptUntil(self, self.tryAcquireOrRenew, deadline_ms)
       const now_ms = process.monotonic_ms()
       const took_ms = now_ms - startedAt_ms
       if (attempt === true) {
@@ -194,10 +194,12 @@ class Elector {
   })
 
   /** Returns undefined if the deadline cuts off the attempt, as the context of client-go's poll does. */
-  static readonly #attemptUntil = Effect.fnUntraced(function*(self: Elector, deadline_ms: number) {
+  static readonly #attemptUntil = Effect.fnUntraced(function*(
+    self: Elector, attempt: Effect.Effect<boolean>, deadline_ms: number
+  ) {
     const { process } = self.#services
     const cell = process.cell<boolean | undefined>()
-    const fiber = yield* Effect.forkChild(Effect.map(self.tryAcquireOrRenew, (isHeld) => {
+    const fiber = yield* Effect.forkChild(Effect.map(attempt, (isHeld) => {
       if (!cell.isDone) cell.succeed(isHeld)
     }))
     const timer = process.after(Math.max(0, deadline_ms - process.monotonic_ms()), () => {
@@ -212,21 +214,33 @@ class Elector {
   readonly stop: Effect.Effect<void> = Effect.sync(() =>
     this.#wrote({ type: "elector.stopped", identity: this.#identity }, "stopped"))
 
-  /** ReleaseOnCancel: releases the lease so that the next leader need not wait for it to expire. */
-  readonly release: Effect.Effect<void> = Effect.gen({ self: this }, function*() {
-    yield* this.stop
+  /** One attempt to clear the holder, so that the next leader need not wait for the lease to expire. */
+  readonly #tryRelease: Effect.Effect<boolean> = Effect.gen({ self: this }, function*() {
     const lease = yield* Effect.match(
       this.#services.client.get("leases", namespace, this.#name, { timeout_ms: electionRequestTimeout_ms }),
       { onFailure: () => undefined, onSuccess: (lease) => lease })
-    if (lease?.spec.holderIdentity !== this.#identity) return
+    if (lease?.spec.holderIdentity !== this.#identity) return false
     this.#lease = lease
     const now = microTimeOf(this.#services.process.wall_ms())
     const record: Election = {
       holderIdentity: "", leaseDurationSeconds: releasedLeaseDuration_s, acquireTime: now, renewTime: now,
       leaseTransitions: lease.spec.leaseTransitions ?? 0
     }
-    const isDone = yield* Effect.match(this.#write(record), { onFailure: () => false, onSuccess: () => true })
-    if (isDone) this.#wrote({ type: "elector.released" }, "released")
+    return yield* Effect.match(this.#write(record), { onFailure: () => false, onSuccess: () => true })
+  })
+
+  /** ReleaseOnCancel: tries to release the lease for up to renewDeadline. `after` is the state if that succeeds. */
+  release(after: State): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function*() {
+      const deadline_ms = this.#services.process.monotonic_ms() + renewDeadline_ms
+      const isDone = yield* Elector.#attemptUntil(this, this.#tryRelease, deadline_ms)
+      if (isDone === true) this.#wrote({ type: "elector.released" }, after)
+    })
+  }
+
+  readonly giveUp: Effect.Effect<void> = Effect.suspend(() => {
+    this.#wrote({ type: "elector.gaveUp", identity: this.#identity }, "releasing")
+    return this.release("releasing")
   })
 
   readonly lost: Effect.Effect<never> = Effect.suspend(() => {
@@ -247,7 +261,8 @@ const kept = ({ acquireTime, leaseTransitions }: Election): Election => ({
 
 /**
  * Competes for the Lease kube-system/`name` as "<process name>_<uuid>" and runs `lead` as the leader. If the lease
- * cannot be renewed within renewDeadline, the whole process exits ("leader election lost").
+ * cannot be renewed within renewDeadline, the whole process exits ("leader election lost"). With `releasesOnCancel` it
+ * first tries to release the lease, while `lead` keeps running.
  *
  * On interruption (a graceful stop) it first stops `lead` and its children. With `releasesOnCancel` it then releases
  * the lease. kube-scheduler does that; kube-controller-manager 1.36 does not
@@ -266,7 +281,8 @@ export const run = <R>(
       return Effect.never
     }
     const leading = yield* Effect.forkChild(Effect.catchDefect(lead, panic))
-    return yield* Effect.andThen(elector.renew, elector.lost).pipe(
-      Effect.onInterrupt(() =>
-        Effect.andThen(Fiber.interrupt(leading), releasesOnCancel ? elector.release : elector.stop)))
+    const stop = releasesOnCancel ? Effect.andThen(elector.stop, elector.release("released")) : elector.stop
+    return yield* elector.renew.pipe(
+      Effect.andThen(releasesOnCancel ? elector.giveUp : Effect.void), Effect.andThen(elector.lost),
+      Effect.onInterrupt(() => Effect.andThen(Fiber.interrupt(leading), stop)))
   })

@@ -1,8 +1,8 @@
 /**
  * leader-election: one instance that competes for a lease, and the Lease object as it is committed.
  *
- * States: elector: standby, leading, renewing, lost, stopped, released (initial: standby); lease: absent, free, held,
- *         removed (initial: absent). A Node's Lease is deleted with the Node.
+ * States: elector: standby, leading, renewing, releasing, lost, stopped, released (initial: standby); lease: absent,
+ *         free, held, removed (initial: absent). A Node's Lease is deleted with the Node.
  * Time:   an instance gives up no earlier than renewDeadline after its last success; a lease passes from one holder to
  *         another no earlier than leaseDuration after its last change, on a clock that runs at most 1.5 times too fast.
  * Errors: a failed renewal is `elector.renewFailed`; losing the lease ends the process.
@@ -38,7 +38,8 @@ const elector = setup({
     /** Renewals are sequential: each begins after the last success. */
     tookItsTime: ({ context, event }) => event.type === "elector.renewed"
       && event.clock_ms - event.took_ms + clockGrain_ms >= context.succeededAt_ms,
-    isOverdue: ({ context, event }) => event.type === "elector.lost" && event.identity === context.identity
+    isOverdue: ({ context, event }) => (event.type === "elector.lost" || event.type === "elector.gaveUp")
+      && event.identity === context.identity
       && event.clock_ms + clockGrain_ms >= context.succeededAt_ms + context.limits.renewDeadline_ms,
     isOwn: ({ context, event }) => event.type === "elector.stopped" && event.identity === context.identity
   },
@@ -75,6 +76,15 @@ const elector = setup({
       description: "The instance still acts as leader, but its last renewal failed.",
       on: {
         "elector.renewed": { guard: "tookItsTime", target: "leading", actions: "rememberSuccess" },
+        "elector.gaveUp": { guard: "isOverdue", target: "releasing" },
+        "elector.lost": { guard: "isOverdue", target: "lost" },
+        "elector.stopped": { guard: "isOwn", target: "stopped" }
+      }
+    },
+    releasing: {
+      description: "The renew deadline has passed. A scheduler keeps working while it tries to release the Lease.",
+      on: {
+        "elector.released": "releasing",
         "elector.lost": { guard: "isOverdue", target: "lost" },
         "elector.stopped": { guard: "isOwn", target: "stopped" }
       }

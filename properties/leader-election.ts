@@ -41,7 +41,8 @@ const mayOverlap = (old: Leader, next: string, clocks: Clocks, now_ms: number): 
 
 const oneLeader = always(
   "leader-election.single-leader",
-  "two instances act as leader at once only after clock skew, a pause or late responses", [105], () => {
+  "two instances act as leader at once only after clock skew, a pause, late responses or a missed renew deadline",
+  [105], () => {
     const clocks = new Clocks()
     const leaders = new Map<string, Map<string, Leader>>()
     return (line) => {
@@ -52,7 +53,8 @@ const oneLeader = always(
         return undefined
       }
       const believers = leaders.get(entity)
-      if (isEnd(event)) believers?.delete(actor)
+      // client-go lets a scheduler work on while it releases the Lease. `deposed-leader-stops` bounds that.
+      if (isEnd(event) || event.type === "elector.gaveUp") believers?.delete(actor)
       if (event.type === "elector.renewed") {
         const leader = believers?.get(actor)
         if (leader !== undefined && (event.took_ms >= leader.slow_ms || leader.slowAt_ms < at_ms - memory_ms)) {

@@ -52,6 +52,8 @@ export const ClientEvent = [
   Schema.Struct({ type: Schema.tag("elector.renewFailed") }),
   /** After failures, or when it took long. */
   Schema.Struct({ type: Schema.tag("elector.renewed"), took_ms: Schema.Number }),
+  /** The renew deadline has passed. The instance tries to release the Lease, and acts as leader until it is lost. */
+  Schema.Struct({ type: Schema.tag("elector.gaveUp"), identity: Schema.String }),
   Schema.Struct({ type: Schema.tag("elector.lost"), identity: Schema.String }),
   /** The lead effect has stopped; the lease is given back next. */
   Schema.Struct({ type: Schema.tag("elector.stopped"), identity: Schema.String }),

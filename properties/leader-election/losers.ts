@@ -2,7 +2,7 @@
  * An overlap of two leaders is bounded: a process that still acts as leader while the Lease names another stops within
  * its election's deadlines, counted again from when it resumes after a pause.
  * Source: renew in client-go tools/leaderelection/leaderelection.go, v0.37: after a success it sleeps retryPeriod, then
- * tries until renewDeadline is over.
+ * tries until renewDeadline is over. With ReleaseOnCancel it then tries to release the Lease for another renewDeadline.
  */
 import { electionRequestTimeout_ms } from "#model/limits/client.ts"
 import { renewDeadline_ms, retryPeriod_ms } from "#model/limits.ts"
@@ -24,6 +24,8 @@ class Leases {
   readonly #believers = new Map<string, Set<string>>()
   /** The deadline of each process that has lost its Lease and not stopped yet; Infinity while it is paused. */
   readonly #due_ms = new Map<string, number>()
+  /** The processes that have missed their renew deadline, and must stop whatever the Lease says. */
+  readonly #releasing = new Set<string>()
 
   line(line: Line): string | undefined {
     this.#clocks.hear(line)
@@ -46,6 +48,10 @@ class Leases {
         else believers.add(actor)
         break
       }
+      case "elector.gaveUp":
+        this.#releasing.add(actor)
+        this.#due_ms.set(actor, this.#until(actor, at_ms))
+        break
       case "elector.lost":
       case "elector.stopped":
         this.#ends(actor)
@@ -60,7 +66,7 @@ class Leases {
     for (const [process, due_ms] of this.#due_ms) {
       if (due_ms >= at_ms) continue
       this.#due_ms.delete(process)
-      return `${process} still leads at ${at_ms} ms although its Lease names another holder; it had to stop by ` +
+      return `${process} still leads at ${at_ms} ms although it has lost its Lease; it had to stop by ` +
         `${Math.round(due_ms)} ms`
     }
     return undefined
@@ -68,9 +74,11 @@ class Leases {
   #ends(process: string): void {
     for (const believers of this.#believers.values()) believers.delete(process)
     this.#due_ms.delete(process)
+    this.#releasing.delete(process)
   }
   #until(process: string, at_ms: number): number {
-    return at_ms + stops_ms / this.#clocks.ratesSince(process, at_ms - memory_ms).min + slack_ms
+    const own_ms = this.#releasing.has(process) ? renewDeadline_ms : stops_ms
+    return at_ms + own_ms / this.#clocks.ratesSince(process, at_ms - memory_ms).min + slack_ms
   }
 
   /** A released Lease may be acquired again by the process that had lost it. */
@@ -79,6 +87,7 @@ class Leases {
     if (lease === undefined || lease.type === "object.deleted") return
     const holder = processOf(lease.object.spec.holderIdentity ?? "")
     for (const process of this.#believers.get(lease.object.metadata.name) ?? []) {
+      if (this.#releasing.has(process)) continue
       if (holder === "" || process === holder) this.#due_ms.delete(process)
       else if (!this.#due_ms.has(process)) {
         const isFrozen = this.#clocks.isPaused(process)
@@ -92,4 +101,5 @@ export const losersStop = always("leader-election.deposed-leader-stops",
   "a leader whose Lease names another holder stops leading within its own deadlines", [105], () => {
     const leases = new Leases()
     return (line) => leases.line(line)
-  }, ["elector.acquired", "elector.lost", "elector.stopped", "leases.created", "leases.updated", ...clockEvents])
+  }, ["elector.acquired", "elector.gaveUp", "elector.lost", "elector.stopped", "leases.created", "leases.updated",
+    ...clockEvents])

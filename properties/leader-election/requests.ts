@@ -2,8 +2,9 @@
  * Only a leader's own clock fences it: it sends no request later after its last renewal than its deadlines allow.
  * Checked on the committed Lease and on outgoing requests. Only a process that was paused in between may send what it
  * had begun. The Lease is renewed every retryPeriod, and the deadline counts from the attempt.
- * Exemption: a process that is told to stop first releases the Lease, which may take another deadline, and continues
- * work that is not tied to its term, such as a scheduler's preemptions. Source: client-go leaderelection.go release;
+ * Exemption: releasing the Lease may take another deadline. After a missed renewal the process keeps working meanwhile;
+ * when it is told to stop, it continues work that is not tied to its term, such as a scheduler's preemptions.
+ * Source: client-go leaderelection.go release;
  * kubernetes pkg/scheduler/framework/preemption/executor.go prepareCandidateAsync, v1.36.
  */
 import { clockGrain_ms, electionRequestTimeout_ms, slowRenewal_ms } from "#model/limits/client.ts"
@@ -19,8 +20,8 @@ interface Candidate {
   renewed_ms: number
   /** How long its last renewal's response took, if reported. The Lease was written that much earlier. */
   slow_ms: number
-  /** True while it releases its Lease. */
-  isStopping: boolean
+  /** How many times it has begun to release its Lease. */
+  releases: number
 }
 
 class Candidates {
@@ -36,11 +37,12 @@ class Candidates {
         this.#known.delete(event.process)
         return
       case "elector.started":
-        this.#known.set(actor, { leads: false, renewed_ms: -Infinity, slow_ms: slowRenewal_ms, isStopping: false })
+        this.#known.set(actor, { leads: false, renewed_ms: -Infinity, slow_ms: slowRenewal_ms, releases: 0 })
         return
+      case "elector.gaveUp":
       case "elector.stopped": {
         const candidate = this.#known.get(actor)
-        if (candidate !== undefined) candidate.isStopping = true
+        if (candidate !== undefined) candidate.releases += 1
         return
       }
       case "elector.acquired":
@@ -70,7 +72,7 @@ class Candidates {
   }
 }
 const hears = ["request.sent", "elector.started", "elector.acquired", "elector.renewed", "elector.stopped",
-  "leases.created", "leases.updated", ...clockEvents]
+  "elector.gaveUp", "leases.created", "leases.updated", ...clockEvents]
 
 const leavesInTime = (): (line: Line) => string | undefined => {
   const candidates = new Candidates()
@@ -82,7 +84,7 @@ const leavesInTime = (): (line: Line) => string | undefined => {
     if (sender === undefined) return undefined
     const what = `${actor} sends ${event.verb} ${event.resource} ${event.key} at ${at_ms} ms`
     if (!sender.leads) return `${what} but is not the leader`
-    const most_ms = sender.slow_ms + retryPeriod_ms + (sender.isStopping ? 2 : 1) * renewDeadline_ms + clockGrain_ms
+    const most_ms = sender.slow_ms + retryPeriod_ms + (1 + sender.releases) * renewDeadline_ms + clockGrain_ms
     return sender.waited_ms <= most_ms ? undefined
       : `${what}, ${Math.round(sender.waited_ms)} ms after its lease was last renewed; ${most_ms} ms are allowed`
   }
