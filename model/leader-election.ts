@@ -133,6 +133,8 @@ const lease = setup({
   guards: {
     isCreatedHeld: ({ event }) => holderOf(leaseOf(event).spec) !== ""
       && Number(leaseOf(event).metadata.resourceVersion) === event.revision,
+    isCreatedFree: ({ event }) => holderOf(leaseOf(event).spec) === ""
+      && Number(leaseOf(event).metadata.resourceVersion) === event.revision,
     isSeenHeld: ({ event }) => holderOf(leaseOf(event).spec) !== "",
     isSeenFree: ({ event }) => holderOf(leaseOf(event).spec) === "",
     isRemoved: ({ context, event }) => isNext(context, event),
@@ -167,7 +169,10 @@ const lease = setup({
     absent: {
       description: "The Lease has not been created.",
       on: {
-        "object.created": { guard: "isCreatedHeld", target: "held", actions: "remember" },
+        "object.created": [
+          { guard: "isCreatedHeld", target: "held", actions: "remember" },
+          { guard: "isCreatedFree", target: "free", actions: "remember" }
+        ],
         "object.seen": [
           { guard: "isSeenHeld", target: "held", actions: "rememberSight" },
           { guard: "isSeenFree", target: "free", actions: "rememberSight" }
@@ -177,7 +182,11 @@ const lease = setup({
     free: {
       description: "The Lease has no holder. Any instance may acquire it.",
       on: {
-        "object.updated": { guard: "isTakenFree", target: "held", actions: "remember" },
+        "object.updated": [
+          { guard: "isTakenFree", target: "held", actions: "remember" },
+          // A deposed leader releases it again, or a client changes its metadata.
+          { guard: "isReleased", target: "free", actions: "remember" }
+        ],
         "object.deleted": { guard: "isRemoved", target: "removed" }
       }
     },

@@ -173,7 +173,7 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
     "the identity differs from the one that started": ["isOwn"]
   },
   "leader-election.lease": {
-    "the new Lease has no holder, or its resourceVersion is not the revision that wrote it": ["isCreatedHeld"],
+    "the new Lease's resourceVersion is not the revision that wrote it": ["isCreatedHeld", "isCreatedFree"],
     "the Lease is neither held nor free when first observed": ["isSeenHeld", "isSeenFree"],
     "the UID changed, or the revision does not increase or differs from the resourceVersion": ["isRemoved"],
     "as a renewal, it must keep the holder and leaseTransitions, at a later revision": ["isRenewed"],
