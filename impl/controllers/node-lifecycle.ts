@@ -5,8 +5,9 @@
  * Every 5 s a monitor pass checks all nodes, synchronously and without writes if nothing changed. A work queue then
  * syncs each node that needs it. Syncs depend on the current state, not on past events, so a new leader finishes
  * interrupted work.
- * Deviates: Pods are marked not ready only when their node's Ready condition becomes Unknown; Kubernetes marks them on
- * any change from True. The chart has the same gap, so it can reject a trace of the real controller.
+ * Deviates: Every monitor pass marks the ready pods of an Unknown node not ready. Kubernetes does so only when it
+ * changes Ready from True to Unknown itself, so it skips a node that had posted False, or was Unknown at a failover.
+ * Deviates: The labels beta.kubernetes.io/os and beta.kubernetes.io/arch are not reconciled.
  * Deviates: Zones are identified by the zone label alone, without the region, and their health also counts nodes
  * labelled `node.kubernetes.io/exclude-disruption`.
  */
@@ -48,7 +49,7 @@ export interface Parts extends EvictionParts {
 export const defaultParts: Parts = {
   ...defaultEvictionParts,
   isRenewed: (before, after) => before.spec.renewTime !== after.spec.renewTime,
-  mustMarkPods: ({ ready }) => ready === "Unknown"
+  mustMarkPods: ({ failedBefore, ready }) => ready === "Unknown" || (ready === "False" && failedBefore)
 }
 
 class NodeLifecycle implements Host {
@@ -86,9 +87,13 @@ class NodeLifecycle implements Host {
       deleted: (node) => this.#nodeGone(node.metadata.name)
     })
     this.#pods.addHandlers({
-      added: (pod) => this.#evictions.podChanged(pod),
+      added: (pod) => {
+        this.#podArrived(pod)
+        this.#evictions.podChanged(pod)
+      },
       updated: (before, pod) => {
         if (before.metadata.uid !== pod.metadata.uid) this.#evictions.podGone(before)
+        if (before.spec.nodeName !== pod.spec.nodeName) this.#podArrived(pod)
         this.#evictions.podChanged(pod)
       },
       deleted: (pod) => this.#evictions.podGone(pod)
@@ -127,6 +132,17 @@ class NodeLifecycle implements Host {
     if (this.adopt(health, node)) this.reconsider(health)
   }
 
+  /**
+   * processPod: a pod that is first observed on a node with Ready=False is marked not ready. The pods that are already
+   * there when the kubelet posts False are not.
+   */
+  #podArrived(pod: Pod): void {
+    const health = this.nodes.get(pod.spec.nodeName ?? "")
+    if (health?.ready !== "False" || !isReady(pod)) return
+    health.arrivals.add(pod.metadata.uid)
+    this.#queue.add(health.name)
+  }
+
   /** Accepts a Node from the informer or from a response, which may include other clients' changes. True if newer. */
   adopt(health: Health, node: Node): boolean {
     const before = health.ready
@@ -139,6 +155,10 @@ class NodeLifecycle implements Host {
   #noteReady(health: Health): void {
     const reason = health.givingUp
     health.givingUp = undefined
+    if (health.ready === "True") {
+      health.markingFailed = false
+      health.arrivals.clear()
+    }
     this.#events.health(health, health.ready === "Unknown" && reason !== undefined
       ? { type: "nodeHealth.markedUnknown", reason } : { type: "nodeHealth.observed", ready: health.ready })
   }
@@ -246,7 +266,8 @@ class NodeLifecycle implements Host {
       const noSchedule = noScheduleChange(health.node)
       if (noSchedule !== undefined) this.adopt(health, yield* this.#writer.changeTaints(health.node, noSchedule))
       yield* this.#correctEvictingTaints(health)
-      if (this.#mustMark(health, hasJustGivenUp)) yield* this.#markPods(health)
+      if (this.#mustMark(health, hasJustGivenUp)) yield* this.#markAllPods(health)
+      else if (health.arrivals.size > 0) yield* this.#markArrivals(health)
       this.reconsider(health)
     })
   }
@@ -273,14 +294,24 @@ class NodeLifecycle implements Host {
     })
   }
 
-  #markPods(health: Health) {
-    return Effect.gen({ self: this }, function*() {
-      const began_ms = this.#process.monotonic_ms()
-      const marked = this.#writer.markNotReady(this.#podsOf(health.name))
-      const written = yield* Effect.tapError(marked, () => Effect.sync(() => {
-        health.markingFailed = true
-      }))
-      health.markingFailed = false
+  #markAllPods(health: Health): Effect.Effect<void, ApiError> {
+    health.arrivals.clear()
+    const noteFailure = (hasFailed: boolean) => Effect.sync(() => {
+      health.markingFailed = hasFailed && health.ready !== "True"
+    })
+    return this.#markPods(health, this.#podsOf(health.name)).pipe(
+      Effect.tapError(() => noteFailure(true)), Effect.andThen(noteFailure(false)))
+  }
+
+  #markArrivals(health: Health): Effect.Effect<void, ApiError> {
+    const uids = [...health.arrivals]
+    const pods = this.#podsOf(health.name).filter(({ metadata }) => health.arrivals.has(metadata.uid))
+    return Effect.map(this.#markPods(health, pods), () => uids.forEach((uid) => health.arrivals.delete(uid)))
+  }
+
+  #markPods(health: Health, pods: ReadonlyArray<Pod>): Effect.Effect<void, ApiError> {
+    const began_ms = this.#process.monotonic_ms()
+    return Effect.map(this.#writer.markNotReady(pods), (written) => {
       if (written > 0) this.#events.health(health, { type: "nodeHealth.podsMarked", pods: written, began_ms })
     })
   }

@@ -25,7 +25,7 @@ export interface HealthContext {
   readonly limits: typeof healthLimits
   readonly seenAt_ms: number
   readonly lateAt_ms: number | undefined
-  /** When the Node last recovered from Unknown. Work that began before may finish afterwards. */
+  /** When the Node last became Ready again. Work that began before may finish afterwards. */
   readonly heardAgainAt_ms: number | undefined
 }
 
@@ -41,22 +41,14 @@ const hasWaited = (
   lateAt_ms !== undefined && event.clock_ms - seenAt_ms + clockGrain_ms >= grace_ms
   && event.clock_ms - lateAt_ms + clockGrain_ms >= grace_ms - limits.lateHeartbeat_ms - limits.nodeMonitorPeriod_ms
 
-const observed = [
-  { guard: "saysTrue", target: "ready" } as const,
-  { guard: "saysFalse", target: "notReady" } as const,
-  // A delayed write by a previous leader, or a write by another leader.
-  { guard: "saysUnknown", target: "unknown" } as const
-]
-/** Only changes are recorded. */
-const observedBut = (state: "ready" | "notReady") => observed.filter(({ target }) => target !== state)
-const heardAgain = [
-  { guard: "saysTrue", target: "ready", actions: "rememberReturn" } as const,
-  { guard: "saysFalse", target: "notReady", actions: "rememberReturn" } as const
-]
+const postedFalse = { guard: "saysFalse", target: "notReady" } as const
+/** A delayed write by a previous leader, or a write by another leader. */
+const foundUnknown = { guard: "saysUnknown", target: "unknown" } as const
+const recovered = { guard: "saysTrue", target: "ready", actions: "rememberReturn" } as const
 const seen = (guard: "saysNone" | "saysTrue" | "saysFalse" | "saysUnknown", target: string) =>
   ({ guard, target, actions: "rememberSeeing" } as const)
 const whileSeen = { "nodeHealth.gone": "unseen", "nodeHealth.writeFailed": { actions: "noteFailure" } } as const
-const marksLate = { guard: "marksLate", actions: "noteMarking" } as const
+const marksPods = { guard: "marksSome", actions: "noteMarking" } as const
 
 const nodeHealth = setup({
   types: {
@@ -115,7 +107,7 @@ const nodeHealth = setup({
           description: "Registered, but its kubelet has posted no status.",
           on: {
             ...whileSeen,
-            "nodeHealth.observed": observed,
+            "nodeHealth.observed": [{ guard: "saysTrue", target: "ready" }, postedFalse, foundUnknown],
             "nodeHealth.markedUnknown": { guard: "startupGraceIsOver", target: "unknown" }
           }
         },
@@ -123,26 +115,26 @@ const nodeHealth = setup({
           description: "Ready=True.",
           on: {
             ...whileSeen,
-            "nodeHealth.observed": observedBut("ready"),
-            "nodeHealth.podsMarked": marksLate,
+            "nodeHealth.observed": [postedFalse, foundUnknown],
+            "nodeHealth.podsMarked": { guard: "marksLate", actions: "noteMarking" },
             "nodeHealth.markedUnknown": { guard: "graceIsOver", target: "unknown" }
           }
         },
         notReady: {
-          description: "Ready=False, as posted by the kubelet.",
+          description: "Ready=False, as posted by the kubelet. A pod that is first observed here is marked not ready.",
           on: {
             ...whileSeen,
-            "nodeHealth.observed": observedBut("notReady"),
-            "nodeHealth.podsMarked": marksLate,
+            "nodeHealth.observed": [recovered, foundUnknown],
+            "nodeHealth.podsMarked": marksPods,
             "nodeHealth.markedUnknown": { guard: "graceIsOver", target: "unknown" }
           }
         },
         unknown: {
           description: "Ready=Unknown: the kubelet's heartbeats have stopped. Its pods are marked not ready.",
           on: {
-            "nodeHealth.observed": heardAgain,
+            "nodeHealth.observed": [recovered, postedFalse],
             ...whileSeen,
-            "nodeHealth.podsMarked": { guard: "marksSome", actions: "noteMarking" }
+            "nodeHealth.podsMarked": marksPods
           }
         }
       }

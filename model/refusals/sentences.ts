@@ -288,7 +288,7 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
     "the Node was marked Unknown with the wrong reason, or before nodeStartupGracePeriod had passed":
       ["startupGraceIsOver"],
     "no pod was marked, or the marking began in the future": ["marksSome"],
-    "no pod was marked, or the marking did not begin while the Node was Unknown": ["marksLate"]
+    "no pod was marked, or the marking did not begin before the Node became Ready": ["marksLate"]
   },
   "node-lifecycle.taint": {
     "the taint is neither not-ready nor unreachable": ["isNotReady", "isUnreachable"],

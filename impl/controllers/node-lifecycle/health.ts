@@ -38,6 +38,8 @@ export class Health {
   isGone = false
   /** The last attempt to mark the node's pods not ready failed. */
   markingFailed = false
+  /** The UIDs of ready pods that were first observed while the node had Ready=False, and are not marked yet. */
+  readonly arrivals = new Set<string>()
   taint: "clean" | "queued" | "notReadyTaint" | "unreachableTaint" = "clean"
 
   constructor(node: Node, now_ms: number) {

@@ -1,0 +1,29 @@
+/** Corners of node_lifecycle_controller.go and taint_eviction.go, on Nodes whose status the test writes itself. */
+import { Effect } from "effect"
+import { expect, it } from "vitest"
+import type { Line } from "#model/events.ts"
+import type { Toleration } from "#model/objects/pod.ts"
+import { type Api, ofType, runScript } from "#properties/testing/scripted-cluster.ts"
+
+const createNode = (api: Api, name: string, labels: Record<string, string> = {}) =>
+  api.create("nodes", { apiVersion: "v1", kind: "Node", metadata: { name, labels } })
+const postReady = (api: Api, name: string, status: string) =>
+  api.patchStatus("nodes", "", name, { status: { conditions: [{ type: "Ready", status }] } })
+const addNode = (api: Api, name: string, status: string, labels?: Record<string, string>) =>
+  Effect.andThen(createNode(api, name, labels), postReady(api, name, status))
+const addReadyPod = (api: Api, name: string, nodeName: string, tolerations: ReadonlyArray<Toleration> = []) =>
+  Effect.andThen(
+    api.create("pods", { apiVersion: "v1", kind: "Pod", metadata: { name, namespace: "default" },
+      spec: { nodeName, tolerations, containers: [{ name: "main", image: "web:1" }] } }),
+    api.patchStatus("pods", "default", name, { status: { conditions: [{ type: "Ready", status: "True" }] } }))
+const timeOf = (lines: ReadonlyArray<Line>, type: string): number | undefined => ofType(lines, type)[0]?.at_ms
+const failover = (at_ms: number) =>
+  ({ id: 1, at_ms, type: "process.crash", process: "controller-manager/0", restart_ms: 1_000 } as const)
+
+it("marks a pod that it first observes on a node with Ready=False, but not when the kubelet posts that", () => {
+  const lines = runScript({ until_ms: 70_000, faults: [failover(40_000)], calls: (api) =>
+    Effect.all([addNode(api, "n", "True"), addReadyPod(api, "web", "n"), Effect.sleep(6_000),
+      postReady(api, "n", "False")]) })
+  expect(ofType(lines, "nodeHealth.podsMarked").map(({ at_ms, state }) => [at_ms > 40_000, state]))
+    .toEqual([[true, { ready: "notReady", heartbeat: "fresh" }]])
+})
