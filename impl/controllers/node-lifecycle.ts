@@ -8,8 +8,7 @@
  * Deviates: Every monitor pass marks the ready pods of an Unknown node not ready. Kubernetes does so only when it
  * changes Ready from True to Unknown itself, so it skips a node that had posted False, or was Unknown at a failover.
  * Deviates: The labels beta.kubernetes.io/os and beta.kubernetes.io/arch are not reconciled.
- * Deviates: Zones are identified by the zone label alone, without the region, and their health also counts nodes
- * labelled `node.kubernetes.io/exclude-disruption`.
+ * Deviates: A node stays in the zone that it had when this leader first saw it; Kubernetes reads its labels each pass.
  */
 import { Effect } from "effect"
 import { type ApiError, reasonOf } from "#impl/client/errors.ts"
@@ -183,8 +182,7 @@ class NodeLifecycle implements Host {
       const zone = this.#zones.zoneOf(health)
       let count = counts.get(zone)
       if (count === undefined) counts.set(zone, count = { ready: 0, notReady: 0 })
-      if (health.ready === "True") count.ready += 1
-      else count.notReady += 1
+      if (health.countsForZone) count[health.ready === "True" ? "ready" : "notReady"] += 1
       if (evictingKeyOf(health.ready) !== undefined && evictingKeys(health.node).length === 0) {
         this.#zones.enqueue(health)
       }

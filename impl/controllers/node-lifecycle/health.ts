@@ -10,11 +10,19 @@
  * Kubernetes counts from its creation if it has no Lease.
  */
 import { conditionOf, type Ready, readyOf } from "#impl/controllers/node-lifecycle/taints.ts"
-import { lateHeartbeat_ms, nodeStartupGracePeriod_ms } from "#model/limits/controllers/node-lifecycle.ts"
+import {
+  excludeDisruptionLabel, lateHeartbeat_ms, nodeStartupGracePeriod_ms
+} from "#model/limits/controllers/node-lifecycle.ts"
 import { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms } from "#model/limits.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import type { Node } from "#model/objects/node.ts"
-import { zoneLabel } from "#model/objects/taints.ts"
+
+/** GetZoneKey: the region and the zone, each preferably from its label before 1.17. */
+const zoneKeyOf = ({ metadata: { labels = {} } }: Node): string => {
+  const [region = "", zone = ""] = ["region", "zone"].map((part) =>
+    labels[`failure-domain.beta.kubernetes.io/${part}`] ?? labels[`topology.kubernetes.io/${part}`])
+  return region === "" ? zone : `${region}/${zone}`
+}
 
 export class Health {
   readonly name: string
@@ -46,7 +54,7 @@ export class Health {
     this.node = node
     this.name = node.metadata.name
     this.leaseKey = `kube-node-lease/${this.name}`
-    this.zone = node.metadata.labels?.[zoneLabel] ?? ""
+    this.zone = zoneKeyOf(node)
     this.ready = readyOf(node)
     this.probeAt_ms = now_ms
   }
@@ -68,6 +76,10 @@ export class Health {
     if (lease === undefined || (this.lease !== undefined && !isRenewed(this.lease, lease))) return
     this.lease = lease
     this.probeAt_ms = now_ms
+  }
+
+  get countsForZone(): boolean {
+    return this.node.metadata.labels?.[excludeDisruptionLabel] === undefined
   }
 
   get grace_ms(): number {

@@ -91,15 +91,14 @@ export class ZoneEvictor {
   handleDisruption(counts: ReadonlyMap<Zone, Count>, now_ms: number): void {
     const next = [...counts].map(([zone, { ready, notReady }]) =>
       ({ zone, ready, notReady, disruption: disruptionOf(ready, notReady) }))
-    const allAreFull = next.every(({ disruption }) => disruption === "full")
-    const wereStopped = next.every(({ zone }) => zone.state === "stopped")
-    if (allAreFull) {
-      if (!wereStopped) this.#stop(next, now_ms)
-      return
-    }
-    if (wereStopped) this.#host.resetGracePeriods(now_ms)
+    // A zone whose nodes are all excluded has no say, and always taints at the normal rate.
+    const counted = next.filter(({ ready, notReady }) => ready + notReady > 0)
+    const allAreFull = counted.every(({ disruption }) => disruption === "full")
+    const wereStopped = counted.every(({ zone }) => zone.state === "stopped")
+    if (allAreFull && !wereStopped) this.#stop(counted, now_ms)
+    if (wereStopped && !allAreFull) this.#host.resetGracePeriods(now_ms)
     for (const { zone, ready, notReady, disruption } of next) {
-      if (zone.state === disruption) continue
+      if (zone.state === disruption || (allAreFull && disruption === "full")) continue
       zone.bucket.swap(rateOf(disruption, ready + notReady), now_ms)
       this.#events.zone(zone, { type: "zone.changed", to: disruption, ready, notReady }, disruption)
       this.#arm(zone)

@@ -1,5 +1,6 @@
 /**
  * A zone: how disrupted it is, and how fast its nodes are tainted. Part of model/controllers/node-lifecycle.ts.
+ * A zone is a pair of region and zone label. Nodes labelled `node.kubernetes.io/exclude-disruption` are not counted.
  *
  * States: initial, normal, partial, full, stopped, gone (initial: initial).
  * Time:   `zone.tokenTaken` needs a whole token from a bucket that refills on the controller's clock.
@@ -83,10 +84,11 @@ export const zone = setup({
   initial: "initial",
   states: {
     initial: {
-      description: "The zone's state has not been computed yet.",
+      description: "The zone's state has not been computed yet. The normal rate applies.",
       on: {
         "zone.seen": { actions: "begin" },
         "zone.changed": changes,
+        "zone.tokenTaken": { guard: "hasToken", actions: "takeToken" },
         "zone.evictionsStopped": { guard: "isAllLost", target: "stopped", actions: "stop" },
         "zone.gone": "gone"
       }

@@ -3,10 +3,11 @@ import type { Line } from "#model/events.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { controllerBurst, controllerRate_per_s } from "#model/limits/client.ts"
-import { memoryPressureKey, noExecuteTaints, notReadyKey, unreachableKey, zoneLabel } from "#model/objects/taints.ts"
+import { memoryPressureKey, noExecuteTaints, notReadyKey, unreachableKey } from "#model/objects/taints.ts"
 import { isReady } from "#model/pod/phase.ts"
 import { committed } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
+import { excludeDisruptionLabel } from "#model/limits/controllers/node-lifecycle.ts"
 
 export type Ready = "none" | "True" | "False" | "Unknown"
 
@@ -14,11 +15,14 @@ type Conditioned<C> = { readonly status: { readonly conditions?: ReadonlyArray<C
 const conditionOf = <C extends { readonly type: string }>(object: Conditioned<C>, type: string): C | undefined =>
   object.status.conditions?.find((condition) => condition.type === type)
 export const readyOf = (node: Node): Ready => (conditionOf(node, "Ready")?.status ?? "none") as Ready
+/** Whether the node counts for its zone's disruption (isNodeExcludedFromDisruptionChecks). */
+export const isCounted = ({ metadata }: Node): boolean => metadata.labels?.[excludeDisruptionLabel] === undefined
 /** True if the event may change the set of ready nodes. Most Node events are only heartbeats. */
 export const changesWhoIsReady = (line: Line): boolean => {
   const change = committed(line, "nodes")
   return change !== undefined
-    && (change.type !== "object.updated" || readyOf(change.object) !== readyOf(change.previous))
+    && (change.type !== "object.updated" || readyOf(change.object) !== readyOf(change.previous)
+      || isCounted(change.object) !== isCounted(change.previous))
 }
 /** Counts all nodes and the ready ones incrementally. */
 export class NodeCount {
@@ -34,15 +38,21 @@ export class NodeCount {
     const { uid } = object.metadata
     if (this.#ready.get(uid) === true) this.ready -= 1
     this.#ready.delete(uid)
-    if (type === "object.deleted") return
+    if (type === "object.deleted" || !isCounted(object)) return
     const isReady = readyOf(object) === "True"
     this.#ready.set(uid, isReady)
     if (isReady) this.ready += 1
   }
 }
+/** The zone's name in the controller's events: "region/zone", or the zone alone if there is no region (GetZoneKey). */
+export const labelledZone = ({ metadata: { labels } }: Node): string => {
+  const zone = labels?.["failure-domain.beta.kubernetes.io/zone"] ?? labels?.["topology.kubernetes.io/zone"] ?? ""
+  const region = labels?.["failure-domain.beta.kubernetes.io/region"] ?? labels?.["topology.kubernetes.io/region"] ?? ""
+  return region === "" ? zone : `${region}/${zone}`
+}
 /** The zone that the Node had when it was created. */
-export const zoneOf = ({ nodes }: Stored, { metadata: { uid } }: Node): string =>
-  nodes.first(uid)?.object?.metadata.labels?.[zoneLabel] ?? ""
+export const zoneOf = ({ nodes }: Stored, node: Node): string =>
+  labelledZone(nodes.first(node.metadata.uid)?.object ?? node)
 export const hasDisruptionTarget = (pod: Pod): boolean => {
   const condition = conditionOf(pod, "DisruptionTarget")
   return condition?.status === "True" && condition.reason === "DeletionByTaintManager"

@@ -27,3 +27,12 @@ it("marks a pod that it first observes on a node with Ready=False, but not when 
   expect(ofType(lines, "nodeHealth.podsMarked").map(({ at_ms, state }) => [at_ms > 40_000, state]))
     .toEqual([[true, { ready: "notReady", heartbeat: "fresh" }]])
 })
+
+it("distinguishes zones by region, and leaves excluded nodes out of their health", () => {
+  const place = (region: string) => ({ "topology.kubernetes.io/region": region, "topology.kubernetes.io/zone": "a" })
+  const lines = runScript({ until_ms: 35_000, calls: (api) => Effect.all([
+    addNode(api, "east", "False", place("east")), addNode(api, "west", "False", place("west")),
+    addNode(api, "excluded", "True", { ...place("west"), "node.kubernetes.io/exclude-disruption": "" })
+  ]) })
+  expect(ofType(lines, "zone.evictionsStopped").map(({ entity }) => entity)).toEqual(["east/a", "west/a"])
+})

@@ -7,7 +7,7 @@
 import type { Line } from "#model/events.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import {
-  changesWhoIsReady, evictingKeys, isTaintedByController, NodeCount
+  changesWhoIsReady, evictingKeys, isCounted, isTaintedByController, NodeCount
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, type Property, sometimes } from "#properties/property.ts"
@@ -65,7 +65,7 @@ const taintsNoNode = (history: History): (line: Line) => string | undefined => {
     const since_ms = disruption.knownSince_ms(line.at_ms)
     disruption.hear(line)
     const change = committed(line, "nodes")
-    if (since_ms === undefined || change?.type !== "object.updated") return undefined
+    if (since_ms === undefined || change?.type !== "object.updated" || !isCounted(change.object)) return undefined
     return !isTaintedByController(change.object) || evictingKeys(change.previous).length > 0 ? undefined
       : `${change.object.metadata.name} is tainted at ${line.at_ms} ms; its controller knew since ${since_ms} ms ` +
         "that no node is ready"

@@ -3,13 +3,13 @@
  */
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
-import { noExecuteTaints, zoneLabel } from "#model/objects/taints.ts"
+import { noExecuteTaints } from "#model/objects/taints.ts"
 import { unexpired, sinceStart } from "#properties/controller/expiry.ts"
 import { after, said } from "#properties/order.ts"
 import { anywhere, registered } from "#properties/order/keys.ts"
 import { always, type Property } from "#properties/property.ts"
+import { labelledZone } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 
-const zoneOf = ({ metadata }: Node): string => metadata.labels?.[zoneLabel] ?? ""
 /** The controller adds a zone when it observes the zone's first node. */
 const zonesAreSeenWithTheirNodes = always("node-lifecycle.zone-added-with-first-node",
   "the node controller adds a zone exactly when it observes the zone's first node", [], ({ now }) => {
@@ -37,9 +37,9 @@ const zonesAreSeenWithTheirNodes = always("node-lifecycle.zone-added-with-first-
         if (expected !== undefined) return `${actor} did not add zone ${expected} with its first node`
         const node = madeAs(entity)
         const mine = known.get(actor) ?? new Set()
-        if (node === undefined || mine.has(zoneOf(node))) return undefined
-        known.set(actor, mine.add(zoneOf(node)))
-        due.set(actor, zoneOf(node))
+        if (node === undefined || mine.has(labelledZone(node))) return undefined
+        known.set(actor, mine.add(labelledZone(node)))
+        due.set(actor, labelledZone(node))
       } else if (expected !== undefined) return `${actor} did not add zone ${expected} with its first node`
       return undefined
     }

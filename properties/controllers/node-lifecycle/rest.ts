@@ -1,7 +1,7 @@
 /** At quiescence the leader's view of the nodes and zones matches the committed Nodes. */
 import type { Line } from "#model/events.ts"
 import { unhealthyZoneNodes_min } from "#model/limits/controllers/node-lifecycle.ts"
-import { readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import { isCounted, readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import type { History } from "#properties/history.ts"
 import { eventually, type Property } from "#properties/property.ts"
 
@@ -39,12 +39,14 @@ const zonesOf = ({ limits, now }: History): ReadonlyMap<string, string> => {
   const counts = new Map<string, { ready: number; nodes: number }>()
   for (const node of now.nodes.all()) {
     const { nodes, ready } = counts.get(zoneOf(now, node)) ?? { nodes: 0, ready: 0 }
-    counts.set(zoneOf(now, node), { nodes: nodes + 1, ready: ready + (readyOf(node) === "True" ? 1 : 0) })
+    const weight = isCounted(node) ? 1 : 0
+    counts.set(zoneOf(now, node), { nodes: nodes + weight, ready: ready + (readyOf(node) === "True" ? weight : 0) })
   }
   const areLost = [...counts.values()].every(({ ready }) => ready === 0)
   return new Map([...counts].map(([zone, { nodes, ready }]) => {
     const lost = nodes - ready
     const isPartial = lost >= unhealthyZoneNodes_min && lost / nodes >= limits.unhealthyZoneThreshold
+    if (nodes === 0) return [zone, "normal"]
     return [zone, areLost ? "stopped" : ready === 0 ? "full" : isPartial ? "partial" : "normal"]
   }))
 }

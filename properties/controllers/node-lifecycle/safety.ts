@@ -5,10 +5,11 @@ import { nodeEvictionRate_per_s } from "#model/limits/controllers/node-lifecycle
 import { nodeLeaseRenewInterval_ms, requestTimeout_ms } from "#model/limits.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { noExecuteTaints, toleratedSeconds, zoneLabel } from "#model/objects/taints.ts"
+import { noExecuteTaints, toleratedSeconds } from "#model/objects/taints.ts"
 import { recentOutage, WriteOrigins } from "#properties/controller/staleness.ts"
 import {
-  type Episode, episodeOf, evictingKeys, hasDisruptionTarget, heartbeats_ms, isTaintedByController, readyOf
+  type Episode, episodeOf, evictingKeys, hasDisruptionTarget, heartbeats_ms, isCounted, isTaintedByController,
+  labelledZone, readyOf
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { disruption } from "#properties/controllers/node-lifecycle/disruption.ts"
 import { Disturbance, disturbanceEvents } from "#properties/controllers/node-lifecycle/disturbance.ts"
@@ -56,7 +57,6 @@ const taintsExclude = always("node-lifecycle.no-execute-taints-exclusive",
         : `${change.key} got both NoExecute taints in one write at revision ${change.revision}`
     }, ["nodes.updated"])
 
-const labelledZone = ({ metadata }: Node): string => metadata.labels?.[zoneLabel] ?? ""
 interface Budget {
   tokens: number
   at_ms: number
@@ -87,6 +87,8 @@ const firstTaintsAreLimited = always("node-lifecycle.taint-rate-limited",
       }
       if (change.type !== "object.updated") return undefined
       if (!isTaintedByController(node) || evictingKeys(change.previous).length > 0) return undefined
+      // Kubernetes replaces the rate limiter of a zone without counted nodes in every monitor pass.
+      if (!now.nodes.all().some((one) => isCounted(one) && labelledZone(one) === zone)) return undefined
       let budget = zones.get(zone)
       if (budget === undefined) zones.set(zone, budget = { tokens: burst(at_ms), at_ms })
       const gained = (at_ms - budget.at_ms) * fastestClock * nodeEvictionRate_per_s / 1000

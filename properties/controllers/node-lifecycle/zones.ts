@@ -1,7 +1,7 @@
 /** Computes from committed nodes how fast each zone's nodes may be tainted. */
 import { unhealthyZoneNodes_min } from "#model/limits/controllers/node-lifecycle.ts"
 import type { Line } from "#model/events.ts"
-import { readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import { isCounted, readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 
@@ -37,7 +37,7 @@ export class Zones {
     const { uid } = change.object.metadata
     const before = this.#nodes.get(uid)
     if (before !== undefined) this.#add(uid, before.zone, before.isReady, -1)
-    if (change.type !== "object.deleted") {
+    if (change.type !== "object.deleted" && isCounted(change.object)) {
       this.#add(uid, zoneOf(now, change.object), readyOf(change.object) === "True", 1)
     }
     this.#judge(line.at_ms)
@@ -49,6 +49,7 @@ export class Zones {
     const areAllFull = [...this.#counts.values()].every(({ ready }) => ready === 0)
     if (this.#areLost && !areAllFull) this.foundAgain_ms = at_ms
     this.#areLost = areAllFull
+    for (const zone of this.#since_ms.keys()) if (!this.#counts.has(zone)) this.#since_ms.delete(zone)
     for (const [zone, { ready, notReady }] of this.#counts) {
       const nodes = ready + notReady
       const counted = this.#counted.get(zone)
