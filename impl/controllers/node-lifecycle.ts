@@ -110,7 +110,7 @@ class NodeLifecycle implements Host {
 
   #nodeSeen(node: Node): void {
     const now_ms = this.#process.monotonic_ms()
-    const health = new Health(node, now_ms)
+    const health = new Health(node, now_ms, this.#process.wall_ms())
     this.nodes.set(health.name, health)
     this.#events.health(health, { type: "nodeHealth.seen", ready: health.ready })
     this.#zones.nodeSeen(health)
@@ -203,7 +203,8 @@ class NodeLifecycle implements Host {
     const isLate = health.isLate(now_ms)
     if (isLate === (health.lateAt_ms < Infinity)) return
     health.lateAt_ms = isLate ? now_ms : Infinity
-    this.#events.health(health, { type: isLate ? "nodeHealth.late" : "nodeHealth.fresh" })
+    this.#events.health(health,
+      isLate ? { type: "nodeHealth.late", silent_ms: now_ms - health.probeAt_ms } : { type: "nodeHealth.fresh" })
   }
 
   #mustMark({ markingFailed: failedBefore, name, ready }: Health, hasJustGivenUp: boolean): boolean {

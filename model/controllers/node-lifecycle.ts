@@ -24,22 +24,16 @@ type Ready = "none" | "True" | "False" | "Unknown"
 export interface HealthContext {
   readonly limits: typeof healthLimits
   readonly seenAt_ms: number
-  readonly lateAt_ms: number | undefined
+  /** The latest time at which the last heartbeat can have been observed; undefined while it is recent. */
+  readonly silentSince_ms: number | undefined
   /** When the Node last became Ready again. Work that began before may finish afterwards. */
   readonly heardAgainAt_ms: number | undefined
 }
 
 const says = (event: HealthEvent, ready: Ready): boolean =>
   (event.type === "nodeHealth.seen" || event.type === "nodeHealth.observed") && event.ready === ready
-/**
- * True if the grace period has passed since the Node was first seen, and its remainder since the heartbeat was found
- * late, which can be one monitor period after it became late.
- */
-const hasWaited = (
-  { limits, seenAt_ms, lateAt_ms }: HealthContext, event: HealthEvent, grace_ms: number
-): boolean =>
-  lateAt_ms !== undefined && event.clock_ms - seenAt_ms + clockGrain_ms >= grace_ms
-  && event.clock_ms - lateAt_ms + clockGrain_ms >= grace_ms - limits.lateHeartbeat_ms - limits.nodeMonitorPeriod_ms
+const isOver = (since_ms: number | undefined, { clock_ms }: HealthEvent, grace_ms: number): boolean =>
+  since_ms !== undefined && clock_ms - since_ms + clockGrain_ms >= grace_ms
 
 const postedFalse = { guard: "saysFalse", target: "notReady" } as const
 /** A delayed write by a previous leader, or a write by another leader. */
@@ -62,10 +56,13 @@ const nodeHealth = setup({
     saysFalse: ({ event }) => says(event, "False"),
     saysUnknown: ({ event }) => says(event, "Unknown"),
     graceIsOver: ({ context, event }) => event.type === "nodeHealth.markedUnknown"
-      && event.reason === "NodeStatusUnknown" && hasWaited(context, event, context.limits.nodeMonitorGracePeriod_ms),
+      && event.reason === "NodeStatusUnknown"
+      && isOver(context.seenAt_ms, event, context.limits.nodeMonitorGracePeriod_ms)
+      && isOver(context.silentSince_ms, event, context.limits.nodeMonitorGracePeriod_ms),
+    /** Counts from the Node's creation, which may be before this controller started. */
     startupGraceIsOver: ({ context, event }) => event.type === "nodeHealth.markedUnknown"
       && event.reason === "NodeStatusNeverUpdated"
-      && hasWaited(context, event, context.limits.nodeStartupGracePeriod_ms),
+      && isOver(context.silentSince_ms, event, context.limits.nodeStartupGracePeriod_ms),
     marksSome: ({ event }) =>
       event.type === "nodeHealth.podsMarked" && event.pods > 0 && event.began_ms <= event.clock_ms,
     /**
@@ -77,8 +74,11 @@ const nodeHealth = setup({
   },
   actions: {
     rememberSeeing: assign({ seenAt_ms: ({ event }) => event.clock_ms }),
-    rememberLate: assign({ lateAt_ms: ({ event }) => event.clock_ms }),
-    forgetLate: assign({ lateAt_ms: () => undefined }),
+    /** Without `silent_ms`, the heartbeat is found late within one monitor period of becoming late. */
+    rememberLate: assign(({ context: { limits }, event }) => event.type !== "nodeHealth.late" ? {}
+      : { silentSince_ms:
+        event.clock_ms - (event.silent_ms ?? limits.lateHeartbeat_ms + limits.nodeMonitorPeriod_ms) }),
+    forgetLate: assign({ silentSince_ms: () => undefined }),
     rememberReturn: assign({ heardAgainAt_ms: ({ event }) => event.clock_ms }),
     noteMarking: () => {},
     noteFailure: () => {}
@@ -87,7 +87,7 @@ const nodeHealth = setup({
   id: "nodeHealth",
   type: "parallel",
   context: ({ input }) => ({ limits: { ...healthLimits, ...input?.limits }, seenAt_ms: 0,
-    lateAt_ms: undefined, heardAgainAt_ms: undefined }),
+    silentSince_ms: undefined, heardAgainAt_ms: undefined }),
   states: {
     ready: {
       description: "The node's Ready condition, as this controller last saw or wrote it.",

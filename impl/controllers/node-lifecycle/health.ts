@@ -6,8 +6,6 @@
  * Deviates: Any change of a Lease's `renewTime` counts as a heartbeat. Kubernetes requires it to increase, so a node
  * whose clock was set back flaps until the clock catches up. A node becomes Unknown only if an earlier pass also found
  * it late, so a pause of the controller alone marks no node.
- * Deviates: The grace period of a Node that has never posted a status starts when the current leader first sees it;
- * Kubernetes counts from its creation if it has no Lease.
  */
 import { conditionOf, type Ready, readyOf } from "#impl/controllers/node-lifecycle/taints.ts"
 import {
@@ -16,6 +14,7 @@ import {
 import { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms } from "#model/limits.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import type { Node } from "#model/objects/node.ts"
+import { millisOf } from "#model/objects/time.ts"
 
 /** GetZoneKey: the region and the zone, each preferably from its label before 1.17. */
 const zoneKeyOf = ({ metadata: { labels = {} } }: Node): string => {
@@ -50,13 +49,19 @@ export class Health {
   readonly arrivals = new Set<string>()
   taint: "clean" | "queued" | "notReadyTaint" | "unreachableTaint" = "clean"
 
-  constructor(node: Node, now_ms: number) {
+  /** The Node's creation on the controller's clock, if the grace period counts from that. */
+  readonly #createdAt_ms: number | undefined
+
+  constructor(node: Node, now_ms: number, wall_ms: number) {
     this.node = node
     this.name = node.metadata.name
     this.leaseKey = `kube-node-lease/${this.name}`
     this.zone = zoneKeyOf(node)
     this.ready = readyOf(node)
-    this.probeAt_ms = now_ms
+    // A Node that has never posted a status is silent since its creation, whichever leader saw that.
+    this.#createdAt_ms = this.ready !== "none" ? undefined
+      : now_ms - Math.max(0, wall_ms - millisOf(node.metadata.creationTimestamp))
+    this.probeAt_ms = this.#createdAt_ms ?? now_ms
   }
 
   /** Accepts a version of the Node. Returns true if it is newer than the known one. */
@@ -92,7 +97,10 @@ export class Health {
 
   /** Whether to set the node to Unknown: it was found late, and the rest of the grace period has passed since. */
   isExpired(now_ms: number): boolean {
-    return this.ready !== "Unknown" && now_ms - this.probeAt_ms > this.grace_ms
-      && now_ms - this.lateAt_ms >= this.grace_ms - lateHeartbeat_ms - nodeMonitorPeriod_ms
+    if (this.ready === "Unknown" || this.lateAt_ms === Infinity || now_ms - this.probeAt_ms <= this.grace_ms) {
+      return false
+    }
+    return this.probeAt_ms === this.#createdAt_ms
+      || now_ms - this.lateAt_ms >= this.grace_ms - lateHeartbeat_ms - nodeMonitorPeriod_ms
   }
 }

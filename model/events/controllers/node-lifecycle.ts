@@ -10,8 +10,8 @@ export const NodeLifecycleEvent = [
   Schema.Struct({ type: Schema.tag("nodeHealth.seen"), ready: Ready }),
   /** Somebody else changed the node's Ready condition. */
   Schema.Struct({ type: Schema.tag("nodeHealth.observed"), ready: Ready }),
-  /** No heartbeat for half of the grace. */
-  Schema.Struct({ type: Schema.tag("nodeHealth.late") }),
+  /** No heartbeat for at least half of the grace period. `silent_ms`: the time since the last, or since creation. */
+  Schema.Struct({ type: Schema.tag("nodeHealth.late"), silent_ms: Schema.optionalKey(Schema.Number) }),
   Schema.Struct({ type: Schema.tag("nodeHealth.fresh") }),
   /** The conditions were set to Unknown, and the API server said so. */
   Schema.Struct({ type: Schema.tag("nodeHealth.markedUnknown"),

@@ -36,3 +36,8 @@ it("distinguishes zones by region, and leaves excluded nodes out of their health
   ]) })
   expect(ofType(lines, "zone.evictionsStopped").map(({ entity }) => entity)).toEqual(["east/a", "west/a"])
 })
+
+it("counts the grace period of a node that never posted from its creation, across a failover", () => {
+  const lines = runScript({ until_ms: 90_000, faults: [failover(50_000)], calls: (api) => createNode(api, "n") })
+  expect(timeOf(lines, "nodeHealth.markedUnknown")).toBeGreaterThan(80_000)
+})

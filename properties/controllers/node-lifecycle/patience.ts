@@ -16,6 +16,7 @@ import { committed, type History } from "#properties/history.ts"
 import type { Holder } from "#properties/history/holders.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { always, kept, type Property, type Said } from "#properties/property.ts"
+import { millisOf } from "#model/objects/time.ts"
 
 /** Allows for watch latency, a sync and its requests in a fault-free cluster. */
 const asked_ms = 3_000 // ASSUMED
@@ -79,6 +80,13 @@ class Silence {
   }
 }
 
+/** The age of a Node that never posted a status, by the timestamps that the controller compared; else 0. */
+const ageWhenMarked_ms = (before: Node, { metadata, status }: Node): number => {
+  const marked = status.conditions?.find(({ type }) => type === "Ready")?.lastTransitionTime
+  return readyOf(before) !== "none" || typeof marked !== "string" ? 0
+    : millisOf(marked) - millisOf(metadata.creationTimestamp)
+}
+
 const hears = ["nodes.", ...disturbanceEvents]
 
 const isGivenUpInTime = (history: History): (line: Line) => Said => {
@@ -94,7 +102,7 @@ const isGivenUpInTime = (history: History): (line: Line) => Said => {
     if (!isUnknown || waited === undefined) return undefined
     const { name } = change.object.metadata
     const grace_ms = readyOf(change.previous) === "none" ? nodeStartupGracePeriod_ms : nodeMonitorGracePeriod_ms
-    if (waited.most_ms < grace_ms) {
+    if (Math.max(waited.most_ms, ageWhenMarked_ms(change.previous, change.object)) < grace_ms) {
       return `${name} was marked Unknown too early at ${at_ms} ms: after ${waited.most_ms} ms, not ${grace_ms} ms`
     }
     return waited.least_ms <= grace_ms + nodeMonitorPeriod_ms + asked_ms ? kept
@@ -111,7 +119,10 @@ const isLateWhenSilent = (history: History): (line: Line) => Said => {
     const node = history.now.nodes.named(entity)
     const waited = node === undefined ? undefined : silence.of(node, history.now, at_ms)
     if (waited === undefined) return undefined
-    const isRight = event.type === "nodeHealth.late" ? waited.most_ms >= lateHeartbeat_ms : waited.least_ms <= asked_ms
+    // The Node's age depends on the offset between two wall clocks.
+    if (event.type === "nodeHealth.late" && readyOf(node!) === "none") return undefined
+    const isRight = event.type === "nodeHealth.fresh" ? waited.least_ms <= asked_ms
+      : waited.most_ms >= Math.max(lateHeartbeat_ms, event.silent_ms ?? 0)
     return isRight ? kept : `${actor} reported ${event.type} for ${entity}, silent for ${waited.most_ms} ms at most`
   }
 }
