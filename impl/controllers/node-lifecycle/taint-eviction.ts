@@ -6,8 +6,6 @@
  * name, without a UID precondition.
  * Deviates: Eviction timers are keyed by UID instead of by name, and terminating pods are left alone. After five failed
  * attempts an eviction is retried every 5 s; Kubernetes waits for the next event of the pod or its node.
- * Deviates: A toleration of 0 s ends a running timer and evicts at once. Kubernetes keeps the timer as long as every
- * taint is tolerated.
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -22,7 +20,7 @@ import { withCondition } from "#model/objects/conditions.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
-import { noExecuteTaints, toleratedSeconds } from "#model/objects/taints.ts"
+import { noExecuteTaints, toleratedSeconds, toleratesTaint } from "#model/objects/taints.ts"
 import { timeOf } from "#model/objects/time.ts"
 
 type State = StateOf<(typeof charts)["node-lifecycle.evictionTimer"]>
@@ -106,8 +104,10 @@ export class TaintEviction {
     if (pod.metadata.deletionTimestamp !== undefined && known === undefined) return
     const seconds = toleratedSeconds(taints, pod.spec.tolerations)
     if (seconds === undefined) return this.#parts.letsOff(taints) ? this.#cancel(key) : undefined
-    // A running timer is kept even if the toleration time changes, unless it drops to 0.
-    if (known !== undefined && (known.timer === undefined || seconds > 0)) return
+    // A running timer is kept as long as every taint is tolerated, even if only for 0 s (processPodOnNode).
+    const isTolerated = (taint: Taint): boolean =>
+      pod.spec.tolerations?.some((one) => toleratesTaint(one, taint)) === true
+    if (known !== undefined && (known.timer === undefined || taints.every(isTolerated))) return
     known?.timer?.cancel()
     const eviction: Eviction = known ?? {
       key, uid, namespace: pod.metadata.namespace, name: pod.metadata.name, node: pod.spec.nodeName ?? "",

@@ -3,7 +3,9 @@ import type { Line } from "#model/events.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { controllerBurst, controllerRate_per_s } from "#model/limits/client.ts"
-import { memoryPressureKey, noExecuteTaints, notReadyKey, unreachableKey } from "#model/objects/taints.ts"
+import {
+  memoryPressureKey, noExecuteTaints, notReadyKey, toleratedSeconds, toleratesTaint, unreachableKey
+} from "#model/objects/taints.ts"
 import { isReady } from "#model/pod/phase.ts"
 import { committed } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
@@ -164,4 +166,16 @@ export const episodeOf = ({ nodes }: Stored, { metadata: { uid } }: Node): Episo
     for (const taint of now) if (!taints.some((other) => isSame(other, taint))) taints.push(taint)
   }
   return { taints, taintedSince_ms, untaintedSince_ms }
+}
+
+/**
+ * The longest eviction timer that may be running for the pod. The controller keeps a timer when the taints or the
+ * tolerationSeconds change, as long as the pod tolerates every taint (processPodOnNode).
+ */
+export const runningTimer_ms = (store: Stored, node: Node, pod: Pod): number => {
+  const { metadata: { uid }, spec: { tolerations = [] } } = pod
+  if (!noExecuteTaints(node).every((taint) => tolerations.some((one) => toleratesTaint(one, taint)))) return 0
+  const { taints } = episodeOf(store, node)
+  return 1_000 * Math.max(0, ...store.pods.versions(uid).flatMap(({ object }) =>
+    taints.map((taint) => toleratedSeconds([taint], object?.spec.tolerations) ?? 0)))
 }

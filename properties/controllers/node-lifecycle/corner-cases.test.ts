@@ -41,3 +41,17 @@ it("counts the grace period of a node that never posted from its creation, acros
   const lines = runScript({ until_ms: 90_000, faults: [failover(50_000)], calls: (api) => createNode(api, "n") })
   expect(timeOf(lines, "nodeHealth.markedUnknown")).toBeGreaterThan(80_000)
 })
+
+it.each([["keeps", "a.test/zero", 50_000], ["ends", "a.test/untolerated", 25_000]])(
+  "%s a running eviction timer when the taint %s is added", (_, second, evictedAt_ms) => {
+    const toleration = (key: string, tolerationSeconds: number): Toleration =>
+      ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds })
+    const taint = (api: Api, ...keys: ReadonlyArray<string>) =>
+      api.patch("nodes", "", "n", { spec: { taints: keys.map((key) => ({ key, effect: "NoExecute" })) } })
+    const lines = runScript({ until_ms: 55_000, calls: (api) => Effect.all([
+      addNode(api, "n", "True"),
+      addReadyPod(api, "web", "n", [toleration("a.test/slow", 30), toleration("a.test/zero", 0)]),
+      taint(api, "a.test/slow"), Effect.sleep(5_000), taint(api, "a.test/slow", second)
+    ]) })
+    expect(timeOf(lines, "taintEviction.started")! / 1_000).toBeCloseTo(evictedAt_ms / 1_000, 0)
+  })

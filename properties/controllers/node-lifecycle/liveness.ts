@@ -8,7 +8,7 @@ import { noExecuteTaints, notReadyKey, toleratedSeconds, unreachableKey } from "
 import { isOver, isReady } from "#model/pod/phase.ts"
 import {
   askedKeys, askedSince_ms, boundSince_ms, changesWhoIsReady, evictingKeys, hasSpokenSince, heartbeats_ms, readyOf,
-  readySince_ms, wrongTaints, zoneOf
+  readySince_ms, runningTimer_ms, wrongTaints, zoneOf
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -170,7 +170,7 @@ const untoleratingPodsLeave = holds(
         const tainted_ms = now.nodes.since(uid, (a, b) => mustGo(a) === mustGo(b))?.at_ms ?? -Infinity
         yield {
           entity: `${pod.metadata.name} on ${name}`, since_ms: Math.max(tainted_ms, boundSince_ms(now, pod), leads_ms),
-          within_ms: slack_ms + expiredRelist_ms
+          within_ms: runningTimer_ms(now, node, pod) / slowestClock + slack_ms + expiredRelist_ms
         }
       }
     }

@@ -10,7 +10,7 @@ import { noExecuteTaints, toleratedSeconds } from "#model/objects/taints.ts"
 import { isOver, isReady } from "#model/pod/phase.ts"
 import {
   askedKeys, askedSince_ms, boundSince_ms, changesWhoIsReady, evictingKeys, hasSpokenSince, heartbeats_ms, queued_ms,
-  readyOf, readySince_ms, wrongTaints, zoneOf
+  readyOf, readySince_ms, runningTimer_ms, wrongTaints, zoneOf
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Disturbance, disturbanceEvents } from "#properties/controllers/node-lifecycle/disturbance.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
@@ -89,7 +89,7 @@ const untoleratingPodsLeave = underCalm(
       const mustGo = (one: Node): boolean => toleratedSeconds(noExecuteTaints(one), pod.spec.tolerations) === 0
       if (pod.metadata.deletionTimestamp !== undefined || isOver(pod) || !mustGo(node)) continue
       const tainted_ms = now.nodes.since(node.metadata.uid, mustGo)?.at_ms ?? Infinity
-      return { what: `has not evicted ${pod.metadata.name}`,
+      return { what: `has not evicted ${pod.metadata.name}`, within_ms: runningTimer_ms(now, node, pod),
         since_ms: Math.max(tainted_ms, boundSince_ms(now, pod)) }
     }
     return undefined
