@@ -37,7 +37,7 @@ const unknownConditions = (node: Node, now: Time): ReadonlyArray<NodeCondition> 
       lastHeartbeatTime: node.metadata.creationTimestamp, lastTransitionTime: now
     }))
   const stopped = present.map((condition): NodeCondition =>
-    !expiring.includes(condition.type) ? condition : {
+    !expiring.includes(condition.type) || condition.status === "Unknown" ? condition : {
       ...condition, status: "Unknown", reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status.",
       lastTransitionTime: now
     })

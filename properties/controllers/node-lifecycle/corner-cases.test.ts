@@ -55,3 +55,13 @@ it.each([["keeps", "a.test/zero", 50_000], ["ends", "a.test/untolerated", 25_000
     ]) })
     expect(timeOf(lines, "taintEviction.started")! / 1_000).toBeCloseTo(evictedAt_ms / 1_000, 0)
   })
+
+it("leaves a condition that is already Unknown as it is when it marks a node Unknown", () => {
+  const conditions = [{ type: "Ready", status: "True" }, { type: "DiskPressure", status: "Unknown", reason: "Own" }]
+  runScript({ until_ms: 90_000, calls: (api) => Effect.gen(function*() {
+    yield* Effect.all([createNode(api, "n"), api.patchStatus("nodes", "", "n", { status: { conditions } })])
+    yield* Effect.sleep(65_000)
+    const { status } = yield* api.get("nodes", "", "n")
+    expect(status.conditions!.slice(0, 2).map(({ reason }) => reason)).toEqual(["NodeStatusUnknown", "Own"])
+  }) })
+})
