@@ -37,7 +37,7 @@ const isBalanced = ({ spec }: Service): boolean => spec.type === "LoadBalancer" 
 const isHeld = ({ metadata }: Service): boolean => metadata.finalizers?.includes(limits.cleanupFinalizer) === true
 const nameOf = ({ metadata }: Service): string => `a${metadata.uid.split("-").join("")}`.slice(0, limits.name_max)
 const isHost = ({ metadata, spec }: Node): boolean => metadata.deletionTimestamp === undefined
-  && metadata.labels?.[limits.excludeLabel] === undefined
+  && /^(0|f|F|false|False|FALSE)$/.test(metadata.labels?.[limits.excludeLabel] ?? "false")
   && spec.taints?.some(({ key }) => key === toBeDeletedTaint) !== true
 
 const cloudCall = <A>(call: Effect.Effect<A, CloudFailed>): Effect.Effect<A, NotYet> =>

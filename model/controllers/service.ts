@@ -17,7 +17,10 @@ export const isBalanced = ({ spec: { loadBalancerClass, type } }: Service): bool
 
 export const balancerOf = ({ metadata: { uid } }: Service): string => `a${uid.replaceAll("-", "")}`.slice(0, name_max)
 
+/** The label is absent, or has a value that strconv.ParseBool reads as false. */
+const notExcluded = [undefined, "0", "f", "F", "false", "False", "FALSE"]
+
 /** Readiness is ignored: the load balancer runs its own health checks. */
 export const isHost = ({ metadata: { deletionTimestamp, labels = {} }, spec: { taints = [] } }: Node): boolean =>
-  deletionTimestamp === undefined && labels[excludeLabel] === undefined
+  deletionTimestamp === undefined && notExcluded.includes(labels[excludeLabel])
   && !taints.some(({ key }) => key === toBeDeletedTaint)
