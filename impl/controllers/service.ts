@@ -3,6 +3,8 @@
  *
  * Deviates: A change of a Node's taints updates the load balancers at once; Kubernetes applies it with the next change
  * of the set of hosts.
+ * Deviates: Only the finalizer causes a load balancer to be deleted, and it is patched with a resourceVersion
+ * precondition. Kubernetes also deletes the load balancer of a Service that it sees removed without the finalizer.
  * Source: staging/src/k8s.io/cloud-provider/controllers/service/controller.go syncLoadBalancerIfNeeded, v0.36.
  */
 import { Effect } from "effect"
@@ -57,7 +59,11 @@ const syncService = (cloud: Cloud["Service"]) => (
   if (!isBalanced(object) || !parts.mayHave(object)) {
     if (!isHeld(object)) return undefined
     sync.plan([], false, true)
-    yield* parts.release(remove, held(others), on)
+    // A terminating Service that other finalizers keep must not advertise the deleted load balancer.
+    const clearStatus = (released: Service): Step<ApiError> =>
+      others.length === 0 || released.status.loadBalancer.ingress === undefined ? Effect.void
+        : sync.put({ ...released.status, loadBalancer: {} }, released)
+    yield* parts.release(remove, Effect.flatMap(held(others), clearStatus), on)
     memory.delete(uid)
     return undefined
   }

@@ -21,3 +21,13 @@ it("excludes a node from load balancers unless the label's value is false", () =
     calls: (api) => Effect.all([label(api, "a", "false"), label(api, "b", ""), createService(api)]) })
   expect(ofType(lines, "balancer.ensured").at(-1)!.event).toMatchObject({ hosts: ["a"] })
 })
+
+it("clears the status of a terminating Service that another finalizer keeps", () => {
+  runScript({ topology, until_ms: 60_000, calls: (api) => Effect.gen(function*() {
+    const ingress = Effect.map(api.get("services", "default", "web"), ({ status }) => status.loadBalancer.ingress)
+    yield* Effect.andThen(createService(api, ["a.test/keep"]), Effect.sleep(15_000))
+    expect(yield* ingress).toHaveLength(1)
+    yield* Effect.andThen(api.delete("services", "default", "web"), Effect.sleep(15_000))
+    expect(yield* ingress).toBeUndefined()
+  }) })
+})
