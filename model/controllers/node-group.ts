@@ -32,6 +32,7 @@ const group = setup({
   },
   actions: {
     fail: assign(({ context, event }) => ({ failures: context.failures + 1, since_ms: event.clock_ms })),
+    prolong: assign(({ event }) => ({ since_ms: event.clock_ms })),
     forgive: assign({ failures: 0 })
   }
 }).createMachine({
@@ -56,7 +57,9 @@ const group = setup({
     },
     backedOff: {
       description: "A scale-up failed, so other groups are used until the back-off ends.",
-      on: { "nodeGroup.reopened": { guard: "waitedLong", target: "steady" }, "nodeGroup.failed": failed }
+      on: { "nodeGroup.reopened": { guard: "waitedLong", target: "steady" },
+        // A failure during the back-off restarts it without doubling it (exponentialBackoff.Backoff).
+        "nodeGroup.failed": { actions: "prolong" } }
     }
   }
 })
