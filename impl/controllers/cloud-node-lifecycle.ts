@@ -1,6 +1,9 @@
 /**
  * cloud-node-lifecycle: deletes Nodes whose cloud instance no longer exists, and taints those whose instance is shut
  * down. Spec: model/controllers/cloud-node-lifecycle.ts.
+ *
+ * Deviates: An instance is looked up by its Node's name, which the simulated cloud never reuses. Kubernetes uses
+ * `spec.providerID` once that is set. A conflicting taint write is retried in the next pass instead of at once.
  */
 import { Effect } from "effect"
 import { reasonOf } from "#impl/client/errors.ts"
@@ -22,10 +25,7 @@ const isReady = ({ status }: Node): boolean =>
 
 type InstanceStatus = "there" | "off" | "gone" | "unknown"
 
-/**
- * Checks one Node. Only Nodes that are not Ready are looked up, by name alone as in Kubernetes. A Node is kept if the
- * lookup fails.
- */
+/** Checks one Node. Only Nodes that are not Ready are looked up, and a Node is kept if the lookup fails. */
 const checkNode = (cloud: Cloud["Service"], { client, journal }: Services, parts: Parts) => (node: Node) =>
   Effect.gen(function*() {
     const { name, resourceVersion } = node.metadata

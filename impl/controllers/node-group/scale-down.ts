@@ -4,6 +4,8 @@
  * Source: cluster-autoscaler core/scaledown (eligibility, planner, actuation), simulator/drain.go, 2026-08.
  * Deviates: Scale-down removes one Node at a time, empty ones included. Pods in kube-system get no special treatment.
  * The pods to evict are read from the API server instead of a cache. The taint carries no timestamp.
+ * Deviates: A scale-up resets the unneeded timers, where the autoscaler only delays removals. Not-ready Nodes are never
+ * removed, pods are evicted sequentially, and there is no soft taint and no delay after a failed scale-down.
  */
 import { Effect } from "effect"
 import { reasonOf } from "#impl/client/errors.ts"
