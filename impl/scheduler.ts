@@ -24,7 +24,7 @@ import { Nominator } from "#impl/scheduler/nominator.ts"
 import {
   defaultParts, isAssigned, nominationEnded, type Parts, type SchedulerState
 } from "#impl/scheduler/parts.ts"
-import { Demands, type Placed, type Placement, Placer, type Unplaced } from "#impl/scheduler/placement.ts"
+import { PodFilters, type Placed, type Placement, Placer, type Unplaced } from "#impl/scheduler/placement.ts"
 import type { Candidate, Preemption } from "#impl/scheduler/preemption.ts"
 import { type Recorder, recorder } from "#impl/scheduler/recorder.ts"
 import { type QueuedPod, SchedulingQueue } from "#impl/scheduler/queue.ts"
@@ -32,7 +32,7 @@ import { type NotBound, Volumes } from "#impl/scheduler/volumes.ts"
 import * as limits from "#model/limits/scheduler.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
-import { claimsOf } from "#model/objects/volume-words.ts"
+import { claimsOf } from "#model/objects/volume-constants.ts"
 
 export { defaultParts, type Parts } from "#impl/scheduler/parts.ts"
 
@@ -183,7 +183,7 @@ interface Decision {
 }
 
 const decide = ({ budgets, cache, draws, nominator, parts, placer, process }: Instance, info: PodInfo): Decision => {
-  const demands = new Demands(parts.plugins, info, cache, parts.nominated(nominator))
+  const demands = new PodFilters(parts.plugins, info, cache, parts.nominated(nominator))
   const placement = placer.place(demands, cache)
   if (placement.node !== undefined || placement.nodes === 0) return { placement, preemption: undefined }
   if (placement.rejected !== undefined) return { placement, preemption: { kind: "waits", message: "" } }

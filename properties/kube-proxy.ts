@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import type { ServiceRule, Verdict } from "#model/objects/service-rule.ts"
 import { converge } from "#properties/kube-proxy/converge.ts"
-import { sight } from "#properties/kube-proxy/sight.ts"
+import { syncs } from "#properties/kube-proxy/syncs.ts"
 import { type Property, sometimes } from "#properties/property.ts"
 
 const backendsOf = (verdict: Verdict): string =>
@@ -45,7 +45,7 @@ const writes = (id: string, says: string, isSo: (rule: ServiceRule) => boolean):
     event.type === "proxier.synced" && event.rules.some(isSo), ["proxier.synced"])
 
 export const properties: ReadonlyArray<Property> = [
-  ...sight, converge,
+  ...syncs, converge,
   sometimes("kube-proxy.endpoints-changed-while-down",
     "a restarted kube-proxy finds that endpoints changed while it was down", findsStaleRules,
     ["proxier.synced", "process.started"]),

@@ -7,25 +7,25 @@ import { always, eventually, leadsTo, needing, sometimes, type Property } from "
 import { cacheEvents, cacheIsFresh, cacheConverges } from "#properties/scheduler/cache-freshness.ts"
 import { chosenNodePasses, constraintsHold, noLostWakeUp } from "#properties/scheduler/decisions.ts"
 import { boundPodRuns, fittingPodIsBound } from "#properties/scheduler/eventually-runs.ts"
-import { failsAsItsClient } from "#properties/scheduler/failures.ts"
-import { assignsUsableVolumes, waitsForVolumes } from "#properties/scheduler/given-volumes.ts"
-import { seesWhatWasCommitted } from "#properties/scheduler/nodes.ts"
+import { failuresMatchRequests } from "#properties/scheduler/failures.ts"
+import { assignsUsableVolumes, waitsForVolumes } from "#properties/scheduler/delayed-binding.ts"
+import { cachedNodeWasCommitted } from "#properties/scheduler/nodes.ts"
 import { order } from "#properties/scheduler/order.ts"
 import {
-  activeIsTaken, assumedOnce, assumptionEnds, backoffEnds, failedBindingIsQueued, popsByPriority,
+  activePodIsPopped, assumedOnce, assumptionEnds, backoffEnds, failedBindingIsQueued, popsByPriority,
   unschedulableIsFlushed
 } from "#properties/scheduler/queue.ts"
 import {
   forgottenAfterItsBinding, gatedIsNotTried, terminatingIsSkipped, dequeuesWithReason, neverIdle, returnsWithItsPlugins
 } from "#properties/scheduler/reasons.ts"
-import { wokenByWhatHelps } from "#properties/scheduler/hints.ts"
+import { wakeUpIsJustified } from "#properties/scheduler/hints.ts"
 import { nominatesWithVictims, nominationsEnd, preemptsMinimally } from "#properties/scheduler/preemption.ts"
-import { boundPodsFit } from "#properties/scheduler/room.ts"
+import { boundPodsFit } from "#properties/scheduler/overcommit.ts"
 import { countsAsOfItsRevision } from "#properties/scheduler/observed-revision.ts"
 import { conditionIsTrue, reasonIsReported } from "#properties/scheduler/scheduled-condition.ts"
-import { choosesWell, evaluatesEnough, verdictIsTrue } from "#properties/scheduler/verdict.ts"
+import { choosesHighestScore, evaluatesEnough, filterResultsAreCorrect } from "#properties/scheduler/cycle-results.ts"
 import { preemptionIsComplete, deletesOnlyVictims, marksVictimsOnce } from "#properties/scheduler/victims.ts"
-import { claimersAreTriedAgain } from "#properties/scheduler/waiting-claims.ts"
+import { podsWithClaimsAreRequeued } from "#properties/scheduler/waiting-claims.ts"
 import { messageIsCorrect } from "#properties/scheduler/unschedulable-message.ts"
 
 const ends = ["process.crashed", "process.stopped"]
@@ -66,7 +66,7 @@ export const properties: ReadonlyArray<Property> = [
     preemptionIsComplete, ["scheduling.began", "schedulingQueue.popped", "podNomination.", "preemption.", ...ends]),
   always("scheduler.reported-failure-matches-request",
     "the scheduler reports a failed preemption or an unknown binding outcome only if a request ended that way", [67],
-    failsAsItsClient, ["preemption.", "podBinding.", "request.", ...ends]),
+    failuresMatchRequests, ["preemption.", "podBinding.", "request.", ...ends]),
   leadsTo("scheduler.stale-nomination-cleared",
     "the nomination of a pod that is deleted or bound is eventually cleared", [67], nominationsEnd,
     ["podNomination.", "pods.", ...ends]),
@@ -77,19 +77,19 @@ export const properties: ReadonlyArray<Property> = [
     [109], cacheConverges, cacheEvents),
   always("scheduler.snapshot-node-committed",
     "a node in the scheduler's cache matches the committed Node at the revision that the scheduler reports",
-    [109], seesWhatWasCommitted, ["schedulerNode.", ...ends]),
+    [109], cachedNodeWasCommitted, ["schedulerNode.", ...ends]),
   always("scheduler.snapshot-pods-committed",
     "the bound pods in the scheduler's snapshot match the committed pods at the cycle's revision", [64, 109],
     countsAsOfItsRevision,
     ["pods.", "schedulerCache.", "scheduling.began", "reflector.listed", "reflector.reported", ...ends]),
   always("scheduler.filter-results-correct",
-    "the scheduler filters out no feasible node, and reports the plugins that rejected the others", [65], verdictIsTrue,
-    decided),
+    "the scheduler filters out no feasible node, and reports the plugins that rejected the others", [65],
+    filterResultsAreCorrect, decided),
   always("scheduler.enough-nodes-evaluated",
     "the scheduler evaluates nodes until it has found enough feasible ones or has evaluated all", [65], evaluatesEnough,
     ["schedulerNode.", "scheduling.", ...ends]),
   always("scheduler.highest-score-chosen", "the scheduler chooses a feasible node with the highest score",
-    [], choosesWell, [...decided, "nodes."]),
+    [], choosesHighestScore, [...decided, "nodes."]),
   always("scheduler.condition-matches-cycle",
     "the scheduler writes a PodScheduled condition that a cycle produced, and changes no other condition",
     [], conditionIsTrue, ["pods.", "scheduling.failed", "podBinding.failed"]),
@@ -107,7 +107,7 @@ export const properties: ReadonlyArray<Property> = [
       "preemption.", "pods.updated", ...ends]),
   always("scheduler.wakes-when-claims-available",
     "an unschedulable pod is requeued when its claims can be satisfied on a feasible node", [70],
-    claimersAreTriedAgain, [...decided, "preemption.", "schedulingQueue.", "podBinding.failed",
+    podsWithClaimsAreRequeued, [...decided, "preemption.", "schedulingQueue.", "podBinding.failed",
       "persistentvolumeclaims.", "persistentvolumes.", "storageclasses.", "csinodes.", "phase.began"]),
   always("scheduler.delayed-binding-follows-pod",
     "a WaitForFirstConsumer claim is assigned to its pod's node, or to a volume that is usable there", [61],
@@ -116,7 +116,7 @@ export const properties: ReadonlyArray<Property> = [
     "the scheduler waits for a pod's volumes until they are bound, cannot be bound, or time out", [61], waitsForVolumes,
     ["podBinding.began", "podBinding.failed", "persistentvolumes.updated"]),
   always("scheduler.wake-up-justified",
-    "an unschedulable pod is requeued only by an event that may make it schedulable", [70], wokenByWhatHelps,
+    "an unschedulable pod is requeued only by an event that may make it schedulable", [70], wakeUpIsJustified,
     ["schedulerNode.", "schedulerCache.", "schedulingQueue.", "podBinding.failed", "pods.updated",
       "podNomination.", "preemption.", "scheduling.began", ...ends]),
   always("scheduler.dequeue-reason-correct",
@@ -151,7 +151,7 @@ export const properties: ReadonlyArray<Property> = [
   always("scheduler.unschedulable-pod-flushed", "an unschedulable pod is retried within 5 min 30 s",
     [68], unschedulableIsFlushed, ["schedulingQueue.", "process.paused", ...ends]),
   leadsTo("scheduler.active-pod-popped", "a leading scheduler eventually pops every pod in its active queue",
-    [68], activeIsTaken, ["schedulingQueue.", "schedulerProcess.led", ...ends]),
+    [68], activePodIsPopped, ["schedulingQueue.", "schedulerProcess.led", ...ends]),
   ...order,
 
   sometimes("scheduler.pod-preempted", "a pod preempts other pods",

@@ -3,14 +3,14 @@
  * volume meanwhile. Checked on the storage system's own events.
  */
 import { type Property, sometimes } from "#properties/property.ts"
-import { bytes } from "#properties/storage/bytes.ts"
+import { durability } from "#properties/storage/durability.ts"
 import { local } from "#properties/storage/local.ts"
-import { uses } from "#properties/storage/uses.ts"
+import { liveness } from "#properties/storage/liveness.ts"
 import { writers } from "#properties/storage/writers.ts"
 import { zones } from "#properties/storage/zones.ts"
 
 export const properties: ReadonlyArray<Property> = [
-  ...writers, ...bytes, ...uses, ...local, ...zones,
+  ...writers, ...durability, ...liveness, ...local, ...zones,
   sometimes("storage.data-read-on-other-node", "a pod reads data that was written on another node", () => {
     const last = new Map<string, string>()
     return ({ entity, event }) => {

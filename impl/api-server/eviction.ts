@@ -16,7 +16,9 @@ import * as limits from "#model/limits/api-server.ts"
 import { withCondition } from "#model/objects/conditions.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { isActive, isReady } from "#model/objects/pod/phase.ts"
-import { covers, type PodDisruptionBudget as Budget, told } from "#model/objects/pod-disruption-budget.ts"
+import {
+  covers, type PodDisruptionBudget as Budget, withDisruptionAllowed
+} from "#model/objects/pod-disruption-budget.ts"
 import { isStatus, type Status } from "#model/objects/status.ts"
 import { timeOf } from "#model/objects/time.ts"
 
@@ -73,7 +75,7 @@ const charged = (budget: Budget, pod: string, now_ms: number): Budget | Status =
   if (disruptionsAllowed === 0) return disruptive(whyNobody(budget))
   const left = disruptionsAllowed - 1
   const after = { ...status, disruptionsAllowed: left, disruptedPods: { ...disruptedPods, [pod]: timeOf(now_ms) } }
-  return { ...budget, status: left > 0 ? after : told(after, now_ms) }
+  return { ...budget, status: left > 0 ? after : withDisruptionAllowed(after, now_ms) }
 }
 
 /** Takes a permit of the budget, as it is then. */

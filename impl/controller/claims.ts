@@ -1,6 +1,6 @@
 /** controller/claims: the PersistentVolumeClaims that a pod event affects. */
 import type { Pod } from "#model/objects/pod.ts"
-import { claimsOf } from "#model/objects/volume-words.ts"
+import { claimsOf } from "#model/objects/volume-constants.ts"
 
 /** After a relist, a re-created pod appears as an update, so the previous pod's claims are affected too. */
 export const claimsConcerned = (pod: Pod, before: Pod | undefined): ReadonlyArray<string> =>

@@ -7,7 +7,7 @@ import { selects } from "#model/objects/label-selector.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { quantity } from "#model/objects/quantity.ts"
-import { boundByController } from "#model/objects/volume-words.ts"
+import { boundByController } from "#model/objects/volume-constants.ts"
 
 /** Whether the volume is bound or pre-bound to the claim. The claimRef of a pre-bound volume may have no UID. */
 export const isClaimedBy = ({ spec: { claimRef } }: PersistentVolume, { metadata }: PersistentVolumeClaim): boolean =>

@@ -25,7 +25,9 @@ import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import type { VolumeAttachment } from "#model/objects/volume-attachment.ts"
-import { attachmentNameOf, claimsOf, isForOneNode, outOfService, uniqueNameOf } from "#model/objects/volume-words.ts"
+import {
+  attachmentNameOf, claimsOf, isForOneNode, outOfService, uniqueNameOf
+} from "#model/objects/volume-constants.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 
 type Volumes = "persistentvolumes"

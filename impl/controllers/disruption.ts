@@ -23,7 +23,9 @@ import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
-import { covers, type PodDisruptionBudget as Budget, told } from "#model/objects/pod-disruption-budget.ts"
+import {
+  covers, type PodDisruptionBudget as Budget, withDisruptionAllowed
+} from "#model/objects/pod-disruption-budget.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { millisOf, timeOf } from "#model/objects/time.ts"
 
@@ -51,7 +53,7 @@ const act = (
   /** Sets disruptionsAllowed to 0 when the sync fails with anything but a conflict. */
   const failSafe = (error: ApiError | Uncounted): Effect.Effect<undefined, ApiError> =>
     error._tag === "Conflict" ? Effect.fail(error)
-      : Effect.as(report(told({ ...budget.status, disruptionsAllowed: 0 }, wall_ms,
+      : Effect.as(report(withDisruptionAllowed({ ...budget.status, disruptionsAllowed: 0 }, wall_ms,
         error._tag === "Uncounted" ? error.message : messageOf(error))), undefined)
   return Effect.gen(function* () {
     const pods: Array<Pod> = []

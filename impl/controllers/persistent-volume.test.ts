@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { syncClaim } from "#impl/controllers/persistent-volume/claims.ts"
 import { syncVolume } from "#impl/controllers/persistent-volume/volumes.ts"
-import { bindCompleted } from "#model/objects/volume-words.ts"
+import { bindCompleted } from "#model/objects/volume-constants.ts"
 
 const claimOf = (spec: object = {}, phase = "Pending", annotations: object = {}) => ({
   metadata: { name: "data", namespace: "default", uid: "c", annotations }, status: { phase },
@@ -55,7 +55,7 @@ it("a bound claim is Lost if its volume's claimRef no longer has its UID", () =>
 })
 
 it("a volume whose claim is gone becomes Released, unless it is Failed", () => {
-  const parts = { shownClaim: () => undefined, liveClaim: () => Effect.succeed(undefined) }
+  const parts = { cachedClaim: () => undefined, liveClaim: () => Effect.succeed(undefined) }
   const after = (phase: string) => writesOf(syncVolume, volumeOf("v", { claimRef: { uid: "c" } }, {}, phase), {}, parts)
   expect([after("Bound"), after("Failed")]).toEqual([[{ phase: "Released" }], []])
 })

@@ -11,13 +11,13 @@ import { controller as make, together } from "#impl/controller.ts"
 import type * as kit from "#impl/controller.ts"
 import type { Informers } from "#impl/informer.ts"
 import { syncClaim } from "#impl/controllers/persistent-volume/claims.ts"
-import { liveClaim, type Parts as Own, shownClaim, syncVolume } from "#impl/controllers/persistent-volume/volumes.ts"
+import { liveClaim, type Parts as Own, cachedClaim, syncVolume } from "#impl/controllers/persistent-volume/volumes.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { workers } from "#model/limits/controllers/persistent-volume.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
-import { annotationOf, bindCompleted } from "#model/objects/volume-words.ts"
+import { annotationOf, bindCompleted } from "#model/objects/volume-constants.ts"
 
 export interface Parts extends kit.Parts, Own {}
 
@@ -39,7 +39,7 @@ const claims = make<"persistentvolumeclaims">("persistentvolume-binder-controlle
 })
 
 const volumes = make<"persistentvolumes", never, Own>("persistentvolume-binder-controller", {
-  queue: "volumes", of: "persistentvolumes", workers, parts: { liveClaim, shownClaim },
+  queue: "volumes", of: "persistentvolumes", workers, parts: { liveClaim, cachedClaim },
   also: {
     persistentvolumeclaims: (claim, view) =>
       view.of("persistentvolumes").index("claim", claimOf)(keyOf(claim)).map(keyOf)

@@ -16,7 +16,7 @@ import { protectionWorkers as workers } from "#model/limits/controllers/persiste
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { claimProtection, claimsOf, volumeProtection } from "#model/objects/volume-words.ts"
+import { claimProtection, claimsOf, volumeProtection } from "#model/objects/volume-constants.ts"
 
 export interface Parts extends kit.Parts {
   /** Lists the namespace's pods from the API server, since the informer may not have observed a new one. */

@@ -6,7 +6,7 @@
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
 import { volumesRetry_ms } from "#model/limits/storage.ts"
-import { driver } from "#model/objects/volume-words.ts"
+import { driver } from "#model/objects/volume-constants.ts"
 
 /** Creates the CSINode, retrying until it exists. */
 export const registerDriver = (client: Client["Service"], name: string, count: number): Effect.Effect<void> =>

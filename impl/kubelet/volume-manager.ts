@@ -21,7 +21,7 @@ import { attachWait_ms, volumesRetry_ms } from "#model/limits/storage.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { attachmentNameOf, driver, uniqueNameOf } from "#model/objects/volume-words.ts"
+import { attachmentNameOf, driver, uniqueNameOf } from "#model/objects/volume-constants.ts"
 
 export interface Dependencies extends LocalDependencies {
   readonly node: Informer<Node>

@@ -38,10 +38,10 @@ export type ClusterEvent =
   | { readonly kind: "assignedPodUpdated"; readonly pod: PodInfo; readonly before: Pod }
   /**
    * Capacity was freed: a pod was deleted or a binding failed. `isNominee`: only a nomination ended, which had not
-   * blocked pods of higher priority. `hasAnother`: the pod is now nominated for another node.
+   * blocked pods of higher priority. `hasNewNomination`: the pod is now nominated for another node.
    */
   | { readonly kind: "assignedPodDeleted"; readonly pod: PodInfo; readonly isNominee?: boolean
-      readonly hasAnother?: boolean }
+      readonly hasNewNomination?: boolean }
   /** A pending pod's labels changed, or it gained tolerations. */
   | { readonly kind: "podUpdated"; readonly pod: PodInfo; readonly before: Pod; readonly labels: boolean
       readonly tolerations: boolean }
@@ -54,10 +54,10 @@ export interface Plugin {
   readonly rejects?: (pod: PodInfo, snapshot: Snapshot) => Refusal | undefined
   /**
    * Called once per cycle; returns the node filter for this pod. Undefined if every node passes, regardless of the pods
-   * on it. `looksAround`: the result for a node depends on pods on other nodes.
+   * on it. `dependsOnOtherNodes`: the result for a node depends on pods on other nodes.
    */
   readonly filter?: (pod: PodInfo, snapshot: Snapshot) => Filter | undefined
-  readonly looksAround?: boolean
+  readonly dependsOnOtherNodes?: boolean
   /** Returns integers from 0 to 100 in the order of `feasible`, or undefined if all nodes score the same. */
   readonly score?: (pod: PodInfo, feasible: ReadonlyArray<NodeInfo>, snapshot: Snapshot) =>
     ReadonlyArray<number> | undefined

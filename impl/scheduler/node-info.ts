@@ -19,15 +19,15 @@ export interface PodInfo {
   readonly isAffine: boolean
 }
 
-const knownAsks = new WeakMap<Amounts, PodInfo["asks"]>()
+const nonZeroRequests = new WeakMap<Amounts, PodInfo["asks"]>()
 
 export const podInfo = (pod: Pod): PodInfo => {
   const { affinity, priority = 0 } = pod.spec
   const requests = requestsOf(pod.spec)
-  let asks = knownAsks.get(requests)
+  let asks = nonZeroRequests.get(requests)
   if (asks === undefined) {
     asks = Object.entries(requests).filter(([, amount]) => amount > 0)
-    knownAsks.set(requests, asks)
+    nonZeroRequests.set(requests, asks)
   }
   return { uid: pod.metadata.uid, key: keyOf(pod), pod, priority, requests, asks, scored: scoredRequestsOf(pod.spec),
     isAffine: affinity !== undefined && (affinity.podAffinity !== undefined || affinity.podAntiAffinity !== undefined) }

@@ -59,10 +59,10 @@ const bindingFailed: Parts["bindingFailed"] = ({ queue, cache, current }, pod) =
 
 /** Ends a nomination and requeues the pods that it may have blocked, which excludes those of higher priority. */
 export const nominationEnded = (
-  { nominator, queue }: Pick<SchedulerState, "nominator" | "queue">, uid: string, hasAnother = false
+  { nominator, queue }: Pick<SchedulerState, "nominator" | "queue">, uid: string, hasNewNomination = false
 ): void => {
   const pod = nominator.end(uid)
-  if (pod !== undefined) queue.moved({ kind: "assignedPodDeleted", pod, isNominee: true, hasAnother })
+  if (pod !== undefined) queue.moved({ kind: "assignedPodDeleted", pod, isNominee: true, hasNewNomination })
 }
 
 /** Only a pod that is still pending may keep a nomination. */

@@ -2,7 +2,7 @@ import { expect, test } from "vitest"
 import { SchedulerCache, defaultCacheParts } from "#impl/scheduler/cache.ts"
 import { messageOf, reasonsOf } from "#impl/scheduler/condition.ts"
 import { podInfo } from "#impl/scheduler/node-info.ts"
-import { Demands, enough, Placer } from "#impl/scheduler/placement.ts"
+import { PodFilters, enough, Placer } from "#impl/scheduler/placement.ts"
 import { best, defaultPlugins } from "#impl/scheduler/plugins.ts"
 import type { Volumes } from "#impl/scheduler/volumes.ts"
 import { exampleNode, examplePod } from "#model/objects/examples.ts"
@@ -18,7 +18,7 @@ const cluster = (...nodes: ReadonlyArray<Node>) => {
   const cache = new SchedulerCache(defaultCacheParts, silent)
   for (const one of nodes) cache.setNode(one)
   const placer = new Placer(defaultPlugins, (...all) => best(defaultPlugins, ...all), (_pod, among) => among[0]!)
-  const place = (one: Pod) => placer.place(new Demands(defaultPlugins, podInfo(one), cache, () => []), cache)
+  const place = (one: Pod) => placer.place(new PodFilters(defaultPlugins, podInfo(one), cache, () => []), cache)
   return {
     cache, place,
     why: (one: Pod): string => {

@@ -38,7 +38,7 @@ export const enough = (nodes: number): number => {
 }
 
 /** The plugins' node filters for one pod. */
-export class Demands {
+export class PodFilters {
   readonly pod: PodInfo
   /** Set if a PreFilter rejected the pod. The remaining plugins are not run then. */
   readonly rejected: Refused | undefined
@@ -46,7 +46,7 @@ export class Demands {
   readonly #nominated: Nominated
   readonly #plugins: Array<Plugin> = []
   readonly #filters: Array<Filter> = []
-  #looksAround = false
+  #dependsOnOtherNodes = false
 
   constructor(plugins: ReadonlyArray<Plugin>, pod: PodInfo, snapshot: Snapshot, nominated: Nominated) {
     this.pod = pod
@@ -63,11 +63,11 @@ export class Demands {
       // Deviates: A filter plugin that skipped a pod is run again when nominated pods are added to the node. Kubernetes
       // 1.36 keeps skipping it (`SkipFilterPlugins`), so replacements of the victims can repeatedly get in ahead of a
       // preemptor with anti-affinity.
-      const filter = plugin.filter?.(pod, snapshot) ?? (plugin.looksAround === true ? acceptAll : undefined)
+      const filter = plugin.filter?.(pod, snapshot) ?? (plugin.dependsOnOtherNodes === true ? acceptAll : undefined)
       if (filter === undefined) continue
       this.#plugins.push(plugin)
       this.#filters.push(filter)
-      if (plugin.looksAround === true) this.#looksAround = true
+      if (plugin.dependsOnOtherNodes === true) this.#dependsOnOtherNodes = true
     }
   }
 
@@ -89,11 +89,11 @@ export class Demands {
   }
 
   /** Returns the same filters for a snapshot in which `now` replaces `node`. */
-  where(node: NodeInfo, now: NodeInfo): Demands {
-    const demands = new Demands([], this.pod, this.#with(node, now), this.#nominated)
+  where(node: NodeInfo, now: NodeInfo): PodFilters {
+    const demands = new PodFilters([], this.pod, this.#with(node, now), this.#nominated)
     demands.#plugins.push(...this.#plugins)
     demands.#filters.push(...this.#filtersWith(node, now))
-    demands.#looksAround = this.#looksAround
+    demands.#dependsOnOtherNodes = this.#dependsOnOtherNodes
     return demands
   }
 
@@ -106,13 +106,13 @@ export class Demands {
   }
 
   #with(node: NodeInfo, now: NodeInfo): Snapshot {
-    if (!this.#looksAround) return this.#snapshot
+    if (!this.#dependsOnOtherNodes) return this.#snapshot
     return { ...this.#snapshot, nodes: this.#snapshot.nodes.map((one) => one === node ? now : one) }
   }
   #filtersWith(node: NodeInfo, now: NodeInfo): ReadonlyArray<Filter> {
-    if (!this.#looksAround) return this.#filters
+    if (!this.#dependsOnOtherNodes) return this.#filters
     const snapshot = this.#with(node, now)
-    return this.#plugins.map((plugin, i) => plugin.looksAround !== true ? this.#filters[i]!
+    return this.#plugins.map((plugin, i) => plugin.dependsOnOtherNodes !== true ? this.#filters[i]!
       : plugin.filter!(this.pod, snapshot) ?? acceptAll)
   }
 }
@@ -135,7 +135,7 @@ export class Placer {
     this.#tieBreak = tieBreak
   }
 
-  place(demands: Demands, snapshot: Snapshot): Placement {
+  place(demands: PodFilters, snapshot: Snapshot): Placement {
     const { pod, rejected } = demands
     const { nodes } = snapshot
     // Without any nodes, no plugin is reported as the cause (ErrNoNodesAvailable).

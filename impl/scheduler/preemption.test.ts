@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
 import { snapshotOf } from "#impl/scheduler/framework.ts"
 import { podInfo } from "#impl/scheduler/node-info.ts"
-import { Demands } from "#impl/scheduler/placement.ts"
+import { PodFilters } from "#impl/scheduler/placement.ts"
 import { defaultPlugins } from "#impl/scheduler/plugins.ts"
 import { preempt } from "#impl/scheduler/preemption.ts"
 import { exampleNode, examplePod } from "#model/objects/examples.ts"
@@ -19,7 +19,7 @@ const pod = (name: string, cpu: string, priority: number, on?: string, spec: Par
 
 const push = (preemptor: Pod, pods: ReadonlyArray<Pod>, budgets: ReadonlyArray<PodDisruptionBudget> = []) => {
   const snapshot = snapshotOf([node("n1"), node("n2")], pods)
-  const demands = new Demands(defaultPlugins, podInfo(preemptor), snapshot, () => [])
+  const demands = new PodFilters(defaultPlugins, podInfo(preemptor), snapshot, () => [])
   const refusals = new Map(snapshot.nodes.map((one) => [one, demands.refusing(one)!]))
   const placement = { node: undefined, nodes: 2, refusedBy: [], refusals }
   const found = preempt({ demands, placement, budgets, offset: () => 0, now_ms: 0 })

@@ -7,7 +7,7 @@
 import { reasonsOf, sentence } from "#impl/scheduler/condition.ts"
 import type { Refusal } from "#impl/scheduler/framework.ts"
 import { addPod, copyOf, type NodeInfo, type PodInfo, removePod } from "#impl/scheduler/node-info.ts"
-import type { Demands, Unplaced } from "#impl/scheduler/placement.ts"
+import type { PodFilters, Unplaced } from "#impl/scheduler/placement.ts"
 import * as limits from "#model/limits/scheduler.ts"
 import { isEmptySelector } from "#model/objects/label-selector.ts"
 import { ownValue } from "#model/objects/own.ts"
@@ -28,7 +28,7 @@ export type Preemption =
   | { readonly kind: "none" | "waits"; readonly message: string }
 
 export interface Given {
-  readonly demands: Demands
+  readonly demands: PodFilters
   readonly placement: Unplaced
   readonly budgets: ReadonlyArray<Budget>
   /** Returns the index at which the search starts, given the number of nodes to search. */
@@ -62,7 +62,7 @@ const byImportance = (now_ms: number) => (a: PodInfo, b: PodInfo): number =>
   b.priority - a.priority || startOf(a, now_ms) - startOf(b, now_ms)
 
 /** Splits the victims, in order, by whether they exceed the disruptionsAllowed of a PodDisruptionBudget. */
-export const againstBudgets = (
+export const splitByViolation = (
   victims: ReadonlyArray<PodInfo>, budgets: ReadonlyArray<Budget>
 ): { readonly violating: ReadonlyArray<PodInfo>; readonly others: ReadonlyArray<PodInfo> } => {
   const allowed = budgets.map(({ status }) => status.disruptionsAllowed)
@@ -97,7 +97,7 @@ export const victimsOn = (
   for (const pod of lower) removePod(then, pod)
   const refusal = refusing()
   if (refusal !== undefined) return refusal
-  const { others, violating } = againstBudgets(lower.toSorted(byImportance(now_ms)), budgets)
+  const { others, violating } = splitByViolation(lower.toSorted(byImportance(now_ms)), budgets)
   const reprieve = (pod: PodInfo): boolean => {
     addPod(then, pod)
     if (refusing() === undefined) return true

@@ -31,7 +31,7 @@ export interface QueuedPod {
   /** The pod's victims are being deleted. No event requeues it until that has finished. */
   isPreempting: boolean
   /** An event that would have requeued the pod occurred during its preemption. */
-  isToBeWoken: boolean
+  hasMissedWakeUp: boolean
 }
 
 export interface QueueParts {
@@ -43,7 +43,7 @@ export interface QueueParts {
 
 const isWakeUp = (event: ClusterEvent, pod: QueuedPod): boolean =>
   !(event.kind === "assignedPodDeleted" && event.isNominee === true && event.pod.priority < pod.info.priority) &&
-  !(event.kind === "assignedPodDeleted" && event.hasAnother === true && event.pod.uid === pod.info.uid) &&
+  !(event.kind === "assignedPodDeleted" && event.hasNewNomination === true && event.pod.uid === pod.info.uid) &&
   pod.refusedBy.some((plugin) => plugin.helps?.(event, pod.info) !== false)
 
 export const defaultQueueParts: QueueParts = {
@@ -54,13 +54,13 @@ export const defaultQueueParts: QueueParts = {
 const isGated = (pod: Pod): boolean => (pod.spec.schedulingGates?.length ?? 0) > 0
 const nextWindow = (at_ms: number, window_ms: number): number => Math.ceil(at_ms / window_ms) * window_ms
 
-const isMoreUrgent = (a: QueuedPod, b: QueuedPod): boolean =>
+const hasPrecedence = (a: QueuedPod, b: QueuedPod): boolean =>
   a.info.priority === b.info.priority ? a.timestamp_ms < b.timestamp_ms : a.info.priority > b.info.priority
 /** Back-offs that end in the same second are ordered by priority. */
-const backsOffLess = (a: QueuedPod, b: QueuedPod): boolean => {
+const endsBackoffFirst = (a: QueuedPod, b: QueuedPod): boolean => {
   const windowA = Math.floor(a.backoffUntil_ms / limits.backoffOrderingWindow_ms)
   const windowB = Math.floor(b.backoffUntil_ms / limits.backoffOrderingWindow_ms)
-  return windowA === windowB ? isMoreUrgent(a, b) : windowA < windowB
+  return windowA === windowB ? hasPrecedence(a, b) : windowA < windowB
 }
 
 export class SchedulingQueue {
@@ -69,9 +69,9 @@ export class SchedulingQueue {
   readonly #write: (uid: string, event: EventOf<"schedulingQueue">, state: State) => void
   readonly #ready: () => void
   readonly #pods = new Map<string, QueuedPod>()
-  readonly #active = new Heap<QueuedPod>(isMoreUrgent, (pod) => pod.state === "active")
-  readonly #backoff = new Heap<QueuedPod>(backsOffLess, (pod) => pod.state === "backoff" && !pod.isError)
-  readonly #errorBackoff = new Heap<QueuedPod>(backsOffLess, (pod) => pod.state === "backoff" && pod.isError)
+  readonly #active = new Heap<QueuedPod>(hasPrecedence, (pod) => pod.state === "active")
+  readonly #backoff = new Heap<QueuedPod>(endsBackoffFirst, (pod) => pod.state === "backoff" && !pod.isError)
+  readonly #errorBackoff = new Heap<QueuedPod>(endsBackoffFirst, (pod) => pod.state === "backoff" && pod.isError)
   /** In insertion order, so the first pod has waited longest. */
   readonly #unschedulable = new Set<QueuedPod>()
   /** The events since the last `pop`. */
@@ -101,7 +101,7 @@ export class SchedulingQueue {
     const entry: QueuedPod = {
       info: podInfo(pod), timestamp_ms: this.#process.monotonic_ms(), state: "active",
       isError: false, attempts: 0, unschedulable: 0, errors: 0, backoffUntil_ms: 0, refusedBy: [],
-      isPreempting: false, isToBeWoken: false
+      isPreempting: false, hasMissedWakeUp: false
     }
     this.#pods.set(entry.info.uid, entry)
     const gated = isGated(pod)
@@ -155,9 +155,9 @@ export class SchedulingQueue {
     entry.isError = false
     entry.errors = 0
     entry.unschedulable++
-    const isWorthIt = this.#parts.replayInFlight(this.#cycleEvents, entry)
-    const woken = isWorthIt && !entry.isPreempting
-    entry.isToBeWoken = isWorthIt
+    const hasRelevantEvent = this.#parts.replayInFlight(this.#cycleEvents, entry)
+    const woken = hasRelevantEvent && !entry.isPreempting
+    entry.hasMissedWakeUp = hasRelevantEvent
     this.#startBackoff(entry, entry.unschedulable)
     entry.state = woken ? "backoff" : "unschedulable"
     this.#write(entry.info.uid, { type: "schedulingQueue.returned", reason: "unschedulable",
@@ -185,7 +185,7 @@ export class SchedulingQueue {
     const now = this.#process.monotonic_ms()
     for (const entry of this.#unschedulable) {
       if (!this.#parts.isWakeUp(event, entry)) continue
-      if (entry.isPreempting) entry.isToBeWoken = true
+      if (entry.isPreempting) entry.hasMissedWakeUp = true
       else this.#wake(entry, event.kind, now)
     }
   }
@@ -205,7 +205,7 @@ export class SchedulingQueue {
     const entry = this.#pods.get(uid)
     if (entry?.isPreempting !== true) return
     entry.isPreempting = false
-    if (entry.state !== "unschedulable" || !hasFailed && !entry.isToBeWoken) return
+    if (entry.state !== "unschedulable" || !hasFailed && !entry.hasMissedWakeUp) return
     this.#wake(entry, "preemptionEnded", this.#process.monotonic_ms())
   }
 

@@ -5,7 +5,7 @@
  */
 import { snapshotOf } from "#impl/scheduler/framework.ts"
 import { addPod, type NodeInfo, podInfo, removePod } from "#impl/scheduler/node-info.ts"
-import { Demands } from "#impl/scheduler/placement.ts"
+import { PodFilters } from "#impl/scheduler/placement.ts"
 import { defaultPlugins } from "#impl/scheduler/plugins.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -29,7 +29,7 @@ export class Simulation {
   place(pod: Pod): string | undefined {
     const info = podInfo(pod)
     for (const node of this.#nodes) if (node.pods.has(info.uid)) removePod(node, node.pods.get(info.uid)!)
-    const demands = new Demands(defaultPlugins, info, { nodes: this.#nodes }, () => [])
+    const demands = new PodFilters(defaultPlugins, info, { nodes: this.#nodes }, () => [])
     const found = this.#nodes.find((node) => demands.refusing(node) === undefined)
     if (found !== undefined) addPod(found, info)
     return found?.name

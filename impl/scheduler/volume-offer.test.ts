@@ -4,7 +4,7 @@ import { offerOf } from "#impl/scheduler/volume-offer.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { selectedNode } from "#model/objects/volume-words.ts"
+import { selectedNode } from "#model/objects/volume-constants.ts"
 
 const claim = (name: string, storage: string, annotations = {}): PersistentVolumeClaim => ({
   metadata: { name, namespace: "default", uid: name, annotations }, status: {},
@@ -20,8 +20,8 @@ const volume = (name: string, storage: string, zone: string, claimRef?: object):
 const node = { name: "a", labels: { [zoneLabel]: "a" } }
 const volumes = [volume("big", "9Gi", "a"), volume("small", "1Gi", "a"), volume("middle", "5Gi", "a"),
   volume("far", "1Gi", "b")]
-const had = (waiting: ReadonlyArray<PersistentVolumeClaim>, isMade = false, all = volumes) => {
-  const offer = offerOf(waiting, all, node, () => isMade)
+const had = (waiting: ReadonlyArray<PersistentVolumeClaim>, canProvision = false, all = volumes) => {
+  const offer = offerOf(waiting, all, node, () => canProvision)
   return offer && { orders: offer.orders.map(({ metadata }) => metadata.name),
     bindings: offer.bindings.map((one) => `${one.claim.metadata.name} ${one.volume.metadata.name}`) }
 }

@@ -8,7 +8,7 @@ import { matching, wantedBytes } from "#impl/controller/volume-matching.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
-import { annotationOf, selectedNode } from "#model/objects/volume-words.ts"
+import { annotationOf, selectedNode } from "#model/objects/volume-constants.ts"
 
 export interface Place {
   readonly name: string
@@ -27,7 +27,7 @@ export const isReachable = ({ spec }: PersistentVolume, { labels, name }: Place)
 /** Returns undefined if some claim can be neither bound nor provisioned on the node. */
 export const offerOf = (
   waiting: ReadonlyArray<PersistentVolumeClaim>, volumes: Iterable<PersistentVolume>, place: Place,
-  isMade: (claim: PersistentVolumeClaim) => boolean
+  canProvision: (claim: PersistentVolumeClaim) => boolean
 ): Offer | undefined => {
   const bindings: Array<Offer["bindings"][number]> = []
   const orders: Array<PersistentVolumeClaim> = []
@@ -40,7 +40,7 @@ export const offerOf = (
     if (volume !== undefined) {
       left.delete(volume)
       bindings.push({ claim, volume })
-    } else if (isMade(claim)) orders.push(claim)
+    } else if (canProvision(claim)) orders.push(claim)
     else return undefined
   }
   return { bindings, orders }

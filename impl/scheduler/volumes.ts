@@ -20,7 +20,7 @@ import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-cla
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { annotationOf, bindCompleted, claimsOf, driver, noProvisioner, selectedNode } from
-  "#model/objects/volume-words.ts"
+  "#model/objects/volume-constants.ts"
 
 /** Error: the claims were not bound, or were bound to volumes that this node cannot reach. */
 export interface NotBound {
@@ -127,11 +127,11 @@ export class Volumes {
       const claim = given.get(volume.metadata.name)
       return claim === undefined ? volume : claimed(volume, claim)
     })
-    const isMade = ({ spec: { storageClassName = "" } }: PersistentVolumeClaim): boolean =>
+    const canProvision = ({ spec: { storageClassName = "" } }: PersistentVolumeClaim): boolean =>
       (this.#classes.get(storageClassName)?.provisioner ?? noProvisioner) !== noProvisioner
-    const isSentTo = (node: string) => (claim: PersistentVolumeClaim): boolean =>
+    const isAssumedOn = (node: string) => (claim: PersistentVolumeClaim): boolean =>
       (this.#assumed.get(keyOf(claim)) ?? node) === node
-    return (node) => waiting.every(isSentTo(node.name)) ? offerOf(waiting, volumes, node, isMade) : undefined
+    return (node) => waiting.every(isAssumedOn(node.name)) ? offerOf(waiting, volumes, node, canProvision) : undefined
   }
   reserve(pod: Pod, node: NodeInfo): void {
     const offer = this.offers(pod)(node)

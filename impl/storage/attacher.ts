@@ -17,7 +17,7 @@ import { orRetry, limiter } from "#impl/storage/provisioner.ts"
 import { driverWorkers } from "#model/limits/storage.ts"
 import { timeOf } from "#model/objects/time.ts"
 import type { VolumeAttachment } from "#model/objects/volume-attachment.ts"
-import { attacherFinalizer, driver } from "#model/objects/volume-words.ts"
+import { attacherFinalizer, driver } from "#model/objects/volume-constants.ts"
 
 type Attachments = "volumeattachments"
 type Observed = Seen<Attachments, never, object>

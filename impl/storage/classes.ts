@@ -6,7 +6,7 @@ import { Effect } from "effect"
 import { controller as make } from "#impl/controller.ts"
 import { driverWorkers } from "#model/limits/storage.ts"
 import { defaultClassAnnotation, type GivenStorageClass } from "#model/objects/storage-class.ts"
-import { byLabel, driver, inOneZone } from "#model/objects/volume-words.ts"
+import { byLabel, driver, inOneZone } from "#model/objects/volume-constants.ts"
 
 const classOf = (name: string, own: Partial<GivenStorageClass>, isDefault = false): GivenStorageClass => ({
   apiVersion: "storage.k8s.io/v1", kind: "StorageClass", provisioner: driver, ...own,

@@ -16,7 +16,7 @@ import { orRetry, limiter } from "#impl/storage/provisioner.ts"
 import { driverWorkers } from "#model/limits/storage.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { annotationOf, attacherFinalizer, driver, provisionedBy, provisionerFinalizer }
-  from "#model/objects/volume-words.ts"
+  from "#model/objects/volume-constants.ts"
 
 export interface Parts {
   /** The preconditions for deleting a PersistentVolume: it is still the unclaimed version that was observed. */

@@ -18,7 +18,7 @@ import type { GivenPersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { StorageClass } from "#model/objects/storage-class.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { annotationOf, byLabel, driver, inOneZone, provisionedBy, provisioner as provisionerAnnotation,
-  provisionerFinalizer, selectedNode } from "#model/objects/volume-words.ts"
+  provisionerFinalizer, selectedNode } from "#model/objects/volume-constants.ts"
 
 export const limiter = { first_ms: driverRetry_ms, max_ms: driverRetry_ms_max }
 /** Turns a failed or unanswered storage call into a retry by the work queue. */

@@ -1,14 +1,13 @@
 /**
- * Scope preemption: two pods that each need a whole node, two full nodes of less urgent pods, and a budget for one.
+ * Scope preemption: two pods that each need a whole node, two full nodes of lower-priority pods, and a budget for one.
  *
- * States: of what a scheduler has seen of a victim, which is the scope's own: there, leaving, gone (initial: there).
- * Time:   none but back-offs, which end; victims have no grace.
- * Errors: a request to a victim that is lost ends the preemption as failed, and the pod is tried again.
+ * States: a victim as the scheduler has observed it, a chart of this scope: there, leaving, gone (initial: there).
+ * Time:   only back-offs, which always end; victims have no grace period.
+ * Errors: a lost request for a victim fails the preemption, and the pod is retried.
  * Source: pkg/scheduler/framework/preemption, plugins/defaultpreemption, schedule_one.go, v1.36.
  *
- * A cycle that finds no node decides in the same step who has to go for the pod. The scheduler lives on: a binding
- * that it forgets by a crash may be on its way (scope scheduling), and then only a kubelet sees to it that no node is
- * filled twice.
+ * A cycle that finds no node selects its victims in the same step. The scheduler never crashes here: after a crash a
+ * forgotten binding may still arrive (scope scheduling), and only kubelet admission then prevents an overcommit.
  */
 import { setup } from "xstate"
 import { podCreated, podDeleted, podUpdated, type PodVersion } from "#model/cluster/objects.ts"
@@ -21,7 +20,7 @@ interface Size {
   readonly losses: number
 }
 
-/** Who fills each node; the budget lets the second one's pod not go. */
+/** The pod that fills each node. The budget protects the one on the second node. */
 const victims: Readonly<Record<string, string>> = { n1: "v", n2: "w" }
 const nodes = Object.keys(victims)
 const inBudget = "w"
@@ -41,7 +40,7 @@ const victimOn = (node: string): Component => {
   }
 }
 
-/** What the scheduler has been shown of a victim. */
+/** A victim as the scheduler has observed it. */
 const sight = setup({ types: { events: {} as { type: string } } }).createMachine({
   initial: "there",
   states: {
@@ -59,7 +58,7 @@ class Rules {
   #others(pod: string): ReadonlyArray<string> {
     return this.#preemptors.filter((other) => other !== pod)
   }
-  /** Another is on the node, or is to come to it. */
+  /** Another pod is on the node, or is nominated to it. */
   isKept(at: At, node: string, pod: string): boolean {
     return this.#others(pod).some((other) => at(`cache ${other}`).context.node === node ||
       at(`nomination ${other}`).context.node === node)
@@ -67,7 +66,7 @@ class Rules {
   fits(at: At, node: string, pod: string): boolean {
     return at(`seen ${victims[node]}`).state === "gone" && !this.isKept(at, node, pod)
   }
-  /** Where less urgent pods can make room. */
+  /** The nodes on which preemption would free enough capacity. */
   candidates(at: At, pod: string): ReadonlyArray<string> {
     const all = nodes.filter((node) => at(`seen ${victims[node]}`).state !== "gone" && !this.isKept(at, node, pod))
     const lawful = all.filter((node) => victims[node] !== inBudget)
@@ -78,7 +77,7 @@ class Rules {
     return node !== "" && at(`seen ${victims[node]}`).state === "leaving"
   }
 
-  /** Placed on a node that fits; else room is made on the best one, or it waits for that. */
+  /** Places the pod on a feasible node; otherwise preempts on the best node, or waits for its victims. */
   decisions(pod: string): ReadonlyArray<Deed> {
     const failed = (keeps: string): EventValue => ({ type: "scheduling.failed", uid: pod, nodes: nodes.length, keeps,
       refused: { NodeResourcesFit: nodes.length }, reasons: {} })
@@ -104,7 +103,7 @@ const queueOf = (pod: string, rules: Rules): Component => ({
       case "active": return [{ event: { type: "schedulingQueue.popped", attempts: context.attempts + 1 } }]
       case "backoff": return [{ event: { type: "schedulingQueue.backoffEnded" },
         after_ms: Math.max(0, context.backoffUntil_ms) }]
-      // A victim went, or could not be asked to.
+      // A victim was deleted, or its deletion failed.
       case "unschedulable": return [{ event: { type: "schedulingQueue.woken", by: "assignedPodDeleted" },
         if: (at) => at(`preemption ${pod}`).state === "idle" &&
           (nodes.some((node) => rules.fits(at, node, pod)) || !rules.waits(at, pod)) }]
@@ -146,7 +145,7 @@ const channelsOf = (pod: string): Readonly<Record<string, Channel>> => {
     [`preempt ${pod}`]: joint("cycle", `preemption ${pod}`, { "scheduling.failed": own(began) }),
     [`assume ${pod}`]: joint("cycle", `cache ${pod}`, {
       "scheduling.placed": own(({ node }) => ({ type: "schedulerCache.assumed", node, requests: { pods: 1 } })) }),
-    // A binding is sent until it is answered: the scope of scheduling looks at what may go wrong with it.
+    // A binding is resent until it gets a response. The scope scheduling covers its failures.
     [`bind ${pod}`]: { from: `cache ${pod}`, to: `pod ${pod}`, kind: "datagram", capacity: 2, sends: {
       "schedulerCache.assumed": ({ event: { node } }) =>
         podUpdated(pod, { revision: 1 }, { revision: 2, node: node as string }) } },

@@ -1,16 +1,15 @@
 /**
  * Scope scheduling: pending pods, a scheduler that may crash, and requests that may be lost.
  *
- * States: of the informer, which is the scope's own: watching (initial: watching).
- * Time:   none but back-offs, which end.
- * Errors: a binding without an answer is `podBinding.failed`, "unknown"; a refused one, "Conflict".
+ * States: informer, a chart of this scope: watching (initial: watching).
+ * Time:   only back-offs, which always end.
+ * Errors: a binding without a response is `podBinding.failed` with reason "unknown"; a rejected one has "Conflict".
  * Source: pkg/scheduler/schedule_one.go, eventhandlers.go, v1.36.
  *
- * Per pod the committed object, and in the scheduler's one process its place in the queue, in the cache and its
- * binding; one scheduling cycle for all. A binding is a request that arrives whenever it likes, even after the
- * scheduler that sent it is gone; answers and what the informer shows come in order and die with their connection.
- * The next incarnation lists what is committed. A request is given up only when neither it nor its answer is under
- * way any more: its time-out is longer than any delay.
+ * Each pod has a committed object and, in the scheduler's process, a queue entry, a cache entry and a binding. All pods
+ * share one scheduling cycle. A binding request may arrive at any time, even after its scheduler has crashed. Responses
+ * and watch events arrive in order and are lost with their connection. A restarted scheduler lists the committed pods.
+ * A request times out only when neither it nor its response is in flight.
  */
 import { setup } from "xstate"
 import { charts as podCharts } from "#model/pod.ts"
@@ -26,7 +25,7 @@ interface Size {
   readonly losses: number
 }
 
-/** The scheduler's informer of pods: it hands on what it is shown, in order. */
+/** The scheduler's pod informer, which delivers watch events in order. */
 const informer = setup({ types: { events: {} as { type: "informer.showed" } }, actions: { handOn: () => {} } })
   .createMachine({
     initial: "watching",
@@ -53,8 +52,8 @@ const cycleOf = ({ pods, nodes }: Size): Component => ({
 })
 
 /**
- * Its clock runs on when it must wait for a back-off to end. Counts are forgotten: the guards compare them with what
- * the queue itself says next, and how long a back-off lasts makes no difference to anybody here.
+ * The queue's clock advances when a pod waits for its back-off. Attempt counts are left out of the state: the guards
+ * compare them only with the queue's own next event, and the length of a back-off does not matter in this scope.
  */
 const queueOf = (pod: string): Component => ({
   chart: charts["scheduler.queuePod"],
@@ -96,14 +95,14 @@ const channelsOf = (pod: string, nodes: ReadonlyArray<string>): Readonly<Record<
         only(event, { type: "schedulerCache.assumed", node: event["node"], requests }) }),
     [`bind ${pod}`]: joint("cycle", `binding ${pod}`, {
       "scheduling.placed": ({ event }) => only(event, { type: "podBinding.began", pod, node: event["node"] }) }),
-    // The informer may have told the truth meanwhile: then there is nothing to forget.
+    // The informer may have confirmed the pod meanwhile, in which case there is nothing to forget.
     [`forget ${pod}`]: { ...joint(`binding ${pod}`, `cache ${pod}`, {
       "podBinding.failed": ({ event }) => ({ type: "schedulerCache.forgotten", node: event["node"] }) }),
     refused: "dropped" },
     [`queue hears ${pod}`]: { ...joint(`informer ${pod}`, `queue ${pod}`, {
       "informer.showed": ({ event }) => event["node"] === "" ? added(pod)
         : { type: "schedulingQueue.removed", reason: "bound" } }), refused: "dropped" },
-    // Whichever of the two the cache has to make of it.
+    // The cache accepts whichever of the two events applies.
     [`cache hears ${pod}`]: { ...joint(`informer ${pod}`, `cache ${pod}`, {
       "informer.showed": ({ event: { node } }) => node === "" ? undefined : [
         { type: "schedulerCache.confirmed", node, requests },

@@ -1,13 +1,13 @@
 /**
  * Scope service-endpoints: the endpoints of a Service change while its node's kube-proxy restarts, or the whole node.
  *
- * States: of the node's kernel, which is the scope's own: idle, writing (initial: idle); of the informer: watching.
- * Time:   passes in seconds; a failed sync is tried again after two of them.
- * Errors: the kernel may refuse a table: it keeps the one that it has.
+ * States: kernel, a chart of this scope: idle, writing (initial: idle). informer: watching.
+ * Time:   passes in seconds; a failed sync is retried after two seconds.
+ * Errors: the kernel may reject a table, and then keeps its previous one.
  * Source: pkg/proxy/iptables/proxier.go, pkg/proxy/runner, v1.36.
  *
- * The committed slice; in the process of kube-proxy its informer and its proxier; and the kernel, which outlives the
- * process and ends what it has begun for it. A table is known by the revision of the slice that it was made of.
+ * The scope has the committed slice, kube-proxy's informer and proxier, and the kernel. The kernel outlives the process
+ * and completes a write that it has begun. A table is identified by the revision of the slice that it was built from.
  */
 import { assign, setup } from "xstate"
 import type { At, Channel, Component, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
@@ -20,12 +20,12 @@ interface Size {
   readonly changes: number
   readonly restarts: number
   readonly reboots: number
-  /** How often the kernel refuses a table. */
+  /** How often the kernel rejects a table. */
   readonly refusals: number
 }
 
 const name = "web-1"
-/** Of the revision: an endpoint that is ready at every other one. */
+/** The slice at a revision. Its endpoint is ready at every second revision. */
 const sliceAt = (revision: number): object => ({
   apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", addressType: "IPv4", ports: [],
   metadata: { name, namespace: "default", uid: name, resourceVersion: String(revision), generation: revision,
@@ -56,7 +56,7 @@ const informer = setup({
 
 type Table = { readonly type: "table.given" | "table.taken" | "table.refused"; readonly revision: number }
 interface Kernel {
-  /** Of the table in force; 0: none since the node booted. */
+  /** The revision of the table in force; 0 if none was written since the boot. */
   readonly revision: number
   readonly given: number
   readonly refusals: number
@@ -91,7 +91,7 @@ const rulesOf = (at: At): string => (at("proxier").state as { readonly rules: st
 
 const shown = (revision: number): EventValue => ({ type: "informer.showed", revision })
 
-/** It writes what the informer shows at that moment. An hour never passes here, nor does anybody ask for its health. */
+/** The proxier writes the informer's current state. The scope has no hourly sync and no health checks. */
 const proxierOf = ({ changes }: Size): Component => ({
   chart: charts["kube-proxy.proxier"], limits, instants: ["ended_ms"], horizon_ms: limits.syncPeriod_ms,
   canonical: (context) => ({ ...context, full_ms: context.full_ms === -Infinity ? -Infinity : 0, waits_ms: Infinity }),
@@ -105,7 +105,7 @@ const proxierOf = ({ changes }: Size): Component => ({
 const channels: Readonly<Record<string, Channel>> = {
   shown: { from: "slice", to: "informer", kind: "stream", capacity: 3, sends: {
     "object.updated": ({ event }) => shown(event["revision"] as number) } },
-  // Whichever of the two the proxier has to make of it.
+  // The proxier accepts whichever of the two events applies.
   heard: { from: "informer", to: "proxier", kind: "joint", refused: "dropped", sends: {
     "informer.showed": () => [{ type: "proxier.initialized" }, { type: "proxier.changed" }] } },
   given: { from: "proxier", to: "kernel", kind: "joint", sends: {
@@ -165,5 +165,5 @@ export const serviceEndpoints = (size: Size): Scope => ({
       from: (at) => inForce(at) < committed(at), to: (at) => inForce(at) === committed(at) }
   }
 })
-/** What its informer lists when it starts again. */
+/** The informer's initial list after a restart. */
 const listed = (at: At) => [{ through: "shown", message: shown(committed(at)) }]

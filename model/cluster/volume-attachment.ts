@@ -1,14 +1,14 @@
 /**
  * Scope volume-attachment: a pod moves to another node with its volume, while its old node dies and comes back.
  *
- * States: of the cluster, which is the scope's own: there; what matters is remembered. Of the volume: storage.volume.
- * Time:   none; that a node has been lost for six minutes is a step that may come at any time while it is.
- * Errors: a step whose premise has gone is taken back: whoever looks again sees it.
+ * States: cluster, a chart of this scope: there, with the state in its context. volume: storage.volume.
+ * Time:   none; the six-minute timeout is a step that may occur at any time while a node is down.
+ * Errors: none; each step reads the current state.
  * Source: attachdetach/reconciler reconcile, operationexecutor GenerateVerifyControllerAttachedVolumeFunc and
  *         GenerateDetachVolumeFunc, v1.36.
  *
- * Node and controller each write, then read what the other has written: the node says that it uses the volume and then
- * believes that it is attached; the controller says that it is not attached any more and then looks whether it is used.
+ * The kubelet and the controller each write, then read the other's write. The kubelet reports the volume in use and
+ * then reads volumesAttached; the controller removes it from volumesAttached and then reads volumesInUse.
  */
 import { assign, setup } from "xstate"
 import type { At, Channel, Component, Deed, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
@@ -23,20 +23,20 @@ interface Size {
 const nodes = ["a", "b"] as const
 type Name = typeof nodes[number]
 
-/** A node, and what is committed of it. */
+/** A node and its committed status. */
 interface Node {
   readonly isUp: boolean
   /** volumesInUse and volumesAttached of its status. */
   readonly isUsed: boolean
   readonly isListed: boolean
-  /** Its kubelet has read, after it said that it uses the volume, that it is attached. */
+  /** Its kubelet has read, after reporting the volume in use, that it is attached. */
   readonly believes: boolean
   readonly isMounted: boolean
   /** Its VolumeAttachment is there. */
   readonly isAttached: boolean
-  /** The controller has read, after it took the volume off the list, that it is not used. */
+  /** The controller has read, after removing the volume from volumesAttached, that it is not in use. */
   readonly isFree: boolean
-  /** The volume was taken from it although it may use it. */
+  /** The volume was force-detached although the node may use it. */
   readonly isForced: boolean
 }
 interface Cluster {
@@ -53,9 +53,9 @@ type What = "podMoved" | "died" | "returned" | "saidUse" | "believed" | "mounted
   | "attached" | "listed" | "unlisted" | "foundFree" | "detached" | "forced"
 type Event = { readonly type: `node.${What}`; readonly node: Name }
 
-/** What each step makes of the node. */
+/** How each step changes the node. */
 const changes: Readonly<Record<Exclude<What, "podMoved">, Partial<Node>>> = {
-  // Its memory is gone, what is committed of it is not.
+  // The node loses its memory; its committed status remains.
   died: { isUp: false, isMounted: false, believes: false },
   returned: { isUp: true },
   saidUse: { isUsed: true },
@@ -79,7 +79,7 @@ const after = (cluster: Cluster, { node, type }: Event): Cluster => {
 
 const steps: ReadonlyArray<What> = ["podMoved", ...Object.keys(changes) as ReadonlyArray<Exclude<What, "podMoved">>]
 
-/** What may be done on a node now. The controller forgets what it has read when the pod comes back. */
+/** The steps enabled on a node. The controller discards its read of volumesInUse when the pod returns. */
 const possible = (cluster: Cluster, name: Name, { deaths, moves }: Size): ReadonlyArray<What | false> => {
   const node = cluster[name]
   const other = cluster[name === "a" ? "b" : "a"]
@@ -102,7 +102,7 @@ const possible = (cluster: Cluster, name: Name, { deaths, moves }: Size): Readon
     !isWanted && isAttached && !isUp && isUsed && "forced"
   ]
 }
-/** Nobody has to move, nor any node to die; and a node that is lost may come back or not, but for the last time. */
+/** Steps without a fairness assumption: the pod need not move, and no node need die. */
 const unfair: ReadonlySet<What> = new Set(["podMoved", "died"])
 
 const clusterOf = (size: Size): Component => ({
@@ -112,7 +112,7 @@ const clusterOf = (size: Size): Component => ({
   }).createMachine({
     context: { pod: "a", moves: 0, deaths: 0, a: idle, b: idle },
     initial: "there",
-    states: { there: { description: "Two nodes, a pod on one of them, and what is committed of all.",
+    states: { there: { description: "Two nodes, a pod on one of them, and their committed objects.",
       on: Object.fromEntries(steps.map((what) => [`node.${what}`, { actions: "step" }])) as {} } }
   }),
   does: ({ context }) => nodes.flatMap((node) => possible(context, node, size)

@@ -16,7 +16,7 @@ import {
 import { isLawfulUpdate } from "#model/api-server/object.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
-import { annotationOf, bindCompleted } from "#model/objects/volume-words.ts"
+import { annotationOf, bindCompleted } from "#model/objects/volume-constants.ts"
 
 const volumeOf = (event: ObjectEvent): PersistentVolume => event.object as PersistentVolume
 const claimOf = (event: ObjectEvent): PersistentVolumeClaim => event.object as PersistentVolumeClaim

@@ -4,9 +4,9 @@ import { json } from "#model/events/json.ts"
 import type { HealthCheck, ServiceRule } from "#model/objects/service-rule.ts"
 
 export const KubeProxyEvent = [
-  /** The first copies of Services and slices are both there: rules may be written from here on. */
+  /** The Service and EndpointSlice informers have synced, so rules may be written. */
   Schema.Struct({ type: Schema.tag("proxier.initialized") }),
-  /** Something has changed that the rules do not show yet; told once until a sync takes it. */
+  /** A change is pending. Recorded once until the next sync begins. */
   Schema.Struct({ type: Schema.tag("proxier.changed") }),
   /**
    * The informer caches are being written. `full`: all Services, not only those that changed. `forced`: the node's
@@ -14,11 +14,11 @@ export const KubeProxyEvent = [
    */
   Schema.Struct({ type: Schema.tag("proxier.syncBegan"), full: Schema.Boolean,
     forced: Schema.optionalKey(Schema.Boolean), largeCluster: Schema.optionalKey(Schema.Boolean) }),
-  /** The kernel has taken the whole table. `checks`: what load balancers are told from now on, if they ask. */
+  /** The kernel accepted the whole table. `checks`: the responses to load balancers' health checks from now on. */
   Schema.Struct({ type: Schema.tag("proxier.synced"), rules: json<ReadonlyArray<ServiceRule>>(),
     checks: Schema.optionalKey(json<ReadonlyArray<HealthCheck>>()) }),
-  /** The kernel has kept what it had. */
+  /** The kernel rejected the table and keeps its previous rules. */
   Schema.Struct({ type: Schema.tag("proxier.syncFailed"), reason: Schema.String }),
-  /** A change has been waiting for too long: /healthz and /livez say 503 until a sync succeeds. */
+  /** A change has been waiting for too long: /healthz and /livez return 503 until a sync succeeds. */
   Schema.Struct({ type: Schema.tag("proxier.becameUnhealthy") })
 ] as const

@@ -6,18 +6,18 @@ const Amounts = Schema.Record(Schema.String, Schema.Number)
 export const SchedulerEvent = [
   // Chart "scheduler.process", entity: "kube-scheduler".
   Schema.Struct({ type: Schema.tag("schedulerProcess.started"), incarnation: Schema.Number }),
-  /** It holds the lease and takes pods off its queue. */
+  /** The scheduler has acquired the Lease and begins to pop pods. */
   Schema.Struct({ type: Schema.tag("schedulerProcess.led") }),
 
   // Chart "scheduler.queuePod", entity: pod uid.
   Schema.Struct({ type: Schema.tag("schedulingQueue.added"), pod: Schema.String, priority: Schema.Number,
     gated: Schema.Boolean }),
   Schema.Struct({ type: Schema.tag("schedulingQueue.ungated") }),
-  /** Taken for an attempt. `attempts` counts this one. */
+  /** The pod is popped for an attempt. `attempts` counts this one. */
   Schema.Struct({ type: Schema.tag("schedulingQueue.popped"), attempts: Schema.Number }),
   /**
-   * The attempt failed. unschedulable: no node passed the filters; `plugins` are those that refused one, and `woken`
-   * says that something which may help happened meanwhile. error: anything else. `failures` in a row of this reason.
+   * The attempt failed. unschedulable: no node passed the filters; `plugins` are those that rejected one, and `woken`
+   * is true if an event that may help occurred meanwhile. error: any other failure. `failures`: consecutive ones.
    */
   Schema.Struct({ type: Schema.tag("schedulingQueue.returned"), reason: Schema.Literals(["unschedulable", "error"]),
     plugins: Schema.Array(Schema.String), failures: Schema.Number, woken: Schema.Boolean }),
@@ -27,22 +27,22 @@ export const SchedulerEvent = [
    */
   Schema.Struct({ type: Schema.tag("schedulingQueue.woken"), by: Schema.String,
     backingOff: Schema.optionalKey(Schema.Boolean) }),
-  /** It lay among the unschedulable for too long and is tried whatever happened. */
+  /** The pod has been unschedulable for too long and is retried regardless of events. */
   Schema.Struct({ type: Schema.tag("schedulingQueue.flushed") }),
   Schema.Struct({ type: Schema.tag("schedulingQueue.backoffEnded") }),
   Schema.Struct({ type: Schema.tag("schedulingQueue.removed"), reason: Schema.Literals(["bound", "deleted"]) }),
 
   // Chart "scheduler.cachePod", entity: pod uid. `requests` in the units of objects/quantity.ts.
   Schema.Struct({ type: Schema.tag("schedulerCache.assumed"), node: Schema.String, requests: Amounts }),
-  /** The informer shows the pod on the node. */
+  /** The informer has observed the pod on the node. */
   Schema.Struct({ type: Schema.tag("schedulerCache.confirmed"), node: Schema.String, requests: Amounts }),
-  /** The informer shows it on another node than it was assumed on: somebody else bound it. */
+  /** The informer has observed the pod on a node other than the assumed one: another client bound it. */
   Schema.Struct({ type: Schema.tag("schedulerCache.corrected"), from: Schema.String, node: Schema.String,
     requests: Amounts }),
   Schema.Struct({ type: Schema.tag("schedulerCache.forgotten"), node: Schema.String }),
   Schema.Struct({ type: Schema.tag("schedulerCache.removed"), node: Schema.String }),
 
-  // Chart "scheduler.cacheNode", entity: node name. `revision`: of the node as the informer showed it.
+  // Chart "scheduler.cacheNode", entity: node name. `revision`: that of the observed Node.
   Schema.Struct({ type: Schema.tag("schedulerNode.changed"), revision: Schema.Number, allocatable: Amounts,
     unschedulable: Schema.Boolean,
     /** "key=value:Effect" */
@@ -50,30 +50,30 @@ export const SchedulerEvent = [
   Schema.Struct({ type: Schema.tag("schedulerNode.removed") }),
 
   // Chart "scheduler.cycle", entity: "cycle": cycles are serial.
-  /** `revision`: up to which it had seen pods. */
+  /** `revision`: the revision that the pod informer had reached. */
   Schema.Struct({ type: Schema.tag("scheduling.began"), uid: Schema.String, pod: Schema.String,
     revision: Schema.Number }),
   Schema.Struct({ type: Schema.tag("scheduling.placed"), uid: Schema.String, node: Schema.String,
     feasible: Schema.Number, evaluated: Schema.Number }),
-  /** No node is feasible; how many each plugin refused, and how many for each reason: one node may have several. */
+  /** No node is feasible. `refused`: nodes rejected by plugin. `reasons`: nodes by reason; one may have several. */
   Schema.Struct({ type: Schema.tag("scheduling.failed"), uid: Schema.String, nodes: Schema.Number,
     refused: Amounts, reasons: Amounts }),
   Schema.Struct({ type: Schema.tag("scheduling.skipped"), uid: Schema.String,
     reason: Schema.Literals(["deleting", "assumed", "gone"]) }),
 
-  // Chart "scheduler.nomination", entity: pod uid. It is to come to the node once others have left it.
+  // Chart "scheduler.nomination", entity: pod uid. Capacity on the node is reserved for the pod.
   Schema.Struct({ type: Schema.tag("podNomination.began"), node: Schema.String }),
   Schema.Struct({ type: Schema.tag("podNomination.ended") }),
 
-  // Chart "scheduler.preemption", entity: uid of the pod for which others have to go. `victims`: their uids.
+  // Chart "scheduler.preemption", entity: the preemptor's uid. `victims`: the victims' uids.
   Schema.Struct({ type: Schema.tag("preemption.began"), pod: Schema.String, node: Schema.String,
     victims: Schema.Array(Schema.String), violations: Schema.Number }),
-  /** Each of them was asked to, or a request failed. */
+  /** Every victim has been deleted, or a request failed. */
   Schema.Struct({ type: Schema.tag("preemption.ended"), hasFailed: Schema.Boolean }),
 
   // Chart "scheduler.binding", entity: pod uid.
   Schema.Struct({ type: Schema.tag("podBinding.began"), pod: Schema.String, node: Schema.String }),
   Schema.Struct({ type: Schema.tag("podBinding.succeeded"), node: Schema.String }),
-  /** `reason`: of the Status; "unknown" when no answer came; "unreachable" when it was never sent. */
+  /** `reason`: that of the Status; "unknown" without a response; "unreachable" when it was never sent. */
   Schema.Struct({ type: Schema.tag("podBinding.failed"), node: Schema.String, reason: Schema.String })
 ] as const

@@ -1,35 +1,35 @@
 /**
- * What becomes of a volume of the network storage, and who reads and writes it from which node. Ground truth: told by
- * the storage (actor "storage/array"; entity: the volume's handle), whatever anybody else believes.
+ * The lifecycle of a network volume, and its reads and writes by node. These events are ground truth, recorded by the
+ * storage backend (actor "storage/array"; entity: the volume's handle).
  */
 import { Schema } from "effect"
 
 const node = { node: Schema.String }
-/** A pod's volume: the name under which its spec has it. */
+/** `volume` is the volume's name in the pod's spec. */
 const local = { podUid: Schema.String, volume: Schema.String }
 const mount = { ...node, ...local }
-/** `records`: how many it has after that. */
+/** `records`: the number of records on the volume afterwards. */
 const use = { ...mount, container: Schema.String, records: Schema.Number }
 
 export const StorageEvent = [
-  /** `name`: by which it was ordered. `size`: a quantity. */
+  /** `name`: the name in the CreateVolume call. `size`: a quantity. */
   Schema.Struct({ type: Schema.tag("volume.created"), name: Schema.String, size: Schema.String }),
   Schema.Struct({ type: Schema.tag("volume.deleted") }),
   Schema.Struct({ type: Schema.tag("volume.attached"), ...node }),
   Schema.Struct({ type: Schema.tag("volume.detached"), ...node }),
   Schema.Struct({ type: Schema.tag("volume.mounted"), ...mount }),
-  /** Also when the node lost its memory. */
+  /** Also recorded when the node loses power or reboots. */
   Schema.Struct({ type: Schema.tag("volume.unmounted"), ...mount }),
-  /** A container begins, and reads what is there. */
+  /** A container reads the volume when it starts. */
   Schema.Struct({ type: Schema.tag("volume.read"), ...use }),
-  /** One record more, which no loss of power takes away. */
+  /** A container appends one record, durably. */
   Schema.Struct({ type: Schema.tag("volume.written"), ...use }),
 
-  // Chart "storage.directory", entity: "<node>:<path>"; actor "storage/disks", as of the next.
+  // Chart "storage.directory", entity: "<node>:<path>"; actor "storage/disks".
   Schema.Struct({ type: Schema.tag("directory.read"), ...local, container: Schema.String, records: Schema.Number }),
   Schema.Struct({ type: Schema.tag("directory.written"), ...local, container: Schema.String, records: Schema.Number }),
-  /** It went with its pod, or with the disk. */
+  /** The directory was removed with its pod, or lost with the disk. */
   Schema.Struct({ type: Schema.tag("directory.lost") }),
-  /** Chart "storage.files", entity: a container and its volume. Only news; `content` has a line for each file. */
+  /** Chart "storage.files", entity: a container and its volume. Recorded on a change; one line per file. */
   Schema.Struct({ type: Schema.tag("files.read"), ...local, content: Schema.String })
 ] as const

@@ -1,6 +1,6 @@
 /**
  * endpointslices: the stored form. Spec: model/controllers/endpoint-slice.ts.
- * Source: kubernetes apis/discovery/v1/defaults.go, apis/discovery/validation ValidateEndpointSlice and its kin,
+ * Source: kubernetes apis/discovery/v1/defaults.go, apis/discovery/validation ValidateEndpointSlice and related,
  * registry/discovery/endpointslice/strategy.go, v1.36.
  */
 import {
@@ -18,7 +18,7 @@ export type GivenEndpointSlice = Replace<Published, {
   readonly ports?: Published["ports"] | null
 }>
 export type Endpoint = With<Schemas["io.k8s.api.discovery.v1.Endpoint"], "conditions">
-/** Without a `port`: all ports. */
+/** An absent `port` means all ports. */
 export type EndpointPort = With<Schemas["io.k8s.api.discovery.v1.EndpointPort"], "name" | "protocol">
 
 export interface EndpointSlice {
@@ -26,7 +26,7 @@ export interface EndpointSlice {
   readonly kind: "EndpointSlice"
   readonly metadata: With<NamespacedMeta, "generation">
   readonly addressType: GivenEndpointSlice["addressType"]
-  /** Null stands where there are none. */
+  /** Null if there are none. */
   readonly endpoints: ReadonlyArray<Endpoint> | null
   readonly ports: ReadonlyArray<EndpointPort> | null
 }
@@ -46,7 +46,7 @@ export const defaultEndpointSlice = (given: EndpointSlice): EndpointSlice => {
   }
 }
 
-/** Source: maxEndpoints and its neighbours. */
+/** Source: maxEndpoints and the constants beside it. */
 const endpoints_max = 1_000
 const ports_max = 20_000
 const addresses_max = 100
@@ -56,7 +56,7 @@ const hints_max = 8
 const validateOne = (text: string, type: EndpointSlice["addressType"], field: string, i: number): Causes => {
   const at = `${field}[${i}]`
   if (type === "FQDN") return each(at, text, fullyQualified(text))
-  // Of an unknown type nothing is known.
+  // Addresses of an unknown type are not validated.
   if (type !== "IPv4" && type !== "IPv6") return []
   const causes = type === "IPv4" ? validateOldAddress(text, at) : validateAddress(text, at)
   if (causes.length > 0) return causes
@@ -127,7 +127,7 @@ export const validateEndpointSlice = (slice: EndpointSlice): Causes => [
   ...validatePorts(slice.ports ?? []), ...validateEndpoints(slice)
 ]
 
-/** Endpoints that stay as they are have been lawful once. */
+/** Unchanged endpoints are not validated again. */
 export const validateEndpointSliceUpdate = (slice: EndpointSlice, existing: EndpointSlice): Causes => [
   ...validateMeta(slice.metadata, true, dnsSubdomain, true), ...validateType(slice.addressType),
   ...validatePorts(slice.ports ?? []),

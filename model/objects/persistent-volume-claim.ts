@@ -2,7 +2,7 @@
  * persistentvolumeclaims: the stored form. Spec: model/controllers/persistent-volume.ts.
  *
  * Source: kubernetes apis/core/v1/defaults.go SetDefaults_PersistentVolumeClaim; apis/core/validation
- * ValidatePersistentVolumeClaim and its kin, v1.36.
+ * ValidatePersistentVolumeClaim and related, v1.36.
  * Deviates: A claim's data sources are not validated. The error for a changed spec contains no diff.
  */
 import { type Causes, each, forbidden, immutable, invalidValue, oneOf, required } from "#model/objects/causes.ts"
@@ -55,7 +55,7 @@ const validateSpec = (spec: PersistentVolumeClaimSpec): Causes => {
 export const validatePersistentVolumeClaim = ({ metadata, spec }: PersistentVolumeClaim): Causes =>
   [...validateMeta(metadata, true, dnsSubdomain, true), ...validateSpec(spec)]
 
-/** Its volume's name is set once; who had no class may get one; of a bound one the size may grow. */
+/** volumeName and storageClassName may be set once, and a bound claim's size may grow. */
 const comparable = (claim: PersistentVolumeClaim, existing: PersistentVolumeClaim): PersistentVolumeClaimSpec => {
   const { spec } = claim
   const { spec: { resources, storageClassName, volumeName = "" } } = existing

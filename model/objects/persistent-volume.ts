@@ -2,7 +2,7 @@
  * persistentvolumes: the stored form. Spec: model/controllers/persistent-volume.ts.
  *
  * Source: kubernetes apis/core/v1/defaults.go SetDefaults_PersistentVolume; apis/core/validation
- * ValidatePersistentVolume and its kin, v1.36.
+ * ValidatePersistentVolume and related, v1.36.
  * Deviates: Of a PersistentVolume's sources only `hostPath` and `csi` are validated. The error for a changed source
  * contains no diff.
  */
@@ -37,7 +37,7 @@ export const accessModes: ReadonlyArray<AccessMode> = ["ReadOnlyMany", "ReadWrit
   "ReadWriteOncePod"]
 export const volumeModes = ["Block", "Filesystem"] as const
 const reclaimPolicies = ["Delete", "Recycle", "Retain"]
-/** Where the bytes are: all other fields of the spec say something about them. */
+/** The spec's fields that name a volume source, as opposed to those that describe the volume. */
 const besidesSource = new Set(["accessModes", "capacity", "claimRef", "mountOptions", "nodeAffinity",
   "persistentVolumeReclaimPolicy", "storageClassName", "volumeAttributesClassName", "volumeMode"])
 
@@ -54,7 +54,7 @@ export const defaultPersistentVolume = (given: PersistentVolume): PersistentVolu
 export const newStatus = (volume: PersistentVolume, now_ms: number): PersistentVolume =>
   ({ ...volume, status: { phase: "Pending", lastPhaseTransitionTime: timeOf(now_ms) } })
 
-/** Whoever changes the phase need not say when. Source: persistentvolumeStatusStrategy.PrepareForUpdate. */
+/** Defaults lastPhaseTransitionTime. Source: persistentvolumeStatusStrategy.PrepareForUpdate. */
 export const withTransition = (
   next: PersistentVolume, existing: PersistentVolume, now_ms: number
 ): PersistentVolume => {
@@ -113,7 +113,7 @@ const validateSpec = (spec: PersistentVolumeSpec): Causes => {
 export const validatePersistentVolume = ({ metadata, spec }: PersistentVolume): Causes =>
   [...validateMeta(metadata, false, dnsSubdomain, true), ...validateSpec(spec)]
 
-/** The same is asked twice, as upstream does; its source and its mode stay. */
+/** Validates the volume again, as Kubernetes does. Its source and volumeMode are immutable. */
 export const validatePersistentVolumeUpdate = (volume: PersistentVolume, existing: PersistentVolume): Causes => {
   const lawful = validatePersistentVolume(volume)
   return [

@@ -1,6 +1,6 @@
 /**
  * poddisruptionbudgets: the stored form. Spec: model/controllers/disruption.ts.
- * Source: kubernetes apis/policy/validation ValidatePodDisruptionBudget and its kin, registry/policy, v1.36.
+ * Source: kubernetes apis/policy/validation ValidatePodDisruptionBudget and related, registry/policy, v1.36.
  */
 import { type Causes, invalidValue, notNegative, oneOf } from "#model/objects/causes.ts"
 import { withCondition } from "#model/objects/conditions.ts"
@@ -28,21 +28,21 @@ export const guaranteedPodDisruptionBudget: ReadonlyArray<string> = ["metadata.n
 export const defaultPodDisruptionBudget = (given: PodDisruptionBudget): PodDisruptionBudget =>
   ({ ...given, spec: given.spec ?? {} })
 
-/** As its controller finds it. */
+/** The status of a new budget, before its controller has synced it. */
 export const newPodDisruptionBudget = (budget: PodDisruptionBudget): PodDisruptionBudget =>
   ({ ...budget, status: { disruptionsAllowed: 0, currentHealthy: 0, desiredHealthy: 0, expectedPods: 0 } })
 
-/** Whether it is about pods of that namespace and those labels. No selector is about nobody, an empty one about all. */
+/** Whether the budget selects the pod. An absent selector matches no pod, and an empty one matches all. */
 export const covers = (
   { metadata, spec: { selector } }: PodDisruptionBudget, pod: Pick<NamespacedMeta, "labels" | "namespace">
 ): boolean => selector !== undefined && metadata.namespace === pod.namespace && selects(selector, pod.labels ?? {})
 
 type Status = PodDisruptionBudget["status"]
 /**
- * With its condition as the number of permits is.
+ * Returns the status with the DisruptionAllowed condition that matches its disruptionsAllowed.
  * Source: component-helpers apps/poddisruptionbudget/helpers.go UpdateDisruptionAllowedCondition, v1.36.
  */
-export const told = (status: Status, now_ms: number, failure?: string): Status => {
+export const withDisruptionAllowed = (status: Status, now_ms: number, failure?: string): Status => {
   const { conditions = [], disruptionsAllowed, observedGeneration } = status
   const isAllowed = disruptionsAllowed > 0
   const state = isAllowed ? "True" : "False"
@@ -54,6 +54,8 @@ export const told = (status: Status, now_ms: number, failure?: string): Status =
   }
   return { ...status, conditions: withCondition(conditions, condition) }
 }
+/** @deprecated Use `withDisruptionAllowed`. */
+export const told = withDisruptionAllowed
 
 const validateShare = (value: number | string | undefined, field: string): Causes => {
   if (typeof value !== "string") return notNegative(field, value)

@@ -1,6 +1,6 @@
 /**
  * storageclasses: the stored form. Source: kubernetes apis/storage/v1/defaults.go SetDefaults_StorageClass;
- * apis/storage/validation ValidateStorageClass and its kin, v1.36.
+ * apis/storage/validation ValidateStorageClass and related, v1.36.
  * Deviates: A StorageClass's topologies are not validated.
  */
 import { type Causes, each, immutable, invalidValue, oneOf, required } from "#model/objects/causes.ts"
@@ -18,7 +18,7 @@ export type StorageClass = Replace<With<GivenStorageClass, "reclaimPolicy" | "vo
 
 export const guaranteedStorageClass: ReadonlyArray<string> = ["provisioner", "reclaimPolicy", "volumeBindingMode"]
 
-/** Of the class that claims get which name none. */
+/** Marks the default class, for claims that name none. */
 export const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
 const isDefaultClass = ({ metadata: { annotations = {} } }: StorageClass): boolean =>
   annotations[defaultClassAnnotation] === "true"
@@ -27,7 +27,7 @@ export const defaultStorageClass = (given: StorageClass): StorageClass => ({
   ...given, reclaimPolicy: given.reclaimPolicy ?? "Delete", volumeBindingMode: given.volumeBindingMode ?? "Immediate"
 })
 
-/** Of several that are for everybody the youngest, then the first by name. Source: GetDefaultClass, v1.36. */
+/** Of several default classes, the newest wins, then the first by name. Source: GetDefaultClass, v1.36. */
 export const defaultClassAmong = (classes: Iterable<StorageClass>): StorageClass | undefined => {
   let found: StorageClass | undefined
   for (const one of classes) {

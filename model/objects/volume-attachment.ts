@@ -1,7 +1,7 @@
 /**
- * volumeattachments: the stored form: that a volume is, or shall be, attached to a node. Spec:
+ * volumeattachments: the stored form of a request to attach a volume to a node. Spec:
  * model/controllers/attach-detach.ts.
- * Source: kubernetes apis/storage/validation ValidateVolumeAttachment and its kin, v1.36.
+ * Source: kubernetes apis/storage/validation ValidateVolumeAttachment and related, v1.36.
  * Deviates: The inline volume of a VolumeAttachment is not validated.
  */
 import { type Causes, each, forbidden, immutable, invalidValue, required } from "#model/objects/causes.ts"
@@ -41,7 +41,7 @@ export const validateVolumeAttachment = ({ metadata, spec }: VolumeAttachment): 
   ...each("spec.nodeName", spec.nodeName, dnsSubdomain(spec.nodeName))
 ]
 
-/** As Go shows it, whose fields have other names. */
+/** The value as Go prints it, with Go's field names. */
 const shown = ({ attacher, nodeName, source: { inlineVolumeSpec, persistentVolumeName } }: Spec): object => ({
   Attacher: attacher, NodeName: nodeName,
   Source: { PersistentVolumeName: persistentVolumeName ?? null, InlineVolumeSpec: inlineVolumeSpec ?? null }

@@ -3,11 +3,11 @@
  * properties/storage/ has the properties of the volumes themselves.
  */
 import { isGoing } from "#model/api-server/life.ts"
-import { uniqueNameOf } from "#model/objects/volume-words.ts"
+import { uniqueNameOf } from "#model/objects/volume-constants.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import { eventually, needing, type Property } from "#properties/property.ts"
 
-const nodesAreTold = eventually("attach-detach.volumes-attached-converges",
+const volumesAttachedConverges = eventually("attach-detach.volumes-attached-converges",
   "at quiescence a Node's status.volumesAttached lists the volumes that are attached to it", [], (history) => ({
     holds: () => {
       const { end_ms, now } = history
@@ -34,4 +34,4 @@ const nodesAreTold = eventually("attach-detach.volumes-attached-converges",
   }), ["nodes.", "volumeattachments.", "persistentvolumes."])
 
 export const properties: ReadonlyArray<Property> =
-  [needing(["nodes", "volumeattachments", "persistentvolumes", "times"], nodesAreTold)]
+  [needing(["nodes", "volumeattachments", "persistentvolumes", "times"], volumesAttachedConverges)]

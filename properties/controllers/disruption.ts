@@ -22,8 +22,8 @@ import { isReportedOn } from "#properties/controller/dependents.ts"
 import { heardByTrying, onceTried } from "#properties/controller/waiting.ts"
 import { lag_ms, latePods, lately } from "#properties/controller/recent.ts"
 import { staleSync, staleWrite, WriteOrigins } from "#properties/controller/staleness.ts"
-import { covers, forgotten, hasFailed, isSoonForgotten } from "#properties/controllers/disruption/permits.ts"
-import { isSoonTold, isToldInTime } from "#properties/controllers/disruption/spared.ts"
+import { covers, forgotten, hasFailed, entryIsRemoved } from "#properties/controllers/disruption/disrupted-pods.ts"
+import { conditionIsCleared, conditionIsNotClearedEarly } from "#properties/controllers/disruption/stale-condition.ts"
 import { committed, type History } from "#properties/history.ts"
 import { onceShown } from "#properties/history/informed.ts"
 import type { Stored } from "#properties/history/store.ts"
@@ -43,7 +43,7 @@ const evicts_ms = 1_000 // ASSUMED
  * Invariants 103 and 104. The permit is written before the pod. Between the two writes the budget may be created or
  * start to cover the pod. That window lasts as long as the eviction, during which etcd or the server may be paused.
  */
-const evictsWithAPermit = (history: History) => {
+const evictionIsRecorded = (history: History) => {
   history.part(WriteOrigins)
   /** By request: the evictions without a response. */
   const asked = new ByActor<{ readonly pod: string; readonly at_ms: number }>()
@@ -87,7 +87,7 @@ const evictsWithAPermit = (history: History) => {
 }
 
 /** The status matches the pods at one recent revision. */
-const saysWhatWas = (history: History) => {
+const statusMatchesRecentPods = (history: History) => {
   history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "poddisruptionbudgets")
@@ -115,7 +115,7 @@ const saysWhatWas = (history: History) => {
 }
 
 /** Invariant 103: according to the status, each eviction leaves enough healthy pods. */
-const leavesEnough = (): (line: Line) => Said => (line) => {
+const evictionsAreBounded = (): (line: Line) => Said => (line) => {
   const change = committed(line, "poddisruptionbudgets")
   if (change?.type !== "object.updated") return undefined
   const [before, now] = [change.previous.status, change.object.status]
@@ -132,7 +132,7 @@ const leavesEnough = (): (line: Line) => Said => (line) => {
  * Invariant 104. A status computed before a permit was taken must not overwrite it. The controller drops the permit of
  * a pod that is not in its informer cache (buildDisruptedPodMap).
  */
-const keepsPermits = (history: History) => {
+const keepsEntries = (history: History) => {
   history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "poddisruptionbudgets")
@@ -178,7 +178,7 @@ const demandOf = (history: History, { spec }: Budget, pods: ReadonlyArray<Pod>) 
   return { expected, desired }
 }
 
-const wrongAtRest = (history: History, budget: Budget): string | undefined => {
+const wrongStatus = (history: History, budget: Budget): string | undefined => {
   const { conditions, currentHealthy = 0, desiredHealthy = 0, disruptedPods = {}, disruptionsAllowed = 0,
     expectedPods = 0, observedGeneration } = budget.status
   const { generation } = budget.metadata
@@ -224,7 +224,7 @@ const cannotBeCounted = ({ now }: History, budget: Budget): boolean =>
   (budget.spec.maxUnavailable !== undefined || typeof budget.spec.minAvailable === "string")
     && now.pods.by("namespace", budget.metadata.namespace).some((pod) => covers(budget, pod) && isOfJob(pod))
 
-const isTrueAtRest = (history: History) => ({
+const converges = (history: History) => ({
   holds: (): Said => {
     let held = 0
     for (const budget of history.now.poddisruptionbudgets.all()) {
@@ -233,7 +233,7 @@ const isTrueAtRest = (history: History) => ({
         return `${budget.metadata.namespace}/${budget.metadata.name} synced successfully, but Jobs have no scale`
       }
       if (hasFailed(budget)) continue
-      const wrong = wrongAtRest(history, budget)
+      const wrong = wrongStatus(history, budget)
       if (wrong !== undefined) return `${budget.metadata.namespace}/${budget.metadata.name} ${wrong}`
       held++
     }
@@ -244,29 +244,29 @@ const isTrueAtRest = (history: History) => ({
 export const properties: ReadonlyArray<Property> = [
   needing(["poddisruptionbudgets", "pods", "leases", "times"], always("disruption.eviction-consumes-budget",
     "evicting a Ready pod that a PodDisruptionBudget covers records the pod in disruptedPods first",
-    [103, 104], evictsWithAPermit, ["pods.updated", "request.sent", "request.answered"])),
+    [103, 104], evictionIsRecorded, ["pods.updated", "request.sent", "request.answered"])),
   needing(["poddisruptionbudgets", "pods", "leases", "times"], always("disruption.status-matches-recent-pods",
     "a PodDisruptionBudget's currentHealthy matches its pods at some recent revision",
-    [103], saysWhatWas, ["poddisruptionbudgets.updated"])),
+    [103], statusMatchesRecentPods, ["poddisruptionbudgets.updated"])),
   always("disruption.disruptions-allowed-bounded",
     "a PodDisruptionBudget allows an eviction only while currentHealthy exceeds desiredHealthy",
-    [103, 104], leavesEnough, ["poddisruptionbudgets.updated"]),
+    [103, 104], evictionsAreBounded, ["poddisruptionbudgets.updated"]),
   needing(["poddisruptionbudgets", "pods", "leases", "times"], always("disruption.disrupted-pod-entry-kept",
     "a disruptedPods entry is removed only when its pod is terminating or removed, or the entry has timed out",
-    [104], keepsPermits, ["poddisruptionbudgets.updated"])),
+    [104], keepsEntries, ["poddisruptionbudgets.updated"])),
   needing(["poddisruptionbudgets", "pods", "deployments", "replicasets", "statefulsets", "faults"], always(
     "disruption.sync-failure-justified",
     "a PodDisruptionBudget's sync fails only if a controller of its pods is missing or has no scale subresource",
     [103], failsForAReason, ["poddisruptionbudgets.updated"])),
   needing(["pods", "times"], always("disruption.stale-condition-not-cleared-early",
     "the disruption controller resets a pod's DisruptionTarget condition only after two minutes", [],
-    isToldInTime, ["pods.updated"])),
+    conditionIsNotClearedEarly, ["pods.updated"])),
   needing(["pods", "times"], leadsTo("disruption.stale-condition-cleared",
     "the DisruptionTarget condition of a pod that is not deleted is eventually reset", [],
-    onceShown(["pods"], isSoonTold), ["pods."])),
+    onceShown(["pods"], conditionIsCleared), ["pods."])),
   needing(["poddisruptionbudgets", "times"], leadsTo("disruption.disrupted-pod-entry-removed",
     "a disruptedPods entry is eventually removed once its pod is terminating or two minutes have passed",
-    [104], onceTried("disruption", onceShown(["poddisruptionbudgets", "pods"], isSoonForgotten)),
+    [104], onceTried("disruption", onceShown(["poddisruptionbudgets", "pods"], entryIsRemoved)),
     ["poddisruptionbudgets.", ...heardByTrying])),
   needing(["poddisruptionbudgets"], alsoReading(["pods"], leadsTo("disruption.generation-observed",
     "a PodDisruptionBudget's observedGeneration eventually reaches its generation", [],
@@ -275,7 +275,7 @@ export const properties: ReadonlyArray<Property> = [
   needing(["poddisruptionbudgets", "pods"], alsoReading(["deployments", "replicasets", "statefulsets"], eventually(
     "disruption.status-converges",
     "at quiescence a PodDisruptionBudget's status matches its pods",
-    [103], isTrueAtRest, ["poddisruptionbudgets."])))
+    [103], converges, ["poddisruptionbudgets."])))
 ]
 
 export const situations: ReadonlyArray<Property> = [

@@ -3,7 +3,7 @@
  * (mirrored ones and those of the API servers) are not checked.
  *
  * The controller acts on slightly stale caches. Exemptions: publishNotReadyAddresses; a Service whose selector was
- * removed keeps its slices; a pod whose node is unknown is omitted; and those in endpoint-slice/truth.ts.
+ * removed keeps its slices; a pod whose node is unknown is omitted; and those in endpoint-slice/expected.ts.
  * Source: pkg/controller/endpointslice/endpointslice_controller.go; endpointslice/{utils,reconciler}.go, v1.36;
  * invariants 98, 99, 100.
  */
@@ -20,14 +20,14 @@ import { isEnding, createdForExistingOwner } from "#properties/controller/depend
 import { lately, latelyNamed, wasLately } from "#properties/controller/recent.ts"
 import { staleSync, WriteOrigins } from "#properties/controller/staleness.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import { heardBySight, queue, writesByItsSight } from "#properties/controllers/endpoint-slice/sight.ts"
-import { isJudged, wrongSlices } from "#properties/controllers/endpoint-slice/truth.ts"
+import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/endpoint-slice/syncs.ts"
+import { isReconciled, wrongSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import { type Committed, committed, type History, isChange } from "#properties/history.ts"
 import {
   always, eventually, kept, needing, type Property, type Said, sometimes
 } from "#properties/property.ts"
 
-const tellsOfPods = (history: History) => {
+const endpointsMatchRecentPods = (history: History) => {
   history.part(WriteOrigins)
   return (line: Line): Said => {
     const change = committed(line, "endpointslices")
@@ -76,17 +76,17 @@ const wrongNow = ({ now }: History, service: Service): string | undefined => {
   const slices = now.endpointslices.by("namespace", namespace).filter((slice) => isManaged(slice)
     ? serviceKeyOf(slice) === keyOf(service)
     : controllerOf(slice)?.uid === uid && !isManaged(now.endpointslices.first(slice.metadata.uid)!.object!))
-  const stranger = slices.find((slice) => controllerOf(slice)?.uid !== uid && !isDisowned(slice))
-  return stranger === undefined ? wrongSlices(service, {
+  const foreign = slices.find((slice) => controllerOf(slice)?.uid !== uid && !isDisowned(slice))
+  return foreign === undefined ? wrongSlices(service, {
     slices, pods: now.pods.by("namespace", namespace), hasNode: (name) => now.nodes.named(name) !== undefined
-  }) : `has ${stranger.metadata.name}, which was created for another owner`
+  }) : `has ${foreign.metadata.name}, which was created for another owner`
 }
 
-const isTrueAtRest = (history: History) => ({
+const converges = (history: History) => ({
   holds: (): Said => {
     let held = 0
     for (const service of history.now.services.all()) {
-      if (!isJudged(service) || isEnding(history, service.metadata.namespace)) continue
+      if (!isReconciled(service) || isEnding(history, service.metadata.namespace)) continue
       const wrong = wrongNow(history, service)
       if (wrong !== undefined) return `Service ${keyOf(service)} ${wrong}`
       held++
@@ -104,7 +104,7 @@ const acts_ms = 10_000 // ASSUMED
  * True if a pod's Node was recreated with the same name. Node events trigger no sync, and after enough failures the
  * next retry comes a quarter of an hour later (maxSyncBackOff).
  */
-const isOnReturned = ({ now }: History, { metadata: { namespace } }: Service): boolean =>
+const hasPodOnRecreatedNode = ({ now }: History, { metadata: { namespace } }: Service): boolean =>
   now.pods.by("namespace", namespace).some(({ metadata, spec }) => {
     const node = now.nodes.named(spec.nodeName ?? "")
     return node !== undefined && node.metadata.creationTimestamp > metadata.creationTimestamp
@@ -114,7 +114,7 @@ const isOnReturned = ({ now }: History, { metadata: { namespace } }: Service): b
  * Each distinct mismatch has its own deadline, since with pod churn some mismatch may always exist. A sync on a stale
  * cache is retried with backoff, and observing the controller's own write triggers no sync (ShouldSync).
  */
-const isTrueSoon = (history: History) => {
+const convergesPromptly = (history: History) => {
   const { calm, now } = history
   const heard: ReadonlySet<string> = new Set(["services", "endpointslices", "pods", "nodes"])
   /** By uid, oldest first. */
@@ -123,7 +123,7 @@ const isTrueSoon = (history: History) => {
   const waits = new Map<string, number>()
   const look = (service: Service, at_ms: number): void => {
     const { namespace, uid } = service.metadata
-    const what = !isJudged(service) || isEnding(history, namespace) ? undefined : wrongNow(history, service)
+    const what = !isReconciled(service) || isEnding(history, namespace) ? undefined : wrongNow(history, service)
     if (what === wrong.get(uid)?.what) return
     wrong.delete(uid)
     if (what !== undefined) wrong.set(uid, { what, since_ms: at_ms })
@@ -135,7 +135,7 @@ const isTrueSoon = (history: History) => {
       const service = now.services.get(uid)
       const isStill = service !== undefined && wrongNow(history, service) === what
       const isPutOff = isStill && (waits.get(keyOf(service)) ?? 0) >= since_ms
-      if (isStill && !isPutOff && calm.wasWellFor(well_ms, since_ms) && !isOnReturned(history, service)) {
+      if (isStill && !isPutOff && calm.wasWellFor(well_ms, since_ms) && !hasPodOnRecreatedNode(history, service)) {
         return `Service ${keyOf(service)} ${what} since ${Math.round(since_ms)} ms`
       }
     }
@@ -205,13 +205,13 @@ const changes = ["services.", "endpointslices.", "pods.", "nodes."]
 export const properties: ReadonlyArray<Property> = [
   always("endpoint-slice.slices-match-cache",
     "the EndpointSlices that a sync writes match the controller's informer caches and list each pod once",
-    [98, 99, 100], writesByItsSight, heardBySight),
+    [98, 99, 100], slicesMatchCache, syncEvents),
   needing(["services", "endpointslices", "pods", "nodes"], eventually("endpoint-slice.converges",
     "at quiescence a Service's EndpointSlices list each of its pods once, and no other pod",
-    [99], isTrueAtRest, ["endpointslices."])),
+    [99], converges, ["endpointslices."])),
   needing(["services", "endpointslices", "pods", "nodes", "faults", "times"], always(
     "endpoint-slice.converges-promptly", "while no fault is active, a Service's EndpointSlices are correct within 10 s",
-    [98, 99], isTrueSoon, [...changes, "retry.postponed"])),
+    [98, 99], convergesPromptly, [...changes, "retry.postponed"])),
   always("endpoint-slice.max-endpoints-respected",
     "an EndpointSlice holds no more than the maximum number of endpoints", [100], isSmall, ["endpointslices."]),
   ...situations
@@ -225,6 +225,6 @@ export const shown: ReadonlyArray<Property> = [
   needing(["services", "endpointslices", "pods", "nodes", "leases", "times"], always(
     "endpoint-slice.endpoint-matches-recent-pod",
     "an endpoint's conditions, address and zone match a recent state of its pod",
-    [98], tellsOfPods, ["endpointslices."]))
+    [98], endpointsMatchRecentPods, ["endpointslices."]))
 ]
 

@@ -5,14 +5,14 @@ import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import { equal } from "#model/objects/equality.ts"
-import { annotationOf, bindCompleted, boundByController, claimsOf } from "#model/objects/volume-words.ts"
+import { annotationOf, bindCompleted, boundByController, claimsOf } from "#model/objects/volume-constants.ts"
 import { converge_ms } from "#properties/controller/converge.ts"
 import { committed, type History } from "#properties/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import {
   alsoReading, always, eventually, kept, leadsTo, needing, type Obligation, type Property
 } from "#properties/property.ts"
-import { namesUnusableVolume } from "#properties/storage/places.ts"
+import { namesUnusableVolume } from "#properties/storage/attachments.ts"
 
 const provision_ms = converge_ms + 300_000 // ASSUMED: the driver's longest back-off, after some failures in a row
 
@@ -47,7 +47,7 @@ const awaitsResync = (history: History, volume: string, claim: string): boolean 
   changedBeforeEnd(history, history.now.persistentvolumes, volume, resync_ms + reaction_ms)
   || changedBeforeEnd(history, history.now.persistentvolumeclaims, claim, resync_ms + reaction_ms)
 
-const nothingIsHalfBound = eventually("persistent-volume.binding-bidirectional",
+const bindingIsBidirectional = eventually("persistent-volume.binding-bidirectional",
   "at quiescence a bound claim and its volume refer to each other, and both are in phase Bound", [61], (history) => ({
     holds: () => {
       const { now } = history
@@ -101,7 +101,7 @@ const isClaimedNow = ({ now }: History, key: string): boolean =>
   now.pods.all().some((pod) => claimsOf(pod).includes(key))
 
 /** bindClaimToVolume and updateClaimStatus (pv_controller.go) record what chose the volume and what it offers. */
-const saysWhatItHas = needing(["persistentvolumeclaims", "persistentvolumes"], always(
+const statusMatchesVolume = needing(["persistentvolumeclaims", "persistentvolumes"], always(
   "persistent-volume.claim-status-matches-volume",
   "a claim that becomes Bound reports its volume's capacity and access modes, and a Lost claim reports neither",
   [61], ({ now }) =>
@@ -117,7 +117,7 @@ const saysWhatItHas = needing(["persistentvolumeclaims", "persistentvolumes"], a
         : `${name} reports ${JSON.stringify({ accessModes, capacity })}, which differs from ${spec.volumeName}`
     }, ["persistentvolumeclaims.updated"]))
 
-const saysWhoChose = always("persistent-volume.bound-by-controller-annotated",
+const choiceIsAnnotated = always("persistent-volume.bound-by-controller-annotated",
   "a claim has the bound-by-controller annotation exactly when the controller chose its volume", [61], () =>
     (line) => {
       const change = committed(line, "persistentvolumeclaims")
@@ -132,7 +132,7 @@ const saysWhoChose = always("persistent-volume.bound-by-controller-annotated",
     }, ["persistentvolumeclaims.updated"])
 
 /** syncVolume. A binding that bypasses the controller may wait for it forever. */
-const saysWhoseItIs = eventually("persistent-volume.phase-converges",
+const phaseConverges = eventually("persistent-volume.phase-converges",
   "at quiescence a volume's phase (Available, Bound or Released) matches the state of its claim", [61], (history) => ({
     holds: () => {
       const { now } = history
@@ -154,6 +154,6 @@ const saysWhoseItIs = eventually("persistent-volume.phase-converges",
 const ofBindings = ["persistentvolumes", "persistentvolumeclaims", "times"] as const
 export const properties: ReadonlyArray<Property> = [
   needing(["persistentvolumeclaims", "storageclasses"], alsoReading(["persistentvolumes"], immediateIsBound)),
-  needing(ofBindings, nothingIsHalfBound), waitsForConsumer, saysWhatItHas, saysWhoChose,
-  needing(ofBindings, saysWhoseItIs)
+  needing(ofBindings, bindingIsBidirectional), waitsForConsumer, statusMatchesVolume, choiceIsAnnotated,
+  needing(ofBindings, phaseConverges)
 ]

@@ -7,7 +7,7 @@
 import { serviceKeyOf } from "#model/controllers/endpoint-slice/endpoints.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
-import { wrongRules } from "#model/kube-proxy/lawful.ts"
+import { wrongRules } from "#model/kube-proxy/valid-rules.ts"
 import { minSyncPeriod_ms, syncPeriod_ms } from "#model/limits/kube-proxy.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import type { Service } from "#model/objects/service.ts"

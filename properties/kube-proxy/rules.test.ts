@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { EndpointSlices, type Slice } from "#impl/kube-proxy/endpoint-slices.ts"
 import { rulesOf } from "#impl/kube-proxy/rules.ts"
 import { portsOf, type Service } from "#impl/kube-proxy/services.ts"
-import { wrongChecks, wrongRules } from "#model/kube-proxy/lawful.ts"
+import { wrongChecks, wrongRules } from "#model/kube-proxy/valid-rules.ts"
 import type { ServiceRule, Verdict } from "#model/objects/service-rule.ts"
 
 const node = "n1"
@@ -114,10 +114,10 @@ describe("a node's health check for load balancers", () => {
     wrongChecks(node, [of], slices, checks.map(([port, endpoints]) => ({ service: "default/web", port, endpoints })))
   it("reports the number of ready local endpoints", () => {
     expect(said(balanced, [30_100, 1])).toBeUndefined()
-    expect(said(balanced, [30_100, 2])).toMatch(/2 endpoints, not 1/)
-    expect(said(balanced, [30_100, 0])).toMatch(/0 endpoints, not 1/)
-    expect(said(balanced, [30_101, 1])).toMatch(/at 30100, not 30101/)
-    expect(said(balanced)).toMatch(/at 30100, not undefined/)
+    expect(said(balanced, [30_100, 2])).toMatch(/2 local endpoints; expected 1/)
+    expect(said(balanced, [30_100, 0])).toMatch(/0 local endpoints; expected 1/)
+    expect(said(balanced, [30_101, 1])).toMatch(/port 30101; expected 30100/)
+    expect(said(balanced)).toMatch(/port undefined; expected 30100/)
   })
   it("is absent with externalTrafficPolicy Cluster", () => {
     expect(said(service({ type: "LoadBalancer" }))).toBeUndefined()

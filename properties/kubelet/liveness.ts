@@ -12,7 +12,7 @@ import { machineOf, statusesOf } from "#properties/kubelet/facts.ts"
 import { isHookedForEver } from "#properties/kubelet/programs.ts"
 import { Statics } from "#properties/kubelet/static-pods.ts"
 import { eventually, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
-import { canMountAgain } from "#properties/storage/places.ts"
+import { canMountAgain } from "#properties/storage/attachments.ts"
 
 /** A keep-alive (45 s), a reflector backoff (30 s) and a request (60 s) in sequence, plus two status manager tries. */
 const stop_ms = 240_000 // ASSUMED

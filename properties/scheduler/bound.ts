@@ -18,7 +18,7 @@ import { lag_ms, latelyNamed } from "#properties/controller/recent.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, eventually, kept, needing, type Property, type Said } from "#properties/property.ts"
 import {
-  add, allocatableOf, hasDefaultScheduler, isWelcome, lacks, nodeOf, type Sums
+  add, allocatableOf, hasDefaultScheduler, isAllowedOn, lacks, nodeOf, type Sums
 } from "#properties/scheduler/fit.ts"
 
 /** A new leader lists again, and the old leader's bindings may still arrive. */
@@ -35,7 +35,7 @@ const usedOn = ({ now }: History, node: string, pod: Pod): Sums => {
 
 const whyNot = (pod: Pod, node: Node | undefined, used: Sums): string | undefined => {
   if (node === undefined) return "the node does not exist"
-  if (!isWelcome(pod, node)) return "its labels, cordon or taints exclude the pod"
+  if (!isAllowedOn(pod, node)) return "its labels, cordon or taints exclude the pod"
   const lacking = lacks(requestsOf(pod.spec), used, allocatableOf(node))
   return lacking === undefined ? undefined : `it has insufficient ${lacking}`
 }

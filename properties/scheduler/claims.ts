@@ -10,7 +10,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { bindCompleted, claimsOf, noProvisioner, selectedNode } from "#model/objects/volume-words.ts"
+import { bindCompleted, claimsOf, noProvisioner, selectedNode } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import { isSelectedBy } from "#properties/scheduler/fit.ts"
 
@@ -104,7 +104,7 @@ const isInPlace = ({ metadata: { labels = {} } }: PersistentVolume, { metadata }
     labels[key] === undefined || labels[key].split("__").some((value) => value === metadata.labels?.[key]))
 
 /** By plugin: why it rejects a node, given that the pod's claims are usable at all. */
-export const claimDemands: Readonly<Record<string, (claims: Claims, placed: ReadonlyArray<Neighbour>) => Demand>> = {
+export const volumeFilters: Readonly<Record<string, (claims: Claims, placed: ReadonlyArray<Neighbour>) => Demand>> = {
   VolumeRestrictions: ({ wanted }, placed) => {
     const own = wanted.filter(({ claim }) => claim!.spec.accessModes.includes("ReadWriteOncePod"))
     const isTaken = placed.some(({ pod }) => claimsOf(pod).some((key) => own.some((one) => one.key === key)))

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const promise = named(properties, "scheduler.no-lost-wake-up")
+const property = named(properties, "scheduler.no-lost-wake-up")
 const began = (scheduler: string): Given =>
   [1, scheduler, { type: "preemption.began", pod: "default/urgent", node: "m", victims: ["v"], violations: 0 }, "u"]
 const ended = (scheduler: string): Given => [1, scheduler, { type: "preemption.ended", hasFailed: false }, "u"]
@@ -12,7 +12,7 @@ const crashed: Given = [1, "machine/cp-0", { type: "process.crashed", process: "
 /** After those events the pod is unschedulable in scheduler/0, which observes a feasible node and requeues nothing. */
 const sleepsOn = (...before: ReadonlyArray<Given>): string | undefined => {
   const commits = new Commits()
-  return broken(promise, [
+  return broken(property, [
     commits.put(0, "pods", podOf("urgent", "u")), ...before,
     [2, "scheduler/0", { type: "schedulingQueue.returned", reason: "unschedulable", plugins: ["NodeResourcesFit"],
       failures: 1, woken: false }, "u", "unschedulable"],
@@ -41,7 +41,7 @@ describe.each([
     const says = (at_ms: number, event: object, entity = "u"): Given => [at_ms, "scheduler/0", event, entity]
     const term = { labelSelector: { matchLabels: { app: "db" } }, topologyKey: "zone" }
     const away = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } }
-    return broken(promise, [commits.put(0, "pods", podOf("p", "u", away)),
+    return broken(property, [commits.put(0, "pods", podOf("p", "u", away)),
       commits.put(0, "pods", podOf("other", "o", { nodeName: "n" })),
       commits.put(0, "pods", podOf("other", "o", { nodeName: "n" }, {}, meta)),
       says(1, { type: "schedulerCache.confirmed", node: "n", requests: {} }, "o"),

@@ -6,7 +6,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
-import { aroundDemands, isFirstOfKind, nobody } from "#properties/scheduler/inter-pod-constraints.ts"
+import { interPodFilters, isFirstOfKind, noNeighbours } from "#properties/scheduler/inter-pod-constraints.ts"
 import { podsSince, sameRecord, Snapshots } from "#properties/scheduler/snapshot.ts"
 import { selectsNode, type Sums } from "#properties/scheduler/fit.ts"
 
@@ -72,9 +72,9 @@ export const constraintsHold = (history: History): (line: Line) => string | unde
       cycles.delete(actor)
       // The pod with the labels that the scheduler had observed.
       const pod = history.at(event.revision).pods.get(event.uid)
-      const around = pod === undefined ? nobody : snapshots.around(actor, pod, event.revision)
-      if (around === nobody) return undefined
-      const demands = Object.values(aroundDemands).map((of) => of(pod!, around))
+      const around = pod === undefined ? noNeighbours : snapshots.around(actor, pod, event.revision)
+      if (around === noNeighbours) return undefined
+      const demands = Object.values(interPodFilters).map((of) => of(pod!, around))
       cycles.set(actor, { uid: event.uid, nodes: around.nodes, demands })
       return undefined
     }
@@ -271,7 +271,7 @@ class WakeUps {
   #isHeldOff(actor: string, pod: Pod, name: string): boolean {
     if (this.#snapshots.coming(actor, pod, Infinity)(name).length > 0) return true
     const around = this.#snapshots.around(actor, pod, Infinity)
-    if (around === nobody) return false
+    if (around === noNeighbours) return false
     const node = around.nodes.find(({ metadata }) => metadata.name === name)
     if (node === undefined) return true
     const { pods } = this.#snapshots.of(actor)
@@ -283,7 +283,7 @@ class WakeUps {
         || !sameRecord(usersLabels(was), usersLabels(other))))
     const certain = around.placed.filter(({ pod: other }) => pods.get(other.metadata.uid)?.isAssumed === false)
     return isNew || [around, { ...around, placed: certain }].some((picture) =>
-      Object.values(aroundDemands).some((of) => of(pod, picture)(node) !== undefined))
+      Object.values(interPodFilters).some((of) => of(pod, picture)(node) !== undefined))
   }
 
   #becameUnschedulable({ actor, at_ms, entity, event }: Line): void {

@@ -15,9 +15,9 @@ import * as limits from "#model/limits/scheduler.ts"
 import { committed, type History } from "#properties/history.ts"
 import { isHookedForEver } from "#properties/kubelet/programs.ts"
 import type { Obligation } from "#properties/property.ts"
-import { domainOf, keysOf, looksAround } from "#properties/scheduler/inter-pod-constraints.ts"
+import { domainOf, keysOf, hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { hasDefaultScheduler, isReady, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
-import { Bound } from "#properties/scheduler/room-left.ts"
+import { Bound } from "#properties/scheduler/free-capacity.ts"
 
 /**
  * The Lease (15 s), a keep-alive (45 s) and a reflector (30 s) in sequence, then backoffs. Less than the flush (330 s).
@@ -32,7 +32,7 @@ const flush_ms = limits.unschedulableStay_ms_max + limits.unschedulableFlushPeri
 const start_ms = 180_000 // ASSUMED
 
 const keyOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name} (${metadata.uid})`
-/** properties/storage/uses.ts covers pods with claims. */
+/** properties/storage/liveness.ts covers pods with claims. */
 const isPending = (pod: Pod): boolean => nodeOf(pod) === "" && !isOver(pod) && !hasClaims(pod) &&
   pod.metadata.deletionTimestamp === undefined && (pod.spec.schedulingGates?.length ?? 0) === 0 &&
   hasDefaultScheduler(pod)
@@ -106,7 +106,7 @@ class Waiting {
       const entry: Pending = { pod, witness: undefined, since: line, ahead: this.pending.size,
         hadMatches: false, unnoticed: new Set(), awaitsFlush: false }
       this.pending.set(uid, entry)
-      if (looksAround(pod)) this.#looking.add(entry)
+      if (hasInterPodConstraints(pod)) this.#looking.add(entry)
       this.#settle(entry, line)
     }
     for (const name of touched) this.#capacityChanged(name, line)

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const promise = named(properties,
+const property = named(properties,
   "scheduler.reported-failure-matches-request")
 const says = (event: object, entity = "u"): Given => [1, "scheduler/0", event, entity]
 const asks = (verb: string, name: string, end: object): ReadonlyArray<Given> =>
@@ -13,7 +13,7 @@ const unknown = { type: "request.outcomeUnknown", reason: "timeout" }
 
 describe("a preemption", () => {
   const fails = (meanwhile: ReadonlyArray<Given>, before: ReadonlyArray<Given> = []): string | undefined =>
-    broken(promise, [new Commits().put(0, "pods", podOf("victim", "v")), ...before,
+    broken(property, [new Commits().put(0, "pods", podOf("victim", "v")), ...before,
       says({ type: "preemption.began", pod: "default/urgent", victims: ["v"] }), ...meanwhile,
       says({ type: "preemption.ended", hasFailed: true })])
   it("may fail if one of its requests failed", () => {
@@ -28,7 +28,7 @@ describe("a preemption", () => {
 })
 
 it("a rejected binding is not reported as having an unknown outcome", () => {
-  const ends = (end: object): string | undefined => broken(promise, [...asks("create", "earlier", unknown),
+  const ends = (end: object): string | undefined => broken(property, [...asks("create", "earlier", unknown),
     says({ type: "podBinding.began" }), ...asks("create", "p", end),
     says({ type: "podBinding.failed", reason: "unknown" })])
   expect(ends(unknown)).toBeUndefined()

@@ -22,7 +22,7 @@ interface Preemption {
 const mayBeOf = ({ key, victims }: Preemption, sent: Sent | undefined): boolean => sent === undefined
   || sent.resource === "pods" && (victims.includes(sent.key) || sent.verb === "patch" && sent.key !== key)
 
-export const failsAsItsClient = ({ now }: History): (line: Line) => Said => {
+export const failuresMatchRequests = ({ now }: History): (line: Line) => Said => {
   const requests = new ByActor<Sent>()
   const preemptions = new ByActor<Preemption>()
   /** `bindings`: by pod, when its binding began. `unknown`: by scheduler, its last request without a response. */

@@ -59,14 +59,14 @@ const satisfies = (name: string, labels: Labels,
 }
 
 /** True if the selector matches the pod's labels. An absent selector matches nothing. */
-export const isMeantBy = (selector: LabelSelector | undefined, { metadata: { labels = {} } }: Pod): boolean =>
+export const matchesSelector = (selector: LabelSelector | undefined, { metadata: { labels = {} } }: Pod): boolean =>
   selector !== undefined &&
   Object.entries(selector.matchLabels ?? {}).every(([key, value]) => ownValue(labels, key) === value) &&
   (selector.matchExpressions ?? []).every(({ key, operator, values = [] }) =>
     operators[operator]!(values, ownValue(labels, key)))
 
 /** The sum of the weights of the pod's preferred node affinity terms that the node matches. */
-export const likesNode = ({ spec: { affinity } }: Pod, { metadata: { labels = {}, name } }: Node): number =>
+export const preferenceFor = ({ spec: { affinity } }: Pod, { metadata: { labels = {}, name } }: Node): number =>
   (affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
     .reduce((sum, { preference, weight }) => sum + (satisfies(name, labels, preference) ? weight : 0), 0)
 
@@ -92,11 +92,11 @@ export const isTolerated = (pod: Pod, { spec: { taints = [] } }: Node): boolean 
   toleratesEach(pod, taints.filter(({ effect }) => effect !== "PreferNoSchedule"))
 
 /** True if the node's labels, cordon and taints allow the pod, regardless of capacity. */
-export const isWelcome = (pod: Pod, node: Node): boolean => selectsNode(pod, node) && isTolerated(pod, node) &&
+export const isAllowedOn = (pod: Pod, node: Node): boolean => selectsNode(pod, node) && isTolerated(pod, node) &&
   (node.spec.unschedulable !== true || toleratesCordon(pod))
 
 export const fits = (pod: Pod, node: Node, used: Sums): boolean =>
-  lacks(requestsOf(pod.spec), used, allocatableOf(node)) === undefined && isWelcome(pod, node)
+  lacks(requestsOf(pod.spec), used, allocatableOf(node)) === undefined && isAllowedOn(pod, node)
 
 export const isReady = (node: Node): boolean =>
   node.status.conditions?.find(({ type }) => type === "Ready")?.status === "True"

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const promise = named(properties, "scheduler.wake-up-justified")
+const property = named(properties, "scheduler.wake-up-justified")
 const says = (at_ms: number, event: object): Given => [at_ms, "scheduler/0", event, "u"]
 const keeps = (at_ms: number, node: string): Given => says(at_ms, { type: "podNomination.began", node })
 const letsGo = (at_ms: number): Given => says(at_ms, { type: "podNomination.ended" })
@@ -24,11 +24,11 @@ const history = (
 
 describe("a preemptor", () => {
   it("is not requeued because it is now nominated to another node", () =>
-    expect(broken(promise, history({ at: [letsGo(15), keeps(15, "b")] }))).toContain("no event could help"))
+    expect(broken(property, history({ at: [letsGo(15), keeps(15, "b")] }))).toContain("no event could help"))
   it("is requeued if its nomination ended during its cycle", () =>
-    expect(broken(promise, history({ before: [letsGo(12)], at: [keeps(15, "b")] }))).toBeUndefined())
+    expect(broken(property, history({ before: [letsGo(12)], at: [keeps(15, "b")] }))).toBeUndefined())
   it("is requeued if the scheduler observes an earlier nomination of it", () =>
-    expect(broken(promise, history({ at: [letsGo(15), keeps(15, "b")], after: [letsGo(20), keeps(20, "a")] })))
+    expect(broken(property, history({ at: [letsGo(15), keeps(15, "b")], after: [letsGo(20), keeps(20, "a")] })))
       .toBeUndefined())
 })
 
@@ -44,7 +44,7 @@ describe("a pod that topology spread keeps unschedulable", () => {
         [at_ms, "scheduler/0", { type: "schedulerNode.changed", revision: commits.revision, allocatable,
           unschedulable: false, taints: ["k=:NoSchedule"], labels }, "n"]]
     }
-    return broken(promise, [
+    return broken(property, [
       commits.put(0, "pods", podOf("p", "u", { topologySpreadConstraints: [{ topologyKey: "zone" }] })),
       ...seen(1, "2026-01-01T00:00:00Z", { zone: "a" }),
       says(2, { type: "schedulingQueue.returned", reason: "unschedulable", plugins: ["PodTopologySpread"], failures: 1,
@@ -67,7 +67,7 @@ describe.each([
 ])("a pod with changed %s", (_, changed) => {
   const wokenAfterAttemptsAt = (revision: number): string | undefined => {
     const commits = new Commits()
-    return broken(promise, [commits.put(0, "pods", podOf("p", "u")), commits.put(0, "pods", changed),
+    return broken(property, [commits.put(0, "pods", podOf("p", "u")), commits.put(0, "pods", changed),
       ...attempt(revision), ...attempt(revision), says(2, { type: "schedulingQueue.woken", by: "podUpdated" })])
   }
   it("is requeued when the change is observed", () => expect(wokenAfterAttemptsAt(2)).toBeUndefined())
@@ -79,7 +79,7 @@ it("a label that another pod has lost requeues a pod only until its next attempt
   const near = { affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } }
   const wokenAfterAttemptsAt = (revision: number): string | undefined => {
     const commits = new Commits()
-    return broken(promise, [commits.put(0, "pods", podOf("p", "u", near)),
+    return broken(property, [commits.put(0, "pods", podOf("p", "u", near)),
       commits.put(0, "pods", podOf("db", "o", {}, {}, { labels: { app: "db" } })),
       commits.put(0, "pods", podOf("db", "o", { nodeName: "n" })), ...attempt(revision), ...attempt(revision),
       [2, "scheduler/0", { type: "schedulerCache.confirmed", node: "n", requests: {} }, "o"],

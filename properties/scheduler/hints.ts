@@ -10,7 +10,9 @@ import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { committed, type History } from "#properties/history.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { domainOf, keysOf, mattersTo, changesAffinity, nobody } from "#properties/scheduler/inter-pod-constraints.ts"
+import {
+  domainOf, keysOf, mattersTo, changesAffinity, noNeighbours
+} from "#properties/scheduler/inter-pod-constraints.ts"
 import { priorityOf, type Sums } from "#properties/scheduler/fit.ts"
 import { type KnownNode, plugins } from "#properties/scheduler/plugins.ts"
 import { podsSince, sameRecord, Snapshots, taintText } from "#properties/scheduler/snapshot.ts"
@@ -58,10 +60,10 @@ const mayHelp = (change: ClusterEvent, plugin: string, pod: Pod): boolean => {
   if (after?.node.metadata.uid === "" || before?.node.metadata.uid === "") return true
   if (looksAtPods.has(plugin)) return changesDomains(change, plugin, pod)
   const says = plugins.get(plugin)
-  if (after === undefined || says === undefined || says(pod, nobody)(after, empty).length > 0) return false
+  if (after === undefined || says === undefined || says(pod, noNeighbours)(after, empty).length > 0) return false
   // A node that did not reject the pod before cannot help it now.
   return before === undefined || (plugin === "NodeResourcesFit" ? hasGrown(pod, before, after)
-    : says(pod, nobody)(before, empty).length > 0)
+    : says(pod, noNeighbours)(before, empty).length > 0)
 }
 
 interface Preempted {
@@ -189,7 +191,7 @@ class ClusterEvents {
   }
 }
 
-export const wokenByWhatHelps = (history: History): (line: Line) => string | undefined => {
+export const wakeUpIsJustified = (history: History): (line: Line) => string | undefined => {
   const { now } = history
   const clusterEvents = new ClusterEvents(history)
   const refused = new ByActor<ReadonlyArray<string>>()

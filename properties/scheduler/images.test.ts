@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const promise = named(properties, "scheduler.highest-score-chosen")
+const property = named(properties, "scheduler.highest-score-chosen")
 const scheduler = "scheduler/0"
 const images = [{ names: ["server:1"], sizeBytes: 700 * 2 ** 20 }]
 
@@ -27,7 +27,7 @@ const history = (had: ReadonlyArray<object>): ReadonlyArray<Given> => {
 
 describe("a scheduler", () => {
   it("may choose a node for its image although the node was just deleted", () =>
-    expect(broken(promise, history(images))).toBeUndefined())
+    expect(broken(property, history(images))).toBeUndefined())
   it("may not choose a worse node if no node ever had the image", () =>
-    expect(broken(promise, history([]))).toContain("chose small"))
+    expect(broken(property, history([]))).toContain("chose small"))
 })

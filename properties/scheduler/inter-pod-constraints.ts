@@ -10,7 +10,7 @@ import type { Node } from "#model/objects/node.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
 import type { Claims } from "#properties/scheduler/claims.ts"
-import { isMeantBy, isTolerated, selectsNode } from "#properties/scheduler/fit.ts"
+import { matchesSelector, isTolerated, selectsNode } from "#properties/scheduler/fit.ts"
 
 /** A pod that counts on a node. */
 export interface Placed {
@@ -23,7 +23,7 @@ export interface Around {
   /** The pod's claims. Absent if it has none. */
   readonly claims?: Claims
 }
-export const nobody: Around = { nodes: [], placed: [] }
+export const noNeighbours: Around = { nodes: [], placed: [] }
 
 type Spread = NonNullable<GivenPodSpec["topologySpreadConstraints"]>[number]
 type Term = NonNullable<NonNullable<NonNullable<GivenPodSpec["affinity"]>["podAffinity"]>[
@@ -32,7 +32,7 @@ type Term = NonNullable<NonNullable<NonNullable<GivenPodSpec["affinity"]>["podAf
 export const domainOf = ({ metadata }: Node, key: string): string | undefined => ownValue(metadata.labels, key)
 
 /** True if the pod's placement depends on other pods. */
-export const looksAround = ({ spec }: Pod): boolean => spec.topologySpreadConstraints !== undefined ||
+export const hasInterPodConstraints = ({ spec }: Pod): boolean => spec.topologySpreadConstraints !== undefined ||
   spec.affinity?.podAffinity !== undefined || spec.affinity?.podAntiAffinity !== undefined || hostPorts(spec).length > 0
 
 /** Pairs such as ["TCP 80", "0.0.0.0"]. */
@@ -53,7 +53,7 @@ export const termSelects = (
 ): boolean => {
   const isAnywhere = namespaceSelector !== undefined && Object.keys(namespaceSelector).length === 0
   const where = namespaces.length === 0 && namespaceSelector === undefined ? [by.metadata.namespace] : namespaces
-  return (isAnywhere || where.includes(other.metadata.namespace)) && isMeantBy(labelSelector, other)
+  return (isAnywhere || where.includes(other.metadata.namespace)) && matchesSelector(labelSelector, other)
 }
 type Side = { readonly requiredDuringSchedulingIgnoredDuringExecution?: ReadonlyArray<Term> } | undefined
 const demandsOf = (side: Side): ReadonlyArray<Term> =>
@@ -68,7 +68,7 @@ const spreadOver = (pod: Pod, all: ReadonlyArray<Spread>, one: Spread, nodes: Re
 /** True if the constraint counts `other`: it matches the selector and has the pod's values for matchLabelKeys. */
 const counts = (pod: Pod, { labelSelector, matchLabelKeys = [] }: Spread, other: Pod): boolean => {
   const [own, its] = [pod, other].map(({ metadata }) => metadata.labels ?? {})
-  return isMeantBy(labelSelector, other)
+  return matchesSelector(labelSelector, other)
     && matchLabelKeys.every((key) => ownValue(own, key) === undefined || ownValue(its, key) === ownValue(own, key))
 }
 /** The number of matching pods in each domain of the constraint. */
@@ -148,7 +148,7 @@ const interPodAffinity = (pod: Pod, around: Around): Demand => {
 }
 
 /** By filter plugin: why it rejects a node, with Kubernetes' message. */
-export const aroundDemands: Readonly<Record<string, (pod: Pod, around: Around) => Demand>> = {
+export const interPodFilters: Readonly<Record<string, (pod: Pod, around: Around) => Demand>> = {
   NodePorts: (pod, { placed }) => (node) =>
     placed.some((other) => other.node === node && collide(pod, other.pod))
       ? "node(s) didn't have free ports for the requested pod ports" : undefined,
@@ -160,14 +160,14 @@ export const aroundDemands: Readonly<Record<string, (pod: Pod, around: Around) =
  * Returns a test for whether other pods may keep the pod off a node. A terminating pod no longer counts for topology
  * spread, but no event requeues pods for that, so until it is removed both results are valid.
  */
-export const isKeptOff = (pod: Pod, around: Around): (node: Node) => boolean => {
+export const isBlockedByPods = (pod: Pod, around: Around): (node: Node) => boolean => {
   const staying = around.placed.filter(({ pod: other }) => other.metadata.deletionTimestamp === undefined)
   const marked = around.placed.map(({ node, pod: other }) => {
     const { deletionTimestamp: _mark, ...metadata } = other.metadata
     return { node, pod: { ...other, metadata } }
   })
   const demands = [staying, marked].flatMap((placed) =>
-    Object.values(aroundDemands).map((of) => of(pod, { ...around, placed })))
+    Object.values(interPodFilters).map((of) => of(pod, { ...around, placed })))
   return (node) => demands.some((demand) => demand(node) !== undefined)
 }
 

@@ -17,7 +17,7 @@ const differsIn = (node: Node, cached: Changed): string | undefined => {
 }
 
 /** Searches the whole run, since a paused scheduler may observe a very old version. The event must report a change. */
-export const seesWhatWasCommitted = ({ now }: History) => {
+export const cachedNodeWasCommitted = ({ now }: History) => {
   const last = new ByActor<Omit<Changed, "revision">>()
   return ({ actor, entity, event }: Line): string | undefined => {
     if (event.type === "process.crashed" || event.type === "process.stopped") last.forget(event.process)

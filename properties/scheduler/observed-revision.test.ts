@@ -4,7 +4,7 @@ import { broken, Commits, type Given, named, podOf } from "#properties/testing/h
 import { requestsOf } from "#model/objects/requests.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const promise = named(properties,
+const property = named(properties,
   "scheduler.snapshot-pods-committed")
 const began = (revision: number): Given => [1, "scheduler/0", { type: "scheduling.began", uid: "p", revision }]
 const reported = (resourceVersion: number): Given =>
@@ -14,7 +14,7 @@ const confirmed = (requests: object = requestsOf({ containers: [] } as never)): 
 /** The pod is created at revision 2, another is bound at 3, and the first gets a label at 4. */
 const after = (...lines: ReadonlyArray<Given>): string | undefined => {
   const commits = new Commits()
-  return broken(promise, [commits.put(0, "pods", podOf("p", "p")),
+  return broken(property, [commits.put(0, "pods", podOf("p", "p")),
     commits.put(0, "pods", podOf("other", "other", { nodeName: "n" })),
     commits.put(0, "pods", podOf("p", "p", {}, {}, { labels: { a: "b" } })), ...lines])
 }

@@ -2,8 +2,8 @@
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { type Amounts, requestsOf } from "#model/objects/requests.ts"
-import { type Around, aroundDemands } from "#properties/scheduler/inter-pod-constraints.ts"
-import { claimDemands } from "#properties/scheduler/claims.ts"
+import { type Around, interPodFilters } from "#properties/scheduler/inter-pod-constraints.ts"
+import { volumeFilters } from "#properties/scheduler/claims.ts"
 import { isLacking, isTolerated, selectsNode, type Sums, toleratesCordon } from "#properties/scheduler/fit.ts"
 
 /** A node as a scheduler knows it. */
@@ -16,14 +16,14 @@ type Filter = (known: KnownNode, used: Sums) => ReadonlyArray<string>
 
 const unless = (isFine: boolean, reason: string): ReadonlyArray<string> => isFine ? [] : [reason]
 const interPodFilter = (plugin: string) => (pod: Pod, around: Around): Filter => {
-  const demand = aroundDemands[plugin]!(pod, around)
+  const demand = interPodFilters[plugin]!(pod, around)
   return ({ node }) => {
     const reason = demand(node)
     return reason === undefined ? [] : [reason]
   }
 }
 const volumeFilter = (plugin: string) => (_pod: Pod, { claims, placed }: Around): Filter => {
-  const demand = claims === undefined ? undefined : claimDemands[plugin]!(claims, placed)
+  const demand = claims === undefined ? undefined : volumeFilters[plugin]!(claims, placed)
   return ({ node }) => demand?.(node) ?? []
 }
 
@@ -42,7 +42,7 @@ export const plugins: ReadonlyMap<string, (pod: Pod, around: Around) => Filter> 
       .filter((resource) => isLacking(resource, requests, used, allocatable))
       .map((resource) => resource === "pods" ? "Too many pods" : `Insufficient ${resource}`)
   }],
-  ...Object.keys(claimDemands).map((plugin) => [plugin, volumeFilter(plugin)] as const),
+  ...Object.keys(volumeFilters).map((plugin) => [plugin, volumeFilter(plugin)] as const),
   ["PodTopologySpread", interPodFilter("PodTopologySpread")],
   ["InterPodAffinity", interPodFilter("InterPodAffinity")]
 ])

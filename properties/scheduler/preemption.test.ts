@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const promise = named(properties,
+const property = named(properties,
   "scheduler.preemption-victims-minimal")
 const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }]
 const cycle = (uid: string): ReadonlyArray<Given> => [
@@ -13,7 +13,7 @@ const preempts = (victim: string): Given =>
   [1, "scheduler/0", { type: "preemption.began", pod: "default/u", node: "n", victims: [victim] }, "u"]
 const after = (...lines: ReadonlyArray<Given>): string | undefined => {
   const commits = new Commits()
-  return broken(promise, [commits.put(0, "pods", podOf("u", "u", { priority: 1, volumes })),
+  return broken(property, [commits.put(0, "pods", podOf("u", "u", { priority: 1, volumes })),
     commits.put(0, "pods", podOf("less", "less")), commits.put(0, "pods", podOf("equal", "equal", { priority: 1 })),
     ...lines])
 }

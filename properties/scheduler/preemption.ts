@@ -10,15 +10,15 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { covers } from "#properties/controllers/disruption/permits.ts"
+import { covers } from "#properties/controllers/disruption/disrupted-pods.ts"
 import { committed, type History } from "#properties/history.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { kept, type Obligation, type Said } from "#properties/property.ts"
-import { looksAround } from "#properties/scheduler/inter-pod-constraints.ts"
+import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { add, nodeOf, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
 import { isFinal, type Refusal } from "#properties/scheduler/plugins.ts"
 import type { Place } from "#properties/scheduler/snapshot.ts"
-import { type Cycle, Cycles, refusalOn } from "#properties/scheduler/verdict.ts"
+import { type Cycle, Cycles, refusalOn } from "#properties/scheduler/cycle-results.ts"
 
 /** Why the node would still reject the pod if those pods were removed. */
 export const refusalWithout = (
@@ -106,7 +106,7 @@ const whyInvalid = (
     return "all victims are already terminating"
   }
   if (!fitsWithout(cycle, place, gone)) return `${name} would not fit on ${node} without them`
-  for (const victim of looksAround(pod) ? [] : gone) {
+  for (const victim of hasInterPodConstraints(pod) ? [] : gone) {
     const fewer = new Set([...gone].filter((one) => one !== victim))
     if (fitsWithout(cycle, place, fewer)) return `${nameOf(victim)} could stay on ${node} beside ${name}`
   }

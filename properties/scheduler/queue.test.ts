@@ -4,8 +4,8 @@ import { broken, Commits, type Given, named, podOf } from "#properties/testing/h
 import { properties } from "#properties/scheduler.ts"
 
 it("a pod is queued with the priority that it has", () => {
-  const promise = named(properties, "scheduler.queue-priority-order")
-  const queued = (priority: number): string | undefined => broken(promise, [
+  const property = named(properties, "scheduler.queue-priority-order")
+  const queued = (priority: number): string | undefined => broken(property, [
     new Commits().put(0, "pods", podOf("p", "u", { priority: 10 })),
     [1, "scheduler/0", { type: "schedulingQueue.added", priority }, "u", "active"]])
   expect(queued(10)).toBeUndefined()

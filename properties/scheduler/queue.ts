@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import { backoffOrderingWindow_ms, podInitialBackoff_ms, podMaxBackoff_ms } from "#model/limits/scheduler.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
-import { claimsOf } from "#model/objects/volume-words.ts"
+import { claimsOf } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import { settled_ms } from "#properties/history/bounds.ts"
 import type { Obligation } from "#properties/property.ts"
@@ -181,7 +181,7 @@ export const backoffEnds = (): (line: Line) => string | undefined => {
 
 /** Invariant 68: a leading scheduler pops every pod that is active or in backoff. */
 const takeWithin_ms = 60_000 // ASSUMED: back-off 10 s and a queue in front.
-export const activeIsTaken = (): { line: (line: Line) => void; open: () => Iterable<Obligation> } => {
+export const activePodIsPopped = (): { line: (line: Line) => void; open: () => Iterable<Obligation> } => {
   const waiting = new Map<string, Map<string, Line>>()
   const leading = new Set<string>()
   return {

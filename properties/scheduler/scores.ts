@@ -8,8 +8,8 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { type Amounts, requestsOf, type Scored, scoredRequestsOf } from "#model/objects/requests.ts"
 import { toleratesTaint } from "#model/objects/taints.ts"
-import { type Around, nobody } from "#properties/scheduler/inter-pod-constraints.ts"
-import { likesNode } from "#properties/scheduler/fit.ts"
+import { type Around, noNeighbours } from "#properties/scheduler/inter-pod-constraints.ts"
+import { preferenceFor } from "#properties/scheduler/fit.ts"
 import { imageScores } from "#properties/scheduler/images.ts"
 import { affinityScores, spreadScores } from "#properties/scheduler/preferred-placement.ts"
 
@@ -69,14 +69,14 @@ export const scoresOf = (
   const nodes = candidates.map(({ node }) => node)
   const worst = Math.max(0, ...candidates.map((one) => unwanted(pod, one)))
   const tolerated = (one: Candidate) => worst === 0 ? most : most - Math.floor(unwanted(pod, one) * most / worst)
-  const likes = nodes.map((node) => likesNode(pod, node))
+  const likes = nodes.map((node) => preferenceFor(pod, node))
   const highest = Math.max(...likes)
   const liked = likes.map((sum) => highest === 0 ? 0 : Math.floor(most * sum / highest))
   const byName = new Map(withImages.map((node) => [node.metadata.name, node]))
   const near = withImages.length === 0 ? [] : imageScores(pod, nodes.map((node) =>
     byName.get(node.metadata.name) ?? node), withImages)
-  const spread = around === nobody ? [] : spreadScores(pod, nodes, around)
-  const affinity = around === nobody ? [] : affinityScores(pod, nodes, around)
+  const spread = around === noNeighbours ? [] : spreadScores(pod, nodes, around)
+  const affinity = around === noNeighbours ? [] : affinityScores(pod, nodes, around)
   return new Map(candidates.map((one, i) => [one.name,
     least(scored, one) + balanced(requests, one) + weights.taints * tolerated(one) + weights.labels * liked[i]! +
     (near[i] ?? 0) + weights.spread * (spread[i] ?? 0) + weights.affinity * (affinity[i] ?? 0)]))

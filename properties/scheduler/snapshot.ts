@@ -9,8 +9,8 @@ import { type Amounts, type Scored, scoredRequestsOf } from "#model/objects/requ
 import type { History } from "#properties/history.ts"
 import { backTo } from "#properties/history/kept.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { type Around, looksAround, nobody } from "#properties/scheduler/inter-pod-constraints.ts"
-import { add, allocatableOf, isWelcome, lacks, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
+import { type Around, hasInterPodConstraints, noNeighbours } from "#properties/scheduler/inter-pod-constraints.ts"
+import { add, allocatableOf, isAllowedOn, lacks, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
 import type { KnownNode } from "#properties/scheduler/plugins.ts"
 
 interface Cached {
@@ -148,7 +148,7 @@ export class Snapshots {
    */
   around(actor: string, pod: Pod, revision: number): Around {
     const { affine, nodes, pods } = this.of(actor)
-    if (affine.size === 0 && !looksAround(pod) && !hasClaims(pod)) return nobody
+    if (affine.size === 0 && !hasInterPodConstraints(pod) && !hasClaims(pod)) return noNeighbours
     const then = this.#history.at(revision).pods
     return {
       nodes: [...nodes.values()].map(({ node }) => node),
@@ -195,7 +195,8 @@ export class Snapshots {
     const resource = lacks(requests, used ?? snapshot.used.get(name) ?? new Map(), known.allocatable)
     if (resource !== undefined) return `${name} has insufficient ${resource}`
     const pod = this.#now.pods.get(uid)
-    return pod === undefined || isWelcome(pod, known.node) ? undefined : `${name} is cordoned, tainted or not selected`
+    return pod === undefined || isAllowedOn(pod, known.node) ? undefined
+      : `${name} is cordoned, tainted or not selected`
   }
 
   /** The Node version that the event names, however old, if it matches the event. */

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const promise = named(properties,
+const property = named(properties,
   "scheduler.unschedulable-message-correct")
 const spec = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }
 const attempt: ReadonlyArray<Given> = [[1, "scheduler/0", { type: "scheduling.began", uid: "u", revision: 2 }],
@@ -12,7 +12,7 @@ const attempt: ReadonlyArray<Given> = [[1, "scheduler/0", { type: "scheduling.be
 it("a pod has no more unexplained messages than attempts that cannot be recomputed", () => {
   const told = (attempts: ReadonlyArray<Given>, ...messages: ReadonlyArray<string>): string | undefined => {
     const commits = new Commits()
-    return broken(promise, [commits.put(0, "pods", podOf("p", "u", spec)), ...attempts,
+    return broken(property, [commits.put(0, "pods", podOf("p", "u", spec)), ...attempts,
       ...messages.map((message) => commits.put(2, "pods",
         podOf("p", "u", spec, { conditions: [{ type: "PodScheduled", reason: "Unschedulable", message }] })))])
   }

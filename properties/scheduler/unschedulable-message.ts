@@ -11,7 +11,7 @@ import { priorityOf } from "#properties/scheduler/fit.ts"
 import { isFinal } from "#properties/scheduler/plugins.ts"
 import { awaitsVictims, refusalWithout } from "#properties/scheduler/preemption.ts"
 import type { Place } from "#properties/scheduler/snapshot.ts"
-import { type Cycle, Cycles } from "#properties/scheduler/verdict.ts"
+import { type Cycle, Cycles } from "#properties/scheduler/cycle-results.ts"
 
 /** "0/3 nodes are available: 1 Insufficient cpu, 2 node(s) were unschedulable." */
 const sentence = (nodes: number, reasons: ReadonlyMap<string, number>): string =>

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const promise = named(properties, "scheduler.deletes-only-victims")
+const property = named(properties, "scheduler.deletes-only-victims")
 
 it("a removed victim needs no DisruptionTarget condition only if that patch itself removed it", () => {
   const removedBy = (writer: string): ReadonlyArray<Given> => {
@@ -15,6 +15,6 @@ it("a removed victim needs no DisruptionTarget condition only if that patch itse
       [3, "api-server/0", { type: "write.requested", agent: "kube-scheduler", verb: "delete", resource: "pods",
         key: "/registry/pods/default/web", uid: "u" }, "1/2"]]
   }
-  expect(broken(promise, removedBy("scheduler/0"))).toBeUndefined()
-  expect(broken(promise, removedBy("kubelet/n"))).toContain("without setting DisruptionTarget")
+  expect(broken(property, removedBy("scheduler/0"))).toBeUndefined()
+  expect(broken(property, removedBy("kubelet/n"))).toContain("without setting DisruptionTarget")
 })

@@ -1,10 +1,10 @@
 /** A pod that bypasses the scheduler exempts the pods that were unschedulable at that time. */
 import { expect, it } from "vitest"
-import { bindCompleted } from "#model/objects/volume-words.ts"
+import { bindCompleted } from "#model/objects/volume-constants.ts"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const promise = named(properties, "scheduler.wakes-when-claims-available")
+const property = named(properties, "scheduler.wakes-when-claims-available")
 const spec = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }
 const attempt: ReadonlyArray<Given> = [[1, "scheduler/0", { type: "scheduling.began", uid: "u", revision: 7 }],
   [1, "scheduler/0", { type: "schedulingQueue.returned" }, "u", "unschedulable"]]
@@ -14,7 +14,7 @@ const passesBy: ReadonlyArray<Given> = [
 
 const sleepsOn = (...lines: ReadonlyArray<Given>): string | undefined => {
   const commits = new Commits()
-  return broken(promise, [
+  return broken(property, [
     commits.put(0, "nodes", nodeOf("n", "True", {}, { allocatable: { pods: "9", cpu: "0", memory: "0" } })),
     [0, "scheduler/0", { type: "schedulerNode.changed", revision: commits.revision,
       allocatable: { pods: 9, cpu: 0, memory: 0 }, unschedulable: false, taints: [], labels: {} }, "n"],

@@ -10,15 +10,15 @@ import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
-import { looksAround } from "#properties/scheduler/inter-pod-constraints.ts"
+import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { nodeOf } from "#properties/scheduler/fit.ts"
-import { Cycles } from "#properties/scheduler/verdict.ts"
+import { Cycles } from "#properties/scheduler/cycle-results.ts"
 
 /** Events that change a scheduler's cache. Its queue has been notified by the next instant. */
 const changesCache = ({ event: { type } }: Line): boolean => type.startsWith("schedulerNode.") ||
   type.startsWith("schedulerCache.") || type.startsWith("podNomination.") || type === "preemption.ended"
 
-export const claimersAreTriedAgain = (history: History): (line: Line) => Said => {
+export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Said => {
   const cycles = new Cycles(history)
   /** The unschedulable pods, with the time of the last change that has not been checked yet. */
   const unschedulable = new ByActor<{ readonly since_ms: number }>()
@@ -42,11 +42,11 @@ export const claimersAreTriedAgain = (history: History): (line: Line) => Said =>
   const check = (actor: string, uid: string, now_ms: number): Said => {
     const pod = history.now.pods.get(uid)
     // properties/scheduler/decisions.ts covers pods with inter-pod constraints.
-    if (pod === undefined || isGoing(pod) || nodeOf(pod) !== "" || looksAround(pod)) return 0
+    if (pod === undefined || isGoing(pod) || nodeOf(pod) !== "" || hasInterPodConstraints(pod)) return 0
     if (preempting.get(actor, uid) === true) return 0
     const cycle = cycles.of(actor, uid, Infinity, now_ms)
     if (cycle === undefined) return undefined
-    if (cycle.around.placed.some(({ pod: other }) => looksAround(other))) return 0
+    if (cycle.around.placed.some(({ pod: other }) => hasInterPodConstraints(other))) return 0
     const [node] = cycle.feasible
     return node === undefined ? kept
       : `${actor} left pod ${pod.metadata.name} unschedulable although its claims are usable on ${node.name}`

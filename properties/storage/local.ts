@@ -2,7 +2,7 @@
 import { isGoing } from "#model/api-server/life.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containerNamed } from "#model/objects/pod/roles.ts"
-import { contentOf } from "#model/objects/volume-words.ts"
+import { contentOf } from "#model/objects/volume-constants.ts"
 import { committed } from "#properties/history.ts"
 import { always, kept, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 

@@ -5,11 +5,13 @@ import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import type { Line } from "#model/events.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import type { Node } from "#model/objects/node.ts"
-import { attachmentNameOf } from "#model/objects/volume-words.ts"
+import { attachmentNameOf } from "#model/objects/volume-constants.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, type Property } from "#properties/property.ts"
-import { isForOneNode, type Mount, Places, placesHear, volumeAt } from "#properties/storage/places.ts"
-import { Overtaken, overtakenHear, Strays, straysHear } from "#properties/storage/strays.ts"
+import { isForOneNode, type Mount, Places, placesHear, volumeAt } from "#properties/storage/attachments.ts"
+import {
+  LateAttachments, lateAttachmentEvents, UnfencedAttachments, unfencedEvents
+} from "#properties/storage/unfenced.ts"
 
 const oneNodeWrites = always(
   "storage.concurrent-writers-need-force-detach",
@@ -33,22 +35,22 @@ const oneNodeWrites = always(
 const attachedOnce = always("storage.single-node-attachment", "a single-node volume is attached to at most one node",
   [58], (history) => {
     const places = new Places()
-    const strays = new Strays(history)
-    const overtaken = new Overtaken(history)
+    const unfenced = new UnfencedAttachments(history)
+    const late = new LateAttachments(history)
     return (line) => {
       const { entity, event } = line
       places.hear(line)
-      strays.hear(line)
-      overtaken.hear(line)
+      unfenced.hear(line)
+      late.hear(line)
       if (event.type !== "volume.attached") return undefined
       const { nodes } = places.of(entity)
       const volume = volumeAt(history, entity)
-      if (volume === undefined || !isForOneNode(volume) || strays.hold(entity)) return undefined
+      if (volume === undefined || !isForOneNode(volume) || unfenced.hold(entity)) return undefined
       const { name } = volume.metadata
-      return nodes.size < 2 ? kept : [...nodes].some((node) => overtaken.has(name, node)) ? undefined
+      return nodes.size < 2 ? kept : [...nodes].some((node) => late.has(name, node)) ? undefined
         : `single-node volume ${name} is attached to ${[...nodes].join(" and ")}`
     }
-  }, [...placesHear, ...straysHear, ...overtakenHear])
+  }, [...placesHear, ...unfencedEvents, ...lateAttachmentEvents])
 
 /** A controller may act on the previous state for this long after a change. */
 const stale_ms = 30_000 // ASSUMED: its informer, and the call to the storage.

@@ -2,12 +2,12 @@
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { annotationOf, boundByController, claimsOf } from "#model/objects/volume-words.ts"
+import { annotationOf, boundByController, claimsOf } from "#model/objects/volume-constants.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
 import type { Version } from "#properties/history/kept.ts"
 import { always, kept, type Property, sometimes } from "#properties/property.ts"
-import { isInZones, volumesOf, zonesOf } from "#properties/storage/places.ts"
+import { isInZones, volumesOf, zonesOf } from "#properties/storage/attachments.ts"
 import type { Line } from "#model/events.ts"
 
 /** The revisions that a scheduler had observed when its last cycle began, by informer or by "nodes/<name>". */

@@ -8,7 +8,7 @@ import { scaled } from "#model/objects/int-or-string.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isReady } from "#model/objects/pod/phase.ts"
-import { type PodDisruptionBudget as Budget, told } from "#model/objects/pod-disruption-budget.ts"
+import { type PodDisruptionBudget as Budget, withDisruptionAllowed } from "#model/objects/pod-disruption-budget.ts"
 import { millisOf } from "#model/objects/time.ts"
 
 /** Whether the scale of the pods' controllers is needed: for maxUnavailable, or a percentage in minAvailable. */
@@ -55,7 +55,7 @@ export const counted = (
   const desiredHealthy = desiredOf(budget, expectedPods)
   const { conditions } = budget.status
   return {
-    again_ms, status: told({
+    again_ms, status: withDisruptionAllowed({
       observedGeneration: budget.metadata.generation,
       ...(Object.keys(disruptedPods).length === 0 ? {} : { disruptedPods }),
       // Allow no disruption while no pods are expected: the first pods may appear before they are counted.

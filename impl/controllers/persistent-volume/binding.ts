@@ -11,7 +11,7 @@ import type { Sync } from "#impl/controller/sync.ts"
 import { annotated, claimed } from "#impl/controller/volume-matching.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
-import { annotationOf, bindCompleted, boundByController } from "#model/objects/volume-words.ts"
+import { annotationOf, bindCompleted, boundByController } from "#model/objects/volume-constants.ts"
 
 export const bind = (
   sync: Sync<"persistentvolumeclaims">, claim: PersistentVolumeClaim, volume: PersistentVolume, { client }: Services

@@ -15,7 +15,7 @@ import { isClaimedBy, matching, satisfies } from "#impl/controller/volume-matchi
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { defaultClassAmong, type StorageClass } from "#model/objects/storage-class.ts"
-import { annotationOf, bindCompleted, provisioner, selectedNode } from "#model/objects/volume-words.ts"
+import { annotationOf, bindCompleted, provisioner, selectedNode } from "#model/objects/volume-constants.ts"
 
 type Claims = "persistentvolumeclaims"
 type SyncInput = Seen<Claims, never, object>
@@ -76,9 +76,9 @@ const syncUnbound = (sync: Sync<Claims>, seen: SyncInput, on: Services): Done =>
     return mayBind ? bind(sync, claim, volume, on) : setPhase(sync, claim, "Pending")
   }
   const one = storageClassName === "" ? undefined : view.of("storageclasses").get(storageClassName)
-  const isForConsumers = one?.volumeBindingMode === "WaitForFirstConsumer"
-  const waits = isForConsumers && annotationOf(claim, selectedNode) === undefined
-  const volume = bestMatch(claim, [...volumes.values()], isForConsumers)
+  const isDelayed = one?.volumeBindingMode === "WaitForFirstConsumer"
+  const waits = isDelayed && annotationOf(claim, selectedNode) === undefined
+  const volume = bestMatch(claim, [...volumes.values()], isDelayed)
   if (volume !== undefined) return bind(sync, claim, volume, on)
   if (claim.spec.storageClassName === undefined) return assignClass(sync, seen, on)
   return waits ? nothing : requestProvisioning(sync, claim, one, on)

@@ -12,17 +12,17 @@ import type { Sync } from "#impl/controller/sync.ts"
 import type { Informers } from "#impl/informer.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
-import { annotationOf, boundByController, provisionedBy } from "#model/objects/volume-words.ts"
+import { annotationOf, boundByController, provisionedBy } from "#model/objects/volume-constants.ts"
 
 export interface Parts {
   /** Reads the claim from the informer cache. */
-  readonly shownClaim: (view: Informers["Service"], key: string) => PersistentVolumeClaim | undefined
+  readonly cachedClaim: (view: Informers["Service"], key: string) => PersistentVolumeClaim | undefined
   /** Reads the claim from the API server after a cache miss, since the claim may be newer than the cache. */
   readonly liveClaim: (
     on: Services, claimRef: { readonly namespace?: string; readonly name?: string }
   ) => Effect.Effect<PersistentVolumeClaim | undefined, ApiError>
 }
-export const shownClaim: Parts["shownClaim"] = (view, key) => view.of("persistentvolumeclaims").get(key)
+export const cachedClaim: Parts["cachedClaim"] = (view, key) => view.of("persistentvolumeclaims").get(key)
 export const liveClaim: Parts["liveClaim"] = ({ client }, { name = "", namespace = "" }) =>
   Effect.catchTag(client.get("persistentvolumeclaims", namespace, name), "NotFound", () => Effect.succeed(undefined))
 
@@ -55,14 +55,14 @@ export const syncVolume = (
   const { claimRef } = volume.spec
   if ((claimRef?.uid ?? "") === "") return yield* become("Available")
   const { name, namespace, uid } = claimRef!
-  const cached = parts.shownClaim(view, `${namespace}/${name}`)
+  const cached = parts.cachedClaim(view, `${namespace}/${name}`)
   const claim = cached?.metadata.uid === uid ? cached : yield* parts.liveClaim(on, claimRef!)
   if (claim === undefined || claim.metadata.uid !== uid) return yield* become("Released")
   const { volumeName = "" } = claim.spec
   // The claim's sync completes the binding.
   if (volumeName === "") return undefined
   if (volumeName === volume.metadata.name) return yield* become("Bound")
-  const isMadeForIt = annotationOf(volume, provisionedBy) !== undefined
+  const isDisposable = annotationOf(volume, provisionedBy) !== undefined
     && volume.spec.persistentVolumeReclaimPolicy === "Delete"
-  return yield* isMadeForIt ? become("Released") : unbind(sync, volume, on)
+  return yield* isDisposable ? become("Released") : unbind(sync, volume, on)
 })

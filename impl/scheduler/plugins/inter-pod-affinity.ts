@@ -193,5 +193,5 @@ const anyTermMatches = (terms: ReadonlyArray<Term>, owner: Pod, other: Pod): boo
   terms.some((term) => termMatches(term, owner, other, undefined))
 
 export const interPodAffinity: Plugin = {
-  name: "InterPodAffinity", filter, looksAround: true, score, weight: limits.interPodAffinityWeight, helps
+  name: "InterPodAffinity", filter, dependsOnOtherNodes: true, score, weight: limits.interPodAffinityWeight, helps
 }

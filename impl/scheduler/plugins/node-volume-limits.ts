@@ -4,7 +4,7 @@
  * Deviates: Volume limits do not count attachments whose pods are gone. There is one CSI driver, with a fixed limit.
  */
 import { type Plugin, refusal } from "#impl/scheduler/framework.ts"
-import { claimsOf } from "#model/objects/volume-words.ts"
+import { claimsOf } from "#model/objects/volume-constants.ts"
 
 const full = refusal("node(s) exceed max volume count", false)
 
@@ -18,8 +18,8 @@ export const nodeVolumeLimits: Plugin = {
       if (limit === undefined) return undefined
       const there = new Set<string>()
       for (const other of pods.values()) for (const key of claimsOf(other.pod)) there.add(key)
-      const isMore = wanted.filter((key) => !there.has(key)).length
-      return isMore > 0 && there.size + isMore > limit ? full : undefined
+      const added = wanted.filter((key) => !there.has(key)).length
+      return added > 0 && there.size + added > limit ? full : undefined
     }
   },
   helps: (event, { pod }) => event.kind === "nodeAdded"

@@ -127,8 +127,8 @@ const helps = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
       const { labels } = event.node
       const { metadata: { labels: before = noLabels }, spec } = event.before
       const hasNow = hasKeys(labels, constraints)
-      const isTaintedAlike = equal(spec.taints ?? [], event.node.node?.spec.taints ?? [])
-      return hasNow !== hasKeys(before, constraints) || hasNow && (!isTaintedAlike ||
+      const hasSameTaints = equal(spec.taints ?? [], event.node.node?.spec.taints ?? [])
+      return hasNow !== hasKeys(before, constraints) || hasNow && (!hasSameTaints ||
         constraints.some(({ topologyKey: key }) => ownValue(labels, key) !== before[key]))
     }
     case "assignedPodAdded":
@@ -143,5 +143,5 @@ const helps = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
 }
 
 export const podTopologySpread: Plugin = {
-  name: "PodTopologySpread", filter, looksAround: true, score, weight: limits.podTopologySpreadWeight, helps
+  name: "PodTopologySpread", filter, dependsOnOtherNodes: true, score, weight: limits.podTopologySpreadWeight, helps
 }

@@ -6,7 +6,7 @@ import { type Plugin, refusal } from "#impl/scheduler/framework.ts"
 import { isReachable } from "#impl/scheduler/volume-offer.ts"
 import { isBound } from "#impl/scheduler/volumes.ts"
 import { equal } from "#model/objects/equality.ts"
-import { claimsOf } from "#model/objects/volume-words.ts"
+import { claimsOf } from "#model/objects/volume-constants.ts"
 
 const elsewhere = "node(s) didn't find available persistent volumes to bind"
 const unreachable = "node(s) didn't match PersistentVolume's node affinity"

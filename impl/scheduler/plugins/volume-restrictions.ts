@@ -4,7 +4,7 @@
  * Deviates: Conflicts between inline volumes, such as GCE disks, are not checked.
  */
 import { type Plugin, refusal } from "#impl/scheduler/framework.ts"
-import { claimsOf } from "#model/objects/volume-words.ts"
+import { claimsOf } from "#model/objects/volume-constants.ts"
 
 const taken = refusal("node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already "
   + "in-use by another pod", false)
@@ -26,7 +26,7 @@ export const volumeRestrictions: Plugin = {
     })
     return isTaken ? () => taken : undefined
   },
-  looksAround: true,
+  dependsOnOtherNodes: true,
   helps: (event, { pod }) => event.kind === "claimChanged" && claimsOf(pod).includes(event.claim)
     || event.kind === "assignedPodDeleted" && claimsOf(event.pod.pod).some((key) => claimsOf(pod).includes(key))
 }

@@ -5,7 +5,7 @@
  */
 import { type Plugin, refusal } from "#impl/scheduler/framework.ts"
 import type { Labels } from "#impl/scheduler/node-info.ts"
-import { claimsOf } from "#model/objects/volume-words.ts"
+import { claimsOf } from "#model/objects/volume-constants.ts"
 
 const elsewhere = refusal("node(s) had no available volume zone", true)
 const keys = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"] as const

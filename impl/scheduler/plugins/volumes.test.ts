@@ -8,7 +8,7 @@ import type { Volumes } from "#impl/scheduler/volumes.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { bindCompleted } from "#model/objects/volume-words.ts"
+import { bindCompleted } from "#model/objects/volume-constants.ts"
 
 const node = (name: string, labels: object): Node =>
   ({ metadata: { name, labels }, spec: {}, status: { allocatable: {} } }) as unknown as Node

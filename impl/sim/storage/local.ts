@@ -4,7 +4,7 @@ import type { Files, User } from "#impl/ports/storage.ts"
 import type { CoreServices } from "#impl/sim/core-services.ts"
 import type { EventOf } from "#model/events.ts"
 import { record_bytes } from "#model/limits/storage.ts"
-import { contentOf } from "#model/objects/volume-words.ts"
+import { contentOf } from "#model/objects/volume-constants.ts"
 import type { charts } from "#model/storage.ts"
 
 const placeOf = (machine: string, podUid: string, volume: string): string => `${machine} ${podUid} ${volume}`

@@ -32,7 +32,7 @@ export const labelsWanted = ({ metadata, spec }: Service): Readonly<Record<strin
 export const endpointsOf = ({ endpoints }: EndpointSlice): ReadonlyArray<Endpoint> => endpoints ?? []
 
 /** The controller ignores Services without a selector and ExternalName Services. */
-export const isTended = ({ spec: { selector, type } }: Service): boolean =>
+export const needsSlices = ({ spec: { selector, type } }: Service): boolean =>
   type !== "ExternalName" && selector !== undefined
 export const selects = ({ metadata: { namespace }, spec: { selector } }: Service, { metadata }: Pod): boolean =>
   selector !== undefined && metadata.namespace === namespace
@@ -84,5 +84,10 @@ const portTexts = (ports: ReadonlyArray<string>): string => ports.toSorted().joi
 export const portsWanted = ({ spec: { ports = [] } }: Service, pod: Pod): string =>
   portTexts(ports.map((port) => [port, numberIn(pod, port)] as const).filter(([, number]) => number !== undefined)
     .map(([{ name = "", protocol }, number]) => `${name}:${number}/${protocol}`))
-export const portsTold = ({ ports }: EndpointSlice): string =>
+export const portsListed = ({ ports }: EndpointSlice): string =>
   portTexts((ports ?? []).map(({ name, port, protocol }) => `${name ?? ""}:${port}/${protocol ?? "TCP"}`))
+
+/** @deprecated Use `needsSlices`. */
+export const isTended = needsSlices
+/** @deprecated Use `portsListed`. */
+export const portsTold = portsListed

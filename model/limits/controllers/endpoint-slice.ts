@@ -3,4 +3,4 @@ export const workers = 5 // --concurrent-service-endpoint-syncs; pkg/controller/
 export const endpoints_max = 100 // --max-endpoints-per-slice; same
 export const retry_ms = 1_000 // defaultSyncBackOff; pkg/controller/endpointslice/endpointslice_controller.go, v1.36
 export const retry_max_ms = 1_000_000 // maxSyncBackOff; same
-export const sliceChange_ms = 1_000 // endpointSliceChangeMinSyncDelay: before a Service is looked at for a slice; same
+export const sliceChange_ms = 1_000 // endpointSliceChangeMinSyncDelay: delay of a sync after a slice changes; same

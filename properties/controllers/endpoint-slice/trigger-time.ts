@@ -18,36 +18,36 @@ import type { History } from "#properties/history.ts"
 const annotation = "endpoints.kubernetes.io/last-change-trigger-time"
 
 /** The last transition of the Ready condition, in RFC 3339 to the second, which sorts as a string. */
-const stampOf = ({ status: { conditions = [] } }: Pod): string =>
+const readyTimeOf = ({ status: { conditions = [] } }: Pod): string =>
   conditions.find(({ type }) => type === "Ready")?.lastTransitionTime ?? ""
 /** By name: the timestamps that a sync observed for the Service's pods. */
-export type Stamps = ReadonlyMap<string, string>
-export const stampsOf = (pods: ReadonlyArray<Pod>): Stamps =>
-  new Map(pods.map((pod) => [pod.metadata.name, stampOf(pod)]))
+export type ReadyTimes = ReadonlyMap<string, string>
+export const readyTimesOf = (pods: ReadonlyArray<Pod>): ReadyTimes =>
+  new Map(pods.map((pod) => [pod.metadata.name, readyTimeOf(pod)]))
 
 /** True if no sync can have observed this timestamp: every other state under this name has an earlier one. */
 const isNew = ({ now }: History, pod: Pod): boolean => {
-  const stamp = stampOf(pod)
+  const stamp = readyTimeOf(pod)
   return stamp !== "" && !Iterable.some(now.pods.history(keyOf(pod)), ({ object }) => object !== undefined
-    && (object.metadata.uid !== pod.metadata.uid || isReady(object) !== isReady(pod)) && stampOf(object) >= stamp)
+    && (object.metadata.uid !== pod.metadata.uid || isReady(object) !== isReady(pod)) && readyTimeOf(object) >= stamp)
 }
 
 /** `last` is from the same process's previous sync. `told` has the slices before this sync. */
 export const wrongTrigger = (
-  history: History, slice: EndpointSlice, service: Service, pods: ReadonlyArray<Pod>, last: Stamps | undefined,
+  history: History, slice: EndpointSlice, service: Service, pods: ReadonlyArray<Pod>, last: ReadyTimes | undefined,
   told: Iterable<EndpointSlice>
 ): string | undefined => {
   const since = slice.metadata.annotations?.[annotation]
   if (since !== undefined) {
-    const isFresh = pods.some((pod) => stampOf(pod) === since && since > (last?.get(pod.metadata.name) ?? ""))
+    const isFresh = pods.some((pod) => readyTimeOf(pod) === since && since > (last?.get(pod.metadata.name) ?? ""))
     return isFresh || (last === undefined && since === service.metadata.creationTimestamp) ? undefined
       : `has trigger time ${since}, which matches no new change to a pod or the Service`
   }
   if (last === undefined) return undefined
   const before = [...told].flatMap(endpointsOf)
-  const untold = pods.find((pod) => isReady(pod) && stampOf(pod) > (last.get(pod.metadata.name) ?? "")
+  const unreported = pods.find((pod) => isReady(pod) && readyTimeOf(pod) > (last.get(pod.metadata.name) ?? "")
     && isNew(history, pod)
     && endpointsOf(slice).some(({ targetRef }) => targetRef?.uid === pod.metadata.uid)
     && !before.some(({ conditions, targetRef }) => targetRef?.uid === pod.metadata.uid && conditions.serving === true))
-  return untold === undefined ? undefined : `has no trigger time, although ${untold.metadata.name} became ready`
+  return unreported === undefined ? undefined : `has no trigger time, although ${unreported.metadata.name} became ready`
 }

@@ -16,7 +16,7 @@ import { backTo, type Version } from "#properties/history/kept.ts"
 import { committed, type History } from "#properties/history.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { kept } from "#properties/property.ts"
-import { isMeantBy, nodeOf } from "#properties/scheduler/fit.ts"
+import { matchesSelector, nodeOf } from "#properties/scheduler/fit.ts"
 
 const slack_ms = 2 // Allows for two clock readings rounded to whole ms.
 const calls_ms = 10_000 // ASSUMED: its API requests meanwhile, in a fault-free cluster.
@@ -134,7 +134,7 @@ const reasonsFor = (
   const pods = now.pods.by("node", name).filter((pod) => !isOver(pod))
   const tried_ms = limits.taintSettles_ms + limits.eviction_ms_max - limits.evictionRetry_ms
   const hasTwoBudgets = (pod: Pod): boolean => now.poddisruptionbudgets.all().filter(({ metadata, spec }) =>
-    metadata.namespace === pod.metadata.namespace && isMeantBy(spec.selector, pod)).length > 1
+    metadata.namespace === pod.metadata.namespace && matchesSelector(spec.selector, pod)).length > 1
   return {
     // A PodDisruptionBudget blocked an eviction.
     TooManyRequests: [tried_ms, refusals.has("TooManyRequests")],

@@ -23,7 +23,7 @@ import { isPlain, isWaiting, usedOn, utilizationOf } from "#properties/controlle
 import { caughtUp_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept } from "#properties/property.ts"
-import { add, fits, isMeantBy, isReady } from "#properties/scheduler/fit.ts"
+import { add, fits, matchesSelector, isReady } from "#properties/scheduler/fit.ts"
 
 const rounds_ms = 3 * limits.scanInterval_ms + 5_000 // ASSUMED: 5 s for its cloud calls.
 /** The time from requesting a machine until the autoscaler stops waiting for its Node. */
@@ -171,7 +171,8 @@ class Rounds {
     const { now } = this.#history
     const pods = now.pods.all()
     const isKept = (pod: Pod): boolean => now.poddisruptionbudgets.all().some(({ metadata, spec, status }) =>
-      status.disruptionsAllowed === 0 && metadata.namespace === pod.metadata.namespace && isMeantBy(spec.selector, pod))
+      status.disruptionsAllowed === 0 && metadata.namespace === pod.metadata.namespace
+        && matchesSelector(spec.selector, pod))
     const takesAll = (other: Node): boolean => {
       const used = usedOn(other, pods)
       return other !== node && isReady(other) && own.every((pod) => {

@@ -17,10 +17,10 @@ import { Account, type Group } from "#properties/cloud-provider/account.ts"
 import { noticed_ms, relist_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Obligation } from "#properties/property.ts"
-import { isKeptOff } from "#properties/scheduler/inter-pod-constraints.ts"
+import { isBlockedByPods } from "#properties/scheduler/inter-pod-constraints.ts"
 import { fits, hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
-import { Bound } from "#properties/scheduler/room-left.ts"
 import { platformLabels } from "#model/limits/kubelet.ts"
+import { Bound } from "#properties/scheduler/free-capacity.ts"
 
 const boot_ms_max = hardware.post_ms_max + hardware.bootLoader_ms_max + hardware.kernel_ms_max + hardware.units_ms_max
 /** The time until the leader has observed the pod and the group's backoff has ended. */
@@ -99,7 +99,7 @@ export class Places {
       const on = isOver(other) ? undefined : this.#now.nodes.named(nodeOf(other))
       return on === undefined ? [] : [{ pod: other, node: on }]
     })
-    return !isKeptOff(pod, { nodes: [...nodes, node], placed })(node)
+    return !isBlockedByPods(pod, { nodes: [...nodes, node], placed })(node)
   }
 }
 

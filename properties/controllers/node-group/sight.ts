@@ -23,9 +23,9 @@ import { Account, type Group, heardByAccount } from "#properties/cloud-provider/
 import { emptyOf } from "#properties/controllers/node-group/orderable.ts"
 import type { History } from "#properties/history.ts"
 import { kept } from "#properties/property.ts"
-import { looksAround } from "#properties/scheduler/inter-pod-constraints.ts"
+import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import {
-  add, allocatableOf, fits, isMeantBy, isReady, nodeOf, priorityOf, type Sums
+  add, allocatableOf, fits, matchesSelector, isReady, nodeOf, priorityOf, type Sums
 } from "#properties/scheduler/fit.ts"
 
 /** The maximum age of an iteration's first cloud read when it decides: two calls, plus the staleness of a response. */
@@ -44,7 +44,7 @@ export const isWaiting = (pod: Pod): boolean => nodeOf(pod) === "" && pod.metada
   && priorityOf(pod) >= limits.priority_min
   && pod.status.conditions?.some(({ reason, type }) => type === "PodScheduled" && reason === "Unschedulable") === true
 /** True if the pod's only scheduling constraints are its resource requests. */
-export const isPlain = (pod: Pod): boolean => !looksAround(pod) && !hasClaims(pod)
+export const isPlain = (pod: Pod): boolean => !hasInterPodConstraints(pod) && !hasClaims(pod)
   && pod.spec.affinity === undefined && pod.spec.nodeSelector === undefined
 
 export const usedOn = ({ metadata: { name } }: Node, pods: ReadonlyArray<Pod>): Sums => {
@@ -206,7 +206,7 @@ export const isIdleAsSeen = (history: History) => {
     const alone = own.find((pod) => controllerOf(pod) === undefined)
     if (alone !== undefined) return wrong(`its pod ${alone.metadata.name} has no controller`)
     const budget = sight.budgets(actor).find(({ metadata, spec, status }) => status.disruptionsAllowed === 0
-      && own.some((pod) => pod.metadata.namespace === metadata.namespace && isMeantBy(spec.selector, pod)))
+      && own.some((pod) => pod.metadata.namespace === metadata.namespace && matchesSelector(spec.selector, pod)))
     if (budget !== undefined) return wrong(`${budget.metadata.name} blocks the eviction of one of its pods`)
     const utilization = utilizationOf(node, pods)
     if (utilization >= limits.utilization_max) return wrong(`its utilization is ${utilization}`)

@@ -5,12 +5,12 @@
 import { messageOf, reasonsOf } from "#impl/scheduler/condition.ts"
 import { snapshotOf } from "#impl/scheduler/framework.ts"
 import { podInfo } from "#impl/scheduler/node-info.ts"
-import { Demands } from "#impl/scheduler/placement.ts"
+import { PodFilters } from "#impl/scheduler/placement.ts"
 import { best, defaultPlugins } from "#impl/scheduler/plugins.ts"
 import { preempt } from "#impl/scheduler/preemption.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { ideal } from "#properties/scheduler/verdict.ts"
+import { ideal } from "#properties/scheduler/cycle-results.ts"
 import { realRecords } from "#traces/fixtures/real.ts"
 
 export interface Decision {
@@ -29,7 +29,7 @@ export type Witness = (decision: Decision) => ReadonlyArray<string>
 export const scheduler: Witness = ({ nodes, pod, pods }) => {
   const snapshot = snapshotOf(nodes, pods)
   const info = podInfo(pod)
-  const demands = new Demands(defaultPlugins, info, snapshot, () => [])
+  const demands = new PodFilters(defaultPlugins, info, snapshot, () => [])
   const refusals = snapshot.nodes.map((node) => demands.refusing(node))
   const feasible = snapshot.nodes.filter((_, i) => refusals[i] === undefined)
   if (feasible.length > 0) return best(defaultPlugins, info, feasible, snapshot).map(({ name }) => name)

@@ -1,4 +1,4 @@
-/** Who waits for its first consumer gets what another has left, if that is where its pod goes. */
+/** A WaitForFirstConsumer claim reuses an available volume if its pod's node can reach it. */
 import { expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
@@ -21,7 +21,7 @@ const inputOf = (zones: ReadonlyArray<string>) => decodeRunInput({
     [150_000, { type: "writer.create", name: "writer-1", claim: "data-1", node: "worker-2" }]
   ].map(([at_ms, body], i) => ({ id: i + 1, at_ms, ...(body as object) }))
 })
-/** The claims that each volume had, in their order. */
+/** The claims that each volume was bound to, in order. */
 const holders = (zones: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> => {
   const had = new Map<string, Set<string>>()
   const record = (line: Line): void => {
@@ -33,14 +33,14 @@ const holders = (zones: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<stri
   return [...had.values()].map((names) => [...names])
 }
 
-it("the pod's node reaches it", () => {
+it("an available volume in the pod's zone is reused", () => {
   expect(holders(["zone-a", "zone-a"])).toEqual([["data-0", "data-1"]])
 })
-it("it is in another zone: a new one is made", () => {
+it("an available volume in another zone is not reused", () => {
   expect(holders(["zone-a", "zone-b"])).toEqual([["data-0"], ["data-1"]])
 })
 
-it("who is another pod of the same name, unseen, leaves the volume of the former to be detached at once", () => {
+it("a volume is detached at once if its pod was replaced during a watch gap", () => {
   const { operations, ...rest } = inputOf(["zone-a"])
   const input = decodeRunInput({
     ...rest, safety_ms: 180_000, healed_ms: 0,

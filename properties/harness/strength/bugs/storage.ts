@@ -15,7 +15,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   about,
   parts: {
     persistentVolume: {
-      shownClaim: (view, key) => {
+      cachedClaim: (view, key) => {
         const claim = view.of("persistentvolumeclaims").get(key)
         return claim?.status.phase === "Pending" ? undefined : claim
       },

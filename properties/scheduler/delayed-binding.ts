@@ -10,14 +10,14 @@ import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
-import { annotationOf, claimsOf, selectedNode } from "#model/objects/volume-words.ts"
+import { annotationOf, claimsOf, selectedNode } from "#model/objects/volume-constants.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
 import { backTo, type Version } from "#properties/history/kept.ts"
 import { kept, type Said } from "#properties/property.ts"
 import { shows_ms } from "#properties/scheduler/claims.ts"
 import { isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
-import { meetsRequest } from "#properties/storage/places.ts"
+import { meetsRequest } from "#properties/storage/attachments.ts"
 
 export const assignsUsableVolumes = (history: History): (line: Line) => Said => {
   const { now } = history

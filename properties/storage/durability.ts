@@ -1,9 +1,9 @@
-/** storage/bytes: data that was written for a claim stays available for as long as the claim exists. */
+/** storage/durability: data that was written for a claim stays available for as long as the claim exists. */
 import { isUsedBy } from "#model/controllers/volume-protection.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, kept, needing, type Property } from "#properties/property.ts"
-import { Places, placesHear, volumeAt } from "#properties/storage/places.ts"
+import { Places, placesHear, volumeAt } from "#properties/storage/attachments.ts"
 
 /** A terminating volume that is pre-bound to a claim that names it is bound without a check (syncUnboundClaim). */
 const wasPreBoundWhileTerminating = ({ now }: History, volume: PersistentVolume, claim: string): boolean => {
@@ -92,7 +92,7 @@ const onePair = always("storage.volume-bound-exclusively", "a bound claim's volu
       : `claim ${name} is bound to volume ${volumeName}, whose claimRef is ${holder}`
   }, ["persistentvolumeclaims."])
 
-export const bytes: ReadonlyArray<Property> = [
+export const durability: ReadonlyArray<Property> = [
   claimedStays, findsAll, startsMounted,
   needing(["persistentvolumeclaims", "pods"], usedStays),
   needing(["persistentvolumeclaims", "persistentvolumes"], onePair)

@@ -30,7 +30,7 @@ export const hasFailed = (budget: unknown): boolean =>
 const expires_ms = 118_000
 
 type Updated = Extract<Committed<"poddisruptionbudgets">, { readonly type: "object.updated" }>
-interface Forgotten {
+interface RemovedEntry {
   readonly name: string
   /** The revision at which the pod began terminating; undefined if it has not. */
   readonly goneSince: number | undefined
@@ -38,7 +38,7 @@ interface Forgotten {
 /** Yields the permits that this change removes, except the exempt ones. */
 export function* forgotten(
   history: History, { object, previous }: Pick<Updated, "object" | "previous">, at_ms: number
-): Generator<Forgotten> {
+): Generator<RemovedEntry> {
   const { poddisruptionbudgets, pods } = history.now
   const now = object.status.disruptedPods ?? {}
   for (const [name, stamp] of Object.entries(previous.status.disruptedPods ?? {})) {
@@ -71,7 +71,7 @@ export function* forgotten(
 const counts_ms = 60_000 // ASSUMED
 
 /** A permit is eventually removed: its pod terminates within two minutes, or counts as healthy again. */
-export const isSoonForgotten: LeadsTo["make"] = ({ calm }) => {
+export const entryIsRemoved: LeadsTo["make"] = ({ calm }) => {
   const open = new Map<string, Obligation>()
   return {
     line: ({ at_ms, entity, event }) => {

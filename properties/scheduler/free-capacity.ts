@@ -5,7 +5,9 @@ import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
-import { type Around, isFirstOfKind, isKeptOff, looksAround } from "#properties/scheduler/inter-pod-constraints.ts"
+import {
+  type Around, isFirstOfKind, isBlockedByPods, hasInterPodConstraints
+} from "#properties/scheduler/inter-pod-constraints.ts"
 import { add, fits, isReady, nodeOf, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
 
 /** The pods bound to each node. Maintained incrementally, since it is queried for every pod and node. */
@@ -60,7 +62,7 @@ export class Bound {
     }
     this.#keptOff.clear()
     if (node !== "") {
-      if (looksAround(pod)) this.#affine.add(uid)
+      if (hasInterPodConstraints(pod)) this.#affine.add(uid)
       add(this.usedOn(node), requestsOf(pod.spec), 1)
       this.#counted.set(uid, { node, pod })
     }
@@ -76,7 +78,7 @@ export class Bound {
   takes(name: string, pod: Pod): boolean {
     const node = this.#now.nodes.named(name)
     return node !== undefined && node.metadata.deletionTimestamp === undefined && isReady(node) &&
-      fits(pod, node, this.#usedFor(pod, name)) && !this.#isKeptOff(pod, node)
+      fits(pod, node, this.#usedFor(pod, name)) && !this.#isBlockedByPods(pod, node)
   }
 
   #usedFor(pod: Pod, name: string): Sums {
@@ -99,10 +101,10 @@ export class Bound {
     return pod.spec.affinity?.podAffinity !== undefined && isFirstOfKind(pod, this.#around())
   }
 
-  #isKeptOff(pod: Pod, node: Node): boolean {
-    if (this.#affine.size === 0 && !looksAround(pod)) return false
+  #isBlockedByPods(pod: Pod, node: Node): boolean {
+    if (this.#affine.size === 0 && !hasInterPodConstraints(pod)) return false
     let isKept = this.#keptOff.get(pod.metadata.uid)
-    if (isKept === undefined) this.#keptOff.set(pod.metadata.uid, isKept = isKeptOff(pod, this.#around()))
+    if (isKept === undefined) this.#keptOff.set(pod.metadata.uid, isKept = isBlockedByPods(pod, this.#around()))
     return isKept(node)
   }
 

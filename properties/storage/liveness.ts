@@ -1,6 +1,6 @@
 /**
- * storage/uses: liveness of volumes. A pod whose claims no other pod needs runs, an unneeded volume is detached, and a
- * released volume is deleted.
+ * storage/liveness: liveness of volumes. A pod whose claims no other pod needs runs, an unneeded volume is detached,
+ * and a released volume is deleted.
  */
 import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import { hasClaims, isUsedBy } from "#model/controllers/volume-protection.ts"
@@ -13,9 +13,11 @@ import { isOver } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/history.ts"
 import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 import { hasDefaultScheduler, isReady, nodeOf } from "#properties/scheduler/fit.ts"
-import { Bound } from "#properties/scheduler/room-left.ts"
-import { isInZones, namesUnusableVolume, Places, placesHear, volumeAt, zonesOf } from "#properties/storage/places.ts"
-import { Strays, straysHear } from "#properties/storage/strays.ts"
+import { Bound } from "#properties/scheduler/free-capacity.ts"
+import {
+  isInZones, namesUnusableVolume, Places, placesHear, volumeAt, zonesOf
+} from "#properties/storage/attachments.ts"
+import { UnfencedAttachments, unfencedEvents } from "#properties/storage/unfenced.ts"
 
 /** A new leader restarts the timeout, and the storage system may fail several times in a row. */
 const detach_ms = unmountTimeout_ms + 240_000 // ASSUMED
@@ -121,7 +123,7 @@ const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
     const { now } = history
     const places = new Places()
     const since = new Since()
-    const strays = new Strays(history)
+    const unfenced = new UnfencedAttachments(history)
     const isWanted = (handle: string, node: string): boolean => {
       const claimRef = now.persistentvolumes.all().find(({ spec }) => spec.csi?.volumeHandle === handle)?.spec.claimRef
       return now.pods.by("node", node).some((pod) => needsVolumes(pod)
@@ -130,12 +132,12 @@ const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
     return {
       line: (line) => {
         places.hear(line)
-        strays.hear(line)
+        unfenced.hear(line)
         let begun = 0
         if (line.event.type === "volume.detached") since.set(`${line.entity} on ${line.event.node}`, false, line)
         for (const [handle, { nodes }] of places.all()) {
           for (const node of nodes) {
-            const isLeft = !isWanted(handle, node) && !strays.has(handle, node)
+            const isLeft = !isWanted(handle, node) && !unfenced.has(handle, node)
             if (since.set(`${handle} on ${node}`, isLeft, line)) begun++
           }
         }
@@ -143,29 +145,29 @@ const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
       },
       open: () => since.open(detach_ms)
     }
-  }, [...placesHear, ...straysHear, "pods."])
+  }, [...placesHear, ...unfencedEvents, "pods."])
 
 const releasedIsDeleted = leadsTo("storage.released-volume-deleted",
   "a released volume with reclaim policy Delete is eventually deleted", [], (history) => {
     const since = new Since()
-    const strays = new Strays(history)
+    const unfenced = new UnfencedAttachments(history)
     return {
       line: (line) => {
-        strays.hear(line)
-        const stray = strays.hold(line.entity) ? volumeAt(history, line.entity) : undefined
+        unfenced.hear(line)
+        const stray = unfenced.hold(line.entity) ? volumeAt(history, line.entity) : undefined
         if (stray !== undefined) since.set(stray.metadata.name, false, line)
         const volume = committed(line, "persistentvolumes")
         if (volume === undefined) return 0
         const { spec, status } = volume.object
         const mustBeDeleted = volume.type !== "object.deleted" && status.phase === "Released"
-          && spec.persistentVolumeReclaimPolicy === "Delete" && !strays.hold(spec.csi?.volumeHandle ?? "")
+          && spec.persistentVolumeReclaimPolicy === "Delete" && !unfenced.hold(spec.csi?.volumeHandle ?? "")
         return Number(since.set(volume.object.metadata.name, mustBeDeleted, line))
       },
       open: () => since.open(detach_ms + delete_ms)
     }
-  }, ["persistentvolumes.", ...straysHear])
+  }, ["persistentvolumes.", ...unfencedEvents])
 
-export const uses: ReadonlyArray<Property> = [
+export const liveness: ReadonlyArray<Property> = [
   needing(["pods", "nodes", "persistentvolumeclaims", "persistentvolumes"], claimersRun), unwantedIsDetached,
   releasedIsDeleted
 ]

@@ -1,6 +1,6 @@
 /** An exemption for a claim or node applies to that object, not to the next one with its name. */
 import { describe, expect, it } from "vitest"
-import { selectedNode } from "#model/objects/volume-words.ts"
+import { selectedNode } from "#model/objects/volume-constants.ts"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
@@ -12,11 +12,11 @@ const binds = (at_ms: number, uid: string): Given =>
   [at_ms, "scheduler/0", { type: "podBinding.began", node: "n" }, uid]
 
 it("a recreated claim does not get the node of a pod that used its predecessor", () => {
-  const promise = named(properties,
+  const property = named(properties,
     "scheduler.delayed-binding-follows-pod")
   const sent = (...again: ReadonlyArray<Given>): string | undefined => {
     const commits = new Commits()
-    return broken(promise, [commits.put(0, "pods", podOf("p", "u", spec)), commits.put(0, claims, claimOf("old")),
+    return broken(property, [commits.put(0, "pods", podOf("p", "u", spec)), commits.put(0, claims, claimOf("old")),
       binds(1, "u"), commits.drop(2, claims, claimOf("old")), commits.put(2, claims, claimOf("new")), ...again,
       commits.put(4, claims, claimOf("new", { [selectedNode]: "n" }))])
   }
@@ -25,7 +25,7 @@ it("a recreated claim does not get the node of a pod that used its predecessor",
 })
 
 describe("a scheduler may stop waiting for a pod's claim", () => {
-  const promise = named(properties, "scheduler.waits-for-volume-binding")
+  const property = named(properties, "scheduler.waits-for-volume-binding")
   const placed_ms = 60_000
   type Happening = (commits: Commits, at_ms: number) => ReadonlyArray<Given>
   const volume = (spec: object) =>
@@ -42,7 +42,7 @@ describe("a scheduler may stop waiting for a pod's claim", () => {
   }
   const givesUp = (happening: Happening, at_ms: number): string | undefined => {
     const commits = new Commits()
-    return broken(promise, [commits.put(0, "nodes", nodeOf("n")), commits.put(0, claims, claimOf("old")),
+    return broken(property, [commits.put(0, "nodes", nodeOf("n")), commits.put(0, claims, claimOf("old")),
       commits.put(0, "pods", podOf("p", "u", spec)), ...happening(commits, at_ms), binds(placed_ms, "u"),
       [placed_ms, "scheduler/0", { type: "podBinding.failed", node: "n", reason: "NotBound" }, "u"]])
   }

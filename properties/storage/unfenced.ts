@@ -1,5 +1,5 @@
 /**
- * storage/strays: attachments without a VolumeAttachment. A driver that was paused during an attach continues when it
+ * storage/unfenced: attachments without a VolumeAttachment. A driver that was paused during an attach continues when it
  * resumes, and calls the storage system before it learns that it lost the leadership and that the VolumeAttachment is
  * gone. The call is not fenced, and no controller ever detaches such a volume.
  * Source: kubernetes-csi/external-attacher csi_handler.go csiAttach, v4.
@@ -8,14 +8,14 @@ import type { Line } from "#model/events.ts"
 import { storageCall_ms_max } from "#model/limits/storage.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
-import { volumeAt } from "#properties/storage/places.ts"
+import { volumeAt } from "#properties/storage/attachments.ts"
 
-export const straysHear = ["process.resumed", "volume.attached", "volume.detached"] as const
+export const unfencedEvents = ["process.resumed", "volume.attached", "volume.detached"] as const
 
 /** From the driver's resumption to the end of its storage call. */
 const late_ms = storageCall_ms_max + 1_000 // ASSUMED
 
-export class Strays {
+export class UnfencedAttachments {
   readonly #history: History
   /** By volume: the nodes. */
   readonly #all = new Map<string, Set<string>>()
@@ -46,13 +46,13 @@ export class Strays {
   }
 }
 
-export const overtakenHear = ["volumeattachments.created", "request.sent", "request.answered"] as const
+export const lateAttachmentEvents = ["volumeattachments.created", "request.sent", "request.answered"] as const
 
 /**
  * VolumeAttachments that a deposed leader requested before another one was created. A paused API server still creates
  * them, and the next leader removes them again.
  */
-export class Overtaken {
+export class LateAttachments {
   readonly #now: History["now"]
   /** The create requests that have no response yet. */
   readonly #pending = new ByActor<{ readonly key: string; readonly at_ms: number }>()

@@ -1,4 +1,4 @@
-/** storage/places: the nodes that each volume is attached to and the pods that mount it, from storage events. */
+/** storage/attachments: the nodes that each volume is attached to and the pods that mount it, from storage events. */
 import type { Line } from "#model/events.ts"
 import { isGoing } from "#model/api-server/life.ts"
 import type { Node } from "#model/objects/node.ts"

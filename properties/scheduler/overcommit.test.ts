@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const promise = named(properties,
+const property = named(properties,
   "scheduler.no-overcommit")
 const on = { nodeName: "n" }
 const ways = {
@@ -22,7 +22,7 @@ describe.each(Object.entries(ways))("a node for one pod, with one that was %s", 
     commits.put(0, "pods", podOf("p", "p")), ...come(commits, "other")]
   const filled = (behind: number): string | undefined => {
     const commits = new Commits()
-    return broken(promise, [...begin(commits),
+    return broken(property, [...begin(commits),
       [2, "scheduler/0", { type: "scheduling.began", uid: "p", revision: commits.revision - behind }],
       [2, "scheduler/0", { type: "podBinding.began", node: "n" }, "p"], commits.put(3, "pods", podOf("p", "p", on))])
   }
@@ -30,6 +30,6 @@ describe.each(Object.entries(ways))("a node for one pod, with one that was %s", 
   it("gets none from one that has", () => expect(filled(0)).toContain("requests to 2 pods of 1"))
   it("may get more in that way", () => {
     const commits = new Commits()
-    expect(broken(promise, [...begin(commits), ...come(commits, "third")])).toBeUndefined()
+    expect(broken(property, [...begin(commits), ...come(commits, "third")])).toBeUndefined()
   })
 })

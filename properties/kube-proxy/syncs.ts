@@ -1,9 +1,9 @@
 /**
- * kube-proxy/sight: the rules that kube-proxy writes are valid for its informer caches at the start of the sync. It
+ * kube-proxy/syncs: the rules that kube-proxy writes are valid for its informer caches at the start of the sync. It
  * writes no rules before its informers have listed, and respects minSyncPeriod.
  */
 import type { Line } from "#model/events.ts"
-import { wrongChecks, wrongRules } from "#model/kube-proxy/lawful.ts"
+import { wrongChecks, wrongRules } from "#model/kube-proxy/valid-rules.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { minSyncPeriod_ms } from "#model/limits/kube-proxy.ts"
 import type { History } from "#properties/history.ts"
@@ -79,7 +79,7 @@ const listedFirst = (id: string, resource: string): Property => after({
   second: said("proxier.syncBegan")
 })
 
-export const sight: ReadonlyArray<Property> = [
+export const syncs: ReadonlyArray<Property> = [
   always("kube-proxy.rules-match-cache",
     "the rules that kube-proxy writes match the Services and EndpointSlices in its informer caches",
     [101], rulesMatchCache,

@@ -6,7 +6,7 @@
  * v1.36: a slice that would be deleted is reused for one that would be created.
  */
 import { controllerOf } from "#model/controller.ts"
-import { endpointsOf, portsTold } from "#model/controllers/endpoint-slice/endpoints.ts"
+import { endpointsOf, portsListed } from "#model/controllers/endpoint-slice/endpoints.ts"
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { equal } from "#model/objects/equality.ts"
 
@@ -17,7 +17,7 @@ const isOne = (a: Endpoint) => (b: Endpoint): boolean =>
 const has = (slice: EndpointSlice | undefined, endpoint: Endpoint): boolean =>
   slice !== undefined && endpointsOf(slice).some(isOne(endpoint))
 const isAlike = (a: EndpointSlice, b: EndpointSlice): boolean =>
-  a.addressType === b.addressType && portsTold(a) === portsTold(b)
+  a.addressType === b.addressType && portsListed(a) === portsListed(b)
 
 /**
  * True if the write changed nothing. An empty placeholder slice may be rewritten when other slices are deleted, because
@@ -46,14 +46,18 @@ export const waste = (owner: string, before: Slices, after: Slices, endpoints_ma
   const made = [...after].filter(([uid]) => !before.has(uid)).map(([, slice]) => slice)
   const gone = [...before].filter(([uid]) => !after.has(uid)).map(([, slice]) => slice)
   for (const slice of made) {
-    const heir = gone.find((one) => controllerOf(one)?.uid === owner && one.addressType === slice.addressType)
-    if (heir !== undefined) return `deletes ${heir.metadata.name} and creates ${slice.metadata.name} in one sync`
+    const reusable = gone.find((one) => controllerOf(one)?.uid === owner && one.addressType === slice.addressType)
+    if (reusable !== undefined) {
+      return `deletes ${reusable.metadata.name} and creates ${slice.metadata.name} in one sync`
+    }
     const count = endpointsOf(slice).length
     // Enough endpoints to fill a slice get a new one.
     if (count >= endpoints_max) continue
-    const roomy = [...before.keys()].map((uid) => after.get(uid)).find((one) => one !== undefined
+    const withCapacity = [...before.keys()].map((uid) => after.get(uid)).find((one) => one !== undefined
       && isAlike(one, slice) && endpointsOf(one).length + count <= endpoints_max)
-    if (roomy !== undefined) return `creates ${slice.metadata.name} while ${roomy.metadata.name} has capacity`
+    if (withCapacity !== undefined) {
+      return `creates ${slice.metadata.name} while ${withCapacity.metadata.name} has capacity`
+    }
   }
   return moved(before, after)
 }

@@ -21,14 +21,14 @@ interface Entry {
 }
 /** Maps "<ip>:<port>" to the endpoint's state in each slice that lists it. */
 type Addresses = ReadonlyMap<string, ReadonlyArray<Entry>>
-type Claim = (entry: Entry) => boolean
+type Condition = (entry: Entry) => boolean
 
 /** True if the Service has a cluster IP and is not assigned to another proxy. */
 const isProxied = ({ metadata, spec }: Service): boolean =>
   metadata.labels?.["service.kubernetes.io/service-proxy-name"] === undefined && spec.type !== "ExternalName"
   && (spec.clusterIP ?? "") !== "" && spec.clusterIP !== "None"
 
-const isAbout = ({ metadata }: Service, { addressType, metadata: { labels = {}, namespace } }: Slice): boolean =>
+const belongsTo = ({ metadata }: Service, { addressType, metadata: { labels = {}, namespace } }: Slice): boolean =>
   addressType === "IPv4" && namespace === metadata.namespace && labels["kubernetes.io/service-name"] === metadata.name
   && labels["service.kubernetes.io/headless"] === undefined
 
@@ -51,44 +51,45 @@ const addressesOf = (node: string, slices: ReadonlyArray<Slice>, { name = "" }: 
   return found
 }
 
-const isReady: Claim = ({ ready }) => ready
-const isLastResort: Claim = ({ serving, terminating }) => serving && terminating
-const isUsable: Claim = (entry) => isReady(entry) || isLastResort(entry)
+const isReady: Condition = ({ ready }) => ready
+const isServingTerminating: Condition = ({ serving, terminating }) => serving && terminating
+const isUsable: Condition = (entry) => isReady(entry) || isServingTerminating(entry)
 
-/** True if all slices agree that some address satisfies `claim`. */
-const isSure = (addresses: Addresses, claim: Claim): boolean =>
-  [...addresses.values()].some((entries) => entries.every(claim))
-const isPossible = (addresses: Addresses, claim: Claim): boolean =>
-  [...addresses.values()].some((entries) => entries.some(claim))
+/** True if all slices agree that some address satisfies `condition`. */
+const isCertain = (addresses: Addresses, condition: Condition): boolean =>
+  [...addresses.values()].some((entries) => entries.every(condition))
+const isPossible = (addresses: Addresses, condition: Condition): boolean =>
+  [...addresses.values()].some((entries) => entries.some(condition))
 
-/** True if `chosen` has every address that certainly satisfies `claim`, and none that certainly does not. */
-const isSetOf = (chosen: ReadonlySet<string>, addresses: Addresses, claim: Claim): boolean =>
-  [...chosen].every((address) => addresses.get(address)?.some(claim) === true)
-  && [...addresses].every(([address, entries]) => chosen.has(address) || !entries.every(claim))
+/** True if `chosen` has every address that certainly satisfies `condition`, and none that certainly does not. */
+const isSetOf = (chosen: ReadonlySet<string>, addresses: Addresses, condition: Condition): boolean =>
+  [...chosen].every((address) => addresses.get(address)?.some(condition) === true)
+  && [...addresses].every(([address, entries]) => chosen.has(address) || !entries.every(condition))
 
 /** Says why the verdict is invalid; undefined if it is valid. `isLocal`: the traffic policy is Local. */
 const wrongVerdict = (verdict: Verdict, addresses: Addresses, isLocal: boolean): string | undefined => {
-  const within = (claim: Claim): Claim => isLocal ? (entry) => entry.isLocal && claim(entry) : claim
+  const within = (condition: Condition): Condition => isLocal ? (entry) => entry.isLocal && condition(entry) : condition
   switch (verdict.type) {
     case "reject":
-      return isSure(addresses, isUsable) ? "rejects although a usable endpoint exists" : undefined
+      return isCertain(addresses, isUsable) ? "rejects although a usable endpoint exists" : undefined
     case "drop":
       return !isLocal ? "drops although the traffic policy is not Local"
-        : isSure(addresses, within(isUsable)) ? "drops although the node has a usable endpoint"
+        : isCertain(addresses, within(isUsable)) ? "drops although the node has a usable endpoint"
         : isPossible(addresses, isUsable) ? undefined : "drops although no node has a usable endpoint"
     case "backends": {
       const chosen = new Set(verdict.backends.map(({ ip, port }) => `${ip}:${port}`))
       const isAllReady = isSetOf(chosen, addresses, within(isReady))
-      const isLastOnes = !isSure(addresses, within(isReady)) && isSetOf(chosen, addresses, within(isLastResort))
-      return chosen.size > 0 && (isAllReady || isLastOnes) ? undefined : `sends to ${[...chosen].join(", ")}`
+      const isFallback = !isCertain(addresses, within(isReady))
+        && isSetOf(chosen, addresses, within(isServingTerminating))
+      return chosen.size > 0 && (isAllReady || isFallback) ? undefined : `sends to ${[...chosen].join(", ")}`
     }
     default:
-      return `says ${JSON.stringify(verdict)}`
+      return `has the unknown verdict ${JSON.stringify(verdict)}`
   }
 }
 
 const wrongRule = (rule: ServiceRule, { spec }: Service, port: Port, addresses: Addresses): string | undefined => {
-  const isOutward = spec.type === "NodePort" || spec.type === "LoadBalancer"
+  const isExternal = spec.type === "NodePort" || spec.type === "LoadBalancer"
   const affinity_s = spec.sessionAffinity === "ClientIP"
     ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds : undefined
   if (rule.clusterIP !== spec.clusterIP || rule.port !== port.port || (rule.nodePort ?? 0) !== (port.nodePort ?? 0)) {
@@ -97,7 +98,7 @@ const wrongRule = (rule: ServiceRule, { spec }: Service, port: Port, addresses: 
   if (rule.affinity_s !== affinity_s) return `has a session affinity of ${rule.affinity_s} s`
   const internal = wrongVerdict(rule.internal, addresses, spec.internalTrafficPolicy === "Local")
   if (internal !== undefined) return `${internal}, from within`
-  if (!isOutward) return undefined
+  if (!isExternal) return undefined
   const external = wrongVerdict(rule.external, addresses, spec.externalTrafficPolicy === "Local")
   if (external !== undefined) return `${external}, from outside`
   const fromHere = wrongVerdict(rule.externalFromHere, addresses, false)
@@ -111,7 +112,7 @@ export const wrongRules = (
   const left = new Map(rules.map((rule) => [rule.service, rule]))
   for (const service of services) {
     if (!isProxied(service)) continue
-    const own = slices.filter((slice) => isAbout(service, slice))
+    const own = slices.filter((slice) => belongsTo(service, slice))
     for (const port of service.spec.ports ?? []) {
       if ((port.protocol ?? "TCP") !== "TCP") continue
       const name = `${service.metadata.namespace}/${service.metadata.name}:${port.name ?? ""}`
@@ -131,22 +132,24 @@ export const wrongChecks = (
   node: string, services: ReadonlyArray<Service>, slices: ReadonlyArray<Slice>, checks: ReadonlyArray<HealthCheck>
 ): string | undefined => {
   const left = new Map(checks.map((check) => [check.service, check]))
-  const isHere: Claim = ({ isLocal, ready }) => isLocal && ready
+  const isHere: Condition = ({ isLocal, ready }) => isLocal && ready
   for (const service of services) {
     const { externalTrafficPolicy, healthCheckNodePort, ports = [], type } = service.spec
     if (type !== "LoadBalancer" || externalTrafficPolicy !== "Local" || !isProxied(service)) continue
     const name = `${service.metadata.namespace}/${service.metadata.name}`
     const check = left.get(name)
     left.delete(name)
-    if (check?.port !== healthCheckNodePort) return `${name} is asked for at ${healthCheckNodePort}, not ${check?.port}`
-    const own = slices.filter((slice) => isAbout(service, slice))
+    if (check?.port !== healthCheckNodePort) {
+      return `the health check of ${name} is on port ${check?.port}; expected ${healthCheckNodePort}`
+    }
+    const own = slices.filter((slice) => belongsTo(service, slice))
     const all = ports.flatMap((port) => [...addressesOf(node, own, port)])
     const count = (is: (entries: ReadonlyArray<Entry>) => boolean): number =>
       new Set(all.filter(([, entries]) => is(entries)).map(([address]) => address.slice(0, address.indexOf(":")))).size
     const least = count((entries) => entries.every(isHere))
     const { endpoints = 0 } = check ?? {}
     if (endpoints < least || endpoints > count((entries) => entries.some(isHere))) {
-      return `${name} is said to have ${endpoints} endpoints, not ${least}`
+      return `the health check of ${name} reports ${endpoints} local endpoints; expected ${least}`
     }
   }
   const [extra] = left.keys()

@@ -9,7 +9,7 @@
  */
 import { controllerOf } from "#model/controller.ts"
 import {
-  endpointsOf, isInZone, isManaged, isTended, labelsWanted, selects, serviceKeyOf, wrongEndpoint
+  endpointsOf, isInZone, isManaged, needsSlices, labelsWanted, selects, serviceKeyOf, wrongEndpoint
 } from "#model/controllers/endpoint-slice/endpoints.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import { keyOf, type Resource } from "#model/kinds.ts"
@@ -21,24 +21,24 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { Service } from "#model/objects/service.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import { isIdle, waste } from "#properties/controllers/endpoint-slice/thrift.ts"
-import { type Stamps, stampsOf, wrongTrigger } from "#properties/controllers/endpoint-slice/trigger-time.ts"
-import { wrongSlices } from "#properties/controllers/endpoint-slice/truth.ts"
+import { isIdle, waste } from "#properties/controllers/endpoint-slice/packing.ts"
+import { type ReadyTimes, readyTimesOf, wrongTrigger } from "#properties/controllers/endpoint-slice/trigger-time.ts"
+import { wrongSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
 export const queue = "endpoint_slice"
-const looksAt: ReadonlySet<string> = new Set(["services", "pods", "nodes", "endpointslices"])
+const cachedResources: ReadonlySet<string> = new Set(["services", "pods", "nodes", "endpointslices"])
 
 type Answer = Extract<EventOf<"sync">, { readonly type: "sync.wrote" }>
 
 /** A sync, with the contents of the informer caches when it began. */
-interface Look {
+interface Sync {
   readonly service: Service
   readonly pods: ReadonlyArray<Pod>
   readonly selected: ReadonlyArray<Pod>
   /** The pods' readiness timestamps in the previous sync; undefined if there is no known one, or it failed. */
-  readonly last: Stamps | undefined
+  readonly last: ReadyTimes | undefined
   /** By uid: the slices at the start of the sync. */
   readonly before: ReadonlyMap<string, EndpointSlice>
   /** By name: the nodes of the pods. */
@@ -48,20 +48,20 @@ interface Look {
   /** The revision of the EndpointSlice cache. */
   readonly shown: number
   /** True if the sync made every write that it intended. */
-  isWhole: boolean
+  isComplete: boolean
   /** The revision of the sync's last write. */
   wrote: number
 }
 
-class Looks {
+class Syncs {
   readonly #history: History
   /** The revision of each informer cache, by resource. */
   readonly #shown = new ByActor<number>()
-  readonly #looks = new ByActor<Look>()
+  readonly #looks = new ByActor<Sync>()
   /** By Service uid: the revision of the process's last slice write before this sync. */
   readonly #own = new ByActor<number>()
   /** By Service uid: the pod timestamps that the last sync observed, and the slices that it left. */
-  readonly #last = new ByActor<{ readonly stamps: Stamps; readonly slices: Iterable<string> }>()
+  readonly #last = new ByActor<{ readonly stamps: ReadyTimes; readonly slices: Iterable<string> }>()
   #endpoints_max = endpoints_max
 
   constructor(history: History) {
@@ -82,7 +82,7 @@ class Looks {
         return undefined
       case "reflector.listed":
       case "reflector.reported":
-        if (looksAt.has(entity)) this.#shown.set(actor, entity, event.resourceVersion)
+        if (cachedResources.has(entity)) this.#shown.set(actor, entity, event.resourceVersion)
         return undefined
     }
     const key = keyIn(queue, entity)
@@ -93,7 +93,7 @@ class Looks {
       case "sync.wrote":
         return this.#early(actor, entity) ?? this.#wrote(this.#looks.get(actor, entity)!, event)
       case "sync.failed":
-        if (event.reason === "NamespaceTerminating") this.#looks.get(actor, entity)!.isWhole = false
+        if (event.reason === "NamespaceTerminating") this.#looks.get(actor, entity)!.isComplete = false
         return this.#early(actor, entity)
       case "sync.ended":
         return this.#ended(actor, this.#looks.take(actor, entity)!, event.outcome)
@@ -121,7 +121,7 @@ class Looks {
     this.#looks.set(actor, entity, {
       service, before, last: isKnown ? last.stamps : undefined, selected: pods.filter((pod) => selects(service, pod)),
       shown: this.#shown.get(actor, "endpointslices") ?? 0, wrote: 0,
-      isWhole: service.metadata.deletionTimestamp === undefined,
+      isComplete: service.metadata.deletionTimestamp === undefined,
       pods, nodes: new Map(pods.map(({ spec: { nodeName = "" } }) => [nodeName, nodes.named(nodeName)])),
       slices: new Map(before)
     })
@@ -135,15 +135,15 @@ class Looks {
       : `${actor} wrote for ${keyOf(service)} from a cache at revision ${shown}, before its own write at ${own}`
   }
 
-  #wrote(look: Look, { resource, revision, uid, verb }: Answer): Said {
+  #wrote(look: Sync, { resource, revision, uid, verb }: Answer): Said {
     const { last, nodes, pods, selected, service, slices } = look
     const key = keyOf(service)
     if (resource !== "endpointslices") return `the sync of ${key} wrote ${resource}, expected endpointslices`
-    if (!isTended(service)) return `the sync of ${key} wrote, but the controller does not manage its slices`
+    if (!needsSlices(service)) return `the sync of ${key} wrote, but the controller does not manage its slices`
     const end = this.#history.now.endpointslices.versions(uid).at(-1)
     // The write that removes a terminating slice's last finalizer deletes it, so its content is never stored.
     const isLost = verb !== "delete" && end?.object === undefined && end?.revision === revision
-    if (isLost) look.isWhole = false
+    if (isLost) look.isComplete = false
     if (verb === "delete" || isLost) {
       if (end !== undefined && end.object === undefined) look.wrote = Math.max(look.wrote, end.revision)
       slices.delete(uid)
@@ -184,13 +184,13 @@ class Looks {
     return kept
   }
 
-  #ended(actor: string, look: Look, outcome: "done" | "failed"): Said {
-    const { before, isWhole, nodes, pods, selected, service, slices, wrote } = look
+  #ended(actor: string, look: Sync, outcome: "done" | "failed"): Said {
+    const { before, isComplete, nodes, pods, selected, service, slices, wrote } = look
     if (wrote > 0) this.#own.set(actor, service.metadata.uid, wrote)
-    if (outcome === "failed" || !isWhole) return undefined
-    this.#last.set(actor, service.metadata.uid, { stamps: stampsOf(selected), slices: [...slices.keys()] })
-    const stranger = [...slices.values()].find((slice) => controllerOf(slice)?.uid !== service.metadata.uid)
-    if (stranger !== undefined) return `${keyOf(service)} kept ${stranger.metadata.name}, which it does not own`
+    if (outcome === "failed" || !isComplete) return undefined
+    this.#last.set(actor, service.metadata.uid, { stamps: readyTimesOf(selected), slices: [...slices.keys()] })
+    const foreign = [...slices.values()].find((slice) => controllerOf(slice)?.uid !== service.metadata.uid)
+    if (foreign !== undefined) return `${keyOf(service)} kept ${foreign.metadata.name}, which it does not own`
     const wrong = wrongSlices(service, {
       pods, slices: [...slices.values()], hasNode: (name) => nodes.get(name) !== undefined
     })
@@ -200,10 +200,10 @@ class Looks {
   }
 }
 
-export const heardBySight = ["run.started", "sync.", "reflector.listed", "reflector.reported", "process.crashed",
+export const syncEvents = ["run.started", "sync.", "reflector.listed", "reflector.reported", "process.crashed",
   "process.stopped"]
 
-export const writesByItsSight = (history: History): ((line: Line) => Said) => {
-  const looks = new Looks(history)
+export const slicesMatchCache = (history: History): ((line: Line) => Said) => {
+  const looks = new Syncs(history)
   return (line) => looks.line(line)
 }

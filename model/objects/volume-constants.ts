@@ -1,5 +1,5 @@
 /**
- * The words by which those who deal with volumes understand each other: annotations, finalizers, names.
+ * The annotations, finalizers and names that the storage components share.
  * Source: kubernetes pkg/controller/volume/persistentvolume/util, pkg/volume/util/{storageclass,finalizer}.go,
  * component-helpers storage/volume/helpers.go; kubernetes-csi/external-{provisioner,attacher}, v1.36.
  */
@@ -16,13 +16,13 @@ export const claimProtection = "kubernetes.io/pvc-protection"
 export const volumeProtection = "kubernetes.io/pv-protection"
 export const outOfService = "node.kubernetes.io/out-of-service"
 
-/** Of classes whose volumes somebody has made before. */
+/** The provisioner of a StorageClass whose volumes are created statically. */
 export const noProvisioner = "kubernetes.io/no-provisioner"
-/** The only driver here. */
+/** The only CSI driver of the simulated cluster. */
 export const driver = "csi.plimsoll.test"
-/** The parameter of a class whose volumes are where their first consumer is. */
+/** The StorageClass parameter that confines a volume to its first consumer's zone. */
 export const inOneZone = "in-one-zone"
-/** Its value where only the volume's labels say which, as of volumes from before drivers had a word in it. */
+/** The value of `inOneZone` for volumes that record their zone only in a label, as in-tree plugins did. */
 export const byLabel = "label"
 export const provisionerFinalizer = "external-provisioner.volume.kubernetes.io/finalizer"
 export const attacherFinalizer = `external-attacher/${driver}`
@@ -47,19 +47,19 @@ export const claimsOf = ({ metadata, spec }: Pick<Pod, "metadata" | "spec">): Re
 const none: ReadonlyArray<string> = []
 
 /**
- * Of the VolumeAttachment that has a volume on a node.
+ * The name of the VolumeAttachment for a volume and a node.
  * Deviates: A VolumeAttachment's name is not a hash of the volume handle, driver and node.
  */
 export const attachmentNameOf = (volume: string, node: string): string => `csi-${volume}-${node}`
 
-/** By which a Node's status names a volume; undefined: nobody has to attach it. */
+/** The volume's name in a Node's status. Undefined if the volume needs no attachment. */
 export const uniqueNameOf = ({ spec: { csi } }: PersistentVolume): string | undefined =>
   csi === undefined ? undefined : `kubernetes.io/csi/${csi.driver}^${csi.volumeHandle}`
 
-/** One node may have it at a time. */
+/** True if the volume may be attached to only one node at a time. */
 export const isForOneNode = ({ spec }: PersistentVolume): boolean =>
   !spec.accessModes.includes("ReadWriteMany") && !spec.accessModes.includes("ReadOnlyMany")
 
-/** What files say, a line for each, by name: "value=2". */
+/** The content of the files, one line for each in the order of their names: "value=2". */
 export const contentOf = (files: Readonly<Record<string, string>>): string =>
   Object.entries(files).toSorted(([a], [b]) => a < b ? -1 : 1).map(([name, text]) => `${name}=${text}`).join("\n")

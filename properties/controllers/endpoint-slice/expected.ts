@@ -5,7 +5,7 @@
  * may stay listed as not serving.
  */
 import {
-  endpointsOf, isManaged, isTended, isWanted, portsTold, portsWanted, wrongEndpoint
+  endpointsOf, isManaged, needsSlices, isWanted, portsListed, portsWanted, wrongEndpoint
 } from "#model/controllers/endpoint-slice/endpoints.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -34,8 +34,8 @@ export const wrongSlices = (service: Service, { hasNode, pods, slices }: Surroun
       if (isOver(pod) && endpoint.conditions.serving === false) continue
       const wrong = wrongEndpoint(endpoint, service, pod)
       if (wrong !== undefined) return `has an endpoint that does not match pod ${name} (${wrong})`
-      if (portsTold(slice) !== portsWanted(service, pod)) {
-        return `lists pod ${name} with ports ${portsTold(slice)}; expected ${portsWanted(service, pod)}`
+      if (portsListed(slice) !== portsWanted(service, pod)) {
+        return `lists pod ${name} with ports ${portsListed(slice)}; expected ${portsWanted(service, pod)}`
       }
     }
   }
@@ -44,5 +44,5 @@ export const wrongSlices = (service: Service, { hasNode, pods, slices }: Surroun
   return left === undefined ? undefined : `does not list pod ${left.metadata.name}`
 }
 
-export const isJudged = (service: Service): boolean =>
-  isTended(service) && service.metadata.deletionTimestamp === undefined
+export const isReconciled = (service: Service): boolean =>
+  needsSlices(service) && service.metadata.deletionTimestamp === undefined

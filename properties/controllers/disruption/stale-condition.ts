@@ -20,7 +20,7 @@ const isWaiting = (pod: Pod): boolean => {
     && pod.status.phase !== "Succeeded" && pod.status.phase !== "Failed"
 }
 
-export const isToldInTime = ({ calm }: History) => (line: Line): Said => {
+export const conditionIsNotClearedEarly = ({ calm }: History) => (line: Line): Said => {
   const change = committed(line, "pods")
   if (change?.type !== "object.updated" || targetOf(change.previous)?.status !== "True"
     || !calm.doClocksAgree) return undefined
@@ -34,7 +34,7 @@ export const isToldInTime = ({ calm }: History) => (line: Line): Said => {
 /** Allows 21 s for a new leader, plus time for its informers. */
 const tells_ms = 60_000 // ASSUMED
 
-export const isSoonTold: LeadsTo["make"] = ({ calm }) => {
+export const conditionIsCleared: LeadsTo["make"] = ({ calm }) => {
   const open = new Map<string, Obligation>()
   return {
     line: (line) => {

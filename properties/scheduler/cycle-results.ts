@@ -8,7 +8,7 @@ import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf, scoredRequestsOf } from "#model/objects/requests.ts"
-import { claimsOf } from "#model/objects/volume-words.ts"
+import { claimsOf } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import type { Around } from "#properties/scheduler/inter-pod-constraints.ts"
 import { claimsFor, rejectionOf } from "#properties/scheduler/claims.ts"
@@ -179,7 +179,7 @@ const summary = (refused: ReadonlyArray<readonly [string, number]>): string =>
   refused.map(([plugin, count]) => `${count} ${plugin}`).sort().join(", ")
 
 /** The converse of invariant 65: a failed cycle was rejected by every node, and a successful one evaluated them all. */
-export const verdictIsTrue = (history: History): (line: Line) => string | undefined => {
+export const filterResultsAreCorrect = (history: History): (line: Line) => string | undefined => {
   const cycles = new Cycles(history)
   return (line) => {
     const { actor, event } = line
@@ -209,7 +209,7 @@ export const verdictIsTrue = (history: History): (line: Line) => string | undefi
 }
 
 /** No feasible node has a higher score than the chosen one. Ties may be broken either way. */
-export const choosesWell = (history: History): (line: Line) => string | undefined => {
+export const choosesHighestScore = (history: History): (line: Line) => string | undefined => {
   const cycles = new Cycles(history)
   const images = new SeenImages(history)
   return (line) => {
