@@ -1,19 +1,25 @@
 /**
- * The state that all properties share: the committed store at the current event and at each earlier revision, what each
- * revision changed, the running containers, processes and leaders, and fault-free periods.
+ * The state that all properties share. It answers three questions:
+ * - what is true: `now`, `at`, `changes`, `containers`, `processes`, `holders`, `calm`;
+ * - what an actor has observed: `view`, `informers`;
+ * - when a component was able to work: `able`, `backoffs`.
  *
  * The journal feeds one history. Monitors process events in batches, so the history is ahead of them. The caller of the
  * monitors invokes `asOf` before it passes an event to each, and the history answers queries as of that event. A
  * monitor is thus a function of an event and the history at that event, and stores only its own state.
  */
 import type { Line } from "#model/events.ts"
-import type { AnyObjects, AnyResource } from "#model/observed.ts"
+import type { AnyObjects, AnyResource, KeptResource } from "#model/observed.ts"
+import { Able } from "#properties/history/able.ts"
+import { Backoffs } from "#properties/history/backoffs.ts"
 import { Calm } from "#properties/history/calm.ts"
 import { Changes } from "#properties/history/changes.ts"
+import { CommittedSets } from "#properties/history/committed-sets.ts"
 import { Containers } from "#properties/history/containers.ts"
 import { Holders } from "#properties/history/holders.ts"
+import { Informers } from "#properties/history/informers.ts"
 import { limits, type Limits } from "#properties/history/limits.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment, Now } from "#properties/history/kept.ts"
 import { Processes } from "#properties/history/processes.ts"
 import { Store, type Stored } from "#properties/history/store.ts"
 
@@ -56,7 +62,7 @@ export interface Part {
 }
 
 export class History {
-  readonly #now: Moment = { seq: -1, revision: Infinity }
+  readonly #now: Now = { seq: -1, revision: Infinity, at_ms: 0 }
   readonly #then: Moment = { seq: -1, revision: Infinity }
   readonly #store = new Store()
   readonly #atRevision = this.#store.as(this.#then)
@@ -67,6 +73,10 @@ export class History {
   readonly calm = new Calm(this.#now)
   readonly changes = new Changes(this.#now)
   readonly holders = new Holders(this.#now)
+  readonly informers = new Informers(this.#now, () => this.part(CommittedSets))
+  readonly backoffs = new Backoffs(this.#now)
+  readonly able = new Able(this.#now, this)
+  #heard = 0
   readonly #parts: Array<Part> = []
   readonly #byType = new Map<string, Array<Part>>()
   readonly #shared = new Map<unknown, Part>()
@@ -79,8 +89,15 @@ export class History {
 
   constructor(given: Readonly<Limits> = limits) {
     this.limits = given
-    const { calm, changes, containers, holders, processes } = this
-    for (const part of [this.#store, containers, processes, calm, changes, holders]) this.#add(part)
+    const { able, backoffs, calm, changes, containers, holders, informers, processes } = this
+    for (const part of [this.#store, containers, processes, calm, changes, holders, informers, backoffs, able]) {
+      this.#add(part)
+    }
+  }
+
+  /** The simulated time of the current event. */
+  get at_ms(): number {
+    return this.#now.at_ms
   }
 
   #add(part: Part): void {
@@ -96,6 +113,7 @@ export class History {
   part<P extends Part>(kind: new (moment: Moment) => P): P {
     let part = this.#shared.get(kind)
     if (part === undefined) {
+      if (this.#heard > 1) throw new Error(`${kind.name} has missed events: list it in the property's "uses"`)
       this.#shared.set(kind, part = new kind(this.#now))
       this.#add(part)
     }
@@ -113,6 +131,7 @@ export class History {
   }
 
   hear(line: Line): void {
+    this.#heard++
     this.asOf(line)
     const parts = this.#byType.get(line.event.type)
     // Most event types have no subscriber here.
@@ -130,11 +149,21 @@ export class History {
   }
 
   /** Makes all later queries answer as of this event. */
-  asOf({ seq }: Line): void {
+  asOf({ at_ms, seq }: Line): void {
     this.#now.seq = seq
+    this.#now.at_ms = at_ms
   }
 
-  /** The store at a revision, limited to the changes committed up to the current event. */
+  /**
+   * The objects of a resource at the revision of the actor's informer cache, now or at the earlier event `asOf`. Empty
+   * until the actor's current process has listed them. Includes the objects that the informer's selectors omit.
+   */
+  view<R extends KeptResource>(actor: string, resource: R, asOf?: Pick<Line, "seq">): Stored[R] {
+    const revision = this.informers.revision(actor, resource, asOf?.seq)
+    return this.#store.of(resource, { seq: this.#now.seq, revision })
+  }
+
+  /** The store at a revision, limited to the changes up to the current event. The next call changes the result. */
   at(revision: number): Stored {
     this.#then.seq = this.#now.seq
     this.#then.revision = revision

@@ -5,7 +5,7 @@
 import type { Line } from "#model/events.ts"
 import { digestDelay_ms, reflectorBackoff_max_ms } from "#model/limits/client.ts"
 import { noticed_ms } from "#properties/history/bounds.ts"
-import { CommittedSets } from "#properties/informer/committed-sets.ts"
+import { CommittedSets } from "#properties/history/committed-sets.ts"
 import { always, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
 /** Detecting a dead connection, the longest backoff twice, and the reflector's report; ASSUMED: all of it doubled. */

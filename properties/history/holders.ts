@@ -57,6 +57,10 @@ export class Holders {
     for (const all of this.#byLease.values()) all.splice(0, all.length - 1)
   }
 
+  /** True if the input has shown the election's Lease. */
+  knows(election: string): boolean {
+    return this.#byLease.has(election)
+  }
   /** Returns undefined if the Lease has no holder or has expired. */
   of(election: Election, at_ms: number): Holder | undefined {
     const holder = this.#byLease.get(election)?.findLast(({ seq }) => seq <= this.#moment.seq)?.holder

@@ -14,6 +14,11 @@ export interface Moment {
   unlisted?: ReadonlySet<string> | undefined
 }
 
+/** The event being processed, with its simulated time. */
+export interface Now extends Moment {
+  at_ms: number
+}
+
 /** As of the last event received. */
 export const latest: Moment = { seq: Infinity, revision: Infinity }
 

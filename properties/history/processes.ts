@@ -2,12 +2,16 @@
 import type { Line } from "#model/events.ts"
 import { Course } from "#properties/history/course.ts"
 import type { Moment } from "#properties/history/kept.ts"
+import { begin, end, type Period } from "#properties/history/periods.ts"
 
 export interface Process {
   readonly state: "running" | "paused" | "over"
   readonly since_ms: number
   /** The sequence number of its latest start event. */
   readonly started: number
+  readonly started_ms: number
+  /** Its pauses since then. They may extend past the current event. */
+  readonly pauses: ReadonlyArray<Period>
 }
 export interface Leader {
   readonly actor: string
@@ -49,7 +53,11 @@ export class Processes {
   }
   #become(name: string, state: Process["state"], since_ms: number, seq: number, isStart = false): void {
     const course = courseOf(this.#processes, name)
-    course.set(seq, { state, since_ms, started: isStart ? seq : course.newest?.started ?? 0 })
+    const { pauses = [], started = 0, started_ms = 0 } = isStart ? { started: seq, started_ms: since_ms }
+      : course.newest ?? {}
+    if (state === "paused") begin(pauses as Array<Period>, since_ms)
+    else end(pauses as Array<Period>, since_ms)
+    course.set(seq, { state, since_ms, started, started_ms, pauses })
   }
   #endLead(election: Course<Leader | undefined>, actor: string, seq: number): void {
     if (election.newest?.actor === actor) election.set(seq, undefined)

@@ -48,8 +48,11 @@ export class Store {
     for (const resource of keptResources) this.#kept[resource].settle()
   }
 
+  of<R extends KeptResource>(resource: R, moment: Moment): Stored[R] {
+    return new View(this.#kept[resource] as Kept<unknown, By>, moment) as Stored[R]
+  }
   as(moment: Moment): Stored {
-    return ofEach((resource) => new View(this.#kept[resource] as Kept<unknown, By>, moment)) as Stored
+    return ofEach((resource) => this.of(resource, moment)) as Stored
   }
 }
 
