@@ -49,7 +49,7 @@ run({ ...input, topology: { ...input.topology, hasStorage: true, cloud }, operat
 const says = (property: Property, told: ReadonlyArray<Line>): string | undefined => {
   const monitors = new Monitors([property])
   monitors.hear(told)
-  return monitors.restless(end_ms)?.message
+  return monitors.firstViolationAtQuiescence(end_ms)?.message
 }
 
 type Lie = (told: ReadonlyArray<Line>) => ReadonlyArray<Line>

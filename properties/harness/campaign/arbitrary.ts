@@ -12,7 +12,7 @@
 import * as fc from "fast-check"
 import { drawnInput, type Options as DrawOptions } from "#properties/harness/generators.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
-import { keyOf } from "#properties/harness/check/monitors.ts"
+import { keyOf } from "#properties/harness/check/violation.ts"
 import { failureOf, narrowed, pinned } from "#properties/harness/shrink/counterexample.ts"
 import { Shrinker, type Outcome } from "#properties/harness/shrink.ts"
 import { run, type Broken, type Options } from "#properties/harness/run.ts"

@@ -2,7 +2,7 @@
  * What is kept of each run of a campaign, and what they add up to: in one process, or read back from what several
  * processes or machines wrote (cli/results.ts).
  */
-import { keyOf, type Broken } from "#properties/harness/check/monitors.ts"
+import { keyOf, type Broken } from "#properties/harness/check/violation.ts"
 import { demandedAfter } from "#properties/harness/campaign/rates.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Verdict } from "#properties/harness/run.ts"

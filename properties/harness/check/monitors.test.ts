@@ -30,6 +30,8 @@ const stops = (inCore?: true) => leadsTo("test.starts-stops", "what starts stops
   }
 }, ["process."], inCore)
 
+const hasOpen = (monitors) => [...monitors.pending(0, 0, "healed")].length > 0
+
 describe("monitors", () => {
   it("says what broke, with the line, once", () => {
     const monitors = new Monitors([once])
@@ -65,10 +67,10 @@ describe("monitors", () => {
   it("counts an obligation from the later of its premise and the healing", () => {
     const monitors = new Monitors([stops()])
     monitors.hear([line(0, 10, "process.started", "a")])
-    expect([monitors.hasOpen("healed"), monitors.overdue(499, 400, "healed")]).toEqual([true, undefined])
+    expect([hasOpen(monitors), monitors.overdue(499, 400, "healed")]).toEqual([true, undefined])
     expect(monitors.overdue(500, 400, "healed")).toMatchObject({ kind: "liveness", property: "what starts stops" })
     monitors.hear([line(1, 450, "process.stopped", "a")])
-    expect([monitors.hasOpen("healed"), monitors.overdue(900, 400, "healed")]).toEqual([false, undefined])
+    expect([hasOpen(monitors), monitors.overdue(900, 400, "healed")]).toEqual([false, undefined])
   })
 
   it("judges in the core phase only what is promised there", () => {
@@ -85,9 +87,10 @@ describe("monitors", () => {
       eventually("test.calm", "calm", [112], () => ({ line: () => {}, holds: () => text })),
       sometimes("test.something-stops", "something stops", () => ({ event }) => event.type === "process.stopped")
     ])
-    expect(monitors.restless(5)).toMatchObject({ kind: "liveness", property: "calm", message: "not yet" })
+    expect(monitors.firstViolationAtQuiescence(5))
+      .toMatchObject({ kind: "liveness", property: "calm", message: "not yet" })
     text = undefined
-    expect(monitors.restless(6)).toBeUndefined()
+    expect(monitors.firstViolationAtQuiescence(6)).toBeUndefined()
     monitors.hear([line(0, 1, "process.started", "a")])
     expect([...monitors.reached]).toEqual([])
     monitors.hear([line(1, 2, "process.stopped", "a")])

@@ -1,259 +1,203 @@
 /**
- * The monitors of one run: each hears the lines that it wants, in their order, and says what broke.
+ * The monitors of one run. Each processes the events that it subscribes to, in order, and reports violations.
  *
- * Lines are heard in batches, and one monitor after the other hears all of a batch. Line by line, each would find its
- * code and data pushed out of the caches by hundreds of others and by the cluster itself, which costs more than what
- * it does. Monitors share nothing, so none can tell the difference.
- * Dispatch is by event type: who wants a type is worked out when it is first seen.
+ * Events come in batches, and each monitor processes a whole batch before the next one starts. Event by event, hundreds
+ * of monitors and the cluster would evict each other's code and data from the CPU caches, which costs more than their
+ * work. Monitors share only the history, which answers as of each event, so batches change no result.
  */
 import type { Line } from "#model/events.ts"
-import type { Limits } from "#properties/history/limits.ts"
-import { History, isChange } from "#properties/history.ts"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
-import type { GiveUp, Obligation, Property, Said as Word } from "#properties/property.ts"
+import { type Group, Subscriptions } from "#properties/harness/check/subscriptions.ts"
+import { type Broken, type BrokenAt, textOf } from "#properties/harness/check/violation.ts"
+import { History } from "#properties/history.ts"
+import type { Limits } from "#properties/history/limits.ts"
+import type { Exemption, Obligation, Property, Said } from "#properties/property.ts"
+import { type Deadline, deadlineOf } from "#properties/property/deadline.ts"
 
-export interface Owed {
-  readonly entity: string
-  readonly since_ms: number
-  /** Who owes it, and the line that opened it, where the chart or the promise says so. */
-  readonly actor?: string
-  readonly seq?: number
-}
-export interface Broken {
-  readonly kind: "safety" | "liveness" | "conformance" | "crash"
-  /** The stable id of the property or chart; "plimsoll.…" for a failure of Plimsoll itself. */
-  readonly id: string
-  /** The property's current sentence. */
-  readonly says: string
-  /** The property's `name`; for conformance the chart. Programs written against release 0.1.0 read this. */
-  readonly property: string
-  readonly invariants: ReadonlyArray<number>
-  /** What broke it, with the values that show it. */
-  readonly message: string
-  /** World time at which it broke. */
-  readonly at_ms: number
-  /** The line at which it broke; absent when it broke at the end. */
-  readonly line?: Line
-  /** What was not done in time. */
-  readonly obligation?: Owed
-  /** How long the core phase had lasted; absent when it broke before that phase was over. */
-  readonly core_ms?: number
-}
-/** Two failures are the same when they violate the same property; for a chart, when it rejected the same event. */
-export const keyOf = ({ kind, id, line }: Broken): string =>
-  kind === "conformance" ? `${kind} ${id} ${line?.event.type ?? ""}` : `${kind} ${id}`
-
-/** The sentence of a chart, read as a property. */
-export const conformsTo = (chart: string): string => `every event conforms to the chart ${chart}`
-
-export type BrokenAt = Broken & { readonly line: Line }
-
-/** Where it went wrong is in a stack. */
-export const textOf = (error: unknown): string => error instanceof Error ? error.stack ?? error.message : String(error)
-
-interface Hearer {
+interface Monitor {
   readonly property: Property
-  /** Its place in the properties' order. */
+  /** Its index in the list of properties. */
   readonly place: number
-  /** Undefined: nothing to say. A text: broken. True: reached. A number: so often the premise came true. */
-  readonly hear: (line: Line) => string | number | boolean | undefined | void
-  done: boolean
-}
-/** Those who want the same events, and what they have not heard yet. */
-interface Audience {
-  readonly hearers: Array<Hearer>
-  /** Of lines in the batch. The first so many count: an array that is emptied would have to grow anew each time. */
-  readonly places: Array<number>
-  count: number
+  /** True means that a `sometimes` property was reached. */
+  hear: (line: Line) => Said | boolean | void
+  open: () => Iterable<Obligation>
+  holds: () => Said
+  isDone: boolean
+  /** The cases that held; for `leadsTo`, the obligations that were opened. */
+  cases: number
+  readonly exempted: Map<string, number>
+  /** The exempted obligations that have been counted. */
+  readonly counted: Set<string>
 }
 
-interface Said {
-  readonly place: number
-  readonly broken: BrokenAt
-}
+type Phase = "core" | "healed"
 
-interface Waiting {
-  readonly property: Property & { readonly kind: "leadsTo" }
-  readonly open: () => Iterable<Obligation>
-}
-interface Resting {
-  readonly property: Property
-  readonly place: number
-  readonly holds: () => Word
-}
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
-/** Of no property. */
-const none: ReadonlyArray<BrokenAt> = []
+const count = ({ exempted }: Monitor, { name }: Exemption): void =>
+  void exempted.set(name, (exempted.get(name) ?? 0) + 1)
+
+const brokenOf = (
+  kind: Broken["kind"], { id, says, name, invariants }: Property, message: string, at_ms: number
+): Broken => ({ kind, id, says, property: name, invariants, message, at_ms })
+
+const threw = ({ property: { id } }: Monitor, error: unknown, at_ms: number): Broken =>
+  internalFailure("plimsoll.monitor-threw", `${id}: ${textOf(error)}`, at_ms)
 
 export class Monitors {
   /** The ids of the `sometimes` properties that this run reached. */
   readonly reached = new Set<string>()
-  /** What monitors could not decide. */
+  /** What monitors could not decide, as "id: cause". */
   readonly undecided: Array<string> = []
-  /** By property, in their order: how often its premise came true, as far as it counts. */
-  readonly #premises: Array<number>
   readonly #history: History
-  readonly #audiences = new Map<string, Audience>()
-  /** By the beginnings of the names that they want. */
-  readonly #byBeginning = new Map<string, Array<Audience>>()
-  readonly #waiting: Array<Waiting> = []
-  readonly #resting: Array<Resting> = []
-  readonly #byType = new Map<string, ReadonlyArray<Audience>>()
-  /** Of lines that tell of a committed change: by the kind of what changed, then by type. */
-  readonly #byResource = new Map<string, Map<string, ReadonlyArray<Audience>>>()
-
+  readonly #all: ReadonlyArray<Monitor>
+  readonly #leadsTo: ReadonlyArray<Monitor>
+  readonly #eventually: ReadonlyArray<Monitor>
+  readonly #subscriptions = new Subscriptions<Monitor>()
   readonly #keepsGoing: boolean
 
   /** `keepsGoing`: a monitor goes on after a violation, and `atEnd` reports every overdue obligation. */
   constructor(properties: ReadonlyArray<Property>, limits?: Readonly<Limits>, { keepsGoing = false } = {}) {
     this.#keepsGoing = keepsGoing
     this.#history = new History(limits)
-    this.#premises = properties.map(() => 0)
-    for (const [place, property] of properties.entries()) {
-      if (property.kind === "always" || property.kind === "sometimes") {
-        this.#seat(property, place, property.make(this.#history, this.#giveUp(property)))
-        continue
-      }
-      const made = property.make(this.#history, this.#giveUp(property))
-      if (made.line !== undefined) this.#seat(property, place, made.line.bind(made))
-      if ("open" in made) this.#waiting.push({ property: property as Waiting["property"], open: () => made.open() })
-      else this.#resting.push({ property, place, holds: () => made.holds() })
+    this.#all = properties.map((property, place) => this.#make(property, place))
+    this.#leadsTo = this.#all.filter(({ property }) => property.kind === "leadsTo")
+    this.#eventually = this.#all.filter(({ property }) => property.kind === "eventually")
+  }
+
+  #make(property: Property, place: number): Monitor {
+    const monitor: Monitor = { property, place, hear: () => undefined, open: () => [], holds: () => undefined,
+      isDone: false, cases: 0, exempted: new Map(), counted: new Set() }
+    const made = property.make(this.#history, (what) => this.undecided.push(`${property.id}: ${what}`),
+      (exemption) => count(monitor, exemption))
+    const hear = typeof made === "function" ? made : made.line?.bind(made)
+    if (hear !== undefined) {
+      monitor.hear = hear
+      this.#subscriptions.add(monitor, property.hears)
     }
+    if ("open" in made) monitor.open = () => made.open()
+    if ("holds" in made) monitor.holds = () => made.holds()
+    return monitor
   }
 
-  #giveUp({ id }: Property): GiveUp {
-    return (what) => this.undecided.push(`${id}: ${what}`)
-  }
-
-  #seat(property: Property, place: number, hear: Hearer["hear"]): void {
-    const key = property.hears?.join() ?? ""
-    const hearer = { property, place, hear, done: false }
-    const audience = this.#audiences.get(key)
-    if (audience !== undefined) return void audience.hearers.push(hearer)
-    const made: Audience = { hearers: [hearer], places: [], count: 0 }
-    this.#audiences.set(key, made)
-    for (const beginning of property.hears ?? [""]) {
-      const others = this.#byBeginning.get(beginning)
-      if (others === undefined) this.#byBeginning.set(beginning, [made])
-      else others.push(made)
-    }
-  }
-
-  /** What broke at these lines: the earliest first, then in the properties' order. */
+  /** Returns the violations at these events: the earliest first, then in the order of the properties. */
   hear(lines: ReadonlyArray<Line>): ReadonlyArray<BrokenAt> {
-    if (this.#premises.length === 0) return none
+    if (this.#all.length === 0) return []
     this.#history.settle()
     for (let i = 0; i < lines.length; i++) {
-      const line = lines[i]!
-      this.#history.hear(line)
-      const audiences = this.#audiencesOf(line.event)
-      for (let j = 0; j < audiences.length; j++) {
-        const audience = audiences[j]!
-        audience.places[audience.count++] = i
-      }
+      this.#history.hear(lines[i]!)
+      this.#subscriptions.route(lines[i]!.event, i)
     }
-    const said: Array<Said> = []
-    for (const audience of this.#audiences.values()) {
-      if (audience.count === 0) continue
-      for (const hearer of audience.hearers) if (!hearer.done) this.#tell(hearer, audience, lines, said)
-      audience.count = 0
+    const found: Array<readonly [place: number, broken: BrokenAt]> = []
+    for (const group of this.#subscriptions.groups) {
+      if (group.count === 0) continue
+      for (const monitor of group.members) if (!monitor.isDone) this.#feed(monitor, group, lines, found)
+      group.count = 0
     }
     if (lines.length > 0) this.#history.asOf(lines[lines.length - 1]!)
-    return said.sort((a, b) => a.broken.line.seq - b.broken.line.seq || a.place - b.place).map(({ broken }) => broken)
+    return found.sort((a, b) => a[1].line.seq - b[1].line.seq || a[0] - b[0]).map(([, broken]) => broken)
   }
 
-  #tell(hearer: Hearer, { count, places }: Audience, lines: ReadonlyArray<Line>, into: Array<Said>): void {
-    const { property, place } = hearer
-    for (let i = 0; i < count && !hearer.done; i++) {
-      const line = lines[places[i]!]!
+  #feed(
+    monitor: Monitor, group: Group<Monitor>, lines: ReadonlyArray<Line>, into: Array<readonly [number, BrokenAt]>
+  ): void {
+    const { place, property } = monitor
+    for (let i = 0; i < group.count && !monitor.isDone; i++) {
+      const line = lines[group.indexes[i]!]!
       try {
         this.#history.asOf(line)
-        const said = hearer.hear(line)
+        const said = monitor.hear(line)
         if (said === undefined || said === false) continue
-        if (typeof said === "number") {
-          this.#premises[place]! += said
-          continue
+        if (typeof said === "number") monitor.cases += said
+        else if (typeof said === "object" && property.kind === "always") count(monitor, said)
+        else if (said === true && property.kind === "sometimes") {
+          monitor.isDone = true
+          this.reached.add(property.id)
+        } else if (typeof said === "string") {
+          monitor.isDone = !this.#keepsGoing
+          into.push([place, { ...brokenOf("safety", property, said, line.at_ms), line }])
         }
-        hearer.done = said === true || !this.#keepsGoing
-        if (said === true) this.reached.add(property.id)
-        else into.push({ place, broken: { ...this.#broken("safety", property, said, line.at_ms), line } })
       } catch (error) {
-        hearer.done = !this.#keepsGoing
-        const message = `${property.id}: ${textOf(error)}`
-        into.push({ place, broken: { ...internalFailure("plimsoll.monitor-threw", message, line.at_ms), line } })
+        monitor.isDone = !this.#keepsGoing
+        into.push([place, { ...threw(monitor, error, line.at_ms), line }])
       }
     }
   }
 
-  #audiencesOf(event: Line["event"]): ReadonlyArray<Audience> {
-    const { type } = event
-    const known = this.#byType.get(type)
-    if (known !== undefined) return known
-    if (!isChange(event)) return this.#findAudiences(this.#byType, type, [type])
-    const { resource } = event
-    let byType = this.#byResource.get(resource)
-    if (byType === undefined) this.#byResource.set(resource, byType = new Map())
-    return byType.get(type) ?? this.#findAudiences(byType, type, [type, type.replace("object", resource)])
+  /** The `leadsTo` monitors of the phase. In the core phase only those for a part of the cluster are checked. */
+  #of(phase: Phase): ReadonlyArray<Monitor> {
+    return phase === "healed" ? this.#leadsTo : this.#leadsTo.filter(({ property }) => "inCore" in property)
   }
 
-  /** Whoever wants to hear of one of the names. */
-  #findAudiences(
-    known: Map<string, ReadonlyArray<Audience>>, type: string, names: ReadonlyArray<string>
-  ): ReadonlyArray<Audience> {
-    const wanting = new Set(this.#byBeginning.get(""))
-    for (const name of names) {
-      for (let end = 1; end <= name.length; end++) {
-        for (const audience of this.#byBeginning.get(name.slice(0, end)) ?? []) wanting.add(audience)
-      }
+  #stateOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline["state"] {
+    const { exemptions, state } = deadlineOf(this.#history, obligation, healed_ms, now_ms)
+    // An obligation counts once, under the first exemption that applies to it.
+    const key = exemptions.length === 0 ? undefined : `${obligation.entity} ${obligation.seq ?? obligation.since_ms}`
+    if (key !== undefined && !monitor.counted.has(key)) {
+      monitor.counted.add(key)
+      count(monitor, exemptions[0]!)
     }
-    const found = [...wanting]
-    known.set(type, found)
-    return found
+    return state
   }
 
-  /**
-   * The first obligation that is overdue at `now_ms`, counted from the later of its premise and `healed_ms`. In the
-   * core phase only promises that hold for a part of the cluster are judged.
-   */
-  overdue(now_ms: number, healed_ms: number, phase: "core" | "healed"): Broken | undefined {
-    for (const waiting of this.#waiting) {
-      if (phase === "core" && waiting.property.inCore !== true) continue
-      const [broken] = this.#late(waiting, now_ms, healed_ms)
+  /** The first obligation that is overdue at `now_ms`, when the faults ended at `healed_ms`. */
+  overdue(now_ms: number, healed_ms: number, phase: Phase): Broken | undefined {
+    for (const monitor of this.#of(phase)) {
+      const [broken] = this.#overdue(monitor, now_ms, healed_ms)
       if (broken !== undefined) return broken
     }
     return undefined
   }
 
-  *#late({ open, property }: Waiting, now_ms: number, healed_ms: number): Generator<Broken> {
-    for (const { by, entity, seq, since_ms, within_ms } of open()) {
-      if (now_ms - Math.max(since_ms, healed_ms) < within_ms) continue
-      const message = `${entity}: pending since ${seconds(since_ms)}; the deadline was ${seconds(within_ms)} ` +
-        `${since_ms >= healed_ms ? "later" : `after the faults were healed at ${seconds(healed_ms)}`}`
-      const obligation = { entity, since_ms, ...(by === undefined ? {} : { actor: by }),
-        ...(seq === undefined ? {} : { seq }) }
-      yield { ...this.#broken("liveness", property, message, now_ms), obligation }
-      if (!this.#keepsGoing) return
+  *#overdue(monitor: Monitor, now_ms: number, healed_ms: number): Generator<Broken> {
+    try {
+      for (const obligation of monitor.open()) {
+        if (this.#stateOf(monitor, obligation, now_ms, healed_ms) !== "overdue") continue
+        const { by, detail, entity, seq, since_ms, within_ms } = obligation
+        const from = since_ms >= healed_ms ? "later" : `after the faults were healed at ${seconds(healed_ms)}`
+        const message = `${entity}: ${detail ? `${detail}; ` : ""}pending since ${seconds(since_ms)}; ` +
+          `the deadline was ${seconds(within_ms)} ${from}`
+        const actor = by === undefined ? undefined : this.#history.able.actor(by) ?? by
+        yield { ...brokenOf("liveness", monitor.property, message, now_ms), obligation: {
+          entity, since_ms, ...(actor === undefined ? {} : { actor }), ...(seq === undefined ? {} : { seq }) } }
+        if (!this.#keepsGoing) return
+      }
+    } catch (error) {
+      yield threw(monitor, error, now_ms)
     }
   }
 
-  /** See History: for whoever listens for days. */
-  forget(before_ms: number): void {
-    this.#history.forget(before_ms)
-  }
-
-  hasOpen(phase: "core" | "healed"): boolean {
-    for (const { property, open } of this.#waiting) {
-      if (phase === "core" && property.inCore !== true) continue
-      for (const _ of open()) return true
+  /** Yields the obligations that are still waited for, with the ids of their properties. */
+  *pending(now_ms: number, healed_ms: number, phase: Phase): Generator<readonly [id: string, obligation: Obligation]> {
+    for (const monitor of this.#of(phase)) {
+      try {
+        for (const obligation of monitor.open()) {
+          const state = this.#stateOf(monitor, obligation, now_ms, healed_ms)
+          if (state !== "exempt") yield [monitor.property.id, obligation]
+        }
+      } catch { /* `overdue` reports the exception. */ }
     }
-    return false
   }
 
-  /** The first promise that does not hold at rest. */
-  restless(now_ms: number): Broken | undefined {
-    for (const { property, holds } of this.#resting) {
-      const said = holds()
-      if (typeof said === "string") return this.#broken("liveness", property, said, now_ms)
+  /** Counts only the latest evaluation, because the same objects are evaluated again and again. */
+  #evaluate(monitor: Monitor, now_ms: number): Broken | undefined {
+    monitor.exempted.clear()
+    try {
+      const said = monitor.holds()
+      monitor.cases = typeof said === "number" ? said : 0
+      if (typeof said === "object") count(monitor, said)
+      return typeof said === "string" ? brokenOf("liveness", monitor.property, said, now_ms) : undefined
+    } catch (error) {
+      return threw(monitor, error, now_ms)
+    }
+  }
+
+  /** The first `eventually` property that does not hold now. */
+  firstViolationAtQuiescence(now_ms: number): Broken | undefined {
+    for (const monitor of this.#eventually) {
+      const broken = this.#evaluate(monitor, now_ms)
+      if (broken !== undefined) return broken
     }
     return undefined
   }
@@ -263,43 +207,37 @@ export class Monitors {
     readonly calmSince_ms: number; readonly isAtRest: boolean
   }): ReadonlyArray<Broken> {
     this.#history.end_ms = now_ms
-    const caught = ({ name }: Property, ask: () => ReadonlyArray<Broken>): ReadonlyArray<Broken> => {
-      try {
-        return ask()
-      } catch (error) {
-        return [internalFailure("plimsoll.monitor-threw", `${name}: ${textOf(error)}`, now_ms)]
-      }
-    }
-    const late = this.#waiting.flatMap((waiting) =>
-      caught(waiting.property, () => [...this.#late(waiting, now_ms, calmSince_ms)]))
-    const restless = !isAtRest ? [] : this.#resting.flatMap(({ holds, place, property }) => caught(property, () => {
-      const said = holds()
-      if (typeof said === "number") this.#premises[place]! += said
-      return typeof said === "string" ? [this.#broken("liveness", property, said, now_ms)] : []
-    }))
-    return [...late, ...restless]
+    return [...this.#leadsTo.flatMap((monitor) => [...this.#overdue(monitor, now_ms, calmSince_ms)]),
+      ...isAtRest ? this.#eventually.flatMap((monitor) => this.#evaluate(monitor, now_ms) ?? []) : []]
   }
 
-  /** The committed objects as of the last line. */
+  /** Evaluates an `eventually` property again, as if the objects with these uids were not listed. */
+  violationWithout(id: string, uids: ReadonlySet<string>, now_ms: number): Broken | undefined {
+    const monitor = this.#eventually.find(({ property }) => property.id === id)!
+    return this.#history.without(uids, () => this.#evaluate(monitor, now_ms))
+  }
+
+  /** See `History.forget`. A check that runs for days needs it. */
+  forget(before_ms: number): void {
+    this.#history.forget(before_ms)
+  }
+
+  /** The committed objects as of the last event. */
   get store(): History["now"] {
     return this.#history.now
   }
 
-  /** Evaluates an `eventually` property again, as if the objects with these uids were not listed. */
-  restlessWithout(id: string, uids: ReadonlySet<string>, now_ms: number): Broken | undefined {
-    const { holds, property } = this.#resting.find((resting) => resting.property.id === id)!
-    const said = this.#history.without(uids, holds)
-    return typeof said === "string" ? this.#broken("liveness", property, said, now_ms) : undefined
-  }
-
-  /** By property, in their order: how often its premise came true and it held, as far as it counts. */
+  /** By property, in their order: the cases that held, or the obligations that were opened. */
   get premises(): ReadonlyArray<number> {
-    return this.#premises
+    return this.#all.map(({ cases }) => cases)
   }
 
-  #broken(kind: Broken["kind"], { id, says, name, invariants }: Property, message: string, at_ms: number): Broken {
-    return { kind, id, says, property: name, invariants, message, at_ms }
+  /** Omits `sometimes` properties. */
+  get cases(): CaseCounts {
+    return Object.fromEntries(this.#all.flatMap(({ cases, exempted, property: { id, kind } }) => {
+      const unchecked = [...exempted.values()].reduce((a, b) => a + b, 0)
+      const premises = kind === "leadsTo" ? Math.max(cases, unchecked) : cases + unchecked
+      return kind === "sometimes" ? [] : [[id, { premises, exempted: Object.fromEntries(exempted) }]]
+    }))
   }
 }
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`

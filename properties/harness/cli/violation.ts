@@ -3,7 +3,7 @@ import { properties } from "#properties/all.ts"
 import { cited } from "#properties/harness/cli/cited-invariants.ts"
 import { coloured } from "#properties/harness/cli/terminal.ts"
 import { internalFailures } from "#properties/harness/check/internal-failures.ts"
-import { type Broken, conformsTo } from "#properties/harness/check/monitors.ts"
+import { type Broken, conformsTo } from "#properties/harness/check/violation.ts"
 
 type Stored = Pick<Broken, "id" | "kind"> & Partial<Pick<Broken, "property" | "says">>
 

@@ -4,7 +4,6 @@ import { machineOf } from "#properties/faults.ts"
 
 /** Hears lines with the promises, a batch late, and up to the one at which the run broke. */
 export class Noted {
-  lines = 0
   readonly faults: Record<string, number> = {}
   /** Machines that went down, or stand still until they are reset, and have not booted since. */
   readonly dark = new Set<string>()
@@ -12,7 +11,6 @@ export class Noted {
   readonly gone = new Set<string>()
 
   hear({ actor, event }: Line): void {
-    this.lines++
     switch (event.type) {
       case "machine.powerLost": case "machine.panicked": case "machine.hung": case "machine.reset":
       case "machine.poweredOff":

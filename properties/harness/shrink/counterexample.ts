@@ -7,7 +7,7 @@
  * ends are pinned to those of the run that failed.
  */
 import type { Line } from "#model/events.ts"
-import { keyOf } from "#properties/harness/check/monitors.ts"
+import { keyOf } from "#properties/harness/check/violation.ts"
 import { Run, run, type Broken, type Options, type RunResult } from "#properties/harness/run.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { shrink, type Failure, type Progress, type Shrunk, type Test } from "#properties/harness/shrink.ts"

@@ -21,7 +21,8 @@ import { type Breach, breachOf, type Verdict } from "#properties/harness/check/e
 import { Conformance, type Disagreement } from "#properties/harness/check/conformance.ts"
 import type { Sink } from "#properties/harness/read/segments.ts"
 import { chartLimits } from "#properties/harness/read/flags.ts"
-import { type Broken, conformsTo, Monitors } from "#properties/harness/check/monitors.ts"
+import { Monitors } from "#properties/harness/check/monitors.ts"
+import { type Broken, conformsTo } from "#properties/harness/check/violation.ts"
 import type { Property } from "#properties/property.ts"
 
 /** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
@@ -284,7 +285,7 @@ export class ForeignJudge implements Sink {
       if (subject === undefined || allowed.has(subject.uid)) {
         return this.#giveUp(checked, `${property.id}: an allowed violation hides the other objects`)
       }
-      broken = this.#monitors.restlessWithout(property.id, allowed.add(subject.uid), broken.at_ms)
+      broken = this.#monitors.violationWithout(property.id, allowed.add(subject.uid), broken.at_ms)
     }
   }
 

@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { displayName } from "#properties/harness/read/resource.ts"
-import type { Broken } from "#properties/harness/check/monitors.ts"
+import type { Broken } from "#properties/harness/check/violation.ts"
 
 /** One violation. */
 export interface Breach {

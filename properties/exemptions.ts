@@ -1,0 +1,15 @@
+/** The exemptions that the properties of several components share. */
+import { caughtUp_ms } from "#properties/history/bounds.ts"
+import type { Unless } from "#properties/property.ts"
+
+/** One component writes a timestamp and another counts from it, so their clocks must agree. */
+export const clockSkew: Unless<unknown> = { name: "clock-skew", when: (_, { history }) => !history.calm.doClocksAgree }
+
+/** For claims that hold only until the first fault of a run. */
+export const afterFault: Unless<unknown> = { name: "after-fault", when: (_, { history }) => !history.calm.isUntouched }
+
+/** For claims that hold only while no fault is active, and every informer has caught up since the last one. */
+export const recentFault: Unless<unknown> = {
+  name: "recent-fault",
+  when: (_, { at_ms, history: { calm } }) => !calm.isUntouched && !calm.wasWellFor(caughtUp_ms, at_ms)
+}

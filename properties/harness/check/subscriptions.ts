@@ -1,0 +1,72 @@
+/** Routes the events of a batch to the groups of monitors that subscribe to them. A type is routed when first seen. */
+import type { Line } from "#model/events.ts"
+import { isChange } from "#properties/history.ts"
+
+/** The members with the same subscriptions, and the events that they have not processed yet. */
+export interface Group<Member> {
+  readonly members: Array<Member>
+  /** Indexes into the batch. Only the first `count` are valid: an emptied array would have to grow again each time. */
+  readonly indexes: Array<number>
+  count: number
+}
+
+export class Subscriptions<Member> {
+  readonly #groups = new Map<string, Group<Member>>()
+  readonly #byPrefix = new Map<string, Array<Group<Member>>>()
+  readonly #byType = new Map<string, ReadonlyArray<Group<Member>>>()
+  /** For committed changes: by resource, then by type. */
+  readonly #byResource = new Map<string, Map<string, ReadonlyArray<Group<Member>>>>()
+
+  /** Without prefixes the member receives every event. */
+  add(member: Member, prefixes: ReadonlyArray<string> = [""]): void {
+    const key = prefixes.length === 0 ? "none" : prefixes.join()
+    const group = this.#groups.get(key)
+    if (group !== undefined) return void group.members.push(member)
+    const made: Group<Member> = { members: [member], indexes: [], count: 0 }
+    this.#groups.set(key, made)
+    for (const prefix of prefixes) {
+      const others = this.#byPrefix.get(prefix)
+      if (others === undefined) this.#byPrefix.set(prefix, [made])
+      else others.push(made)
+    }
+  }
+
+  get groups(): Iterable<Group<Member>> {
+    return this.#groups.values()
+  }
+
+  /** Queues the event with this index for every group that subscribes to it. */
+  route(event: Line["event"], index: number): void {
+    const groups = this.#groupsOf(event)
+    for (let i = 0; i < groups.length; i++) {
+      const group = groups[i]!
+      group.indexes[group.count++] = index
+    }
+  }
+
+  #groupsOf(event: Line["event"]): ReadonlyArray<Group<Member>> {
+    const { type } = event
+    const known = this.#byType.get(type)
+    if (known !== undefined) return known
+    if (!isChange(event)) return this.#find(this.#byType, type, [type])
+    const { resource } = event
+    let byType = this.#byResource.get(resource)
+    if (byType === undefined) this.#byResource.set(resource, byType = new Map())
+    return byType.get(type) ?? this.#find(byType, type, [type, type.replace("object", resource)])
+  }
+
+  /** Finds the groups that subscribe to one of the names, and stores them under the type. */
+  #find(
+    cache: Map<string, ReadonlyArray<Group<Member>>>, type: string, names: ReadonlyArray<string>
+  ): ReadonlyArray<Group<Member>> {
+    const subscribed = new Set(this.#byPrefix.get(""))
+    for (const name of names) {
+      for (let end = 1; end <= name.length; end++) {
+        for (const group of this.#byPrefix.get(name.slice(0, end)) ?? []) subscribed.add(group)
+      }
+    }
+    const found = [...subscribed]
+    cache.set(type, found)
+    return found
+  }
+}

@@ -1,0 +1,42 @@
+/** A violation of a property or a chart, as the checks report it. */
+import type { Line } from "#model/events.ts"
+
+/** An obligation that was not met in time. */
+export interface Owed {
+  readonly entity: string
+  readonly since_ms: number
+  /** The responsible process, and the event that opened the obligation, where the chart or property names them. */
+  readonly actor?: string
+  readonly seq?: number
+}
+
+export interface Broken {
+  readonly kind: "safety" | "liveness" | "conformance" | "crash"
+  /** The stable id of the property or chart; "plimsoll.…" for a failure of Plimsoll itself. */
+  readonly id: string
+  /** The property's current sentence. */
+  readonly says: string
+  /** The property's `name`; for conformance the chart. Programs written against release 0.1.0 read this. */
+  readonly property: string
+  readonly invariants: ReadonlyArray<number>
+  /** What was expected and what was found. */
+  readonly message: string
+  /** The simulated time of the violation. */
+  readonly at_ms: number
+  /** The violating event; absent for a violation of liveness. */
+  readonly line?: Line
+  readonly obligation?: Owed
+  /** How long the core phase lasted; absent if the violation came before that phase ended. */
+  readonly core_ms?: number
+}
+export type BrokenAt = Broken & { readonly line: Line }
+
+/** Two failures are the same when they violate the same property; for a chart, when it rejected the same event. */
+export const keyOf = ({ kind, id, line }: Broken): string =>
+  kind === "conformance" ? `${kind} ${id} ${line?.event.type ?? ""}` : `${kind} ${id}`
+
+/** The sentence of a chart, read as a property. */
+export const conformsTo = (chart: string): string => `every event conforms to the chart ${chart}`
+
+/** An exception with its stack. */
+export const textOf = (error: unknown): string => error instanceof Error ? error.stack ?? error.message : String(error)

@@ -1,0 +1,143 @@
+/** The phases of a run: when each begins and ends, what is healed then, and which liveness properties are checked. */
+import type { Cluster } from "#impl/cluster.ts"
+import type { Line } from "#model/events.ts"
+import { machineOf } from "#properties/faults.ts"
+import type { Broken } from "#properties/harness/check/violation.ts"
+import { legal, survivableCore } from "#properties/harness/generators/fault-constraints.ts"
+import { controlPlane, type RunInput } from "#properties/harness/generators/run-input.ts"
+import type { Checker } from "#properties/harness/run/checker.ts"
+import { Noted } from "#properties/harness/run/observations.ts"
+import type { Workload } from "#properties/harness/run/workload.ts"
+
+const leastCore_ms = 30_000 // ASSUMED: time for the machines that stay faulty to do harm.
+const longestBoot_ms = 300_000 // ASSUMED: a boot after the reset of a management controller takes 273 s.
+
+export class Phases {
+  phase: "safety" | "core" | "healed" | "over" = "safety"
+  ends_ms: number
+  isQuiescent = false
+  /** Why the run reached its time limit without becoming quiescent and without a violation. */
+  unsettled: string | undefined
+  readonly noted = new Noted()
+  readonly #world: Cluster["world"]
+  readonly #input: RunInput
+  readonly #checker: Checker
+  readonly #workload: Workload
+  #began_ms = 0
+  /** When the phase's healing was complete, which is after the machines that it powered on have booted. */
+  #healed_ms = 0
+  #core: ReadonlySet<string> = new Set()
+  /** True if an etcd member of the core has found its data lost, so that the core is no majority after all. */
+  #coreLostMember = false
+  #lastCoreFault_ms = 0
+  /** The `eventually` property that did not hold when no obligation was open the last time. */
+  #unmet: Broken | undefined
+
+  constructor({ world }: Cluster, input: RunInput, checker: Checker, workload: Workload) {
+    this.#world = world
+    this.#input = input
+    this.#checker = checker
+    this.#workload = workload
+    this.ends_ms = input.safety_ms
+  }
+
+  /** Receives each event after it has been checked. */
+  hear(line: Line): void {
+    const wasDown = this.noted.dark.size > 0 && this.noted.dark.has(machineOf(line.actor))
+    this.noted.hear(line)
+    const { type } = line.event
+    if (type === "member.dataLost" && this.phase === "core" && this.#core.has(machineOf(line.actor))) {
+      this.#coreLostMember = true
+    }
+    // The first boot of a new machine is no recovery from a fault.
+    if (type === "machine.unitsStarted" && this.phase !== "safety" && wasDown) this.#healed_ms = line.at_ms
+  }
+
+  /** Checks the liveness properties of the phase, and ends it early if nothing is left to wait for. */
+  check(now_ms: number): void {
+    if (this.phase === "healed") this.#checkHealed(now_ms)
+    else if (this.phase === "core") this.#checkCore(now_ms)
+  }
+
+  next(now_ms: number): void {
+    this.#workload.isActive = false
+    if (this.phase === "safety" && this.#input.core_ms > 0) this.#beginCore(now_ms)
+    else if (this.phase !== "healed" && this.#input.healed_ms > 0) this.#beginHealed(now_ms)
+    else this.phase = "over"
+  }
+
+  #beginCore(now_ms: number): void {
+    this.phase = "core"
+    this.#healed_ms = this.#began_ms = now_ms
+    this.ends_ms = now_ms + this.#input.core_ms
+    const world = this.#world
+    const { topology } = this.#input
+    const members = controlPlane(topology).slice(0, topology.etcds)
+    const out = new Set(members.filter((machine) => this.#workload.membership.isOut(machine)))
+    const { machines, frozen } = survivableCore(topology, world.faultsInForce, out, this.noted.gone)
+    this.#core = machines
+    this.#coreLostMember = (members.length - out.size) * 2 <= members.length
+    // This includes the machines that were added during the run.
+    world.heal([...world.machines.keys()].filter((name) => !frozen.includes(name)))
+    world.wrote("run.phase", "run", { type: "phase.began", phase: "core", frozen }, "core")
+    for (const fault of this.#input.coreFaults ?? []) {
+      const at_ms = now_ms + fault.at_ms
+      this.#lastCoreFault_ms = Math.max(this.#lastCoreFault_ms, at_ms)
+      if (legal([fault], topology).length > 0) {
+        world.at(at_ms, () => this.phase === "core" && world.inject({ ...fault, at_ms }))
+      }
+    }
+  }
+
+  #beginHealed(now_ms: number): void {
+    this.#checker.core_ms = this.phase === "core" ? now_ms - this.#began_ms : 0
+    this.phase = "healed"
+    this.#healed_ms = this.#began_ms = now_ms
+    this.ends_ms = now_ms + this.#input.healed_ms
+    this.#world.heal()
+    this.#world.wrote("run.phase", "run", { type: "phase.began", phase: "healed", frozen: [] }, "healed")
+  }
+
+  /** Deadlines count from the last boot of a healed machine, so none is overdue while one boots. */
+  #overdue(now_ms: number, phase: "core" | "healed"): Broken | undefined {
+    const isBooting = now_ms <= this.#began_ms + longestBoot_ms
+      && [...this.noted.dark].some((machine) => phase === "healed" || this.#core.has(machine))
+    const overdue = isBooting ? undefined : this.#checker.monitors.overdue(now_ms, this.#healed_ms, phase)
+    if (overdue !== undefined) this.#checker.add(overdue)
+    return overdue
+  }
+
+  #checkCore(now_ms: number): void {
+    if (!this.#coreLostMember) {
+      this.#overdue(now_ms, "core")
+      const earliest_ms = Math.max(this.#began_ms, this.#lastCoreFault_ms) + leastCore_ms
+      if (now_ms < Math.max(earliest_ms, this.#input.until_ms ?? 0)) return
+      const [pending] = this.#checker.monitors.pending(now_ms, this.#healed_ms, "core")
+      if (pending !== undefined) return
+    }
+    this.ends_ms = now_ms
+  }
+
+  #checkHealed(now_ms: number): void {
+    const { monitors } = this.#checker
+    const overdue = this.#overdue(now_ms, "healed")
+    const [pending] = monitors.pending(now_ms, this.#healed_ms, "healed")
+    if (overdue === undefined && pending === undefined) {
+      this.#unmet = monitors.firstViolationAtQuiescence(now_ms)
+      if (this.#unmet?.kind === "crash") return this.#checker.add(this.#unmet)
+      if (this.#unmet === undefined && now_ms >= (this.#input.until_ms ?? 0)) {
+        this.isQuiescent = true
+        this.phase = "over"
+        return
+      }
+    }
+    if (now_ms < this.ends_ms) return
+    // An obligation may be open at this very moment. A property that failed before it opened, and still fails, counts.
+    const last = this.#unmet && monitors.firstViolationAtQuiescence(now_ms)
+    if (last !== undefined && last.id === this.#unmet?.id) return this.#checker.add(last)
+    if (pending === undefined) return
+    const [id, { entity, since_ms }] = pending
+    this.unsettled = `the cluster was not quiescent ${(now_ms - this.#began_ms) / 1000} s after the faults were ` +
+      `healed: ${id} was waiting for ${entity} since ${(since_ms / 1000).toFixed(1)} s`
+  }
+}

@@ -1,0 +1,113 @@
+/** Plays the safety phase of an input: its users' operations and its faults, at their times or event triggers. */
+import { Effect } from "effect"
+import { layer } from "#impl/client.ts"
+import type { Cluster } from "#impl/cluster.ts"
+import type { Line } from "#model/events.ts"
+import type { Fault } from "#model/events/faults.ts"
+import type { Operation } from "#model/events/operations.ts"
+import { endsMajority, frozenAfter, legal } from "#properties/harness/generators/fault-constraints.ts"
+import { Shell } from "#properties/harness/generators/operations/shell.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { Moments, struckAt } from "#properties/harness/run/event-triggers.ts"
+import { Membership } from "#properties/harness/run/observations.ts"
+import { Shells } from "#properties/harness/run/shells.ts"
+import { type Report, user } from "#properties/harness/run/users.ts"
+
+/** Makes a triggered step a task of its own, after the task that wrote the event. */
+const leastDelay_ms = 0.001
+const users = 3
+const usersMachine = "user"
+
+export class Workload {
+  readonly membership = new Membership()
+  /** False once the safety phase is over: no operation or fault starts after that. */
+  isActive = true
+  readonly #world: Cluster["world"]
+  readonly #input: RunInput
+  readonly #triggers = new Moments()
+  readonly #shells: Shells
+  readonly #hasTraffic: boolean
+  readonly #outcomes: Record<string, number> = {}
+  #invoked = 0
+
+  constructor({ world }: Cluster, input: RunInput) {
+    this.#world = world
+    this.#input = input
+    this.#shells = new Shells(world, usersMachine)
+    this.#hasTraffic = input.operations.some(({ type }) => type === "traffic.send")
+  }
+
+  /** The operations by outcome; "pending" counts those that have not completed. */
+  get outcomes(): Readonly<Record<string, number>> {
+    const pending = this.#invoked - Object.values(this.#outcomes).reduce((a, b) => a + b, 0)
+    return pending === 0 ? this.#outcomes : { ...this.#outcomes, pending }
+  }
+
+  /** Receives each event as it is written. */
+  hear(line: Line): void {
+    if (this.#hasTraffic) this.#shells.hear(line)
+    if (this.isActive) this.#triggers.hear(line)
+    this.membership.hear(line)
+  }
+
+  start(): void {
+    const world = this.#world
+    const { cloud, controllerRequests_per_s, endpointsPerSlice_max, workers, ...topology } = this.#input.topology
+    world.addMachine({ name: usersMachine, role: "outside", capacity: {}, labels: {} })
+    world.wrote("run.phase", "run", {
+      type: "run.started", etcds: topology.etcds, apiServers: topology.apiServers, schedulers: topology.schedulers,
+      controllerManagers: topology.controllerManagers, workers: workers.map(({ name }) => name),
+      zones: Object.fromEntries(workers.map(({ name, zone }) => [name, zone])),
+      ...(endpointsPerSlice_max === undefined ? {} : { endpointsPerSlice_max }),
+      ...(controllerRequests_per_s === undefined ? {} : { controllerRequests_per_s }),
+      ...(cloud === undefined ? {} : { cloud })
+    }, "started")
+    world.wrote("run.phase", "run", { type: "phase.began", phase: "safety", frozen: [] }, "safety")
+    for (let i = 0; i < users; i++) this.#addUser(i)
+    const faults = legal(this.#input.faults, this.#input.topology)
+    for (const fault of faults) if (fault.upon === undefined) this.#inject(fault)
+    for (const fault of faults) this.#upon(fault, (line) => this.#inject(struckAt(fault, line)))
+    world.start()
+  }
+
+  #addUser(index: number): void {
+    const world = this.#world
+    const own = this.#input.operations.filter(({ id }) => id % users === index).sort((a, b) => a.at_ms - b.at_ms)
+    if (own.length === 0) return
+    let begin: ((operation: Operation) => void) | undefined
+    const report: Report = {
+      ready: (given) => begin = given,
+      invoked: (operation) => {
+        this.#invoked++
+        world.wrote("run.operation", String(operation.id), { type: "operation.invoked", operation }, "invoked")
+      },
+      completed: (operation, outcome) => {
+        this.#outcomes[outcome] = (this.#outcomes[outcome] ?? 0) + 1
+        world.wrote("run.operation", String(operation.id), { type: "operation.completed", operation, outcome },
+          "completed")
+      }
+    }
+    for (const one of own) this.#upon(one, () => this.isActive && begin?.(one))
+    const timed = own.filter(({ upon }) => upon === undefined)
+    const program = Effect.provide(Effect.provideService(
+      user(timed, report, this.#input.persistentUsers === true), Shell, this.#shells.port), layer("kubectl"))
+    world.addProcess({ name: `user/${index}`, machine: usersMachine, program })
+  }
+
+  /** Calls `then` after the step's event trigger, if it has one. */
+  #upon({ at_ms, upon }: Fault | Operation, then: (line: Line) => void): void {
+    if (upon === undefined) return
+    const world = this.#world
+    this.#triggers.wait(upon, at_ms, (line) => {
+      const fraction_ms = world.now_ms - Math.floor(world.now_ms)
+      world.at(line.at_ms + upon.delay_ms + fraction_ms + leastDelay_ms, () => then(line))
+    })
+  }
+
+  #inject(fault: Fault): void {
+    const { safety_ms, topology } = this.#input
+    if (fault.at_ms > safety_ms || !this.isActive) return
+    this.#world.inject(frozenAfter(fault, safety_ms),
+      () => !endsMajority(fault, topology, (store) => this.membership.isOut(store)))
+  }
+}

@@ -1,0 +1,100 @@
+/** Turns declarations of `always`, `eventually` and `sometimes` properties into monitors. */
+import type { ApiObject } from "#model/kinds.ts"
+import type { KeptResource } from "#model/observed.ts"
+import { isChange } from "#properties/history.ts"
+import {
+  type Context, Contexts, type Declaration, described, type Each, type EventContext, exemptionOf, isResource, listOf,
+  matcher, nameOf, type Subject, subjectOf, type Unless
+} from "#properties/property/declaration.ts"
+import type { Always, Eventually, Exemption, Said, Sometimes } from "#properties/property/kinds.ts"
+
+/**
+ * True or undefined if the claim holds. A string states what was found and what was expected; the name of the object,
+ * or the actor of the event, is put before it. An exemption is counted instead of a result.
+ */
+export type Checked = boolean | string | Exemption | undefined
+
+interface Claim<S, C extends Context> {
+  /** The premise: subjects for which it is false are ignored. */
+  readonly while?: (subject: S, context: C) => boolean
+  /** Subjects for which the premise is true and the claim is not checked. */
+  readonly unless?: ReadonlyArray<Unless<S, C>>
+  readonly check: (subject: S, context: C) => Checked
+}
+
+export interface AlwaysDeclaration<E extends Each> extends Declaration, Claim<Subject<E>, EventContext<E>> {
+  readonly each: E | ReadonlyArray<E>
+}
+export interface EventuallyDeclaration<R extends KeptResource> extends Declaration, Claim<Subject<R>, Context> {
+  readonly each: R
+}
+export interface SometimesDeclaration<E extends Each> extends Declaration {
+  readonly each: E | ReadonlyArray<E>
+  /** The condition to reach. If absent, any such event reaches it. */
+  readonly while?: (subject: Subject<E>, context: EventContext<E>) => boolean
+}
+
+const requireCheck = ({ check, id }: Declaration & { readonly check: unknown }): void => {
+  if (typeof check !== "function") throw new TypeError(`the property ${id} needs a function "check"`)
+}
+
+/** A string that it returns does not name the subject yet. */
+const evaluate = <S, C extends Context>(claim: Declaration & Claim<S, C>, subject: S, context: C): Said => {
+  if (claim.while !== undefined && !claim.while(subject, context)) return undefined
+  const checked = exemptionOf(claim.unless, subject, context) ?? claim.check(subject, context)
+  return checked === true || checked === undefined ? 1 : checked === false ? `violates "${claim.says}"` : checked
+}
+
+export const declaredAlways = <E extends Each>(declaration: AlwaysDeclaration<E>): Always => {
+  const each = listOf(declaration.each)
+  const named = described(declaration, each)
+  const matches = matcher(each)
+  requireCheck(declaration)
+  return { kind: "always", ...named, make: (history) => {
+    const contexts = new Contexts(declaration, history)
+    return (line) => {
+      const { actor, event } = line
+      const said = matches(event) ? evaluate(declaration, subjectOf<E>(each, event), contexts.at<E>(line)) : undefined
+      contexts.recall(line)
+      return typeof said === "string" ? `${isChange(event) ? nameOf(event.object as ApiObject) : actor} ${said}` : said
+    }
+  } }
+}
+
+export const declaredEventually = <R extends KeptResource>(declaration: EventuallyDeclaration<R>): Eventually => {
+  const named = described(declaration, listOf(declaration.each))
+  if (!isResource(declaration.each)) throw new TypeError(`"each" of ${named.id} must be a resource, such as "pods"`)
+  requireCheck(declaration)
+  return { kind: "eventually", ...named, make: (history, _, exempted) => {
+    const contexts = new Contexts(declaration, history)
+    return {
+      ...(declaration.recalls === undefined ? {} : { line: contexts.recall.bind(contexts) }),
+      holds: () => {
+        const context = contexts.current()
+        let count = 0
+        for (const object of history.now[declaration.each].all()) {
+          const said = evaluate(declaration, object as Subject<R>, context)
+          if (typeof said === "string") return `${nameOf(object as ApiObject)} ${said}`
+          if (typeof said === "number") count += said
+          else if (said !== undefined) exempted?.(said)
+        }
+        return count
+      }
+    }
+  } }
+}
+
+export const declaredSometimes = <E extends Each>(declaration: SometimesDeclaration<E>): Sometimes => {
+  const each = listOf(declaration.each)
+  const named = described(declaration, each)
+  const matches = matcher(each)
+  return { kind: "sometimes", ...named, make: (history) => {
+    const contexts = new Contexts(declaration, history)
+    return (line) => {
+      const isReached = matches(line.event)
+        && (declaration.while === undefined || declaration.while(subjectOf<E>(each, line.event), contexts.at<E>(line)))
+      contexts.recall(line)
+      return Boolean(isReached)
+    }
+  } }
+}

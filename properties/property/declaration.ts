@@ -1,0 +1,166 @@
+/** What the declarations of all four kinds share: their subjects, the context of their callbacks, and their needs. */
+import { Event, type Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { type AnyObjects, type KeptResource, keptResources } from "#model/observed.ts"
+import { ByActor } from "#properties/by-actor.ts"
+import { type Need, sourceOf } from "#properties/required-events.ts"
+import { type History, isChange, type Part } from "#properties/history.ts"
+import type { Moment } from "#properties/history/kept.ts"
+import type { Exemption, Invariants, Named } from "#properties/property/kinds.ts"
+import { releasedName } from "#properties/released-names.ts"
+
+export type EventType = Event["type"]
+export type LineOf<Type extends EventType> = Line & { readonly event: Extract<Event, { readonly type: Type }> }
+
+/** Every version of the objects of a resource ("pods"), one sort of change ("pods.updated"), or an event type. */
+export type Each = KeptResource | `${KeptResource}.${"created" | "updated" | "deleted"}` | EventType
+
+/** The object or the event that callbacks receive. */
+export type Subject<E extends Each> = E extends KeptResource ? AnyObjects[E]
+  : E extends `${infer R extends KeptResource}.${string}` ? AnyObjects[R] : Extract<Event, { readonly type: E }>
+
+/** The second argument of every callback. */
+export interface Context {
+  readonly history: History
+  /** The committed objects: `history.now`. */
+  readonly now: History["now"]
+  /** The simulated time. */
+  readonly at_ms: number
+  /**
+   * The latest earlier event of a type listed in `recalls`, since its actor last started. `entity` and `actor` default
+   * to those of the current event.
+   */
+  readonly last: <Type extends EventType>(type: Type, entity?: string, actor?: string) => LineOf<Type> | undefined
+}
+/** The context of a callback that is called for one event. */
+export interface EventContext<E extends Each> extends Context {
+  readonly line: Line
+  readonly actor: string
+  readonly entity: string
+  /** The object before an update. */
+  readonly previous: E extends `${KeptResource}.updated` ? Subject<E> : Subject<E> | undefined
+}
+
+/** `when` returns true while the exemption applies, or the simulated time until which it applies. */
+export interface Unless<S, C extends Context = Context> extends Exemption {
+  readonly when: (subject: S, context: C) => boolean | number
+}
+
+export interface Declaration {
+  readonly id: string
+  readonly says: string
+  readonly invariants?: Invariants
+  readonly aliases?: ReadonlyArray<string>
+  /** The kinds and sources that callbacks read beside `each`. An input that lacks one skips the property. */
+  readonly needs?: ReadonlyArray<Need>
+  /** Kinds that callbacks read and can do without. */
+  readonly optional?: ReadonlyArray<Need>
+  /** The event types that callbacks pass to `last`. */
+  readonly recalls?: ReadonlyArray<EventType>
+  /** The parts that callbacks get from `history.part`. */
+  readonly uses?: ReadonlyArray<new (moment: Moment) => Part>
+  /** True if it holds only in simulated runs. */
+  readonly isOurs?: true
+}
+
+export const processEnds = ["process.crashed", "process.stopped"] as const
+
+const resources: ReadonlySet<string> = new Set(keptResources)
+export const isResource = (each: string): each is KeptResource => resources.has(each)
+
+const eventTypes: ReadonlySet<string> = new Set(Event.members.map(({ fields }) => fields.type.schema.literal))
+const isEach = (name: string): boolean =>
+  eventTypes.has(name) || isResource(name.replace(/\.(created|updated|deleted)$/, ""))
+
+export const listOf = <T extends string>(each: T | ReadonlyArray<T> | undefined): ReadonlyArray<T> =>
+  typeof each === "string" ? [each] : each ?? []
+
+/** Everything of a property but its kind and its monitor. `subscribed` is needed; `also` only serves exemptions. */
+export const described = (
+  declaration: Declaration, subscribed: ReadonlyArray<Each>, also: ReadonlyArray<string> = []
+): Named => {
+  const { aliases, id, invariants = [], isOurs, needs = [], optional, recalls = [], says } = declaration
+  if (typeof id !== "string" || typeof says !== "string") throw new TypeError('a property needs an "id" and a "says"')
+  if (subscribed.length === 0) throw new TypeError(`the property ${id} needs an "each"`)
+  const unknown = [...subscribed, ...recalls].find((each) => !isEach(each))
+  if (unknown !== undefined) throw new TypeError(`the property ${id} names "${unknown}", which is no resource or event`)
+  const prefixes = [...subscribed, ...recalls].map((each) => isResource(each) ? `${each}.` : each)
+  return {
+    id, says, name: releasedName(id) ?? says, invariants,
+    hears: [...new Set([...prefixes, ...also, ...recalls.length === 0 ? [] : processEnds])],
+    needs: [...new Set([...prefixes.map(sourceOf), ...needs])],
+    ...(aliases === undefined ? {} : { aliases }), ...(optional === undefined ? {} : { optional }),
+    ...(isOurs === undefined ? {} : { isOurs })
+  }
+}
+
+/** Returns a test for the events that `each` names. A bare resource names every change but a deletion. */
+export const matcher = (each: ReadonlyArray<Each>): (event: Event) => boolean => {
+  const changes = new Map<string, Set<string>>()
+  for (const name of each) {
+    const [resource, change] = name.split(".") as [string, string?]
+    if (!isResource(resource)) continue
+    const types = (change === undefined ? ["created", "seen", "updated"] : [change]).map((one) => `object.${one}`)
+    changes.set(resource, new Set([...changes.get(resource) ?? [], ...types]))
+  }
+  return (event) =>
+    each.includes(event.type) || (isChange(event) && changes.get(event.resource)?.has(event.type) === true)
+}
+
+/** "Pod default/web-1". */
+export const nameOf = ({ kind, metadata: { name, namespace } }: ApiObject): string =>
+  `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`
+
+/** The state of one declaration in one run: it creates the contexts and stores the events that `last` returns. */
+export class Contexts {
+  readonly #history: History
+  readonly #recalled: ReadonlyMap<string, ByActor<Line>>
+  readonly #id: string
+  #line: Line | undefined
+
+  constructor({ id, recalls = [], uses = [] }: Declaration, history: History) {
+    this.#history = history
+    this.#id = id
+    this.#recalled = new Map(recalls.map((type) => [type, new ByActor()]))
+    for (const part of uses) history.part(part)
+  }
+
+  readonly #last = ((type: string, entity = this.#line?.entity, actor = this.#line?.actor): unknown => {
+    const recalled = this.#recalled.get(type)
+    if (recalled === undefined) throw new TypeError(`${this.#id} must list "${type}" in recalls`)
+    return recalled.get(actor ?? "", entity ?? "")
+  }) as Context["last"]
+
+  /** Call after the callbacks have processed the event. */
+  recall(line: Line): void {
+    if (this.#recalled.size === 0) return
+    const { actor, entity, event } = line
+    this.#recalled.get(event.type)?.set(actor, entity, line)
+    if (event.type !== "process.crashed" && event.type !== "process.stopped") return
+    for (const recalled of this.#recalled.values()) recalled.forget(event.process)
+  }
+
+  current(): Context {
+    const history = this.#history
+    return { history, now: history.now, at_ms: history.at_ms, last: this.#last }
+  }
+
+  at<E extends Each>(line: Line): EventContext<E> {
+    const history = this.#history
+    const { actor, at_ms, entity, event } = this.#line = line
+    const previous = (event.type === "object.updated" ? event.previous : undefined) as EventContext<E>["previous"]
+    return { history, now: history.now, at_ms, last: this.#last, line, actor, entity, previous }
+  }
+}
+
+/** The object of a change, unless `each` names the event type itself. */
+export const subjectOf = <E extends Each>(each: ReadonlyArray<Each>, event: Event): Subject<E> =>
+  (isChange(event) && !each.includes(event.type) ? event.object : event) as Subject<E>
+
+/** The first exemption that applies to the subject at the context's time. */
+export const exemptionOf = <S, C extends Context>(
+  unless: ReadonlyArray<Unless<S, C>> | undefined, subject: S, context: C
+): Exemption | undefined => unless?.find(({ when }) => {
+  const applies = when(subject, context)
+  return typeof applies === "number" ? context.at_ms < applies : applies
+})

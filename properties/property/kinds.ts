@@ -1,0 +1,97 @@
+/** What a property is to the harness: a description, and a function that creates its monitor for one run. */
+import type { Line } from "#model/events.ts"
+import type { InvariantNumber } from "#model/invariants.ts"
+import type { Need } from "#properties/required-events.ts"
+import type { History } from "#properties/history.ts"
+
+/** Numbers from the catalogue in model/invariants.ts; empty for a property that the catalogue does not list. */
+export type Invariants = ReadonlyArray<InvariantNumber>
+
+export interface Named {
+  /** The stable identifier that flags, JSON, JUnit and stored files use: "kubelet.terminating-pod-removed". */
+  readonly id: string
+  /** The ids of properties that were merged into this one. They still select it. */
+  readonly aliases?: ReadonlyArray<string>
+  /** One sentence that is false when the property is violated. It may be reworded in any release. */
+  readonly says: string
+  /** The sentence that identified the property in release 0.1.0; `says` for a newer one. Prefer `id` or `says`. */
+  readonly name: string
+  readonly invariants: Invariants
+  /**
+   * The event type prefixes that the monitor subscribes to ("object.", "podGc.chosen"). Committed changes also match by
+   * resource ("pods.", "nodes.updated"). If absent, the monitor receives every event. Set it: a hundred monitors that
+   * receive everything cost more than the run itself.
+   */
+  readonly hears?: ReadonlyArray<string>
+  /** The inputs required to check it, if they differ from what `hears` implies. Omits what only exemptions read. */
+  readonly needs?: ReadonlyArray<Need>
+  /** Kinds that it reads if the input has them. Without them it checks less, and reports nothing that is valid. */
+  readonly optional?: ReadonlyArray<Need>
+  /** True if it assumes that code takes no time, or depends on Plimsoll's design. Never checked on external traces. */
+  readonly isOurs?: true
+}
+
+/** A reason for which a case is not checked, although the premise is true. Reports count the cases by this name. */
+export interface Exemption {
+  /** In kebab-case: "clock-skew". */
+  readonly name: string
+  /** The most by which it postpones a deadline. If absent, the exemption lasts as long as its condition. */
+  readonly atMost_ms?: number
+}
+
+/**
+ * A monitor's result for one event. A string describes a violation, with the values that show it. A number counts the
+ * cases in which the premise and the claim both held. An exemption counts one case that was not checked. Undefined
+ * means that the event is irrelevant.
+ */
+export type Said = string | number | Exemption | undefined
+
+/** Reports what a monitor could not decide. It claims nothing afterwards, and the run does not count as held. */
+export type GiveUp = (what: string) => void
+/** Counts one exempted case, where a monitor cannot return the exemption, as in a loop over objects. */
+export type CountExemption = (exemption: Exemption) => void
+/** Creates a monitor for one run. The history is as of the event being processed, or else the last event. */
+type Make<Monitor> = (history: History, giveUp?: GiveUp, exempted?: CountExemption) => Monitor
+
+export type Always = Named & { readonly kind: "always"; readonly make: Make<(line: Line) => Said> }
+
+/** Something that must happen. deadline.ts computes by when. */
+export interface Obligation {
+  readonly entity: string
+  /** What was expected and what is found, for the message of a violation. */
+  readonly detail?: string
+  /** The simulated time at which the premise became true. */
+  readonly since_ms: number
+  /** The bound, counted from `since_ms` or from the end of the faults, whichever is later. */
+  readonly within_ms: number
+  /** The event that made the premise true. `show --why` starts from it. */
+  readonly seq?: number
+  /** The responsible component (history/able.ts). */
+  readonly by?: string
+  /** The resources whose informers `by` needs. If present, only time in which `by` was able to work counts. */
+  readonly reads?: ReadonlyArray<string>
+  /** The work queue key whose retry backoff extends the bound. */
+  readonly retry?: { readonly queue: string; readonly key: string }
+  /** The bound is not counted before these exemptions end. `until_ms` is Infinity for one that still applies. */
+  readonly exempt?: ReadonlyArray<{ readonly exemption: Exemption; readonly until_ms: number }>
+}
+/** `line` may return the number of obligations that it opened. Omit it if the history is enough. */
+export type LeadsTo = Named & {
+  readonly kind: "leadsTo"
+  /** Also checked in the core phase, while part of the cluster is still faulty; counted from the core's recovery. */
+  readonly inCore?: true
+  readonly make: Make<{ readonly line?: (line: Line) => number | void; readonly open: () => Iterable<Obligation> }>
+}
+/** `holds` is called at quiescence. It returns a violation, or the number of objects that satisfy the claim. */
+export type Eventually = Named & {
+  readonly kind: "eventually"
+  readonly make: Make<{ readonly line?: (line: Line) => void; readonly holds: () => Said }>
+}
+/** The monitor returns true for an event that reaches the condition. */
+export type Sometimes = Named & { readonly kind: "sometimes"; readonly make: Make<(line: Line) => boolean> }
+
+export type Property = Always | LeadsTo | Eventually | Sometimes
+
+type Unidentified<P> = P extends Property ? Omit<P, "id" | "says"> & Partial<Pick<P, "id" | "says">> : never
+/** A property as a user may write it: release 0.1.0 had `name` alone, which then serves as `id` and `says` too. */
+export type UserProperty = Unidentified<Property>
