@@ -11,7 +11,7 @@ import { operationKinds } from "#properties/harness/generators/operations/table.
 const runs = Array.from({ length: 150 }, (_, i) => drawRun(7, i))
 
 describe("arbitraries", () => {
-  it("draws runs that survive the round trip through JSON", () => {
+  it("generates runs that survive a round trip through JSON", () => {
     const encode = Schema.encodeUnknownSync(RunInput)
     for (const run of runs) expect(decodeRunInput(JSON.parse(JSON.stringify(encode(run))))).toEqual(run)
   })
@@ -21,7 +21,7 @@ describe("arbitraries", () => {
     expect(drawRun(8, 3)).not.toEqual(runs[3])
   })
 
-  it("draws every kind of operation and fault, in order of time, with ids of their own", () => {
+  it("generates every kind of operation and fault, in order of time, with distinct ids", () => {
     const operations = new Set(runs.flatMap((run) => run.operations.map(({ type }) => type)))
     const faults = new Set(runs.flatMap((run) => run.faults.map(({ type }) => type)))
     expect([...operations].sort()).toEqual(Object.keys(operationKinds).sort())
@@ -34,7 +34,7 @@ describe("arbitraries", () => {
     }
   })
 
-  it("draws runs that are about something: that is what users do mostly, and nothing of other subjects", () => {
+  it("generates runs with a focus area, whose operations are mostly of that area and never of another", () => {
     const about = runs.filter(({ swarm }) => swarm.includes("about:jobs"))
     expect(about.length).toBeGreaterThan(2)
     const types = about.flatMap(({ operations }) => operations.map(({ type }) => type))
@@ -42,7 +42,7 @@ describe("arbitraries", () => {
     expect(types.filter((type) => /^(deployment|service|budget|quota)\./.test(type))).toEqual([])
   })
 
-  it("draws faults that are lawful and name what exists", () => {
+  it("generates valid faults whose targets exist", () => {
     for (const { faults, topology } of runs) {
       expect(legal(faults, topology)).toEqual(faults)
       const carriers = controlPlane(topology).slice(0, topology.etcds)
@@ -54,7 +54,7 @@ describe("arbitraries", () => {
     }
   })
 
-  it("makes long runs of both: half a run's operations and faults are not a handful", () => {
+  it("generates long lists of operations and faults on average", () => {
     const mean = (numbers: ReadonlyArray<number>) => numbers.reduce((a, b) => a + b, 0) / numbers.length
     expect(mean(runs.map(({ operations }) => operations.length))).toBeGreaterThan(20)
     expect(mean(runs.map(({ faults }) => faults.length))).toBeGreaterThan(8)
@@ -62,7 +62,7 @@ describe("arbitraries", () => {
 })
 
 describe("coverage feedback", () => {
-  it("makes features likelier whose runs take what is rare, and leaves the others about where they are", () => {
+  it("favours the features of runs that take rare transitions, and hardly changes the others", () => {
     const feedback = new Feedback()
     for (let i = 0; i < 200; i++) {
       feedback.learn(i % 2 === 0 ? ["fault:clock.jump", "run:choices"] : ["fault:disk.lose", "run:choices"],
@@ -77,7 +77,7 @@ describe("coverage feedback", () => {
 })
 
 describe("faults", () => {
-  it("knows on which machine a process runs, and what stays frozen", () => {
+  it("know the machine of a process, and which faults outlast the safety phase", () => {
     expect(machineOf("etcd/1")).toBe("cp-1")
     expect(machineOf("kubelet/worker-3")).toBe("worker-3")
     const crash = { type: "process.crash", id: 1, at_ms: 5, process: "etcd/0", restart_ms: 1 } as const
@@ -94,7 +94,7 @@ describe("survivable faults", () => {
       ...(duration_ms === undefined ? {} : { duration_ms }) }) as const
   const topology = runs.find((run) => run.topology.etcds === 3)!.topology
 
-  it("leaves a minority of the control plane its long outages and cuts the others short", () => {
+  it("keep the long outages of a minority of the control plane, and shorten the others", () => {
     const faults = [down(1, "cp-0"), down(2, "cp-1", 1_000), down(3, "cp-1"), down(4, "cp-0", 60_000),
       down(5, "worker-1")]
     const kept = survivable(faults, topology)
@@ -102,7 +102,7 @@ describe("survivable faults", () => {
     expect(kept[2]).toEqual({ ...faults[2], duration_ms: 4 })
   })
 
-  it("takes a cut between one machine and the rest as that machine's outage", () => {
+  it("count a partition of one machine from the rest as that machine's outage", () => {
     const cut = { type: "network.partition", id: 1, at_ms: 1, from: ["cp-2"], to: ["cp-0", "cp-1"],
       oneWay: false } as const
     expect(survivable([cut, down(2, "cp-2")], topology)).toEqual([cut, down(2, "cp-2")])

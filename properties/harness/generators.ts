@@ -1,9 +1,9 @@
 /**
- * Draws whole runs: topology, swarm options, operations, faults, choices and times.
+ * Generates whole runs: topology, swarm options, operations, faults, task-order choices and phase lengths.
  *
- * Arrays have variable length and `size: "max"`: fast-check's default makes five operations on average. Drawn without
- * its bias, which makes every second length, time and place the least or the greatest. Shrinking is not that of the
- * parts: a run is shrunk jointly, on the expanded input (campaign/arbitrary.ts).
+ * Arrays use `size: "max"`, because fast-check's default gives five operations on average. Its bias is off, because it
+ * makes every second length or time the minimum or the maximum. The parts have no shrinkers of their own: a run is
+ * shrunk as a whole, on the expanded input (campaign/arbitrary.ts).
  */
 import * as fc from "fast-check"
 import type { Fault } from "#model/events/faults.ts"
@@ -44,7 +44,7 @@ export const topology = (on: Swarm): fc.Arbitrary<Topology> =>
     schedulers: fc.constantFrom(2, 2, 1),
     controllerManagers: fc.constantFrom(2, 2, 1),
     etcdCompaction_ms: on.has("run:compactions") ? fc.constantFrom(10_000, 30_000, 60_000) : absent,
-    // A hundred pods of one Service are more than a run has; slices are filled, emptied and moved between all the same.
+    // No run has 100 pods behind one Service, so a small limit is needed to fill, empty and rebalance slices.
     endpointsPerSlice_max: on.has("run:services") ? fc.constantFrom(undefined, undefined, undefined, 2, 3) : absent,
     hasStorage: on.has("run:storage") ? fc.constant(true) : absent,
     workers: fc.oneof({ weight: 1, arbitrary: fc.constant(1) },
@@ -56,8 +56,8 @@ export const topology = (on: Swarm): fc.Arbitrary<Topology> =>
   }).map(({ cloud, ...drawn }) => defined(cloud === undefined ? drawn : { ...drawn, ...cloudOf(drawn.workers, cloud) }))
 
 /**
- * A group for each zone, whose machines are all like its first. Each may have some `more`, all together `spare`; and
- * fewer, if it is elastic.
+ * One node group per zone, with the first worker as its template. Each group may grow by `more` machines, and all
+ * together by `spare`. An elastic group may also shrink.
  */
 const cloudOf = (
   workers: ReadonlyArray<Worker>,
@@ -76,35 +76,35 @@ const cloudOf = (
   }
 }
 
-/** Where a run is long anyway, it is until volumes are taken from nodes that do not give them back. */
+/** True of long runs about volumes. They must last until volumes are force-detached from unresponsive nodes. */
 const takesVolumes = (on: Swarm): boolean => on.has("run:longRun") && on.has(about("volumes"))
-const takingVolumes_ms = unmountTimeout_ms + 90_000 // ASSUMED: until a pod runs, and is deleted.
+const takingVolumes_ms = unmountTimeout_ms + 90_000 // ASSUMED: the time for a pod to start and be deleted.
 /**
- * Short runs find more in the same time; those with lost nodes last until others act on it, some even to default
- * evictions and the longest back-offs.
+ * The length of the safety phase. Short runs find more per second. Runs with lost nodes last until the controllers
+ * react, and long runs reach the default eviction time and the longest back-offs.
  */
 const safety = (on: Swarm): fc.Arbitrary<number> =>
   on.has("run:longRun") ? logUniform(takesVolumes(on) ? takingVolumes_ms : 300_000, 1_000_000)
   : on.has("scenario:lostNode") || on.has("scenario:zoneOutage") ? logUniform(100_000, 360_000)
   : logUniform(30_000, 300_000)
 
-/** The slowest boot (a reboot with stop time-out: 180 s), then what run.ts allows. */
+/** Covers the slowest boot (180 s for a reboot with a stop timeout), plus the recovery that run.ts allows. */
 export const core_ms = 320_000 // ASSUMED
-/** Default eviction (50 + 300 s), back-offs (5 min) and rate limits end within it. */
+/** Covers the default eviction time (50 s + 300 s), back-offs (5 min) and rate limits. */
 export const healed_ms = 1_500_000 // ASSUMED
-/** Where machines can be ordered, the core has to come by new ones for those that die: properties/cluster/seats.ts. */
+/** With a cloud, the core phase must also cover the replacement of lost machines by the autoscaler. */
 const coreWithCloud_ms = 800_000 // ASSUMED
 const phasesOf = ({ cloud }: Topology) => ({ core_ms: cloud === undefined ? core_ms : coreWithCloud_ms, healed_ms })
 
 export interface Options {
   readonly weights?: Weights
-  /** Upper bounds of the arrays; smaller ones make quicker, shallower runs. */
+  /** Upper bounds on the lengths of the arrays. Smaller bounds give quicker, shallower runs. */
   readonly operations?: number
   readonly faults?: number
 }
 
 const halfDone_max = 3
-const calmStart_ms = 20_000 // ASSUMED: leaders are elected and the first pods run.
+const calmStart_ms = 20_000 // ASSUMED: the time to elect leaders and start the first pods.
 const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safety_ms: number, most: number) => {
   const none: fc.Arbitrary<ReadonlyArray<Fault>> = fc.constant([])
   if (!on.has("run:faults")) return none
@@ -132,7 +132,7 @@ const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safe
 }
 
 const contested_max = 100_000 // ASSUMED: a run of ten minutes has a few hundred thousand contested steps.
-/** Other orders strewn over the whole run, or over its first part. */
+/** Deviations from FIFO task order, spread over the whole run or over its first part. */
 const choices = (on: Swarm): fc.Arbitrary<ReadonlyArray<number>> =>
   on.has("run:choices")
     ? logUniform(1_000, contested_max).chain((within) =>
@@ -141,8 +141,8 @@ const choices = (on: Swarm): fc.Arbitrary<ReadonlyArray<number>> =>
     : fc.constant([])
 
 const losses_max = 2
-const lossesWithin_ms = 90_000 // ASSUMED: while others are still being replaced.
-/** Machines go on dying for good while the core works alone. */
+const lossesWithin_ms = 90_000 // ASSUMED: while earlier losses are still being replaced.
+/** Permanent losses of machines during the core phase. */
 const losses = (on: Swarm, { cloud, workers }: Topology): fc.Arbitrary<ReadonlyArray<Fault> | undefined> =>
   cloud === undefined || !on.has("run:faults") ? absent
     : fc.array(fc.record({
@@ -159,33 +159,33 @@ const fresh = (on: Swarm, options: Options): fc.Arbitrary<RunInput> =>
           faults, ...defined({ coreFaults }), choices: order, safety_ms, ...phasesOf(drawn)
         }))))
 
-const more_max = 5 // ASSUMED: more would drown what the known run is about.
+const more_max = 5 // ASSUMED: more added faults would mask the behaviour that the corpus entry reaches.
 const varied = (on: Swarm, known: RunInput): fc.Arbitrary<RunInput> => variation(known, {
   choices: choices(on), faults: () => faultsOf(on, known.topology, timesOf(known.operations), known.safety_ms, more_max)
 }, phasesOf(known.topology)).map((input) => ({ ...input, swarm: [...on] }))
 
 const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.map(({ at_ms }) => at_ms)
 
-/** Draws only: campaign/arbitrary.ts adds how it is shrunk. */
+/** Has no shrinker; campaign/arbitrary.ts adds one. */
 export const drawnInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
   swarm(options.weights).chain((on) => fresh(on, options))
 
-/** Faults of every kind, for a run whose operations are given: a recorded workload. */
+/** Faults of every kind for a run whose operations are given, such as a recorded workload. */
 export const drawFaults = (
   seed: number, topology: Topology, operationTimes: ReadonlyArray<number>, safety_ms: number, most: number
 ): ReadonlyArray<Fault> =>
   fc.sample(fc.noBias(faultsOf(new Set(features.keys()), topology, operationTimes, safety_ms, most)),
     { seed, numRuns: 1 })[0]!
 
-/** What a campaign of the seed draws for its run number `index`. */
+/** The value that the campaign with this seed generates for run `index`. */
 export const nth = <T>(arbitrary: fc.Arbitrary<T>, seed: number, index: number): T =>
   fc.sample(fc.noBias(arbitrary), { seed: (seed ^ Math.imul(index + 1, 0x9e37_79b1)) | 0, numRuns: 1 })[0]!
 
-/** The run number `index` of a campaign: a function of the seed, the index and what was learnt before. */
+/** Run `index` of a campaign. It depends only on the seed, the index and the feedback weights. */
 export const drawRun = (seed: number, index: number, options: Options = {}): RunInput =>
   nth(drawnInput(options), seed, index)
 
-/** The nth run near an example: whatever else is known or was learnt, it is the same. */
+/** The nth variation of a corpus entry. It does not depend on other entries or on feedback. */
 export const drawVariation = (seed: number, { input, name }: Example, nth: number): RunInput =>
   fc.sample(fc.noBias(swarm().chain((on) => varied(on, input))), {
     seed: new Chance(seed).stream("campaign/variation", `${name} ${nth}`).next() | 0, numRuns: 1

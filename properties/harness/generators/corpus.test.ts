@@ -11,13 +11,13 @@ import { legal } from "#properties/harness/generators/fault-constraints.ts"
 import { run } from "#properties/harness/run.ts"
 
 describe("the corpus", () => {
-  it.each(corpus().filter(({ isHint }) => !isHint))("comes to $name, and holds", ({ name, input }) => {
+  it.each(corpus().filter(({ isHint }) => !isHint))("reaches $name, and holds", ({ name, input }) => {
     const coverage = new Coverage()
     const { broken } = run(input, { properties, judge: () => new Conformance({ charts, coverage }) })
     expect(broken?.message).toBeUndefined()
     expect(coverage.taken().find((one) => one.name === name)?.count).toBeGreaterThan(0)
   })
-  it("names each example once", () => {
+  it("has unique names", () => {
     const names = examples().map(({ name }) => name)
     expect(new Set(names).size).toBe(names.length)
   })
@@ -26,7 +26,7 @@ describe("the corpus", () => {
 describe("a variation", () => {
   const other = { faults: () => fc.constant([]), choices: fc.constant([]) }
   const phases = { core_ms: 1, healed_ms: 2 }
-  it("keeps most of a known run, in order of time, lawful, through all phases", () => {
+  it("keeps most of the corpus entry, in order of time, with valid faults and all phases", () => {
     const any = fc.constantFrom(...examples()).chain(({ input }) =>
       fc.tuple(fc.constant(input), variation(input, other, phases)))
     fc.assert(fc.property(any, ([known, { core_ms, healed_ms, faults, operations, safety_ms, topology }]) => {
@@ -40,7 +40,7 @@ describe("a variation", () => {
       }
     }), { numRuns: 200, seed: 1 })
   })
-  it("is drawn from the campaign's seed, the example's name and its number, and from nothing else", () => {
+  it("depends only on the campaign's seed, the entry's name and its number", () => {
     const [first, second] = examples()
     expect(drawVariation(1, first!, 0)).toEqual(drawVariation(1, { ...first! }, 0))
     const drawn = [drawVariation(1, first!, 0), drawVariation(1, first!, 1), drawVariation(2, first!, 0),

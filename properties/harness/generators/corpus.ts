@@ -1,8 +1,7 @@
 /**
- * Known inputs: a fuzzer does not begin with nothing. Those of corpus.ndjson come to transitions of the charts that
- * hardly any drawn run takes, those of traces/regressions once broke something. A campaign runs them first, and runs
- * near them between its numbered ones (variations.ts); what is drawn for those is keyed by the example's name, so that
- * keeping one more changes no other run.
+ * The corpus of seed inputs. Those in corpus.ndjson reach chart transitions that generated runs rarely take; those in
+ * traces/regressions once caused a violation. A campaign runs them first, and runs variations of them between its
+ * generated runs (variations.ts). A variation is keyed by its entry's name, so a new entry changes no other run.
  */
 import { readFileSync } from "node:fs"
 import { basename } from "node:path"
@@ -13,7 +12,7 @@ import { packageFile } from "#properties/harness/package-files.ts"
 export interface Example {
   readonly name: string
   readonly input: RunInput
-  /** It may have rotted: nobody asks whether it still comes to what it was kept for. */
+  /** True if no test checks that the input still reaches what it was saved for. */
   readonly isHint: boolean
 }
 
@@ -25,12 +24,12 @@ interface Kept {
 const exampleOf = ({ aim, input }: Kept, name: string): Example =>
   ({ name, input: decodeRunInput(input), isHint: aim === "hint" })
 
-/** By the transition that each comes to. */
+/** The entries of corpus.ndjson, each named after the transition that it reaches. */
 export const corpus = (): ReadonlyArray<Example> =>
   readFileSync(packageFile("properties/harness/generators/corpus.ndjson"), "utf8").split("\n")
     .filter((line) => line !== "").map((line) => JSON.parse(line) as Kept).map((kept) => exampleOf(kept, kept.name!))
 
-/** In a fixed order: campaigns that share the work share these by their places. */
+/** The whole corpus in a fixed order, because workers and shards divide it by index. */
 export const examples = (): ReadonlyArray<Example> => [
   ...globSync("*.json", { cwd: packageFile("traces/regressions"), absolute: true }).toSorted().map((file) =>
     exampleOf(JSON.parse(readFileSync(file, "utf8")) as Kept, basename(file, ".json"))),

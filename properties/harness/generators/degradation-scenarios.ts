@@ -1,7 +1,7 @@
 /**
- * Correlated failures of those that come and go: machines and processes that fail again while they come back, nodes
- * that are half there, zones that fade, stores that stall, servers that are missing when they are needed, upgrades.
- * Each a group of faults, as in scenarios.ts.
+ * Scenarios of gradual or repeated failure: machines and processes that fail again during recovery, gray failures of
+ * nodes, zones that go down node by node, slow etcd disks, unavailable API servers, and upgrades. Each is a group of
+ * faults, as in scenarios.ts.
  */
 import * as fc from "fast-check"
 import { duration, process, type Targets } from "#properties/harness/generators/faults/kind.ts"
@@ -15,15 +15,15 @@ import { processesOf } from "#properties/harness/generators/run-input.ts"
 type Group = fc.Arbitrary<ReadonlyArray<Placed>>
 const body = (after_ms: number, fault: object): Placed => ({ ...defined(fault), after_ms: Math.round(after_ms) })
 
-const boot_ms = 90_000 // About as long as a boot may take.
-/** Each a while after the one before. */
+const boot_ms = 90_000 // About the longest time that a boot takes.
+/** Between `least` and `most` values, each at a generated gap after the previous one. */
 const inTurn = <A>(what: fc.Arbitrary<A>, gap: fc.Arbitrary<number>, least: number, most: number) =>
   fc.array(fc.tuple(what, gap), { minLength: least, maxLength: most, size: "max" }).map((drawn) => {
     let at = 0
     return drawn.map(([one, after]) => ({ one, at: at += after }))
   })
 
-/** A machine's mains, kernel or disk fail, and again while it comes back. */
+/** A machine's power, kernel or disk fails, and fails again while the machine boots. */
 const flickers = (targets: Targets): Group =>
   fc.tuple(fc.constantFrom(...targets.machines), inTurn(
     fc.record({
@@ -34,8 +34,8 @@ const flickers = (targets: Targets): Group =>
       : how === "panic" ? { type: "machine.kernelPanic", machine }
       : how === "reboot" ? { type: "machine.reboot", machine } : { type: "disk.lose", machine })))
 
-const soon_ms = 200 // ASSUMED: while it starts.
-/** A process is gone, and what it does first when it is back goes wrong: it dies, stops, stalls, or its disk fails. */
+const soon_ms = 200 // ASSUMED: during start-up.
+/** A process goes down. During its next start-up it crashes, stops or pauses, or its disk fails. */
 const comesBackBadly = (targets: Targets): Group =>
   process(targets).chain((name) => fc.record({
     hard: fc.constantFrom("crash", "crash", "restart", "power", "panic"), gone_ms: logUniform(10, 20_000),
@@ -58,7 +58,7 @@ const comesBackBadly = (targets: Targets): Group =>
     }))]
   }))
 
-/** Who was asked to stop is not waited for; and what it waits for itself is slow. */
+/** A graceful shutdown is cut short, and what it waits for may be slow. */
 const impatience = (targets: Targets): Group =>
   fc.record({
     name: process(targets), whole: fc.boolean(), after: logUniform(1, 20_000), restart_ms: logUniform(10, 20_000),
@@ -76,18 +76,18 @@ const impatience = (targets: Targets): Group =>
     ]
   })
 
-/** About as long as a node's grace: others give it up when it comes back. */
+/** About the node monitor grace period, so that the node returns just as the controller marks it Unknown. */
 const graceful = fc.integer({ min: 40_000, max: 62_000 })
 const spell = fc.oneof({ weight: 2, arbitrary: graceful }, { weight: 1, arbitrary: logUniform(1_000, 90_000) })
 
 const someMinutes_ms = 300_000
-/** One store's disk is slow for some minutes: whoever waits for it meets what happened meanwhile. */
+/** One etcd member's disk is slow for some minutes, so requests that wait for it overlap with later changes. */
 const slowStore = (targets: Targets): Group =>
   fc.option(fc.constantFrom(...targets.control.slice(0, targets.topology.etcds)), { nil: undefined })
     .map((machine) => machine === undefined ? [] :
       [body(0, { type: "disk.fail", machine, state: "slow", duration_ms: someMinutes_ms })])
 
-/** A node that is neither well nor gone, for minutes: its kubelet, runtime, card or memory come and go. */
+/** A gray failure of a node: for minutes its kubelet, runtime, NIC, memory or disk fails and recovers. */
 const sickNode = (targets: Targets): Group =>
   fc.tuple(fc.constantFrom(...targets.workers), slowStore(targets), inTurn(
     fc.record({
@@ -106,7 +106,7 @@ const sickNode = (targets: Targets): Group =>
       : how === "pressure" ? { type: "machine.pressure", machine, resource: "memory", duration_ms: lasts }
       : { type: "disk.fail", machine, state: "slow", duration_ms: lasts }))])
 
-/** The nodes of a zone, or all, go one after the other and come back one after the other. */
+/** The nodes of one zone, or of all zones, go down and come back one by one. */
 const zoneFades = (targets: Targets): Group => {
   const { workers } = targets.topology
   return fc.record({
@@ -123,7 +123,7 @@ const zoneFades = (targets: Targets): Group => {
     }))
 }
 
-/** Stores with slow disks: everything takes long, and power that fails finds records half written. */
+/** etcd members have slow disks, so that a power loss finds WAL records half written. */
 const lameStore = (targets: Targets): Group => {
   const stores = targets.control.slice(0, targets.topology.etcds)
   return fc.record({
@@ -156,10 +156,7 @@ const lameStore = (targets: Targets): Group => {
   ])
 }
 
-/**
- * What a component has just decided it can tell nobody: the servers, or the stores behind them, are gone or stand
- * still.
- */
+/** Just after a component makes a decision, the API servers or the etcd members crash or pause. */
 const unanswered = (targets: Targets): Group =>
   fc.constantFrom("controller-manager", "controller-manager", "scheduler", "kubelet").chain((component) => fc.record({
     event: fc.constantFrom(...decisionsOf(component)), nth: fc.constantFrom(1, 1, 2, 3, 5),
@@ -172,7 +169,7 @@ const unanswered = (targets: Targets): Group =>
       upon: { actor: component, event, nth, delay_ms }
     }))))
 
-/** The whole API is away for seconds, some times over: leases outlive it, but what is watched has to be listed anew. */
+/** All API servers are down for a few seconds, several times. Leases survive, but informers must list again. */
 const blinks = (targets: Targets): Group => {
   const servers = targets.processes.filter((name) => name.startsWith("api-server/"))
   return inTurn(fc.record({
@@ -183,7 +180,7 @@ const blinks = (targets: Targets): Group => {
     servers.map((name, i) => body(at, { type: `process.${how}`, process: name, restart_ms: gone_ms + uneven_ms[i]! }))))
 }
 
-/** An upgrade: machine after machine, each of its processes is stopped and comes back as another version of itself. */
+/** A rolling upgrade: machine by machine, each process is stopped and restarted. */
 const upgrade = (targets: Targets): Group => {
   const on = processesOf(targets.topology)
   return fc.record({

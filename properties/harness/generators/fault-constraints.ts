@@ -1,20 +1,20 @@
 /**
- * Which faults are lawful, and what is healed for a survivable core.
+ * Restricts faults to those that a cluster is meant to survive, and chooses the survivable core.
  *
- * A harness that breaks what no cluster could survive proves nothing. `legal` takes away, from the drawn faults:
- *   - disk.lose on more than a minority of the machines that carry etcd members: a member that comes back empty has
- *     forgotten votes and entries that it acknowledged, so it stays out until it is replaced (membership: later).
- *   - what its own kind calls unlawful: a clock.rate that leader election does not allow.
- *   - what can only happen to a cluster that has a cloud, without one.
- *   - a fault that names a machine or process that the topology does not have (after shrinking).
- *   - a second fault of the same id: ids key draws.
+ * `validFaults` removes:
+ * - disk.lose on more than a minority of the machines with etcd members. A member that returns empty has forgotten
+ *   votes and acknowledged entries, so it must stay out, and membership changes are not simulated.
+ * - a fault that its kind rejects, such as a clock.rate beyond what leader election assumes.
+ * - a fault of the cloud in a cluster without one.
+ * - a fault whose machine or process is not in the topology, which happens during shrinking.
+ * - a second fault with the same id, because ids key the random numbers.
  */
 import type { Fault } from "#model/events/faults.ts"
 import { lasting, machineOf, machinesOf } from "#properties/faults.ts"
 import { isLawful, isOutage, isPossible, sufferersOf } from "#properties/harness/generators/faults.ts"
 import { controlPlane, processesOf, type Topology } from "#properties/harness/generators/run-input.ts"
 
-/** A lasting fault that would still be in force when the safety phase ends stays frozen until it is healed. */
+/** Removes the duration of a fault that would outlast the safety phase, so that it lasts until it is healed. */
 export const frozenAfter = (fault: Fault, safety_ms: number): Fault => {
   if (!lasting.has(fault.type)) return fault
   const { duration_ms, ...forEver } = fault as Fault & { readonly duration_ms?: number }
@@ -28,7 +28,7 @@ const exists = (fault: Fault, machines: ReadonlySet<string>, processes: Readonly
     const { actor } = upon
     const isMachine = actor.startsWith("machine/") && machines.has(machineOf(actor))
     if (actor !== "world" && !isMachine && !processes.has(actor) && !isComponent(actor)) return false
-    // Who is meant is known when it strikes.
+    // The target is resolved when the fault is injected.
     if ("process" in fault && isComponent(fault.process)) return true
     if ("machine" in fault && fault.machine === actor) return true
   }
@@ -41,8 +41,8 @@ const exists = (fault: Fault, machines: ReadonlySet<string>, processes: Readonly
 const minority = (members: number): number => Math.floor((members - 1) / 2)
 
 /**
- * Whether the loss of a disk leaves etcd without a majority for ever, seen when it strikes: a member that is not yet
- * begun when its peers are will stay out too.
+ * Whether a disk loss would leave etcd without a majority permanently. This is decided at injection, because a member
+ * that had not bootstrapped with its peers stays out too.
  */
 export const endsMajority = (fault: Fault, topology: Topology, isOut: (machine: string) => boolean): boolean => {
   const stores = controlPlane(topology).slice(0, topology.etcds)
@@ -50,7 +50,7 @@ export const endsMajority = (fault: Fault, topology: Topology, isOut: (machine: 
   return stores.filter((store) => store === fault.machine || isOut(store)).length > minority(stores.length)
 }
 
-/** The lawful ones among `faults`, in order of time. */
+/** The valid faults, in order of time. */
 export const legal = (faults: ReadonlyArray<Fault>, topology: Topology): ReadonlyArray<Fault> => {
   const on = processesOf(topology)
   const machines = new Set(on.keys())
@@ -71,12 +71,12 @@ export const legal = (faults: ReadonlyArray<Fault>, topology: Topology): Readonl
   return kept
 }
 
-const longOutage_ms = 45_000 // ASSUMED: longer than a lease and an election, shorter than what users wait.
+const longOutage_ms = 45_000 // ASSUMED: longer than a lease and an election, shorter than users' timeouts.
 const shortened_ms = 30_000
 
 /**
- * A cluster that is dead from beginning to end shows little. Of the control plane's machines only a minority keeps its
- * long outages; the others' are cut short, each to a length of its own. Not a law: some runs are drawn without it.
+ * Lets only a minority of the control plane's machines keep long outages, and shortens the others', because a cluster
+ * that is down throughout tests little. Some runs are generated without this restriction.
  */
 export const survivable = (faults: ReadonlyArray<Fault>, topology: Topology): ReadonlyArray<Fault> => {
   const control = controlPlane(topology)
@@ -95,16 +95,16 @@ export const survivable = (faults: ReadonlyArray<Fault>, topology: Topology): Re
   })
 }
 
-/** Machines that the core phase heals; everything else stays frozen in its faults. */
+/** The machines that the core phase heals. The faults of all other machines stay in force. */
 export interface Core {
   readonly machines: ReadonlySet<string>
   readonly frozen: ReadonlyArray<string>
 }
 
 /**
- * The smallest cluster that Kubernetes promises to go on with: a majority of etcd, an API server, a scheduler, a
- * controller-manager and half of the workers; those with the fewest faults, so that as many as possible stay frozen.
- * `lost`: machines whose disk was lost, which carry no member any more; `gone`: workers that are no more.
+ * The smallest cluster with which Kubernetes must make progress: a majority of etcd, an API server, a scheduler, a
+ * controller manager and half of the workers. It prefers the machines with the fewest faults, so that as many faults as
+ * possible stay in force. `lost`: machines whose etcd member lost its disk. `gone`: workers that no longer exist.
  */
 export const survivableCore = (
   topology: Topology, active: Iterable<Fault>, lost: ReadonlySet<string> = new Set(),

@@ -1,4 +1,4 @@
-/** Where in a run a group of faults strikes: at a time, or at some line of some process. */
+/** Decides when a group of faults is injected: at a time, or at an event of a process. */
 import * as fc from "fast-check"
 import type { Fault } from "#model/events/faults.ts"
 import type { Moment } from "#model/events/moment.ts"
@@ -10,20 +10,20 @@ import { process, type FaultBody, type Targets } from "#properties/harness/gener
 import { eventsOf, writesOf } from "#properties/harness/generators/trigger-events.ts"
 import { id, logUniform } from "#properties/harness/generators/numbers.ts"
 
-/** A fault before its place in time: `after_ms` counts from the beginning of the scenario that it belongs to. */
+/** A fault without its time. `after_ms` counts from the start of its scenario. */
 export type Placed = FaultBody & { readonly after_ms: number }
 
-/** An actor's line to strike at, instead of a time: mostly while it writes, since a write is never alone. */
+/** An event trigger on some process. It favours the events around writes, which come in multi-step sequences. */
 export const moment = (targets: Targets): fc.Arbitrary<Moment> =>
   process(targets).chain((actor) => fc.record({
     actor: fc.constant(actor),
     event: fc.oneof(fc.constantFrom(...writesOf(actor)), fc.constantFrom(...eventsOf(actor))),
     nth: logUniform(1, mostLines), delay_ms: fc.oneof(fc.constant(0), logUniform(1, soon_ms))
   }))
-const mostLines = 40 // ASSUMED: most actors write fewer lines of a type before an ordinary run is over.
+const mostLines = 40 // ASSUMED: in an ordinary run most actors record fewer events of one type.
 const soon_ms = 50 // ASSUMED: some round trips.
 
-/** Strikes the actor itself or its machine, if it can strike either: a fault and its moment are mostly of one place. */
+/** Retargets the fault at the triggering actor or its machine, if the fault has such a target. */
 const athome = (body: Placed, actor: string): Placed => {
   if ("process" in body) return { ...body, process: actor }
   return "machine" in body ? { ...body, machine: machineOf(actor) } : body
@@ -33,25 +33,28 @@ export interface Placing {
   readonly group: fc.Arbitrary<ReadonlyArray<Placed>>
   readonly moments: fc.Arbitrary<Moment | undefined>
   readonly operationTimes: ReadonlyArray<number>
-  /** Nothing strikes before: clusters are mostly up before they fail. */
+  /** No fault is injected earlier, because most clusters are up before they fail. */
   readonly calm_ms: number
   readonly safety_ms: number
   readonly maxLength: number
   readonly minLength?: number
-  /** Groups with lines of their own wait for them from the beginning; otherwise half of them do. */
+  /** If true, every group with its own event triggers is armed from the start; otherwise half of them are. */
   readonly waits?: boolean
 }
 const anchorSpread_ms = 5_000 // ASSUMED: what happens to an object is mostly decided within seconds.
-/** How long after a failure others act on it: a lease is taken over, a connection given up, a node, its pods. */
+/**
+ * The delays after which the cluster reacts to a failure: Lease takeover, HTTP/2 health check, Node marked Unknown, and
+ * pod eviction.
+ */
 const consequences_ms = [leaseDuration_ms, http2ReadIdle_ms + http2PingTimeout_ms, nodeMonitorGracePeriod_ms,
   nodeMonitorGracePeriod_ms + 1000 * defaultTolerationSeconds_s]
-const consequenceSpread_ms = 10_000 // ASSUMED: a renewal interval before or after, as the last sign of life was.
+const consequenceSpread_ms = 10_000 // ASSUMED: one renewal interval either way, depending on the last heartbeat.
 
 /**
- * Places each group in time: anywhere (rather early, so that consequences have their time), within seconds of an
- * operation or of the group before it, when others act on that group, or at some line of some process. Correlation in
- * time is what makes two failures one problem. A group with lines of its own waits for them from the beginning, half of
- * the time: what is rare happens once.
+ * Places each group in one of these ways: at any time (preferably early, to leave time for consequences); within
+ * seconds of an operation or of the previous group; when the cluster reacts to the previous group; or at an event of
+ * some process. Faults interact mostly when they are close in time. Half of the groups with their own event triggers
+ * are armed from the start, because a rare event may occur only once.
  */
 export const placed = (
   { group, moments, operationTimes, calm_ms, safety_ms, maxLength, minLength = 0, waits = false }: Placing
@@ -76,7 +79,7 @@ export const placed = (
         : calm_ms + Math.round((safety_ms - calm_ms) * (place / 10_000) ** 2)
       const isWaiting = (waits || isEarly) && group.every((one) => one.upon !== undefined)
       group.forEach((drawnBody, i) => {
-        // A group may strike hundreds of machines at once; the drawn ids lie far apart.
+        // A group may hit hundreds of machines. The generated ids are far apart, so adding an offset keeps them unique.
         const key = ids[i % ids.length]! + Math.floor(i / ids.length)
         const atLine = anchor === "line" ? upon : undefined
         const { after_ms, ...body } = atLine !== undefined && isAtHome && group.length === 1

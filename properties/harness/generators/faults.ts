@@ -1,7 +1,4 @@
-/**
- * Failures, drawn: single ones of every kind, each kind in its file in faults/. Scenarios, in which several belong
- * together, stand in scenarios.ts.
- */
+/** Generates and simplifies single faults. Each kind has a file in faults/; correlated faults are in scenarios.ts. */
 import * as fc from "fast-check"
 import type { Fault } from "#model/events/faults.ts"
 import { machinesOf } from "#properties/faults.ts"
@@ -37,7 +34,7 @@ const kindOf = (fault: Fault): FaultKind<Fault> => faultKinds[fault.type] as unk
 export const isPossible = (kind: Fault["type"], topology: Topology): boolean =>
   faultKinds[kind].isPossible?.(topology) ?? true
 
-/** A fault of the kinds that are on. */
+/** One fault of an enabled kind. */
 export const single = (targets: Targets, on: Swarm): fc.Arbitrary<ReadonlyArray<Placed>> | undefined => {
   const enabled = (Object.keys(faultKinds) as Array<Fault["type"]>)
     .filter((kind) => on.has(`fault:${kind}`) && isPossible(kind, targets.topology))
@@ -46,7 +43,7 @@ export const single = (targets: Targets, on: Swarm): fc.Arbitrary<ReadonlyArray<
   return fc.oneof(...enabled).map((body) => [{ ...body, after_ms: 0 } as Placed])
 }
 
-/** Simpler forms of a fault, the boldest first: its own, a shorter one, at a rounder time, at once. */
+/** Shrink candidates, most aggressive first: those of the kind, a shorter duration, a rounder time, no delay. */
 export const simplerFault = (fault: Fault): ReadonlyArray<Fault> => {
   const forms = [...kindOf(fault).simpler?.(fault) ?? []]
   if ("duration_ms" in fault && fault.duration_ms !== undefined && fault.duration_ms > 1_000) {
@@ -60,12 +57,12 @@ export const simplerFault = (fault: Fault): ReadonlyArray<Fault> => {
   return forms
 }
 
-/** What is left of it on fewer machines; unlawful if nothing is. */
+/** The fault restricted to these machines. The result is invalid if none of its targets remain. */
 export const within = (fault: Fault, machines: ReadonlySet<string>): Fault =>
   kindOf(fault).within?.(fault, machines) ?? fault
 
 export const isLawful = (fault: Fault): boolean => kindOf(fault).isLawful?.(fault) ?? true
-/** Whose outage it is. */
+/** The machines for which the fault counts as an outage. */
 export const sufferersOf = (fault: Fault): ReadonlyArray<string> =>
   kindOf(fault).sufferers?.(fault) ?? machinesOf(fault)
 export const isOutage = (fault: Fault): boolean => kindOf(fault).isOutage ?? true

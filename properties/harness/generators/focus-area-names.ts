@@ -1,4 +1,4 @@
-/** The names of the focus areas in subjects.ts. They stand apart so that the help can list them without loading it. */
+/** The names of the areas in focus-areas.ts. They are separate so that the help can list them without loading it. */
 export const subjectNames = [
   "services", "jobs", "deployments", "budgets", "quotas", "owners", "namespaces", "room", "probes", "balancers",
   "manifests", "volumes", "nodes", "outages", "evictions", "endings", "elections"

@@ -1,23 +1,22 @@
 /**
- * What a run may be about. Users of one cluster do not do everything at once, and what is wrong with one controller
- * shows when the same few objects of its kind are made, changed and deleted over and over. So in more than half of the
- * runs one subject has its features, its objects from the beginning and most of what users do, and who acts on them
- * sees them late; the other subjects are left out.
+ * Focus areas. A controller's bugs show when the same few objects of its kind are created, changed and deleted
+ * repeatedly. So more than half of the runs have one focus area: its features are on, its objects exist from the start,
+ * it gets most of the operations, and its controllers' watches are delayed. The operations of other areas are off.
  */
 import * as fc from "fast-check"
 import { type Resource, resources } from "#model/kinds.ts"
 import { type Subject, subjectNames } from "#properties/harness/generators/focus-area-names.ts"
 
 interface About {
-  /** What users do mostly. */
+  /** The operations that dominate the run. */
   readonly operations: RegExp
-  /** What else it needs. */
+  /** Other swarm options that the area needs. */
   readonly features: RegExp
-  /** What those who act on it watch: mostly of these something is seen late. */
+  /** The resources that the area's controllers watch. Watch delays mostly affect these. */
   readonly resources: ReadonlyArray<Resource>
-  /** What is wrong is not what they see, but what others left undone: it shows only where little else is wrong. */
+  /** The area's bugs do not depend on stale caches and show only with few other faults, so watches are not delayed. */
   readonly seesWell?: true
-  /** How many of its runs are long, if what is wrong takes its time. */
+  /** The share of long runs, for areas whose bugs take time to show. */
   readonly longRuns?: number
 }
 const subjects = {
@@ -41,7 +40,7 @@ const subjects = {
   namespaces: {
     operations: /^(namespace|account)\./, features: /^$/, resources: ["namespaces", "serviceaccounts", "pods"]
   },
-  /** Pods push each other out, and go while room is made for them. */
+  /** Pods preempt each other, and are deleted during preemption. */
   room: {
     operations: /^pod\.(create|recreate|delete)$/, features: /^(run:scarcity|spec:(priorities|requests))$/,
     resources: ["pods"]
@@ -49,13 +48,13 @@ const subjects = {
   probes: {
     operations: /^pod\.create$/, features: /^(spec:probes|program:server)$/, resources: ["pods"]
   },
-  /** Load balancers come and go, while the cloud and who asks it have troubles of their own. */
+  /** Load balancers are created and deleted while the cloud and its controller manager fail. */
   balancers: {
     operations: /^service\.(create|change|delete)$/,
     features: /^(run:(cloud|services)|scenario:closedCloud|fault:cloud\.trouble|operation:replicaSet\.create)$/,
     resources: ["services", "nodes"]
   },
-  /** What machines run by themselves, and whom their kubelets end for it. */
+  /** Static pods, and the pods that kubelets preempt for them. */
   manifests: {
     operations: /^manifest\./, features: /^(spec:requests|operation:replicaSet\.create)$/, resources: ["pods", "nodes"]
   },
@@ -68,23 +67,23 @@ const subjects = {
     features: /^(scenario:lostNode|spec:selectors)$/,
     resources: ["nodes", "leases", "pods"]
   },
-  /** Nodes go silent with pods on them. */
+  /** Nodes with pods stop sending heartbeats. */
   outages: {
     operations: /^(replicaSet\.create|pod\.(create|delete))$/, features: /^(scenario:lostNode|run:cutOff)$/,
     resources: ["nodes", "leases", "pods"], seesWell: true
   },
-  /** Pods have to leave nodes, come back under their names, and may stay after all. */
+  /** Pods are evicted by taints and recreated under the same names, and taints are removed in time. */
   evictions: {
     operations: /^(node\.taint|pod\.(create|recreate)|replicaSet\.create)$/,
     features: /^(scenario:(lostNode|flapping)|spec:(tolerations|nodeNames))$/,
     resources: ["nodes", "pods"], seesWell: true
   },
-  /** Pods end while the runtime that has to end them is slow, or away. */
+  /** Pods terminate while their container runtime is slow or down. */
   endings: {
     operations: /^(replicaSet\.create|pod\.(create|delete))$/, features: /^(fault:runtime\.slow|spec:graces)$/,
     resources: ["pods"], seesWell: true
   },
-  /** Members of etcd lose each other, and elect anew. */
+  /** etcd members are partitioned and hold elections. */
   elections: {
     operations: /^(replicaSet\.(create|scale)|pod\.create)$/,
     features: /^(scenario:(elections|isolatedMember|splitAndRestart)|run:(halfDone|cutOff))$/,
@@ -92,24 +91,24 @@ const subjects = {
   }
 } as const satisfies Readonly<Record<Subject, About>>
 export { type Subject, subjectNames }
-/** What else is everybody's: pods, sets, nodes. */
+/** The operations that belong to one area only. Those on pods, ReplicaSets and Nodes are shared by all. */
 const kinds = "service|slice|traffic|job|deployment|budget|dependent|namespace|account|quota|range|claim|writer|" +
   "volumes|manifest"
 const particular = new RegExp(`^(run:(services|storage)$|operation:(${kinds})\\.)`)
 
-/** Where more controllers act on each other there is more to go wrong. ASSUMED; together two in three runs. */
+/** Areas in which more controllers interact are likelier. ASSUMED; two in three runs have a focus area. */
 const likelihoods: Readonly<Partial<Record<Subject, number>>> =
   { services: 0.16, jobs: 0.16, room: 0.16, budgets: 0.12 }
 export const likelihoodOf = (subject: Subject): number => likelihoods[subject] ?? 0.05
-/** The feature that says so. */
+/** The swarm option that selects the area. */
 export const about = (subject: Subject): string => `about:${subject}`
-/** Weights of runs that are all about that. */
+/** Weights that give every run this focus area. */
 export const onlyAbout = (subject: Subject): ReadonlyMap<string, number> =>
   new Map(subjectNames.map((one) => [about(one), one === subject ? 1 : 0]))
 const subjectOf = (on: ReadonlySet<string>): Subject | undefined =>
   subjectNames.find((subject) => on.has(about(subject)))
 
-/** Nearly everybody watches pods and nodes. */
+/** The resource of a delayed watch. Without a focus area it favours pods and Nodes, which most components watch. */
 export const watchedIn = (on: ReadonlySet<string>): fc.Arbitrary<Resource> => {
   const subject = subjectOf(on)
   return subject === undefined ? fc.oneof(fc.constantFrom("pods", "pods", "nodes"), fc.constantFrom(...resources))
@@ -118,17 +117,17 @@ export const watchedIn = (on: ReadonlySet<string>): fc.Arbitrary<Resource> => {
 
 const isOwn = (subject: Subject, kind: string): boolean => subjects[subject].operations.test(kind)
 
-const often = 0.95 // ASSUMED: a subject without one of its features is another one.
-/** Controllers are wrong mostly about what they see late, and what comes then; other trouble is not to drown that. */
+const often = 0.95 // ASSUMED: now and then an area runs without one of its features.
+/** Most controller bugs need a stale cache, so these options are likely, and other scenarios are rare. */
 const surprises: ReadonlyMap<string, number> = new Map([
   ["scenario:heldBack", 0.8], ["scenario:overlooked", 0.4], ["run:answers", 0.8], ["run:blindSpots", 0.8]
 ])
 const trouble = ({ longRuns, seesWell }: About, feature: string): number | undefined =>
   (feature === "run:longRun" ? longRuns : seesWell === true ? undefined : surprises.get(feature))
     ?? (feature.startsWith("scenario:") ? 0.15 : undefined) // ASSUMED
-/** What it needs beside its operations. */
+/** Whether the area needs this swarm option besides its operations. */
 export const isFeatureOf = (subject: Subject, feature: string): boolean => subjects[subject].features.test(feature)
-/** How likely the feature is in a run about that; undefined: as ever. */
+/** The option's probability in a run with this focus area; undefined means the default. */
 export const likelihoodIn = (subject: Subject, feature: string): number | undefined =>
   isFeatureOf(subject, feature) || isOwn(subject, feature.replace("operation:", "")) ? often
     : particular.test(feature) ? 0 : trouble(subjects[subject], feature)
@@ -138,7 +137,7 @@ interface Weighted {
   readonly weight: number
 }
 const share = 2 // ASSUMED
-/** Those of the run's subject weigh twice as much as all others together, if they do not anyway. */
+/** Scales the weights so that the focus area's operations weigh at least twice as much as all others together. */
 export const inProportion = <K extends Weighted>(
   kinds: ReadonlyArray<K>, on: ReadonlySet<string>
 ): ReadonlyArray<K> => {
@@ -149,7 +148,7 @@ export const inProportion = <K extends Weighted>(
   const factor = own === 0 ? 1 : Math.max(1, share * (sum(kinds) - own) / own)
   return kinds.map((one) => isOwn(subject, one.kind) ? { ...one, weight: Math.round(one.weight * factor) } : one)
 }
-/** What a run about that begins with. */
+/** Whether operations of this kind create the initial objects of the run's focus area. */
 export const isBeginning = (kind: string, on: ReadonlySet<string>): boolean => {
   const subject = subjectOf(on)
   return subject !== undefined && isOwn(subject, kind) && /\.(create|fill)$/.test(kind)

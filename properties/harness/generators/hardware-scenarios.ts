@@ -1,6 +1,6 @@
 /**
- * Correlated failures of machines as such: one that wears out, and a control plane that loses its power as a whole; and
- * of the provider that they are rented from.
+ * Scenarios of hardware and cloud failure: a worn-out machine, a power loss of the whole control plane, and an
+ * unresponsive cloud provider.
  */
 import * as fc from "fast-check"
 import type { Targets } from "#properties/harness/generators/faults/kind.ts"
@@ -13,7 +13,7 @@ const body = (after_ms: number, fault: object): Placed => ({ ...defined(fault), 
 
 const defects = ["memory", "memory", "cooling", "cooling", "hang", "hang", "flap", "controller", "supplies",
   "switchOff", "switchOff", "reboot"] as const
-/** One machine has one defect after the other, and what would switch or mend it fails as well. */
+/** One machine has a series of defects, and its power supplies and BMC fail too. */
 const wornMachine = (targets: Targets): Group =>
   fc.tuple(fc.oneof(fc.constantFrom(...targets.control), fc.constantFrom(...targets.workers)), fc.array(fc.record({
     what: fc.constantFrom(...defects), gap_ms: logUniform(500, 60_000), lasts: logUniform(1_000, 200_000),
@@ -37,8 +37,8 @@ const wornMachine = (targets: Targets): Group =>
     })
   })
 
-const dark_ms = 40_000 // ASSUMED: with the boots after it everybody's lease and patience is over.
-/** Every machine of the control plane at once, perhaps the others too; they come back one after the other. */
+const dark_ms = 40_000 // ASSUMED: together with the boots, longer than every lease and timeout.
+/** The whole control plane loses power at once, perhaps with the workers. The machines return one by one. */
 const darkControl = (targets: Targets): Group => fc.record({
   lasts: fc.array(logUniform(100, dark_ms), { minLength: targets.control.length, maxLength: targets.control.length }),
   all_ms: fc.option(logUniform(100, dark_ms), { nil: undefined })
@@ -48,7 +48,7 @@ const darkControl = (targets: Targets): Group => fc.record({
     : targets.workers.map((machine) => body(0, { type: "machine.powerLoss", machine, duration_ms: all_ms }))
 ])
 
-/** What was asked of the provider is not done yet, and who asked for it dies, perhaps again and again. */
+/** The cloud controller manager crashes, perhaps repeatedly, while its requests to the provider are pending. */
 const closedCloud = ({ processes }: Targets): Group => {
   const clients = processes.filter((name) => name.startsWith("cloud-controller-manager/"))
   return clients.length === 0 ? fc.constant([]) : fc.record({

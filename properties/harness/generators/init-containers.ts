@@ -1,4 +1,4 @@
-/** What runs before a pod's regular containers, or beside them for as long as they do: init containers, sidecars. */
+/** Generates init containers and sidecars. */
 import * as fc from "fast-check"
 import type { GivenContainer } from "#model/objects/pod.ts"
 import { containerOf, type Program } from "#model/objects/programs.ts"
@@ -8,13 +8,15 @@ import type { Swarm } from "#properties/harness/generators/run-input.ts"
 
 const nothing = fc.constant<Partial<GivenContainer>>({})
 
-/** It comes to its end, now and then not at the first try; one of a pod that somebody looks after may never. */
+/**
+ * An init container that exits, sometimes after failed attempts. In a pod with any restart policy it may always fail.
+ */
 const preparation = (restarts: "Always" | "any"): fc.Arbitrary<Partial<GivenContainer>> => fc.tuple(
   logUniform(10, 10_000),
   fc.constantFrom<Partial<Program>>({}, {}, {}, { fails: 1 }, { fails: 2 }, restarts === "any" ? { exitCode: 1 } : {})
 ).map(([run_ms, end]) => containerOf({ kind: "job", run_ms, ...end }))
 
-/** Its port is its own: the containers of a pod share the pod's address. */
+/** A sidecar. It gets its own port, because the containers of a pod share one IP. */
 const sidecar = (on: Swarm, port: number): fc.Arbitrary<Partial<GivenContainer>> => fc.tuple(
   fc.constantFrom<Program["kind"]>("server", "server", "server", "stubborn", ...on.has("program:crasher")
     ? ["crasher" as const] : []),

@@ -1,11 +1,10 @@
 /**
- * What users do in several steps that fit together: it hardly ever comes about by chance.
- *   - rush: urgent pods come at once, mostly into a cluster that is full. Who made them may take them back at once, as
- *     after a wrong file: they wait for each other in the scheduler's queue, so that it is deciding about some while
- *     they go.
- *   - tenancy: a volume's life. It is claimed, written to by a pod, left, given back, and had by somebody else. Each
- *     step answers what came of the one before, so that controllers are still at that.
- * The names are nobody else's, so that the steps come as they are drawn.
+ * Sequences of related operations that independent generation would hardly ever produce.
+ * - rush: several high-priority pods are created at once, usually in a full cluster. The user may delete them again at
+ *   once, so that the scheduler is still processing some of them when they disappear.
+ * - tenancy: a volume is claimed, written to by a pod, unmounted, released and claimed again. Each step is triggered by
+ *   an effect of the previous one, so that the controllers are still working on it. No other operation uses these
+ *   names.
  */
 import * as fc from "fast-check"
 import type { Moment } from "#model/events/moment.ts"
@@ -28,11 +27,11 @@ const spec = (cpu: string, stop_ms: number, priority: number): GivenPodSpec => (
   containers: [{ name: "main", ...containerOf({ kind: "server", stop_ms }), resources: { requests: { cpu } } }]
 })
 const urgent = 1_000
-/** As much as the smallest node has: one that goes leaves room for one that comes. */
+/** The CPU of the smallest node, so that one victim makes room for one preemptor. */
 const wholeNode_cpu = 2
 const most = 12 // ASSUMED: large clusters are not filled.
-const hesitation_ms = 15 // ASSUMED: less than the scheduler needs for all of them.
-/** From when the others come until they run. */
+const hesitation_ms = 15 // ASSUMED: less than the scheduler needs for all pods of a rush.
+/** The time from the creation of the filler pods until they run. */
 const filling_ms = 15_000 // ASSUMED
 
 const rush = ({ workers }: Topology, from_ms: number, to_ms: number): Story => fc.record({
@@ -56,24 +55,24 @@ const rush = ({ workers }: Topology, from_ms: number, to_ms: number): Story => f
   })]
 })
 
-const rushes_max = 2 // ASSUMED: the second finds what the first has left.
+const rushes_max = 2 // ASSUMED: the second rush meets the state that the first left.
 const rushes = (topology: Topology, from_ms: number, to_ms: number): Story =>
   fc.array(rush(topology, from_ms, to_ms), { minLength: 1, maxLength: rushes_max, size: "max" })
     .map((all) => all.flat())
 
 export const tenants = ["tenant-0", "tenant-1", "tenant-2"] as const
-const soon_ms = 300 // ASSUMED: while a volume is made, mostly.
-const stay_ms = 30_000 // ASSUMED: longer than it takes to attach a volume, mostly.
+const soon_ms = 300 // ASSUMED: usually while the volume is being provisioned.
+const stay_ms = 30_000 // ASSUMED: usually longer than it takes to attach a volume.
 
 type Upon = Omit<Moment, "nth">
 const after = (actor: string, event: string, of: string) => (delay_ms: number): Upon => ({ actor, event, of, delay_ms })
 
-/** One step in five is left out: then those that wait for it do not come. */
+/** One step in five is omitted, and the steps that it would trigger then never happen. */
 const step = (body: fc.Arbitrary<OperationBody>, upon: fc.Arbitrary<Upon>) => fc.record({
   id, body, upon, isDone: fc.constantFrom(true, true, true, true, false)
 })
 
-/** The pod has the tenant's name, and so has its claim. */
+/** The pod and its claim both have the tenant's name. */
 const tenancy = (name: string, scene: Scene, from_ms: number, to_ms: number): Story => {
   const [claimKey, podKey] = [`persistentvolumeclaims/default/${name}#`, `pods/default/${name}#`]
   const placed = (least_ms: number, most_ms: number) =>
@@ -109,5 +108,5 @@ export const stories = ({ on, topology }: Scene, safety_ms: number): Story =>
   : on.has(about("volumes")) && topology.hasStorage === true
     ? tenancies({ on, topology }, elected_ms, Math.min(safety_ms, tenancies_ms)) : fc.constant([])
 const elected_ms = 5_000 // ASSUMED
-const rushes_ms = 60_000 // ASSUMED: before much has gone wrong.
-const tenancies_ms = 200_000 // ASSUMED: what comes of them may take minutes.
+const rushes_ms = 60_000 // ASSUMED: before many faults have accumulated.
+const tenancies_ms = 200_000 // ASSUMED: their consequences may take minutes.

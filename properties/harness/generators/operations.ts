@@ -1,7 +1,4 @@
-/**
- * What users do, drawn: which kinds stands in users/; here times in bursts as well as far apart, and ids drawn with
- * the operation.
- */
+/** Generates a run's operations with their ids and times, in bursts and far apart. The kinds are in operations/. */
 import * as fc from "fast-check"
 import type { Moment } from "#model/events/moment.ts"
 import type { Operation } from "#model/events/operations.ts"
@@ -13,11 +10,11 @@ import type { OperationBody, Scene } from "#properties/harness/generators/operat
 import { withServices } from "#properties/harness/generators/operations/service-create.ts"
 import { operationKinds } from "#properties/harness/generators/operations/table.ts"
 
-/** The claim that it is about: who writes does so to one. */
+/** The PersistentVolumeClaim that the operation concerns, if any. */
 const claimOf = (body: OperationBody): string | undefined =>
   "claim" in body ? body.claim : body.type.startsWith("claim.") && "name" in body ? body.name : undefined
 
-/** The operation on the object of the one before: races are about one object. Of writers they are about the claim. */
+/** Redirects the operation to the previous operation's object or claim, because races need a shared object. */
 const aboutTheSame = (body: OperationBody, last: OperationBody | undefined): OperationBody => {
   if (last === undefined || !("name" in body) || !("name" in last)) return body
   const claim = claimOf(last)
@@ -26,50 +23,49 @@ const aboutTheSame = (body: OperationBody, last: OperationBody | undefined): Ope
   return body.type.split(".")[0] === last.type.split(".")[0] ? { ...body, name: last.name } : body
 }
 
-/** What each kind of operation is about, where that has the operation's name. */
+/** The resource and namespace of the object that an operation's `name` refers to. */
 const resourceOf: Readonly<Record<string, string>> = {
   pod: "pods/default", replicaSet: "replicasets/default", service: "services/default", job: "jobs/default",
   deployment: "deployments/default", budget: "poddisruptionbudgets/default", namespace: "namespaces",
   claim: "persistentvolumeclaims/default", writer: "pods/default"
 }
-/** Users see what became of an object, and answer it at once: while controllers still do. */
+/** A trigger just after an object is created or updated, while its controllers are still reacting. */
 const answer = fc.record({
   nth: fc.constantFrom(1, 1, 2, 3), delay_ms: logUniform(1, 100),
   event: fc.constantFrom("object.created", "object.updated", "object.updated")
 })
-/** Where pods push each other out: while it is being decided about them, and what was decided is under way. */
+/** A trigger for preemption: while a pod is being scheduled or bound. */
 const interruption = fc.record({
   nth: fc.constantFrom(1, 1, 2, 3), delay_ms: logUniform(1, 10),
   event: fc.constantFrom("schedulingQueue.popped", "schedulingQueue.popped", "podBinding.began")
 })
-/** Where a pod's volumes are still being made, for the node that was chosen. */
+/** A trigger while a pod's volumes are being provisioned for the selected node. */
 const preparation = fc.record({
   nth: fc.constantFrom(1, 1, 2), delay_ms: logUniform(1, 300), event: fc.constant("podBinding.began")
 })
 const never = fc.constant(undefined)
-/** The object that it is about, if it names one. */
+/** The stable name of the operation's object, if it has one. */
 const objectOf = (body: OperationBody): string | undefined => {
   const place = resourceOf[body.type.split(".")[0]!]
   return place === undefined || !("name" in body) || body.name.includes("/") ? undefined : `${place}/${body.name}`
 }
-/** What users do so that this happens to an object. */
+/** The operations that can cause each event. */
 const causes: Readonly<Record<string, RegExp>> = {
   "object.deleted": /\.(delete|evict|move|recreate|replace)$/, "object.updated": /./
 }
 const makes = /\.(create|move|recreate)$/
 /**
- * Users answer what comes of what they did last to the same object: who waits for something to happen to it by itself
- * waits in vain, mostly.
+ * Ties the trigger to the last operation on the same object, because an event that no operation causes rarely occurs.
  */
 const answering = (
   body: OperationBody, { event, ...when }: Omit<Moment, "actor">, before: ReadonlyArray<Operation>
 ): Partial<Operation> => {
   const object = objectOf(body)
   if (object === undefined) return {}
-  // What is made anew comes after what was there.
+  // A re-creation waits for the deletion of the previous object.
   const seen = body.type.endsWith(".create") ? "object.deleted" : event
   const actor = seen.startsWith("object.") ? "etcd" : "scheduler"
-  // Schedulers decide about pods; of a claim, about one that is to use it.
+  // The scheduler's events concern pods, so for a claim the trigger is a pod that uses it.
   const isAbout = (one: Operation): boolean => actor === "scheduler" && body.type.startsWith("claim.")
     ? "claim" in one && one.claim === claimOf(body) : objectOf(one) === object
   const cause = before.findLast((one) => (causes[seen] ?? makes).test(one.type) && isAbout(one))
@@ -79,10 +75,10 @@ const answering = (
 }
 
 const burstGap_ms = 2_000 // ASSUMED: about the time of a few round trips and a sync.
-/** The cluster needs some seconds to elect its leaders; earlier operations are lawful but mostly fail. */
+/** The cluster needs some seconds to elect its leaders. Earlier operations are valid, but most of them fail. */
 const firstOperation_ms = 500 // ASSUMED
 
-/** Most runs begin by creating some of what later operations speak of; else most of them would find nothing. */
+/** The initial objects of a run. Without them most later operations would get NotFound. */
 const beginnings = (scene: Scene): fc.Arbitrary<ReadonlyArray<OperationBody>> => {
   const some = (kinds: ReadonlyArray<Operation["type"]>, maxLength: number) => kinds.length === 0 ? fc.constant([])
     : fc.uniqueArray(fc.oneof(...kinds.map((kind): fc.Arbitrary<OperationBody> => operationKinds[kind].draw(scene))),
@@ -96,8 +92,8 @@ const beginnings = (scene: Scene): fc.Arbitrary<ReadonlyArray<OperationBody>> =>
     const made = all.flat()
     const set = made.find(({ type }) => type === "replicaSet.create")
     const claim = made.find(({ type }) => type === "claim.create")
-    // Drawn by itself a Service hardly ever selects a pod, and whoever asks it is refused; and a pod waits in vain for
-    // a claim that nobody has made.
+    // Connects a Service to an initial ReplicaSet, and a writer to an initial claim. Generated independently, they
+    // would hardly ever match.
     return made.map((body): OperationBody =>
       body.type === "service.create" && set !== undefined ? { ...body, set: (set as { name: string }).name }
       : body.type === "writer.create" && claim !== undefined ? { ...body, claim: (claim as { name: string }).name }
@@ -106,7 +102,7 @@ const beginnings = (scene: Scene): fc.Arbitrary<ReadonlyArray<OperationBody>> =>
 }
 const beginning_ms = 15_000 // ASSUMED: while the cluster elects its leaders and just after.
 
-/** As many operations has one: runs that are to be shallow are told none. */
+/** The length of an operation sequence. Runs with a lower bound on operations get none. */
 const story = 20
 export const operations = (
   on: Swarm, topology: Topology, safety_ms: number, maxLength: number

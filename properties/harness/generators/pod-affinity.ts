@@ -1,4 +1,4 @@
-/** What pods are drawn to wish of each other: to be near or apart, to be spread, to have a port of the node alone. */
+/** Generates pod affinity, anti-affinity, topology spread constraints and host ports. */
 import * as fc from "fast-check"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
@@ -8,14 +8,14 @@ import { replicaSetNames } from "#properties/harness/generators/operations/opera
 type Company = Pick<GivenPodSpec, "affinity" | "topologySpreadConstraints">
 
 const topologyKey = fc.constantFrom("kubernetes.io/hostname", zoneLabel)
-/** The pods of one set, or of all. */
+/** Selects the pods of one ReplicaSet, or of all. */
 const labelSelector = fc.oneof(
   fc.constantFrom(...replicaSetNames).map((app) => ({ matchLabels: { app } })),
   fc.constant({ matchExpressions: [{ key: "app", operator: "Exists" as const }] }))
 
 const term = fc.record({ topologyKey, labelSelector })
 const weighted = fc.record({ podAffinityTerm: term, weight: fc.constantFrom(1, 50, 100) })
-/** Apart is what most want; near is hard to come by. */
+/** Favours anti-affinity, which is more common. Required affinity is hard to satisfy. */
 const affinity: fc.Arbitrary<Company> = fc.oneof(
   { weight: 3, arbitrary: term.map((one) =>
     ({ affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [one] } } })) },
@@ -38,12 +38,12 @@ export const company = (on: Swarm): fc.Arbitrary<Company> => fc.tuple(
   on.has("spec:affinities") ? sometimes(affinity) : none, on.has("spec:spreads") ? sometimes(spread) : none
 ).map(([near, even]) => ({ ...near, ...even }))
 
-/** Where servers listen, for Services that ask by name. */
+/** The servers' port, for Services with a named targetPort. */
 export const webPort = { name: "web", containerPort: 8080 }
 const named = fc.constantFrom([webPort], [webPort], undefined)
-/** Few, so that pods want the same. */
+/** Few values, so that pods conflict. */
 const hostPorts = fc.constantFrom(undefined, 8080, 8080, 8081).map((hostPort) =>
   hostPort === undefined ? undefined : [{ containerPort: 80, hostPort, protocol: "TCP" as const }])
-/** What a pod says of its ports. */
+/** The container's `ports`. */
 export const portsSaid = (on: Swarm) =>
   on.has("spec:hostPorts") ? hostPorts : on.has("run:services") ? named : fc.constant(undefined)

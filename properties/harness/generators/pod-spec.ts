@@ -1,4 +1,4 @@
-/** What pods are drawn to be: programs, images, requests, places, tolerations; and how they are made plainer. */
+/** Generates and simplifies pod specs: programs, images, requests, placement and tolerations. */
 import * as fc from "fast-check"
 import type { GivenContainer, GivenPodSpec, Toleration } from "#model/objects/pod.ts"
 import { containerOf, portsOf, type Program } from "#model/objects/programs.ts"
@@ -23,7 +23,7 @@ const program = (on: Swarm): fc.Arbitrary<Program> => {
   return fc.oneof(...programKinds.filter((kind) => on.has(`program:${kind}`)).map((kind) => kinds[kind]))
 }
 
-/** The version of the image; one in four cannot be pulled where images may be bad. */
+/** With the option badImages, one image in four cannot be pulled. */
 const image = (on: Swarm, of: Program): fc.Arbitrary<Pick<GivenContainer, "image" | "args">> =>
   fc.constantFrom("1", "2", ...(on.has("spec:badImages") ? ["1", "missing"] : [])).map((tag) => tag !== "missing"
     ? containerOf(of, tag) : { ...containerOf(of), image: `missing/${of.kind}:1` })
@@ -37,25 +37,25 @@ const requests = (on: Swarm): fc.Arbitrary<Record<string, string> | undefined> =
   return on.has("spec:hugeRequests") ? fc.oneof({ weight: 4, arbitrary: usual }, { weight: 1, arbitrary: huge }) : usual
 }
 
-/** Beside another one it listens elsewhere, unless somebody forgot that the containers of a pod share their ports. */
+/** A second container's program. It usually has its own port, and sometimes conflicts with the first container's. */
 const sideProgram = (on: Swarm): fc.Arbitrary<Program> =>
   fc.tuple(program(on), fc.constantFrom(true, true, true, false)).map(([one, isApart]) =>
     isApart && portsOf(one).length > 0 ? { ...one, ports: [8081] } : one)
 
-/** What it runs, and what is asked of that. */
+/** A container's image and arguments, with its probes and hooks. */
 const asked = (on: Swarm, of: Program): fc.Arbitrary<Partial<GivenContainer>> => {
   const plain = fc.constant({})
   return fc.tuple(image(on, of), on.has("spec:probes") ? probes(of) : plain, on.has("spec:hooks") ? hooks(on) : plain)
     .map(([runs, probed, hooked]) => ({ ...runs, ...probed, ...hooked }))
 }
 
-/** What it holds from its start, and how much more with each minute. */
+/** Adds the program's initial memory use, and its leak per minute. */
 const hungry = (of: Program): fc.Arbitrary<Program> =>
   fc.tuple(fc.constantFrom(undefined, 100, 500, 3_000), fc.constantFrom(undefined, undefined, 100, 2_000))
     .map(([memory_mib, leaks_mib]) => memory_mib === undefined ? of
       : { ...of, memory_mib, ...(leaks_mib === undefined ? {} : { leaks_mib }) })
 
-/** Who has a limit and says nothing else asks for as much. */
+/** With a memory limit the request is omitted, so that the API server defaults it to the limit. */
 const resourcesOf = (
   requests: Record<string, string> | undefined, memory: string | undefined
 ): Pick<GivenContainer, "resources"> => {
@@ -79,20 +79,22 @@ const container = (on: Swarm, name: "main" | "side"): fc.Arbitrary<GivenContaine
   } as GivenContainer))
 
 export const notReady = "node.kubernetes.io/not-ready"
-/** What a user taints a node with to empty it. */
+/** The key of the NoExecute taint that users set. */
 export const evictKey = "plimsoll.test/evict"
 export const unreachable = "node.kubernetes.io/unreachable"
-/** Evicted after so long on a lost node, instead of after the default 300 s. */
+/** Tolerations that evict the pod from a lost node after `seconds`, instead of the default 300 s. */
 const toleratesFor = (seconds: number, keys = [notReady, unreachable]): ReadonlyArray<Toleration> => keys.map((key) =>
   ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: seconds }))
 
-/** A set whose pods tolerate a node that is short of something is refused there, and makes others for ever. */
+/**
+ * A ReplicaSet's pods never tolerate node pressure: the kubelet would reject them, and it would create more for ever.
+ */
 const tolerations = (ofSet: boolean): fc.Arbitrary<ReadonlyArray<Toleration> | undefined> => fc.oneof(
   fc.constantFrom(0, 1, 5, 30, 60).map((seconds) => toleratesFor(seconds)),
-  // The API gives the other one its default, unless it tolerates everything.
+  // Admission adds the default toleration for the other taint.
   fc.tuple(fc.constantFrom(0, 5, 30), fc.constantFrom(notReady, unreachable))
     .map(([seconds, key]) => toleratesFor(seconds, [key])),
-  // Who stays where others have to go leaves a lost node all the same.
+  // Tolerates the users' taint, but is still evicted from a lost node.
   { weight: 3, arbitrary: fc.constantFrom(5, 30, 300).map((seconds): ReadonlyArray<Toleration> =>
     [...toleratesFor(seconds), { key: evictKey, operator: "Exists", effect: "NoExecute" }]) },
   fc.constant(undefined),
@@ -101,9 +103,9 @@ const tolerations = (ofSet: boolean): fc.Arbitrary<ReadonlyArray<Toleration> | u
     effect: "NoSchedule" }] as ReadonlyArray<Toleration>)
 )
 
-/** What users mark some nodes with. */
+/** The label that users put on some nodes. */
 export const diskLabel = { key: "disktype", value: "ssd" } as const
-/** Zones by selector, or by affinity, of which any term will do; or a node that somebody marked. */
+/** Selects zones by nodeSelector or node affinity, or selects the nodes with the users' label. */
 const placeOf = (topology: Topology): fc.Arbitrary<Pick<GivenPodSpec, "nodeSelector" | "affinity">> => {
   const key = "topology.kubernetes.io/zone"
   const zone = fc.constantFrom(...topology.workers.map((worker) => worker.zone))
@@ -118,13 +120,13 @@ const placeOf = (topology: Topology): fc.Arbitrary<Pick<GivenPodSpec, "nodeSelec
   )
 }
 
-/** Of both: where it wants to be, and near whom. */
+/** Merges node affinity with pod affinity. */
 const affinityOf = (place: Partial<GivenPodSpec> | undefined, wishes: Partial<GivenPodSpec>): Partial<GivenPodSpec> =>
   place?.affinity === undefined || wishes.affinity === undefined ? {}
     : { affinity: { ...place.affinity, ...wishes.affinity } }
 
 const gated: Partial<GivenPodSpec> = { schedulingGates: [{ name: "plimsoll.test/gate" }] }
-/** What only a pod of its own may ask for: a set would make such pods for ever. */
+/** Fields for bare pods only. With them a ReplicaSet would create pods for ever. */
 const ownWishes = (on: Swarm, topology: Topology): fc.Arbitrary<Partial<GivenPodSpec>> => fc.record({
   nodeName: !on.has("spec:nodeNames") ? fc.constant(undefined)
     : fc.option(fc.constantFrom(...topology.workers.map(({ name }) => name)), { freq: 2, nil: undefined }),
@@ -138,7 +140,7 @@ const ownWishes = (on: Swarm, topology: Topology): fc.Arbitrary<Partial<GivenPod
 }).map(({ activeDeadlineSeconds, heldBack, nodeName, readinessGates }) => ({
   ...(activeDeadlineSeconds === undefined ? {} : { activeDeadlineSeconds }),
   ...(readinessGates === undefined ? {} : { readinessGates }),
-  // The API forbids both at once.
+  // Validation rejects nodeName together with scheduling gates.
   ...(nodeName !== undefined ? { nodeName } : heldBack)
 }))
 
@@ -163,11 +165,11 @@ export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any
   }))
 }
 
-/** Of a pod that nobody made but a user. */
+/** The spec of a bare pod. */
 export const ownPodSpec = (on: Swarm, topology: Topology): fc.Arbitrary<GivenPodSpec> =>
   fc.tuple(podSpec(on, topology, "any"), ownWishes(on, topology)).map(([all, own]) => ({ ...all, ...own }))
 
-/** Simpler ones, the plainest first. */
+/** Shrink candidates, the simplest first. */
 export const plainer = (spec: GivenPodSpec): ReadonlyArray<GivenPodSpec> => {
   const [first] = spec.containers
   const { initContainers: inits = [] } = spec

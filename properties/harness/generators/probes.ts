@@ -1,4 +1,4 @@
-/** How programs come and go while they run, and what is asked of their containers: probes, and hooks at the end. */
+/** Generates the health of programs over time, and the probes and lifecycle hooks of their containers. */
 import * as fc from "fast-check"
 import type { GivenContainer } from "#model/objects/pod.ts"
 import { portsOf, type Program } from "#model/objects/programs.ts"
@@ -7,7 +7,7 @@ import type { Swarm } from "#properties/harness/generators/run-input.ts"
 
 type Probe = NonNullable<GivenContainer["readinessProbe"]>
 
-/** When it becomes ready, is sick for a while, or hangs for good; mostly nothing of it. */
+/** Makes the program ready late, unhealthy for a while, or hung permanently, or leaves it as it is. */
 export const moods = (program: Program): fc.Arbitrary<Program> => fc.oneof(
   { weight: 3, arbitrary: fc.constant({}) },
   { weight: 3, arbitrary: logUniform(100, 120_000).map((ready_ms) => ({ ready_ms })) },
@@ -23,7 +23,7 @@ const handler = (port: number, path: string): fc.Arbitrary<Pick<Probe, "exec" | 
     { tcpSocket: { port } }
   )
 
-/** Absent where nothing is said: the API gives its default. */
+/** Omitted fields get the API server's defaults. */
 const probe = (port: number, path: string, more: object = {}): fc.Arbitrary<Probe> => fc.tuple(
   handler(port, path),
   fc.record({
@@ -38,14 +38,14 @@ const said = (fields: object): object =>
 
 const maybe = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> => fc.option(arbitrary, { nil: undefined })
 
-/** Who listens nowhere is asked nothing. */
+/** A program without a port gets no probes. */
 export const probes = (program: Program): fc.Arbitrary<Partial<GivenContainer>> => {
   const [port] = portsOf(program)
   if (port === undefined) return fc.constant({})
   return fc.record({
     readinessProbe: maybe(fc.constantFrom(undefined, undefined, 3).chain((successThreshold) =>
       probe(port, "/", { successThreshold }))),
-    // Whoever asks before it is ready whether it is alive stops it each time.
+    // A liveness probe on "/" kills a program that is not ready yet, at every start.
     livenessProbe: maybe(fc.tuple(fc.constantFrom("/livez", "/livez", "/"), fc.constantFrom(undefined, undefined, 3))
       .chain(([path, terminationGracePeriodSeconds]) => probe(port, path, { terminationGracePeriodSeconds }))),
     startupProbe: fc.option(fc.constantFrom(undefined, 10).chain((failureThreshold) =>
@@ -55,7 +55,9 @@ export const probes = (program: Program): fc.Arbitrary<Partial<GivenContainer>> 
 
 type Lifecycle = NonNullable<GivenContainer["lifecycle"]>
 
-/** A pause before the end, in which Services forget the pod. No longer than the shortest grace that is drawn. */
+/**
+ * A preStop delay in which Services drop the pod. A sleep action is no longer than the shortest generated grace period.
+ */
 const preStop = (on: Swarm): fc.Arbitrary<Lifecycle> => {
   const pauses = on.has("spec:graces") ? [1] : [1, 3, 10, 25]
   return fc.oneof(
@@ -64,7 +66,7 @@ const preStop = (on: Swarm): fc.Arbitrary<Lifecycle> => {
     fc.constantFrom("1", "5", "40").map((seconds) => ({ preStop: { exec: { command: ["sleep", seconds] } } }))
   )
 }
-/** Who asks a program that is not ready yet has it stopped each time. */
+/** The `get` hook fails if the program is not ready yet, which kills the container at every start. */
 const postStart: fc.Arbitrary<Lifecycle> = fc.constantFrom<Lifecycle>(
   {}, {}, {}, { postStart: { sleep: { seconds: 1 } } }, { postStart: { exec: { command: ["sleep", "3"] } } },
   { postStart: { exec: { command: ["get", "/"] } } })

@@ -1,8 +1,8 @@
 /**
- * The input of one run, expanded: whoever has it can repeat the run byte for byte. It stands in a trace's header.
+ * The complete input of one run, which determines it byte for byte. A trace's header contains it.
  *
- * Everything that a run decides is here or is a draw keyed by `seed`. Operations and faults carry their ids, so taking
- * one away leaves the draws of the others as they were.
+ * Every decision of a run is here or is a random number keyed by `seed`. Operations and faults have ids, so removing
+ * one leaves the random numbers of the others unchanged.
  */
 import { Schema } from "effect"
 import { Fault } from "#model/events/faults.ts"
@@ -18,13 +18,13 @@ export const Worker = Schema.Struct({
 })
 export type Worker = typeof Worker.Type
 
-/** Each group has the workers of its zone, and can be made larger by machines like the given one. */
+/** Each node group contains the workers of its zone, and grows by machines of the given capacity. */
 export const Cloud = Schema.Struct({
   groups: Schema.Array(Schema.Struct({
     name: Schema.String, zone: Schema.String, capacity: Strings,
     size_min: Schema.Number, size_max: Schema.Number
   })),
-  /** How many machines there may be in all. */
+  /** The maximum total number of machines. */
   quota: Schema.Number
 })
 
@@ -40,9 +40,9 @@ export const Topology = Schema.Struct({
   endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
   /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */
   controllerRequests_per_s: Schema.optionalKey(Schema.Number),
-  /** A driver of network storage is installed. */
+  /** Whether a CSI driver for network storage is installed. */
   hasStorage: Schema.optionalKey(Schema.Boolean),
-  /** Whose machines the workers are. */
+  /** The cloud that provides the workers, if any. */
   cloud: Schema.optionalKey(Cloud)
 })
 export type Topology = typeof Topology.Type
@@ -50,33 +50,36 @@ export type Topology = typeof Topology.Type
 export const RunInput = Schema.Struct({
   seed: Schema.Number,
   topology: Topology,
-  /** The swarm options that were on when the run was drawn: shown, and fed back by coverage; a replay ignores them. */
+  /** The swarm options of the run, for display and for coverage feedback. A replay ignores them. */
   swarm: Schema.Array(Schema.String),
   operations: Schema.Array(Operation),
-  /** Users try again until they are answered: a recorded workload did take place. */
+  /** Users retry until they get a response, because the operations of a recorded workload did take place. */
   persistentUsers: Schema.optionalKey(Schema.Boolean),
   faults: Schema.Array(Fault),
-  /** What strikes while the core works alone; times count from when it began. */
+  /** Faults of the core phase. Their times count from the start of that phase. */
   coreFaults: Schema.optionalKey(Schema.Array(Fault)),
-  /** Order of the run queue, `16 * step + which` each: see impl/sim/kernel.ts. None is first in, first out. */
+  /** Task-order choices, each `16 * step + which`; see impl/sim/kernel.ts. Without any, tasks run in FIFO order. */
   choices: Schema.Array(Schema.Number),
-  /** Operations and faults together. */
+  /** The length of the safety phase, in which operations and faults occur. */
   safety_ms: Schema.Number,
-  /** Survivable core healed, the rest frozen in its faults. 0: no such phase. */
+  /** The length of the core phase, in which only the survivable core is healed. 0 skips it. */
   core_ms: Schema.Number,
-  /** Longest time, all healed, until every promise is kept and the cluster rests. 0: no such phase. */
+  /**
+   * The time limit of the healed phase, which ends when all obligations are met and the cluster is quiescent. 0 skips
+   * it.
+   */
   healed_ms: Schema.Number,
   /**
-   * Of a failure by deadline that is being shrunk or was: the two later phases do not end because all is quiet before
-   * this instant. When all listened, somebody had something to wait for; the one who broke alone might have not.
+   * Set when a missed deadline is shrunk: the later phases do not end for quiescence before this time. In the original
+   * run other monitors may have kept it going, and shrinking runs only the violated one.
    */
   until_ms: Schema.optionalKey(Schema.Number)
 })
 export type RunInput = typeof RunInput.Type
 
 /**
- * Decodes what a trace's header holds; throws a SchemaError that names the path of what is wrong. Its keys come out in
- * the order of the schema: operations and faults are journalled, so their bytes must not depend on who made them.
+ * Decodes the input in a trace's header, or throws a SchemaError with the path of the bad field. Keys come out in
+ * schema order, because operations and faults are written to the trace and their bytes must not depend on their origin.
  */
 export const decodeRunInput = Schema.decodeUnknownSync(RunInput)
 
@@ -88,7 +91,7 @@ export const controlPlane = (topology: Topology): ReadonlyArray<string> =>
   )
 
 const onWorkers = ["kubelet", "container-runtime", "kube-proxy"] as const
-/** Every process of the cluster by the machine that carries it. */
+/** The cluster's processes, by machine. */
 export const processesOf = (topology: Topology): ReadonlyMap<string, ReadonlyArray<string>> => {
   const on = new Map<string, string[]>(controlPlane(topology).map((machine) => [machine, []]))
   const groups = [
@@ -104,7 +107,7 @@ export const processesOf = (topology: Topology): ReadonlyMap<string, ReadonlyArr
   return on
 }
 
-/** Ids, times and amounts are sizes too: a run is smaller when it has less of anything. Used to compare candidates. */
+/** The number of operations, faults and task-order choices. The shrinker compares candidates by it. */
 export const sizeOf = (input: RunInput): number =>
   input.operations.length + input.faults.length + (input.coreFaults?.length ?? 0)
     + input.choices.reduce((n, choice) => n + (choice === 0 ? 0 : 1), 0)

@@ -1,6 +1,6 @@
 /**
- * Correlated failures: shapes of trouble known from operating clusters (post-mortems, Jepsen, the catalogue of bugs),
- * each a group of faults with times relative to its beginning.
+ * Scenarios: correlated failures known from post-mortems, Jepsen and the catalogue of planted bugs. Each is a group of
+ * faults with times relative to its start.
  */
 import * as fc from "fast-check"
 import type { Moment } from "#model/events/moment.ts"
@@ -26,11 +26,11 @@ const cutOff = (targets: Targets, machine: string, oneWay: "no" | "in" | "out", 
 }
 const direction = fc.constantFrom("no", "no", "in", "out") as fc.Arbitrary<"no" | "in" | "out">
 const outage = logUniform(2_000, 120_000)
-/** Longer than a node's grace, mostly; longer than the default tolerations, sometimes. */
+/** Usually longer than the node monitor grace period, and sometimes longer than the default tolerations. */
 const absence = logUniform(45_000, 420_000)
 const control = (targets: Targets) => fc.constantFrom(...targets.control)
 
-/** An API server is cut off from the store, clients are sent to it, and some of them start anew against it. */
+/** An API server is cut off from etcd, the load balancer sends clients to it, and some of them restart. */
 const fallsBehind = (targets: Targets): Group =>
   fc.record({
     server: fc.nat(targets.topology.apiServers - 1), way: direction, lasts: duration, pin_ms: outage,
@@ -44,14 +44,14 @@ const fallsBehind = (targets: Targets): Group =>
       { type: gently ? "process.restart" : "process.crash", process: name, restart_ms: 500 }))
   ])
 
-/** A process stands still for about as long as a lease or an election, then goes on as if nothing had been. */
+/** Processes pause for about the length of a lease or an election, then resume with their old state. */
 const longPause = (targets: Targets): Group =>
   fc.array(fc.tuple(process(targets), logUniform(500, 90_000), logUniform(1, 60_000)),
     { minLength: 1, maxLength: 3, size: "max" })
     .map((pauses) => pauses.map(([name, duration_ms, after]) =>
       body(after, { type: "process.pause", process: name, duration_ms })))
 
-/** The same process dies again and again, sooner or later after each start. */
+/** One process crashes repeatedly, at varying times after each start. */
 const crashLoop = (targets: Targets): Group =>
   fc.tuple(process(targets), fc.array(logUniform(5, 20_000), { minLength: 2, maxLength: 6, size: "max" }),
     logUniform(10, 5_000))
@@ -60,10 +60,7 @@ const crashLoop = (targets: Targets): Group =>
       return gaps.map((gap) => body(at += gap + restart_ms, { type: "process.crash", process: name, restart_ms }))
     })
 
-/**
- * All workers of a zone at once, or all but one or two: their power, their cards, or the way between them and the
- * control plane.
- */
+/** All workers of a zone, or all but one or two, lose their power, their NICs or their link to the control plane. */
 const zoneOutage = (targets: Targets): Group =>
   fc.tuple(fc.constantFrom(...targets.topology.workers.map(({ zone }) => zone)),
     fc.constantFrom("power", "nic", "partition"), fc.oneof(duration, absence), fc.constantFrom(0, 0, 1, 2))
@@ -78,8 +75,8 @@ const zoneOutage = (targets: Targets): Group =>
     })
 
 /**
- * Nodes that are not heard of: cut off, switched off, or without their kubelets. Their processes may restart meanwhile,
- * and their containers may go on alone.
+ * Nodes stop sending heartbeats: they are partitioned, powered off, or without a kubelet. Their processes may restart
+ * meanwhile, and their containers may keep running.
  */
 const lostNode = (targets: Targets): Group =>
   fc.record({
@@ -103,9 +100,9 @@ const lostNode = (targets: Targets): Group =>
       : { type: "network.partition", from: [name], to: targets.control, oneWay: how === "half", duration_ms: lasts }
     return [body(at_ms, lost), ...how === "kubelet" ? [] : again]
   }))
-const longAbsence_ms = 1_000_000 // ASSUMED: until somebody looks after it.
+const longAbsence_ms = 1_000_000 // ASSUMED: until an administrator intervenes.
 
-/** A member of the control plane is alone, in both or one direction; perhaps its clock runs on another rate as well. */
+/** A control-plane machine is partitioned from the others, in one or both directions. Its clock may drift too. */
 const isolatedMember = (targets: Targets): Group =>
   fc.tuple(control(targets), direction, duration, fc.constantFrom(undefined, 0.9, 1.1))
     .map(([machine, way, lasts, rate]) => targets.control.length === 1 ? [] : [
@@ -120,7 +117,7 @@ const rollingReboot = (targets: Targets): Group =>
     .map(([machines, gap, hard]) => machines.slice(0, 8).map((machine, i) =>
       body(i * gap, { type: hard ? "machine.kernelPanic" : "machine.reboot", machine })))
 
-/** Bad network among the control plane: slow, lossy and reset links, short cuts, all at once and changing. */
+/** An unreliable control-plane network: overlapping slow, lossy and reset links, short partitions and pauses. */
 const weather = (targets: Targets): Group =>
   fc.array(
     fc.record({
@@ -141,11 +138,11 @@ const weather = (targets: Targets): Group =>
     return [body(after, { type: "network.partition", from: [a], to: [b], oneWay, duration_ms: lasts })]
   }))
 
-/** The first process of a machine of the control plane. */
+/** The first process on a control-plane machine. */
 const processAt = (targets: Targets, machine: string): string =>
   targets.processes.find((name) => name.endsWith(machine.slice(machine.indexOf("-")).replace("-", "/")))!
 
-/** The control plane splits; while it is split, processes on either side crash and come back. */
+/** The control plane is partitioned, and meanwhile processes on either side crash and restart. */
 const splitAndRestart = (targets: Targets): Group =>
   fc.record({
     cut: control(targets), way: direction, lasts: outage,
@@ -157,9 +154,9 @@ const splitAndRestart = (targets: Targets): Group =>
   ])
 
 /**
- * Elections in bad weather: the links among the stores are slow, each way in its own measure, and lose much, and
- * whoever is elected goes away soon after, so that candidates meet, messages of one term arrive after its decision,
- * and a leader that stood still goes on as if it led.
+ * Contested etcd elections. The links between members are asymmetrically slow and lossy, and each new leader fails soon
+ * after its election. So candidates compete, messages arrive after their term is decided, and a paused leader resumes
+ * as if it still led.
  */
 const elections = (targets: Targets): Group => {
   const stores = targets.control.slice(0, targets.topology.etcds)
@@ -180,12 +177,12 @@ const elections = (targets: Targets): Group => {
         : { type: `process.${how}`, process: "etcd", restart_ms: down_ms }),
       upon: { actor: "etcd", event: "raft.elected", nth: i + 1, delay_ms }
     })),
-    // The first election needs a cause of its own.
+    // Restarts every member, to cause the first election.
     ...stores.map((_, i) => body(10 * i, { type: "process.restart", process: `etcd/${i}`, restart_ms: 10 }))
   ])
 }
 
-/** Servers and stores come and go within seconds, or stall: whoever writes meanwhile is left with half an answer. */
+/** API servers and etcd members restart or pause within seconds, so concurrent writes have unknown outcomes. */
 const flapping = (targets: Targets): Group => {
   const isServer = (name: string) => name.startsWith("etcd/") || name.startsWith("api-server/")
   return fc.array(fc.record({
@@ -203,16 +200,13 @@ const flapping = (targets: Targets): Group => {
 }
 
 const soon_ms = 50 // ASSUMED: some round trips.
-/** Those that act on what others wrote have more to leave undone. */
+/** Favours the components that react to others' writes, since they have more multi-step work to interrupt. */
 const actors = fc.oneof(...components.map((component) => ({
   weight: component === "controller-manager" ? 5 : component === "scheduler" || component === "kubelet" ? 2 : 1,
   arbitrary: fc.constant(component)
 })))
 const strikes_max = 10 // ASSUMED
-/**
- * Lines to strike at: the same one a few times over, or the first ones of some of the things that the component
- * decides.
- */
+/** Event triggers: several occurrences of one event, or the first occurrences of some of the component's decisions. */
 const strikes = (component: string): fc.Arbitrary<ReadonlyArray<Pick<Moment, "event" | "nth">>> => {
   const one = fc.record({
     event: fc.oneof({ weight: 2, arbitrary: fc.constantFrom(...writesOf(component)) },
@@ -223,12 +217,12 @@ const strikes = (component: string): fc.Arbitrary<ReadonlyArray<Pick<Moment, "ev
     .map((nths) => decisionsOf(component).map((event, i) => ({ event, nth: nths[i]! })).filter(({ nth }) => nth > 0))
   return fc.oneof({ weight: 1, arbitrary: one }, { weight: 2, arbitrary: some })
 }
-/** Draws for a group: one for each decision of the component that has most, and for each strike at one line. */
+/** The most faults in a group: one per decision of the component with the most, or one per repeated trigger. */
 const most = Math.max(strikes_max, ...components.map((component) => decisionsOf(component).length))
 /**
- * Work left half done: when a process of a component writes a certain line, it dies or stands still right there, mostly
- * between two of its writes, and so may its successors ("intermediate states" of Sieve, OSDI 2022); or whom it has just
- * asked does. It costs no time and goes with every other scenario.
+ * Interrupted work (the "intermediate states" of Sieve, OSDI 2022). When a process records a certain event, usually
+ * between two of its writes, it crashes or pauses there, and so may its successors; or the server that it has just
+ * called does. This needs no extra time and combines with every other scenario.
  */
 export const halfDone = (targets: Targets): Group => {
   const servers = targets.processes.filter((name) => name.startsWith("api-server/") || name.startsWith("etcd/"))
@@ -250,7 +244,7 @@ interface Blow {
   readonly how: string
   readonly gone_ms: number
 }
-/** `who`: a process, or a component, of which the one is meant that wrote the line. */
+/** `who` is a process, or a component; the latter means the instance that recorded the triggering event. */
 const blowOf = ({ who, how, gone_ms }: Blow): object =>
   how === "pause" ? { type: "process.pause", process: who, duration_ms: gone_ms }
   : how === "power" ? { type: "machine.powerLoss", machine: who, duration_ms: gone_ms }
@@ -260,8 +254,8 @@ const blowOf = ({ who, how, gone_ms }: Blow): object =>
 
 const seldom = components.flatMap((component) => seldomOf(component).map((event) => ({ component, event })))
 /**
- * The same for what few runs come to: whoever writes it may be cut off at once, the first time or the second. Nothing
- * is lost where it does not come to that.
+ * Like `halfDone`, for rare events: the process may fail at the first or second occurrence. A run that never reaches
+ * the event is unaffected.
  */
 export const cutOffAtSeldom = (): Group => fc.tuple(
   fc.constantFrom(1, 2, 4),
@@ -279,7 +273,7 @@ const scenarios: Readonly<Record<ScenarioKind, (targets: Targets) => Group>> = {
   elections, flapping
 }
 
-/** A group of faults of the scenarios that are on; undefined when none is. */
+/** The faults of one enabled scenario; undefined if none is enabled. */
 export const scenario = (targets: Targets, on: Swarm): Group | undefined => {
   const enabled = (Object.keys(scenarios) as ScenarioKind[]).filter((kind) => on.has(`scenario:${kind}`))
   return enabled.length === 0 ? undefined : fc.oneof(...enabled.map((kind) =>

@@ -1,10 +1,10 @@
 /**
- * What a controller sees goes wrong, by the world's doing: the patterns of Sieve (Sun et al., OSDI 2022), each a group
- * of faults as in scenarios.ts. The fourth, work that a crash leaves half done, is `halfDone` there.
- *   - heldBack: it acts, and what it watches stands still.
- *   - timeTravel: it starts anew against an API server that is behind, though nothing is wrong with either.
- *   - overlooked: what it watches stands still, and when it goes on the servers know of the last state only, so that
- *     what was between is never seen (a deletion and a creation look like an update).
+ * Scenarios that make a controller's view stale, after Sieve (Sun et al., OSDI 2022). Each is a group of faults as in
+ * scenarios.ts, which also has Sieve's intermediate states (`halfDone`).
+ * - heldBack: the controller keeps acting while one of its watches is stalled.
+ * - timeTravel: it restarts against a healthy API server whose cache is behind.
+ * - overlooked: its watch stalls, and afterwards the servers have only the latest state. It never observes the changes
+ *   in between, so a deletion and a creation look like an update.
  */
 import * as fc from "fast-check"
 import type { Moment } from "#model/events/moment.ts"
@@ -22,17 +22,17 @@ const instancesOf = ({ processes }: Targets, component: string): ReadonlyArray<s
 
 const component = fc.constantFrom("controller-manager", "controller-manager", "controller-manager", "scheduler",
   "kubelet")
-/** Whoever of them writes that line. */
+/** A trigger on an event of any instance of the component. */
 const lineOf = (actors: fc.Arbitrary<string>) => actors.chain((actor) => fc.record({
   actor: fc.constant(actor),
   event: fc.oneof(fc.constantFrom(...writesOf(actor)), fc.constantFrom(...decisionsOf(actor))),
   nth: logUniform(1, 40), delay_ms: fc.oneof(fc.constant(0), logUniform(1, 1_000))
 }))
 const line = lineOf(component)
-/** Who has a driver of storage has one more that acts on what it watches. */
+/** In a cluster with storage, the CSI driver is a target too. */
 const lineIn = ({ topology }: Targets) => topology.hasStorage === true
   ? lineOf(fc.oneof({ weight: 3, arbitrary: component }, { weight: 1, arbitrary: fc.constant("csi-driver") })) : line
-/** From a round trip to longer than a quarantine and the rounds after it. */
+/** From one round trip to longer than the pod GC's quarantine and the periods after it. */
 const while_ms = logUniform(20, 120_000)
 
 const heldBack = (targets: Targets): Group =>
@@ -57,7 +57,7 @@ interface Gap {
   readonly before_ms: number
   readonly gone_ms: number
 }
-/** The servers start anew meanwhile, and know nothing of what was before. */
+/** Stalls the watches and restarts the API servers meanwhile, so that their watch caches lose the history. */
 const unseen = (
   targets: Targets, watchers: ReadonlyArray<string>, { upon, resource, before_ms, gone_ms }: Gap
 ): ReadonlyArray<Placed> => [
@@ -71,7 +71,7 @@ const overlooked = (targets: Targets): Group => fc.record({
   upon: line, resource: targets.watched, before_ms: while_ms, gone_ms: logUniform(10, 2_000)
 }).map((gap) => unseen(targets, [gap.upon.actor], gap))
 
-/** The same from the instant in which something goes: what comes under its name looks like a change of it. */
+/** The same, triggered by a deletion, so that a new object of that name looks like an update of the old one. */
 const replaced = (targets: Targets): Group => fc.record({
   resource: targets.watched, nth: fc.constantFrom(1, 2, 3, 4), before_ms: logUniform(20, 10_000),
   gone_ms: logUniform(10, 2_000)

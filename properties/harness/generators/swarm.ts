@@ -1,6 +1,6 @@
 /**
- * Swarm options: each run has whole features, kinds of operations and kinds of faults on or off. A run with few kinds
- * goes deep where a run with all of them only scratches (Groce et al., "Swarm Testing", ISSTA 2012).
+ * Swarm options: each run turns whole features, kinds of operations and kinds of faults on or off. A run with few kinds
+ * explores them more deeply than a run with all (Groce et al., "Swarm Testing", ISSTA 2012).
  */
 import * as fc from "fast-check"
 import { faultKinds } from "#properties/harness/generators/faults.ts"
@@ -33,15 +33,15 @@ const specFeatures = [
 
 const isCompany = (feature: string): boolean => ["affinities", "spreads", "hostPorts"].includes(feature)
 
-/** What most of the cluster's promises are about: stores that elect, nodes that are lost. */
+/** The scenarios that most cluster-wide properties concern: etcd elections and lost nodes. */
 export const likely: ReadonlyMap<string, number> = new Map([["elections", 0.6], ["lostNode", 0.7]])
 
-/** Those whose transitions nothing else takes are a little likelier. */
+/** The scenarios that alone reach certain transitions are slightly likelier. */
 const hardship: ReadonlyMap<string, number> = new Map<string, number>(
   [...[...hardshipKinds, ...breakdownKinds].map((kind) => [kind, 0.2] as const),
   ["lameStore", 0.35], ["unanswered", 0.35]])
 
-/** Every feature and how likely it is to be on in a run before coverage says otherwise. */
+/** Every swarm option, with its probability before coverage feedback. */
 export const features: ReadonlyMap<string, number> = new Map<string, number>([
   ...Object.entries(operationKinds).map(([kind, { likelihood = 0.6 }]) => [`operation:${kind}`, likelihood] as const),
   ...Object.entries(faultKinds).map(([kind, { likelihood = 0.35 }]) => [`fault:${kind}`, likelihood] as const),
@@ -54,21 +54,21 @@ export const features: ReadonlyMap<string, number> = new Map<string, number>([
   ["run:calmStart", 0.6], ["run:persistentUsers", 0.5], ["run:halfDone", 0.6], ["run:cutOff", 0.6],
   ["run:services", 0.35], ["run:answers", 0.5], ["run:cloud", 0.25], ["run:storage", 0.2], ["run:files", 0.15],
   ["run:blindSpots", 0.25],
-  /** Small nodes, large pods: few fit beside each other. */
+  /** Small nodes and large pods, so that few pods fit on a node. */
   ["run:scarcity", 0.1],
   ...subjectNames.map((subject) => [about(subject), likelihoodOf(subject)] as const)
 ])
 
-/** Probability of each feature; those absent keep the one of `features`. */
+/** Probabilities by option. Absent options have the probability in `features`. */
 export type Weights = ReadonlyMap<string, number>
 
 const grain = 10_000
-/** Without a way to create pods nothing happens: one of the two is always on. */
+/** One of these is always on, because nothing happens without pods. */
 const creates = ["operation:replicaSet.create", "operation:pod.create"] as const
 
 /**
- * Half of the runs have two scenarios at most, and no other faults but those that the run is about: what the two do to
- * each other is not drowned.
+ * Half of the runs have at most two scenarios and only the single faults of their focus area, so that other faults do
+ * not mask how the two interact.
  */
 const scenariosInFocus = 2
 const focus = (on: Set<string>, order: ReadonlyArray<string>, subject: Subject | undefined): void => {
@@ -101,11 +101,11 @@ export const swarm = (weights: Weights = new Map()): fc.Arbitrary<Swarm> =>
     return on
   })
 
-/** Runs that are remembered, about: each one weighs less by this factor after the next. */
+/** The decay factor of a run's weight with each later run. */
 const memory = 0.995 // ASSUMED: two hundred runs.
-/** Runs that a feature must have before it moves far from its base. */
+/** The weight of the prior, in runs. An option needs about this many runs to move far from its base probability. */
 const doubt = 20 // ASSUMED
-/** How far the odds of a feature may be moved, either way: coverage is not all that a bug needs. */
+/** The largest factor by which feedback changes an option's odds, since bugs need more than coverage. */
 const mostPull = 3 // ASSUMED
 
 interface Tally {
@@ -115,16 +115,16 @@ interface Tally {
 const meanOf = (tally: Tally, prior: number): number => (tally.sum + doubt * prior) / (tally.runs + doubt)
 
 /**
- * Feedback by rarity: a run is worth the more, the fewer runs before it took the transitions that it took. A feature
- * becomes likelier when the runs that have it are worth more than those that lack it, and the other way round.
- * Depends on nothing but the runs before, so a campaign repeats from its seed.
+ * Coverage feedback. A run scores higher the fewer earlier runs took its transitions. An option becomes likelier if the
+ * runs with it score higher than those without, and vice versa. The weights depend only on earlier runs, so a campaign
+ * is reproducible from its seed.
  */
 export class Feedback {
   readonly #weights = new Map(features)
   readonly #all: Tally = { runs: 0, sum: 0 }
   readonly #with = new Map<string, Tally>([...features.keys()].map((feature) => [feature, { runs: 0, sum: 0 }]))
 
-  /** `rarity`: the sum, over the transitions that the run took, of 1 / the runs that have taken it. */
+  /** `rarity`: the sum of 1 / n over the run's transitions, where n runs have taken the transition so far. */
   learn(on: Iterable<string>, rarity: number): void {
     const worth = Math.log2(1 + rarity)
     const present = new Set(on)
@@ -140,7 +140,7 @@ export class Feedback {
     }
   }
 
-  /** As they are now; to the grain of a draw, so that they can be written down. */
+  /** The current weights, rounded to the generator's precision so that they can be stored exactly. */
   frozen(): Weights {
     return new Map([...this.#weights].map(([feature, weight]) => [feature, Math.round(weight * grain) / grain]))
   }

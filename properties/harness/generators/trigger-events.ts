@@ -1,4 +1,4 @@
-/** Which lines each kind of process writes, from the vocabulary: moments at which a fault may strike. */
+/** The event types that each kind of process records, from the event schemas. They serve as triggers for faults. */
 import { ApiServerEvent } from "#model/events/api-server.ts"
 import { ClientEvent } from "#model/events/client.ts"
 import { CloudControllerManagerEvent } from "#model/events/cloud-controller-manager.ts"
@@ -33,7 +33,7 @@ const events: Readonly<Record<string, ReadonlyArray<string>>> = {
     NodeGroupEvent),
   "csi-driver": typesOf(ClientEvent)
 }
-/** What a process does to the world outside of it: between two of these lies what a crash leaves half done. */
+/** Events around a process's external effects. A crash between two of them leaves work half done. */
 const writes: Readonly<Record<string, ReadonlyArray<string>>> = {
   etcd: ["entry.applied", "entry.applied", "vote.granted", "raft.campaigned", "raft.elected"],
   "api-server": ["kv.invoked", "kv.returned", "write.requested", "write.done"],
@@ -46,7 +46,7 @@ const writes: Readonly<Record<string, ReadonlyArray<string>>> = {
   "cloud-controller-manager": ["request.sent", "request.answered", "elector.acquired", "sync.planned"],
   "csi-driver": ["request.sent", "request.answered", "sync.planned"]
 }
-/** What a process decides in one line and carries out in several writes: rare, so that the first few count. */
+/** Decisions that take several writes to carry out. They are rare, so the first few occurrences are the triggers. */
 const decisions: Readonly<Record<string, ReadonlyArray<string>>> = {
   etcd: ["raft.campaigned", "raft.elected", "vote.granted"],
   "api-server": ["kv.invoked", "write.requested", "finalizers.emptied"],
@@ -64,7 +64,7 @@ const decisions: Readonly<Record<string, ReadonlyArray<string>>> = {
     "idleNode.drained"],
   "csi-driver": ["elector.acquired", "sync.planned", "sync.wrote"]
 }
-/** What fewer than half of the runs write (of 250, drawn and counted), and after which something is left to do. */
+/** Events that fewer than half of 250 generated runs recorded, and after which work remains to be done. */
 const seldoms: Readonly<Record<string, ReadonlyArray<string>>> = {
   etcd: ["wal.truncated", "raft.outvoted", "raft.quorumLost", "history.marked"],
   "api-server": ["finalizers.emptied", "watchCache.reset", "apiServer.draining", "apiServer.becameUnready",
@@ -84,7 +84,7 @@ const seldoms: Readonly<Record<string, ReadonlyArray<string>>> = {
     "idleNode.drained"],
   "csi-driver": ["sync.failed", "retry.postponed"]
 }
-/** What a process writes while it starts. */
+/** Events during a process's start-up. */
 const beginnings: Readonly<Record<string, ReadonlyArray<string>>> = {
   etcd: ["wal.truncated", "wal.truncated", "member.bootstrapped", "member.recovered", "raft.recovered",
     "raft.followed"],
@@ -102,7 +102,7 @@ const beginnings: Readonly<Record<string, ReadonlyArray<string>>> = {
 }
 /** "scheduler" of "scheduler/1", and of "scheduler". */
 const componentOf = (process: string): string => process.split("/")[0]!
-/** Of every cluster. */
+/** The components that every cluster has. */
 export const components = Object.keys(events)
   .filter((component) => component !== "cloud-controller-manager" && component !== "csi-driver")
 export const eventsOf = (process: string): ReadonlyArray<string> => events[componentOf(process)]!

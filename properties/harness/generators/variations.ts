@@ -1,6 +1,6 @@
 /**
- * Runs near a known one: some of what it does is left out, moved a little in time, or joined by other faults and
- * another order; one in three stays as it was but for these and its chances.
+ * Variations of a corpus entry. Some operations and faults are dropped or shifted in time, and new faults and
+ * task-order choices are added. One variation in three drops and shifts nothing.
  */
 import * as fc from "fast-check"
 import type { Fault } from "#model/events/faults.ts"
@@ -16,14 +16,14 @@ interface Nudge {
   readonly by_ms: number
 }
 const still: Nudge = { isKept: true, by_ms: 0 }
-/** One in ten is left out, one in three is moved. */
+/** One item in ten is dropped, and one in three is shifted. */
 const nudge: fc.Arbitrary<Nudge> = fc.record({
   draw: fc.nat(9), isMoved: fc.constantFrom(false, false, true), far_ms: logUniform(1, nudge_ms), isLater: fc.boolean()
 }).map(({ draw, isMoved, far_ms, isLater }) =>
   ({ isKept: draw > 0, by_ms: !isMoved ? 0 : isLater ? far_ms : -far_ms }))
 
 type Placed = { readonly at_ms: number; readonly upon?: Moment }
-/** What waits for a line comes longer or shorter after it. */
+/** Shifts an item's time, or its delay if it has an event trigger. */
 const moved = <T extends Placed>(one: T, by_ms: number, latest_ms: number): T => one.upon === undefined
   ? { ...one, at_ms: Math.min(latest_ms, Math.max(0, one.at_ms + by_ms)) }
   : { ...one, upon: { ...one.upon, delay_ms: Math.max(0, one.upon.delay_ms + by_ms) } }
@@ -36,12 +36,12 @@ const nudged = <T extends Placed>(
 }).sort((a, b) => a.at_ms - b.at_ms)
 
 export interface Other {
-  /** Further faults for that input. */
+  /** Generates additional faults for the input. */
   readonly faults: (input: RunInput) => fc.Arbitrary<ReadonlyArray<Fault>>
   readonly choices: fc.Arbitrary<ReadonlyArray<number>>
 }
 
-/** Also an input that was shrunk to what broke it goes through all phases. */
+/** A variation has all phases, even if its corpus entry was shrunk to fewer. */
 export const variation = (
   known: RunInput, { faults, choices }: Other, phases: Pick<RunInput, "core_ms" | "healed_ms">
 ): fc.Arbitrary<RunInput> => {

@@ -1,9 +1,9 @@
 /**
- * Nothing is wrong with anybody, and somebody hears late. It costs no time, and goes with every other trouble.
- *   - newcomers: pods get their nodes, and who decides about them and what they use does not see for a while what
- *     becomes of them.
- *   - heirs: claims go, and who is to delete their volumes does not see who gets them next.
- *   - deafNodes: kubelets do not hear who has to go, for as long as it may take others to lose their patience.
+ * Scenarios in which all components are healthy but a watch is delayed. They need no extra time and combine with every
+ * other scenario.
+ * - newcomers: pods are bound, and for a while the scheduler and the controllers do not observe what happens to them.
+ * - heirs: claims are deleted, and the CSI driver, which deletes their volumes, does not observe the next binding.
+ * - deafNodes: kubelets do not observe pod deletions, for long enough that other components' timeouts expire.
  */
 import * as fc from "fast-check"
 import type { Moment } from "#model/events/moment.ts"
@@ -21,10 +21,10 @@ const instancesOf = ({ processes }: Targets, component: string): ReadonlyArray<s
   processes.filter((name) => name.startsWith(`${component}/`))
 
 interface Newcomers {
-  /** One of which it is; absent: any pod. */
+  /** The names of the pods; absent means any pod. */
   readonly names?: ReadonlyArray<string>
   readonly upon: Pick<Moment, "actor" | "event" | "delay_ms">
-  /** How long the scheduler does not see them: about as long as it is busy with them. */
+  /** The delay of the scheduler's watch: about as long as the scheduler works on those pods. */
   readonly busy_ms: fc.Arbitrary<number>
 }
 const newcomersOf = (on: Swarm): Newcomers =>
@@ -32,7 +32,7 @@ const newcomersOf = (on: Swarm): Newcomers =>
     upon: { actor: "etcd", event: "object.created", delay_ms: 12 } }
   : { upon: { actor: "scheduler", event: "podBinding.began", delay_ms: 0 }, busy_ms: logUniform(50, 5_000),
     ...on.has(about("volumes")) ? { names: tenants } : {} }
-/** Shorter than what counts as an outage. */
+/** Too short to count as an outage. */
 const spell_ms = logUniform(1_000, 45_000)
 const newcomers = (on: Swarm, targets: Targets): Group => {
   const { busy_ms, names, upon } = newcomersOf(on)
@@ -43,11 +43,11 @@ const newcomers = (on: Swarm, targets: Targets): Group => {
     ...instancesOf(targets, "controller-manager").map((process) => hold(process, "pods", lasts, moment))
   ]))).map((drawn) => drawn.flat())
 }
-/** Which of those that come, where it is any. */
+/** The occurrences that serve as triggers if no pod is named. */
 const any = [1, 3, 6] as const // ASSUMED
 
 const claims = [1, 2, 3, 4] as const // ASSUMED: few runs delete more.
-/** Longer than the storage takes to detach a volume: then it may go. */
+/** Longer than it takes to detach a volume, after which it may be deleted. */
 const detaching_ms = logUniform(2_000, 30_000)
 const heirs = (targets: Targets): Group => fc.tuple(...claims.map((nth) =>
   fc.record({ delay_ms: logUniform(10, 100), lasts: detaching_ms }).map(({ delay_ms, lasts }) =>
@@ -59,7 +59,7 @@ export const blindSpots = (on: Swarm, targets: Targets): Group =>
   fc.tuple(newcomers(on, targets), ...targets.topology.hasStorage === true ? [heirs(targets)] : [])
     .map((all) => all.flat())
 
-/** Most of those that have a volume in use, until somebody looks after them. */
+/** Stalls the pod watch of most kubelets that have a volume in use, until the faults are healed. */
 export const deafNodes: Group = fc.tuple(...tenants.map((tenant) => fc.record({
   tenant: fc.constant(tenant), delay_ms: logUniform(100, 1_000), isDeaf: fc.constantFrom(true, true, true, false)
 }))).map((drawn) => drawn.filter(({ isDeaf }) => isDeaf).map(({ delay_ms, tenant }) => hold("kubelet", "pods",

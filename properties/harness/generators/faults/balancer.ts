@@ -1,4 +1,4 @@
-/** The load balancer knows one backend only. */
+/** The load balancer sends all connections to one API server. */
 import * as fc from "fast-check"
 import { duration, fields, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 

@@ -1,4 +1,4 @@
-/** The cloud takes a machine back for good, or its provider has troubles of its own. */
+/** The cloud reclaims a machine permanently, or the provider's API fails. */
 import * as fc from "fast-check"
 import { duration, fields, type FaultKinds, worker } from "#properties/harness/generators/faults/kind.ts"
 

@@ -1,4 +1,4 @@
-/** A disk is slow, full, read-only or broken, or an empty one takes its place. */
+/** A disk is slow, full, read-only or broken, or is replaced by an empty one. */
 import * as fc from "fast-check"
 import { duration, fields, machine, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 

@@ -1,4 +1,4 @@
-/** What a kind of fault is to the engine, and what all kinds are drawn from. */
+/** The interface of a kind of fault, and the generators that all kinds share. */
 import * as fc from "fast-check"
 import type { Fault, FaultOf } from "#model/events/faults.ts"
 import { machineOf } from "#properties/faults.ts"
@@ -13,26 +13,26 @@ type Body<F> = F extends unknown ? Omit<F, "id" | "at_ms"> : never
 export type FaultBody = Body<Fault>
 
 export interface FaultKind<F extends Fault> {
-  /** How likely it is to be on in a run, if it is rarer than others. */
+  /** The probability that the kind is enabled in a run, if it is below the default. */
   readonly likelihood?: number
   readonly draw: (targets: Targets) => fc.Arbitrary<Body<F>>
-  /** Simpler forms of its own, the boldest first; what all faults have is made simpler for all. */
+  /** Shrink candidates for this kind, most aggressive first. faults.ts adds those that apply to all kinds. */
   readonly simpler?: (fault: F) => ReadonlyArray<F>
-  /** What is left of it on fewer machines, if it is not simply gone with one of them. */
+  /** Restricts the fault to these machines. Without it, the fault is dropped with any of its machines. */
   readonly within?: (fault: F, machines: ReadonlySet<string>) => F
-  /** Not in every cluster. */
+  /** Whether the fault can occur in this topology. */
   readonly isPossible?: (topology: Topology) => boolean
-  /** A limit that the cluster's own promises assume. */
+  /** Whether the fault is within the limits that the properties assume. */
   readonly isLawful?: (fault: F) => boolean
-  /** Whose outage it is, if not that of all whom it concerns. */
+  /** The machines for which the fault is an outage, if these are not all the machines that it names. */
   readonly sufferers?: (fault: F) => ReadonlyArray<string>
-  /** False: it keeps nobody away, however long it lasts. */
+  /** False if the fault makes no machine unavailable, however long it lasts. */
   readonly isOutage?: false
 }
 export type FaultKinds<Type extends Fault["type"] = Fault["type"]> = { readonly [T in Type]: FaultKind<FaultOf<T>> }
 
 const longest_ms = 400_000 // ASSUMED: longer than grace period + default eviction (50 s + 300 s).
-/** From a blip to longer than any time-out; one in eight lasts until it is healed. */
+/** From 20 ms to longer than any timeout. One fault in eight lasts until it is healed. */
 export const duration: fc.Arbitrary<number | undefined> = fc.oneof(
   { weight: 7, arbitrary: logUniform(20, longest_ms) }, { weight: 1, arbitrary: fc.constant(undefined) }
 )
@@ -44,10 +44,10 @@ export interface Targets {
   readonly machines: ReadonlyArray<string>
   readonly processes: ReadonlyArray<string>
   readonly topology: Topology
-  /** Of what the watches are that stand still. */
+  /** The resource of a stalled watch. */
   readonly watched: fc.Arbitrary<Resource>
 }
-/** Whose absence would not be felt is spared: kube-proxies, without Services. */
+/** The fault targets of a run. Excludes kube-proxy in runs without Services. */
 export const targetsOf = (topology: Topology, on: Swarm): Targets => {
   const control = controlPlane(topology)
   const workers = topology.workers.map((worker) => worker.name)
@@ -58,7 +58,7 @@ export const targetsOf = (topology: Topology, on: Swarm): Targets => {
   }
 }
 
-/** Half of the control plane's processes, half of the nodes': otherwise many workers drown the few that decide. */
+/** Picks the control plane in three of five cases, because the workers' many processes would otherwise dominate. */
 export const process = (targets: Targets): fc.Arbitrary<string> => {
   const isOfWorker = (name: string): boolean => targets.workers.includes(machineOf(name))
   const ofWorkers = targets.processes.filter(isOfWorker)
@@ -74,11 +74,11 @@ interface Ends {
   readonly from: string
   readonly to: string
 }
-/** Two machines. */
+/** Two distinct machines. */
 export const pair = (targets: Targets): fc.Arbitrary<Ends> =>
   fc.tuple(machine(targets), machine(targets)).filter(([a, b]) => a !== b).map(([from, to]) => ({ from, to }))
 
-/** A body of that type with the given fields, each drawn. */
+/** Generates a fault of the type from one arbitrary per field. */
 export const fields = <T extends Fault["type"]>(
   type: T, rest: Readonly<Record<string, fc.Arbitrary<unknown>>>
 ): fc.Arbitrary<Body<FaultOf<T>>> =>

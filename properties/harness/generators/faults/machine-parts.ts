@@ -1,4 +1,4 @@
-/** Memory modules fail, cooling fails, a kernel stands still. */
+/** Memory modules fail, cooling fails, or a kernel hangs. */
 import * as fc from "fast-check"
 import { duration, fields, machine, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 

@@ -1,4 +1,4 @@
-/** Connections are reset, or go dead unnoticed. */
+/** Connections are reset, or become half-open. */
 import { pair, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 
 export const connectionKinds: FaultKinds<"network.reset" | "network.halfOpen"> = {

@@ -1,4 +1,4 @@
-/** The way between two machines is slow, or loses what is sent. */
+/** The link between two machines is slow or lossy. */
 import * as fc from "fast-check"
 import { duration, pair, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 import { defined, logUniform } from "#properties/harness/generators/numbers.ts"

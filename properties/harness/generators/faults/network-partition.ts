@@ -1,4 +1,4 @@
-/** Two groups of machines cannot talk. */
+/** A network partition between two groups of machines. */
 import * as fc from "fast-check"
 import type { FaultOf } from "#model/events/faults.ts"
 import { duration, machine, type FaultKinds, type Targets } from "#properties/harness/generators/faults/kind.ts"
@@ -17,7 +17,7 @@ const split = (targets: Targets): fc.Arbitrary<Sides> =>
     fc.tuple(machine(targets), machine(targets)).filter(([a, b]) => a !== b).map(([a, b]) => ({ from: [a], to: [b] }))
   )
 
-/** One machine less on either side. */
+/** Shrink candidates with one machine fewer on either side. */
 const narrower = (fault: Partition): ReadonlyArray<Partition> => (["from", "to"] as const).flatMap((side) =>
   fault[side].length === 1 ? []
     : fault[side].map((name) => ({ ...fault, [side]: fault[side].filter((other) => other !== name) })))
@@ -30,7 +30,7 @@ export const partitionKinds: FaultKinds<"network.partition"> = {
     within: (fault, machines) => ({
       ...fault, from: fault.from.filter((name) => machines.has(name)), to: fault.to.filter((name) => machines.has(name))
     }),
-    // A cut between one machine and the rest is that machine's.
+    // A partition is an outage of its smaller side.
     sufferers: ({ from, to }) => from.length === to.length ? [...from, ...to] : from.length < to.length ? from : to
   }
 }

@@ -1,4 +1,4 @@
-/** A network card is down, or deaf, or dumb, or flaps. */
+/** A NIC is down, only receives, only sends, or flaps. */
 import * as fc from "fast-check"
 import { duration, fields, machine, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 

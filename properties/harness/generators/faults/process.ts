@@ -1,4 +1,4 @@
-/** Processes crash, stop and stand still. */
+/** Processes crash, restart gracefully or pause. */
 import { duration, fields, process, restart_ms, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 
 export const processKinds: FaultKinds<"process.crash" | "process.restart" | "process.pause"> = {

@@ -1,9 +1,9 @@
-/** A worker's container runtime answers late. */
+/** A worker's container runtime responds slowly. */
 import * as fc from "fast-check"
 import { fields, worker, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
 
-/** Long enough for some requests: load does not go in an instant. */
+/** Long enough to affect several requests. */
 const load_ms = fc.oneof({ weight: 7, arbitrary: logUniform(5_000, 400_000) },
   { weight: 1, arbitrary: fc.constant(undefined) })
 

@@ -1,4 +1,4 @@
-/** A virtual machine is brought elsewhere, loses its host, or is to go. */
+/** A virtual machine is migrated, loses its host, or gets a termination notice. */
 import * as fc from "fast-check"
 import { spotNotices_ms } from "#model/limits/hardware.ts"
 import { duration, fields, type FaultKinds, worker } from "#properties/harness/generators/faults/kind.ts"
@@ -7,7 +7,7 @@ const ofCloud = {
   isPossible: ({ cloud }: { readonly cloud?: object }): boolean => cloud !== undefined,
   isLawful: ({ machine }: { readonly machine: string }): boolean => !machine.startsWith("cp-")
 }
-const moment_ms = 1_000 // It ends after the machine has gone.
+const moment_ms = 1_000 // The margin by which the fault outlasts the machine.
 
 export const vmKinds: FaultKinds<"vm.migrate" | "host.fail" | "vm.reclaim"> = {
   "vm.migrate": { ...ofCloud, draw: (targets) => fields("vm.migrate", { machine: worker(targets) }) },

@@ -1,4 +1,4 @@
-/** A process sees late what it watches: one resource, or, of an API server, all that etcd tells. */
+/** A process's watch of one resource stalls. For an API server, all its watches on etcd stall. */
 import * as fc from "fast-check"
 import { duration, fields, process, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 

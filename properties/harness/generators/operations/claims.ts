@@ -1,4 +1,4 @@
-/** Volumes: users claim them, run pods that write to them, here and there, and give them back. */
+/** Users create claims, run pods that write to the volumes on various nodes, and delete the claims. */
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import type { OperationOf } from "#model/events/operations.ts"
@@ -14,18 +14,18 @@ import { recreate } from "#properties/harness/generators/operations/pod-create.t
 const needs = "run:storage"
 const claimName = fc.constantFrom("data-0", "data-1", "data-2")
 const writerName = fc.constantFrom("writer-0", "writer-1", "writer-2", "writer-3")
-/** Where it runs is mostly left to the scheduler; who moves has somewhere to go. */
+/** The pod's node. It is usually left to the scheduler. */
 const place = (scene: Scene): fc.Arbitrary<string | undefined> =>
   fc.oneof({ weight: 2, arbitrary: fc.constant(undefined) }, { weight: 1, arbitrary: nodeName(scene) })
 
-/** Mostly a volume is free to be had for moments only: from when its claim is gone until it goes, too. */
+/** A trigger just after a claim is deleted, because its volume can be claimed only briefly before it is deleted too. */
 const freed = fc.record({
   actor: fc.constant("etcd"), event: fc.constant("object.deleted"), of: fc.constant("persistentvolumeclaims/"),
   nth: fc.constantFrom(1, 1, 2), delay_ms: logUniform(3, 3_000)
 })
 
-const write_ms = 5_000 // ASSUMED: often enough to see two that write at once, seldom enough to cost little.
-const grace_s = 5 // ASSUMED: volumes move more often when pods end soon.
+const write_ms = 5_000 // ASSUMED: often enough to detect two concurrent writers, and rarely enough to be cheap.
+const grace_s = 5 // ASSUMED: volumes move more often if pods terminate quickly.
 type Writer = Pick<OperationOf<"writer.create">, "claim" | "node">
 const specOf = ({ claim, node }: Writer): GivenPodSpec => ({
   containers: [{ name: "main", ...containerOf({ kind: "server", write_ms }),

@@ -1,4 +1,4 @@
-/** Settings in ConfigMaps change while programs read them; the containers of a pod share a directory. */
+/** Users change ConfigMaps while pods read them, and create pods whose containers share an emptyDir. */
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import { Client } from "#impl/client.ts"
@@ -15,7 +15,7 @@ const readerName = fc.constantFrom("reader-0", "reader-1", "reader-2")
 const objectOf = (name: string, value: string) =>
   ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace }, data: { value } }) as const
 
-/** kubectl apply: made if it is not there. */
+/** Like kubectl apply: patches the ConfigMap, or creates it. */
 const write = (name: string, value: string): Act => Effect.flatMap(Client, (client) => Effect.asVoid(Effect.catchTag(
   client.patch("configmaps", namespace, name, { data: { value } }), "NotFound",
   () => client.create("configmaps", objectOf(name, value)))))

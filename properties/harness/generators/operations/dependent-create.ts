@@ -1,4 +1,4 @@
-/** Something is made that depends on ReplicaSets, rightly or not. */
+/** Users create an object with valid or invalid owner references to ReplicaSets. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
@@ -17,10 +17,10 @@ const kindsBy: Readonly<Record<Creation["owners"][number]["as"], Pick<OwnerRefer
   former: { apiVersion: "apps/v1", kind: "ReplicaSet" }
 }
 const formerUid = "00000000-0000-4000-8000-000000000000"
-/** There in every cluster. */
+/** A namespace that every cluster has. */
 const another = "kube-system"
 
-/** With the uids that the sets have now. */
+/** The owner references get the current uids of the ReplicaSets. */
 const create = ({ blocks, circle, elsewhere, name, owners }: Creation): Act => Effect.gen(function*() {
   const client = yield* Client
   const ownerReferences: Array<OwnerReference> = []

@@ -1,4 +1,4 @@
-/** Deployments are made, scaled, given another template, paused, resumed and deleted. */
+/** Users create, scale, update, pause, resume and delete Deployments. */
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import { Client } from "#impl/client.ts"
@@ -11,7 +11,7 @@ import {
 import { fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 import { fewer, withPlainer } from "#properties/harness/generators/operations/replica-set-create.ts"
 
-const likelihood = 0.25 // ASSUMED: as Jobs are
+const likelihood = 0.25 // ASSUMED: the same as for Jobs
 const needs = "operation:deployment.create"
 export const deploymentName = fc.constantFrom("shop-0", "shop-1")
 const replicas = fc.oneof({ weight: 4, arbitrary: fc.integer({ min: 1, max: 4 }) }, { weight: 1, arbitrary: fc.nat(8) })
@@ -24,7 +24,7 @@ const strategy: fc.Arbitrary<Strategy> = fc.oneof(
   { weight: 2, arbitrary: fc.tuple(amount, amount).map(([maxSurge, maxUnavailable]): Strategy => ({
     type: "RollingUpdate", rollingUpdate: {
       ...(maxSurge === undefined ? {} : { maxSurge }),
-      // Both at once would be refused.
+      // Validation rejects maxSurge and maxUnavailable both being 0.
       ...(maxUnavailable === undefined || (maxUnavailable === 0 && maxSurge === 0) ? {} : { maxUnavailable })
     } })) })
 

@@ -1,4 +1,4 @@
-/** Budgets for the pods of one controller, or for all pods, are made and deleted, and pods evicted. */
+/** Users create and delete PodDisruptionBudgets, and evict pods. */
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import { Client } from "#impl/client.ts"
@@ -7,17 +7,17 @@ import type { PodDisruptionBudgetSpec } from "#model/objects/pod-disruption-budg
 import { ask, namespace, resolve, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
 import { type Act, fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 
-const likelihood = 0.25 // ASSUMED: as Jobs and Deployments are
-/** Few, so that who is evicted has a budget. */
+const likelihood = 0.25 // ASSUMED: the same as for Jobs and Deployments
+/** Few workloads, so that evicted pods usually have a budget. */
 const covered = ["web-0", "web-1", "shop-0"] as const
 const budgetName = fc.constantFrom("budget-0", "budget-1")
 
 type Demand = Pick<PodDisruptionBudgetSpec, "maxUnavailable" | "minAvailable">
-/** Mostly somebody may go. */
+/** Most values allow at least one eviction. */
 const demand = fc.constantFrom<Demand>({ maxUnavailable: 1 }, { maxUnavailable: 1 }, { maxUnavailable: 2 },
   { maxUnavailable: 2 }, { maxUnavailable: "50%" }, { minAvailable: 1 }, { minAvailable: 1 }, { minAvailable: "50%" },
   { maxUnavailable: 0 }, {})
-/** Now and then two budgets have the same pods, or one has pods of several controllers. */
+/** Sometimes two budgets select the same pods, or one budget selects pods of several controllers. */
 const selector = fc.constantFrom<PodDisruptionBudgetSpec["selector"]>(
   ...[...covered, ...covered].map((name) => ({ matchLabels: { [selectorLabel]: name } })), {})
 const policy = fc.constantFrom<PodDisruptionBudgetSpec["unhealthyPodEvictionPolicy"]>(undefined, undefined,
@@ -38,7 +38,7 @@ const plainer = (operation: OperationOf<"budget.create">): ReadonlyArray<Operati
 }
 
 const evict = (pod: string): Act => ask((client) => client.evict(namespace, pod))
-/** At once; each has an answer of its own. */
+/** Evicts all pods of a workload concurrently. Each eviction succeeds or fails by itself. */
 const evictAll = (set: string): Act => Effect.gen(function*() {
   const { items } = yield* (yield* Client).list("pods", { namespace, labelSelector: `${selectorLabel}=${set}` })
   yield* Effect.forEach(items, ({ metadata }) => Effect.result(evict(metadata.name)),

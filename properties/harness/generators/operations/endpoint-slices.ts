@@ -1,4 +1,4 @@
-/** Somebody meddles with the slices of a Service, which its controller mends. */
+/** Users tamper with the EndpointSlices of a Service, which its controller must repair. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
@@ -11,7 +11,7 @@ import { serviceName, withServices } from "#properties/harness/generators/operat
 const serviceLabel = "kubernetes.io/service-name"
 const managerLabel = "endpointslice.kubernetes.io/managed-by"
 
-/** One of the slices that lead to the Service, if there is one. */
+/** Calls `use` with one of the Service's slices, if it has any. */
 const withSlice = (
   { name, place }: { readonly name: string; readonly place: number },
   use: (client: Client["Service"], slice: EndpointSlice) => Act<unknown>

@@ -1,4 +1,4 @@
-/** A finalizer of the user's own is added or removed. */
+/** Users add or remove a finalizer of their own. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { ask, change, finalized, namespace, resolve } from "#properties/harness/generators/operations/objects.ts"
@@ -6,7 +6,7 @@ import {
   fields, podName, setName, type Act, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
 
-/** kubectl patch, unconditional: what holds the object is taken away, whoever writes meanwhile. */
+/** Removes all finalizers with an unconditional patch, like kubectl patch. */
 const letGo = (resource: "pods" | "replicasets", name: string): Act =>
   ask((client) => client.patch(resource, namespace, name, { metadata: { finalizers: null } }))
 

@@ -1,4 +1,4 @@
-/** Jobs are made, scaled, suspended, resumed and deleted. */
+/** Users create, scale, suspend, resume and delete Jobs. */
 import * as fc from "fast-check"
 import type { OperationOf } from "#model/events/operations.ts"
 import type { GivenJob } from "#model/objects/job.ts"
@@ -11,7 +11,7 @@ type GivenJobSpec = NonNullable<GivenJob["spec"]>
 type Rules = Pick<GivenJobSpec, "backoffLimitPerIndex" | "maxFailedIndexes" | "podFailurePolicy" | "successPolicy">
 
 export const jobName = fc.constantFrom("batch-0", "batch-1")
-const likelihood = 0.25 // ASSUMED: most runs are about what runs for ever
+const likelihood = 0.25 // ASSUMED: most runs are about long-running workloads
 
 const policies: fc.Arbitrary<Rules> = fc.constantFrom<Rules>({}, {}, {},
   { podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [137] } }] } },
@@ -27,7 +27,7 @@ const jobSpec = (on: Swarm, topology: Topology): fc.Arbitrary<GivenJobSpec> => f
   ttlSecondsAfterFinished: fc.constantFrom(undefined, undefined, undefined, 0, 15, 60),
   podReplacementPolicy: fc.constantFrom(undefined, undefined, "Failed" as const),
   ofAll: policies, ofIndexes: indexed,
-  // What runs for ever never completes; it may still be suspended, or meet its deadline.
+  // A Job that runs a server never completes, but it can be suspended or exceed its deadline.
   spec: podSpec(new Set([...on, "program:job"]), topology, "any"), restartPolicy: fc.constantFrom("Never", "OnFailure")
 }).map(({ isIndexed, ofAll, ofIndexes, restartPolicy, spec, ...rest }) => {
   const hasIndexes = isIndexed && rest.completions !== undefined

@@ -1,4 +1,4 @@
-/** A namespace is made with something in it, or deleted. */
+/** Users create a namespace with content, or delete it. */
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import { Client } from "#impl/client.ts"
@@ -23,7 +23,7 @@ const fill = ({ held: isHeld, name: namespace, pods, spec }: OperationOf<"namesp
     yield* client.create("replicasets", finalized(set, isHeld === true))
   })
 
-/** Of pods too: a template's finalizers are its pods'. */
+/** Removes finalizers from ReplicaSets and from their pods, which inherit them from the template. */
 const release = (namespace: string): Act => Effect.gen(function*() {
   const client = yield* Client
   for (const resource of ["pods", "replicasets"] as const) {

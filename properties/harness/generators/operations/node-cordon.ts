@@ -1,4 +1,4 @@
-/** A node is closed for new pods, or opened again. */
+/** Users cordon or uncordon a node. */
 import { ask } from "#properties/harness/generators/operations/objects.ts"
 import {
   fields, nodeName, type Act, type OperationKinds

@@ -1,4 +1,4 @@
-/** A Node object is made or deleted by hand. */
+/** Users create or delete a Node object directly. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
@@ -10,7 +10,7 @@ import {
 } from "#properties/harness/generators/operations/operation-kind.ts"
 
 const longestAbsence_ms = 120_000 // ASSUMED: longer than pod-gc's quarantine and its period.
-/** Anything, or as long as others wait for a node before they do without it. */
+/** How long the Node is absent: any time, or about the pod GC's quarantine. */
 const absence = fc.oneof(logUniform(10, longestAbsence_ms),
   fc.integer({ min: quarantine_ms, max: quarantine_ms + 2 * podGcPeriod_ms }))
 const machine = ({ topology }: Scene) => fc.constantFrom(...topology.workers)

@@ -1,4 +1,4 @@
-/** kubectl drain: a node is closed for new pods, and its pods are evicted. */
+/** kubectl drain: cordons a node and evicts its pods. */
 import { Clock, Effect } from "effect"
 import { Client } from "#impl/client.ts"
 import { reasonOf } from "#impl/client/errors.ts"
@@ -8,11 +8,11 @@ import {
   type Act, fields, nodeName, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
 
-const timeout_ms = 60_000 // --timeout; without it a drain goes on for ever. ASSUMED
+const timeout_ms = 60_000 // --timeout; without it a drain may never end. ASSUMED
 const retry_ms = 5_000 // after a 429; evictPods in kubectl pkg/drain/drain.go, v1.36
 const poll_ms = 1_000 // waitForDelete; same
 
-/** Until it is gone, or another has its name. */
+/** Evicts the pod, and waits until it is gone or another pod has its name. */
 const evict = ({ metadata: { name, uid } }: Pod, until_ms: number): Act => Effect.gen(function*() {
   const client = yield* Client
   const isGone = Effect.map(Effect.result(client.get("pods", namespace, name)), (found) =>
@@ -35,7 +35,7 @@ const drain = (node: string): Act => Effect.gen(function*() {
   yield* client.patch("nodes", "", node, { spec: { unschedulable: true } })
   const { items } = yield* client.list("pods", { namespace, fieldSelector: `spec.nodeName=${node}` })
   const until_ms = (yield* Clock.currentTimeMillis) + timeout_ms
-  // Who fails does not keep the others.
+  // One failed eviction does not stop the others.
   const results = yield* Effect.forEach(items, (pod) => Effect.result(evict(pod, until_ms)),
     { concurrency: "unbounded" })
   const failed = results.find((result) => result._tag === "Failure")

@@ -1,4 +1,4 @@
-/** kubectl label node: what pods may ask of a node, and its kubelet knows from the API alone. */
+/** kubectl label node: sets a label that pods may select, and that the kubelet learns only from the API. */
 import * as fc from "fast-check"
 import { diskLabel } from "#properties/harness/generators/pod-spec.ts"
 import { ask, zoneLabel } from "#properties/harness/generators/operations/objects.ts"

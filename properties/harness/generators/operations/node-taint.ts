@@ -1,4 +1,4 @@
-/** kubectl taint: pods are asked to prefer other nodes, or must go. */
+/** kubectl taint: adds or removes a PreferNoSchedule or NoExecute taint. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
@@ -11,7 +11,7 @@ import {
 const avoidTaint = { key: "plimsoll.test/avoid", effect: "PreferNoSchedule" } as const
 const evictingKeys = [notReady, unreachable, evictKey, evictKey] as const
 
-/** Conditional on the node as it was read: a merge patch replaces the whole list. */
+/** The patch has a resourceVersion precondition, because a merge patch replaces the whole list. */
 const taint = (name: string, one: Taint, present: boolean): Act => Effect.gen(function*() {
   const client = yield* Client
   const { metadata: { resourceVersion }, spec } = yield* client.get("nodes", "", name)

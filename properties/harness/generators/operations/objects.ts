@@ -1,4 +1,4 @@
-/** Objects as users write them, and how users write: read, change, write on the condition of what was read. */
+/** The objects that users create, and helpers for their requests, such as read-modify-write. */
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
 import type { PropagationPolicy } from "#impl/ports/api.ts"
@@ -11,19 +11,19 @@ import type { GivenReplicaSet } from "#model/objects/replica-set.ts"
 import type { Act } from "#properties/harness/generators/operations/operation-kind.ts"
 
 export const namespace = "default"
-/** The label by which replica sets select; `pod.update` sets it, so that pods are released and adopted. */
+/** The label that ReplicaSets select by. `pod.update` changes it, so that pods are released and adopted. */
 export const selectorLabel = "app"
 export const zoneLabel = "topology.kubernetes.io/zone"
 const ownFinalizer = "plimsoll.test/held"
 
-const conflictRetries_max = 3 // retry.DefaultRetry has 5 steps; fewer leave some conflicts to be seen. ASSUMED
+const conflictRetries_max = 3 // retry.DefaultRetry has 5 steps; with fewer, some conflicts become visible. ASSUMED
 
 const metadata = (name: string, within = namespace): GivenMeta => ({ name, namespace: within })
 export const pod = (name: string, spec: GivenPodSpec, within?: string): GivenPod =>
   ({ apiVersion: "v1", kind: "Pod", metadata: metadata(name, within), spec })
 export const node = (name: string, zone: string): GivenNode =>
   ({ apiVersion: "v1", kind: "Node", metadata: { name, labels: { [zoneLabel]: zone } } })
-/** A label of the template that its selector does not ask for: an adopted pod lacks it, and is not fully labelled. */
+/** A template label that is not in the selector. An adopted pod lacks it, so it does not count as fully labelled. */
 const templateLabel = { origin: "template" }
 const templateAnnotation = { "kubectl.kubernetes.io/default-container": "main" }
 export const replicaSet = (
@@ -38,7 +38,7 @@ export const replicaSet = (
   }
 })
 
-/** With the user's own finalizer, or without it. */
+/** Adds or removes the users' finalizer. */
 export const finalized = <O extends GivenPod | GivenReplicaSet>(object: O, present: boolean): O => {
   const { finalizers = [], ...rest } = object.metadata ?? {}
   if (finalizers.includes(ownFinalizer) === present) return object
@@ -46,7 +46,7 @@ export const finalized = <O extends GivenPod | GivenReplicaSet>(object: O, prese
   return { ...object, metadata: after.length === 0 ? rest : { ...rest, finalizers: after } }
 }
 
-/** Read, change, write conditionally; again when another writer was faster. */
+/** Read-modify-write, with retries on conflict. */
 export const change = <R extends "pods" | "replicasets" | "jobs" | "deployments" | "services">(
   resource: R, name: string, edit: (object: Objects[R]) => GivenObjects[R]
 ): Act => Effect.gen(function*() {
@@ -62,7 +62,7 @@ export const change = <R extends "pods" | "replicasets" | "jobs" | "deployments"
   }
 })
 
-/** "web-0/2" is the pod of the set at place 2 by name, modulo their number; any other name is its own. */
+/** Resolves "web-0/2" to the ReplicaSet's pod at index 2 by name, modulo their number. Other names are unchanged. */
 export const resolve = (name: string): Act<string> => Effect.gen(function*() {
   const slash = name.indexOf("/")
   if (slash < 0) return name
@@ -73,7 +73,7 @@ export const resolve = (name: string): Act<string> => Effect.gen(function*() {
   return names[Number(name.slice(slash + 1)) % names.length]!
 })
 
-/** With it, before it or after it: what `policy` says of the dependents; its plainer forms say nothing. */
+/** Deletes an object, with the propagation policy if one is given. */
 export const removal = (
   resource: Resource, name: string, policy: PropagationPolicy | undefined, within = namespace
 ): Act => ask((client) => client.delete(resource, within, name, policy === undefined ? {}
@@ -81,13 +81,13 @@ export const removal = (
 export const withoutPolicy = <O extends { readonly policy?: PropagationPolicy }>({ policy, ...plain }: O) =>
   policy === undefined ? [] : [plain]
 
-/** What is asked of the client, and its answer not looked at. */
+/** Sends a request and ignores the response's body. */
 export const ask = (request: (client: Client["Service"]) => Act<unknown>): Act =>
   Effect.flatMap(Client, (client) => Effect.asVoid(request(client)))
 
-const goneAfter_ms = 1_000 // kubectl replace --force and kubectl wait look once a second.
+const goneAfter_ms = 1_000 // kubectl replace --force and kubectl wait poll once a second.
 const goneTries_max = 120 // ASSUMED
-/** Deletes the object of that uid and waits until it is gone, or another has its name. */
+/** Deletes the object with that uid, and waits until it is gone or another object has its name. */
 export const removed = (resource: Resource, { metadata: { name, uid } }: ApiObject): Act => Effect.gen(function*() {
   const client = yield* Client
   const deleted = yield* Effect.result(client.delete(resource, namespace, name, { preconditions: { uid } }))

@@ -1,4 +1,4 @@
-/** What a kind of operation is, and what all kinds are drawn from: few names, so that operations collide. */
+/** The interface of a kind of operation, and shared generators. There are few names, so that operations collide. */
 import * as fc from "fast-check"
 import type { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -9,26 +9,26 @@ import type { Swarm, Topology } from "#properties/harness/generators/run-input.t
 import type { Shell } from "#properties/harness/generators/operations/shell.ts"
 
 type Body<O> = O extends unknown ? Omit<O, "id" | "at_ms"> : never
-/** An operation before its place in time. */
+/** An operation without its id and time. */
 export type OperationBody = Body<Operation>
 export type Act<A = void> = Effect.Effect<A, ApiError, Client | Shell>
 
-/** What a run has: its features and its machines. */
+/** The swarm options and the topology of a run. */
 export interface Scene {
   readonly on: Swarm
   readonly topology: Topology
 }
 export interface OperationKind<O extends Operation> {
-  /** How often it is drawn where it is on, against the others. */
+  /** The kind's frequency relative to the other enabled kinds. */
   readonly weight: number
-  /** How likely it is to be on in a run; usual if absent. What users do to whole nodes is rare. */
+  /** The probability that the kind is enabled in a run (default: 0.6). Operations on whole nodes are rarer. */
   readonly likelihood?: number
-  /** Without this feature there is nothing for it to do. */
+  /** A swarm option without which the kind is not generated. */
   readonly needs?: string
   readonly draw: (scene: Scene) => fc.Arbitrary<Body<O>>
-  /** Its API calls. */
+  /** Performs the operation's API calls. */
   readonly act: (operation: O) => Act
-  /** Simpler forms of its own, the boldest first; a rounder time is everybody's. */
+  /** Shrink candidates for this kind, most aggressive first. table.ts adds a rounder time for all kinds. */
   readonly simpler?: (operation: O) => ReadonlyArray<Operation>
 }
 export type OperationKinds<Type extends Operation["type"] = Operation["type"]> =
@@ -38,18 +38,18 @@ export const replicaSetNames = ["web-0", "web-1", "web-2"] as const
 export const podNames = ["pod-0", "pod-1", "pod-2", "pod-3", "pod-4"] as const
 export const setName = fc.constantFrom(...replicaSetNames)
 export const ownPodName = fc.constantFrom(...podNames)
-/** "<replica set>/<k>": the k-th pod of the set (by name) when the operation runs. */
+/** "<replica set>/<k>": the ReplicaSet's k-th pod by name, at the time of the operation. */
 export const setsPod = fc.tuple(setName, fc.nat(3)).map(([set, k]) => `${set}/${k}`)
 export const podName: fc.Arbitrary<string> = fc.oneof(
   { weight: 3, arbitrary: ownPodName }, { weight: 1, arbitrary: setsPod }
 )
 export const nodeName = ({ topology }: Scene): fc.Arbitrary<string> =>
   fc.constantFrom(...topology.workers.map(({ name }) => name))
-/** From the beginning held back by a finalizer of the user's. */
+/** Whether the object is created with the users' finalizer. */
 export const held = ({ on }: Scene): fc.Arbitrary<true | undefined> =>
   on.has("spec:finalizers") ? fc.constantFrom(true, true, undefined) : fc.constant(undefined)
 
-/** A body of that type with the given fields, each drawn. */
+/** Generates an operation of the type from one arbitrary per field. */
 export const fields = <T extends Operation["type"]>(
   type: T, rest: Readonly<Record<string, fc.Arbitrary<unknown>>>
 ): fc.Arbitrary<Body<OperationOf<T>>> =>

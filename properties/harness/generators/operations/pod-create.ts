@@ -1,4 +1,4 @@
-/** A pod is made, or made anew. */
+/** Users create or recreate a pod. */
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
 import { reasonOf } from "#impl/client/errors.ts"
@@ -10,7 +10,7 @@ import {
   fields, held, ownPodName, type Act, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
 
-/** What a StatefulSet or an impatient user does. */
+/** Deletes the pod and creates one of the same name, as a StatefulSet does. */
 export const recreate = (name: string, spec: GivenPodSpec): Act => Effect.gen(function*() {
   const client = yield* Client
   const before = yield* Effect.result(client.get("pods", namespace, name))

@@ -1,4 +1,4 @@
-/** `kubectl debug`: a container more in a pod that runs. */
+/** kubectl debug: adds an ephemeral container to a running pod. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { containerOf } from "#model/objects/programs.ts"

@@ -1,4 +1,4 @@
-/** A pod is deleted. */
+/** Users delete a pod. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { ask, namespace, resolve } from "#properties/harness/generators/operations/objects.ts"

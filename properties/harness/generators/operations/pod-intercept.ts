@@ -1,4 +1,4 @@
-/** New pods are met as soon as they are seen: bound by somebody else, or deleted. */
+/** Users watch for new pods, and bind or delete them as soon as they appear. */
 import * as fc from "fast-check"
 import { Clock, Effect } from "effect"
 import { Client } from "#impl/client.ts"
@@ -15,7 +15,7 @@ const lookAgain_ms = 200 // ASSUMED
 const isUnbound = ({ metadata, spec }: Pod): boolean => spec.nodeName === undefined
   && metadata.deletionTimestamp === undefined && (spec.schedulingGates ?? []).length === 0
 
-/** Meets each of the next so many new pods as soon as it is seen; who is cut off looks again until the time is over. */
+/** Applies `act` to each of the next `count` new pods. If the watch fails, it lists again until the time is up. */
 const meetNext = (
   count: number, isMeant: (pod: Pod) => boolean, act: (pod: Pod) => Effect.Effect<unknown, ApiError, Client>
 ): Act => {
@@ -50,14 +50,14 @@ const meetNext = (
   })
 }
 
-/** Races the scheduler for each new pod; who comes too late is told so. */
+/** Races the scheduler to bind each new pod. The loser gets a conflict. */
 const bindNext = (name: string, count: number): Act => meetNext(count, isUnbound, ({ metadata }) =>
   Effect.flatMap(Client, (client) => client.bind({
     apiVersion: "v1", kind: "Binding", metadata: { name: metadata.name, namespace, uid: metadata.uid },
     target: { kind: "Node", name }
   })))
 
-/** Whatever is made is deleted at once, mostly before anybody else has seen it: nothing is bound or waited for. */
+/** Deletes each new pod at once, usually before the scheduler or a kubelet has observed it. */
 const reapNext = (count: number): Act => meetNext(count, () => true, ({ metadata: { name, uid } }) =>
   Effect.flatMap(Client, (client) => client.delete("pods", namespace, name, { preconditions: { uid } })))
 

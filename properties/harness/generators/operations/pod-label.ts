@@ -1,4 +1,4 @@
-/** A pod gets another label or annotation. */
+/** Users change a pod's label or annotation. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import type { Pod } from "#model/objects/pod.ts"
@@ -12,7 +12,7 @@ const deletionCost = "controller.kubernetes.io/pod-deletion-cost"
 const patch = (name: string, metadata: object): Act => Effect.flatMap(resolve(name), (own) =>
   ask((client) => client.patch("pods", namespace, own, { metadata })))
 
-/** Tolerations may be added to any pod, and nothing else of its spec that scheduling reads. */
+/** Adds a toleration, the only field that affects scheduling and may change in any pod. */
 const tolerating = (pod: Pod): Pod => ({ ...pod, spec: { ...pod.spec,
   tolerations: [...pod.spec.tolerations ?? [], { operator: "Exists" }] } })
 

@@ -1,10 +1,10 @@
-/** Somebody else than its kubelet has a say in whether a pod is ready, as a load balancer has. */
+/** Users set the condition of a pod's readiness gate, as a load balancer controller does. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { ask, namespace, resolve } from "#properties/harness/generators/operations/objects.ts"
 import { fields, ownPodName, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 
-/** The condition that drawn pods ask for. */
+/** The condition type of the readiness gate in generated pods. */
 export const readinessGate = "plimsoll.test/in-rotation"
 
 export const podVouching: OperationKinds<"pod.vouch"> = {

@@ -1,4 +1,4 @@
-/** A pod's scheduling gates are taken away. */
+/** Users remove a pod's scheduling gates. */
 import { Effect } from "effect"
 import type { Pod } from "#model/objects/pod.ts"
 import { change, resolve } from "#properties/harness/generators/operations/objects.ts"

@@ -1,4 +1,4 @@
-/** Quotas and LimitRanges for the namespace in which users work are made, changed and deleted. */
+/** Users create, change and delete ResourceQuotas and LimitRanges in their namespace. */
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import { Client } from "#impl/client.ts"
@@ -11,12 +11,12 @@ import {
 } from "#properties/harness/generators/operations/operation-kind.ts"
 import { fewer } from "#properties/harness/generators/operations/replica-set-create.ts"
 
-const likelihood = 0.15 // ASSUMED: it keeps others from what they do
+const likelihood = 0.15 // ASSUMED: rare, because a quota blocks other operations
 const quotaName = fc.constantFrom("quota-0", "quota-0", "quota-1")
 const rangeName = fc.constant("range-0")
 
 type Hard = NonNullable<ResourceQuotaSpec["hard"]>
-/** Mostly about as many as sets and users make together, so that the last of them must wait. */
+/** About as many pods as a run creates, so that the last ones are rejected. */
 const pods = fc.integer({ min: 1, max: 12 }).map(String)
 const hard: fc.Arbitrary<Hard> = fc.oneof(
   { weight: 6, arbitrary: fc.record({ pods }) },
@@ -25,7 +25,7 @@ const hard: fc.Arbitrary<Hard> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ pods, "requests.cpu": fc.constantFrom("500m", "2", "8") }) })
 const spec: fc.Arbitrary<ResourceQuotaSpec> = fc.tuple(hard, fc.constantFrom<ResourceQuotaSpec["scopes"]>(undefined,
   undefined, undefined, undefined, ["BestEffort"], ["NotTerminating"])).map(([bounds, scopes]) =>
-  // Not every bound goes with a scope.
+  // Scopes are valid only with some resources.
   scopes === undefined || Object.keys(bounds).join() !== "pods" ? { hard: bounds } : { hard: bounds, scopes })
 
 const limits: fc.Arbitrary<ReadonlyArray<LimitRangeItem>> = fc.constantFrom<ReadonlyArray<LimitRangeItem>>(
@@ -34,7 +34,7 @@ const limits: fc.Arbitrary<ReadonlyArray<LimitRangeItem>> = fc.constantFrom<Read
   [{ type: "Container", defaultRequest: { cpu: "100m" } }, { type: "Pod", maxLimitRequestRatio: { memory: "4" } }])
 
 const template = { containers: [{ name: "main", image: "web:1" }] }
-/** Each is let in or refused for itself. */
+/** Creates a ReplicaSet and bare pods that compete for the quota. Each pod is admitted or rejected by itself. */
 const crowd = (name: string, replicas: number, count: number): Act => Effect.gen(function*() {
   const client = yield* Client
   yield* client.create("replicasets", replicaSet(name, replicas, template))

@@ -1,4 +1,4 @@
-/** Somebody looks: at one pod, or at all, also as they were. */
+/** Users get a pod or list pods, also at an earlier resourceVersion. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
@@ -9,7 +9,7 @@ import {
 
 const anyAge = { resourceVersion: "0" }
 
-/** And after so long once more, as things were. */
+/** Lists the pods, and after `again_ms` lists them again at the first list's resourceVersion. */
 const listTwice = (age: { readonly resourceVersion?: string }, again_ms: number): Act => Effect.gen(function*() {
   const client = yield* Client
   const { resourceVersion } = yield* client.list("pods", age)

@@ -1,4 +1,4 @@
-/** kubectl replace --force: what is there is deleted, and made anew from its own manifest as soon as it is gone. */
+/** kubectl replace --force: deletes an object, and recreates it from its manifest as soon as it is gone. */
 import { Effect } from "effect"
 import type * as fc from "fast-check"
 import { Client } from "#impl/client.ts"
@@ -14,12 +14,15 @@ import { serviceName, withServices } from "#properties/harness/generators/operat
 
 type Replaced = "services" | "replicasets" | "deployments" | "jobs"
 
-/** A Job's selector and the labels that it goes by are made with it, and would be refused. */
+/** Removes a Job's generated selector and labels, which validation would reject on creation. */
 const unlabelled = ({ selector: _, template, ...spec }: Job["spec"]): object => ({
   ...spec, template: { spec: template.spec }
 })
 
-/** As users keep it: without what the server has said of it. An address or a port stands there, and is asked for. */
+/**
+ * The object without status and server-set metadata. An allocated cluster IP or node port stays, and is requested
+ * again.
+ */
 const manifestOf = <R extends Replaced>(resource: R, object: Objects[R]): GivenObjects[R] => {
   const { apiVersion, kind, metadata: { labels, name }, spec } = object
   return { apiVersion, kind, metadata: { name, namespace, ...(labels === undefined ? {} : { labels }) },

@@ -1,4 +1,4 @@
-/** A ReplicaSet is scaled, or gets another template. */
+/** Users scale a ReplicaSet or change its template. */
 import { podSpec } from "#properties/harness/generators/pod-spec.ts"
 import { change } from "#properties/harness/generators/operations/objects.ts"
 import { fields, setName, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"

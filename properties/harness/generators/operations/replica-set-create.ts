@@ -1,4 +1,4 @@
-/** A ReplicaSet is made. */
+/** Users create a ReplicaSet. */
 import * as fc from "fast-check"
 import type { OperationOf } from "#model/events/operations.ts"
 import { plainer, podSpec } from "#properties/harness/generators/pod-spec.ts"
@@ -8,7 +8,7 @@ import { fields, held, setName, type OperationKinds } from "#properties/harness/
 export const replicas = fc.oneof(
   { weight: 3, arbitrary: fc.integer({ min: 1, max: 5 }) }, { weight: 1, arbitrary: fc.nat(12) }
 )
-/** One, half as many, one less. */
+/** Shrink candidates: one replica, half as many, and one fewer. */
 export const fewer = <O extends { readonly replicas: number }>(operation: O): ReadonlyArray<O> =>
   [1, operation.replicas >> 1, operation.replicas - 1]
     .filter((fewer) => fewer >= 0 && fewer < operation.replicas).map((fewer) => ({ ...operation, replicas: fewer }))

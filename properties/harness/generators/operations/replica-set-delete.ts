@@ -1,4 +1,4 @@
-/** A ReplicaSet is deleted, before its pods, after them or without them. */
+/** Users delete a ReplicaSet with background, foreground or orphan propagation. */
 import * as fc from "fast-check"
 import { removal, withoutPolicy } from "#properties/harness/generators/operations/objects.ts"
 import { fields, setName, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"

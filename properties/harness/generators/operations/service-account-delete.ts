@@ -1,4 +1,4 @@
-/** The account `default` of a namespace is deleted. */
+/** Users delete the `default` ServiceAccount of a namespace. */
 import * as fc from "fast-check"
 import { defaultAccount } from "#model/limits/controllers/service-account.ts"
 import { namespaceName } from "#properties/harness/generators/operations/namespaces.ts"

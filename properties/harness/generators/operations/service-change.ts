@@ -1,4 +1,4 @@
-/** A Service gets other pods, or becomes one of another type: it takes or gives back an address, or a port. */
+/** Users change a Service's selector or type, which may allocate or release a cluster IP or a node port. */
 import * as fc from "fast-check"
 import { change, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
 import { fields, type OperationKinds, setName } from "#properties/harness/generators/operations/operation-kind.ts"

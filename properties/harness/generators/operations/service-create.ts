@@ -1,4 +1,7 @@
-/** A Service is made for the pods of a set. Some ask for an address or a port, of few: others may have it already. */
+/**
+ * Users create a Service for a ReplicaSet's pods. Some request one of a few cluster IPs or node ports, which may be
+ * taken.
+ */
 import * as fc from "fast-check"
 import type { OperationOf } from "#model/events/operations.ts"
 import type { GivenService } from "#model/objects/service.ts"
@@ -7,9 +10,9 @@ import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { ask, namespace, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
 import { fields, type OperationKinds, setName } from "#properties/harness/generators/operations/operation-kind.ts"
 
-/** Mostly two, so that who asks for one finds it. */
+/** Usually one of two names, so that operations find an existing Service. */
 export const serviceName = fc.constantFrom("svc-0", "svc-0", "svc-1", "svc-1", "svc-2", "svc-3")
-/** Without it there are no Services but the cluster's own. */
+/** Without this option the only Service is `kubernetes`. */
 export const withServices = "run:services"
 const rarely = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
   fc.oneof({ weight: 3, arbitrary: fc.constant(undefined) }, { weight: 1, arbitrary: value })
@@ -33,7 +36,7 @@ const service = (
   }
 }
 
-/** Only a cloud has balancers to give. */
+/** Services of type LoadBalancer need a cloud. */
 export const balancedIn = ({ cloud }: Topology): ReadonlyArray<"LoadBalancer"> =>
   cloud === undefined ? [] : ["LoadBalancer", "LoadBalancer", "LoadBalancer", "LoadBalancer"]
 
@@ -49,7 +52,7 @@ export const serviceCreation: OperationKinds<"service.create"> = {
   "service.create": {
     weight: 10, likelihood: 0.9, needs: withServices,
     draw: ({ on, topology }) => fields("service.create", {
-      // Where a run is about them there are more, to have addresses and ports.
+      // Runs about Services use all names evenly, so that more of them compete for IPs and ports.
       name: on.has("about:services") ? fc.constantFrom("svc-0", "svc-1", "svc-2", "svc-3") : serviceName, set: setName,
       kind: fc.constantFrom("ClusterIP", "ClusterIP", "NodePort", "NodePort", "NodePort", "headless",
         ...balancedIn(topology)),

@@ -1,4 +1,4 @@
-/** A Service is deleted. */
+/** Users delete a Service. */
 import * as fc from "fast-check"
 import { removal, withoutPolicy } from "#properties/harness/generators/operations/objects.ts"
 import { fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"

@@ -1,4 +1,4 @@
-/** Where users run commands: on their own machine, on a node, in a container. */
+/** The shell in which users run commands: on their own machine, on a node, or in a container. */
 import { Context, type Effect } from "effect"
 import type { Question, Response } from "#impl/ports/node-network.ts"
 import type { OperationOf } from "#model/events/operations.ts"
@@ -15,8 +15,10 @@ export class Shell extends Context.Service<Shell, {
   /** "<namespace>/<name>" */
   readonly resolve: (service: string) => Service | undefined
   readonly addressOf: (node: string) => string
-  /** ssh and an editor. False: the node's disk does not take it. */
+  /** Edits a node's static pod manifests, as over ssh. Returns false if the node's disk rejects the write. */
   readonly writeManifests: (node: string, change: (all: ReadonlyArray<Manifest>) => ReadonlyArray<Manifest>) => boolean
-  /** curl. In a pod: the first that has a network there; where there is none, the node itself. */
+  /**
+   * Sends a request, like curl. From a pod it uses the first sandbox on that node, or the node itself if there is none.
+   */
   readonly request: (place: Place, question: Omit<Question, "from">) => Effect.Effect<Response>
 }>()("harness/Shell") {}

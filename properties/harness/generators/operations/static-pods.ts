@@ -1,4 +1,4 @@
-/** Static pods: their manifests are written and removed on the machines themselves. */
+/** Users write and remove static pod manifests on the nodes. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { Unreachable } from "#impl/client/errors.ts"
@@ -12,9 +12,9 @@ import {
 import { Shell } from "#properties/harness/generators/operations/shell.ts"
 
 const names = fc.constantFrom("agent", "agent", "logger")
-/** As kubeadm writes them: the scheduler would take mirrors of less for victims, again and again. */
+/** kubeadm's priority. With a lower one the scheduler would preempt the mirror pods again and again. */
 const systemNodeCritical = 2_000_001_000 // priority of system-node-critical; pkg/apis/scheduling/types.go, v1.36
-/** Where there is no room for it, others have to go. */
+/** If the pod does not fit, the kubelet preempts other pods. */
 const spec = fc.record({
   stop_ms: logUniform(1, 10_000), cpu: fc.constantFrom(undefined, undefined, "1", "2"),
   isChoosy: fc.constantFrom(true, false, false, false)
@@ -24,7 +24,7 @@ const spec = fc.record({
     ...(cpu === undefined ? {} : { resources: { requests: { cpu } } }) }]
 }))
 
-/** A disk that takes nothing is as good as a node that nobody reaches. */
+/** A disk that rejects the write is treated like an unreachable node. */
 const change = (node: string, name: string, written: ReadonlyArray<Manifest>): Act =>
   Effect.flatMap(Shell, (shell) => shell.writeManifests(node, (all) =>
     [...all.filter((one) => one.name !== name), ...written]) ? Effect.void

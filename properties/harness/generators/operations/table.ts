@@ -1,4 +1,4 @@
-/** All that users do: a line for each file of kinds. */
+/** The table of all kinds of operations. */
 import type { Operation } from "#model/events/operations.ts"
 import { roundedTime } from "#properties/harness/generators/numbers.ts"
 import { finalization } from "#properties/harness/generators/operations/finalize.ts"
@@ -52,7 +52,7 @@ const kindOf = (operation: Operation): OperationKind<Operation> =>
 /** The API calls of one operation. */
 export const perform = (operation: Operation): Act => kindOf(operation).act(operation)
 
-/** Simpler forms of an operation, the boldest first: its own, at a rounder time, at once. */
+/** Shrink candidates, most aggressive first: those of the kind, a rounder time, no delay. */
 export const simplerOperation = (operation: Operation): ReadonlyArray<Operation> => {
   const { at_ms, upon } = operation
   const forms = [...kindOf(operation).simpler?.(operation) ?? []]

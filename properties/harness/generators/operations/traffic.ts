@@ -1,4 +1,4 @@
-/** Somebody sends requests to a Service: from a container, a node, or outside. */
+/** Users send requests to a Service from a container, from a node, or from outside. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import type { Response } from "#impl/ports/node-network.ts"
@@ -14,17 +14,17 @@ import { Shell } from "#properties/harness/generators/operations/shell.ts"
 
 type Sending = OperationOf<"traffic.send">
 
-const timeout_ms = 5_000 // ASSUMED: what clients of web services wait for
-/** How long it waits before it asks again for an answer that it has to have. */
+const timeout_ms = 5_000 // ASSUMED: a typical timeout of HTTP clients
+/** The delay before the client retries a request that must eventually succeed. */
 const patience_ms = 5_000 // ASSUMED
-/** How often it asks for the address of a name that has none. */
+/** The number of attempts to resolve a name that has no address. */
 const unknown_max = 60 // ASSUMED
 
 interface Target {
   readonly to: string
   readonly port: number
 }
-/** Undefined: nobody knows the name, or it has no such door. */
+/** The address to connect to. Undefined if the Service does not exist or lacks that kind of address. */
 const targetOf = (
   shell: Shell["Service"], service: Service | undefined, { balanced, door }: Pick<Sending, "balanced" | "door">
 ) => {
@@ -42,7 +42,7 @@ const targetOf = (
 
 const isServed = (response: Response): boolean => response.type === "answered" && response.code < 500
 
-/** Goes on until one is served, so that somebody still asks when all is well again; but not for ever for a name. */
+/** Retries until a request is served, so that a client is still active after healing. Name resolution is bounded. */
 const send = (sending: Sending): Act => Effect.gen(function*() {
   const { count, every_ms, from, id, node, service } = sending
   const shell = yield* Shell

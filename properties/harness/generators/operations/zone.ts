@@ -1,4 +1,4 @@
-/** The nodes of a whole zone are announced before there are machines for them, or retired. */
+/** Users create the Nodes of a whole zone without machines behind them, or delete them. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
