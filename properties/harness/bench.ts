@@ -1,6 +1,6 @@
 /**
- * npm run bench: where the time goes. Ratios within one run are the verdict; absolute numbers depend on the machine.
- * Time is the time that the one thread was on a core (properties/harness/bench/measured.ts).
+ * npm run bench. Ratios within one run are comparable; absolute numbers depend on the machine. Times are the CPU time
+ * of the main thread (bench/measured.ts).
  *
  * Usage: npm run bench [-- --json] [-- --only kernel|cluster|traffic|size|answers|decisions|judge|search]
  */
@@ -10,7 +10,7 @@ import type { Measured } from "#properties/harness/bench/measured.ts"
 const args = process.argv.slice(2)
 const asJson = args.includes("--json")
 
-/** Loaded when its turn comes: what one bench brings along must not slow the others down. */
+/** Each benchmark is imported only when it runs, so that its modules do not slow the others down. */
 const print = (line: string): void => {
   if (!asJson) console.log(line)
 }

@@ -1,12 +1,11 @@
 /**
- * Many runs from one base seed, within a number of runs or an amount of time, and what they looked at.
+ * A campaign: many runs from one seed, limited by a number of runs or by time.
  *
- * A campaign with a number of runs repeats exactly: each run is a function of the seed, its index and the weights of
- * its epoch, which the coverage of the epochs before has made. Known inputs stand beside them: they are run first, and
- * runs near them in between, but they are not numbered, and nothing is learnt from them, so that one more of them
- * changes no numbered run.
- * A failure does not end it: the other runs say how often it comes, and what else does.
- * Nothing is printed here: runs and progress go to callbacks, the summary is data.
+ * A campaign with a number of runs is reproducible: each generated run depends only on the seed, its index and the
+ * weights of its epoch, which come from the coverage of earlier epochs. The corpus runs first, and its variations run
+ * in between. They have no index and give no feedback, so a new corpus entry changes no generated run. A failure does
+ * not end the campaign, so that the other runs show how often it occurs and what else fails. This file prints nothing:
+ * runs and progress go to callbacks, and the summary is data.
  */
 import { setImmediate } from "node:timers/promises"
 import { drawVariation, nth, type Options as DrawOptions } from "#properties/harness/generators.ts"
@@ -23,35 +22,35 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 
 export interface CampaignOptions extends Options {
   readonly seed: number
-  /** Index of the first run and distance to the next: campaigns that share the work. Default 0 and 1. */
+  /** The index of the first run and the step to the next, for workers and shards (default: 0 and 1). */
   readonly first?: number
   readonly every?: number
-  /** At least one of the two ends the campaign. */
+  /** At least one of these two limits is required. */
   readonly runs?: number
   readonly wall_ms?: number
-  /** When time is over a run that is under way gets so long to come to its end. */
+  /** The time that a run in progress gets to finish after `wall_ms`. */
   readonly overtime_ms?: number
-  /** The index of the last numbered run that is wanted. It may decrease; a later run is then abandoned. */
+  /** The index of the last generated run that is wanted. It may decrease; a later run is then abandoned. */
   readonly lastRun?: () => number
   /** Stops between two slices of a run. */
   readonly signal?: AbortSignal
-  /** Each run twice, and the first in a process of its own too: every line must be the same. */
+  /** Checks determinism: repeats each run, and the first also in another process, and compares all events. */
   readonly selfCheck?: boolean
   readonly draw?: Omit<DrawOptions, "weights">
-  /** All drawn runs are about that. */
+  /** The focus area of all generated runs. */
   readonly about?: Subject
-  /** How many numbered runs are drawn with the same weights. */
+  /** The number of consecutive runs that are generated with the same weights. */
   readonly epoch_runs?: number
-  /** Inputs to run instead of drawn ones, e.g. a recorded workload. */
+  /** Inputs to run instead of generated ones, such as a recorded workload. */
   readonly inputs?: Iterable<RunInput>
-  /** Known inputs, and who judges them: a judge of their own, lest its coverage steer what is drawn. */
+  /** The corpus, with its own run options so that its coverage does not affect the feedback. */
   readonly examples?: { readonly all: ReadonlyArray<Example>; readonly options: Options }
-  /** What the judges of this campaign have reached of the charts; steers what is drawn next. */
+  /** The campaign's chart coverage, which steers the generator. */
   readonly coverage?: { readonly reached: number; readonly rarity: () => number }
   readonly progress?: (progress: Progress) => void
-  /** Hears of an epoch when it begins: the number of its first run, from 0, and what its runs are drawn with. */
+  /** Called at the start of each epoch, with the index of its first run and its weights. */
   readonly epoch?: (run: number, weights: Weights) => void
-  /** Hears of each run when it is over. */
+  /** Called after each run. */
   readonly each?: (ran: Ran) => void
   readonly memory?: Pick<Memory, "isFull">
 }
@@ -63,14 +62,14 @@ export interface Progress {
   readonly triples: number
 }
 
-/** One run near a known input after so many numbered ones; odd, so that two campaigns share these as well. */
+/** One variation follows every this many generated runs. The number is odd, so that two workers share them. */
 const variedEach = 19 // ASSUMED: about one run in twenty.
 const epoch_runs = 25 // ASSUMED: the feedback remembers about two hundred.
-const breath_ms = 50 // ASSUMED: how long Ctrl-C may wait for the event loop.
+const breath_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
 
-const overtime_ms = 30_000 // ASSUMED: a run takes a second at the most, but for recorded workloads.
+const overtime_ms = 30_000 // ASSUMED: a run takes about a second, except for recorded workloads.
 
-/** The number of runs that one worker makes of a campaign: numbered runs, corpus entries and variations. */
+/** The number of runs that one worker makes of a campaign: generated runs, corpus entries and variations. */
 export const plannedRuns = (
   { every, first }: Required<Pick<CampaignOptions, "every" | "first">>, runs: number, corpus: number
 ): number => {
@@ -87,7 +86,7 @@ class Campaign {
   readonly #feedback = new Feedback()
   readonly #tally: Tally
   readonly #memory: Pick<Memory, "isFull">
-  /** Of this epoch. */
+  /** The weights of the current epoch. */
   #weights: Weights
   #triples = 0
   readonly #began_ms = performance.now()
@@ -143,7 +142,7 @@ class Campaign {
     return performance.now() - this.#began_ms >= (this.#options.wall_ms ?? Infinity) + overtime
   }
 
-  /** False when it was stopped in its midst: it is undecided, and so is the campaign. */
+  /** Returns false if the run was interrupted, which makes the campaign inconclusive. */
   async #one(input: RunInput, which: Pick<Ran, "kind" | "run" | "example">, options: Options): Promise<boolean> {
     const began_ms = performance.now()
     const run = new Run(input, options)
@@ -167,7 +166,7 @@ class Campaign {
     return true
   }
 
-  /** Lets signals and timers have their turn. Returns why the campaign ends here, if it does. */
+  /** Yields to signals and timers. Returns the reason to end the campaign, if there is one. */
   async #breathe(run: Run): Promise<string | undefined> {
     await setImmediate()
     this.#breathed_ms = performance.now()

@@ -20,7 +20,7 @@ const short = (index: number, seed = 3) => {
     items.filter(({ at_ms }) => at_ms <= safety_ms)
   return { ...input, safety_ms, operations: within(input.operations), faults: within(input.faults) }
 }
-/** Many that crash, and wait five minutes before they crash again, hardly ever leave the cluster at rest. */
+/** Excludes crash-looping programs, whose five-minute back-offs rarely leave the cluster quiescent. */
 const withFaults = [...Array(30).keys()].map((index) => short(index))
   .find(({ faults, swarm }) => faults.length > 5 && !swarm.includes("program:crasher"))!
 
@@ -37,7 +37,7 @@ describe("a run", () => {
     expect(digest({ ...withFaults, seed: withFaults.seed + 1 })).not.toBe(once)
   })
 
-  it("goes through its phases in order and counts what it saw", { timeout: 60_000 }, () => {
+  it("goes through its phases in order, and counts operations and faults", { timeout: 60_000 }, () => {
     const phases: string[] = []
     const record = ({ event }: Line) => {
       if (event.type === "phase.began") phases.push(event.phase)
@@ -45,7 +45,7 @@ describe("a run", () => {
     const result = run(withFaults, { properties, record })
     expect([result.verdict, result.broken?.message]).toEqual(["held", undefined])
     expect(phases).toEqual(["safety", "core", "healed"])
-    // What waits for a line comes only if the line does.
+    // An item with an event trigger happens only if its event does.
     for (const kind of ["faults", "operations"] as const) {
       const came = Object.values(result.counts[kind]).reduce((a, b) => a + b, 0)
       const timed = (withFaults[kind] as ReadonlyArray<Fault | Operation>).filter(({ upon }) => upon === undefined)
@@ -62,18 +62,18 @@ describe("a run", () => {
       { seed: 1, topology, swarm: [], operations: [], choices: [], faults: [fault], safety_ms: 20_000, core_ms: 0,
         healed_ms: 0 }, { properties: [] }).counts.faults["disk.lose"] ?? 0
 
-    it("at its time, when the others have their logs by then", () => {
+    it("at its time, once the other members have their logs", () => {
       expect(lost({ ...lose, at_ms: 10_000 })).toBe(1)
     })
-    it("at its line, though the promises have not heard of those logs yet", () => {
+    it("at its trigger, although the monitors have not yet received the events of those logs", () => {
       expect(lost({ ...lose, at_ms: 0, upon: { actor: "etcd", event: "raft.elected", nth: 1, delay_ms: 0 } })).toBe(1)
     })
-    it("not while no other has one: nobody would ever have a majority", () => {
+    it("not while no other member has a log, since no majority could ever form", () => {
       expect(lost({ ...lose, at_ms: 0 })).toBe(0)
     })
   })
 
-  it("stops at the line that breaks a promise, and later for one that never comes true", { timeout: 60_000 }, () => {
+  it("stops at the violating event, or at the deadline of a liveness property", { timeout: 60_000 }, () => {
     let last: Line | undefined
     const noPods = always("test.pod-exists", "no pod exists", [], () => ({ event }) =>
       event.type === "object.created" && event.resource === "pods" ? event.key : undefined)
@@ -95,7 +95,7 @@ describe("a failure", () => {
     () => ({ event }) =>
     event.type === "object.deleted" && event.resource === "pods" ? event.key : undefined)] }
 
-  it("is reduced to what it needs and recorded up to the line", { timeout: 120_000 }, () => {
+  it("is shrunk, and recorded up to the violating event", { timeout: 120_000 }, () => {
     const input = [...Array(30).keys()].map((index) => short(index, 5))
       .find((one) => one.operations.length > 8 && run(one, noDeletion).verdict === "safety")!
     const { broken } = run(input, noDeletion)
@@ -159,7 +159,7 @@ describe("a failure", () => {
 })
 
 describe("a campaign", () => {
-  it("draws all runs of an epoch with its weights, learns from them for the next, and tells both", async () => {
+  it("generates an epoch's runs with its weights, learns from them for the next, and reports both", async () => {
     const ends = always("test.nothing-happens", "nothing happens", [], () => () => "something did")
     const epochs = new Map<number, Weights>()
     const inputs: Array<RunInput> = []
@@ -187,7 +187,7 @@ describe("a campaign", () => {
     expect(once.lines).toBeGreaterThan(1_000)
   })
 
-  it("runs known inputs first, and draws its numbered runs as if there were none", { timeout: 120_000 }, async () => {
+  it("runs the corpus first, and generates the same runs as without it", { timeout: 120_000 }, async () => {
     const drawn = async (names: ReadonlyArray<string>) => {
       const lines = createHash("sha256")
       const input = { ...short(createsPods), safety_ms: 5_000, core_ms: 0, healed_ms: 0 }
@@ -204,7 +204,7 @@ describe("a campaign", () => {
     expect([two.summary.runs, two.summary.examples, two.summary.variations]).toEqual([20, 3, 1])
   })
 
-  it("tells which known input broke something", { timeout: 60_000 }, async () => {
+  it("names the corpus entry that violated a property", { timeout: 60_000 }, async () => {
     const never = always("test.nothing-happens", "nothing happens", [], () => ({ event }) => event.type)
     const known = { name: "known", input: short(createsPods), isHint: false }
     const { failures, runs, verdict } = await campaign({ seed: 9, runs: 2, properties: [never],
@@ -231,12 +231,12 @@ describe("a campaign", () => {
     ["memory", () => ({ runs: 1, memory: { isFull: () => true } }), "the heap was nearly full"],
     ["time", () => ({ wall_ms: 100, overtime_ms: 0 }), "the time limit was reached"],
     ["its patience", () => ({ runs: 1, signal: AbortSignal.timeout(300) }), "the campaign was stopped"]
-  ])("that comes to the end of %s within a run claims nothing", async (_, options, why) => {
+  ])("that runs out of %s within a run is inconclusive", async (_, options, why) => {
     const { runs, unfinished, verdict } = await campaign({ seed: 9, inputs: [endless], properties: [], ...options() })
     expect([runs, unfinished, verdict]).toEqual([0, [`run 1 did not finish: ${why}`], "unknown"])
   })
 
-  it("does not hold where a monitor gave up", { timeout: 60_000 }, async () => {
+  it("is inconclusive if a monitor gave up", { timeout: 60_000 }, async () => {
     const property = always("test.known", "it is known", [], (_history, giveUp) => {
       giveUp?.("it is too hard")
       return () => undefined
@@ -246,7 +246,7 @@ describe("a campaign", () => {
       undecided: { runs: 1, first: ["test.known: it is too hard (run 1)"] } })
   })
 
-  it("ends at once when it is told to, and claims nothing", async () => {
+  it("stops at once when it is aborted, and is inconclusive", async () => {
     const stopped = await campaign({ seed: 9, runs: 3, properties, signal: AbortSignal.abort() })
     expect([stopped.verdict, stopped.runs, stopped.isAborted]).toEqual(["unknown", 0, true])
   })

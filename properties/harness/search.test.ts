@@ -26,7 +26,7 @@ describe("safety", () => {
     expect(verdictOf(report, "at most one").verdict).toBe("holds")
     expect(verdictOf(report, "a client holds").verdict).toBe("holds")
   })
-  it("is broken by a shortest run", () => {
+  it("is violated by a shortest run", () => {
     const sound = search(lock({ clients: 1, reorders: true, expires: true }))
     const { verdict, counterexample } = verdictOf(sound, "at most")
     expect(verdict).toBe("holds")
@@ -49,10 +49,10 @@ describe("safety", () => {
         c2: "asking" -> "holding"
 `)
   })
-  it("finds that requests which overtake each other break the lock", () => {
+  it("finds that reordered requests violate the lock's safety", () => {
     expect(verdictOf(search(lock({ clients: 2, reorders: true })), "at most one").verdict).toBe("broken")
   })
-  it("says so when nothing happened, and that it cannot know behind a cut", () => {
+  it("reports an unreached sometimes property, which is inconclusive if the search was cut", () => {
     const pigs = (component: string) => ({ "pigs fly": (at: any) => at(component).state === "flying" })
     const silent = search({ ...leases(["a"]), sometimes: pigs("lease") })
     expect(verdictOf(silent, "pigs fly").verdict).toBe("broken")
@@ -60,7 +60,7 @@ describe("safety", () => {
     expect(bounded.cut).toBeGreaterThan(0)
     expect(verdictOf(bounded, "pigs fly").verdict).toBe("unknown")
   })
-  it("stops at a bound of states and then knows nothing", () => {
+  it("stops at the limit on states, and is then inconclusive", () => {
     const report = search(lock({ clients: 3, losses: 1 }), { states_max: 50 })
     expect([report.states, report.complete, verdictOf(report, "at most one").verdict]).toEqual([50, false, "unknown"])
   })
@@ -68,12 +68,12 @@ describe("safety", () => {
 
 describe("liveness under weak fairness", () => {
   const asked = "a client that asks"
-  it("holds when nothing is lost, and when what is lost is sent again", () => {
+  it("holds if nothing is lost, or if lost messages are resent", () => {
     expect(verdictOf(search(lock({ clients: 1 })), asked).verdict).toBe("holds")
     const again = search(lock({ clients: 1, losses: 2, retries: true, crashes: 1, full: "dropped" }))
     expect(verdictOf(again, asked).verdict).toBe("holds")
   })
-  it("is broken by a state of rest", () => {
+  it("is violated by a quiescent state", () => {
     const { verdict, counterexample } = verdictOf(search(lock({ clients: 1, losses: 1 })), asked)
     expect(verdict).toBe("broken")
     expect(render(counterexample!)).toBe(`   1  c1: client.asked
@@ -84,7 +84,7 @@ describe("liveness under weak fairness", () => {
       and nothing more happens
 `)
   })
-  it("is broken by a loop that is fair to every action", () => {
+  it("is violated by a loop that is fair to every action", () => {
     const report = search({ ...lock({ clients: 2, retries: true, full: "dropped" }), always: {} })
     const { verdict, counterexample } = verdictOf(report, asked)
     expect(verdict).toBe("broken")
@@ -93,7 +93,7 @@ describe("liveness under weak fairness", () => {
     expect(loop).toContain("c2: client.returned")
     expect(counterexample!.loop!.every(({ changed }) => changed["c1"]?.after.state !== "holding")).toBe(true)
   })
-  it("is unknown behind a cut", () => {
+  it("is inconclusive if the search was cut", () => {
     expect(verdictOf(search(lock({ clients: 1, epochs: 1 })), asked).verdict).toBe("unknown")
   })
 })

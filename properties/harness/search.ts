@@ -1,6 +1,6 @@
 /**
- * Exhaustive search of a scope: breadth first over every reachable state, so that a counterexample is a shortest one.
- * Safety at every state; liveness afterwards, on the graph that was found (model-check/liveness.ts).
+ * Exhaustive search of a scope. It is breadth first, so that a counterexample is a shortest one. Safety is checked at
+ * every state, and liveness afterwards on the state graph (search/liveness.ts).
  */
 import type { At, Scope, View } from "#model/cluster/scope.ts"
 import { Batch } from "#properties/harness/search/batch.ts"
@@ -10,14 +10,14 @@ import { makePool, type Pool, repacked } from "#properties/harness/search/state-
 import { Successors, Widen } from "#properties/harness/search/successors.ts"
 import { brief } from "#properties/harness/search/format-event.ts"
 
-/** One step of a counterexample: what happened, and which components it brought into which state. */
+/** One step of a counterexample: the action, and the components whose state it changed. */
 export interface Move {
   readonly action: string
   readonly changed: Readonly<Record<string, { readonly before: View; readonly after: View }>>
 }
 export interface Counterexample {
   readonly prefix: ReadonlyArray<Move>
-  /** For liveness: repeated for ever; empty when nothing more happens. */
+  /** For liveness: the loop that repeats for ever. It is empty if the run ends in a quiescent state. */
   readonly loop?: ReadonlyArray<Move>
 }
 export interface Verdict {
@@ -27,7 +27,7 @@ export interface Verdict {
   /** The property's key in the scope. */
   readonly sentence: string
   readonly kind: "always" | "sometimes" | "leadsTo"
-  /** unknown: the search was cut where it would have to look. */
+  /** "unknown": the search was cut off where the property would be decided. */
   readonly verdict: "holds" | "broken" | "unknown"
   readonly counterexample?: Counterexample
 }
@@ -37,10 +37,10 @@ export interface Report {
   readonly transitions: number
   /** Steps that a bound of the scope cut off. */
   readonly cut: number
-  /** Local states by component, messages in all ways under way by channel. */
+  /** The number of local states of each component, and of distinct contents of each channel. */
   readonly tables: Readonly<Record<string, number>>
   readonly verdicts: ReadonlyArray<Verdict>
-  /** False: it stopped at a broken promise or at `states_max`. */
+  /** False if the search stopped at a violation or at `states_max`. */
   readonly complete: boolean
 }
 
@@ -65,11 +65,11 @@ class Search {
   #batch: Batch
   #transitions = 0
   #cut = 0
-  /** The state that is judged, and whose steps are being made. */
+  /** The state that is being checked and expanded. */
   #here = 0
   #full = false
   readonly #graph: GraphBuilder | undefined
-  /** Sentences, each with the number of its question; the opening of a promise, then its fulfilment. */
+  /** The properties with the indexes of their predicates. A `leadsTo` has two: its premise, then its goal. */
   readonly #always: ReadonlyArray<Sentence>
   #wanted: ReadonlyArray<Sentence>
   readonly #promises: ReadonlyArray<number>
@@ -99,7 +99,7 @@ class Search {
         this.#expandAll()
       } catch (error) {
         if (!(error instanceof Widen)) throw error
-        // The steps of this state come later, in a layout with more room.
+        // A field overflowed. This state is expanded again in a wider layout.
         this.#takeBatch()
         this.#relay()
       }
@@ -143,7 +143,7 @@ class Search {
     }
   }
 
-  /** The steps that were made become states and edges. */
+  /** Adds the batch's steps as states and edges. */
   #takeBatch(): void {
     const { states, from, codes, count } = this.#batch
     const words = this.#successors.layout.words
@@ -167,7 +167,7 @@ class Search {
     this.#batch.clear()
   }
 
-  /** Loads the state. In the order of their numbers, so that what is found first is nearest to the beginning. */
+  /** Loads and checks a state. States are checked in BFS order, so the first violation is the nearest. */
   #judge(state: number): void {
     const successors = this.#successors
     successors.load(this.#pool.data, state * successors.layout.words)
@@ -251,7 +251,7 @@ class Search {
   }
 }
 
-/** A counterexample in lines: what happened, and below it what that changed. */
+/** Formats a counterexample: each action, followed by the state changes that it caused. */
 export const render = ({ prefix, loop }: Counterexample): string => {
   const lines = (moves: ReadonlyArray<Move>): Array<string> => moves.map(({ action, changed }, i) =>
     `${String(i + 1).padStart(4)}  ${action}\n` + Object.entries(changed).map(([name, { before, after }]) =>

@@ -37,7 +37,7 @@ describe("shrink", () => {
     expect([small.core_ms, small.healed_ms, isMinimal]).toEqual([0, 0, true])
   })
 
-  it("keeps the property that broke, and the choices that it needs", () => {
+  it("keeps the violated property, and the task-order choices that it needs", () => {
     const input = { ...big((run) => run.operations.length > 10), choices: Array.from({ length: 300 }, (_, i) => i) }
     const test = (run: RunInput): Failure | undefined => {
       if (run.choices.includes(83)) return { key: "a", at_ms: run.safety_ms, needsLiveness: true }
@@ -49,7 +49,7 @@ describe("shrink", () => {
     expect(small.healed_ms).toBe(input.healed_ms)
   })
 
-  it("draws other chances where a race decides, which moves with whatever is left out", () => {
+  it("tries other seeds if the failure depends on a race that every removal shifts", () => {
     const input = big((run) => synthetic(run) !== undefined && sizeOf(run) > 60)
     const race = (run: RunInput): Failure | undefined => {
       const chance = Math.imul(run.seed + 7 * run.operations.length + 13 * run.faults.length, 0x9e37_79b1) >>> 29
@@ -61,7 +61,7 @@ describe("shrink", () => {
     expect(sizeOf(small)).toBeLessThanOrEqual(12)
   })
 
-  it("reports the best so far when its time is over", () => {
+  it("returns the best input so far when its time is up", () => {
     const input = big((run) => synthetic(run) !== undefined && sizeOf(run) > 60)
     const { input: small, isMinimal } = shrink(input, synthetic, { budget_ms: 30, now_ms: clock() })
     expect(isMinimal).toBe(false)
@@ -69,7 +69,7 @@ describe("shrink", () => {
     expect(sizeOf(small)).toBeLessThan(sizeOf(input))
   })
 
-  it("gives a run that does not fail again back as it was, and says so", () => {
+  it("returns an input that does not fail again unchanged, and reports that", () => {
     const input = drawRun(1, 1)
     expect(shrink(input, () => undefined, { budget_ms: 10, now_ms: clock() }))
       .toEqual({ input, executions: 1, isMinimal: false, repeats: false })

@@ -1,13 +1,12 @@
 /**
- * Makes a failing run small: jointly over operations, faults, choices, topology and time, keeping the same broken
- * property.
+ * Shrinks a failing run over operations, faults, task-order choices, topology and time, keeping the violated property.
  *
- * Delta debugging on the expanded input (Zeller and Hildebrandt, 2002): chunks of halving size are taken away, then
- * single elements are made simpler. It works because draws are keyed by identity: what is left goes on as before.
- * The run is cut soon after the violation first, since what comes later cannot have caused it.
+ * It uses delta debugging on the expanded input (Zeller and Hildebrandt, 2002): it removes chunks of halving size, then
+ * simplifies single elements. This works because random numbers are keyed by identity, so the rest of the run behaves
+ * as before. The run is first cut soon after the violation, since nothing later can have caused it.
  *
- * It is a generator: it yields candidates, and is told of each what it broke. So whoever runs them has the budget: the
- * campaign's `shrink` below, which keeps the best so far, or fast-check (arbitrary.ts).
+ * The shrinker is a generator that yields candidates and receives their outcomes. The caller owns the budget: either
+ * `shrink` below, which keeps the best input so far, or fast-check (campaign/arbitrary.ts).
  */
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
@@ -16,25 +15,28 @@ import { legal } from "#properties/harness/generators/fault-constraints.ts"
 import { sizeOf, type RunInput, type Topology } from "#properties/harness/generators/run-input.ts"
 import { simplerOperation } from "#properties/harness/generators/operations/table.ts"
 
-/** What a candidate broke: the identity of the failure, and when. Undefined: it held. */
+/** The identity and the time of a candidate's failure. */
 export interface Failure {
   readonly key: string
   readonly at_ms: number
-  /** Only at the end can it be seen: the phases that follow must stay. */
+  /** True of a liveness failure, which needs the later phases. */
   readonly needsLiveness: boolean
 }
 export type Test = (input: RunInput) => Failure | undefined
-/** What whoever ran a candidate says of it. "failed": it did, and no more is known; it counts as the same failure. */
+/**
+ * The result of running a candidate. Undefined means that it held. "failed" has no details and counts as the same
+ * failure.
+ */
 export type Outcome = Failure | "failed" | undefined
-/** Yields candidates, is told of their outcomes, returns at the end of its ideas. */
+/** Yields candidates and receives their outcomes, until it has no more. */
 type Asking<Result> = Generator<RunInput, Result, Outcome>
 
 export interface Shrunk {
   readonly input: RunInput
   readonly executions: number
-  /** False when the budget ended first: smaller ones may exist. */
+  /** False if the budget ran out, so that smaller inputs may exist. */
   readonly isMinimal: boolean
-  /** False when the input itself did not fail when it was run again, or not within the budget. */
+  /** False if the original input did not fail again within the budget. */
   readonly repeats: boolean
 }
 
@@ -46,14 +48,15 @@ export interface Progress {
 }
 
 const pairs_max = 12 // ASSUMED: 66 pairs take about as long as the rest of shrinking.
-const small = 12 // ASSUMED: few enough to read.
-const seeds_max = 12 // ASSUMED: with nine parts each, about as long as the rest of shrinking.
-/** Without a part it may break a little later: a run that ended where it broke before would hide that. */
-const leeway_ms = 3_000 // ASSUMED: NOD-02, seed 3, in 30 s: 28 parts were left with 1 ms, 5 with this.
+const small = 12 // ASSUMED: few enough operations and faults to read.
+const seeds_max = 12 // ASSUMED: with nine candidates each, about as long as the rest of shrinking.
+/** The margin after the violation. A smaller input may fail slightly later, which an exact cut would hide. */
+// ASSUMED: for NOD-02 with seed 3, 30 s of shrinking left 28 elements with a margin of 1 ms, and 5 with this one.
+const leeway_ms = 3_000
 
-const afterwards_ms = 1 // The line at which it broke must still be reached.
+const afterwards_ms = 1 // The final margin, so that the run still reaches the violating event.
 
-/** What is left of the candidate when it is known what broke, and when. */
+/** Cuts the candidate at its violation. */
 const settled = (input: RunInput, outcome: Outcome): RunInput => outcome === undefined || outcome === "failed" ? input
   : outcome.needsLiveness ? { ...input, until_ms: outcome.at_ms } : cutAt(input, outcome.at_ms, leeway_ms)
 
@@ -62,9 +65,9 @@ export class Shrinker {
   readonly #key: string | undefined
   readonly #tried = new Set<string>()
   readonly #isKnown: boolean
-  /** What the best broke. */
+  /** The outcome of the best input. */
   #last: Outcome
-  /** As long as the whole run was. */
+  /** The length of the original run. */
   readonly #whole_ms: number
 
   constructor(input: RunInput, outcome: Exclude<Outcome, undefined>) {
@@ -76,7 +79,7 @@ export class Shrinker {
     this.#key = outcome === "failed" ? undefined : outcome.key
   }
 
-  /** `first`: what the input broke. */
+  /** `first`: the outcome of the original input. */
   *candidates(first: Outcome): Asking<void> {
     const cut = settled(this.best, first)
     if (this.#isKnown) yield* this.accepts(cut)
@@ -103,7 +106,7 @@ export class Shrinker {
     }
   }
 
-  /** Has the candidate run; keeps it when it fails in the same way. */
+  /** Yields the candidate, and keeps it if it fails in the same way. */
   *accepts(candidate: RunInput): Asking<boolean> {
     const text = JSON.stringify(candidate)
     if (this.#tried.has(text)) return false
@@ -117,7 +120,7 @@ export class Shrinker {
     return true
   }
 
-  /** Takes away chunks of an array, from halves down to single elements, the last first. */
+  /** Removes chunks of an array, from halves down to single elements, starting at the end. */
   *without<T>(get: (input: RunInput) => ReadonlyArray<T>,
     set: (input: RunInput, values: ReadonlyArray<T>) => RunInput): Asking<void> {
     let chunk = get(this.best).length
@@ -134,7 +137,7 @@ export class Shrinker {
     }
   }
 
-  /** Takes away two at once: one may only undo what the other does. Of few elements only, since pairs are many. */
+  /** Removes pairs, because one element may only undo another. It is quadratic, so it applies to short arrays only. */
   *withoutPairs<T>(get: (input: RunInput) => ReadonlyArray<T>,
     set: (input: RunInput, values: ReadonlyArray<T>) => RunInput): Asking<void> {
     for (let i = get(this.best).length - 1; i > 0 && get(this.best).length <= pairs_max; i--) {
@@ -146,8 +149,8 @@ export class Shrinker {
   }
 
   /**
-   * The run ends where it broke, and a part that only made it break sooner cannot go in that time: without it once
-   * more, with the time that the whole run had. What it breaks in the phases after the faults is left as it is.
+   * Retries removals with the original run's length. An element that only makes a safety violation come sooner cannot
+   * be removed from a run that ends at the violation.
    */
   *withMoreTime(): Asking<void> {
     const { best } = this
@@ -163,8 +166,7 @@ export class Shrinker {
   }
 
   /**
-   * Where a race decides, whatever is left out moves it and nothing can be: then a part is left out and other chances
-   * are drawn, a few times over.
+   * Retries removals with other seeds. If the failure depends on a race, every removal shifts the timing and hides it.
    */
   *withOtherChances(): Asking<void> {
     const { best } = this
@@ -177,7 +179,7 @@ export class Shrinker {
     }
   }
 
-  /** Tries simpler forms of each element in turn, the boldest first. */
+  /** Tries the simpler forms of each element in turn, most aggressive first. */
   *simpler<T>(
     get: (input: RunInput) => ReadonlyArray<T>, set: (input: RunInput, values: ReadonlyArray<T>) => RunInput,
     forms: (value: T) => ReadonlyArray<T>
@@ -198,7 +200,7 @@ export class Shrinker {
   }
 }
 
-/** Without a quarter of the operations or of the faults, the later ones first, or without the choices. */
+/** The input without its choices, or without a quarter of its operations or faults, starting at the end. */
 type Part = Pick<RunInput, "operations" | "faults" | "choices">
 function* partsOf({ operations, faults, choices }: RunInput): Iterable<Part> {
   if (choices.length > 0) yield { operations, faults, choices: [] }
@@ -209,7 +211,7 @@ function* partsOf({ operations, faults, choices }: RunInput): Iterable<Part> {
   }
 }
 
-/** Without what comes after the violation: operations, faults, and the rest of its phase and those that follow. */
+/** Removes everything after the violation: operations, faults, the rest of its phase, and later phases. */
 const cutAt = (input: RunInput, at_ms: number, more_ms: number): RunInput => {
   const upTo = (length_ms: number, begin_ms: number): number =>
     Math.max(0, Math.min(length_ms, Math.ceil(at_ms) + more_ms - begin_ms))
@@ -225,7 +227,7 @@ const withFaults = (input: RunInput, faults: ReadonlyArray<Fault>): RunInput =>
   ({ ...input, faults: legal(faults, input.topology) })
 const withOperations = (input: RunInput, operations: ReadonlyArray<Operation>): RunInput => ({ ...input, operations })
 
-/** A smaller topology, and only what can still be meant: faults of absent machines and drains of absent nodes go. */
+/** Applies a smaller topology, and drops the faults and operations whose machines no longer exist. */
 const withTopology = (input: RunInput, topology: Topology): RunInput => {
   const names = new Set(topology.workers.map(({ name }) => name))
   const kept = new Set([...names, ...Array.from({ length: 9 }, (_, i) => `cp-${i}`)])
@@ -252,7 +254,7 @@ function* shrinkTopology(shrinker: Shrinker): Asking<void> {
   }
 }
 
-/** Runs of the liveness phases are the longest: shorter ones make every later candidate cheaper. */
+/** Shortens the phases. This comes first, because it makes every later candidate cheaper. */
 function* shrinkTime(shrinker: Shrinker): Asking<void> {
   if (shrinker.best.core_ms > 0) yield* shrinker.accepts({ ...shrinker.best, core_ms: 0 })
   for (const part of [0.25, 0.5, 0.75, 0.9]) {
@@ -266,8 +268,8 @@ function* shrinkTime(shrinker: Shrinker): Asking<void> {
 }
 
 /**
- * Within a budget of time, after which the best so far is what it is; the first run is part of it. `now_ms` is the
- * wall clock.
+ * Shrinks within a time budget, which includes the first run, and returns the best input so far. `now_ms` is the wall
+ * clock.
  */
 export const shrink = (
   input: RunInput, test: Test,

@@ -5,7 +5,7 @@ import { answers, audited } from "#properties/harness/fidelity/recorded-requests
 import { agrees, report } from "#properties/harness/fidelity/report.ts"
 import { fullAuditLogs } from "#traces/fixtures/real.ts"
 
-/** Of the requests whose feature exists. */
+/** The required agreement, among the requests whose feature is simulated. */
 const agreeing_min = 0.97
 
 const share = (name: string, verdicts: ReadonlyArray<Verdict>): Measured => {
@@ -13,7 +13,7 @@ const share = (name: string, verdicts: ReadonlyArray<Verdict>): Measured => {
   return { name, value: now.filter(agrees).length / now.length, unit: "of 1", least: agreeing_min }
 }
 
-/** `print` hears the lines of the report. */
+/** `print` receives the lines of the report. */
 export const answersBench = (print: (line: string) => void): ReadonlyArray<Measured> => {
   const asked = play(answers())
   const written = fullAuditLogs.flatMap((file) => play(audited(file)))

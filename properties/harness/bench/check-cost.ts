@@ -1,6 +1,6 @@
 /**
- * Where the time of listening goes: the lines of a run, kept in memory, are heard once more by the charts alone and by
- * the properties of one component at a time.
+ * Breaks down the cost of checking. The events of one run are kept in memory and checked again: by the charts alone,
+ * and by the properties of one component at a time.
  */
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
@@ -39,7 +39,7 @@ export const shares = (input: RunInput): ReadonlyArray<Measured> => {
     listen()
     return median(Array.from({ length: rounds }, () => cost_ms(listen)))
   }
-  /** Of going through the lines: shared in a run, and no component's. */
+  /** The cost of iterating over the events, which all components share. */
   const empty = cost(heardBy([], batches))
   const costs = listeners.map(({ name, listen }) => ({ name, cost: Math.max(0, cost(listen) - empty) }))
     .sort((a, b) => b.cost - a.cost)

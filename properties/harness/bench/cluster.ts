@@ -17,7 +17,7 @@ const topology: Topology = {
 const sets = 5
 const minutes = 30
 
-/** Ten pods each in five sets, scaled and partly deleted now and then. */
+/** Five ReplicaSets of ten pods, of which one is scaled every minute. */
 const operations = (): ReadonlyArray<Operation> => {
   const template = {
     containers: [{ name: "main", image: "web:1", args: ["--stop-ms=500"],
@@ -51,7 +51,7 @@ export const clusterBench = (): ReadonlyArray<Measured> => {
   }
   const listening: Options = { properties, judge: () => new Conformance({ charts }), collect: true }
   const silent: Options = { properties: [], collect: true }
-  // A campaign runs for minutes: what it costs is told once all is compiled.
+  // Warm up the JIT first, because a campaign runs for minutes.
   for (let i = 0; i < 3; i++) for (const options of [listening, silent]) time(options)
   const rounds = [0, 1, 2, 3, 4].map(() => ({ silent: time(silent), listening: time(listening) }))
   const all = measured(rounds.map((round) => round.listening.times))

@@ -6,7 +6,7 @@ import {
 
 const agreeing_min = 0.99
 
-/** `print` hears of each that differs. */
+/** `print` receives each decision that differs. */
 export const decisionsBench = (print: (line: string) => void): ReadonlyArray<Measured> => {
   const all = decisions()
   const measure = (by: Witness, whose: string): ReadonlyArray<Measured> => {

@@ -17,7 +17,7 @@ const judge = async (file: string, given?: Given): Promise<void> => {
   if (verdict !== "held") throw new Error(`${file} did not hold: ${sentence}`)
 }
 
-/** The largest live heap of the process, at 40 points of the file. Measured apart, since collecting takes time. */
+/** The largest live heap at 40 points of the file. It is measured separately, because garbage collection takes time. */
 const peakHeap_mb = async (file: string): Promise<number> => {
   let [peak, next] = [0, 0]
   await judge(file, { onProgress: (read, size) => {

@@ -1,4 +1,4 @@
-/** The kernel alone: a thousand fibers that sleep, against plain closures on the same heap. */
+/** The kernel alone: a thousand sleeping fibers, compared with plain closures on the same timer heap. */
 import { Effect } from "effect"
 import { MachineClock } from "#impl/sim/clock.ts"
 import { Chance } from "#impl/sim/draws.ts"

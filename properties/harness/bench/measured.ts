@@ -1,18 +1,18 @@
-/** One figure of a bench. */
+/** The results of benchmarks, and how they are timed. */
 export interface Measured {
   readonly name: string
   readonly value: number
   readonly unit: string
-  /** The least and the most that was measured. */
+  /** The smallest and the largest measurement. */
   readonly spread?: readonly [number, number]
-  /** What is demanded of it. */
+  /** The required bounds. */
   readonly least?: number
   readonly most?: number
 }
 
 /**
- * What `task` costs in ms: the time that this thread was on a core. On an idle machine that is the wall time; on a
- * shared one the wall time measures the neighbours. What the collector does on threads of its own is not counted.
+ * The CPU time of this thread during `task`, in ms. Unlike wall time it does not depend on other load. It excludes the
+ * garbage collector's own threads.
  */
 export const cost_ms = (task: () => void): number => {
   const began = process.threadCpuUsage()
@@ -21,7 +21,7 @@ export const cost_ms = (task: () => void): number => {
   return (user + system) / 1_000
 }
 
-/** The same of a task that waits for files meanwhile. */
+/** The same for an asynchronous task. */
 export const costOfWaiting_ms = async (task: () => Promise<void>): Promise<number> => {
   const began = process.threadCpuUsage()
   await task()
@@ -29,7 +29,7 @@ export const costOfWaiting_ms = async (task: () => Promise<void>): Promise<numbe
   return (user + system) / 1_000
 }
 
-/** The median of several measurements, and how far they lie apart. */
+/** The median and the range of several measurements. */
 export const measured = (values: ReadonlyArray<number>): Required<Pick<Measured, "value" | "spread">> =>
   ({ value: median(values), spread: [Math.min(...values), Math.max(...values)] })
 

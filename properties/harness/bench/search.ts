@@ -1,7 +1,6 @@
 /**
- * The model checker on the scopes that it searches every time: all the transitions of a search by the time that its
- * one thread was on a core. Demanded is a speed on one scope, by name: the largest, where a search spends its time.
- * In a scope of a thousand states it is the charts that take the time, which are compiled and asked once.
+ * The model checker's speed on the default scopes, in transitions per CPU time. Only the largest scope has a required
+ * speed, because in a scope of a thousand states compiling and evaluating the charts dominates.
  */
 import { scopes } from "#model/cluster.ts"
 import { search } from "#properties/harness/search.ts"

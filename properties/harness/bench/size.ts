@@ -1,4 +1,4 @@
-/** Size: 500 nodes and 15,000 pods from create to Running, against a tenth of it. */
+/** Scale: 500 nodes and 15,000 pods from creation to Running, compared with a tenth of that size. */
 import type { Line } from "#model/events.ts"
 import type { Operation } from "#model/events/operations.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -8,8 +8,8 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 
 const podsPerNode = 30
 const perSet = 250
-/** With the default each controller makes 20 pods a second, and what is measured is 500 nodes that wait for them. */
-const controllerRequests_per_s = 500 // As in Kubernetes' own tests of scale: kubernetes/kops#18070.
+/** At the default rate limit a controller creates 20 pods a second, and the benchmark would measure idle nodes. */
+const controllerRequests_per_s = 500 // As in Kubernetes' own scale tests: kubernetes/kops#18070.
 
 const inputOf = (nodes: number): RunInput => {
   const workers = Array.from({ length: nodes }, (_, i) =>
@@ -30,7 +30,7 @@ const inputOf = (nodes: number): RunInput => {
 
 interface Sized { readonly pods: number; readonly cost: number; readonly heap_MB: number; readonly virtual_s: number }
 
-/** Until the last pod runs; what happens afterwards is not counted. */
+/** Measures until the last pod runs. */
 export const sized = (nodes: number): Sized => {
   const wanted = nodes * podsPerNode
   let running = 0

@@ -1,4 +1,4 @@
-/** The standard cluster with Services, and clients that ask them all the time, from everywhere. */
+/** The standard cluster with Services, and clients that send requests continuously from pods, nodes and outside. */
 import { charts } from "#model/cluster.ts"
 import type { Operation } from "#model/events/operations.ts"
 import type { Line } from "#model/events.ts"
@@ -14,7 +14,7 @@ const clients = 10
 const every_ms = 1_000
 const begins_ms = 60_000
 
-/** Of five clients two ask a node's port, one of them from outside. */
+/** Two of five clients use a node port, one of them from outside. */
 const operations = (safety_ms: number): ReadonlyArray<Operation> => {
   const made = Array.from({ length: services }, (_, i): Operation => ({ type: "service.create", id: 1_000 + i,
     at_ms: 12_000 + i * 100, name: `svc-${i}`, set: `web-${i}`, kind: "NodePort" }))

@@ -6,19 +6,19 @@ import { drawRun } from "#properties/harness/generators.ts"
 import { sizeOf } from "#properties/harness/generators/run-input.ts"
 import { always } from "#properties/property.ts"
 
-it("the cluster keeps its promises", () => {
+it("the cluster satisfies its properties", () => {
   fc.assert(fc.property(runInput(), holds(promises)), { numRuns: 3, seed: 42 })
 })
 
 describe("runInput", () => {
-  it("draws what a campaign draws", () => {
+  it("generates the same inputs as a campaign", () => {
     const seed = (7 ^ Math.imul(4, 0x9e37_79b1)) | 0
     expect(fc.sample(runInput(), { seed, numRuns: 1 })).toEqual([drawRun(7, 3)])
   })
 
   const noDeletion = always("test.no-deletion", "no pod is ever deleted", [], () => ({ event }) =>
     event.type === "object.deleted" && event.resource === "pods" ? event.key : undefined)
-  it("shrinks a run to what it needs, and says what broke", { timeout: 120_000 }, () => {
+  it("shrinks a run, and names the violated property", { timeout: 120_000 }, () => {
     const few = { operations: 12, faults: 4 }
     const property = fc.property(runInput(few), holds([noDeletion]))
     const details = fc.check(property, { seed: 5, numRuns: 50, interruptAfterTimeLimit: 100_000 })
@@ -30,7 +30,7 @@ describe("runInput", () => {
     expect(() => holds([noDeletion])(structuredClone(small))).toThrow("no pod is ever deleted")
   })
 
-  it("keeps the promise that broke, beside one that breaks more easily", { timeout: 120_000 }, () => {
+  it("keeps the original violation while shrinking, although another is easier to cause", { timeout: 120_000 }, () => {
     const late = always("test.deleted-late", "no pod is deleted late", [], () => ({ at_ms, event }) =>
       event.type === "object.deleted" && event.resource === "pods" && at_ms > 30_000 ? event.key : undefined)
     const manyCreations = always("test.are-made", "few pods are made", [], () => {
@@ -46,7 +46,7 @@ describe("runInput", () => {
     expect(() => holds([late, manyCreations].filter((one) => one.name === name))(structuredClone(small))).toThrow(name)
   })
 
-  it("shrinks with a predicate of somebody's own", () => {
+  it("shrinks with a user's own predicate", () => {
     const property = fc.property(runInput(), ({ operations, faults }) =>
       !operations.some(({ type }) => type === "pod.delete") || !faults.some(({ type }) => type === "process.crash"))
     const { counterexample } = fc.check(property, { seed: 1, numRuns: 1_000 })
@@ -56,7 +56,7 @@ describe("runInput", () => {
     expect([choices, topology.workers.length]).toEqual([[], 1])
   })
 
-  it("shrinks from any value again, whoever went on in between", () => {
+  it("shrinks any value again, even after another stream has advanced", () => {
     const input = drawRun(7, 3)
     const arbitrary = runInput()
     const first = (n: number) => [...arbitrary.shrink(input, undefined).take(n)]

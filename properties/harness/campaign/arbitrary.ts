@@ -1,13 +1,13 @@
 /**
- * Runs as an arbitrary of fast-check, for anybody's own test:
+ * Runs as a fast-check arbitrary, for users' own tests:
  *
- *     fc.assert(fc.property(runInput(), holds(properties)))
+ * fc.assert(fc.property(runInput(), holds(properties)))
  *
- * `generate` is a function of the generator and of given weights; `shrink` yields the joint candidates of shrink.ts.
- * `holds` remembers what an input broke and when, and of a candidate asks only whether it breaks the same: so runs are
- * cut at the violation and shrink to one failure. With a predicate of somebody's own they shrink as well, only slower.
+ * `generate` depends only on the random source and the weights; `shrink` yields the candidates of shrink.ts. `holds`
+ * remembers which property an input violated and when, and checks a candidate for that property only. So runs are cut
+ * at the violation and shrink to one failure. With another predicate they shrink too, but more slowly.
  *
- * The campaign of `plimsoll check` draws from the same arbitrary.
+ * `plimsoll check` uses the same arbitrary.
  */
 import * as fc from "fast-check"
 import { drawnInput, type Options as DrawOptions } from "#properties/harness/generators.ts"
@@ -18,7 +18,7 @@ import { Shrinker, type Outcome } from "#properties/harness/shrink.ts"
 import { run, type Broken, type Options } from "#properties/harness/run.ts"
 import { identified, type UserProperty } from "#properties/property.ts"
 
-/** What `holds` found out of inputs: what they broke; and of candidates what they are to break. */
+/** The violation that `holds` found for each input, and the violation that each candidate must reproduce. */
 const broke = new WeakMap<RunInput, Broken>()
 const wanted = new WeakMap<RunInput, Broken>()
 
@@ -28,7 +28,7 @@ const outcomeOf = (input: RunInput): Failing => {
   return broken === undefined ? "failed" : failureOf(broken)
 }
 
-/** Candidates that held, after the last that failed, in front of all that was before. */
+/** The outcomes so far as a linked list: the number of candidates that held since the last failing one. */
 interface Told {
   readonly held: number
   readonly failed: Failing | undefined
@@ -36,7 +36,7 @@ interface Told {
 }
 const nobody: Told = { held: 0, failed: undefined, before: undefined }
 
-/** The shrinker at work on one input. */
+/** The state of the shrinker for one input. */
 class Walk {
   told = nobody
   readonly #candidates: Generator<RunInput, void, Outcome>
@@ -45,7 +45,7 @@ class Walk {
   constructor(root: RunInput, first: Failing) {
     this.#candidates = new Shrinker(root, first).candidates(first)
   }
-  /** The candidate that is to be tried now. */
+  /** The next candidate to try. */
   get candidate(): RunInput | undefined {
     this.#next ??= this.#candidates.next()
     return this.#next.done === true ? undefined : this.#next.value
@@ -58,10 +58,7 @@ class Walk {
   }
 }
 
-/**
- * How a value came about: the shrinker's answers up to it. fast-check may go back to an older value; then the walk is
- * made anew up to there, else it goes on.
- */
+/** The outcomes that led to a value. If fast-check returns to an older value, the walk is replayed up to it. */
 class Origin {
   readonly root: RunInput
   readonly first: Failing
@@ -95,7 +92,7 @@ class RunInputs extends fc.Arbitrary<RunInput> {
     this.#drawn = drawnInput(options)
   }
 
-  /** Never biased: that would make every second length, time and place the least or the greatest. */
+  /** Ignores the bias, which would make every second length or time the minimum or the maximum. */
   override generate(random: fc.Random, _bias: number | undefined): fc.Value<RunInput> {
     return new fc.Value(this.#drawn.generate(random, undefined).value, undefined)
   }
@@ -126,7 +123,7 @@ class RunInputs extends fc.Arbitrary<RunInput> {
       if (broken !== undefined) wanted.set(input, broken)
       const { told } = walk
       yield new fc.Value(input, new Origin(root, first, walk))
-      // Taken further by somebody else: this stream is stale.
+      // Another stream has advanced the walk, so this one is stale.
       if (walk.told !== told) return
       walk.tell(undefined)
     }

@@ -1,4 +1,4 @@
-/** A crash after each write: the cluster comes to the same end, and a controller that trusts its memory does not. */
+/** A crash after any write leaves the end state unchanged, unless the controller mistakes partial work for done. */
 import { describe, expect, it } from "vitest"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { calm, crashEachWrite, play } from "#properties/harness/campaign/crash-each-write.ts"
@@ -21,14 +21,14 @@ const crashes = (options: Options) => {
 }
 
 describe("a crash after each write", () => {
-  it("changes nothing of what the run comes to", () => {
+  it("does not change the end state", () => {
     const all = crashes({ properties: [] })
     expect(all.map(({ write }) => `${write.what} ${write.of} ${write.upon.of}`).slice(0, 3)).toEqual(
       [1, 2, 3].map((n) => `create pods default/web-0 pods/default/web-0-#${n}`))
     expect(all.filter(({ write }) => write.what === "delete pods")).toHaveLength(2)
     expect(all.flatMap(({ parted }) => parted)).toEqual([])
   })
-  it("shows who takes what is half done for done", () => {
+  it("exposes a controller that treats partial work as done", () => {
     const looks = trustsWhatIsBegun((_, owned) => owned.length > 0)
     const [first] = crashes({ properties: [], parts: { replicaSet: { looks } } })
     expect(first!.parted).toContain("created pods in default of ReplicaSet web-0: 1, not 3")

@@ -1,11 +1,11 @@
 /**
- * Crashes the controller-manager after the first write of one of its controllers, after the second, and so on to the
- * last: whoever comes next must bring the cluster to the same end, with no object made or removed more or less.
- * So Sieve looks for "intermediate states" (Sun et al., OSDI 2022), here for all of them. It crashes as soon as the
- * write is committed, before the answer comes: an answer and the next write are of one instant.
+ * Crashes the controller manager after each write of one of its controllers, one write per run. Its successor must
+ * reach the same end state, with the same numbers of created and deleted objects. This is Sieve's search for
+ * "intermediate states" (Sun et al., OSDI 2022), applied to all writes. The crash comes when the write is committed,
+ * before the response, because a response and the next write share one instant.
  *
- * That holds only where nothing else is decided by time. So the run is played in calm: without faults, its operations
- * one after the other, each when the one before has come to rest even if a crash has had to be overcome.
+ * End states are comparable only if timing decides nothing else. So the run has no faults, and its operations are far
+ * enough apart for the cluster to become quiescent even after a crash.
  */
 import type { Line } from "#model/events.ts"
 import type { Moment } from "#model/events/moment.ts"
@@ -22,32 +22,32 @@ import { Names } from "#traces/names.ts"
 export interface Write {
   /** "create pods" */
   readonly what: string
-  /** The key that it was about: "default/web-0". */
+  /** The work queue key: "default/web-0". */
   readonly of: string
   readonly at_ms: number
-  /** Who wrote, and the moment at which it crashes. */
+  /** The writing process, and the trigger of its crash. */
   readonly by: string
   readonly upon: Moment
 }
 export interface Crash {
   readonly write: Write
-  /** Sentences; none: it came to the same. */
+  /** The differences between the end states, one sentence each. */
   readonly parted: ReadonlyArray<string>
 }
 
-/** A lease runs out and is taken over, informers list, and all is done that was to be done. ASSUMED twice that. */
+/** The time for a Lease takeover, initial lists and the remaining work. ASSUMED twice that. */
 const gap_ms = 4 * leaseDuration_ms
 const first_ms = 20_000 // ASSUMED: leaders are elected.
 const operations_max = 8 // ASSUMED: a minute each.
-const alike_max = 2 // ASSUMED: what differs shows more than what is alike.
+const alike_max = 2 // ASSUMED: different operations show more than repeated ones.
 
-/** Races that a user runs on purpose, nodes whose loss is dealt with in minutes, programs that end by themselves. */
+/** Options that prevent a comparable end state: deliberate races, node losses, and programs that exit by themselves. */
 const restless =
   /^(run|fault|scenario|about):|^program:(job|crasher|stubborn)|^spec:(badImages|finalizers)|^operation:(pods|nodes?)\./
-/** All kinds of operations are as likely: each controller has its own. */
+/** All kinds of operations are equally likely, so that every controller gets work. */
 const weights = new Map([...features.keys()].flatMap((feature): ReadonlyArray<[string, number]> =>
   restless.test(feature) ? [[feature, 0]] : feature.startsWith("operation:") ? [[feature, 0.6]] : []))
-/** Now and then a run is about volumes, which others have nothing to do with. */
+/** The weights of the occasional run about volumes, which other operations do not exercise. */
 const ofVolumes = new Map([...weights].map(([feature, weight]): readonly [string, number] =>
   [feature, feature === "run:storage" ? 1 : /^operation:(?!claim|writer)/.test(feature) ? 0.05 : weight]))
 const everyNth = 4 // ASSUMED
@@ -73,11 +73,11 @@ interface Played {
   readonly writes: ReadonlyMap<string, ReadonlyArray<Write>>
 }
 
-/** When lines come, named so that a fault can wait for them. */
+/** Records an event trigger for each committed change. */
 class Commits {
   readonly names = new Names()
   readonly #counts = new Map<string, number>()
-  /** By uid and revision; of a deletion, which is answered without one, by uid alone. */
+  /** Keyed by uid and revision. A deletion's response has no revision, so it is keyed by uid alone. */
   readonly #known = new Map<string, Moment>()
 
   hear(line: Line): void {
@@ -98,7 +98,7 @@ class Commits {
     return { actor, event: type, of, nth, delay_ms: 0 }
   }
 
-  /** Nothing was committed, or more than one thing: then it is the answer. */
+  /** The trigger for a write. If it committed nothing or several changes, the trigger is its response. */
   of(line: Line, { revision, uid }: { readonly uid: string; readonly revision?: number }): Moment {
     const told = this.momentOf(line)
     return this.#known.get(revision === undefined ? uid : `${uid} ${revision}`) ?? told
@@ -134,7 +134,7 @@ const restart_ms = 1_000 // ASSUMED: shorter than a lease.
 const crashedAfter = (input: RunInput, { by, upon }: Write): RunInput =>
   ({ ...input, faults: [{ id: 1, at_ms: 0, type: "process.crash", process: by, restart_ms, upon }] })
 
-/** One after the other: a crash for each write of the controller in that run. */
+/** Makes one run for each write of the controller, with a crash at that write. */
 export function* crashEachWrite(
   input: RunInput, controller: string, expected: Played, options: Options
 ): Generator<Crash, void, void> {

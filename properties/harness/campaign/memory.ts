@@ -1,13 +1,13 @@
 /**
- * Whether the process is about to run out of memory. How much a run needs is not the same on every machine, so memory
- * is never a verdict on the cluster: it only stops a campaign, which then ends as unknown.
+ * Detects that the process is about to run out of memory. Memory use depends on the machine, so it is never a verdict
+ * on the cluster: it only stops the campaign, which is then inconclusive.
  */
 import { setFlagsFromString, getHeapStatistics } from "node:v8"
 import { runInNewContext } from "node:vm"
 
-const most = 0.85 // ASSUMED: what one slice of a run may need at once is left.
+const most = 0.85 // ASSUMED: leaves enough for one slice of a run.
 
-/** What is in use, of what there is. */
+/** Heap usage and limit, in bytes. */
 export interface Heap {
   readonly used: number
   readonly limit: number
@@ -31,7 +31,7 @@ export class Memory {
     this.#collect = collecting
   }
 
-  /** Garbage counts as used until it is collected: that is done first, and not again before much more is in use. */
+  /** Collects garbage before it reports a full heap, and does not collect again until usage has grown considerably. */
   isFull(): boolean {
     const { limit, used } = this.#heap()
     if (used < Math.max(most * limit, this.#asked)) return false

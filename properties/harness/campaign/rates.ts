@@ -1,9 +1,10 @@
 /**
- * How often each `sometimes` comes, as `plimsoll rates` measured it (rates.json), and after how many runs it is missed.
+ * How often each `sometimes` property is reached, as measured by `plimsoll rates` (rates.json), and after how many runs
+ * it is required.
  *
- * A campaign in which a rare situation did not come says nothing while it is short. A `sometimes` is missed when its
- * absence is no chance: at its rate fewer than one campaign of that length in a thousand would not see it. The rate is
- * the lower bound of what the measurement allows, since one that came twice may have been lucky.
+ * A short campaign may miss a rare property by chance. A property is required once fewer than one in a thousand
+ * campaigns of that length would miss it. This uses the lower confidence bound of the rate, since a property that was
+ * reached twice may have been lucky.
  */
 import { readFileSync } from "node:fs"
 import { packageFile } from "#properties/harness/package-files.ts"
@@ -18,10 +19,12 @@ export interface Rates {
 export const ratesFile = packageFile("properties/harness/campaign/rates.json")
 const measured = JSON.parse(readFileSync(ratesFile, "utf8")) as Rates
 
-const missedByChance = 1e-3 // ASSUMED: with some 150 situations, far below one false word in ten long campaigns.
-const z = 2.576 // Of 99 %, two-sided.
-/** A `sometimes` without a rate is new, or came in no measured run. */
-export const runsWithoutRate = 2_000 // ASSUMED: what one run in three hundred does comes in all but 0.1 % of such.
+// ASSUMED: with some 150 `sometimes` properties, about one false alarm in ten long campaigns at most.
+const missedByChance = 1e-3
+const z = 2.576 // For a two-sided 99% interval.
+/** The bound for a `sometimes` property that is new, or that no measured run reached. */
+// ASSUMED: a property with a rate of 1 in 300 is reached in 99.9% of such campaigns.
+export const runsWithoutRate = 2_000
 
 /** Wilson's lower bound of a share. */
 const atLeast = (reached: number, runs: number): number => {
@@ -30,7 +33,7 @@ const atLeast = (reached: number, runs: number): number => {
   return Math.max(0, (share + z * z / (2 * runs) - spread) / (1 + z * z / runs))
 }
 
-/** So many numbered runs must have seen it. */
+/** The number of generated runs after which the property must have been reached. */
 export const demandedAfter = (id: string, { reached, runs }: Rates = measured): number => {
   const times = reached[id] ?? 0
   if (times === 0) return runsWithoutRate

@@ -14,7 +14,7 @@ const broken = (property: string) =>
 const input = drawRun(1, 1)
 
 describe("a tally", () => {
-  it("tells failures apart by what broke, and has the first run of each", () => {
+  it("distinguishes failures by the violated property, and keeps the first run of each", () => {
     const tally = new Tally({ seed: 1, sometimes: [] })
     for (const [run, property] of [[5, "b"], [3, "a"], [2, "b"], [9, "b"]] as const) {
       tally.add(ran(run, { broken: broken(property), input }))
@@ -27,7 +27,7 @@ describe("a tally", () => {
     ["a run was not finished", (tally: Tally) => tally.unfinished("run 2")],
     ["a monitor gave up", (tally: Tally) => tally.add(ran(1, { undecided: ["x"] }))],
     ["nothing was seen", undefined]
-  ])("knows nothing when %s", (_, spoil) => {
+  ])("is inconclusive when %s", (_, spoil) => {
     const tally = new Tally({ seed: 1, sometimes: [] })
     if (spoil !== undefined) {
       tally.add(ran(0))
@@ -37,7 +37,7 @@ describe("a tally", () => {
     expect(tally.summary().verdict).toBe("unknown")
   })
 
-  it("misses a situation only after as many runs as it needs", () => {
+  it("requires a sometimes property only after enough runs", () => {
     const tally = new Tally({ seed: 1, sometimes: ["never heard of"] })
     for (let run = 0; run < runsWithoutRate - 1; run++) tally.add(ran(run))
     expect(tally.summary()).toMatchObject({ verdict: "held", never: ["never heard of"], missed: [] })
@@ -48,7 +48,7 @@ describe("a tally", () => {
 
 describe("rates", () => {
   const rates = { seed: 1, runs: 200, reached: { often: 150, seldom: 10, hardly: 1 } }
-  it("demand the frequent soon and the rare late, so that chance misses fewer than one in a thousand", () => {
+  it("require frequent properties early and rare ones late, with a false alarm rate below 0.1%", () => {
     const often = demandedAfter("often", rates)
     const seldom = demandedAfter("seldom", rates)
     expect(0.25 ** often).toBeLessThan(1e-3)
@@ -58,7 +58,7 @@ describe("rates", () => {
     expect(demandedAfter("hardly", rates)).toBeGreaterThan(5_000)
     expect(demandedAfter("new", rates)).toBe(runsWithoutRate)
   })
-  it("were measured for most situations (npm run rates)", () => {
+  it("were measured for most sometimes properties (npm run rates)", () => {
     const sometimes = properties.filter(({ kind }) => kind === "sometimes")
     const known = sometimes.filter(({ id }) => demandedAfter(id) !== runsWithoutRate)
     expect(known.length).toBeGreaterThan(0.8 * sometimes.length)
@@ -66,7 +66,7 @@ describe("rates", () => {
 })
 
 describe("memory", () => {
-  it("is full when collecting garbage does not help, and asks for that seldom", () => {
+  it("is full when garbage collection does not help, and collects rarely", () => {
     const heap = { used: 10, limit: 100 }
     let collected = 0
     let live = 60

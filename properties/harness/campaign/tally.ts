@@ -1,6 +1,6 @@
 /**
- * What is kept of each run of a campaign, and what they add up to: in one process, or read back from what several
- * processes or machines wrote (cli/results.ts).
+ * The result of each run of a campaign, and their sum. The results come from this process, or from the files that
+ * workers and shards wrote (cli/results.ts).
  */
 import { keyOf, type Broken } from "#properties/harness/check/violation.ts"
 import { demandedAfter } from "#properties/harness/campaign/rates.ts"
@@ -12,11 +12,11 @@ type Numbers = Readonly<Record<string, number>>
 /** One run. */
 export interface Ran {
   readonly kind: "numbered" | "example" | "variation"
-  /** Index of the numbered run, or of the one that would have come next. */
+  /** The index of the generated run; for a corpus entry or a variation, that of the next generated run. */
   readonly run: number
-  /** What was run instead of a numbered one: a known input, or one near it. */
+  /** The name of the corpus entry or variation. */
   readonly example?: string
-  /** Came to rest with every promise kept. */
+  /** The run became quiescent and every property held. */
   readonly rested: boolean
   readonly lines: number
   readonly virtual_ms: number
@@ -25,53 +25,53 @@ export interface Ran {
   readonly operations: Numbers
   /** The ids of the `sometimes` properties that it reached. */
   readonly reached: ReadonlyArray<string>
-  /** What monitors gave up. */
+  /** The checks that monitors gave up as inconclusive. */
   readonly undecided: ReadonlyArray<string>
   readonly broken?: Broken
-  /** Of a run that broke. */
+  /** Only for a run with a violation. */
   readonly input?: RunInput
 }
 
-/** One way to fail: the same guarantee broke in all of its runs. */
+/** One distinct failure: all of its runs violated the same property. */
 export interface Failed {
-  /** Of the first run that failed so. */
+  /** The first such run. */
   readonly run: number
   readonly example?: string
   readonly input: RunInput
   readonly broken: Broken
-  /** Runs that failed so. */
+  /** The number of such runs. */
   readonly count: number
 }
 
 export interface Summary {
   readonly verdict: Verdict
-  /** By their first runs; none when all held. */
+  /** Ordered by first run; empty if all runs held. */
   readonly failures: ReadonlyArray<Failed>
   readonly seed: number
-  /** Numbered ones. */
+  /** The number of generated runs. */
   readonly runs: number
-  /** Known inputs that were run, and runs near them. */
+  /** The numbers of corpus entries and of variations that were run. */
   readonly examples: number
   readonly variations: number
-  /** Of the numbered runs: came to rest with every promise kept. */
+  /** The number of generated runs that became quiescent with every property held. */
   readonly rested: number
   readonly virtual_ms: number
-  /** Time in runs, added up over all processes: speed is that of one core. */
+  /** Time spent in runs, summed over all processes, so that speeds are per core. */
   readonly wall_ms: number
   readonly lines: number
   readonly faults: Numbers
   readonly operations: Numbers
-  /** `sometimes` properties: id → runs that reached it, known inputs among them. */
+  /** For each `sometimes` property's id, the number of runs that reached it, including the corpus. */
   readonly sometimes: ReadonlyMap<string, number>
-  /** Those never reached, */
+  /** The `sometimes` properties that no run reached. */
   readonly never: ReadonlyArray<string>
-  /** and of these the ones that so many runs must have reached. */
+  /** Those among `never` that a campaign of this length must reach. */
   readonly missed: ReadonlyArray<string>
-  /** What monitors gave up: in how many runs, and the first few in words. */
+  /** Inconclusive checks: the number of runs with any, and the first few reasons. */
   readonly undecided: { readonly runs: number; readonly first: ReadonlyArray<string> }
-  /** What the campaign did not come to the end of, in words: then nothing is held. */
+  /** The parts of the campaign that did not finish. If there are any, the verdict is not "held". */
   readonly unfinished: ReadonlyArray<string>
-  /** It was stopped by its signal. */
+  /** The campaign was stopped by its signal. */
   readonly isAborted: boolean
 }
 
@@ -85,7 +85,7 @@ export interface TallyOptions {
   readonly seed: number
   /** The ids of the `sometimes` properties. */
   readonly sometimes: ReadonlyArray<string>
-  /** The inputs were given, not drawn: then nothing must come. */
+  /** The inputs were given instead of generated, so no `sometimes` property is required. */
   readonly isGiven?: boolean
   /** The planted bug that the campaign searches for: without a violation, the campaign is inconclusive. */
   readonly bug?: string
@@ -143,7 +143,7 @@ export class Tally {
       : { run, input: input!, broken, count, ...(example === undefined ? {} : { example }) })
   }
 
-  /** A part of the campaign that did not come to its end. */
+  /** Records a part of the campaign that did not finish. */
   unfinished(what: string): void {
     this.#unfinished.push(what)
   }
@@ -175,5 +175,5 @@ export class Tally {
   }
 }
 
-/** "run 17", or the known input's name. */
+/** "run 17", or the name of the corpus entry. */
 export const nameOf = ({ example, run }: Pick<Ran, "example" | "run">): string => example ?? `run ${run + 1}`

@@ -6,7 +6,7 @@ import { Conformance } from "#properties/harness/check/conformance.ts"
 import { Coverage } from "#properties/harness/check/conformance/coverage.ts"
 import { lease } from "#properties/testing/charts.ts"
 
-/** A server that owes a reply, survives a crash in memory of its disk, and is gone when it is retired. */
+/** A server that must reply, keeps its count across a crash, and is forgotten when it is retired. */
 const server = setup({
   types: { context: {} as { served: number }, events: {} as any },
   actions: {
@@ -38,8 +38,8 @@ const trace = () => {
   return { conformance, line, process }
 }
 
-describe("a line against its chart", () => {
-  it("is accepted when the chart allows it into that state", () => {
+describe("an event", () => {
+  it("is accepted if the chart allows it and reaches the recorded state", () => {
     const { line, conformance } = trace()
     expect(line(0, "test.lease", "lease.taken", "held", { by: "a" })).toBeUndefined()
     expect(line(14_000, "test.lease", "lease.renewed", "held", { by: "a" })).toBeUndefined()
@@ -47,7 +47,7 @@ describe("a line against its chart", () => {
     expect(conformance.judged).toBe(3)
     expect(conformance.coverage.reached).toBe(3)
   })
-  it("is refused when it comes too early, and the message says all", () => {
+  it("is rejected if it comes too early, with a complete message", () => {
     const { line } = trace()
     line(0, "test.lease", "lease.taken", "held", { by: "a" })
     expect(line(14_999, "test.lease", "lease.taken", "held", { by: "b" })).toMatchObject({ why: "refused",
@@ -58,7 +58,7 @@ describe("a line against its chart", () => {
     expect(line(15_000, "test.lease", "lease.lost", "held")).toMatchObject({ message: expect.stringContaining(
       'has no transition for lease.lost in state "held"; it accepts lease.renewed, lease.taken, lease.released;') })
   })
-  it("is refused with a wrong state, an unknown event, an unknown chart", () => {
+  it("is rejected for a wrong state, an unknown event type or an unknown chart", () => {
     const { line } = trace()
     expect(line(0, "test.lease", "lease.taken", "free", { by: "a" })).toMatchObject({ why: "wrong state" })
     expect(line(0, "test.lease", "lease.lost", "free")).toMatchObject({ why: "refused" })
@@ -79,14 +79,14 @@ describe("a line against its chart", () => {
   })
 })
 
-describe("what must follow", () => {
-  it("may come in time", () => {
+describe("an obligation", () => {
+  it("is met by an event before its deadline", () => {
     const { line } = trace()
     line(0, "test.server", "request.came", "busy")
     expect(line(100, "test.server", "request.replied", "idle")).toBeUndefined()
     expect(line(500, "test.lease", "lease.taken", "held", { by: "a" })).toBeUndefined()
   })
-  it("is reported at the first line after its deadline", () => {
+  it("is reported at the first event after its deadline", () => {
     const { line } = trace()
     line(0, "test.server", "request.came", "busy")
     expect(line(101, "test.lease", "lease.taken", "held", { by: "a" })).toMatchObject({ why: "obligation overdue",
@@ -94,14 +94,14 @@ describe("what must follow", () => {
       obligation: { entity: "x", since_ms: 0, actor: "p/1", seq: 0 }, message: "p/1 did not record request.replied " +
         "(test.server x) within 100 ms of event 0: the deadline was 100 ms, and event 1 is at 101 ms" })
   })
-  it("is waived by a crash of the actor, and the instance hears the crash and the start", () => {
+  it("is waived by a crash of the actor, whose instances receive the crash and the restart", () => {
     const { line, process } = trace()
     expect(process(0, "process.started", "running")).toBeUndefined()
     line(1, "test.server", "request.came", "busy")
     expect(process(2, "process.crashed", "stopped")).toBeUndefined()
     expect(line(1_000, "test.server", "request.came", "busy")).toMatchObject({ why: "refused", stateBefore: "down" })
   })
-  it("waits while its process is paused", () => {
+  it("is suspended while its process is paused", () => {
     const { line, process } = trace()
     process(0, "process.started", "running")
     line(1, "test.server", "request.came", "busy")
@@ -112,7 +112,7 @@ describe("what must follow", () => {
     expect(line(1_102, "test.lease", "lease.taken", "held", { by: "a" }, "z", "q")).toMatchObject(
       { why: "obligation overdue" })
   })
-  it("an instance whose chart does not speak of crashes is forgotten", () => {
+  it("an instance whose chart has no transition for a crash is forgotten", () => {
     const { line, process } = trace()
     process(0, "process.started", "running")
     line(1, "test.lease", "lease.taken", "held", { by: "a" })
@@ -128,7 +128,7 @@ describe("coverage", () => {
     conformance.line({ seq: 0, at_ms: 0, clock_ms: 0, actor: "a", chart: "test.lease", entity: "e",
       event: { type: "lease.taken", by: "a" } as never, state: "held" })
     expect([coverage.reached, coverage.reachable]).toEqual([1, 4])
-    // Taken in the first of two askings: worth 1, then nothing.
+    // The transition counts 1 in the first call, and 0 in the second because it was not taken again.
     expect([coverage.rarity(), coverage.rarity()]).toEqual([1, 0])
     expect(coverage.unreached()).toEqual(["test.lease  held  lease.renewed", "test.lease  held  lease.taken",
       "test.lease  held  lease.released"])

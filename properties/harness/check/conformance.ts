@@ -1,10 +1,10 @@
 /**
- * A trace against the charts: each line must be a step that its chart allows, into the state that the line claims,
- * and what a chart says must follow must follow in time.
+ * Checks a trace against the charts. Each event must be a step that its chart allows, into the state that the event
+ * records, and each obligation that a chart emits must be met in time.
  *
- * A line is judged by the instance (actor, chart, entity); the first line makes it, in the chart's initial state. The
- * end and the start of a process reach every instance of it: a chart without a transition for the end is forgotten,
- * as is an instance whose state is tagged "gone". Costs O(1) a line.
+ * An event belongs to the instance (actor, chart, entity), which its first event creates in the chart's initial state.
+ * A process's start and end are delivered to all its instances. An instance is forgotten if its chart has no transition
+ * for the end, or if its state is tagged "gone". The cost is O(1) per event.
  */
 import type { AnyStateMachine } from "xstate"
 import type { Line, StateValue } from "#model/events.ts"
@@ -18,21 +18,21 @@ import { reasonOf, sidesOf } from "#properties/harness/check/conformance/failure
 export type Charts = Readonly<Record<string, AnyStateMachine>>
 
 export interface Disagreement {
-  /** The line at which they part; for an obligation, the first line after its deadline. */
+  /** The rejected event; for an obligation, the first event after its deadline. */
   readonly line: Line
-  /** The instance that did not agree: not the line's own for an obligation or the end of a process. */
+  /** The failing instance. For an obligation or the end of a process it is not the event's own. */
   readonly chart: string
   readonly actor: string
   readonly entity: string
   readonly why: "unknown chart" | "refused" | "wrong state" | "obligation overdue"
   readonly stateBefore: StateValue | undefined
   readonly context: unknown
-  /** What the chart has for the state: "event [guard] [guard]". */
+  /** The transitions of that state: "event [guard] [guard]". */
   readonly allowed: ReadonlyArray<string>
-  /** What was owed, since which line. */
+  /** The overdue obligation, and the event that started it. */
   readonly obligation?: { readonly entity: string; readonly since_ms: number; readonly actor: string;
     readonly seq: number }
-  /** One sentence: what the chart allowed and what came. */
+  /** One sentence on what the chart allowed and what happened. */
   readonly message: string
 }
 
@@ -40,14 +40,14 @@ interface Judge {
   readonly name: string
   readonly chart: CompiledChart
   readonly counts: ChartCoverage
-  /** Lines that it judged. */
+  /** The number of events that this chart checked. */
   judged: number
 }
 /** The live instances of one actor: by chart, by entity. */
 type Instances = Map<string, Map<string, Instance>>
 
 const gone = "gone"
-/** Lines of the run itself: what was injected and asked, no component's doing. */
+/** Events of the run itself, such as faults and operations, belong to no component. */
 const isOfTheRun = (chart: string): boolean => chart.startsWith("run.")
 
 export class Conformance {
@@ -60,9 +60,9 @@ export class Conformance {
 
   constructor(options: {
     readonly charts: Charts
-    /** A chart's own limits, by the chart's name, where the run's are not the defaults. */
+    /** Limits that differ from the defaults, by chart name. */
     readonly limits?: Readonly<Record<string, object>>
-    /** A campaign's, to which this run adds. */
+    /** The campaign's coverage, to which this run adds. */
     readonly coverage?: Coverage
   }) {
     this.coverage = options.coverage ?? new Coverage()
@@ -73,15 +73,15 @@ export class Conformance {
     }
   }
 
-  /** Lines that a chart judged. */
+  /** The number of events that charts checked. */
   get judged(): number {
     return this.#judged
   }
-  /** The state into which the last line went that a chart allowed. */
+  /** The state that the last accepted event led to. */
   get came(): StateValue | undefined {
     return this.#came
   }
-  /** By chart: lines that it judged. */
+  /** The number of checked events, by chart. */
   get judgedBy(): ReadonlyMap<string, number> {
     return new Map([...this.#judges].map(([name, { judged }]) => [name, judged]))
   }
@@ -107,7 +107,7 @@ export class Conformance {
     let instance = byEntity.get(line.entity)
     if (instance === undefined) byEntity.set(line.entity, instance = judge.chart.start())
     const before = instance.configuration
-    // The envelope first: what is spread last is copied faster, as events have many shapes.
+    // The envelope's fields come first, because V8 copies a trailing spread of many shapes faster.
     const event = { seq: line.seq, at_ms: line.at_ms, clock_ms: line.clock_ms, actor: line.actor, entity: line.entity,
       ...line.event }
     if (!judge.chart.step(instance, event)) return this.#refused(line, judge, instance)
@@ -123,12 +123,12 @@ export class Conformance {
     return undefined
   }
 
-  /** What that instance went through is not known any more: its next line begins it anew. */
+  /** Forgets an instance whose history has a gap. Its next event starts it again. */
   forget(actor: string, chart: string, entity: string): void {
     this.#actors.get(actor)?.get(chart)?.delete(entity)
   }
 
-  /** At the end of a trace: what should have followed by now. */
+  /** Checks for overdue obligations at the end of a trace. */
   end(last: Line): Disagreement | undefined {
     return this.#overdue(last)
   }

@@ -1,12 +1,12 @@
-/** Two answers to one request: code, reason, causes (field and reason), and the object. */
+/** Compares two responses to one request: code, reason, causes (field and reason), and the object. */
 import type { ServerFrame } from "#impl/ports/api.ts"
 import type { Json } from "#properties/harness/fidelity/recorded-requests.ts"
 import type { Names } from "#properties/harness/fidelity/names.ts"
 
-/** Server-made: not compared, or only as far as they can agree. */
+/** Server-set fields that cannot agree. */
 const ignored: ReadonlySet<string> = new Set(["managedFields", "resourceVersion", "selfLink"])
 const stamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
-/** Both clocks show the same instant; an answer may fall into the next second. */
+/** Both clocks start at the same instant, but a response may fall into the next second. */
 const stampTolerance_ms = 1_000
 
 const isRecord = (value: unknown): value is Json => typeof value === "object" && value !== null && !Array.isArray(value)
@@ -20,7 +20,7 @@ const sameText = (theirs: string, ours: string, names: Names): boolean => {
   return names.text(theirs) === ours
 }
 
-/** Where they part: "spec.x: theirs … ours …". */
+/** The differing fields: "spec.x: theirs … ours …". */
 const differences = (theirs: unknown, ours: unknown, names: Names, path = ""): ReadonlyArray<string> => {
   if (typeof theirs === "string" && typeof ours === "string") {
     return sameText(theirs, ours, names) ? [] : [`${path}: theirs ${short(theirs)}, ours ${short(ours)}`]
@@ -54,7 +54,7 @@ const ofStatus = (status: Json, code: number): Answered => {
     causes: causes.map(({ field = "", reason = "" }) => `${String(field)} ${String(reason)}`).toSorted()
   }
 }
-/** The same items in the order of theirs: drawn names sort differently. */
+/** Reorders the simulated items like the real ones, because generated names sort differently. */
 const aligned = (theirs: unknown, ours: unknown, names: Names): unknown => {
   if (!Array.isArray(theirs) || !Array.isArray(ours)) return ours
   const nameOf = (item: unknown): string => String((item as { readonly metadata?: Json }).metadata?.["name"])
@@ -62,11 +62,11 @@ const aligned = (theirs: unknown, ours: unknown, names: Names): unknown => {
   return ours.toSorted((a, b) => place(a) - place(b))
 }
 
-/** Items of a list carry neither kind nor apiVersion; nobody promises their order beyond that of the keys. */
+/** The items of a list have no kind and no apiVersion. */
 const ofList = (items: ReadonlyArray<Json>): unknown =>
   items.map(({ apiVersion: _version, kind: _kind, ...rest }) => rest)
 
-/** Who asked for metadata alone gets it in another form, which is not ours yet: the metadata are compared. */
+/** This form of response is not simulated, so only the metadata is compared. */
 const metadataOnly = "PartialObjectMetadata"
 
 export const theirAnswer = (code: number, answer: unknown): Answered => {
@@ -89,7 +89,7 @@ const asTheirs = (theirs: unknown, ours: unknown, names: Names): unknown => {
   return isBare ? { metadata: ours["metadata"] } : aligned(theirs, ours, names)
 }
 
-/** What is not as the real server had it. */
+/** The differences between the real and the simulated response. */
 export const compare = (theirs: Answered, ours: Answered, names: Names): ReadonlyArray<string> => [
   ...(theirs.code === ours.code ? []
     : [`code: theirs ${theirs.code} ${short(theirs.message)}, ours ${ours.code} ${short(ours.message)}`]),

@@ -1,12 +1,12 @@
 /**
- * What two servers name differently: uids, revisions, drawn names, stamps that one of them made, addresses and ports
- * that they chose for Services. They are matched as they appear in answers, and put into the requests that follow.
+ * Maps the values that two servers choose differently: uids, revisions, generated names, timestamps, cluster IPs and
+ * node ports. They are paired as they appear in responses, and substituted in later requests.
  */
 import type { Json } from "#properties/harness/fidelity/recorded-requests.ts"
 
 const drawn = /^(.*-)[bcdfghjklmnpqrstvwxz2456789]{5}$/
 const uid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
-/** In the range from which both servers choose. */
+/** An address in the Service CIDR of both servers. */
 const clusterIP = /^10\.96\.\d+\.\d+$/
 const stamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
 const isUnused = (text: string): boolean => text === ""
@@ -14,11 +14,11 @@ const isUnused = (text: string): boolean => text === ""
 export class Names {
   readonly #ours = new Map<string, string>()
   readonly #revisions = new Map<string, string>()
-  /** By the uid of the object and their stamp. */
+  /** Keyed by the object's uid and the real timestamp. */
   readonly #stamps = new Map<string, string>()
   readonly #ports = new Map<number, number>()
 
-  /** A drawn name, or a uid, of theirs and of ours. */
+  /** Pairs a real generated name or uid with a simulated one. Returns false if they cannot correspond. */
   match(theirs: string, ours: string): boolean {
     if (theirs === ours) return true
     if (isUnused(theirs) || isUnused(ours)) return false
@@ -31,7 +31,7 @@ export class Names {
     return isPair
   }
 
-  /** A port of the nodes. */
+  /** The same for a node port. */
   matchPort(theirs: unknown, ours: unknown): boolean {
     if (typeof theirs !== "number" || typeof ours !== "number") return false
     const known = this.#ports.get(theirs)
@@ -39,7 +39,7 @@ export class Names {
     return known === undefined || known === ours
   }
 
-  /** Learns from an object that both have answered. */
+  /** Learns the pairs from an object that both servers returned. */
   learn(theirs: unknown, ours: unknown): void {
     const a = (theirs as { readonly metadata?: Json } | undefined)?.metadata
     const b = (ours as { readonly metadata?: Json } | undefined)?.metadata
@@ -58,7 +58,7 @@ export class Names {
     }
   }
 
-  /** A text of theirs in our words. */
+  /** Translates a string from real to simulated values. */
   text(theirs: string): string {
     const known = this.#ours.get(theirs)
     if (known !== undefined) return known
@@ -72,7 +72,7 @@ export class Names {
     return query === undefined ? own : `${own}?${query}`
   }
 
-  /** A body of theirs in our words. */
+  /** Translates a request body from real to simulated values. */
   body(theirs: unknown): unknown {
     const of = (theirs as { readonly metadata?: Json } | null)?.metadata
     const owner = String(of?.["uid"] ?? "")

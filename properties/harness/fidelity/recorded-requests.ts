@@ -1,6 +1,6 @@
 /**
- * What a real kube-apiserver was asked and what it said, in the order of its answers: the file of answers, and the
- * writes in audit logs. Format: traces/fixtures/real/README.md.
+ * Reads the requests to a real kube-apiserver with their responses, in the order of the responses: from the file of
+ * answers, and from the writes in audit logs. Format: traces/fixtures/real/README.md.
  */
 import { realRecords } from "#traces/fixtures/real.ts"
 
@@ -14,7 +14,7 @@ export interface Recorded {
   readonly path: string
   readonly type: string
   readonly accept: string
-  /** A text when it was no JSON, or had to be sent as it stands. */
+  /** A string if the body was not JSON or had to be sent verbatim. */
   readonly body: unknown
   readonly code: number
   readonly warning: string
@@ -53,12 +53,12 @@ interface AuditLine {
 const methods: Readonly<Record<string, string>> = {
   create: "POST", update: "PUT", patch: "PATCH", delete: "DELETE", deletecollection: "DELETE"
 }
-/** The log does not say which patch it was: a JSON patch is a list, and kube's own clients send strategic ones. */
+/** The log omits the patch type. A JSON patch is an array, and Kubernetes' own clients send strategic merge patches. */
 const patchType = (body: unknown): string => Array.isArray(body) ? "application/json-patch+json"
   : "application/strategic-merge-patch+json"
 
 interface Permits { readonly disruptedPods?: Json }
-/** An eviction is answered, and so logged, after what the server wrote in its course: it is put before that. */
+/** Moves each eviction before the server's own write for it, which the log has first. */
 const evictionsFirst = (recorded: ReadonlyArray<Recorded>): ReadonlyArray<Recorded> => {
   const ordered: Array<Recorded> = []
   for (const one of recorded) {

@@ -1,6 +1,6 @@
 /**
- * Plays recorded requests, one after the other and at their own times, through our API server on its etcd, alone, and
- * holds its answers against the recorded ones.
+ * Replays recorded requests at their own times against the simulated API server and etcd, and compares the responses
+ * with the recorded ones.
  */
 import { Effect } from "effect"
 import * as apiServer from "#impl/api-server.ts"
@@ -21,10 +21,10 @@ export interface Verdict {
   readonly resource: string
   /** "create", "patch (json)", "update of status" … */
   readonly verb: string
-  /** The feature that is missing; then nothing was compared. */
+  /** The feature that is not simulated. If it is set, nothing was compared. */
   readonly later: string | undefined
   readonly differs: ReadonlyArray<string>
-  /** Whether the sentences agree too, to the letter. Undefined where there is none. */
+  /** Whether the error messages are identical too. Undefined if there is none. */
   readonly sameWords: boolean | undefined
 }
 
@@ -36,7 +36,7 @@ const verbOf = (request: Request): string => {
   const subresource = "subresource" in request && request.subresource !== undefined ? ` of ${request.subresource}` : ""
   return `${request.verb}${subresource}${request.verb === "patch" ? ` (${request.type ?? "merge"})` : ""}`
 }
-/** The server's own writes: ours makes its own, so that the object is only looked at. */
+/** True of the real server's own writes. The simulated server makes them too, so the object is only read. */
 const isOwn = ({ answer, by, method, path }: Recorded): boolean => {
   const { resource } = placeOf(path)
   if (by === "system:apiserver" && resource === "poddisruptionbudgets") return true
@@ -45,17 +45,17 @@ const isOwn = ({ answer, by, method, path }: Recorded): boolean => {
     || nameOf(answer) === (resource === "services" ? "kubernetes" : "10.96.0.1")
 }
 
-/** Ours makes its own before the first request: a little earlier, and ready at once. */
+/** The simulated server creates its system objects before the first request, so they are older and already ready. */
 const isEarlier = (difference: string, own: boolean, resource: Resource): boolean =>
   ((own || resource === "servicecidrs") && difference.startsWith("metadata.creationTimestamp"))
     || (resource === "servicecidrs"
       && /^status\.conditions(\[0\]\.lastTransitionTime|: theirs nothing)/.test(difference))
 
-/** Asks one request after the other, and remembers what differed. */
+/** Sends the requests one by one, and records the differences. */
 class Player {
   readonly verdicts: Array<Verdict> = []
   readonly #names = new Names()
-  /** What was made by a feature that is not here. */
+  /** Objects that were created through a feature that is not simulated. */
   readonly #absent = new Set<string>()
   readonly #transport: Transport
   #id = 0
@@ -68,7 +68,7 @@ class Player {
     return this.#transport.call(this.#id++, request, request.verb, { timeout_ms: requestTimeout_ms })
   }
 
-  /** The object as theirs answered. */
+  /** Overwrites the simulated object with the real response. */
   #overwrite(resource: Resource, { name, namespace }: Place, theirs: unknown): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const found = yield* this.#call({ verb: "get", resource, namespace, name })
@@ -81,7 +81,7 @@ class Player {
     })
   }
 
-  /** The state after a request that cannot be made here, as far as it can be made otherwise. */
+  /** Approximates the effect of a request that cannot be replayed, so that later requests find their objects. */
   #catchUp(recorded: Recorded): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const place = placeOf(this.#names.path(recorded.path))
@@ -152,7 +152,7 @@ export const play = (recordedList: ReadonlyArray<Recorded>): ReadonlyArray<Verdi
       if (wait_ms > 0) yield* Effect.sleep(wait_ms)
       yield* player.ask(recorded)
     }
-    // A process that ends is started again.
+    // The process must not end, or it would be restarted.
     yield* Effect.never
   })
   run(driver, began_ms, recordedList.at(-1)!.at_ms)

@@ -1,4 +1,4 @@
-/** How many of how many agree, by kind and verb, and what differs. */
+/** Reports how many responses agree, by kind and verb, and lists the differences. */
 import type { Verdict } from "#properties/harness/fidelity/replay-requests.ts"
 
 const count = <T>(

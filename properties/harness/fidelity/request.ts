@@ -1,4 +1,4 @@
-/** From a recorded HTTP request to one of our own wire, or to the reason why there is none. */
+/** Translates a recorded HTTP request to the simulator's wire format, or gives the reason why it cannot. */
 import type { FieldValidation, PatchType, PropagationPolicy, Request } from "#impl/ports/api.ts"
 import type { Json, Recorded } from "#properties/harness/fidelity/recorded-requests.ts"
 import { kinds, isResource, type Resource } from "#model/kinds.ts"
@@ -20,7 +20,7 @@ export const placeOf = (path: string): Place => {
 
 export type Asking =
   | { readonly type: "now"; readonly resource: Resource; readonly request: Request }
-  /** A feature that is not there yet. */
+  /** The request needs a feature that is not simulated. */
   | { readonly type: "later"; readonly resource: string; readonly feature: string }
 
 const patchTypes: Readonly<Record<string, PatchType>> = {
@@ -28,7 +28,7 @@ const patchTypes: Readonly<Record<string, PatchType>> = {
   "application/strategic-merge-patch+json": "strategic"
 }
 
-/** The feature without which the request cannot be made here. */
+/** The missing feature that the request needs, if any. */
 const missing = (
   { accept, body, path, type }: Recorded, { resource, subresource }: Place
 ): string | undefined => {
@@ -47,7 +47,7 @@ const missing = (
   return undefined
 }
 
-/** Texts were sent as they stand; a doubled field is the wire's to see. */
+/** Parses a body that was sent verbatim. Returns undefined if it is not JSON. */
 const parsed = (text: string): unknown => {
   try {
     return JSON.parse(text) as unknown
@@ -59,7 +59,7 @@ const parsed = (text: string): unknown => {
 const without = <T extends object>(object: T): T =>
   Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as T
 
-/** Ours serves nobody, itself included, before the system's namespaces are there. */
+/** The simulated server serves no request, not even its own, before the system namespaces exist. */
 const isTooEarly = ({ answer, by, code }: Recorded): boolean => by === "system:apiserver" && code === 404
   && (answer as { readonly details?: Json }).details?.["kind"] === "namespaces"
 

@@ -1,6 +1,6 @@
 /**
- * The stories of recorded clusters come to the same end in ours. A further one is a
- * line: its name, and what parts for a reason.
+ * The scenarios of recorded clusters reach the same end state in the simulator. Each row names a recording, with any
+ * justified differences.
  */
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
@@ -11,21 +11,21 @@ import { recordedLines, recordedSteps } from "#properties/testing/recordings.ts"
 
 interface Story {
   readonly name: string
-  /** What may be otherwise here, for a reason. */
+  /** The differences that are expected. */
   readonly mayPart?: RegExp
 }
 const stories: ReadonlyArray<Story> = [
   { name: "adoption" }, { name: "scale" }, { name: "grace" }, { name: "gates" }, { name: "kcm-failover" },
   { name: "unschedulable" }, { name: "finalizers" }, { name: "namespace" }, { name: "job" },
-  // There a pod goes when its grace is over, and the recording ends before; a kubelet waits for its containers only.
-  // How many pods were on the nodes that died is chance.
+  // The simulated kubelet removes a pod once its containers stop, but the recording ends before the pod's grace period
+  // does. The number of pods on the dead nodes is random.
   { name: "node-dead-default", mayPart: /^(created|removed) pods|terminating|readyReplicas 8 replicas 8/ },
   { name: "cascade" }, { name: "rolling-update" }, { name: "recreate" }, { name: "pdb-drain" }, { name: "preemption" },
   { name: "deploy-5" }
 ]
 
-describe("the story of a real cluster", () => {
-  it.each(stories)("comes to the same end here: $name", ({ name, mayPart }) => {
+describe("the scenario of a real cluster", () => {
+  it.each(stories)("reaches the same end state: $name", ({ name, mayPart }) => {
     const file = `${name}.ndjson.gz`
     const story = storyOf(recordedSteps(file))
     const judge = new Conformance({ charts })

@@ -1,6 +1,6 @@
 /**
- * What a real kube-scheduler decided on some hundreds of small clusters, and what is decided on them here: by the
- * scheduler, and by what its promises hold it to. Format: the README beside the recordings.
+ * Compares a real kube-scheduler's decisions on some hundreds of small clusters with those of the simulated scheduler,
+ * and with what its properties expect. Format: the README beside the recordings.
  */
 import { messageOf, reasonsOf } from "#impl/scheduler/condition.ts"
 import { snapshotOf } from "#impl/scheduler/framework.ts"
@@ -23,7 +23,7 @@ export interface Decision {
 }
 export const decisions = (): ReadonlyArray<Decision> => realRecords<Decision>("decisions.ndjson.gz")
 
-/** The names of the best nodes, of which any may be chosen; or why there is none, as the user is told. */
+/** Returns the best nodes, any of which may be chosen, or the message for an unschedulable pod. */
 export type Witness = (decision: Decision) => ReadonlyArray<string>
 
 export const scheduler: Witness = ({ nodes, pod, pods }) => {
@@ -56,13 +56,13 @@ export interface Compared {
 }
 export const agrees = ({ ours, theirs }: Compared): boolean => ours.includes(theirs)
 
-/** What validation refuses says nothing of a scheduler. */
+/** Returns undefined for a pod that validation rejected. */
 export const compare = (decision: Decision, by: Witness): Compared | undefined => {
   const { n, outcome } = decision
   if ("refused" in outcome) return undefined
   const ours = by(decision)
   if ("node" in outcome) return { n, kind: "placed", theirs: outcome.node, ours }
-  // The promises have no words for why nobody was pushed out.
+  // The properties do not compute the part of the message about preemption.
   const theirs = by === promises ? outcome.message.replace(/ no new claims.*/, "") : outcome.message
   return { n, kind: "refused", theirs, ours }
 }

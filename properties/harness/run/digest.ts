@@ -7,7 +7,7 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { encodeLine } from "#traces/format.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 
-/** "<lines> lines, sha256 <hex>". All properties listen, since they decide when a run ends. */
+/** "<lines> lines, sha256 <hex>". All properties are checked, because they decide when a run ends. */
 export const digest = (input: RunInput, parts?: Options["parts"]): string => {
   const hash = createHash("sha256")
   let lines = 0

@@ -1,7 +1,7 @@
 /**
- * What a run comes to, in counts: how many objects there are in the end, by kind, owner and condition, and how many
- * were made and removed on the way. What is drawn (names, uids, the node of a pod) and what time decides (stamps,
- * revisions) is left out, so that two runs of one story, or ours and a real cluster's, can be held against each other.
+ * The end state of a run as counts: the objects that remain, by kind, owner and condition, and those that were created
+ * and removed. It omits what is random (names, uids, a pod's node) and what depends on timing (timestamps, revisions),
+ * so that two runs of one scenario, or a run and a real cluster, can be compared.
  */
 import type { Line } from "#model/events.ts"
 
@@ -27,18 +27,18 @@ export interface Stored {
   }
 }
 
-/** Signs of life, and what tells of others: they come and go with time. */
+/** Heartbeats and Events, whose number depends on time. */
 const signs: ReadonlySet<string> = new Set(["leases", "events"])
-/** Numbers of a status that count revisions of the spec, not objects. */
+/** True of a non-zero status field that counts objects. */
 const isCount = ([name, value]: readonly [string, unknown]): boolean =>
   typeof value === "number" && value !== 0 && name !== "observedGeneration"
 
-/** Conditions that say how an object is, of those that a story can leave behind. */
+/** The conditions that describe an object's end state. */
 const told: ReadonlySet<string> = new Set(["Ready", "PodScheduled", "Available", "Complete", "Failed"])
 
 /**
- * Its phase, conditions and counts, and whether it is on its way out: "Running Ready". A Node's phase is said by no
- * kubelet since long, and by kwok always.
+ * An object's deletion, phase, conditions and counts: "Running Ready". A Node's phase is omitted, because kwok sets it
+ * and kubelets do not.
  */
 export const conditionOf = ({ kind, metadata, status = {} }: Stored): string => [
   ...metadata.deletionTimestamp === undefined ? [] : ["terminating"],
@@ -60,16 +60,16 @@ const add = (counts: Map<string, number>, key: string): void => void counts.set(
 
 export class Endings {
   readonly #objects = new Map<string, { readonly resource: string; readonly object: Stored }>()
-  /** Of all that there ever was: an owner may be gone before what it owns. */
+  /** Includes deleted objects, because an owner may be removed before its dependents. */
   readonly #names = new Map<string, string>()
-  /** What was there when the story began, and is still: none of it is counted. */
+  /** The objects that existed before the scenario began. They are not counted. */
   readonly #scenery = new Set<string>()
   readonly #created = new Map<string, number>()
   readonly #removed = new Map<string, number>()
-  /** World time of the last change but signs of life. */
+  /** The simulated time of the last change, other than to Leases and Events. */
   last_ms = 0
 
-  /** Committed changes. What was there before counts as present, not as made. */
+  /** Receives committed changes. An object that is first observed counts as present but not as created. */
   readonly hear = ({ at_ms, event }: Line): void => {
     if (!("object" in event) || !("resource" in event) || signs.has(event.resource)) return
     const { resource, type } = event
@@ -87,14 +87,14 @@ export class Endings {
     if (type === "object.created") add(this.#created, this.#groupOf(resource, object))
   }
 
-  /** The story begins: what is there, and what was made and removed until now, does not count. */
+  /** Starts the scenario. Existing objects and earlier changes are not counted. */
   begin(): void {
     for (const uid of this.#objects.keys()) this.#scenery.add(uid)
     this.#created.clear()
     this.#removed.clear()
   }
 
-  /** The objects of a kind that are there now. */
+  /** The existing objects of a resource. */
   of(resource: string): ReadonlyArray<Stored> {
     return [...this.#objects.values()].filter((one) => one.resource === resource).map(({ object }) => object)
   }
@@ -108,7 +108,7 @@ export class Endings {
     return { present, created: this.#created, removed: this.#removed }
   }
 
-  /** "pods of default/web": what is owned is called by its owner, since its own name may be drawn. */
+  /** "pods of default/web": a dependent is grouped by its owner, because its own name may be generated. */
   #groupOf(resource: string, object: Stored): string {
     const { namespace, ownerReferences = [] } = object.metadata
     const owner = ownerReferences.find(({ controller }) => controller === true) ?? ownerReferences[0]
@@ -120,14 +120,14 @@ export class Endings {
     return this.#names.get(uid) ?? name
   }
 
-  /** A ReplicaSet that a Deployment made is called by that: its own name ends with a hash. */
+  /** A Deployment's ReplicaSet is named after the Deployment, because its own name ends with a hash. */
   #nameOf({ metadata: { name, ownerReferences = [] } }: Stored): string {
     const owner = ownerReferences.find(({ controller }) => controller === true)
     return owner === undefined ? name : `of ${owner.kind} ${this.#ownerName(owner)}`
   }
 }
 
-/** What differs, a sentence each: "pods in default of ReplicaSet web: Running Ready: 3, not 2". */
+/** The differences, one sentence each: "pods in default of ReplicaSet web: Running Ready: 3, not 2". */
 export const differences = (expected: Ending, found: Ending): ReadonlyArray<string> =>
   (["present", "created", "removed"] as const).flatMap((what) => {
     const keys = [...new Set([...expected[what].keys(), ...found[what].keys()])].toSorted()

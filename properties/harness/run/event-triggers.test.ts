@@ -1,4 +1,4 @@
-/** Does what waits for a line come at its line, whatever else happens? */
+/** Faults and operations with an event trigger happen at their event. */
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
@@ -12,7 +12,7 @@ const line = (actor: string, entity: string, type: string, at_ms = 5) =>
   ({ actor, at_ms, entity, chart: "a.b", event: { type } }) as unknown as Line
 const upon = { actor: "kubelet", event: "podWorker.started", nth: 2, delay_ms: 3 }
 
-describe("a moment", () => {
+describe("an event trigger", () => {
   const timesOf = (moment: typeof upon & { readonly of?: string }, lines: ReadonlyArray<Line>, from_ms = 0) => {
     const times: Array<number> = []
     const moments = new Moments()
@@ -20,28 +20,28 @@ describe("a moment", () => {
     for (const one of lines) moments.hear(one)
     return times
   }
-  it("is the nth line of its type by its actor, or by any of its component, once", () => {
+  it("fires once, at the nth event of its type by its actor or by any instance of its component", () => {
     const lines = [1, 2, 3].map((at_ms) => line(`kubelet/worker-${at_ms}`, "x", "podWorker.started", at_ms))
     expect(timesOf(upon, [line("kubelet/worker-1", "x", "podWorker.finished"), ...lines])).toEqual([2])
     expect(timesOf({ ...upon, actor: "kubelet/worker-2" }, lines)).toEqual([])
     expect(timesOf(upon, lines, 2)).toEqual([3])
   })
-  it("counts within what it is about", () => {
+  it("counts only the events of its subject", () => {
     const lines = ["a", "b", "b", "a"].map((entity, i) => line("kubelet/worker-1", entity, "podWorker.started", i))
     expect(timesOf({ ...upon, of: "a" }, lines)).toEqual([3])
     expect(timesOf({ ...upon, of: "c" }, lines)).toEqual([])
   })
-  it("counts those of one name together, however often it was made anew", () => {
+  it("counts the events of recreated objects of one name together", () => {
     const lines = ["a", "ab", "a#2", "a#3"].map((entity, i) => line("kubelet/worker-1", entity, "podWorker.started", i))
     expect(timesOf({ ...upon, of: "a#" }, lines)).toEqual([2])
     expect(timesOf({ ...upon, of: "a" }, lines)).toEqual([])
   })
 })
 
-describe("a fault at a moment", () => {
+describe("a fault with an event trigger", () => {
   const struck = (fault: object, actor: string) =>
     struckAt({ id: 1, at_ms: 0, upon, ...fault } as Fault, line(actor, "x", "a"))
-  it("strikes the writer, its neighbour or its machine when it names a component", () => {
+  it("hits the actor, its neighbour or its machine if it names a component", () => {
     const crash = { type: "process.crash", restart_ms: 1 }
     expect(struck({ ...crash, process: "kubelet" }, "kubelet/worker-2"))
       .toMatchObject({ process: "kubelet/worker-2", at_ms: 8 })
@@ -77,7 +77,7 @@ const at = (lines: ReadonlyArray<Line>, type: string, where: (line: Line) => boo
   lines.find((line) => line.event.type === type && where(line))?.at_ms ?? NaN
 
 describe("in a run", () => {
-  it("operations and faults wait for their lines, whatever the chances", () => {
+  it("operations and faults wait for their events under any seed", () => {
     expect(legal(input.faults, input.topology)).toEqual(input.faults)
     for (const seed of [5, 6, 7]) {
       const lines = linesOf({ ...input, seed })
@@ -87,7 +87,7 @@ describe("in a run", () => {
       expect(at(lines, "fault.injected")).toBe(0)
     }
   })
-  it("an instant is aimed at the line that it comes after for most seeds", () => {
+  it("a time is converted to the trigger that works for the most seeds", () => {
     const started = at(linesOf(input), "containerStatus.started")
     const { upon: _, ...bare } = input.operations[1]!
     const timed = { ...bare, at_ms: started + 300 }

@@ -1,4 +1,4 @@
-/** Faults and operations that wait for some line of some actor instead of a time: each waits here for its line. */
+/** Holds the faults and operations that have an event trigger until their event occurs. */
 import type { Fault } from "#model/events/faults.ts"
 import type { Moment } from "#model/events/moment.ts"
 import type { Line } from "#model/events.ts"
@@ -12,18 +12,18 @@ interface Waiting {
   seen: number
 }
 
-/** Events of requests and watches: what those are about only their first line says. */
+/** Events of requests and watches. Only the first event of each names its subject. */
 const isOfRequest = /^(request|write|read|serverWatch|etcdWatch|kv)\./
 
 export class Moments {
   readonly #waiting = new Map<string, Array<Waiting>>()
-  /** Made when somebody asks what a line is about: names are kept of all that is made. */
+  /** Created only if a trigger has a subject, because it keeps a name for every object. */
   #names: Names | undefined
-  /** "kv", "write": of which requests and watches somebody asks; and, by event, whether it is one of theirs. */
+  /** The request families ("kv", "write") that triggers refer to, and a cache of membership by event type. */
   readonly #families = new Set<string>()
   readonly #isAskedOf = new Map<string, boolean>()
 
-  /** `reached` is called in the midst of the actor's work: it must put off what it does, be it by the least time. */
+  /** `reached` is called in the middle of the actor's work, so it must defer its action, however briefly. */
   wait(upon: Moment, from_ms: number, reached: (line: Line) => void): void {
     if (upon.of !== undefined) this.#names ??= new Names()
     const family = isOfRequest.exec(upon.event)?.[1]
@@ -62,7 +62,7 @@ export class Moments {
   }
 }
 
-/** The fault as it strikes at that line: who is meant by a component's name is known now. */
+/** The fault with its time and target resolved by the triggering event. */
 export const struckAt = (fault: Fault, { actor, at_ms }: Line): Fault => {
   const { delay_ms, actor: meant } = fault.upon!
   const target = "process" in fault && !fault.process.includes("/") ? { process: neighbour(actor, fault.process) }
@@ -70,7 +70,7 @@ export const struckAt = (fault: Fault, { actor, at_ms }: Line): Fault => {
   return { ...fault, ...target, at_ms: at_ms + delay_ms } as Fault
 }
 
-/** The component's process on the machine of the actor: it itself, if it is one of that component. */
+/** The component's process on the actor's machine. */
 const neighbour = (actor: string, component: string): string => {
   const machine = machineOf(actor)
   return `${component}/${machine.replace(/^cp-/, "")}`

@@ -1,4 +1,4 @@
-/** Does the one recorded trace still mean what it meant? It replays byte for byte, and breaks what it broke. */
+/** The golden trace replays byte for byte, and has the same violation. */
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"

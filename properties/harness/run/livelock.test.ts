@@ -1,4 +1,4 @@
-/** A component that never lets time go on, planted into a whole cluster: what do a run and a campaign make of it? */
+/** A component that never lets simulated time advance is reported by a run and by a campaign. */
 import { Effect, Option } from "effect"
 import { describe, expect, it } from "vitest"
 import type { Parts } from "#impl/cluster.ts"
@@ -9,7 +9,7 @@ import { Run } from "#properties/harness/run.ts"
 import { campaign } from "#properties/harness/campaign.ts"
 
 const input = { ...drawRun(3, 0), safety_ms: 60_000, operations: [], faults: [] }
-/** The first controller-manager that leads does this instead of watching. */
+/** The first controller manager to lead runs `endless` instead of starting its informers. */
 const leading = (endless: Effect.Effect<never, never, Journal>): Parts =>
   ({ controllerManager: { informers: endless } })
 
@@ -17,13 +17,13 @@ const circle = leading(Effect.forever(Effect.yieldNow))
 const chatter = leading(Journal.use(({ wrote }) => Effect.sync(() => {
   for (;;) wrote("work-queue.key", "chatter", { type: "key.added" }, "queued")
 })))
-// Its process has a network, though informers are not to ask for it.
+// The process has a Network service, although the informers' type does not require one.
 const flood = leading(Effect.map(Effect.serviceOption(Network), (network) => {
   for (;;) Option.getOrThrow(network).send("nobody", {}, "flood")
 }))
 
 describe("a livelock", () => {
-  it("of steps is left again and again, so that signals are heard, and ends as a crash that names who ran", () => {
+  it("of tasks yields regularly so that signals are handled, and ends as a crash that names the process", () => {
     const run = new Run(input, { properties: [], parts: circle })
     const left_ms: Array<number> = []
     while (run.step()) left_ms.push(run.result().counts.virtual_ms)
@@ -32,14 +32,14 @@ describe("a livelock", () => {
       /^2000000 steps .* running: (controller-manager\/\d) × 1000\nlast lines:[^]*\1 controllerManager\.led/) } })
   })
 
-  it("of messages within one task, which writes no line, ends as a crash that names who sent them", () => {
+  it("of messages within one task, without events, ends as a crash that names the sender", () => {
     const run = new Run(input, { properties: [], parts: flood })
     while (run.step());
     expect(run.result()).toMatchObject({ verdict: "crash",
       broken: { message: expect.stringMatching(/^1000000 messages .* running: controller-manager\/\d × 1000\n/) } })
   })
 
-  it("of lines within one task is a campaign's verdict, and names who wrote them", async () => {
+  it("of events within one task is the campaign's verdict, and names the actor", async () => {
     const { verdict, failures } = await campaign({ seed: 9, runs: 1, inputs: [input], properties: [], parts: chatter })
     expect(verdict).toBe("crash")
     expect(failures[0]?.broken.message)

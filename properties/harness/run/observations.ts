@@ -1,13 +1,13 @@
-/** What the harness itself must know of a run: how much there was, and whose data is gone for good. */
+/** What the run loop tracks from the events: counts, machines that are down, and etcd members that lost their data. */
 import type { Line } from "#model/events.ts"
 import { machineOf } from "#properties/faults.ts"
 
-/** Hears lines with the promises, a batch late, and up to the one at which the run broke. */
+/** Receives events in batches together with the monitors, up to the violating one. */
 export class Noted {
   readonly faults: Record<string, number> = {}
-  /** Machines that went down, or stand still until they are reset, and have not booted since. */
+  /** Machines that went down or hung, and have not booted since. */
   readonly dark = new Set<string>()
-  /** Machines that are no more. */
+  /** Machines that no longer exist. */
   readonly gone = new Set<string>()
 
   hear({ actor, event }: Line): void {
@@ -29,11 +29,11 @@ export class Noted {
   }
 }
 
-/** Hears each line as it is written: whether a fault may strike must not depend on when the promises listen. */
+/** Receives each event immediately, because whether a fault is injected must not depend on the monitors' batches. */
 export class Membership {
-  /** Machines whose disk was lost, or whose member of etcd stays out, whatever is healed. */
+  /** Machines whose etcd member lost its data. Healing does not bring it back. */
   readonly #lost = new Set<string>()
-  /** Machines whose member of etcd has a log. One that was stopped before it had one asks all its peers first. */
+  /** Machines whose etcd member has a log. A member that stopped before it had one must first ask all its peers. */
   readonly #begun = new Set<string>()
 
   hear({ actor, event }: Line): void {
@@ -49,7 +49,7 @@ export class Membership {
     }
   }
 
-  /** No member of etcd is there now, nor will be before peers of it are asked or its disk is replaced. */
+  /** True if the machine's etcd member has lost its data or has not bootstrapped. */
   isOut(machine: string): boolean {
     return this.#lost.has(machine) || !this.#begun.has(machine)
   }

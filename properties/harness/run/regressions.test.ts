@@ -1,4 +1,4 @@
-/** Does what was mended stay mended? Each input that once broke something holds, and still gets to where it broke. */
+/** Each input that once caused a violation now holds, and still reaches the events that it was saved for. */
 import { describe, expect, it } from "vitest"
 import { judging } from "#properties/harness/cli/checks.ts"
 import { regressions } from "#properties/harness/cli/regressions.ts"
@@ -9,11 +9,11 @@ import { Sights } from "#traces/regression.ts"
 const all = regressions()
 
 describe("regressions", () => {
-  it("are there", () => {
+  it("exist", () => {
     expect(all.size).toBeGreaterThan(0)
   })
   const aimed = [...all].filter(([, { aim }]) => aim !== "hint")
-  it.each(aimed)("%s holds, and reaches the situation", (_file, { broke, input, reaches }) => {
+  it.each(aimed)("%s holds, and reaches its events", (_file, { broke, input, reaches }) => {
     const { options } = judging()
     const isKnown = broke.kind === "crash" || broke.kind === "conformance" ||
       options.properties.some(({ id }) => id === broke.id)

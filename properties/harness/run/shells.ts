@@ -1,4 +1,4 @@
-/** The shells of a run's users (generators/operations/shell.ts), on the machines of its world. */
+/** Implements the users' shell (generators/operations/shell.ts) on the simulated machines. */
 import { Effect } from "effect"
 import type { World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"

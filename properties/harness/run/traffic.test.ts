@@ -20,7 +20,7 @@ const serving = (spec: GivenPodSpec = template("--answer-ms=40"), more: object =
   { id: 1, at_ms: 6_000, type: "service.create", name: "svc-0", set: "web-0", kind: "NodePort", ...more }
 ]
 
-/** What clients were told, by their operation, and all that was journalled. */
+/** Returns the clients' responses by operation, and all events. */
 const play = (
   operations: ReadonlyArray<Operation>, faults: ReadonlyArray<Fault> = [], before: ReadonlyArray<Operation> = serving()
 ) => {
@@ -46,7 +46,7 @@ describe("traffic", () => {
     for (const id of [2, 3, 4]) expect(of(id)).toEqual(new Set(["sent", "routed", "arrived", "answered"]))
   })
 
-  it("goes by old rules while kube-proxy is down: to nobody, or to whoever has the address now", () => {
+  it("follows stale rules while kube-proxy is down: to no pod, or to the address's new owner", () => {
     const { lines, of } = play([
       { ...sending, id: 2, at_ms: 12_000, from: "node", count: 200, every_ms: 100 },
       { id: 3, at_ms: 15_000, type: "replicaSet.scale", name: "web-0", replicas: 0 },
@@ -59,7 +59,7 @@ describe("traffic", () => {
     expect(new Set(reached)).toEqual(new Set(["web-0", "web-1"]))
   })
 
-  it("is not lost on a pod that pauses before it stops", () => {
+  it("is not lost at a pod with a preStop delay", () => {
     const [main] = template("--stop-ms=100").containers
     const pausing = { containers: [{ ...main!, lifecycle: { preStop: { sleep: { seconds: 5 } } } }] }
     const { of, reached } = play([
@@ -70,7 +70,7 @@ describe("traffic", () => {
     expect(reached).toContain("node-network.answered-during-pre-stop")
   })
 
-  it("stays on its node where the Service says so", () => {
+  it("stays on its node under a Local traffic policy", () => {
     const { reached } = play([
       { ...sending, id: 2, at_ms: 15_000, from: "node", count: 10, every_ms: 5 },
       { ...sending, id: 3, at_ms: 15_000, from: "node", node: "worker-2", count: 10, every_ms: 5 }
@@ -78,7 +78,7 @@ describe("traffic", () => {
     expect(reached).toContain("node-network.local-traffic-policy-used")
   })
 
-  it("meets one program at a port that two containers of a pod want", () => {
+  it("reaches only one of two containers that want the same port", () => {
     const { lines } = play([{ id: 2, at_ms: 7_000, type: "pod.create", name: "twins", spec: {
       containers: [{ name: "a", image: "web:1" }, { name: "b", image: "web:1" }], nodeName: "worker-1" } }])
     const taken = lines.flatMap(({ event }) => event.type === "container.started" && event.portTaken !== undefined

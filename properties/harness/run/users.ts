@@ -1,9 +1,9 @@
 /**
- * Users: processes outside of the cluster that carry out operations through the API, as kubectl does.
+ * Users: processes outside the cluster that perform operations through the API, as kubectl does.
  *
- * A user reads before it writes where kubectl does, retries a lost race a few times, and otherwise takes what comes: an
- * error, or an answer that never arrives and leaves the outcome unknown. Operations run concurrently. What each kind of
- * operation is stands in users/.
+ * A user reads before it writes where kubectl does, and retries a conflict a few times. Otherwise it accepts an error,
+ * or a lost response that leaves the outcome unknown. Operations run concurrently. Their kinds are in
+ * generators/operations/.
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -13,12 +13,12 @@ import type { Operation } from "#model/events/operations.ts"
 import type { Shell } from "#properties/harness/generators/operations/shell.ts"
 import { perform } from "#properties/harness/generators/operations/table.ts"
 
-/** Hears what users do; the harness journals it as lines of the world. */
+/** Receives what users do. The harness records it as events of the actor "world". */
 export interface Report {
   readonly invoked: (operation: Operation) => void
   /** outcome: "ok", the Status reason, "unreachable", or "unknown". */
   readonly completed: (operation: Operation, outcome: string) => void
-  /** The user is there: whoever knows its moments may begin further operations. */
+  /** Called when the user has started. `begin` starts an operation whose event trigger fired. */
   readonly ready: (begin: (operation: Operation) => void) => void
 }
 
@@ -27,13 +27,13 @@ const outcomeOf = (operation: Operation): Effect.Effect<string, never, Client | 
 
 /** How long a persistent user waits before it tries again. */
 const patience_ms = 5_000 // ASSUMED
-/** What may pass: nobody answered, the server could not, or its answer was lost. */
+/** Transient outcomes: the server was unreachable or failing, or its response was lost. */
 const mayPass: ReadonlySet<string> = new Set(["unreachable", "unknown", "InternalError",
   "ServiceUnavailable", "Timeout", "TooManyRequests"])
 
 /**
- * Tries again until there is an answer that counts, as whoever replays a production workload must: its pods did
- * come. A creation that took effect although its answer was lost is answered AlreadyExists: it is done.
+ * Retries until the outcome is final, because the pods of a production workload did exist. AlreadyExists on a retry
+ * means that an earlier attempt succeeded.
  */
 const persistently = (operation: Operation): Effect.Effect<string, never, Client | Shell> => Effect.gen(function*() {
   for (let isFirst = true; ; isFirst = false) {
@@ -44,7 +44,7 @@ const persistently = (operation: Operation): Effect.Effect<string, never, Client
   }
 })
 
-/** A user's process: begins each of its operations at its time, whatever became of the ones before. */
+/** A user's process. It starts each operation at its time, without waiting for earlier ones. */
 export const user = (
   operations: ReadonlyArray<Operation>, report: Report, isPersistent: boolean
 ): Effect.Effect<never, never, Client | Shell | Process> => Effect.gen(function*() {
@@ -57,7 +57,7 @@ export const user = (
         (outcome) => report.completed(operation, outcome)), context))
   }
   report.ready(begin)
-  // Armed one after the other: a heap that holds ten thousand timers slows the whole run down.
+  // Only one timer is armed at a time, because ten thousand timers in the heap would slow the whole run down.
   let next = 0
   const arm = () => {
     const operation = operations[next++]

@@ -1,10 +1,9 @@
 /**
- * How V8 is set in the processes that are ours alone: the command and the bench. To be imported first.
+ * Sets V8 flags in Plimsoll's own processes: the command and the benchmarks. Import it first.
  *
- * Where most of what a place in the code has made outlives a collection, V8 makes the rest in the old generation at
- * once. So it did with each line of each run, which then kept its event and the event's objects until the next
- * collection of everything.
- * Measured on the standard cluster: 6 % of the time. No run depends on it.
+ * V8 allocates directly in the old generation at sites whose objects mostly survive a collection. It did so for trace
+ * events, which then kept their objects alive until the next full collection. Turning this off saved 6% of the time on
+ * the standard cluster. It does not affect the result of a run.
  */
 import { setFlagsFromString } from "node:v8"
 

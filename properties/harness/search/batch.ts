@@ -1,11 +1,11 @@
 /**
- * Steps that were made and wait to be looked up, many at once: a processor that is told early which places of memory
- * will be needed fetches them side by side, where one look-up after the other waits for each.
+ * A batch of steps whose target states are looked up together. The CPU can then fetch their memory in parallel, instead
+ * of waiting for each cache miss in turn.
  */
 const fullAt = 1024
 
 export class Batch {
-  /** The words of the state that each step leads to; of a cut one they say nothing. */
+  /** The packed target state of each step. It is meaningless for a step that was cut. */
   states: Int32Array
   from = new Int32Array(fullAt * 2)
   /** Twice the action, plus 1 if the step is cut. */
@@ -22,7 +22,7 @@ export class Batch {
   clear(): void {
     this.count = 0
   }
-  /** For how many steps there is room. */
+  /** The capacity, in steps. */
   get room(): number {
     return this.from.length
   }

@@ -1,11 +1,11 @@
 /**
- * A channel of a scope as a table: what is under way (a multiset of messages, or a sequence) is numbered as it is
- * met, and so is what putting and taking a message makes of it. 0 is empty.
+ * A channel of a scope as a lazily filled table. Each content (a multiset or a sequence of messages) is numbered when
+ * it first occurs, and the results of sending and receiving are cached. Content 0 is the empty channel.
  */
 import type { Channel, EventValue } from "#model/cluster/scope.ts"
 import { keyOf } from "#properties/harness/search/component-table.ts"
 
-/** A message that can be delivered now, and what is under way without it. */
+/** A message that can be delivered now, and the channel's content without it. */
 export interface Deliverable {
   readonly message: number
   readonly rest: number
@@ -43,7 +43,7 @@ export class Wire {
     return id
   }
 
-  /** What is under way after this message was put on it; -1 when it does not fit. */
+  /** The content after sending the message; -1 if the channel is full. */
   put(content: number, message: number): number {
     const known = this.#puts[content]![message]
     if (known !== undefined) return known

@@ -1,15 +1,15 @@
 /**
- * A component of a scope as a table that is filled on demand: local states are numbered as they are met, and what an
- * event does in one is worked out once, by the chart's own guards and assignments.
+ * A component of a scope as a lazily filled table. Local states are numbered when they first occur, and each event's
+ * effect in a state is computed once, by the chart's own guards and assignments.
  */
 import type { Component, Deed, EventValue, Step, View } from "#model/cluster/scope.ts"
 import { CompiledChart, type Instance } from "#properties/harness/check/conformance/compile.ts"
 
-/** What an event led to: the local state after it, and the step for channels to look at. */
+/** The result of an event: the next local state, and the step, from which channels take their messages. */
 export interface Taken {
   readonly next: number
   readonly step: Step
-  /** It left the component's bound. */
+  /** The step exceeded the component's bound. */
   readonly cut: boolean
 }
 
@@ -42,7 +42,7 @@ export class LocalTable {
     return this.views.length
   }
 
-  /** Event values that others give it are numbered too. */
+  /** Numbers an event that another component sends. */
   event(value: EventValue): number {
     const key = keyOf(value)
     let id = this.#eventIds.get(key)
@@ -61,7 +61,7 @@ export class LocalTable {
     return this.#component.does?.(this.views[local]!) ?? []
   }
 
-  /** Undefined when the chart refuses the event. */
+  /** Returns undefined if the chart rejects the event. */
   take(local: number, event: EventValue, after_ms = 0): Taken | undefined {
     const instance = { ...this.#instances[local]! }
     if (!this.#chart.step(instance, this.#judged(event, after_ms))) return undefined
@@ -73,12 +73,12 @@ export class LocalTable {
     return { next: this.#intern(canonical), step, cut: false }
   }
 
-  /** The same state, so much later. */
+  /** The local state after `by_ms` have passed. */
   later(local: number, by_ms: number): number {
     return this.#intern(this.#canonical(this.#instances[local]!, by_ms))
   }
 
-  /** The end of its process: the chart's own transition, or it begins anew. -1 when that is cut. */
+  /** The local state after a crash: by the chart's own transition, or else the initial state. -1 if that is cut. */
   crash(local: number): number {
     const taken = this.take(local, { type: "process.crashed", process: this.#actor, reason: "killed" })
     return taken === undefined ? this.#intern(this.#canonical(this.#chart.start(), 0)) : taken.next
@@ -121,7 +121,7 @@ export class LocalTable {
   }
 }
 
-/** Maps and sets count too; fields are compared in the order in which a chart writes them. */
+/** A key that includes Maps and Sets. It depends on the order in which the chart writes fields. */
 export const keyOf = (value: unknown): string => JSON.stringify(value, (_key, inner) =>
   inner instanceof Map ? { map: [...inner] } : inner instanceof Set ? { set: [...inner] }
     : inner === undefined ? "undefined" : inner === Infinity ? "infinity" : inner)

@@ -11,7 +11,7 @@ const asked = (decisions: Decisions, root: number, state: Recorder, answer: () =
 }
 
 describe("a decision diagram", () => {
-  it("asks once for all states that agree in what was read", () => {
+  it("evaluates once for all states that agree on the fields that were read", () => {
     const decisions = new Decisions([4, 4, 4])
     const root = decisions.place(1)
     const state = new Recorder(3)
@@ -24,10 +24,10 @@ describe("a decision diagram", () => {
       })
       expect(answer).toBe((i & 3) === 0 ? (i >> 2) & 3 : 9)
     }
-    // Field 2 is never looked at, field 1 only where field 0 is 0.
+    // Field 2 is never read, and field 1 only where field 0 is 0.
     expect(times).toBe(4 + 3)
   })
-  it("notices an answer that depends on something else", () => {
+  it("detects a result that depends on something other than the fields", () => {
     const decisions = new Decisions([2, 2])
     const root = decisions.place(1)
     const state = new Recorder(2)
@@ -40,8 +40,8 @@ describe("a decision diagram", () => {
   })
 })
 
-describe("a record", () => {
-  it("remembers the order of reading and what was there before", () => {
+describe("a recorder", () => {
+  it("remembers the order of reads and the original values", () => {
     const state = new Recorder(3)
     state.fields.set([5, 6, 7])
     state.begin()

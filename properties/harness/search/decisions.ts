@@ -1,15 +1,14 @@
 /**
- * Decision diagrams that grow on demand. A question about a state is answered once by whatever code knows the answer,
- * on a record that notes which fields it read; from then on, the same values in these fields give the same answer,
- * by a walk through an array: field, value, next field, value, answer. So what a closure decides costs a few loads,
- * and what a deed depends on need not be declared: it is what was read.
+ * Decision diagrams that grow on demand. A predicate is evaluated once, on a recorder that notes which fields it reads.
+ * From then on, any state with the same values in those fields gets the result from a walk through an array. So a
+ * closure costs a few loads, and a local step need not declare its dependencies.
  */
 
-/** A state as code sees it that reads some fields and changes some. */
+/** A state that records which of its fields are read and written. */
 export class Recorder {
-  /** As it was. */
+  /** The original values. */
   readonly fields: Int32Array
-  /** In order, each once. What was changed was read before. */
+  /** The fields that were read, in order and without repeats. A written field counts as read. */
   readonly reads: Array<number> = []
   readonly #values: Int32Array
   readonly #readIn: Int32Array
@@ -40,8 +39,8 @@ export class Recorder {
 }
 
 /**
- * One array for all diagrams. An entry is 0: not known; positive: a node, which is a field followed by an entry for
- * each of its values; negative: an answer, complemented.
+ * One array for all diagrams. An entry is 0 if unknown; if positive, it points to a node (a field, followed by one
+ * entry per value); if negative, it is the complement of a result.
  */
 export class Decisions {
   entries: Int32Array = new Int32Array(1 << 12)
@@ -53,7 +52,7 @@ export class Decisions {
     this.#sizes = sizes
   }
 
-  /** Room for so many entries that stand side by side; the first one's place. */
+  /** Allocates `count` adjacent entries, and returns the index of the first. */
   place(count: number): number {
     const at = this.#used
     this.#used += count
@@ -65,7 +64,7 @@ export class Decisions {
     return at
   }
 
-  /** Below 0: the answer, complemented. 0: it is not known yet. */
+  /** Returns the complement of the result, or 0 if it is not known yet. */
   find(root: number, fields: Int32Array): number {
     const entries = this.entries
     let entry = entries[root]!
@@ -73,7 +72,7 @@ export class Decisions {
     return entry
   }
 
-  /** From now on the answer wherever the fields that were read have these values. */
+  /** Stores the result for all states that agree on the fields that were read. */
   learn(root: number, { reads, fields }: Recorder, answer: number): void {
     let at = root
     for (const field of reads) {

@@ -1,10 +1,10 @@
-/** Event values for people. */
+/** Formats the events of a counterexample. */
 import type { EventValue } from "#model/cluster/scope.ts"
 
 export const show = ({ type, ...fields }: EventValue): string => {
   const told = Object.entries(fields).map(([key, value]) => `${key} ${brief(value)}`)
   return told.length === 0 ? type : `${type} (${told.join(", ")})`
 }
-/** Whole objects are told by their kind, name and version. */
+/** Abbreviates an object to its kind, name and resourceVersion. */
 export const brief = (value: any): string => value?.metadata === undefined ? JSON.stringify(value) ?? "none"
   : `${value.kind} ${value.metadata.name} at ${value.metadata.resourceVersion}`

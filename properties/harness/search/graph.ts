@@ -1,7 +1,7 @@
-/** The graph that a search found, as it grows: what liveness is decided on afterwards. */
+/** Builds the state graph during a search, for the liveness check. */
 import type { Graph } from "#properties/harness/search/liveness.ts"
 
-/** In compressed rows. */
+/** Stores the graph in compressed sparse rows. */
 export class GraphBuilder {
   #offsets = new Int32Array(1 << 12)
   #to = new Int32Array(1 << 14)
@@ -10,7 +10,7 @@ export class GraphBuilder {
   #begun = 0
   #marks = new Uint8Array(1 << 12)
 
-  /** The edges that follow are this state's; those before it that have none end here too. */
+  /** Starts the edges of `state`, and closes the rows of all earlier states. */
   begin(state: number): void {
     while (this.#begun <= state) {
       if (this.#begun + 1 >= this.#offsets.length) this.#offsets = grown(this.#offsets)
@@ -25,7 +25,9 @@ export class GraphBuilder {
     this.#to[this.#edges] = to
     this.#actions[this.#edges++] = action
   }
-  /** Two bits per promise: whether the state opens it, whether it fulfils it. At most four promises. */
+  /**
+   * Two bits per `leadsTo` property: whether the state satisfies its premise, and its goal. At most four properties.
+   */
   mark(state: number, bits: number): void {
     if (state >= this.#marks.length) {
       const marks = new Uint8Array(this.#marks.length * 2)

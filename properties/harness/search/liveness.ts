@@ -1,9 +1,9 @@
 /**
- * Liveness under weak fairness: does every fair run from a state that opens a promise come to one that fulfils it?
+ * Liveness under weak fairness: every fair run from a state that satisfies a premise must reach the goal.
  *
- * It does not if, among the states without fulfilment that can be reached from such an opening, some strongly
- * connected set can be run around in fairly: every fair action that is possible in all of its states is taken in it.
- * A state alone is such a set when no fair action is possible in it: a state of rest.
+ * Consider the states that are reachable from the premise without passing the goal. The property is violated if they
+ * contain a fair strongly connected component: one in which every fair action that is enabled in all its states is also
+ * taken. A single state with no enabled fair action, a quiescent state, is such a component.
  */
 
 /** Compressed rows: the edges of state s are offsets[s] … offsets[s + 1]. An edge to -1 was cut. */
@@ -12,7 +12,7 @@ export interface Graph {
   readonly offsets: Int32Array
   readonly to: Int32Array
   readonly actions: Int32Array
-  /** Per promise i: bit 2i, the state opens it; bit 2i + 1, the state fulfils it. */
+  /** For property i, bit 2i says that the state satisfies the premise, and bit 2i + 1 the goal. */
   readonly marks: Uint8Array
 }
 export interface Edge {
@@ -20,7 +20,7 @@ export interface Edge {
   readonly to: number
   readonly action: number
 }
-/** The run that breaks a promise: to `state`, then around `loop` for ever; empty: it rests there. */
+/** A violating run: a path to `state`, then `loop` for ever. An empty loop means that the state is quiescent. */
 export interface Lasso {
   readonly state: number
   readonly loop: ReadonlyArray<Edge>
@@ -44,7 +44,7 @@ export const findUnfulfilled = (graph: Graph, promise: number, fair: ReadonlyArr
   return { lasso, cut }
 }
 
-/** The states in which the promise has been opened and not yet fulfilled, on some run. */
+/** The states in which, on some run, the premise has held and the goal has not yet. */
 const waitingStates = (graph: Graph, promise: number): Uint8Array => {
   const opens = 1 << (2 * promise)
   const fulfils = 2 << (2 * promise)
@@ -68,7 +68,7 @@ const waitingStates = (graph: Graph, promise: number): Uint8Array => {
   return waiting
 }
 
-/** Is some fair action possible in every member but taken in none? Then no fair run stays here. */
+/** Whether some fair action is enabled in every member but taken in none. If so, no fair run stays in the component. */
 const neverTaken = (graph: Graph, members: ReadonlyArray<number>, component: Int32Array, waiting: Uint8Array,
   fair: ReadonlyArray<boolean>): boolean => {
   const possibleIn = new Map<number, number>()
@@ -90,7 +90,9 @@ const neverTaken = (graph: Graph, members: ReadonlyArray<number>, component: Int
   return false
 }
 
-/** Tarjan's strongly connected components of the waiting states, without recursion. `visit` says whether to go on. */
+/**
+ * Tarjan's strongly connected components of the waiting states, without recursion. `visit` returns whether to continue.
+ */
 const forEachComponent = (graph: Graph, waiting: Uint8Array,
   visit: (members: ReadonlyArray<number>, component: Int32Array) => boolean): void => {
   const { states, offsets, to } = graph
@@ -132,7 +134,7 @@ const forEachComponent = (graph: Graph, waiting: Uint8Array,
   }
 }
 
-/** A walk from the first member back to it that takes, or finds impossible somewhere, every fair action. */
+/** A cycle through the first member in which every fair action is taken, or is disabled at some state. */
 const around = (graph: Graph, members: ReadonlyArray<number>, component: Int32Array, fair: ReadonlyArray<boolean>):
   ReadonlyArray<Edge> => {
   const start = members[0]!

@@ -1,6 +1,6 @@
 /**
- * What can happen in a state of a scope: deeds, deliveries, losses, duplicates and crashes, by the charts and channels
- * themselves. Slow and asked once: it works on a record of what it reads (decisions.ts), and successors.ts remembers.
+ * The steps that are possible in a state of a scope: local steps, deliveries, losses, duplicates and crashes. This code
+ * is slow and runs once per case: it works on a recorder (decisions.ts), and successors.ts caches the results.
  */
 import type { At, CrashBudget, EventValue, Scope } from "#model/cluster/scope.ts"
 import { Recorder } from "#properties/harness/search/decisions.ts"
@@ -8,7 +8,7 @@ import { keyOf, LocalTable, type Taken } from "#properties/harness/search/compon
 import { show } from "#properties/harness/search/format-event.ts"
 import { Wire } from "#properties/harness/search/channel-table.ts"
 
-/** What one component's step changes: itself, channels, and those that step with it. */
+/** The effect of one component's step on itself, on channels, and on the components that step with it. */
 interface Effect {
   readonly action: number
   readonly next: number
@@ -27,7 +27,7 @@ interface WireLinks {
   readonly deliver: Array<number>
   readonly lose: Array<number>
   readonly duplicate: Array<number>
-  /** By message: the answer to a refusal, as a message of another channel; -1 none. */
+  /** By message: the response to a rejection, as a message of another channel; -1 if there is none. */
   readonly answers: Array<number>
   readonly answerThrough: number
   readonly lossy: boolean
@@ -44,7 +44,7 @@ export interface Action {
   readonly fair: boolean
 }
 
-/** How a step ends: it is made, leaves a bound of the scope, or somebody refuses their part. */
+/** "cut": the step exceeds a bound of the scope. "refused": a participating component rejects it. */
 export type Outcome = "made" | "cut" | "refused"
 
 /** A step that may be possible; `make` changes the record. */
@@ -58,12 +58,12 @@ export class Rules {
   readonly components: ReadonlyArray<LocalTable>
   readonly wires: ReadonlyArray<Wire>
   readonly actions: Array<Action> = []
-  /** The state in question: a field per component, channel and budget. */
+  /** The current state: one field per component, channel and budget. */
   readonly state: Recorder
   readonly at: At
-  /** What may be left of each budget. */
+  /** The maximum of each fault budget. */
   readonly budgets: ReadonlyArray<number>
-  /** Each reads what decides which steps there may be. In this order steps are made. */
+  /** Each function lists the candidate steps of one source. Steps are generated in this order. */
   readonly menus: ReadonlyArray<() => ReadonlyArray<Option>>
   readonly #names: ReadonlyArray<string>
   readonly #links: ReadonlyArray<WireLinks>
@@ -108,7 +108,7 @@ export class Rules {
     this.menus = [
       ...this.components.map((_, c) => () => this.#deedsOf(c, this.state.get(c))
         .map((deed) => ({ action: deed.action, make: () => this.#do(c, deed) }))),
-      // On a joint channel nothing is ever under way.
+      // A joint channel never has a message in flight.
       ...this.wires.flatMap(({ channel }, w) => channel.kind === "joint" ? [] : () => this.#messages(w)),
       ...crashes.map((crash, g) => () => this.state.get(this.#crashesField + g) === 0 ? []
         : [{ action: crash.action, make: () => this.#crash(g, crash) }])
@@ -133,7 +133,7 @@ export class Rules {
         && (members.includes(link.from) || members.includes(link.to)) ? w : []) }
   }
 
-  /** `key` tells actions apart whose names for people are the same. */
+  /** `key` distinguishes actions that have the same display name. */
   action(name: string, fair: boolean, key = name): number {
     let id = this.#actionIds.get(key)
     if (id === undefined) {

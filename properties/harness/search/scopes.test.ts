@@ -1,4 +1,4 @@
-/** The scopes of the composition: what they promise, and how many states exactly were looked at. */
+/** The properties of each scope hold, and its numbers of states and transitions are as expected. */
 import { describe, expect, it } from "vitest"
 import { scopes } from "#model/cluster.ts"
 import { garbageCollection } from "#model/cluster/garbage-collection.ts"
@@ -18,7 +18,7 @@ import { volumeAttachment } from "#model/cluster/volume-attachment.ts"
 import { search } from "#properties/harness/search.ts"
 import { plainSearch } from "#properties/testing/xstate-search.ts"
 
-/** A change of these numbers is a change of what the model allows: look at it before you change them. */
+/** If these numbers change, the model allows something else. Find out what before updating them. */
 const counts: Readonly<Record<string, readonly [states: number, transitions: number, cut: number]>> = {
   "pod-termination-server": [387, 1_231, 0],
   "pod-termination-stubborn": [387, 1_216, 0],
@@ -36,7 +36,7 @@ const counts: Readonly<Record<string, readonly [states: number, transitions: num
   "raft-election": [2_007_520, 13_161_010, 1_388_051]
 }
 
-describe("every promise of a scope holds", () => {
+describe("every property of a scope holds", () => {
   it.each(scopes.map((scope) => [scope.name, scope] as const))("%s", (name, scope) => {
     const report = search(scope)
     expect(report.verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([])
@@ -74,8 +74,8 @@ describe("the tabulated search agrees with XState's on the scopes", () => {
   }, 60_000)
 })
 
-describe("a scope would notice", () => {
-  it("that client-go's own 15 s let two candidates lead at once when an answer takes the whole time-out", () => {
+describe("a scope detects", () => {
+  it("that client-go's 15 s lease lets two candidates lead at once if a response takes the whole timeout", () => {
     const report = search(leaderElection({ candidates: ["a", "b"], leaseDuration_ms: 15_000, revision_max: 2,
       crashes: 0, losses: 0 }))
     const broken = report.verdicts.find(({ verdict }) => verdict === "broken")!
@@ -85,7 +85,7 @@ describe("a scope would notice", () => {
       "delivered: answers to a write.accepted", "5000 ms pass", "5000 ms pass", "candidate b: write.sent",
       "delivered: writes of b object.updated", "delivered: answers to b write.accepted"])
   })
-  it("a scheduler that does not list what is committed when it starts again", () => {
+  it("a scheduler that does not list the committed pods after a restart", () => {
     const scope = scheduling({ name: "amnesia", pods: ["p"], nodes: ["n1"], crashes: 1, losses: 0 })
     const { then: _, ...crash } = scope.faults!.crashes!["scheduler"]!
     const report = search({ ...scope, faults: { crashes: { scheduler: crash } } })
@@ -93,14 +93,14 @@ describe("a scope would notice", () => {
       .map(({ sentence }) => sentence)).toEqual([
       "a pending pod with a fitting node is eventually bound", "the scheduler comes to know of each binding"])
   })
-  it("a kube-proxy that goes on watching after a restart, without a list", () => {
+  it("a kube-proxy that resumes its watch after a restart, without a list", () => {
     const scope = serviceEndpoints({ changes: 1, restarts: 1, reboots: 0, refusals: 0 })
     const { then: _, ...crash } = scope.faults!.crashes!["kube-proxy"]!
     const report = search({ ...scope, faults: { crashes: { "kube-proxy": crash } } })
     expect(report.verdicts.filter(({ kind, verdict }) => kind === "leadsTo" && verdict === "broken")
       .map(({ sentence }) => sentence)).toEqual(["a node's rules come to be those of the last change"])
   })
-  it("a Job's controller that counts a pod which it has not let go", () => {
+  it("a Job controller that counts a pod whose finalizer it has not removed", () => {
     const scope = jobTracking({ failures: 1, crashes: 0 })
     const status = scope.components["status"]!
     const hasty: Component = { ...status, does: (view) => status.does!(view).map((deed) =>
@@ -109,7 +109,7 @@ describe("a scope would notice", () => {
     expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence))
       .toContain("no failure is counted twice")
   })
-  it("a roll-out that does not wait for the new pods to be available", () => {
+  it("a rollout that does not wait for the new pods to be available", () => {
     const scope = rollingUpdate({ losses: 0, crashes: 0 })
     const controller = scope.components["controller"]!
     const hasty: Component = { ...controller, does: (view) => [...controller.does!(view),
@@ -118,7 +118,7 @@ describe("a scope would notice", () => {
     expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence))
       .toContain("no more pods are missing than were lost")
   })
-  it("a controller that takes a volume from its node without asking whether it is used", () => {
+  it("a controller that detaches a volume without checking whether it is in use", () => {
     const scope = volumeAttachment({ moves: 1, deaths: 0 })
     const cluster = scope.components["cluster"]!
     const hasty: Component = { ...cluster, does: (view) => [...cluster.does!(view), {
@@ -128,7 +128,7 @@ describe("a scope would notice", () => {
     expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence))
       .toContain("no node loses a volume that it has mounted")
   })
-  it("that nobody has a machine reset which stands still", () => {
+  it("that a hung machine is never reset", () => {
     const scope = machinePower({ failures: 1 })
     const machine = scope.components["machine"]!
     const alone: Component = { ...machine, does: (view) => machine.does!(view).filter(({ event }) =>
@@ -137,7 +137,7 @@ describe("a scope would notice", () => {
     expect(report.verdicts.filter(({ kind, verdict }) => kind === "leadsTo" && verdict === "broken")
       .map(({ sentence }) => sentence)).toEqual(["a machine that is wanted comes to serve, whatever failed"])
   })
-  it("whoever orders machines and forgets what it has ordered, when it has heard nothing", () => {
+  it("an autoscaler that forgets its request for machines when it gets no response", () => {
     const scope = nodeReplacement({ pods: 1, deaths: 0, losses: 1, crashes: 0 })
     const autoscaler = scope.components["autoscaler"]!
     const forgetful: Component = { ...autoscaler, does: (view) => [...autoscaler.does!(view),
@@ -147,7 +147,7 @@ describe("a scope would notice", () => {
     expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence))
       .toContain("no more machines are wanted than there are pods")
   })
-  it("a kubelet that deletes the object before it has looked at the container", () => {
+  it("a kubelet that deletes the pod before it has checked the container", () => {
     const scope = podTermination({ program: "server", crashes: 0, losses: 0 })
     const worker = scope.components["worker"]!
     const report = search({ ...scope, components: { ...scope.components, worker: { ...worker,
@@ -155,7 +155,7 @@ describe("a scope would notice", () => {
     expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence)).toEqual([
       "no container of a finished worker runs"])
   })
-  it("a kubelet that starts the next run of a container before the last has ended", () => {
+  it("a kubelet that restarts a container before its previous run has ended", () => {
     const scope = podProbing({ crashes: 0 })
     const next = scope.components["next"]!
     const hasty: Component = { ...next, does: (view) => next.does!(view).map(({ event }) => ({ event })) }
@@ -163,7 +163,7 @@ describe("a scope would notice", () => {
     expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence))
       .toContain("two runs of a container are never up at once")
   })
-  it("a collector that begins before its informers have listed", () => {
+  it("a garbage collector that starts before its informers have synced", () => {
     const scope = garbageCollection({ crashes: 1, losses: 0 })
     const release = scope.components["release"]!
     const hasListed = ({ context, state }: View): View =>

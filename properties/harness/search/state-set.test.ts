@@ -1,8 +1,8 @@
-/** Whatever a pool is made of, it knows exactly the states that were added. */
+/** Every implementation of the state set contains exactly the states that were added. */
 import { describe, expect, it } from "vitest"
 import { Layout, makePool, type Pool, repacked } from "#properties/harness/search/state-set.ts"
 
-/** Many of them near each other, some twice; the one of all zeroes too. */
+/** Many neighbouring states, some duplicates, and the all-zero state. */
 const states = (layout: Layout): Int32Array => {
   const words = new Int32Array(10_000 * layout.words)
   let x = 1

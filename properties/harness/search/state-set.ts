@@ -1,9 +1,8 @@
 /**
- * The states that a search has met, packed into 32-bit words: a field per component, channel and budget, none of them
- * across two words. The order of adding is the queue. How a state is found again: where its number is asked for, by
- * open addressing; else by its bit in a bitset, a whole one if the states are small enough, or one that is made of
- * those blocks that are needed. In a bitset neighbours lie together, which is what costs least: a look-up costs what
- * fetching its place from memory costs.
+ * The set of visited states, packed into 32-bit words: one field per component, channel and budget, and no field spans
+ * two words. The order of insertion is the BFS queue. If the search needs state numbers, the index is an
+ * open-addressing hash table. Otherwise it is a bitset: a flat one for small states, or else a hash table of blocks. A
+ * bitset keeps neighbouring states together, which matters because the cost of a lookup is its cache miss.
  */
 
 export class Layout {
@@ -14,7 +13,7 @@ export class Layout {
   readonly mask: Int32Array
   readonly widths: ReadonlyArray<number>
 
-  /** `low`: these fields first, from the lowest bits on. States that differ there alone are neighbours. */
+  /** `low`: the fields that get the lowest bits. States that differ only in them are neighbours. */
   constructor(widths: ReadonlyArray<number>, low: ReadonlyArray<number> = []) {
     this.widths = widths
     this.wordOf = new Int32Array(widths.length)
@@ -44,16 +43,16 @@ export class Layout {
   }
 }
 
-/** Beyond, a bitset is too sparse to be worth its memory (2^30 bits are 128 MB). */
+/** Above this, a flat bitset is too sparse to be worth its memory (2^30 bits are 128 MB). */
 const bitset_max_bits = 30
 
-/** `numbered`: whoever adds a state wants its number, also of one that is known. */
+/** `numbered`: `add` must also return the number of a known state. */
 export const makePool = (layout: Layout, numbered: boolean, capacity = 1 << 12): Pool =>
   numbered ? new TablePool(layout, capacity)
     : layout.words === 1 && layout.bits <= bitset_max_bits ? new BitPool(layout, capacity)
     : new BlockPool(layout, capacity)
 
-/** The same states under the same numbers in another layout. */
+/** Copies the states, with the same numbers, into another layout. */
 export const repacked = (from: Pool, layout: Layout, numbered: boolean): Pool => {
   const pool = makePool(layout, numbered, from.parent.length)
   const state = new Int32Array(layout.words)
@@ -69,7 +68,7 @@ export const repacked = (from: Pool, layout: Layout, numbered: boolean): Pool =>
 
 export abstract class Pool {
   readonly layout: Layout
-  /** The words of each state in the order of adding. */
+  /** The words of each state, in the order of insertion. */
   data: Int32Array
   /** The state from which it was first reached. */
   parent: Int32Array
@@ -81,10 +80,10 @@ export abstract class Pool {
     this.parent = new Int32Array(capacity)
   }
 
-  /** The count grows when the state is new. Returns its number, or -1 for a known one in a pool without numbers. */
+  /** Adds the state if it is new. Returns its number, or -1 for a known state in a set without numbers. */
   abstract add(states: Int32Array, at: number, parent: number): number
 
-  /** Touches the places where so many states will be looked for. */
+  /** Prefetches the memory in which `count` states will be looked up. */
   abstract warm(states: Int32Array, count: number): number
 
   protected grow(): void {
@@ -126,11 +125,14 @@ class BitPool extends Pool {
   }
 }
 
-/** A block has so many bits: what differs in the lowest log2 of it shares a block. */
+/** The bits of a block. States that differ only in their lowest `below` bits share a block. */
 const block_bits = 64
 const below = 6
 
-/** By open addressing: per slot what the states of a block have in common, then its bits, of which none is empty. */
+/**
+ * An open-addressing table of blocks. A slot has the common prefix of its states, then their bits; no used block is
+ * empty.
+ */
 class BlockPool extends Pool {
   readonly #words: number
   readonly #slot: number
@@ -172,7 +174,7 @@ class BlockPool extends Pool {
     return id
   }
 
-  /** Where the state's block is, or is from now on. */
+  /** Finds or allocates the state's block. */
   #place(states: Int32Array, at: number): number {
     const words = this.#words
     const slot = this.#slot
@@ -212,8 +214,8 @@ class BlockPool extends Pool {
 }
 
 /**
- * A slot of the table holds the state's number plus one and, in the bits above, a part of its hash: a slot of another
- * state is passed by without a look at that state. Small, so that the table of a million states stays in the cache.
+ * A slot holds the state's number plus one and, in its upper bits, part of the hash, so that most probes do not read
+ * the state. Slots are small so that the table of a million states fits in the CPU cache.
  */
 class TablePool extends Pool {
   readonly #words: number
@@ -280,7 +282,7 @@ class TablePool extends Pool {
   }
 }
 
-/** Of all bits but the lowest `but` ones of the first word. */
+/** Hashes a state without the lowest `but` bits of its first word. */
 const hash = (states: Int32Array, at: number, words: number, but: number): number => {
   let h = Math.imul(states[at]! >>> but, 0xcc9e2d51)
   for (let i = 1; i < words; i++) h = Math.imul(h ^ (h >>> 15) ^ states[at + i]!, 0x85ebca6b)

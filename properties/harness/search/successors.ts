@@ -1,7 +1,7 @@
 /**
- * The steps from a state of a scope, on packed words: a step is an exclusive or with words that were worked out the
- * first time (rules.ts) and are found again by the values of the few fields that it depends on (decisions.ts). That
- * time passes changes all components at once: there, each adds its own part.
+ * Computes the successors of a packed state. A step is an XOR with a mask that rules.ts computes once, and that is
+ * found again by the few fields on which it depends (decisions.ts). A tick changes all components at once, so it
+ * combines one mask per component.
  */
 import type { At, Scope } from "#model/cluster/scope.ts"
 import type { Batch } from "#properties/harness/search/batch.ts"
@@ -12,7 +12,7 @@ import { type Option, Rules } from "#properties/harness/search/rules.ts"
 /** A table outgrew its field. */
 export class Widen extends Error {}
 
-/** Instead of a change, as it stands in the decisions: nobody takes that step. */
+/** The decision for a step that is not enabled. */
 const none = ~0
 
 export class Successors {
@@ -21,22 +21,24 @@ export class Successors {
   readonly #questions: ReadonlyArray<(at: At) => boolean>
   readonly #ticks: ReadonlyArray<number>
   readonly #tickActions: ReadonlyArray<number>
-  /** The state that was loaded last, field by field: the record's own. */
+  /** The fields of the loaded state. The recorder shares this array. */
   readonly #fields: Int32Array
-  /** Those fields that have any width; the others are 0. */
+  /** The fields of non-zero width; the others are always 0. */
   #varying = new Int32Array(0)
   #decisions!: Decisions
-  /** Where in the decisions the questions and the menus begin. */
+  /** The offsets of the predicates and of the step lists in the decisions. */
   #asked = 0
   #menus = 0
   readonly #options = new Map<number, Option>()
-  /** Of each change: twice the action, plus 1 if it is cut, then the words of the exclusive or. The first is none. */
+  /**
+   * For each change: twice the action, plus 1 if it is cut, then the words of the XOR mask. The first entry is unused.
+   */
   #changes = new Int32Array(1 << 12)
   #changed = 0
-  /** By tick, component and local state: the local state after it; -1: not yet known. */
+  /** The local state after a tick, by tick, component and local state; -1 if not yet known. */
   #later: ReadonlyArray<ReadonlyArray<Int32Array>> = []
 
-  /** `questions`: what will be asked about states; they look at nothing else. */
+  /** `questions`: the predicates on states. They must read nothing but the state. */
   constructor(scope: Scope, questions: ReadonlyArray<(at: At) => boolean>) {
     this.rules = new Rules(scope)
     this.#questions = questions
@@ -52,7 +54,7 @@ export class Successors {
       ...budgets.map((budget) => budget === 0 ? 0 : 32 - Math.clz32(budget))]
   }
 
-  /** The layout with room for what the tables hold by now. */
+  /** A layout that is wide enough for the current tables. */
   wider(): Layout {
     const { components, wires, budgets } = this.rules
     const sizes = [...components, ...wires].map((table) => table.size)
@@ -60,13 +62,12 @@ export class Successors {
       const size = sizes[field]
       return size === undefined || size <= 2 ** width ? width : Math.ceil(Math.log2(size))
     })
-    // What is on the fullest channel and what is left of the budgets depends least on all the rest: many states
-    // differ in that alone.
+    // The widest channel and the budgets get the lowest bits, because many states differ only in them.
     const channels = wires.map((_, w) => components.length + w).toSorted((a, b) => widths[b]! - widths[a]!)
     return new Layout(widths, [...channels.slice(0, 1), ...budgets.map((_, i) => sizes.length + i)])
   }
 
-  /** What was worked out for the old layout is worked out again when it is needed. */
+  /** Switches to a new layout, and discards everything that was cached for the old one. */
   widen(layout: Layout): void {
     this.layout = layout
     this.#varying = Int32Array.from(layout.widths.flatMap((width, field) => width > 0 ? field : []))
@@ -92,7 +93,7 @@ export class Successors {
     this.layout.set(words, 0, field, value)
   }
 
-  /** The state at `offset` in `data` is the one that is asked about. */
+  /** Loads the state at `offset` in `data`. */
   load(data: Int32Array, offset: number): void {
     const fields = this.#fields
     const { wordOf, shift, mask } = this.layout
@@ -103,7 +104,7 @@ export class Successors {
     }
   }
 
-  /** Is the question's answer yes for the loaded state? */
+  /** Evaluates a predicate on the loaded state. */
   holds(question: number): boolean {
     const answer = this.#decisions.find(this.#asked + question, this.#fields)
     if (answer !== 0) return ~answer === 1
@@ -114,8 +115,8 @@ export class Successors {
   }
 
   /**
-   * Every step from the loaded state, which is at `offset` in `data`, into the batch; none when a table must be widened
-   * first. The walks are `Decisions.find`, written out: it is here that the search spends its time.
+   * Adds every step from the loaded state (at `offset` in `data`) to the batch, or none if a field must be widened
+   * first. `Decisions.find` is inlined here, because this is the search's hot loop.
    */
   each(data: Int32Array, offset: number, from: number, batch: Batch): void {
     const fields = this.#fields
@@ -157,7 +158,7 @@ export class Successors {
     batch.count = count
   }
 
-  /** A list in the decisions: its length, then an entry per step that may be possible. */
+  /** Stores a list in the decisions: its length, then one entry per candidate step. */
   #list(menu: number): number {
     this.rules.state.begin()
     const options = this.rules.menus[menu - this.#menus]!()
@@ -178,7 +179,7 @@ export class Successors {
     return ~change
   }
 
-  /** What the record says was changed, as an exclusive or. */
+  /** Stores the recorder's writes as an XOR mask. */
   #change(action: number, cut: boolean): number {
     const { state } = this.rules
     const { words, wordOf, shift, mask } = this.layout
@@ -200,7 +201,7 @@ export class Successors {
     return at
   }
 
-  /** Time passes for all, unless something is due. The count of steps with it. */
+  /** Adds the ticks, unless a component has an urgent step. Returns the new number of steps. */
   #pass(data: Int32Array, offset: number, from: number, batch: Batch, before: number): number {
     const { components } = this.rules
     const { words, wordOf, shift, mask } = this.layout

@@ -1,10 +1,10 @@
 /**
- * From a failure to what is kept of it: the smallest input that fails in the same way, and its lines.
+ * Turns a failure into a counterexample: the smallest input that fails in the same way, and its events.
  *
- * While a failure is shrunk, recorded and replayed, nobody listens but the property that broke (for conformance the
- * charts): another property that breaks earlier would hide it, and a trace must end at the same line each time. The
- * phases of a run end when nobody waits for anything, so with fewer listeners they would end earlier or later: their
- * ends are pinned to those of the run that failed.
+ * While a failure is shrunk, recorded and replayed, only the violated property is checked (or the charts, for a
+ * conformance failure). An earlier violation of another property would hide it, and a trace must always end at the same
+ * event. A phase ends when no monitor has an open obligation, so fewer monitors would change its length. The phases are
+ * therefore pinned to those of the failing run.
  */
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#properties/harness/check/violation.ts"
@@ -14,7 +14,7 @@ import { shrink, type Failure, type Progress, type Shrunk, type Test } from "#pr
 
 type What = Pick<Broken, "kind" | "id">
 
-/** With the phases as long as they were when it broke, whoever listens. */
+/** Pins the phases to their lengths in the failing run. */
 export const pinned = (input: RunInput, { at_ms, core_ms, kind }: Broken): RunInput => ({
   ...input, ...(core_ms === undefined ? {} : { core_ms }), ...(kind === "liveness" ? { until_ms: at_ms } : {})
 })
@@ -32,7 +32,7 @@ export const narrowed = (options: Options, { id, kind }: What): Options => {
 export const failureOf = (broken: Broken): Failure =>
   ({ key: keyOf(broken), at_ms: broken.at_ms, needsLiveness: broken.kind === "liveness" })
 
-/** Runs a candidate; one that is still undecided when time is over counts as one that holds. */
+/** Runs a candidate. One that is unfinished when the time is up counts as held. */
 const testOf = (options: Options, isOver: () => boolean): Test => (input) => {
   const one = new Run(input, options)
   while (one.step()) if (isOver()) return undefined
@@ -40,7 +40,7 @@ const testOf = (options: Options, isOver: () => boolean): Test => (input) => {
   return broken === undefined ? undefined : failureOf(broken)
 }
 
-/** `repeats` is false when it does not fail again, or not in time: then the input is as it was given. */
+/** If the input does not fail again in time, it is returned unchanged and `repeats` is false. */
 export const reduce = (
   input: RunInput, broken: Broken, options: Options, budget_ms: number, progress?: (progress: Progress) => void
 ): Shrunk => {
@@ -52,6 +52,6 @@ export const reduce = (
   return small.repeats ? small : { ...small, input }
 }
 
-/** Runs the input again with a recorder, as it is for a trace: up to the line at which `what` breaks. */
+/** Runs the input again with a recorder, up to the event that violates `what`. */
 export const recorded = (input: RunInput, what: What, options: Options, record: (line: Line) => void): RunResult =>
   run(input, { ...narrowed(options, what), record })

@@ -1,10 +1,10 @@
 /**
- * Aims an input by events: what strikes at a time of the world is made to wait for a line of the run instead, so that
- * the situation comes about again when names, chances and the length of steps have changed.
+ * Converts the fixed times of an input to event triggers, so that it still reproduces its failure after names, random
+ * numbers and latencies have changed.
  *
- * What is kept of a failure must outlive the next change of the cluster. Nobody knows that change, but other seeds are
- * a stand-in for it: they draw other names, latencies and places. Of the lines shortly before an instant that one is
- * taken with which the situation comes about for most seeds.
+ * A saved input must survive future changes to the simulator. Other seeds stand in for those changes, since they give
+ * other names, latencies and placements. Among the events shortly before each time, the trigger is the one that
+ * reproduces the failure under the most seeds.
  */
 import type { Line } from "#model/events.ts"
 import type { Moment } from "#model/events/moment.ts"
@@ -13,29 +13,29 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { Names } from "#traces/names.ts"
 
 type Waits = RunInput["faults"][number] | RunInput["operations"][number]
-/** Whether the situation comes about in the run of this input. */
+/** Whether a run of this input reproduces the failure. */
 export type Comes = (input: RunInput) => boolean
 
 export interface Aimed {
   readonly input: RunInput
-  /** Of so many seeds, in how many the situation came about before and after. */
+  /** The number of seeds tried, and how many of them reproduced the failure before and after the conversion. */
   readonly seeds: number
   readonly before: number
   readonly after: number
 }
 
-const seeds = 8 // ASSUMED: tells an aim that seldom fails from one that does half of the time.
-const lines_max = 16 // ASSUMED: a cause further back has a nearer consequence.
+const seeds = 8 // ASSUMED: enough to distinguish a reliable trigger from one that fails half of the time.
+const lines_max = 16 // ASSUMED: an earlier cause has a more recent consequence that serves as well.
 const back_ms = 60_000 // ASSUMED
-/** Whichever of its processes leads, or is asked. Nodes have names of their own. */
+/** Components whose triggers match any instance. Node components are named by their node. */
 const interchangeable: ReadonlySet<string> = new Set(["scheduler", "controller-manager", "api-server"])
-/** Too many, about nothing that is found again, or told at a time and not when something happened. */
+/** Charts whose events make poor triggers: they are too frequent, have no stable subject, or are periodic. */
 const noise: ReadonlySet<string> = new Set(["etcd.request", "etcd.watch", "api-server.watch", "leader-election.lease",
   "run.phase"])
 const isNoise = ({ chart, event }: Line): boolean =>
   noise.has(chart) || event.type === "entry.applied" || event.type === "reflector.reported"
 
-/** Moments that the instant of `id` could be called, the nearest first. */
+/** Candidate triggers for the operation or fault `id`, the most recent first. */
 const momentsBefore = (input: RunInput, id: number, options: Options): ReadonlyArray<Moment> => {
   const names = new Names()
   const counts = new Map<string, number>()
@@ -75,7 +75,7 @@ const replaced = (input: RunInput, old: Waits, by: Waits): RunInput => ({
   faults: input.faults.map((one) => one === old ? by as typeof one : one)
 })
 
-/** `comes` must hold for the input itself; `isOver` ends the search with the best so far. */
+/** `comes` must be true of the input itself. `isOver` ends the search with the best result so far. */
 export const aim = (input: RunInput, comes: Comes, options: Options, isOver: () => boolean): Aimed => {
   const score = (one: RunInput, least: number): number => {
     if (!comes(one)) return -1
@@ -93,7 +93,7 @@ export const aim = (input: RunInput, comes: Comes, options: Options, isOver: () 
     if (one.upon?.of !== undefined) continue
     const start = best
     for (const moment of momentsBefore(start, one.id, options)) {
-      // What comes about for all of them needs no aim: a time of the world depends on nothing else.
+      // An input that already works for every seed keeps its fixed time, which depends on nothing else.
       if (isOver() || most === seeds) break
       const candidate = replaced(start, one, aimedAt(one, moment))
       const hits = score(candidate, most + 1)

@@ -1,6 +1,7 @@
 /**
- * Hunts one planted bug: draws runs until one breaks a guarantee that fits the bug, shrinks it, and runs the same
- * inputs without the bug, where nothing may break. Several processes share a hunt: each takes every n-th run.
+ * Searches for one planted bug. It generates runs until one violates a property that the catalogue names for the bug,
+ * and runs the same inputs without the bug, where all must hold. Several processes can share a search, each taking
+ * every n-th run.
  */
 import type { Parts } from "#impl/cluster.ts"
 import { drawRun } from "#properties/harness/generators.ts"
@@ -11,7 +12,7 @@ import { reduce } from "#properties/harness/shrink/counterexample.ts"
 import type { Weights } from "#properties/harness/generators/swarm.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 
-/** CPU seconds that this process has used: who else uses the machine does not change what a hunt costs. */
+/** This process's CPU seconds, so that other load does not change the measured cost of a search. */
 const used_s = (): number => {
   const { system, user } = process.cpuUsage()
   return (user + system) / 1e6
@@ -21,40 +22,40 @@ const stopwatch = (): (() => number) => {
   return () => used_s() - began
 }
 
-/** Index of the first run and distance to the next. */
+/** The index of the first run and the step to the next. */
 export interface Share {
   readonly first: number
   readonly every: number
 }
 const alone: Share = { first: 0, every: 1 }
 
-/** The run with that index in a hunt of the seed. */
+/** The input of run `index` in a search with this seed. */
 const huntedRun = ({ about }: Bug, seed: number, index: number): RunInput =>
   drawRun(seed, index, about === undefined ? {} : { weights: onlyAbout(about) })
 
 export interface Sighting {
-  /** Number of the run, from 1, as one process alone would count. */
+  /** The run's number from 1, as a single process would count it. */
   readonly run: number
   readonly input: RunInput
   readonly broken: Broken
-  /** Whether the guarantee that broke is one of those that the catalogue names. */
+  /** Whether the catalogue names the violated property for this bug. */
   readonly isNamed: boolean
 }
 export interface Search {
   readonly found: Sighting | undefined
   readonly runs: number
-  /** Of the CPU. */
+  /** CPU time. */
   readonly seconds: number
 }
 
-/** Whether the guarantee that broke is one that the catalogue names for the bug. */
+/** Whether the catalogue names the violated property or chart for the bug. */
 export const isNamed = ({ charts = [], names }: Bug, broken: Broken): boolean =>
   names.some((name) => typeof name === "number" ? broken.invariants.includes(name) : broken.id === name)
   || charts.some((prefix) => broken.property.startsWith(prefix))
 
 /**
- * Until the time is over. What breaks first in a run may be a consequence far from the cause: then the run goes on, and
- * when nothing that fits breaks in it either, so does the hunt. Such a run is the catch only when there is no better.
+ * Searches until the time is up. A run's first violation may be a distant consequence of the bug, so the run and the
+ * search continue until a named property is violated. Another violation is the result only if none is.
  */
 export const search = (bug: Bug, seed: number, options: Options, find_s: number, share: Share = alone): Search => {
   const planted: Options = { ...options, parts: bug.parts }
@@ -71,7 +72,7 @@ export const search = (bug: Bug, seed: number, options: Options, find_s: number,
     if (fitting !== undefined) {
       return { found: { run: index + 1, input, broken: fitting, isNamed: true }, runs, seconds: seconds() }
     }
-    // Without the bug it may break as well: no catch, but a false alarm, which is looked for afterwards.
+    // A run that also fails without the bug is a false alarm, which `alarms` looks for afterwards.
     if (other === undefined && run(input, options).broken === undefined) {
       other = { run: index + 1, input, broken, isNamed: false }
     }
@@ -79,7 +80,7 @@ export const search = (bug: Bug, seed: number, options: Options, find_s: number,
   return { found: other, runs, seconds: seconds() }
 }
 
-/** As many of them, the first first, as replace different parts. */
+/** A greedy selection of bugs that replace different override points, so that they can be planted together. */
 const plantable = (bugs: ReadonlyArray<Bug>): ReadonlyArray<Bug> => {
   const taken = new Set<string>()
   return bugs.filter(({ parts }) => {
@@ -97,8 +98,8 @@ const allParts = (bugs: ReadonlyArray<Bug>): Parts => {
   return all
 }
 
-const long_s = 10 // ASSUMED: several bugs together may keep a cluster busy without end.
-/** All that breaks in the run, or in as much of it as can be had in that time. */
+const long_s = 10 // ASSUMED: several bugs together may keep a cluster busy for ever.
+/** All violations in the run, or in as much of it as fits in `long_s`. */
 const breaches = (input: RunInput, options: Options): ReadonlyArray<Broken> => {
   const one = new Run(input, { ...options, collect: true })
   const seconds = stopwatch()
@@ -107,9 +108,9 @@ const breaches = (input: RunInput, options: Options): ReadonlyArray<Broken> => {
 }
 
 /**
- * The same for several at once, planted in one cluster. Whom a breach fits is tried alone in that run, and taken out
- * when it breaks there too: alone it would have been found by then. `found` hears of each, `seconds` without what the
- * trying took. Those that nobody found are returned.
+ * Searches for several bugs that are planted in one cluster. If a violation matches a bug, the run is repeated with
+ * that bug alone, and the bug counts as found if it fails again. `found` is called for each, with `seconds` excluding
+ * those repeats. Returns the bugs that were not found.
  */
 export const searchTogether = (
   bugs: ReadonlyArray<Bug>, seed: number, options: Options, find_s: number, found: (bug: Bug, one: Search) => void
@@ -135,13 +136,13 @@ export const searchTogether = (
 }
 
 export interface Spotted {
-  /** Absent: not within the budget. */
+  /** Absent if nothing was found within the budget. */
   readonly broken?: Broken
   readonly runs: number
-  /** Of the CPU. */
+  /** CPU time. */
   readonly seconds: number
 }
-/** The first thing that breaks with these parts, and does not without them. */
+/** The first violation that occurs with these override points and not without them. */
 export const spot = (
   parts: Parts, seed: number, options: Options, find_s: number, weights: Weights
 ): Spotted => {
@@ -162,7 +163,7 @@ export interface Alarm {
   readonly run: number
   readonly broke: string
 }
-/** What breaks in the first `runs` runs of that hunt with nothing planted: a defect of Plimsoll. */
+/** The violations in the first `runs` runs of that search without a planted bug. Each is a defect of Plimsoll. */
 export const alarms = (
   bug: Bug, seed: number, options: Options, runs: number, share: Share = alone
 ): ReadonlyArray<Alarm> => {

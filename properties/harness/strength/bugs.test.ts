@@ -1,4 +1,4 @@
-/** Are the planted bugs still found? Each breaks a guarantee that the catalogue names, in the run of its kept input. */
+/** Each planted bug, run on its saved input, violates a property that the catalogue names for it. */
 import { describe, expect, it } from "vitest"
 import { judging } from "#properties/harness/cli/checks.ts"
 import { plantedInputs } from "#properties/harness/cli/regressions.ts"
@@ -7,16 +7,16 @@ import { run, type Broken, type Options } from "#properties/harness/run.ts"
 import { bugs } from "#properties/harness/strength/bugs/catalogue.ts"
 import { isNamed, searchTogether } from "#properties/harness/strength/bug-search.ts"
 
-/** Of some bugs a race decides whether they show: then not in the input's own run, but in one with other chances. */
+/** Some bugs depend on a race, so their input is tried with this many seeds. */
 const chances = 10 // ASSUMED: the rarest showed in half of the runs.
 
 describe("a planted bug", () => {
   const kept = new Map([...plantedInputs().values()].map((one) => [one.bug, decodeRunInput(one.input)]))
-  it("has its input, each one", () => {
+  it("has a saved input", () => {
     expect([...kept.keys()].toSorted()).toEqual(bugs.map(({ id }) => id).toSorted())
   })
   const byId = bugs.map((bug) => [bug.id, bug] as const)
-  it.each(byId)("%s is found from its input, and nothing without it", (id, bug) => {
+  it.each(byId)("%s is found from its input, which holds without the bug", (id, bug) => {
     const input = kept.get(id)!
     const brokenWith = (seed: number, parts?: Options["parts"]): Broken | undefined =>
       run({ ...input, seed }, judging(parts).options).broken
@@ -31,7 +31,7 @@ describe("a planted bug", () => {
   })
 })
 
-it("several are hunted in one cluster, and each is found by itself", { timeout: 60_000 }, () => {
+it("several bugs are searched for in one cluster, and each is found by itself", { timeout: 60_000 }, () => {
   const wanted = ["SCH-14", "SCH-16"] // They are found in every second run or so.
   const found = new Map<string, boolean>()
   const { left } = searchTogether(bugs.filter(({ id }) => wanted.includes(id)), 1, judging().options, 40,

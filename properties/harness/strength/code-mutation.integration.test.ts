@@ -1,8 +1,8 @@
-/** The runs by which `npm run mutate` judges mutants hold on the cluster as it is. */
+/** The runs with which `npm run mutate` tests mutants hold on the unmutated cluster. */
 import { describe, expect, it } from "vitest"
 import { cases, judged } from "#properties/harness/strength/code-mutation/cases.ts"
 
-describe("a run that is to kill mutants", () => {
+describe("a run for killing mutants", () => {
   it.each(cases.map((one) => [one.name, one] as const))("%s holds", (_, one) => {
     expect(judged(one, Infinity).broke).toBeUndefined()
   })

@@ -1,8 +1,8 @@
 /**
- * How strong are the properties? Stryker mutates one component's implementation; the only tests are runs of the
- * cluster with properties and conformance listening (code-mutation/). Prints the score, also
- * when interrupted; reports/survivors-COMPONENT.txt names each mutant that nothing noticed,
- * reports/mutation-COMPONENT.json holds all.
+ * Measures the strength of the properties. Stryker mutates one component's implementation, and the only tests are runs
+ * of the cluster, checked by the properties and the charts (code-mutation/). It prints the score, also when
+ * interrupted. reports/survivors-COMPONENT.txt lists the surviving mutants, and reports/mutation-COMPONENT.json has all
+ * results.
  */
 import { globSync, readFileSync } from "node:fs"
 import { Stryker } from "@stryker-mutator/core"
@@ -80,7 +80,7 @@ await new Stryker({
   coverageAnalysis: "perTest",
   ignoreStatic: true,
   concurrency: wish.jobs,
-  // Endless mutants are told by what they do (mutation/runner.ts); this is for what does nothing at all.
+  // code-mutation/runner.ts detects endless loops by counting. This timeout is for a mutant that hangs silently.
   timeoutMS: 8_000,
   timeoutFactor: 2,
   reporters: ["tally", "progress-append-only"],

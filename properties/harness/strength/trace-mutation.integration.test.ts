@@ -8,7 +8,7 @@ import { judging, record } from "#properties/harness/cli/checks.ts"
 import { teeth, type Score } from "#properties/harness/strength/trace-mutation.ts"
 import { decodeTrace } from "#traces/format.ts"
 
-/** The first small run of the seed that held. */
+/** The trace of the seed's first small run that held. */
 const honestTrace = (seed: number): ReadonlyArray<Line> => {
   for (let index = 0; index < 10; index++) {
     const input = drawRun(seed, index, { operations: 8, faults: 4 })
@@ -20,9 +20,9 @@ const honestTrace = (seed: number): ReadonlyArray<Line> => {
 const liesOf = ({ equivalent, mutants }: Score): number => mutants - equivalent
 
 describe("charts and properties", () => {
-  it("notice nine of ten lies about a run, and four of five of each kind", () => {
+  it("detect nine of ten mutants of a trace, and four of five of each kind", () => {
     const chance = new Chance(3)
-    // One run may be made of little else than what is hard to notice: four of them are like most.
+    // A single run may consist mostly of events whose mutants are hard to detect, so this uses four.
     const { scores, survivors } = teeth([3, 4, 5, 6].map(honestTrace), { charts, properties, perKind: 15,
       pick: (n) => chance.stream("teeth", "mutant").below(n) })
     const all = Object.values(scores)
@@ -35,7 +35,7 @@ describe("charts and properties", () => {
       expect(score.caught / liesOf(score), kind).toBeGreaterThan(0.8)
     }
   })
-  it("refuse to measure on a trace that is a lie already", () => {
+  it("refuse to measure on a trace that already has a violation", () => {
     const lines = honestTrace(3)
     const at = lines.findIndex(({ event }) => event.type === "entry.applied")
     const lie = lines.map((line, i) => i === at ? { ...line, state: "down" } : line)

@@ -1,8 +1,8 @@
 /**
- * Would charts and properties notice a lie? Recorded traces are mutated and judged again.
+ * Trace mutation testing: mutates recorded traces, and checks whether the charts and properties detect it.
  *
- * A mutant is caught by the charts when conformance refuses it, by the properties when one breaks. A mutant that the
- * rule of teeth/equivalence.ts calls equivalent is not counted.
+ * The charts catch a mutant by rejecting an event, and the properties by a violation. A mutant that
+ * trace-mutation/equivalence.ts classifies as equivalent is not counted.
  */
 import type { AnyStateMachine } from "xstate"
 import type { Line } from "#model/events.ts"
@@ -50,9 +50,9 @@ const byCharts = (lines: ReadonlyArray<Line>, { charts }: Options): string | und
   return undefined
 }
 
-const batch = 500 // ASSUMED: most lies are told off early.
+const batch = 500 // ASSUMED: most mutants are caught early.
 
-/** Properties judge the trace while it lasts, promises at its end if it reached the healed phase. */
+/** Checks safety properties throughout the trace, and liveness properties at its end if it reached the healed phase. */
 const byProperties = (lines: ReadonlyArray<Line>, { properties }: Options): string | undefined => {
   const monitors = new Monitors(properties)
   for (let from = 0; from < lines.length; from += batch) {
@@ -72,7 +72,7 @@ export const caught = (lines: ReadonlyArray<Line>, options: Options): Caught | u
   return property === undefined ? undefined : { by: "properties", message: property }
 }
 
-/** Lines of the run itself are the harness's own word: no component's, so no lie of theirs. */
+/** Events of the run itself come from the harness and not from a component, so they are not mutated. */
 const isMutable = (line: Line): boolean => line.actor !== "world"
 
 const draw = (

@@ -1,4 +1,4 @@
-/** Every chart of the house: compiles, and its table agrees with XState on random walks. */
+/** Every chart compiles, and its compiled form agrees with XState on random walks. */
 import { globSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
@@ -17,7 +17,7 @@ const components = globSync("{,controllers/}*.ts", { cwd: root })
       "refusals.ts", "typed.ts"].includes(file))
   .toSorted()
 
-/** Their guards know what a lawful change of an object is, and events at random are not: judged on a run below. */
+/** These guards accept only valid changes of objects, which random events are not. A run below checks them. */
 const ofObjects = new Set(["pod.pod", "api-server.object", "replica-set.replicaSet", "namespace.namespace",
   "node-ipam.node", "job.job", "deployment.deployment", "disruption.podDisruptionBudget",
   "endpoint-slice.endpointSlice", "resource-quota.resourceQuota", "persistent-volume.persistentVolume",
@@ -25,11 +25,11 @@ const ofObjects = new Set(["pod.pod", "api-server.object", "replica-set.replicaS
 const isRare = new Set(["persistent-volume.persistentVolume", "persistent-volume.persistentVolumeClaim",
   "attach-detach.volumeAttachment", "job.job", "deployment.deployment", "disruption.podDisruptionBudget",
   "endpoint-slice.endpointSlice", "resource-quota.resourceQuota"])
-/** Of objects that no run of ours has: judged on recordings, recorded.test.ts. */
+/** Charts of objects that no simulated run has. recorded.test.ts checks them on recordings. */
 const foreign = new Set(Object.keys(foreignCharts))
 
 describe("the composition", () => {
-  // A controller of the kit may have none of its own.
+  // A controller on the shared framework may have no chart of its own.
   it.each(components)("lists every chart of %s", async (file) => {
     const component = await import(`${root}${file}`)
     expect(Object.keys(charts)).toEqual(expect.arrayContaining(Object.keys(component.charts ?? {})))
@@ -39,7 +39,7 @@ describe("the composition", () => {
 describe("limits", () => {
   const bounded = Object.keys(charts)
     .filter((name) => "limits" in (compile(charts[name]!).initialContext as object ?? {}))
-  it("are what most charts have", () => {
+  it("exist in most charts", () => {
     expect(bounded.length).toBeGreaterThan(14)
   })
   it.each(bounded)("reach %s as input", (name) => {
@@ -50,7 +50,7 @@ describe("limits", () => {
   })
 })
 
-describe("a chart's table agrees with XState on random walks", () => {
+describe("a compiled chart agrees with XState on random walks", () => {
   it.each(Object.keys(charts))("%s", (name) => {
     const machine = charts[name]!
     const chart = compile(machine)
@@ -70,8 +70,8 @@ describe("a chart's table agrees with XState on random walks", () => {
   })
 })
 
-describe("a chart's table agrees with XState on what a cluster does", () => {
-  it("line by line, runs with faults", () => {
+describe("a compiled chart agrees with XState on simulated runs", () => {
+  it("event by event, with faults", () => {
     const twins = new Twins(charts, 600)
     const parted: Array<string> = []
     for (const index of [0, 1, 2, 3, 4, 5]) {

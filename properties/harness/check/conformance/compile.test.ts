@@ -13,7 +13,7 @@ const draws = (seed: number) => {
   }
 }
 
-describe("a chart's structure table agrees with XState on random walks", () => {
+describe("a compiled chart agrees with XState on random walks", () => {
   it("flat, with timing guards", () => {
     const draw = draws(1)
     let clock_ms = 0
@@ -26,7 +26,7 @@ describe("a chart's structure table agrees with XState on random walks", () => {
     expect(result.taken).toBeGreaterThan(5_000)
   })
 
-  it("parallel, nested, of parents and of the chart, with several candidates", () => {
+  it("parallel and nested states, inherited transitions, and several candidates", () => {
     const types = ["ALL", "RESET", "START", "EXIT", "TICK", "STARTED", "INNER", "AGAIN", "PROBE_OK", "PROBE_FAIL",
       "NET.DOWN", "NET.UP", "LEASE", "NET.OTHER", "nonsense"]
     let taken = 0
@@ -39,7 +39,7 @@ describe("a chart's structure table agrees with XState on random walks", () => {
     expect(taken).toBeGreaterThan(8_000)
   })
 
-  it("regions within a state, and an end", () => {
+  it("regions within a state, and a final state", () => {
     let ended = 0
     for (let seed = 1; seed <= 300; seed++) {
       const draw = draws(seed)
@@ -53,7 +53,7 @@ describe("a chart's structure table agrees with XState on random walks", () => {
   })
 })
 
-describe("what a chart may not contain is refused when it is compiled, and it is said why", () => {
+describe("the compiler rejects unsupported features, with the reason", () => {
   const refused = (config: object, implementations: object = {}) => () =>
     new CompiledChart(setup(implementations).createMachine({ id: "bad", initial: "a", ...config } as never) as never,
       {})

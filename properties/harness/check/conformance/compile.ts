@@ -1,9 +1,9 @@
 /**
- * A chart's structure as a table that calls the chart's own guards and assignments on live context.
+ * Compiles a chart into tables that call the chart's own guards and assignments on live context.
  *
- * XState builds an actor and a snapshot per step; here a state of the whole chart (a Configuration) is interned, and
- * what an event may do in it is worked out once, as XState 5 does it: candidates from the innermost state outwards, one
- * transition per region, then their actions. compile.test.ts holds it to XState on random walks.
+ * XState builds an actor and a snapshot per step. Here each state of the whole chart (a Configuration) is interned, and
+ * the transitions for an event in it are computed once, by XState 5's rules: candidates from the innermost state
+ * outwards, one transition per region, then their actions. compile.test.ts compares it with XState on random walks.
  */
 import { initialTransition, type AnyStateMachine, type StateNode } from "xstate"
 import type { StateValue } from "#model/events.ts"
@@ -13,7 +13,7 @@ import {
   entries, exits, type Node, Structure, type Transition
 } from "#properties/harness/check/conformance/structure.ts"
 
-/** A transition as a candidate in one configuration, with what taking it alone would do. */
+/** A candidate transition in one configuration, with the plan for taking it alone. */
 interface Candidate {
   readonly transition: Transition
   readonly guard: Guard | undefined
@@ -24,7 +24,7 @@ type Selector =
   | { readonly fork: undefined; readonly chain: ReadonlyArray<Candidate> }
   | { readonly fork: ReadonlyArray<Selector>; readonly chain: ReadonlyArray<Candidate> }
 
-/** What taking one selection in one configuration does. */
+/** The effect of taking a selection of transitions in one configuration. */
 export interface Plan {
   readonly transitions: ReadonlyArray<Transition>
   readonly actions: ReadonlyArray<Action>
@@ -57,7 +57,7 @@ export class CompiledChart {
   readonly initialContext: unknown
   /** What the last step emitted, in order; valid until the next step. */
   readonly outputs: Array<any> = []
-  /** What the last step did. */
+  /** The plan of the last step. */
   taken: Plan | undefined
   readonly #configurations = new Map<string, Configuration>()
   readonly #guards: ReadonlyMap<Transition, Guard | undefined>
@@ -80,15 +80,15 @@ export class CompiledChart {
     return { configuration: this.initial, context: this.initialContext }
   }
 
-  /** What XState's `can` says. */
+  /** Equivalent to XState's `can`. */
   can(instance: Instance, event: { readonly type: string }): boolean {
     return this.#select(instance, event) !== undefined
   }
 
-  /** Steps the instance and says true, or leaves it and says false when the chart refuses the event. */
+  /** Steps the instance and returns true, or leaves it unchanged and returns false if the chart rejects the event. */
   step(instance: Instance, event: { readonly type: string }): boolean {
     const run = this.#run
-    // Most steps leave it empty, and to empty what is empty costs as much as a guard.
+    // Usually it is empty already, and setting the length costs as much as a guard.
     if (this.outputs.length > 0) this.outputs.length = 0
     const plan = this.#select(instance, event)
     if (plan === undefined) return false
@@ -152,7 +152,7 @@ export class CompiledChart {
     const key = selected.map((transition) => transition.index).join()
     const known = configuration.plans.get(key)
     if (known !== undefined) return known
-    // What different regions take does not touch: no transition leaves its region.
+    // Transitions of different regions are independent, because none leaves its region.
     const nodes = new Set(configuration.nodes)
     for (const transition of selected) {
       for (const node of exits(transition, configuration.nodes)) nodes.delete(node)
@@ -179,13 +179,13 @@ export class CompiledChart {
     return configuration
   }
 
-  /** What the chart has for this event here, with the guards that were asked: for messages. */
+  /** The guards of the candidate transitions for this event, for failure messages. */
   explain(configuration: Configuration, type: string): ReadonlyArray<string> {
     return [...configuration.nodes].flatMap((node) => this.structure.candidates(node, type))
       .map(({ guard }) => String(guard ?? ""))
   }
 
-  /** The event types that the chart has here. */
+  /** The event types that have a transition in this configuration. */
   allowed(configuration: Configuration): ReadonlyArray<string> {
     const types = [...configuration.nodes].flatMap((node) => [...node.state.transitions.keys()] as Array<string>)
     return [...new Set(types)]
@@ -200,7 +200,7 @@ const valueOf = (node: Node, active: ReadonlySet<Node>): StateValue => {
 
 const compiledByMachine = new WeakMap<AnyStateMachine, CompiledChart>()
 
-/** Compiles once per chart; with an input of its own, anew. */
+/** Compiles a chart. The result is cached unless an input is given. */
 export const compile = (machine: AnyStateMachine, input?: unknown): CompiledChart => {
   if (input !== undefined) return new CompiledChart(machine, input)
   let chart = compiledByMachine.get(machine)

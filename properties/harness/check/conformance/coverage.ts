@@ -1,11 +1,11 @@
 /**
- * How much of the charts a campaign has walked: (chart, state, event) triples, and single transitions (a triple may
- * have several, one per guard). Counts of several runs, also of several processes, are added.
+ * Chart coverage: counts of (chart, state, event) triples, and of transitions, of which a triple has one per guard.
+ * Counts from several runs and processes can be added.
  */
 import type { CompiledChart, Plan } from "#properties/harness/check/conformance/compile.ts"
 import type { Transition } from "#properties/harness/check/conformance/structure.ts"
 
-/** What only a trace that begins in the midst has: no run of ours comes to it, so it is not counted. */
+/** Events that occur only in recordings that start midway. No simulated run has them, so they are not counted. */
 const onlyForeign: ReadonlySet<string> = new Set(["object.seen"])
 const isOwn = ({ descriptor }: { readonly descriptor: string }): boolean => !onlyForeign.has(descriptor)
 
@@ -13,17 +13,17 @@ export interface ChartCoverage {
   readonly triples: Uint32Array
   readonly transitions: Uint32Array
 }
-/** Counts by chart, as plain arrays: what crosses between processes. */
+/** Counts by chart as plain arrays, for transfer between processes. */
 export type CoverageCounts = Readonly<Record<string,
   { readonly triples: ReadonlyArray<number>; readonly transitions: ReadonlyArray<number> }>>
 
 export class Coverage {
   readonly #charts = new Map<string, CompiledChart>()
   readonly #counts = new Map<string, ChartCoverage>()
-  /** By chart: the counts at the last asking for rarity, and at how many a transition had come. */
+  /** By chart: the counts at the last call of `rarity`, and the number of calls in which each transition was taken. */
   readonly #asked = new Map<string, { readonly before: Uint32Array; readonly times: Uint32Array }>()
 
-  /** Makes the chart's triples part of what is reachable. */
+  /** Adds the chart's triples to the total. */
   register(name: string, chart: CompiledChart): ChartCoverage {
     let counts = this.#counts.get(name)
     if (counts === undefined) {
@@ -60,7 +60,7 @@ export class Coverage {
         ? [{ name: `${name}  ${drawn(transition)}`, count: transitions[i]! }] : []))
   }
 
-  /** Over the transitions that were taken since the last asking: the sum of 1 / the askings that found each taken. */
+  /** The sum of 1 / n over the transitions taken since the last call, where n calls have found the transition taken. */
   rarity(): number {
     let sum = 0
     for (const [name, { transitions }] of this.#counts) {

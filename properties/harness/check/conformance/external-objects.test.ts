@@ -1,4 +1,4 @@
-/** What may not happen to objects that only a recorded cluster has, one lie after the other: their charts refuse it. */
+/** The charts of committed objects reject invalid sequences of versions, for kinds that appear in recordings. */
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { foreignCharts } from "#model/controllers.ts"
@@ -7,7 +7,7 @@ import { CompiledChart } from "#properties/harness/check/conformance/compile.ts"
 import { reasonOf } from "#properties/harness/check/conformance/failure-message.ts"
 
 type Fields = Readonly<Record<string, any>>
-/** One version of the object: its parts, and what of the metadata is not as always. */
+/** One version of the object: its top-level fields, and the metadata that differs from the default. */
 type Version = { readonly meta?: Fields } & Fields
 
 /** How many versions the chart accepts, and why it rejects the next one, if any. */
@@ -84,7 +84,7 @@ const changed = <T extends Version>(version: T, part: "spec" | "status", fields:
 const pending = { kind: "Pod", spec: template.spec, status: { phase: "Pending" } }
 const next = { generation: 2 }
 
-describe("an object's chart refuses", () => {
+describe("an object's chart rejects", () => {
   it.each([
     ["a Deployment that begins with a status", "deployments", [rolling]],
     ["another selector", "deployments", [{ ...web, status: {} },
@@ -195,7 +195,7 @@ describe("an object's chart refuses", () => {
   })
 })
 
-describe("an object's chart takes", () => {
+describe("an object's chart accepts", () => {
   it.each([
     ["a roll-out", "deployments", [{ ...web, status: {} }, rolling, rolled]],
     ["a pause", "deployments", [{ ...web, status: {} }, rolling, { ...rolling, spec: pausedSpec, meta: next },

@@ -1,4 +1,4 @@
-/** Refusals in words: what they say, and that no reason contradicts its guard. */
+/** The messages of conformance failures, and that no reason contradicts its guard. */
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { refusals } from "#model/refusals.ts"
@@ -11,7 +11,7 @@ import { draws, sampleEvent } from "#properties/testing/sample-events.ts"
 
 const guardsOf = (chart: string): Readonly<Record<string, (args: { context: unknown; event: unknown }) => boolean>> =>
   (charts[chart]!.implementations as any).guards
-/** Undefined when it throws: the event is not for it. */
+/** Returns undefined if the guard throws, because it does not apply to the event. */
 const holds = (of: () => boolean): boolean | undefined => {
   try { return of() } catch { return undefined }
 }
@@ -25,7 +25,7 @@ const contradictions = (chart: string, context: unknown, event: { readonly type:
   })
 
 describe("reasons", () => {
-  it("are there for each guard of each chart", () => {
+  it("exist for every guard of every chart", () => {
     const silent = Object.keys(charts).flatMap((chart) => Object.keys(guardsOf(chart) ?? {})
       .filter((guard) => refusals[chart]?.[guard] === undefined && sentences[chart]?.[guard] === undefined)
       .map((guard) => `${chart} ${guard}`))
@@ -55,7 +55,7 @@ describe("reasons", () => {
     expect(wrong).toEqual([])
     expect(count.held).toBeGreaterThan(500)
   }, 60_000)
-  it.each(["etcd.raft", "etcd.disk"])("are never given while the guard holds, on drawn lines: %s", (chart) => {
+  it.each(["etcd.raft", "etcd.disk"])("are never given while the guard holds, on generated events: %s", (chart) => {
     const table = compile(charts[chart]!)
     const types = [...new Set(table.structure.triples.map((triple) => triple.descriptor))]
     const count = { held: 0 }
@@ -73,7 +73,7 @@ describe("reasons", () => {
   })
 })
 
-describe("a refusal", () => {
+describe("a conformance failure", () => {
   const raft = { term: 3, vote: "etcd/2", appliedEver: 12, members: 3 }
   const recovered = { type: "raft.recovered", term: 3, vote: "etcd/2", lastIndex: 10, applied: 9, appliedTerm: 3,
     members: 3, revision: 4 }
@@ -87,13 +87,13 @@ describe("a refusal", () => {
       { type: "object.updated", object: { metadata: {}, spec: {}, status: { phase: "Running" } } }))
       .toBe("its phase regressed")
   })
-  it("is told by what its guards say when no reason applies", () => {
+  it("falls back to the guards' sentences if no reason applies", () => {
     expect(reasonOf("hardware.machine", ["becameUp", "becameDown", "jumps"], {}, {}))
       .toBe("the network card is already in that state; the clock jumps by 0 ms")
     expect(wordsOf("isNextEntry")).toBe("is next entry")
     expect(reasonOf("a chart of the user's own", ["isHeld"], {}, {})).toBe('its guard "is held" is false')
   })
-  it("shows what is small and differs, never a whole object", () => {
+  it("shows small differing fields, never a whole object", () => {
     expect(sidesOf(raft, recovered, 5)).toBe("; chart context: appliedEver 12; " +
       "event: lastIndex 10, applied 9, appliedTerm 3, revision 4")
     const object = (replicas: number, generation: number) => ({
@@ -104,7 +104,7 @@ describe("a refusal", () => {
     expect(said).toBe("; chart context: generation 1, quiet_ms 2, timeout_ms 9; event: key k, " +
       "resourceVersion 7, generation 3, clock_ms 40; changes: metadata.generation 1 → 3, spec.replicas 3 → 5")
   })
-  it("names long values that changed by their place only", () => {
+  it("names a long changed value by its path only", () => {
     expect(changesOf({ a: "x".repeat(99), b: 1 }, { a: "y", b: 1, c: [1] })).toEqual(["a", "c nothing → [1]"])
   })
 })

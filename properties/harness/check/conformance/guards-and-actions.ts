@@ -1,11 +1,11 @@
 /**
- * A chart's guards and actions as plain closures over one reused record, so that a step allocates nothing but the
- * context it changes. Guards and actions have names; a guard is a function, an action assigns or emits or is a lawful
- * nothing. The rest is refused when the chart is compiled.
+ * Compiles a chart's guards and actions to closures over one reused record, so that a step allocates only the context
+ * that it changes. Guards and actions must be named. A guard must be a function, and an action must assign, emit or do
+ * nothing. The compiler rejects everything else.
  */
 import type { AnyStateMachine } from "xstate"
 
-/** What a running step holds. One per compiled chart, reused. */
+/** The state of a running step. Each compiled chart has one, which is reused. */
 export interface Run {
   /** What guards and actions receive. `context` is the latest. */
   readonly args: { context: any; event: any }
@@ -18,7 +18,9 @@ export class UnsupportedChart extends Error {
   override readonly name = "UnsupportedChart"
 }
 
-/** The name as `setup` knows it: what is written inline or takes parameters vanishes from drawings and messages. */
+/**
+ * The name given in `setup`. Inline or parameterized code is rejected, because diagrams and messages could not show it.
+ */
 const nameOf = (machine: AnyStateMachine, what: "guard" | "action", given: unknown): string => {
   if (typeof given === "string") return given
   throw new UnsupportedChart(`${machine.id}: ${what} ${JSON.stringify(given) ?? "as a function"} ` +
@@ -42,7 +44,7 @@ export const compileActions = (machine: AnyStateMachine, actions: ReadonlyArray<
 const compileAction = (machine: AnyStateMachine, name: string): Action | undefined => {
   const implementation = (machine.implementations as any).actions[name]
   if (implementation === undefined) throw new UnsupportedChart(`${machine.id}: action "${name}" is not implemented`)
-  // A plain function is a side effect, which a pure step does not execute: it only makes a lawful nothing.
+  // A plain function is a side effect, which a pure step does not execute.
   if (!("resolve" in implementation)) return undefined
   switch (implementation.type) {
     case "xstate.assign": return compileAssign(implementation.assignment)

@@ -1,11 +1,11 @@
-/** Orders that Kubernetes' source rules out, one by one: the chart takes all but the last. */
+/** Event orders that Kubernetes' source rules out. The chart accepts all events of each but the last. */
 import { expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { CompiledChart } from "#properties/harness/check/conformance/compile.ts"
 
 type Given = { readonly type: string; readonly [field: string]: unknown }
 
-/** How many events the chart takes before it refuses one; all of them if it refuses none. */
+/** The number of events that the chart accepts before it rejects one. */
 const taken = (name: string, events: ReadonlyArray<Given>): number => {
   const chart = new CompiledChart(charts[name]!, {})
   const instance = chart.start()
@@ -59,7 +59,7 @@ it.each([
   ["tells that a ready container is ready", "kubelet.probe",
     [probed("readiness"), outcome("succeeded", 6_000), outcome("succeeded", 8_000)]],
   ["leads from before its end", "controller-manager.process", [started(1), led, crashed, begun(2), controller]]
-] as const)("nobody %s", (_name, chart, events) => {
+] as const)("no component %s", (_name, chart, events) => {
   expect(taken(chart, events)).toBe(events.length - 1)
 })
 
@@ -71,6 +71,6 @@ it.each([
     outcome("succeeded", 10_000), outcome("failed", 12_000), outcome("failed", 14_000), outcome("succeeded", 14_500)]],
   ["controller-manager.process", [started(1), led, controller, crashed, begun(2), crashed, begun(3),
     started(3), led, controller]]
-] as const)("%s takes what happens", (chart, events) => {
+] as const)("%s accepts a valid order", (chart, events) => {
   expect(taken(chart, events)).toBe(events.length)
 })

@@ -1,22 +1,22 @@
 /**
- * Outputs that must follow: what a chart emitted, until a later line discharges it, a crash of its actor waives it,
- * or its time is up. While its process is paused an obligation's time stands still.
+ * Obligations: events that a chart requires to follow. An obligation is open until a later event discharges it, a crash
+ * of its actor waives it, or its deadline passes. The deadline is suspended while the actor's process is paused.
  */
 import { Heap } from "#impl/heap.ts"
 
-/** What a chart emits: the event that must follow and where. */
+/** What a chart emits: the event that must follow, and its instance. */
 export interface Emitted {
   readonly type: string
   readonly entity: string
   readonly chart: string
   readonly within_ms: number
-  /** Who owes it; the actor of the line that caused it, unless said. */
+  /** The responsible actor (default: that of the causing event). */
   readonly actor?: string
 }
 
 export interface Obligation extends Omit<Emitted, "actor"> {
   readonly actor: string
-  /** The line that caused it. */
+  /** The seq of the causing event. */
   readonly since: number
   due_ms: number
   /** Neither discharged nor waived. */
@@ -26,7 +26,7 @@ export interface Obligation extends Omit<Emitted, "actor"> {
 interface Debtor {
   readonly byEntity: Map<string, Array<Obligation>>
   paused_ms: number | undefined
-  /** Came due while its process was paused. */
+  /** The obligations that came due while the process was paused. */
   readonly held: Array<Obligation>
 }
 
@@ -35,7 +35,9 @@ export class Obligations {
   /** Ordered by due time. A closed obligation stays until it is due. */
   readonly #heap = new Heap<Obligation>((a, b) => a.due_ms < b.due_ms)
 
-  /** Two of the same kind for the same entity are one: a single line discharges both, the earlier deadline holds. */
+  /**
+   * Opens an obligation. If one of the same type is open for the entity, the two merge and the earlier deadline stays.
+   */
   owe(obligation: Obligation): void {
     let debtor = this.#debtors.get(obligation.actor)
     if (debtor === undefined) {
@@ -62,7 +64,7 @@ export class Obligations {
     }
   }
 
-  /** A crashed or stopped process owes nothing any more. */
+  /** Waives all obligations of a crashed or stopped process. */
   waive(actor: string): void {
     const debtor = this.#debtors.get(actor)
     if (debtor === undefined) return
@@ -86,7 +88,7 @@ export class Obligations {
     for (const obligation of debtor.held.splice(0)) this.#heap.push(obligation)
   }
 
-  /** The first obligation whose time was up before now; it is reported once. */
+  /** The first obligation whose deadline has passed. Each is returned once. */
   overdue(now_ms: number): Obligation | undefined {
     while (this.next_ms < now_ms) {
       const first = this.#heap.pop()!
@@ -102,7 +104,7 @@ export class Obligations {
     return undefined
   }
 
-  /** The earliest deadline that may still be open: before it nothing can be overdue. */
+  /** A lower bound on the earliest open deadline. */
   get next_ms(): number {
     return this.#heap.peek()?.due_ms ?? Infinity
   }

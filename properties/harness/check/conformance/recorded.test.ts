@@ -1,4 +1,4 @@
-/** The charts of committed life follow every object of the recordings of a real Kubernetes. */
+/** The charts of committed objects accept every object in the recordings of real clusters. */
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { foreignCharts } from "#model/controllers.ts"
@@ -26,7 +26,7 @@ const contradictions = (name: string, context: unknown, event: object): Readonly
       .filter(([, when]) => isTrue(() => when(context, event))).map(([says]) => `${name} ${guard}: ${says}`))
 }
 
-/** What the charts refuse. After a gap an object's chart begins anew with the next sight of it. */
+/** The rejected events. After a gap an object's instance starts again at its next observation. */
 const refused = (lines: ReadonlyArray<Line>): ReadonlyArray<string> => {
   const instances = new Map<string, Instance | "lost">()
   return lines.flatMap(({ actor, at_ms, chart: name, clock_ms, entity, event, seq }) => {
@@ -56,10 +56,10 @@ const refused = (lines: ReadonlyArray<Line>): ReadonlyArray<string> => {
 }
 
 describe("a real Kubernetes' objects", () => {
-  it.each(recordings)("live as their charts say: %s", (file) => {
+  it.each(recordings)("conform to their charts: %s", (file) => {
     expect(refused(recordedLines(file))).toEqual([])
   })
-  it("walk the charts of every kind that only they have", () => {
+  it("exercise the chart of every kind that is not simulated", () => {
     for (const name of Object.keys(foreignCharts)) expect([name, walked.get(name)?.size ?? 0]).not.toEqual([name, 0])
     expect([...walked.get("job.job")!].filter((step) => step.includes("failing") || step.includes("succeeding"))
       .length).toBeGreaterThanOrEqual(4)

@@ -1,10 +1,10 @@
 /**
- * The tree of a chart's states and its transitions, and which states a transition leaves and enters. Everything here
- * depends on the drawing alone, never on context.
+ * The tree of a chart's states and its transitions, and the states that a transition exits and enters. Nothing here
+ * depends on context.
  *
- * A chart is drawn in few words: states in states, regions side by side, transitions on events by their names, to one
- * target or none. What else XState knows is refused with the reason: it would have to be right here and in every
- * drawing, and no chart needs it.
+ * Charts use a subset of XState: nested states, parallel regions, and transitions on named events with at most one
+ * target. Other features are rejected with the reason, since no chart needs them and each would have to be implemented
+ * here and in the diagrams.
  */
 import type { AnyStateMachine, StateNode } from "xstate"
 import { UnsupportedChart } from "#properties/harness/check/conformance/guards-and-actions.ts"
@@ -25,13 +25,13 @@ export interface Transition {
   readonly source: Node
   /** The event's type. */
   readonly descriptor: string
-  /** Undefined: it stays. */
+  /** Undefined for a targetless transition. */
   readonly target: Node | undefined
   readonly guard: unknown
   readonly actions: ReadonlyArray<unknown>
 }
 
-/** The unit of coverage: an innermost state and an event that the chart has for it, by itself or from around it. */
+/** The unit of coverage: a leaf state, and an event for which it or an ancestor has a transition. */
 export interface Triple {
   readonly leaf: Node
   readonly descriptor: string
@@ -114,7 +114,7 @@ export class Structure {
     }
   }
 
-  /** Regions live side by side from where their parent is entered until it is left. */
+  /** Rejects a transition that crosses the boundary of a parallel region. */
   #checkWay({ descriptor, source }: Transition, target: Node): void {
     const domain = domainOf(source, target)
     const on = `on ${descriptor}`
@@ -136,7 +136,7 @@ export class Structure {
     }
   }
 
-  /** Which triples these transitions reach from a state with these leaves. */
+  /** The indexes of the triples that these transitions cover from a configuration with these leaves. */
   reached(transitions: ReadonlyArray<Transition>, leaves: ReadonlyArray<Node>): ReadonlyArray<number> {
     return transitions.flatMap(({ source, descriptor }) =>
       leaves.filter((leaf) => leaf === source || leaf.isWithin(source))
@@ -173,7 +173,7 @@ export const entries = ({ source, target }: Transition): ReadonlyArray<Node> => 
   return entered
 }
 
-/** What is entered with a state: its initial child, or all of its regions. */
+/** The descendants that are entered with a state: its initial child or all its regions, recursively. */
 const below = (node: Node): Array<Node> => {
   const { state } = node
   const first = state.type === "parallel" ? node.children

@@ -1,11 +1,11 @@
 /**
- * The runs by which mutants are killed: inputs that do not depend on the generators, so that a score means the same
- * after those have changed. One a line in inputs.ndjson, with a name that says what it is rich in.
+ * The runs that kill mutants. Their inputs are fixed, so that scores stay comparable when the generators change.
+ * inputs.ndjson has one per line, named for what it exercises.
  *
- * Some were written by hand, for what draws seldom bring together (who is deleted first, a quiet cluster, requests that
- * are cut off, the scheduler's queue, history that is compacted, a leader that is alone or unheard); the others were
- * chosen from some hundreds of drawn ones, greedily by the mutants that they reach for the time that they take. All
- * hold on the healthy cluster (mutation.integration.test.ts).
+ * Some were written for combinations that are rarely generated: deletion order, a quiet cluster, interrupted requests,
+ * the scheduler's queue, compaction, and an isolated leader. The others were chosen greedily from some hundreds of
+ * generated inputs, by mutants reached per second. All hold on the unmutated cluster
+ * (code-mutation.integration.test.ts).
  */
 import { readFileSync } from "node:fs"
 import { charts } from "#model/cluster.ts"
@@ -16,12 +16,12 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 
 export interface Case {
   readonly name: string
-  /** The components whose mutants it is worth its time for; those of any other component meet all cases. */
+  /** The components for which the case is worth running. A component that no case names gets all cases. */
   readonly of: ReadonlyArray<string>
   readonly input: RunInput
 }
 export interface Judged {
-  /** The kind of breach, the guarantee and what broke it; undefined: held. */
+  /** The kind of violation, the property and the message; undefined if the run held. */
   readonly broke: string | undefined
   readonly lines: number
   readonly ranAway: boolean
@@ -32,7 +32,7 @@ const file = process.env["PLIMSOLL_MUTATION_INPUTS"] ?? new URL("inputs.ndjson",
 export const cases: ReadonlyArray<Case> = readFileSync(file, "utf8").split("\n").filter((line) => line !== "")
   .map((line) => JSON.parse(line) as Case)
 
-/** Those that are to kill mutants of the component, or of one of its files ("kubelet/images"). */
+/** The cases for a component, or for one of its files ("kubelet/images"). */
 export const casesOf = (component: string): ReadonlyArray<Case> => {
   const its = cases.filter(({ of }) => of.includes(component.split("/")[0]!))
   return its.length === 0 ? cases : its
@@ -45,7 +45,7 @@ export const judged = ({ input }: Case, mostLines: number): Judged => {
   try {
     while (!ranAway && run.step()) ranAway = run.result().counts.lines > mostLines
   } catch (error) {
-    // A mutant's line that no monitor can read.
+    // The mutant recorded an event that made a monitor throw.
     thrown = `[crash] ${String(error)}`
   }
   const { broken, counts } = run.result()

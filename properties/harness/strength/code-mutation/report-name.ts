@@ -1,2 +1,2 @@
-/** How a component, or a file of one ("kubelet/images"), is called in the names of its reports. */
+/** The file name of the reports on a component, or on one of its files ("kubelet/images"). */
 export const reportName = (component: string): string => component.replaceAll("/", "-")

@@ -1,7 +1,7 @@
 /**
- * What became of each mutant, kept while they are tested: a run that was cut short is gone on with, and after
- * properties or inputs were added only those are tried that nobody had noticed; the others stay killed.
- * Their ids are Stryker's, the same as long as the mutated files and the sample are.
+ * Saves the status of each mutant during testing. An interrupted run can then resume, and after adding properties or
+ * inputs only the surviving mutants need to be tested again. The ids are Stryker's, which are stable as long as the
+ * mutated files and the sample are.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
@@ -11,11 +11,11 @@ export const missed = ["Survived", "NoCoverage"]
 interface Kept {
   readonly sample: number
   readonly sources: Readonly<Record<string, string>>
-  /** By id. Who is not here was not reached. */
+  /** By mutant id. An absent mutant has not been tested. */
   readonly statuses: Readonly<Record<string, string>>
 }
 
-/** Mutants between two writings: what an interruption may lose. */
+/** The number of mutants between two saves, which is the most that an interruption loses. */
 const unsaved_max = 10
 
 export class Results {
@@ -31,7 +31,7 @@ export class Results {
     this.#sources = Object.fromEntries(mutated.map((name) => [name, readFileSync(name, "utf8")]))
   }
 
-  /** Takes over who was killed the last time. A text says why there is no going on from it. */
+  /** Loads the mutants that the last run killed. Returns the reason if that is not possible. */
   goOn(): string | undefined {
     if (!existsSync(this.#file)) return `there is no ${this.#file} to go on from`
     const { sample, sources, statuses } = JSON.parse(readFileSync(this.#file, "utf8")) as Kept

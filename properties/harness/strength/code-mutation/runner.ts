@@ -1,11 +1,12 @@
 /**
- * Stryker's test runner for `npm run mutate`: a test is one run of the cluster, properties and charts listening.
+ * Stryker's test runner for `npm run mutate`. A test is one run of the cluster, checked by the properties and the
+ * charts.
  *
- * Everything happens in one process that stays warm: a mutant costs its runs and nothing else. Stryker loads this file
- * from the project, but what it runs is the instrumented copy in the working directory, hence the late imports.
+ * Everything runs in one warm process, so a mutant costs only its runs. Stryker loads this file from the project, but
+ * the code under test is the instrumented copy in the working directory, hence the dynamic imports.
  *
- * A mutant counts as timed out only when it does without end what a healthy run does some thousands of times: by
- * Stryker's own count of hits of the mutated place, by the lines that it journals, or, at last, by the wall clock.
+ * A mutant times out only if it loops: by Stryker's hit count for the mutated code, by the number of its events, or as
+ * a last resort by the wall clock.
  */
 import { resolve } from "node:path"
 import { pathToFileURL } from "node:url"
@@ -16,15 +17,15 @@ import { determineHitLimitReached, DryRunStatus, MutantRunStatus, TestStatus, to
 } from "@stryker-mutator/api/test-runner"
 import type { Judged, Case } from "#properties/harness/strength/code-mutation/cases.ts"
 
-/** A healthy run's lines times this are no longer work but a loop. */
+/** A run with this many times the events of the unmutated run counts as an endless loop. */
 const runaway = 20 // ASSUMED
-/** What a mutant may write in a run that has hardly any lines of its own. */
+/** The lower bound of that limit, for runs with few events. */
 const leastLines = 50_000 // ASSUMED
 
 const context = ((globalThis as Record<string, unknown>)[INSTRUMENTER_CONSTANTS.NAMESPACE] ??=
   {}) as InstrumenterContext
 
-/** The ids of those that were killed the last time. */
+/** The ids of the mutants that the last run killed. */
 const done = new Set((process.env["PLIMSOLL_MUTATE_DONE"] ?? "").split(","))
 
 interface Suite {
@@ -39,7 +40,7 @@ class ClusterRunner implements TestRunner {
   readonly #kills = new Map<string, number>()
   readonly #spent_ms = new Map<string, number>()
 
-  /** Nothing that is loaded depends on a mutant: static ones are not run. */
+  /** No reload is really needed, because static mutants are not run. */
   capabilities() {
     return { reloadEnvironment: true }
   }
@@ -62,10 +63,10 @@ class ClusterRunner implements TestRunner {
   }
 
   async mutantRun(options: MutantRunOptions): Promise<MutantRunResult> {
-    // Killed before: whoever counts leaves it out.
+    // The last run killed this mutant, and the tally ignores this result.
     if (done.has(options.activeMutant.id)) return { status: MutantRunStatus.Survived, nrOfTests: 0 }
     const cases = this.#cases.filter(({ name }) => options.testFilter?.includes(name) ?? true)
-    // A healthy run of each, to know how long it is.
+    // Runs each case once without a mutant, to count its events.
     delete context.activeMutant
     for (const one of cases) if (!this.#lines.has(one.name)) this.#test(one, Infinity)
     context.activeMutant = options.activeMutant.id
@@ -85,7 +86,7 @@ class ClusterRunner implements TestRunner {
     return toMutantRunResult({ status: DryRunStatus.Complete, tests }, options.disableBail)
   }
 
-  /** Kills for the time that it took so far: who killed the last ones goes first. */
+  /** Kills per time spent. The most productive cases run first. */
   #worth({ name }: Case): number {
     return ((this.#kills.get(name) ?? 0) + 1) / (this.#spent_ms.get(name) ?? 1)
   }

@@ -1,6 +1,6 @@
 /**
- * What became of the mutants: counted as they are tested, so that an interrupted run has a score of what it did.
- * Whoever survived stands in a file of its own, a line each, as soon as it has: a property is missing there.
+ * Counts mutants as they are tested, so that an interrupted run still has a score. Each survivor, which points to a
+ * missing property, is appended to a file at once.
  */
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { dirname, relative } from "node:path"
@@ -11,26 +11,26 @@ import { missed, type Results } from "#properties/harness/strength/code-mutation
 import { reportName } from "#properties/harness/strength/code-mutation/report-name.ts"
 
 const found = ["Killed", "Timeout", "RuntimeError"]
-const widest = 60 // Of the code that is quoted.
+const widest = 60 // The maximum width of quoted code.
 
 export class Tally implements Reporter {
   readonly #lines = new Map<string, ReadonlyArray<string>>()
   readonly #file: string
   #results: Results | undefined
-  /** Who was killed the last time, and is not tried again. */
+  /** The mutants that the last run killed. They are not tested again. */
   #done: ReadonlySet<string> = new Set()
 
   constructor(file: string) {
     this.#file = file
   }
 
-  /** Not before: the runners' processes load this file too. */
+  /** The file is created only now, because the runner processes load this module too. */
   onMutationTestingPlanReady(): void {
     mkdirSync(dirname(this.#file), { recursive: true })
     writeFileSync(this.#file, "")
   }
 
-  /** Counts on from what is there. */
+  /** Continues from the saved results. */
   keepIn(results: Results): void {
     this.#results = results
     this.#done = new Set(results.statuses.keys())
@@ -72,6 +72,6 @@ const short = (code: string): string => {
   return one.length > widest ? `${one.slice(0, widest)}…` : one
 }
 
-/** Stryker loads this file as a plugin, in the process that began it: one tally a process. */
+/** Stryker loads this file as a plugin in the parent process, so there is one tally per process. */
 export const tally = new Tally(`reports/survivors-${reportName(process.env["PLIMSOLL_MUTATE"] ?? "none")}.txt`)
 export const strykerPlugins = [declareValuePlugin(PluginKind.Reporter, "tally", tally)]

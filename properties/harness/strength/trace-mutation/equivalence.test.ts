@@ -24,15 +24,15 @@ const is = (kind: Kind, seq: number, more: Partial<Mutant> = {}): boolean =>
 const swapIsNoLie = (two: ReadonlyArray<Line>): boolean =>
   new Equivalence(two, charts).isEquivalent({ kind: "swap", seq: 0, swappedWith: 1, what: "", lines: two })
 
-describe("a mutant is no lie", () => {
-  it("when two lines change places that came about without each other", () => {
+describe("a mutant is equivalent", () => {
+  it("if it swaps two causally unrelated events", () => {
     const apart = [lines[0]!, { ...key(1, 5, "key.added", "replicaset:default/b") }]
     expect(swapIsNoLie(apart)).toBe(true)
   })
-  it("when they are of one instant and speak of different things", () => {
+  it("if it swaps two events of one instant about different things", () => {
     expect(is("swap", 0, { swappedWith: 1 })).toBe(true)
   })
-  it("when two are told the same in one instant", () => {
+  it("if it swaps the same notification to two watchers", () => {
     const sent = (seq: number, entity: string, revision: number): Line => ({ seq, at_ms: 0, clock_ms: 0,
       actor: "etcd/0", chart: "etcd.watch", entity, state: "live",
       event: { type: "etcdWatch.sent", revision, keys: ["/registry/pods/a"] },
@@ -42,37 +42,37 @@ describe("a mutant is no lie", () => {
       expect(swapIsNoLie(two)).toBe(expected)
     }
   })
-  it("when the last of an instance is left out that led to nothing", () => {
+  it("if it drops an instance's last event, which caused nothing", () => {
     expect(is("drop", 4)).toBe(true)
   })
-  it("when a line moves within its region: between cause and effect, and on the same side of each limit", () => {
+  it("if it moves an event between its cause and its effect, on the same side of each limit", () => {
     expect(is("move", 4, { movedBy_ms: 200 })).toBe(true)
   })
 })
 
-describe("a mutant is a lie", () => {
-  it("when one of two that change places names what the other does", () => {
+describe("a mutant is not equivalent", () => {
+  it("if the swapped events share a name", () => {
     expect(is("swap", 2, { swappedWith: 3 })).toBe(false)
   })
-  it("when two keys of one queue change places: it is first in, first out", () => {
+  it("if it swaps two keys of one FIFO queue", () => {
     const two = [lines[0]!, key(1, 0, "key.added", "replicaset:default/b", 0)]
     expect(swapIsNoLie(two)).toBe(false)
   })
-  it("when one is of the process as a whole", () => {
+  it("if a swapped event concerns the whole process", () => {
     const led: Line = { seq: 0, at_ms: 0, clock_ms: 0, actor, chart: "controller-manager.process",
       entity: "kube-controller-manager", event: { type: "controllerManager.led" }, state: "leading" }
     const two = [led, key(1, 0, "key.added", "replicaset:default/a", 0)]
     expect(swapIsNoLie(two)).toBe(false)
   })
-  it("when a line is left out that something came from, or followed", () => {
+  it("if it drops an event that has an effect or a successor", () => {
     expect(is("drop", 0)).toBe(false)
     expect(is("drop", 3)).toBe(false)
   })
-  it("when a line moves before its cause or behind its effect", () => {
+  it("if it moves an event before its cause or after its effect", () => {
     expect(is("move", 4, { movedBy_ms: -9_001 })).toBe(false)
     expect(is("move", 3, { movedBy_ms: 9_001 })).toBe(false)
   })
-  it("whatever is said twice, of another, or with another number", () => {
+  it("if it duplicates an event, or changes its state, entity, term or revision", () => {
     for (const kind of ["duplicate", "state", "entity", "term", "revision"] as const) expect(is(kind, 4)).toBe(false)
   })
 })

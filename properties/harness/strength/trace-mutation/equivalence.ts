@@ -1,18 +1,14 @@
 /**
- * When is a mutated trace no lie? The rule, by kind of mutation; everything else counts as a lie.
+ * Decides whether a mutated trace is equivalent to a valid one, by the kind of mutation:
  *
- * swap       Neither line happened before the other (Lamport: by cause, and by the order of each chart instance's own
- *            lines): the other order is the same execution, seen otherwise. Or they are independent (Mazurkiewicz): of
- *            one actor in one instant, of two instances, with nothing in common: no name, uid, key or node that both
- *            speak of, and neither about the process as a whole. The cause is then only the place in the program, such
- *            as the turns of a loop, and either order is a lawful one. Or they tell two watchers one and the same
- *            thing: who is told first is nobody's promise.
- * drop       The line is the last of its instance and the cause of none: the trace of a run in which it had not yet
- *            happened.
- * move       The order among the lines of its instance and to its cause and effects stays, and so does, for each limit
- *            that the chart knows, on which side of it the time to each neighbour lies: the same region of the timed
- *            automaton.
- * others     Never.
+ * - swap: neither event happened before the other (Lamport: by cause, and by the order within each chart instance). Or
+ *   they are independent (Mazurkiewicz): they come from one actor at one instant, belong to different instances, share
+ *   no name, uid, key or node, and neither concerns the whole process; their order then only reflects the program's,
+ *   such as a loop's. Or they send the same notification to two watchers, whose order is unspecified.
+ * - drop: the event is the last of its instance and causes nothing, as in a run in which it had not yet happened.
+ * - move: the event keeps its order within its instance and relative to its cause and effects, and the time to each
+ *   neighbour stays on the same side of every limit of the chart: the same region of the timed automaton.
+ * - any other kind: never.
  */
 import { initialTransition, type AnyStateMachine } from "xstate"
 import type { Line } from "#model/events.ts"
@@ -22,7 +18,7 @@ import type { Mutant } from "#properties/harness/strength/trace-mutation/mutate.
 const instanceOf = (line: Line): string => `${line.actor} ${line.chart} ${line.entity}`
 
 export interface Order {
-  /** seq of the line before and after it in its instance. */
+  /** The seq of the previous and the next event of the same instance. */
   readonly previous: ReadonlyArray<number | undefined>
   readonly next: ReadonlyArray<number | undefined>
   readonly effects: ReadonlyArray<ReadonlyArray<number>>
@@ -42,7 +38,7 @@ const orderOf = (lines: ReadonlyArray<Line>): Order => {
   return { previous, next, effects }
 }
 
-/** Whether line a, the earlier, happened before line b. */
+/** Whether the earlier event `a` happened before `b`, in Lamport's sense. */
 const happenedBefore = (lines: ReadonlyArray<Line>, order: Order, a: number, b: number): boolean => {
   const todo = [b]
   const seen = new Set<number>()
@@ -55,23 +51,23 @@ const happenedBefore = (lines: ReadonlyArray<Line>, order: Order, a: number, b: 
   return false
 }
 
-/** Charts whose instance is the process itself: whatever else the process says depends on them. */
+/** Charts whose instance is the process itself. All other events of the process depend on them. */
 const ofWholeProcess: ReadonlySet<string> = new Set([
   "api-server.instance", "api-server.watchCache", "controller-manager.process", "scheduler.process", "scheduler.cycle",
   "kubelet.process", "kube-proxy.proxier", "etcd.raft", "etcd.member", "leader-election.elector",
   "hardware.machine", "hardware.process"
 ])
 
-/** Charts whose instances are receivers of news. */
+/** Charts whose instances are watchers. */
 const tellsReceivers: ReadonlySet<string> = new Set(["etcd.watch", "api-server.watch"])
 
-/** Every name in the line: its entity and the strings of its event, whole and in parts. */
+/** Every name in an event: its entity and its strings, whole and in parts. */
 const namesIn = (value: unknown, found: Set<string>): Set<string> => {
   if (typeof value === "string") for (const part of [value, ...value.split(/[/:?=,]/)]) found.add(part)
   else if (typeof value === "object" && value !== null) for (const inner of Object.values(value)) namesIn(inner, found)
   return found
 }
-/** Parts of keys that name no thing: every line about a pod or in a namespace has them. */
+/** Parts of keys that identify nothing, because most events have them. */
 const commonNames: ReadonlySet<string> = new Set(["", "registry", "pods", "nodes", "replicasets", "leases", "default",
   "kube-system", "status", "binding"])
 const namesOf = ({ entity, event }: Line): ReadonlySet<string> => {
@@ -95,7 +91,7 @@ const numbersIn = (value: unknown, found: Set<number>): Set<number> => {
   }
   return found
 }
-/** Every number that the chart's memory begins with: its limits, in ms. */
+/** Every number in the chart's initial context, taken as its limits in ms. */
 const limitsOf = (chart: AnyStateMachine): ReadonlyArray<number> =>
   [...numbersIn((initialTransition(chart, {})[0] as { context: unknown }).context, new Set())]
 

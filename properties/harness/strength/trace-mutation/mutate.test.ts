@@ -20,7 +20,7 @@ const first: Pick = () => 0
 const mutant = (kind: Kind, at: number, pick = first) => mutantAt(kind, lines, at, vocabulary, pick)!.lines
 
 describe("a mutant", () => {
-  it("is numbered anew, and no cause comes after its effect", () => {
+  it("is renumbered, and no cause comes after its effect", () => {
     for (const kind of kinds) {
       for (let at = 0; at < lines.length; at++) {
         for (let n = 0; n < 4; n++) {
@@ -33,27 +33,27 @@ describe("a mutant", () => {
       }
     }
   })
-  it("lacks the dropped line, and its effects go back to what it came from", () => {
+  it("lacks the dropped event, whose effects inherit its cause", () => {
     expect(mutant("drop", 1)).toHaveLength(3)
     expect(mutant("drop", 1)[1]).toMatchObject({ actor: "etcd/1", cause: 0 })
   })
-  it("says a line twice", () => {
+  it("duplicates an event", () => {
     expect(mutant("duplicate", 3).slice(3).map(({ event }) => event)).toEqual([lines[3]!.event, lines[3]!.event])
   })
-  it("changes two lines of an actor, but not the times at which something is said", () => {
+  it("swaps two events of an actor, but not their times", () => {
     const swapped = mutant("swap", 1)
     expect(swapped.map(({ at_ms }) => at_ms)).toEqual([0, 5_000, 9_000, 9_000])
     expect(swapped.map(({ event }) => event.type)).toEqual(["raft.electionTimedOut", "entry.applied",
       "raft.electionTimedOut", "raft.outvoted"])
   })
-  it("moves a line to its new place in time, earlier and later", () => {
+  it("moves an event earlier or later in time", () => {
     const later = mutant("move", 1, (n) => n === 4 ? 2 : 1)
     expect(later.map(({ at_ms }) => at_ms)).toEqual([0, 9_000, 9_000, 20_000])
     const earlier = mutant("move", 3, (n) => n === 4 ? 1 : 0)
     expect(earlier.map(({ event }) => event.type)).toEqual(["raft.electionTimedOut", "raft.outvoted", "entry.applied",
       "raft.electionTimedOut"])
   })
-  it("tells another state, entity, term or revision, each of them one that exists or nearly does", () => {
+  it("changes the state, entity, term or revision to a plausible value", () => {
     expect(mutant("state", 1)[1]!.state).toBe("preCandidate")
     expect(mutantAt("entity", lines, 1, vocabulary, first)).toBeUndefined()
     expect(mutant("term", 0)[0]!.event).toMatchObject({ term: -1 })

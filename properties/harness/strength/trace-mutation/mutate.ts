@@ -1,6 +1,6 @@
 /**
- * Mutants of a recorded trace: one lie each. After a mutation `seq` and `cause` are made anew, so that numbering
- * gives nothing away: the charts and the properties must see it.
+ * Creates mutants of a trace, each with one mutation. `seq` and `cause` are renumbered afterwards, so that only the
+ * charts and the properties can detect it.
  */
 import type { Line, StateValue } from "#model/events.ts"
 
@@ -9,7 +9,7 @@ export type Kind = (typeof kinds)[number]
 
 export interface Mutant {
   readonly kind: Kind
-  /** The seq of the original line that was touched. */
+  /** The seq of the mutated event in the original trace. */
   readonly seq: number
   readonly what: string
   readonly lines: ReadonlyArray<Line>
@@ -23,8 +23,8 @@ export type Pick = (n: number) => number
 type Edited = Line & { readonly was?: number }
 
 /**
- * Numbers the lines anew; a cause follows the line that it named, or what that line was caused by when that one is gone
- * or comes later now: no line may betray the mutation by a cause that is not there yet.
+ * Renumbers the events. A cause follows its event. If that event was dropped or now comes later, its own cause is used
+ * instead, so that no forward reference reveals the mutation.
  */
 const renumber = (lines: ReadonlyArray<Edited>, original: ReadonlyArray<Line>): ReadonlyArray<Line> => {
   const now = new Map<number, number>()
@@ -42,7 +42,7 @@ const renumber = (lines: ReadonlyArray<Edited>, original: ReadonlyArray<Line>): 
   })
 }
 
-/** States seen of each chart, and entities of each actor's chart: what a lie is chosen from. */
+/** The states of each chart and the entities of each actor's chart. Replacement values are chosen from them. */
 export interface Vocabulary {
   readonly states: ReadonlyMap<string, ReadonlyArray<StateValue>>
   readonly entities: ReadonlyMap<string, ReadonlyArray<string>>
@@ -70,7 +70,7 @@ const other = <T>(all: ReadonlyArray<T>, same: (value: T) => boolean, pick: Pick
 const withEvent = (line: Line, field: string, value: unknown): Line =>
   ({ ...line, event: { ...line.event, [field]: value } as Line["event"] })
 
-/** Changes the first field of the event whose name says what it is, by one or by a few. */
+/** Changes by a small amount a numeric field of the event whose name matches `names`. */
 const nudge = (line: Line, names: RegExp, pick: Pick): { readonly line: Line; readonly what: string } | undefined => {
   const fields = Object.entries(line.event).filter(([name, value]) => names.test(name) && typeof value === "number")
   if (fields.length === 0) return undefined
@@ -79,7 +79,7 @@ const nudge = (line: Line, names: RegExp, pick: Pick): { readonly line: Line; re
   return { line: withEvent(line, name, value + by), what: `${name} ${value} → ${value + by}` }
 }
 
-/** ms by which a line is moved: from within a period to beyond the longest grace. ASSUMED. */
+/** The distances by which an event is moved, in ms: from less than a period to more than a grace period. ASSUMED. */
 const moves_ms = [200, 2_000, 15_000, 60_000]
 
 const moved = (lines: ReadonlyArray<Line>, at: number, by_ms: number): ReadonlyArray<Line> => {
@@ -92,7 +92,7 @@ const moved = (lines: ReadonlyArray<Line>, at: number, by_ms: number): ReadonlyA
   return [...rest.slice(0, index), shifted, ...rest.slice(index)]
 }
 
-/** The next line of the same actor within reach: lines of others may stand between. */
+/** The next event of the same actor, within 200 events. */
 const partner = (lines: ReadonlyArray<Line>, at: number): number | undefined => {
   for (let i = at + 1; i < Math.min(lines.length, at + 200); i++) if (lines[i]!.actor === lines[at]!.actor) return i
   return undefined
@@ -105,7 +105,7 @@ const swapped = (lines: ReadonlyArray<Line>, a: number, b: number): ReadonlyArra
     return { ...lines[i === a ? b : a]!, at_ms: place.at_ms, clock_ms: place.clock_ms }
   })
 
-/** The mutant of `kind` at line `at`, or undefined when there is none. */
+/** The mutant of `kind` at event `at`, or undefined if there is none. */
 export const mutantAt = (
   kind: Kind, original: ReadonlyArray<Line>, at: number, vocabulary: Vocabulary, pick: Pick
 ): Mutant | undefined => {

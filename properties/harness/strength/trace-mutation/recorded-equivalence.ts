@@ -1,17 +1,17 @@
 /**
- * Which lies about a recording nobody can see: what is told then could have been recorded of a real cluster, too. Each
- * rule says why, in words that the report repeats. Whatever is not named here is a lie that somebody ought to notice.
+ * Decides which mutants of a recording are equivalent, because a real cluster could have produced them too. Each rule
+ * returns its reason for the report. Every other mutant should be detected.
  */
 import { isEvent, type Lie, type RecordedLine, revisionOf, type Story, uidOf } from
   "#properties/harness/strength/trace-mutation/recorded-history.ts"
 
 type Rule = (lie: Lie, story: Story, line: RecordedLine) => string | undefined
 
-/** Of Events nobody is promised anything: who cannot write one goes on without. Source: client-go tools/events. */
+/** Events are best effort: a component that cannot write one continues. Source: client-go tools/events. */
 const isOfEvent: Rule = (_lie, _story, { resource }) =>
   resource === "events" ? "an Event is a note that may be lost or say anything" : undefined
 
-/** The part of an object that one write can change: metadata with the spec, or the status. */
+/** Whether one write can cause the change: it affects metadata and spec, or the status, but not both. */
 const isOneWrite = (before: any, after: any): boolean => {
   const differs = (field: string): boolean => JSON.stringify(before[field]) !== JSON.stringify(after[field])
   return !(differs("spec") && differs("status"))
@@ -20,8 +20,8 @@ const isOneWrite = (before: any, after: any): boolean => {
     && JSON.stringify(before.metadata.finalizers) === JSON.stringify(after.metadata.finalizers)
 }
 /**
- * Revisions have gaps, so two writes of one writer to one part can have been one. Not where what lies between is
- * counted or ordered by the API server itself (generation, deletion, finalizers); of a pod's life each step is its own.
+ * Revisions have gaps, so two writes of one writer to one part could have been one. This excludes what the API server
+ * counts or orders (generation, deletion, finalizers), and the steps of a pod's lifecycle.
  */
 const isMerged: Rule = (lie, story, { resource, type }) => {
   if (type !== "MODIFIED" || lie.edits.size !== 1 || lie.repeats !== undefined) return undefined
@@ -33,7 +33,7 @@ const isMerged: Rule = (lie, story, { resource, type }) => {
     ? `two writes to one part of ${resource === "leases" ? "a lease" : "an object"} can have been one` : undefined
 }
 const times = /"(lastHeartbeatTime|lastTransitionTime|lastUpdateTime|renewTime)":"[^"]*"/g
-/** What is said but for its times. */
+/** The object without its timestamps and resourceVersion. */
 const saidBut = ({ object: { metadata, ...object } }: RecordedLine): string => JSON.stringify({ ...object,
   metadata: { ...metadata, resourceVersion: "", managedFields: [] } }).replace(times, "")
 const isLastHeartbeat = (before: RecordedLine, last: RecordedLine): string | undefined =>
@@ -42,7 +42,7 @@ const isLastHeartbeat = (before: RecordedLine, last: RecordedLine): string | und
     : last.resource === "leases" && before.object.spec.holderIdentity === last.object.spec.holderIdentity
     ? "a recording that ends before a lease runs out cannot show that it is not renewed" : undefined
 
-/** Nobody needs to have taken over, or to have noticed, before the lease has run out. */
+/** A missing renewal has no required consequence until the Lease expires. */
 const isNotOver: Rule = (lie, story, line) => {
   if (line.resource !== "leases") return undefined
   const later = story.from(lie.place)
@@ -53,7 +53,7 @@ const isNotOver: Rule = (lie, story, line) => {
   const lasts_ms = 1_000 * Number(before.object.spec.leaseDurationSeconds ?? 0)
   const from_ms = Date.parse(before.object.spec.renewTime)
   const name = before.object.metadata.name
-  // A node that is silent is noticed after a grace, not by its lease.
+  // A silent node is detected after the node monitor grace period, not after its Lease's duration.
   const isNodes = before.object.metadata.namespace === "kube-node-lease"
   if (end_ms - from_ms < (isNodes ? noticed_ms : lasts_ms)) {
     return "a recording that ends before a lease runs out cannot show that it is not renewed"
@@ -62,9 +62,9 @@ const isNotOver: Rule = (lie, story, line) => {
     && Date.parse(story.lines[place]!.at!) > from_ms + lasts_ms + late_ms)
     ? "of a leader that does nothing any more nobody can tell that it does not lead" : undefined
 }
-/** A write that was begun while the lease ran may come so much later. */
-const late_ms = 10_000 // As the promise has it.
-/** node-monitor-grace-period, 50 s, and a round. */
+/** A write that began while the Lease was valid may be committed this much later. */
+const late_ms = 10_000 // The same as in the property.
+/** node-monitor-grace-period (50 s), plus a monitor period with a margin. */
 const noticed_ms = 60_000
 const actsFor = (story: Story, place: number, leader: string): boolean => {
   const { object, resource, type } = story.lines[place]!
@@ -77,8 +77,8 @@ const actsFor = (story: Story, place: number, leader: string): boolean => {
     && story.before(place)?.object.status.replicas !== object.status.replicas
 }
 
-/** Nothing but leases, Events and heartbeats is told for so long before the end: then it is at rest. */
-const rest_ms = 1_000 // As the judge has it.
+/** A recording is quiescent if only Leases, Events and heartbeats change for this long before its end. */
+const rest_ms = 1_000 // The default of `judge --rest`.
 const isLeft: Rule = (lie, story) => {
   if (lie.path !== undefined || ![...lie.edits.values()].every((edit) => edit === undefined)) return undefined
   const end_ms = Date.parse(story.lines.findLast(({ at }) => at !== undefined)!.at!)
@@ -88,7 +88,7 @@ const isLeft: Rule = (lie, story) => {
     && story.nextOf([...lie.edits.keys()].at(-1)!) === undefined
     ? "what is not done when a recording ends in the midst of it may be done later" : undefined
 }
-/** Two versions that differ in what their writer's clock said, which may be set back. */
+/** Two versions that differ only in timestamps, because the writer's clock may be set back. */
 const isOnlyTimes: Rule = ({ other }, story, line) => {
   if (other === undefined || uidOf(line) !== uidOf(story.lines[other]!)) return undefined
   return line.type === "MODIFIED" && story.lines[other]!.type === "MODIFIED"
@@ -97,7 +97,7 @@ const isOnlyTimes: Rule = ({ other }, story, line) => {
 }
 
 const stranger = (a: RecordedLine, b: RecordedLine): boolean => {
-  // Where it stands itself, and under which name, is no word about a namesake elsewhere.
+  // The object's own name and namespace are not references to another object of that name.
   const { managedFields: _, name: _name, namespace, ...metadata } = a.object.metadata
   if (b.resource === "namespaces" && b.object.metadata.name === namespace) return false
   const text = JSON.stringify({ ...a.object, metadata })
@@ -105,7 +105,7 @@ const stranger = (a: RecordedLine, b: RecordedLine): boolean => {
 }
 const ownerOf = ({ object }: RecordedLine): any =>
   object.metadata.ownerReferences?.find(({ controller }: any) => controller === true)
-/** Made side by side, in any order. Pods of a StatefulSet, and sets of a Deployment, are made one after the other. */
+/** Owners that create pods concurrently. A StatefulSet's pods and a Deployment's ReplicaSets are created in order. */
 const inParallel: ReadonlySet<string> = new Set(["ReplicaSet", "DaemonSet", "Job"])
 const areApart = (a: RecordedLine, b: RecordedLine): boolean => {
   const [mine, others] = [ownerOf(a), ownerOf(b)]
@@ -119,18 +119,18 @@ const isOfStatus = (story: Story, place: number): boolean => {
     && JSON.stringify({ ...before.object, metadata: before.object.metadata.generation, status: 0 })
       === JSON.stringify({ ...line.object, metadata: line.object.metadata.generation, status: 0 })
 }
-/** Two of one owner whose controller's workers tell of them, each for itself. */
+/** Status writes to two ReplicaSets, which the controller's workers make independently. */
 const areTold = (story: Story, place: number, other: number): boolean =>
   uidOf(story.lines[place]!) !== uidOf(story.lines[other]!) && story.lines[place]!.resource === "replicasets"
   && isOfStatus(story, place) && isOfStatus(story, other)
 const isOfNoOrder: Rule = (lie, story, line) => {
   const { other } = lie
-  // What arrives in another order than that of its revisions is a watch's own fault.
+  // Events that arrive out of revision order are always the watch's fault.
   if (other === undefined || revisionOf(lie.edits.get(lie.place)!) !== revisionOf(line)) return undefined
   return areApart(line, story.lines[other]!) || areTold(story, lie.place, other)
     ? "writes to two objects that know nothing of each other have no order" : undefined
 }
-/** It stays between its neighbours in its watch, is nobody else's, and passes only what knows nothing of it. */
+/** A changed revision that keeps its order in its watch, is unused, and passes only unrelated events. */
 const isInGap: Rule = (lie, story, line) => {
   const now = lie.edits.get(lie.place)
   if (lie.other !== undefined || now === undefined || lie.edits.size !== 1) return undefined
@@ -143,7 +143,7 @@ const isInGap: Rule = (lie, story, line) => {
     ? "between what is watched there are revisions of what is not" : undefined
 }
 
-/** Fields by the reason for which they may say what they like; `first` where that holds only of its whole life. */
+/** Fields that may have any value, with the reason and the kinds to which it applies. */
 const free: ReadonlyArray<readonly [reason: string, path: RegExp, kinds?: RegExp]> = [
   ["a message is for people", /^status\.conditions\.\d+\.message$/],
   ["notes and labels that no controller reads are anybody's",
@@ -170,7 +170,7 @@ const isFree: Rule = ({ path }, _story, { resource = "" }) => {
     : free.find(([, fields, kinds]) => fields.test(text) && kinds?.test(resource) !== false)?.[0]
 }
 
-/** Told once, and never again: nothing in the recording can contradict it. */
+/** An object that appears only once, so that nothing in the recording can contradict it. */
 const isAlone: Rule = ({ path }, story, line) => {
   if (path === undefined || line.type !== "ADDED" || story.nextOf(story.lines.indexOf(line)) !== undefined) {
     return undefined
@@ -180,7 +180,7 @@ const isAlone: Rule = ({ path }, story, line) => {
   return isName && ownerOf(line) === undefined
     ? "of what is told once any name, uid and time are as good" : undefined
 }
-/** Whoever made it may have made it otherwise: content of what a user wrote, from its creation on. */
+/** A user-written field that is changed from the object's creation on: the user could have written that value. */
 const isAuthored: Rule = ({ edits, path }, story, line) => {
   if (path === undefined || line.type !== "ADDED" || edits.size !== story.of(story.lines.indexOf(line)).length) {
     return undefined
@@ -198,7 +198,7 @@ const isAuthored: Rule = ({ edits, path }, story, line) => {
       : "whoever made it may have made it so" : undefined
 }
 
-/** A user may take it away, and nobody has to put it back. */
+/** A field that a user may remove, and that no controller has to restore. */
 const isUsersToTake: Rule = (lie, story, line) => {
   if (lie.path !== undefined || lie.edits.size === 0) return undefined
   const edit = lie.edits.get(lie.place)
@@ -209,7 +209,7 @@ const isUsersToTake: Rule = (lie, story, line) => {
   return last.type === "DELETED" && line.type !== "ADDED"
     ? "an owner may be taken away, and who is about to go is not adopted" : undefined
 }
-/** Nobody is told of it by anybody else, and it was not asked to go. */
+/** A dropped deletion of an object that nothing refers to and that was not terminating. */
 const isNotMissed: Rule = (lie, story, line) => {
   if (line.type !== "DELETED" || lie.edits.get(lie.place) !== undefined || lie.edits.size !== 1) return undefined
   if (line.object.metadata.deletionTimestamp !== undefined || ownerOf(line) !== undefined) return undefined
@@ -218,16 +218,16 @@ const isNotMissed: Rule = (lie, story, line) => {
   return isNamed ? undefined : "that nobody deleted what nobody needs is as good"
 }
 
-/** Only the servers' own collector looks at it. */
+/** Only the API servers' own Lease garbage collector reads an API server's Lease. */
 const isServersLease: Rule = ({ edits, place }, _story, { object, resource }) => resource === "leases"
   && object.metadata.name.startsWith("apiserver-") && edits.get(place) === undefined
   ? "nobody acts on an API server's own lease" : undefined
-/** Who put it there may let it stay. */
+/** The owner of a finalizer may leave it in place indefinitely. */
 const isHeld: Rule = ({ edits, path }, _story, { object: { metadata } }) => path === undefined && edits.size > 0
   && [...edits.values()].every((edit) => edit === undefined) && (metadata.finalizers ?? []).length > 0
   && metadata.deletionTimestamp !== undefined ? "whoever holds an object by a finalizer may hold it for ever"
   : undefined
-/** Of a pod that is never bound: the scheduler has not been heard of since. */
+/** A dropped binding, after which the scheduler shows no further activity. */
 const isUnheard: Rule = ({ edits, place }, story, line) => {
   if (line.resource !== "pods" || edits.get(place) !== undefined || line.object.spec.nodeName === undefined) {
     return undefined
@@ -240,13 +240,13 @@ const isUnheard: Rule = ({ edits, place }, story, line) => {
     : "a scheduler that has not been heard of since may be gone"
 }
 
-/** By kind: whose selectors are about its labels. */
+/** For each resource, the resources whose selectors match its labels. */
 const selecting: Readonly<Record<string, ReadonlyArray<string>>> = {
   jobs: [], deployments: [], statefulsets: [], daemonsets: [], leases: [],
   pods: ["replicasets", "statefulsets", "daemonsets", "jobs", "services", "poddisruptionbudgets"],
   replicasets: ["deployments"]
 }
-/** No selector asks for it, or nobody adopts or releases it any more. */
+/** A changed label that no selector uses, or on an object that is no longer adopted or released. */
 const isNotSelected: Rule = ({ edits, path, place }, story, line) => {
   const selectors = selecting[line.resource ?? ""]
   if (selectors === undefined || path?.[1] !== "labels") return undefined
@@ -263,10 +263,10 @@ const rules: ReadonlyArray<Rule> = [isServersLease, isHeld, isUnheard, isNotSele
   isNotOver, isOfNoOrder, isInGap, isFree, isAlone, isAuthored,
   isUsersToTake, isNotMissed]
 
-/** Why the lie is none that a watch could show; undefined: it is one. */
+/** The reason why the mutant is equivalent; undefined if it is not. */
 export const whyEquivalent = (kind: string, lie: Lie, story: Story): string | undefined => {
   const line = story.lines[lie.place]!
-  // What arrives twice or out of order no server may send, whatever it says.
+  // No server may send an event twice or out of order, whatever its content.
   if (kind === "told twice" || kind === "arrives out of order") return undefined
   const ofEvent = kind === "revision" ? undefined : isOfEvent(lie, story, line)
   if (ofEvent !== undefined && kind !== "creation dropped") return ofEvent

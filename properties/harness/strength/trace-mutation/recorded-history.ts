@@ -1,6 +1,4 @@
-/**
- * A recording as the teeth see it: its parsed lines, and of each object the events that tell of it, in their order.
- */
+/** A recording prepared for mutation: its parsed lines, and the watch events of each object in order. */
 import type { Pick } from "#properties/harness/strength/trace-mutation/mutate.ts"
 
 /** A line of a recording, parsed. */
@@ -22,7 +20,7 @@ export const nameOf = ({ object, resource }: RecordedLine): string =>
 
 export class Story {
   readonly lines: Recorded
-  /** Places of all events. */
+  /** The indexes of all watch events. */
   readonly events: ReadonlyArray<number>
   readonly #byObject = new Map<string, Array<number>>()
   readonly #byResource = new Map<string, Array<number>>()
@@ -40,7 +38,7 @@ export class Story {
     }
   }
 
-  /** Where the object of that line is told of, in order. */
+  /** The indexes of all events of the object at `place`, in order. */
   of(place: number): ReadonlyArray<number> {
     return this.#byObject.get(uidOf(this.lines[place]!))!
   }
@@ -55,17 +53,17 @@ export class Story {
     const places = this.of(place)
     return places[places.indexOf(place) + 1]
   }
-  /** The next event of that kind. */
+  /** The next event of the same resource. */
   neighbour(place: number): number | undefined {
     const places = this.#byResource.get(this.lines[place]!.resource!)!
     return places[places.indexOf(place) + 1]
   }
-  /** This line and what is told of its object later. */
+  /** This event and the later events of its object. */
   from(place: number): ReadonlyArray<number> {
     const places = this.of(place)
     return places.slice(places.indexOf(place))
   }
-  /** Objects of a kind as they are told last before that place: what is there. */
+  /** The objects of a resource that exist just before `place`. */
   present(resource: string, place: number): ReadonlyArray<any> {
     const there = new Map<string, any>()
     for (const at of this.#byResource.get(resource) ?? []) {
@@ -82,16 +80,16 @@ export class Story {
   }
 }
 
-/** One lie. Whatever is not told of is as it was recorded. */
+/** One mutant. Lines that it does not mention are unchanged. */
 export interface Lie {
   readonly what: string
-  /** The first line that is touched. */
+  /** The first mutated line. */
   readonly place: number
-  /** Lines told otherwise; undefined: not told. */
+  /** Replaced lines; undefined drops the line. */
   readonly edits: ReadonlyMap<number, RecordedLine | undefined>
-  /** Told once more, right behind the line. */
+  /** Lines that are duplicated. */
   readonly repeats?: ReadonlySet<number>
-  /** Of a field. */
+  /** The path of the mutated field. */
   readonly path?: ReadonlyArray<string>
   readonly other?: number
 }
@@ -101,7 +99,7 @@ export const told = ({ edits, repeats }: Lie, lines: Recorded): Recorded => line
   return edited === undefined ? [] : repeats?.has(place) === true ? [edited, edited] : [edited]
 })
 
-/** Undefined: such a lie cannot be told at that place. */
+/** Returns undefined if the mutation does not apply at that place. */
 export type Liar = (story: Story, place: number, pick: Pick) => Lie | undefined
 
 export const edited = (line: RecordedLine, change: (object: any) => void): RecordedLine => {
@@ -109,7 +107,7 @@ export const edited = (line: RecordedLine, change: (object: any) => void): Recor
   change(object)
   return { ...line, object }
 }
-/** The same change at each of these places. */
+/** Applies the same change at each of these places. */
 export const editedAt = (
   { lines }: Story, places: ReadonlyArray<number>, change: (object: any) => void
 ): ReadonlyMap<number, RecordedLine> => new Map(places.map((place) => [place, edited(lines[place]!, change)]))

@@ -1,6 +1,6 @@
 /**
- * Lies about any event of a recording: it is not told, told twice, told at another's place; a field of it is another,
- * in that event alone or from there on.
+ * Mutations that apply to any event of a recording: dropping, duplicating or reordering it, and changing a field in
+ * that event alone or from then on.
  */
 import { edited, editedAt, type Liar, nameOf, type RecordedLine, revisionOf, type Story, withoutAll }
   from
@@ -15,7 +15,7 @@ const dropped = (type: string): Liar => ({ lines }, place) => lines[place]!.type
 const repeated: Liar = ({ lines }, place) =>
   ({ what: `${whatOf(lines[place]!)} is told twice`, place, edits: new Map(), repeats: new Set([place]) })
 
-/** Two lines change places; the times of arrival stay where they were. */
+/** Swaps two lines but not their arrival times. */
 const exchanged = (a: RecordedLine, b: RecordedLine): [RecordedLine, RecordedLine] => [
   { ...b, ...(a.at === undefined ? {} : { at: a.at }) }, { ...a, ...(b.at === undefined ? {} : { at: b.at }) }]
 
@@ -31,7 +31,7 @@ const arrivesLate: Liar = (story, place) => {
 const withRevision = (line: RecordedLine, revision: number): RecordedLine => edited(line, (object) => {
   object.metadata.resourceVersion = String(revision)
 })
-/** As if the second had been committed first: revisions stay where they were. */
+/** Swaps two changes but not their revisions, as if the second had been committed first. */
 const reordered = (which: (story: Story, place: number) => number | undefined): Liar => (story, place) => {
   const other = which(story, place)
   if (other === undefined) return undefined
@@ -49,7 +49,7 @@ const revised: Liar = ({ lines }, place, pick) => {
     : { what: `${whatOf(line)} is ${revision}`, place, edits: new Map([[place, withRevision(line, revision)]]) }
 }
 
-/** What a field's path leads to, and the way there. */
+/** Collects the paths of all scalar fields. */
 const leavesOf = (value: unknown, path: ReadonlyArray<string>, into: Array<ReadonlyArray<string>>): void => {
   if (typeof value !== "object" || value === null) {
     if (value !== null) into.push(path)
@@ -64,14 +64,14 @@ const put = (object: any, path: ReadonlyArray<string>, value: unknown): void => 
 const stamp = /^\d{4}-\d\d-\d\dT/
 const opposites: Readonly<Record<string, string>> = { True: "False", False: "True", Unknown: "True", Pending: "Running",
   Running: "Pending", Succeeded: "Failed", Failed: "Succeeded" }
-/** Another value that could stand there. */
+/** Another plausible value. */
 const otherThan = (value: unknown): unknown => typeof value === "number" ? value + 1
   : typeof value === "boolean" ? !value
     : typeof value !== "string" ? "other"
       : stamp.test(value) ? new Date(Date.parse(value) + 3_600_000).toISOString().replace(/\.\d+/, "")
         : opposites[value] ?? (/^\d+$/.test(value) ? String(Number(value) + 1) : `${value}x`)
 
-/** Who wrote which field is the server's account of its clients; the revision is a lie of its own. */
+/** managedFields is the server's bookkeeping, and the resourceVersion has a mutation of its own. */
 const isOfServer = ([first, second]: ReadonlyArray<string>): boolean =>
   first === "metadata" && (second === "managedFields" || second === "resourceVersion")
 

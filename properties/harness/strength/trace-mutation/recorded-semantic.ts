@@ -1,6 +1,6 @@
 /**
- * Lies with a meaning: what a scheduler, a kubelet, a controller or an API server must not do or leave undone, told
- * consistently from there on.
+ * Semantic mutations: misbehaviour of a scheduler, a kubelet, a controller or an API server, applied consistently to
+ * the rest of the recording.
  */
 import { edited, editedAt, type Liar, nameOf, type Story, withoutAll } from
   "#properties/harness/strength/trace-mutation/recorded-history.ts"
@@ -8,7 +8,7 @@ import { edited, editedAt, type Liar, nameOf, type Story, withoutAll } from
 const isOf = (story: Story, place: number, resource: string, type?: string): boolean =>
   story.lines[place]!.resource === resource && (type === undefined || story.lines[place]!.type === type)
 
-/** The event that binds a pod: it has a node now, and had none. */
+/** True of the event in which a pod gets its nodeName. */
 const isBinding = (story: Story, place: number): boolean => isOf(story, place, "pods", "MODIFIED")
   && story.lines[place]!.object.spec.nodeName !== undefined
   && story.before(place) !== undefined && story.before(place)!.object.spec.nodeName === undefined
@@ -27,11 +27,11 @@ const firstOfNode = (story: Story, name: string): number | undefined =>
 const toUnknownNode: Liar = (story, place) => isBinding(story, place)
   ? onto(story, place, "nowhere", "which is not there") : undefined
 
-/** Its node was cordoned before, as if somebody had done so: told of the node from its first event on. */
+/** Binds the pod to a cordoned node. */
 const toCordonedNode: Liar = (story, place, pick) => {
   if (!isBinding(story, place)) return undefined
   const { tolerations = [] } = story.lines[place]!.object.spec
-  // A DaemonSet's pods may be there all the same.
+  // A pod that tolerates the taint, such as a DaemonSet's, may be bound there.
   const isTolerant = tolerations.some(({ key, operator }: any) => key === "node.kubernetes.io/unschedulable"
     || (key === undefined && operator === "Exists"))
   if (isTolerant) return undefined
@@ -49,7 +49,7 @@ const toCordonedNode: Liar = (story, place, pick) => {
         { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }]
     }) }
 }
-/** It asks for more than its node has, from its creation on; so does its template, if it has one. */
+/** Makes a bare pod request more than its node has, from its creation on. */
 const whereNoRoomIs: Liar = (story, place) => {
   if (!isBinding(story, place)) return undefined
   const pod = story.lines[place]!.object
@@ -60,7 +60,7 @@ const whereNoRoomIs: Liar = (story, place) => {
     }) }
 }
 
-/** Its node is told to have room for none but the first of its pods. */
+/** Lowers the node's allocatable pods below the number that are bound to it. */
 const beyondAllocatable: Liar = (story, place) => {
   if (!isBinding(story, place)) return undefined
   const { nodeName } = story.lines[place]!.object.spec
@@ -74,7 +74,7 @@ const beyondAllocatable: Liar = (story, place) => {
     }) }
 }
 
-/** The pod is not there: what a node that is well does not do before its grace is over. */
+/** Removes a running pod from a healthy node before its grace period is over. */
 const evictedEarly: Liar = (story, place) => {
   if (!isOf(story, place, "pods", "MODIFIED")) return undefined
   const line = story.lines[place]!
@@ -86,7 +86,10 @@ const evictedEarly: Liar = (story, place) => {
   return { what: `${nameOf(line)} is removed while it runs, undeleted`, place, edits: new Map([
     ...withoutAll(story.from(place)), [place, { ...line, type: "DELETED" }]]) }
 }
-/** Of who was being deleted the last finalizer may go with it: a watch shows the state before. So it was not. */
+/**
+ * Removes a non-terminating object that has a finalizer. For a terminating one that would be valid, because the watch
+ * shows the state before the last finalizer was removed.
+ */
 const withFinalizers: Liar = (story, place) => {
   const line = story.lines[place]!
   if (line.type !== "DELETED" || line.object.metadata.deletionTimestamp !== undefined) return undefined
@@ -105,7 +108,7 @@ const terminatesForEver: Liar = (story, place) => {
 const renewalLost: Liar = (story, place) => isOf(story, place, "leases", "MODIFIED")
   ? { what: `${nameOf(story.lines[place]!)} is not renewed at ${story.lines[place]!.at}`, place,
     edits: withoutAll([place]) } : undefined
-/** Never renewed again while its node or holder is told to be well. */
+/** Drops all further renewals of a Lease, although its node or holder stays healthy. */
 const renewalsLost: Liar = (story, place) => {
   if (!isOf(story, place, "leases", "MODIFIED")) return undefined
   return { what: `${nameOf(story.lines[place]!)} is not renewed any more from ${story.lines[place]!.at}`, place,

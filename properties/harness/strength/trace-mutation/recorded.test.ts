@@ -1,4 +1,4 @@
-/** Lies about recordings: a small synthetic one, and those of a real Kubernetes. */
+/** Mutants of recordings: of a small synthetic one, and of those of real clusters. */
 import { describe, expect, it } from "vitest"
 import { Chance } from "#impl/sim/draws.ts"
 import { charts } from "#model/cluster.ts"
@@ -27,8 +27,8 @@ const lieAt = (kind: string, place: number) => {
   return { why: whyEquivalent(kind, lie, story), found: rejected(told(lie, small), judging) }
 }
 
-describe("lies about a recording", () => {
-  it("are none if nothing is changed", () => {
+describe("mutants of a recording", () => {
+  it("are not reported if nothing is changed", () => {
     expect(rejected(small, judging)).toBeUndefined()
   })
   it.each([["creation dropped", 3], ["told twice", 4], ["arrives out of order", 4],
@@ -37,19 +37,19 @@ describe("lies about a recording", () => {
     expect(why).toBeUndefined()
     expect(found).toBeDefined()
   })
-  it("are equivalent where two writes can have been one, and then nobody objects", () => {
+  it("are equivalent, and accepted, if two writes could have been one", () => {
     expect(lieAt("change dropped", 4)).toEqual({ why: "two writes to one part of an object can have been one",
       found: undefined })
   })
-  it("cannot be measured of a recording that is rejected as it is", () => {
+  it("cannot be measured on a recording that already has a violation", () => {
     const bite = () => teethOfRecordings([{ file: "f", lines: [...small, small[3]!] }],
       { ...judging, perKind: 1, pick: () => 0 })
     expect(bite).toThrow(/rejected before it is mutated/)
   })
 })
 
-describe("of the lies about a real Kubernetes", () => {
-  it("most are noticed", () => {
+describe("of the mutants of real recordings", () => {
+  it("most are detected", () => {
     const chance = new Chance(2)
     const files = recordings.map((file) => ({ file, lines: realRecords<RecordedLine>(file) }))
     const { scores } = teethOfRecordings(files, { ...judging, perKind: 8,

@@ -1,6 +1,6 @@
 /**
- * Would charts and promises notice a lie about somebody else's cluster? Recordings are mutated in memory and judged
- * again as `plimsoll judge` judges them.
+ * Trace mutation testing on recordings of real clusters. They are mutated in memory, and checked as `plimsoll judge`
+ * checks them.
  */
 import type { AnyStateMachine } from "xstate"
 import { ForeignJudge } from "#properties/harness/check/external/checker.ts"
@@ -45,13 +45,13 @@ export interface RecordedSurvivor {
 export interface RecordedTeeth {
   readonly scores: Readonly<Record<string, RecordedScore>>
   readonly survivors: ReadonlyArray<RecordedSurvivor>
-  /** How many were held to be equivalent, by reason. */
+  /** The number of equivalent mutants, by reason. */
   readonly reasons: Readonly<Record<string, number>>
-  /** The rule held them to be equivalent, and they are rejected all the same: so they are lies, and it is too wide. */
+  /** Mutants that a rule classified as equivalent and that were rejected all the same, so the rule is too wide. */
   readonly contradicted: ReadonlyArray<RecordedSurvivor & { readonly why: string; readonly message: string }>
 }
 
-/** What it breaks first, if anything. */
+/** The first violation in the recording, if any. */
 export const rejected = (
   lines: Recorded, { charts, properties }: Judging
 ): Rejected | undefined => {
