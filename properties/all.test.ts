@@ -52,8 +52,10 @@ describe("all properties", () => {
 })
 
 describe("released names", () => {
-  it("belong to properties that still exist", () => {
-    expect(Object.keys(released).filter((id) => !ids.includes(id))).toEqual([])
+  it("belong to properties that still exist, or to their aliases", () => {
+    const aliases = properties.flatMap((property) => property.aliases ?? [])
+    expect(aliases.filter((alias, i) => ids.includes(alias) || aliases.indexOf(alias) !== i)).toEqual([])
+    expect(Object.keys(released).filter((id) => !ids.includes(id) && !aliases.includes(id))).toEqual([])
   })
   it("each lead to one id", () => {
     const pairs = Object.entries(released).flatMap(([id, names]) => names.map((name) => [id, name]))

@@ -61,6 +61,9 @@ export interface Part {
   settle?(): void
 }
 
+/** The history without the methods that feed it. */
+export type ReadHistory = Omit<History, "asOf" | "forget" | "hear" | "settle" | "without">
+
 export class History {
   readonly #now: Now = { seq: -1, revision: Infinity, at_ms: 0 }
   readonly #then: Moment = { seq: -1, revision: Infinity }

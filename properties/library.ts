@@ -1,14 +1,39 @@
 /** The entry point of `import … from "plimsoll"`. docs/library.md describes it. */
 import { properties as all } from "#properties/all.ts"
+import type { Given, Judged } from "#properties/harness/check/external.ts"
+import type { Conclusion } from "#properties/harness/check/external/conclusion.ts"
 import type { Property } from "#properties/property.ts"
+import { releasedName } from "#properties/released-names.ts"
 
 export { holds, runInput } from "#properties/harness/campaign/arbitrary.ts"
 export type { Failure } from "#properties/harness/shrink.ts"
 export type { RunInput } from "#properties/harness/generators/run-input.ts"
-export type { Property, UserProperty } from "#properties/property.ts"
+export type { Verdict } from "#properties/harness/check/external/verdict.ts"
+export { afterFault, clockSkew, recentFault } from "#properties/exemptions.ts"
+export type { ReadHistory as History } from "#properties/history.ts"
+export type { Version, View } from "#properties/history/kept.ts"
+export { always, eventually, leadsTo, sometimes } from "#properties/property.ts"
+export type {
+  Always, Checked, Context, Each, EventContext, Eventually, Exemption, LeadsTo, Obligation, Property, Sometimes,
+  Subject, Unless, UserProperty
+} from "#properties/property.ts"
 
 /** Every property that `plimsoll check` checks. */
 export const properties: ReadonlyArray<Property> = all
 
-/** The name of `properties` in release 0.1.0. */
-export const promises: ReadonlyArray<Property> = all
+/** `properties` as release 0.1.0 exported them: one that was merged into another is still found by its name. */
+export const promises: ReadonlyArray<Property> = all.flatMap((property) => [property,
+  ...(property.aliases ?? []).map((id) => ({ ...property, id, name: releasedName(id) ?? id }))])
+
+export type JudgeOptions = Omit<Given, "onProgress">
+export type JudgeResult = Conclusion & Judged
+
+/** Checks recordings, audit logs or a trace as `plimsoll judge` does. Rejects if a file or an option is invalid. */
+export const judge = async (
+  files: string | ReadonlyArray<string>, options: JudgeOptions = {}
+): Promise<JudgeResult> => {
+  const [{ judgeFiles }, { conclusionOf }] = await Promise.all([
+    import("#properties/harness/check/external.ts"), import("#properties/harness/check/external/conclusion.ts")])
+  const judged = await judgeFiles([files].flat(), options)
+  return { ...conclusionOf(judged), ...judged }
+}

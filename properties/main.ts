@@ -10,6 +10,7 @@ import { CliError, CliOutput, Command } from "effect/cli"
 import { helpText, plimsoll } from "#properties/harness/cli/command-tree.ts"
 import { BadInput, ExitWith, version } from "#properties/harness/cli/outcome.ts"
 import { guardOutput } from "#properties/harness/cli/output.ts"
+import { withRepeatedFlags } from "#properties/harness/cli/selection-flags.ts"
 
 /** Requested help goes to stdout. A usage error goes to stderr, with a pointer to the help. */
 const presenter: CliOutput.Presenter = {
@@ -43,7 +44,7 @@ const exitCode = (exit: Exit.Exit<void, unknown>): number => {
 }
 
 guardOutput()
-const main = Command.runWith(plimsoll, { version, renderErrors: true })(process.argv.slice(2)).pipe(
+const main = Command.runWith(plimsoll, { version, renderErrors: true })(withRepeatedFlags(process.argv.slice(2))).pipe(
   Effect.provideService(CliOutput.Presenter, presenter),
   Effect.provide(NodeServices.layer)
 )

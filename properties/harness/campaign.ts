@@ -19,6 +19,7 @@ import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { Memory } from "#properties/harness/campaign/memory.ts"
 import { nameOf, Tally, type Ran, type Summary } from "#properties/harness/campaign/tally.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
 
 export interface CampaignOptions extends Options {
   readonly seed: number
@@ -51,7 +52,7 @@ export interface CampaignOptions extends Options {
   /** Called at the start of each epoch, with the index of its first run and its weights. */
   readonly epoch?: (run: number, weights: Weights) => void
   /** Called after each run. */
-  readonly each?: (ran: Ran) => void
+  readonly each?: (ran: Ran, cases: CaseCounts) => void
   readonly memory?: Pick<Memory, "isFull">
 }
 
@@ -162,7 +163,7 @@ class Campaign {
       ...(broken === undefined ? {} : { broken, input })
     }
     this.#tally.add(ran)
-    this.#options.each?.(ran)
+    this.#options.each?.(ran, run.cases())
     return true
   }
 

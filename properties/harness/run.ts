@@ -107,7 +107,8 @@ export class Run {
 
   /** How often each property's premise was true, and how often it was exempted. */
   cases(): CaseCounts {
-    return this.#checker.monitors.cases
+    const all = Object.entries(this.#checker.monitors.cases)
+    return Object.fromEntries(all.filter(([id]) => !this.#checker.isOnlyAwaited(id)))
   }
 
   /** A panic's event has no stack, which would differ between machines. The report adds it. */

@@ -23,8 +23,9 @@ import { judgeOwn } from "#properties/harness/read/formats/trace.ts"
 import { type Opened, openFiles, type Source, sourceOf } from "#properties/harness/read/source.ts"
 import { watchOrder } from "#properties/harness/read/streams.ts"
 import { storedId } from "#properties/harness/check/stored-id.ts"
+import { type Choice, select, type Selection } from "#properties/harness/check/selection.ts"
 
-export interface Given {
+export interface Given extends Choice {
   readonly ahead_ms?: number
   readonly rest_ms?: number
   /** "COMPONENT.FLAG=VALUE". */
@@ -50,6 +51,8 @@ export interface Judged {
   /** What became of the records of each file. */
   readonly inputs: ReadonlyArray<Accounted>
   readonly incomplete: ReadonlyArray<Shortfall>
+  /** Present if --only or --skip left properties out of `verdicts`. */
+  readonly isNarrowed?: true
   readonly unusedAllowances: ReadonlyArray<Allowance>
 }
 
@@ -99,7 +102,8 @@ const checkCluster = async (
 }
 
 const check = async (
-  files: ReadonlyArray<Opened>, allowances: ReadonlyArray<Allowance>, given: Given & { readonly sortsAudit: boolean }
+  files: ReadonlyArray<Opened>, allowances: ReadonlyArray<Allowance>, { all, ids, isNarrowed }: Selection,
+  given: Given & { readonly sortsAudit: boolean }
 ): Promise<Judged> => {
   const facts = newFacts()
   const sources = files.map((opened) => sourceOf(opened, facts))
@@ -112,7 +116,7 @@ const check = async (
   const flags = (given.flags ?? []).map(givenFlag)
   const onBatch = (): void => given.onProgress?.(files.reduce((sum, { input }) => sum + input.bytes.read, 0),
     files.reduce((sum, { input }) => sum + input.bytes.size, 0))
-  const judge = new ForeignJudge({ charts, properties: allProperties, allowances, onBatch,
+  const judge = new ForeignJudge({ charts, properties: all.filter(({ id }) => ids.has(id)), allowances, onBatch,
     hasRequestsAt: (at_ms) => !facts.hasTimes || facts.audited === undefined ||
       (at_ms >= facts.audited[0] && at_ms <= facts.audited[1]),
     limits: () => limitsOf(facts.flags, flags), ...isRun ? { isOwn: true } : trace ? {} : { told: inRecordings },
@@ -125,7 +129,8 @@ const check = async (
     isSnapshot && one.verdict === "held" && (one.times === 0 || one.kind === "eventually")
       ? { ...one, times: 0, verdict: "not judged", ...needsHistory } : one)
     .map((one) => facts.namespace === undefined ? one : withinOneNamespace(one))
-  const isConfirmed = recorded === undefined ||
+    .filter(({ id }) => ids.has(id))
+  const isConfirmed = recorded === undefined || (!ids.has(recorded) && all.some(({ id }) => id === recorded)) ||
     verdicts.some(({ id, verdict }) => id === recorded && (verdict === "broken" || verdict === "allowed"))
   const unconfirmed = isConfirmed ? []
     : [`${recorded}: the trace records a violation that its events alone do not show; \`plimsoll replay\` reruns it`]
@@ -133,7 +138,7 @@ const check = async (
     verdicts, lines: judge.lines, notes: facts.notes, undecided: [...judge.undecided(heard), ...unconfirmed],
     gaps: judge.gaps.map(({ at_ms, why }) => ({ at: stampOf(at_ms), why })),
     unknownCharts: [...judge.unknownCharts.values()], inputs: facts.accounts.map(({ accounted }) => accounted),
-    incomplete: facts.shortfalls,
+    incomplete: facts.shortfalls, ...isNarrowed ? { isNarrowed } : {},
     unusedAllowances: allowances.filter((allowance) => !verdicts.some(({ allowed = [], id }) =>
       allowed.some(({ object }) => allows(allowance, id, object))))
   }
@@ -141,13 +146,14 @@ const check = async (
 
 /** `paths` may be files, directories, glob patterns or "-". Throws BadInput. */
 export const judgeFiles = async (paths: ReadonlyArray<string>, given: Given = {}): Promise<Judged> => {
-  const ids = new Set([...Object.keys(charts), ...allProperties.map(({ id }) => id), watchOrder.id])
+  const selection = select(allProperties, given, [watchOrder.id])
+  const ids = new Set([...Object.keys(charts), ...selection.all.map(({ id }) => id), watchOrder.id])
   const allowances = given.allow === undefined ? [] : readAllowances(given.allow, ids)
   const files = await openFiles(paths)
   try {
-    return await check(files, allowances, { ...given, sortsAudit: false })
+    return await check(files, allowances, selection, { ...given, sortsAudit: false })
   } catch (error) {
     if (!(error instanceof UnsortedLog) || files.some(({ input }) => !input.isRereadable)) throw error
-    return check(files, allowances, { ...given, sortsAudit: true })
+    return check(files, allowances, selection, { ...given, sortsAudit: true })
   }
 }

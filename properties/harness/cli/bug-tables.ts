@@ -9,11 +9,11 @@ import { packageFile } from "#properties/harness/package-files.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 import { bugs } from "#properties/harness/strength/bugs/catalogue.ts"
 import { type Defect, defects } from "#properties/harness/strength/bugs/sieve.ts"
-import { idOfName } from "#properties/released-names.ts"
+import { storedId } from "#properties/harness/check/stored-id.ts"
 import type { Regression } from "#traces/regression.ts"
 
 /** The id of the property that an earlier release named by this sentence. Any other text is returned as it is. */
-export const idOf = (name: string): string => idOfName(name) ?? name
+export const idOf = (name: string): string => storedId({ property: name })
 
 /** Follows a violated property that the catalogue does not list for the bug. */
 export const unexpected = " (not what the catalogue names)"

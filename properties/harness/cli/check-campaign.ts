@@ -25,6 +25,9 @@ const shardOf = (text = "1/1"): { readonly index: number; readonly count: number
   return { index, count }
 }
 
+const isSelective = ({ only, properties, skip }: CheckFlags): boolean =>
+  properties !== undefined || only.length + skip.length > 0
+
 const validate = (given: CheckFlags): void => {
   if (given.shard !== undefined && given.seed === undefined) {
     throw new BadInput({ message: "--shard needs --seed N: all shards of a campaign use the same seed" })
@@ -34,6 +37,9 @@ const validate = (given: CheckFlags): void => {
   }
   if (given.bug !== undefined && given.crashEachWrite !== undefined) {
     throw new BadInput({ message: "--bug and --crash-each-write cannot be combined" })
+  }
+  if (isSelective(given) && given.crashEachWrite !== undefined) {
+    throw new BadInput({ message: "--properties, --only and --skip cannot be combined with --crash-each-write" })
   }
   atLeast("runs", given.runs, 1)
   atLeast("minutes", given.minutes, 0.001)
@@ -49,12 +55,13 @@ const bugOf = async (id: string): Promise<Bug> => {
 }
 
 const planOf = (given: CheckFlags, seed: number, bug: Bug | undefined, hasWorkload: boolean): Plan => {
-  const { minutes, out, runs, selfCheck } = given
+  const { minutes, only, out, properties, runs, selfCheck, skip } = given
   const isUnbounded = runs === undefined && minutes === undefined
   return {
     seed, out, selfCheck, bug: bug?.id, about: given.about ?? bug?.about,
     runs: hasWorkload ? 1 : isUnbounded && bug === undefined ? defaultRuns : runs,
     minutes: isUnbounded && bug !== undefined && !hasWorkload ? defaultBugMinutes : minutes,
+    ...(isSelective(given) ? { selected: { properties, only, skip } } : {}),
     examples: given.examples && bug === undefined && !hasWorkload
   }
 }
@@ -118,6 +125,11 @@ export const check = async (given: CheckFlags): Promise<number> => {
   const workload = await workloadOf(given, seed)
   const plan = planOf(given, seed, bug, workload !== undefined)
   const workers = workersOf(given, plan)
+  const [{ loadChoice }, { judging }] = await Promise.all([
+    import("#properties/harness/cli/user-properties.ts"), import("#properties/harness/cli/checks.ts")])
+  const choice = await loadChoice(given)
+  // Reports an unknown id before the workers start.
+  if (isSelective(given)) judging(undefined, choice)
   probeDirectory(given.out)
   if (given.junit !== undefined) probeFile(given.junit)
   const { clear, readShares } = await import("#properties/harness/cli/results.ts")
@@ -126,6 +138,6 @@ export const check = async (given: CheckFlags): Promise<number> => {
   const { failedWorkers, isStopped } = await runCampaign(plan, workers, workload?.input)
   const { conclude } = await import("#properties/harness/cli/conclude.ts")
   const campaign = readShares(plan, workers, { failedWorkers, isStopped })
-  conclude(campaign, { ...given, note: workload?.note })
+  conclude(campaign, { ...given, choice, note: workload?.note })
   return exitCodes[campaign.summary.verdict]
 }

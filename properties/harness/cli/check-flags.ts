@@ -2,13 +2,14 @@
 import { Flag } from "effect/cli"
 import { defaulted, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
 import { subjectNames } from "#properties/harness/generators/focus-area-names.ts"
+import { selectionFlags } from "#properties/harness/cli/selection-flags.ts"
 
 /** The flags that `merge` has too. */
 export const reportFlags = {
   out: defaulted(Flag.String("out"), "plimsoll-out", "Directory for results and for the traces of violations"),
   shrinkSeconds: defaulted(Flag.Finite("shrink-seconds"), 60, "Total time for shrinking violations, in seconds"),
   junit: optional(Flag.String("junit"), "Also write the results to this file as JUnit XML"),
-  verbose: toggle("verbose", "Print the long lists in full: operations, faults, and what was not covered"),
+  verbose: toggle("verbose", "Print the long lists in full: operations, faults, premises, what was not covered"),
   json
 }
 
@@ -21,6 +22,7 @@ export const flags = {
   bug: optional(Flag.String("bug"),
     "Plant this bug, stop at the first violation, and shrink it; `plimsoll bugs --list` names the bugs"),
   about: optional(Flag.Literals("about", subjectNames), "Generate runs for one focus area only (default: all)"),
+  ...selectionFlags,
   jobs: optional(Flag.Int("jobs"), "Number of worker processes (default: one per core)"),
   shard: optional(Flag.String("shard"), "Run shard I/N of the campaign; `plimsoll merge` joins them (default: 1/1)"),
   selfCheck: toggle("self-check", "Also check determinism: repeat each run and compare the traces byte for byte"),

@@ -8,14 +8,16 @@ import { features } from "#properties/harness/generators/swarm.ts"
 import { campaign } from "#properties/harness/campaign.ts"
 import { nameOf } from "#properties/harness/campaign/tally.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
+import { loadChoice } from "#properties/harness/cli/user-properties.ts"
 
 /** `input`: a workload to run instead of generated inputs. */
 export const work = async (
   plan: Plan, worker: Worker, { lastRun, report, signal }: Controls, input?: RunInput
 ): Promise<void> => {
-  const { about, bug, minutes, runs, seed, selfCheck } = plan
-  const generated = judging(bug === undefined ? undefined : partsOf(bug))
-  const corpus = judging()
+  const { about, bug, minutes, runs, seed, selected, selfCheck } = plan
+  const choice = await loadChoice(selected ?? {})
+  const generated = judging(bug === undefined ? undefined : partsOf(bug), choice)
+  const corpus = judging(undefined, choice)
   const coverageOfBoth = () => {
     const { coverage } = judging()
     for (const one of [generated, corpus]) coverage.add(one.coverage.counts())
@@ -23,7 +25,7 @@ export const work = async (
   }
   const writer = new Writer(plan.out, {
     seed, ...worker, isGiven: input !== undefined, features: [...features.keys()],
-    ...(bug === undefined ? {} : { bug }),
+    ...(bug === undefined ? {} : { bug }), ...(selected === undefined ? {} : { selected }),
     sometimes: generated.options.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
   }, coverageOfBoth)
   writer.end(await campaign({
@@ -37,8 +39,8 @@ export const work = async (
     ...(plan.examples ? { examples: { all: examples(), options: corpus.options } } : {}),
     epoch: (run, weights) => writer.epoch(run, weights),
     progress: ({ virtual_ms }) => report({ type: "progress", virtual_ms }),
-    each: (ran) => {
-      writer.add(ran)
+    each: (ran, cases) => {
+      writer.add(ran, cases)
       report({ type: "finished", run: ran.run, name: nameOf(ran), violated: ran.broken?.id })
     }
   }))

@@ -10,18 +10,35 @@ import { formatVersion, type Header } from "#traces/format.ts"
 import { make as makeRecorder, type Recorder } from "#traces/recorder.ts"
 import { BadInput, version } from "#properties/harness/cli/outcome.ts"
 import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
+import { type Choice, select, type Selection } from "#properties/harness/check/selection.ts"
 
 export interface Judging {
   readonly coverage: Coverage
   readonly options: Options
+  readonly selection: Selection
 }
 
+/** Without this property a run would end as soon as the selected ones hold, long before the cluster is quiescent. */
+const quiescence = "cluster.quiesces"
+
 /** `parts`: a planted bug. */
-export const judging = (parts?: Options["parts"]): Judging => {
+export const judging = (parts?: Options["parts"], choice: Choice = {}): Judging => {
+  const selection = select(properties, choice)
+  const { all, ids, isNarrowed } = selection
   const coverage = new Coverage()
-  const judge = (): Judge => new Conformance({ charts, coverage })
+  // Charts that are not selected still follow the run, because their coverage steers the generators.
+  const judge = (): Judge => {
+    const conformance = new Conformance({ charts, coverage })
+    return !isNarrowed ? conformance : { line: (line) => {
+      const disagreement = conformance.line(line)
+      return disagreement !== undefined && ids.has(disagreement.chart) ? disagreement : undefined
+    } }
+  }
   judge()
-  return { coverage, options: { properties, judge, ...(parts === undefined ? {} : { parts }) } }
+  const isAwaited = !ids.has(quiescence) && choice.skip?.includes(quiescence) !== true
+  const waitsFor = properties.filter(({ id }) => isAwaited && id === quiescence)
+  return { coverage, selection, options: {
+    properties: all.filter(({ id }) => ids.has(id)), waitsFor, judge, ...(parts === undefined ? {} : { parts }) } }
 }
 
 type About = Pick<Header, "why"> & Partial<Pick<Header, "bug" | "shrunk">>

@@ -20,6 +20,9 @@ import { nameOf, type Failed, type Summary } from "#properties/harness/campaign/
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
 import type { Property } from "#properties/property.ts"
 import { make as makeRecorder } from "#traces/recorder.ts"
+import type { Choice } from "#properties/harness/check/selection.ts"
+import { caseRows } from "#properties/harness/cli/cases-report.ts"
+import { blameUser } from "#properties/harness/cli/user-properties.ts"
 
 export interface Ending {
   readonly out: string
@@ -32,6 +35,7 @@ export interface Ending {
   readonly note?: string | undefined
   /** The checks for rerunning a failure; default: all properties and charts. */
   readonly listening?: Options
+  readonly choice?: Choice
 }
 
 /** Runs the input with a recorder. Returns undefined if `isOver` became true first. */
@@ -80,7 +84,7 @@ const explain = (failed: Failed, campaign: Campaign, file: string, budget_ms: nu
   const { input, isMinimal, repeats } = shrink(failed, options, shrinkingShare * budget_ms)
   const recorded = record(input, repeats ? narrowed(options, asFound) : options, () => performance.now() >= end_ms)
   const shown = { ...failed, broken: recorded?.result.broken ?? asFound, seed, before, after: sizeOf(input), file,
-    lines: recorded?.lines ?? [] }
+    lines: recorded?.lines ?? [], properties: campaign.selected?.properties }
   if (recorded === undefined) {
     writeInputOnly(input)
     return foundText({ ...shown, isMinimal: false, note: "the trace has the input only, without events" })
@@ -115,18 +119,23 @@ const jsonOf = (
 /** An id from a results file must not be able to name a path. */
 const fileNameOf = (id: string): string => id.replace(/[^\w.-]+/g, "-").replace(/^[.-]+/, "").slice(0, 100)
 
+/** With no more properties than this, the summary lists their premise counts. */
+const listed_max = 12
+
 /** Each failure gets an equal share of what is left of the shrinking budget. */
 export const conclude = (campaign: Campaign, ending: Ending): void => {
-  const { bug, summary } = campaign
+  const { bug, cases = {}, summary } = campaign
   const parts = bug === undefined ? undefined : partsOf(bug)
   if (bug !== undefined && parts === undefined) {
     throw new BadInput({ message: `the results need the planted bug ${bug}, which this version does not have` })
   }
-  const { coverage, options: all } = judging(parts)
+  const { choice = {} } = ending
+  blameUser(summary.failures.map(({ broken }) => broken), choice)
+  const { coverage, options: all, selection } = judging(parts, choice)
   const options = ending.listening ?? all
   for (const counts of campaign.coverage) coverage.add(counts)
   // Reruns of failures must not count as coverage.
-  const rerun = ending.listening ?? judging(parts).options
+  const rerun = ending.listening ?? judging(parts, choice).options
   const names = new Set<string>()
   const end_ms = performance.now() + ending.shrinkSeconds * 1000
   const files = summary.failures.map((failed, i) => {
@@ -141,11 +150,15 @@ export const conclude = (campaign: Campaign, ending: Ending): void => {
     return file
   })
   if (ending.junit !== undefined) writeText(ending.junit, junit(summary, options.properties, files))
-  if (ending.json) return console.log(JSON.stringify(jsonOf(summary, coverage, options.properties, files)))
+  if (ending.json) {
+    return console.log(JSON.stringify({ ...jsonOf(summary, coverage, options.properties, files), cases }))
+  }
   // A search for a planted bug stops at the violation, so its totals say little.
   if (bug === undefined || files.length === 0 || ending.verbose) {
     if (ending.note !== undefined) console.log(ending.note)
-    console.log(`${summaryText(summary, coverage, options.properties, ending.verbose)}\n`)
+    const isListed = (id: string): boolean =>
+      ending.verbose || options.properties.length <= listed_max || selection.own.some((own) => own.id === id)
+    console.log(`${summaryText(summary, coverage, options.properties, ending.verbose, caseRows(cases, isListed))}\n`)
   }
-  console.log(verdictText(summary))
+  console.log(verdictText(summary, selection.isNarrowed))
 }

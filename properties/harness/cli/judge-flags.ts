@@ -1,8 +1,10 @@
 /** The flags of `plimsoll judge`. */
 import { Flag } from "effect/cli"
 import { defaulted, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
+import { selectionFlags } from "#properties/harness/cli/selection-flags.ts"
 
 export const flags = {
+  ...selectionFlags,
   allow: optional(Flag.String("allow"),
     "Accept known findings: a YAML or JSON list of {property, object, reason}; they are still counted"),
   flag: Flag.String("flag").pipe(Flag.withDescription("Name a non-default flag of the cluster, such as " +

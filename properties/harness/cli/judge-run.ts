@@ -23,17 +23,21 @@ const ofHistory = async (file: string, { initial, json, junit }: JudgeFlags): Pr
   return exitCodes[judged.verdict]
 }
 
-const ofFiles = async ({ ahead, allow, files, flag, json, junit, rest, verbose }: JudgeFlags): Promise<number> => {
+const ofFiles = async (given: JudgeFlags): Promise<number> => {
+  const { ahead, allow, files, flag, json, junit, rest, verbose } = given
+  const { blameUser, loadChoice } = await import("#properties/harness/cli/user-properties.ts")
+  const choice = await loadChoice(given)
   const [{ judgeFiles }, { conclusionOf }, { reportOf }, { junitOfJudged }] = await Promise.all([
     import("#properties/harness/check/external.ts"), import("#properties/harness/check/external/conclusion.ts"),
     import("#properties/harness/cli/judge-table.ts"), import("#properties/harness/cli/judge-junit.ts")])
   const progress = new Progress()
   const megabytes = (bytes: number): string => count(Math.round(bytes / 1e6))
   const judged = await judgeFiles(files, {
-    flags: flag, ahead_ms: ahead * 1_000, rest_ms: rest * 1_000, allow,
+    ...choice, flags: flag, ahead_ms: ahead * 1_000, rest_ms: rest * 1_000, allow,
     onProgress: (read, size) => progress.update(read > size ? 0 : read / size,
       `read ${megabytes(read)}${read > size ? "" : ` of ${megabytes(size)}`} MB`)
   }).finally(() => progress.clear())
+  blameUser(judged.verdicts.flatMap(({ violations = [] }) => violations), choice)
   const conclusion = conclusionOf(judged)
   const { doubts, sentence, verdict } = conclusion
   console.log(json ? JSON.stringify({ verdict, sentence, doubts, ...judged, ...earlyKeys(judged) })
@@ -51,8 +55,9 @@ export const runJudge = async (given: JudgeFlags): Promise<number> => {
   if (history === undefined && given.initial !== undefined) {
     throw new BadInput({ message: "--initial needs --history FILE" })
   }
-  if (history !== undefined && given.allow !== undefined) {
-    throw new BadInput({ message: "--allow applies to a cluster's files, not to --history" })
+  const other = (["allow", "properties", "only", "skip"] as const).find((name) => (given[name]?.length ?? 0) > 0)
+  if (history !== undefined && other !== undefined) {
+    throw new BadInput({ message: `--${other} applies to a cluster's files, not to --history` })
   }
   for (const name of ["ahead", "rest"] as const) {
     if (given[name] < 0) throw new BadInput({ message: `--${name} ${given[name]}: must be at least 0` })

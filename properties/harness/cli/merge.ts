@@ -2,9 +2,13 @@
 import { Argument, Command } from "effect/cli"
 import { reportFlags } from "#properties/harness/cli/check-flags.ts"
 import { handler, type Values } from "#properties/harness/cli/flags.ts"
-import { exitCodes, probeDirectory, probeFile } from "#properties/harness/cli/outcome.ts"
+import { BadInput, exitCodes, probeDirectory, probeFile } from "#properties/harness/cli/outcome.ts"
+import { propertiesFlag } from "#properties/harness/cli/selection-flags.ts"
 
-type Given = Values<typeof reportFlags> & { readonly directories: ReadonlyArray<string> }
+type Given = Values<typeof reportFlags> & {
+  readonly directories: ReadonlyArray<string>
+  readonly properties: string | undefined
+}
 
 const run = async ({ directories, ...given }: Given): Promise<number> => {
   const { read } = await import("#properties/harness/cli/results.ts")
@@ -12,12 +16,17 @@ const run = async ({ directories, ...given }: Given): Promise<number> => {
   probeDirectory(given.out)
   if (given.junit !== undefined) probeFile(given.junit)
   const { conclude } = await import("#properties/harness/cli/conclude.ts")
-  conclude(campaign, given)
+  const { loadChoice } = await import("#properties/harness/cli/user-properties.ts")
+  if (campaign.selected?.properties !== undefined && given.properties === undefined) {
+    throw new BadInput({ message: `give --properties ${campaign.selected.properties}, as the campaign had it` })
+  }
+  conclude(campaign, { ...given, choice: await loadChoice({ ...campaign.selected, properties: given.properties }) })
   return exitCodes[campaign.summary.verdict]
 }
 
 export const merge = Command.make("merge", {
   directories: Argument.String("directory").pipe(Argument.atLeast(1),
     Argument.withDescription("Directories with results*.ndjson files at any depth, or the files themselves")),
+  properties: propertiesFlag,
   ...reportFlags
 }, handler(run)).pipe(Command.withDescription("Join the shards of a campaign (check --shard) into one verdict"))

@@ -11,24 +11,33 @@ import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
 import type { Header } from "#traces/format.ts"
 import { replay as compare, type Replay } from "#traces/replay.ts"
+import type { Choice } from "#properties/harness/check/selection.ts"
 
 export interface ReplayFlags {
   readonly file: string
   readonly to: string | undefined
   readonly json: boolean
+  readonly choice?: Choice
 }
 
 type Violation = Pick<Broken, "id" | "kind">
 type Source = Pick<Header, "bug" | "input" | "shrunk" | "why">
 
 /** With `violation`, only that property is checked, so that the run ends at the same event. */
-const rerun = ({ bug, input, shrunk, why }: Source, violation: Violation | undefined, file: string): Recorded => {
+const rerun = (
+  { bug, input, shrunk, why }: Source, violation: Violation | undefined, { choice, file }: ReplayFlags
+): Recorded => {
   const decoded = runInputOf(input, file)
   const parts = bug === undefined ? undefined : partsOf(bug)
   if (bug !== undefined && parts === undefined) {
     throw new BadInput({ message: `${file} needs the planted bug ${bug}, which this version does not have` })
   }
-  return record(decoded, judging(parts).options,
+  const { options } = judging(parts, choice)
+  const isProperty = violation?.kind === "safety" || violation?.kind === "liveness"
+  if (isProperty && !options.properties.some(({ id }) => id === violation.id)) {
+    throw new BadInput({ message: `${file} violates ${violation.id}, which is not built in: give --properties FILE` })
+  }
+  return record(decoded, options,
     { why, ...(bug === undefined ? {} : { bug }), ...(shrunk === undefined ? {} : { shrunk }) }, violation)
 }
 
@@ -36,12 +45,13 @@ const outcomeText = (violation: Violation | undefined, verdict: RunResult["verdi
   violation !== undefined ? `violated ${violation.id}` : verdict === "held" ? "held" : "inconclusive"
 
 /** A regression must hold, so all properties check it. Any other input runs up to its violation. */
-const writeTrace = ({ file, json }: ReplayFlags, to: string): number => {
+const writeTrace = (flags: ReplayFlags, to: string): number => {
+  const { file, json } = flags
   const stored = readStored(file)
   probeFile(to)
   const { result: { broken, counts, verdict }, text } = "header" in stored
-    ? rerun(stored.header, stored.header.broke, file)
-    : rerun(stored, stored.bug === undefined ? undefined : stored.broke, file)
+    ? rerun(stored.header, stored.header.broke, flags)
+    : rerun(stored, stored.bug === undefined ? undefined : stored.broke, flags)
   writeText(to, text)
   console.log(json ? JSON.stringify({ verdict, id: broken?.id, says: broken?.says, lines: counts.lines, trace: to })
     : `${outcomeText(broken, verdict)}: wrote ${plural(counts.lines, "event")} to ${to}`)
@@ -68,10 +78,11 @@ const compareVerdicts = ({ header }: StoredTrace, first: RunResult, outcome: Rep
   const { broke } = header
   // The first rerun checked the recorded property alone, which is too little to say that the run held.
   const { broken, verdict } = broke === undefined || first.broken !== undefined ? first
-    : rerun(header, undefined, flags.file).result
+    : rerun(header, undefined, flags).result
   const sameVerdict = broken?.id === broke?.id && verdict !== "unknown"
   if (flags.json) {
-    console.log(JSON.stringify({ ...outcome, sameSimulator: false, sameVerdict, verdict, id: broken?.id }))
+    console.log(JSON.stringify(
+      { lines: first.counts.lines, ...outcome, sameSimulator: false, sameVerdict, verdict, id: broken?.id }))
   } else {
     console.log([
       `${writerOf(header)} wrote this trace, and this is simulator version ${simulatorVersion}.`,
@@ -94,7 +105,7 @@ export const replay = (flags: ReplayFlags): number => {
   if (trace.text.length === 0 && trace.header.input !== undefined) {
     throw new BadInput({ message: `${file} has an input but no events: add --to FILE to write them` })
   }
-  const { result, text } = rerun(trace.header, trace.header.broke, file)
+  const { result, text } = rerun(trace.header, trace.header.broke, flags)
   const outcome = compare(trace, () => text.split("\n").slice(1, -2))
   const isSameSimulator = trace.header.simulator === simulatorVersion
   if (!outcome.same && !isSameSimulator) return compareVerdicts(trace, result, outcome, flags)

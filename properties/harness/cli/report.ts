@@ -47,7 +47,8 @@ const runRows = ({ examples, failures, rested, runs, seed, variations }: Summary
 ]
 
 export const summaryText = (
-  summary: Summary, coverage: Coverage, properties: ReadonlyArray<Property>, verbose: boolean
+  summary: Summary, coverage: Coverage, properties: ReadonlyArray<Property>, verbose: boolean,
+  caseRows: ReadonlyArray<string> = []
 ): string => {
   const { faults, missed, never, operations, sometimes, undecided, unfinished, virtual_ms, wall_ms } = summary
   const { transitions } = coverage
@@ -62,6 +63,7 @@ export const summaryText = (
     row("Simulated", `${duration(virtual_ms)} in ${duration(wall_ms)} of worker time ` +
       `(${count(Math.round(speed(summary)))}x real time)`),
     row("Checked", `${plural(summary.lines, "event")} against ${plural(properties.length, "property", "properties")}`),
+    ...caseRows,
     row("Operations", ...largest("by outcome", operations, verbose)),
     row("Faults", ...largest(`${count(total(faults))} injected`, faults, verbose)),
     row("Coverage", `${transitions.reached} of ${transitions.reachable} chart transitions; ` +
@@ -89,6 +91,8 @@ export interface Found {
   readonly file: string
   readonly lines: ReadonlyArray<Line>
   readonly note?: string | undefined
+  /** The module of --properties. */
+  readonly properties?: string | undefined
 }
 
 const steps_max = 20
@@ -122,8 +126,9 @@ const eventsOf = (
 
 /** A failure: the violation, how far it was shrunk, what led to it, and the commands that show it again. */
 export const foundText = (found: Found): string => {
-  const { after, before, broken, file, lines, note } = found
+  const { after, before, broken, file, lines, note, properties } = found
   const names = namesIn(lines)
+  const replay = `npx plimsoll replay ${file}${properties === undefined ? "" : ` --properties ${properties}`}`
   const shrunk = (of: keyof Size, name: string = of): string => `${name} ${before[of]} → ${after[of]}`
   return [
     ...violationText({ ...broken, message: names.beside(broken.message) },
@@ -133,9 +138,9 @@ export const foundText = (found: Found): string => {
         (found.isMinimal ? "" : " (--shrink-seconds ran out, so it may not be minimal)")],
       ...note === undefined ? [] : [["Note", note] as const]),
     "",
-    ...lines.length === 0 ? [row("Record", `npx plimsoll replay ${file} --to ${file}`)] : [
+    ...lines.length === 0 ? [row("Record", `${replay} --to ${file}`)] : [
       ...stepsOf(lines), ...eventsOf(broken, lines, names), "",
-      row("Replay", `npx plimsoll replay ${file}`), row("Explain", `npx plimsoll show ${file} --why`)
+      row("Replay", replay), row("Explain", `npx plimsoll show ${file} --why`)
     ],
     ""
   ].join("\n")
@@ -155,9 +160,9 @@ export const openReasons = (summary: Summary): ReadonlyArray<string> => {
 }
 
 /** The last line of the output. */
-export const verdictText = (summary: Summary): string => {
+export const verdictText = (summary: Summary, isNarrowed = false): string => {
   const { failures: [first, ...others], isAborted, verdict } = summary
-  const sentence = verdict === "held" ? "no property was violated"
+  const sentence = verdict === "held" ? `no ${isNarrowed ? "selected " : ""}property was violated`
     : first === undefined ? openReasons(summary).join("; ")
     : `${first.broken.id} does not hold` +
       (others.length === 0 ? "" : `, and ${plural(others.length, "more failure")} occurred`)

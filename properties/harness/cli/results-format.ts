@@ -6,8 +6,9 @@ import { isTooDeep, overLimit } from "#properties/harness/read/files/limits.ts"
 import type { CoverageCounts } from "#properties/harness/check/conformance/coverage.ts"
 import { storedId } from "#properties/harness/check/stored-id.ts"
 import type { Ran } from "#properties/harness/campaign/tally.ts"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
 
-export const resultsFormat = 3
+export const resultsFormat = 4
 
 const Strings = Schema.Array(Schema.String)
 const Counts = Schema.Record(Schema.String, Schema.Number)
@@ -15,7 +16,7 @@ const atLeast = (minimum: number) => Schema.Int.check(Schema.isGreaterThanOrEqua
 
 const Header = Schema.Struct({
   plimsoll: Schema.Literal("results"),
-  format: Schema.Literals([2, resultsFormat]),
+  format: Schema.Literals([2, 3, resultsFormat]),
   version: Schema.String,
   /** Absent in format 2. */
   simulator: Schema.optionalKey(Schema.Number),
@@ -27,6 +28,9 @@ const Header = Schema.Struct({
   isGiven: Schema.Boolean,
   /** The planted bug that the campaign searched for. */
   bug: Schema.optionalKey(Schema.String),
+  /** The values of --properties, --only and --skip, if any was given. Since format 4. */
+  selected: Schema.optionalKey(Schema.Struct({ properties: Schema.optional(Schema.String),
+    only: Schema.optional(Strings), skip: Schema.optional(Strings) })),
   /** The ids of the `sometimes` properties. A run lists those that it reached by their index here. */
   sometimes: Strings,
   /** The names of the swarm features. An epoch gives their weights in this order. */
@@ -38,6 +42,8 @@ export type ResultLine =
   | { readonly ran: Omit<Ran, "reached"> & { readonly reached: ReadonlyArray<number> } }
   | { readonly epoch: { readonly run: number; readonly weights: ReadonlyArray<number> } }
   | { readonly coverage: CoverageCounts }
+  /** The worker's totals so far. Since format 4. */
+  | { readonly cases: CaseCounts }
   | { readonly end: { readonly unfinished: ReadonlyArray<string>; readonly isAborted: boolean } }
 
 /** The fields that the tally computes with. */
@@ -52,6 +58,7 @@ const isResultLine = Schema.is(Schema.Union([
   }) }),
   Schema.Struct({ epoch: Schema.Struct({ run: Schema.Number }) }),
   Schema.Struct({ coverage: Schema.ObjectKeyword }),
+  Schema.Struct({ cases: Schema.Record(Schema.String, Schema.Struct({ premises: Schema.Number, exempted: Counts })) }),
   Schema.Struct({ end: Schema.Struct({ unfinished: Strings, isAborted: Schema.Boolean }) })
 ]))
 
@@ -83,7 +90,7 @@ export const decodeResults = (text: string, file: string): Results => {
     return [{ value, where }]
   })
   if (!Schema.is(Header)(header?.value)) {
-    throw new BadInput({ message: `${file} does not begin with the header of results of format 2 or ${resultsFormat}` })
+    throw new BadInput({ message: `${file} does not begin with the header of results of format 2 to ${resultsFormat}` })
   }
   const damaged = lines.find(({ value }) => !isResultLine(value))
   if (damaged !== undefined) throw new BadInput({ message: `${damaged.where} is not a result: the file is damaged` })

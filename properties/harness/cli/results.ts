@@ -1,7 +1,7 @@
 /**
  * The results of a campaign on disk, as newline-delimited JSON: a header, the generator weights of each epoch, one line
- * per run, the coverage from time to time, and an end. A line is written as soon as its run is over, so a killed worker
- * loses nothing that it had finished. Each worker writes one file; read together, the files are the campaign.
+ * per run, coverage and premise counts from time to time, and an end. A line is written as soon as its run is over,
+ * so a killed worker loses no finished run. Each worker writes one file; read together, the files are the campaign.
  */
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync, statSync, writeSync } from "node:fs"
 import { join } from "node:path"
@@ -18,6 +18,7 @@ import { Tally, type Ran, type Summary } from "#properties/harness/campaign/tall
 import {
   decodeResults, type Header, type ResultLine, type Results, resultsFormat
 } from "#properties/harness/cli/results-format.ts"
+import { type CaseCounts, Cases } from "#properties/harness/check/cases.ts"
 
 const coverageEach_ms = 10_000 // ASSUMED: a kilobyte for each chart.
 
@@ -42,6 +43,7 @@ export class Writer {
   readonly #numbers: ReadonlyMap<string, number>
   readonly #features: ReadonlyArray<string>
   readonly #coverage: () => CoverageCounts
+  readonly #cases = new Cases()
   #covered_ms = performance.now()
 
   constructor(
@@ -60,15 +62,21 @@ export class Writer {
     this.#line({ epoch: { run, weights: this.#features.map((feature) => weights.get(feature)!) } })
   }
 
-  add({ reached, ...ran }: Ran): void {
+  add({ reached, ...ran }: Ran, cases: CaseCounts = {}): void {
+    this.#cases.add(cases)
     this.#line({ ran: { ...ran, reached: reached.map((id) => this.#numbers.get(id)!) } })
     if (performance.now() - this.#covered_ms < coverageEach_ms) return
+    this.#totals()
+  }
+
+  #totals(): void {
     this.#line({ coverage: this.#coverage() })
+    this.#line({ cases: this.#cases.counts() })
     this.#covered_ms = performance.now()
   }
 
   end({ isAborted, unfinished }: Summary): void {
-    this.#line({ coverage: this.#coverage() })
+    this.#totals()
     this.#line({ end: { unfinished, isAborted } })
     closeSync(this.#file)
   }
@@ -95,15 +103,17 @@ const readResults = (file: string): Results => {
 export interface Campaign {
   readonly summary: Summary
   readonly coverage: ReadonlyArray<CoverageCounts>
+  readonly cases?: CaseCounts
+  readonly selected?: Header["selected"]
   /** The planted bug that the campaign searched for. */
   readonly bug?: string | undefined
   /** True if the runs may be those of another simulator version, so that their failures may not reproduce. */
   readonly isOfOtherSimulator?: boolean
 }
 
-const identityOf = ({ bug, seed, shards, simulator, version: of }: Header): string =>
+const identityOf = ({ bug, seed, selected, shards, simulator, version: of }: Header): string =>
   `version ${of}, ${simulator === undefined ? "" : `simulator ${simulator}, `}seed ${seed}, ${shards} shards` +
-    (bug === undefined ? "" : `, bug ${bug}`)
+    (bug === undefined ? "" : `, bug ${bug}`) + (selected === undefined ? "" : `, ${JSON.stringify(selected)}`)
 
 /** All shards of one campaign. A missing shard makes it inconclusive; a file of another campaign is an error. */
 export const read = (paths: ReadonlyArray<string>): Campaign => {
@@ -158,7 +168,10 @@ const joined = (
   const lastRun = bug === undefined ? Infinity : Math.min(...all.flatMap(({ lines }) =>
     lines.flatMap((line) => "ran" in line && line.ran.broken !== undefined ? [line.ran.run] : [])))
   const coverage = all.flatMap((results) => added(results, tally, lastRun))
-  return { bug, coverage, summary: tally.summary(), isOfOtherSimulator: simulator !== simulatorVersion }
+  const cases = new Cases()
+  for (const { lines } of all) cases.add(lines.findLast((line) => "cases" in line)?.cases ?? {})
+  return { bug, coverage, cases: cases.counts(), selected: all[0]?.header.selected, summary: tally.summary(),
+    isOfOtherSimulator: simulator !== simulatorVersion }
 }
 
 const added = ({ header, lines }: Results, tally: Tally, lastRun: number): ReadonlyArray<CoverageCounts> => {

@@ -13,9 +13,11 @@ const alias = (): Record<string, string> =>
 export const loadUserModule = async (file: string, flag: string): Promise<Readonly<Record<string, unknown>>> => {
   // Reports a missing or unreadable file in the usual words.
   readText(file)
+  // The command's own copy of the library is loaded already, and needs no installation beside the user's module.
+  const virtualModules = { plimsoll: await import("#properties/library.ts") }
   try {
     // jiti's default cache is a directory in /tmp that other users can write to.
-    return await createJiti(import.meta.url, { alias: alias(), fsCache: false, interopDefault: false })
+    return await createJiti(import.meta.url, { alias: alias(), fsCache: false, interopDefault: false, virtualModules })
       .import(resolve(file))
   } catch (error) {
     const [first, second = ""] = (error instanceof Error ? error.message : String(error)).split("\n")

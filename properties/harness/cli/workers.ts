@@ -1,6 +1,7 @@
 /** Runs the workers of a campaign as child processes. Each takes every n-th run and writes its own results file. */
 import { spawn } from "node:child_process"
 import type { Subject } from "#properties/harness/generators/focus-area-names.ts"
+import type { ChoiceFlags } from "#properties/harness/cli/user-properties.ts"
 
 export interface Worker {
   readonly first: number
@@ -19,6 +20,8 @@ export interface Plan {
   readonly bug: string | undefined
   readonly selfCheck: boolean
   readonly out: string
+  /** Absent if all built-in properties are checked, and no others. */
+  readonly selected?: ChoiceFlags
 }
 
 /** A worker's message to its parent. */

@@ -103,6 +103,9 @@ it("getting started works from an empty project, and so does the library's examp
   expect(project).not.toBe(checkout)
   for (const block of blocksOf("docs/library.md")) await runBlock(block, project)
   await succeed("npx vitest run own-property.test.ts", project)
+  const example = readFileSync(packageFile("examples/properties.ts"), "utf8")
+  await runBlock({ lang: "ts", text: `// my-properties.ts\n${example}` }, project)
+  await succeed("npx plimsoll check --properties my-properties.ts --runs 2 --no-examples", project)
 })
 
 it.each(["model-checking", "trace-format"])("the commands of docs/%s.md print what it shows", async (page) => {

@@ -25,7 +25,7 @@ export class Checker {
 
   /** `onChecked` receives each event up to the violating one. */
   constructor(options: Options, onChecked: (line: Line) => void) {
-    this.monitors = new Monitors(options.properties)
+    this.monitors = new Monitors([...options.properties, ...options.waitsFor ?? []])
     this.#options = options
     this.#judge = options.judge?.()
     this.#onChecked = onChecked
@@ -36,6 +36,11 @@ export class Checker {
   }
   get isDecided(): boolean {
     return this.#found.size > 0 && this.#options.collect !== true
+  }
+
+  /** True for a property that only delays the end of the run. */
+  isOnlyAwaited(id: string): boolean {
+    return this.#options.waitsFor?.some((property) => property.id === id) === true
   }
 
   /** Called in the middle of a process's work, so it must not throw. */

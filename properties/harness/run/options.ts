@@ -17,6 +17,8 @@ export interface Disagreement {
 
 export interface Options {
   readonly properties: ReadonlyArray<Property>
+  /** `eventually` properties that must hold before a run ends. A run in which one never does is inconclusive. */
+  readonly waitsFor?: ReadonlyArray<Property>
   /** If absent, events are not checked against the charts. */
   readonly judge?: () => Judge
   /** A planted bug: the parts of the cluster to replace. */

@@ -8,6 +8,8 @@ import { controlPlane, type RunInput } from "#properties/harness/generators/run-
 import type { Checker } from "#properties/harness/run/checker.ts"
 import { Noted } from "#properties/harness/run/observations.ts"
 import type { Workload } from "#properties/harness/run/workload.ts"
+import { retried_ms } from "#properties/history/bounds.ts"
+import type { Obligation } from "#properties/property.ts"
 
 const leastCore_ms = 30_000 // ASSUMED: time for the machines that stay faulty to do harm.
 const longestBoot_ms = 300_000 // ASSUMED: a boot after the reset of a management controller takes 273 s.
@@ -118,10 +120,24 @@ export class Phases {
     this.ends_ms = now_ms
   }
 
+  /**
+   * The first obligation that the run still waits for. Containers that restart forever open new obligations all the
+   * time, so in the second half of the phase the run no longer waits for those whose time has hardly begun.
+   */
+  #awaited(now_ms: number): readonly [id: string, obligation: Obligation] | undefined {
+    const isLate = now_ms > this.#began_ms + this.#input.healed_ms / 2
+    for (const one of this.#checker.monitors.pending(now_ms, this.#healed_ms, "healed")) {
+      const { since_ms } = one[1]
+      const isNew = since_ms > this.#healed_ms && now_ms - since_ms < retried_ms
+      if (!isLate || !isNew) return one
+    }
+    return undefined
+  }
+
   #checkHealed(now_ms: number): void {
     const { monitors } = this.#checker
     const overdue = this.#overdue(now_ms, "healed")
-    const [pending] = monitors.pending(now_ms, this.#healed_ms, "healed")
+    const pending = this.#awaited(now_ms)
     if (overdue === undefined && pending === undefined) {
       this.#unmet = monitors.firstViolationAtQuiescence(now_ms)
       if (this.#unmet?.kind === "crash") return this.#checker.add(this.#unmet)
@@ -134,10 +150,11 @@ export class Phases {
     if (now_ms < this.ends_ms) return
     // An obligation may be open at this very moment. A property that failed before it opened, and still fails, counts.
     const last = this.#unmet && monitors.firstViolationAtQuiescence(now_ms)
-    if (last !== undefined && last.id === this.#unmet?.id) return this.#checker.add(last)
-    if (pending === undefined) return
-    const [id, { entity, since_ms }] = pending
-    this.unsettled = `the cluster was not quiescent ${(now_ms - this.#began_ms) / 1000} s after the faults were ` +
-      `healed: ${id} was waiting for ${entity} since ${(since_ms / 1000).toFixed(1)} s`
+    const isUnmet = last !== undefined && last.id === this.#unmet?.id
+    if (isUnmet && !this.#checker.isOnlyAwaited(last.id)) return this.#checker.add(last)
+    if (!isUnmet && pending === undefined) return
+    const why = isUnmet ? last.message
+      : `${pending![0]} was waiting for ${pending![1].entity} since ${(pending![1].since_ms / 1000).toFixed(1)} s`
+    this.unsettled = `the cluster was not quiescent ${(now_ms - this.#began_ms) / 1000} s after the faults: ${why}`
   }
 }

@@ -23,7 +23,7 @@ export const narrowed = (options: Options, { id, kind }: What): Options => {
   const { judge, ...rest } = options
   if (kind === "crash") return options
   return {
-    ...rest, patient: kind !== "liveness",
+    ...rest, waitsFor: [], patient: kind !== "liveness",
     properties: kind === "conformance" ? [] : options.properties.filter((property) => property.id === id),
     ...(kind === "conformance" && judge !== undefined ? { judge } : {})
   }

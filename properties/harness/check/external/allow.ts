@@ -3,7 +3,7 @@ import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { recordsIn } from "#properties/harness/read/files/records.ts"
 import { readText } from "#properties/harness/read/files/text.ts"
 import { watchOrder } from "#properties/harness/read/streams.ts"
-import { idOfName } from "#properties/released-names.ts"
+import { storedId } from "#properties/harness/check/stored-id.ts"
 
 export interface Allowance {
   /** The id of a property or chart. */
@@ -28,8 +28,8 @@ export const readAllowances = (file: string, ids: ReadonlySet<string>): Readonly
       throw new BadInput({ message: `${where}: the entry has no "${field}"; --allow takes a list of entries such as ` +
         "{property: pod.pod, object: pods shop/web-1, reason: known defect}" })
     }) as [string, string, string]
-    const property = ids.has(given) ? given : given === watchOrder.name ? watchOrder.id : idOfName(given)
-    if (property !== undefined && ids.has(property)) return { property, object, reason, where }
+    const property = ids.has(given) ? given : given === watchOrder.name ? watchOrder.id : storedId({ property: given })
+    if (ids.has(property)) return { property, object, reason, where }
     throw new BadInput({ message: `${where}: no property or chart has the id "${given}"; judge --verbose lists them` })
   })
 

@@ -77,7 +77,8 @@ export const conclusionOf = (judged: Judged): Conclusion => {
   }
   const caveats = caveatsOf(judged)
   const other = verdicts.some(({ verdict }) => verdict === "allowed") ? "other " : ""
-  return { verdict: "held", doubts, sentence: `no ${other}violation in ` +
+  return { verdict: "held", doubts,
+    sentence: `no ${other}violation${judged.isNarrowed === true ? " of a selected property" : ""} in ` +
     `${plural(sum(inputs, ({ checked }) => checked), "checked record")}` +
     (caveats.length === 0 ? "" : ` (${caveats.join(", ")})`) }
 }

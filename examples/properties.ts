@@ -1,0 +1,34 @@
+// Check these beside the built-in properties: npx plimsoll check --properties examples/properties.ts
+import { always, eventually, leadsTo } from "plimsoll"
+
+export const staysBound = always({
+  id: "mine.pod-stays-bound",
+  says: "a bound pod never moves to another node",
+  each: "pods.updated",
+  while: (_pod, { previous }) => previous.spec.nodeName !== undefined,
+  check: ({ spec }, { previous }) =>
+    spec.nodeName === previous.spec.nodeName || `is on ${spec.nodeName}, expected ${previous.spec.nodeName}`
+})
+
+export const scalesInTime = leadsTo({
+  id: "mine.generation-observed",
+  says: "the ReplicaSet controller observes a new generation within a minute",
+  each: "replicasets",
+  while: ({ metadata, status }) =>
+    metadata.deletionTimestamp === undefined && (status.observedGeneration ?? 0) < (metadata.generation ?? 0),
+  by: "controller-manager",
+  queue: "replicaset",
+  within_ms: 60_000,
+  detail: ({ metadata, status }) => `observed generation ${status.observedGeneration}, expected ${metadata.generation}`
+})
+
+export const hasNode = eventually({
+  id: "mine.running-pod-has-node",
+  says: "at quiescence the Node of every running pod exists",
+  each: "pods",
+  needs: ["nodes"],
+  while: ({ status }) => status.phase === "Running",
+  unless: [{ name: "terminating", when: ({ metadata }) => metadata.deletionTimestamp !== undefined }],
+  check: ({ spec: { nodeName = "" } }, { now }) =>
+    now.nodes.named(nodeName) !== undefined || `runs on ${nodeName}, which does not exist`
+})

@@ -1,0 +1,21 @@
+/** The rows of a campaign's summary that say how often each premise was true, and how often it was exempted. */
+import { type CaseCount, type CaseCounts, exemptedOf } from "#properties/harness/check/cases.ts"
+import { count, plural, row } from "#properties/harness/cli/terminal.ts"
+
+const caseText = ([id, one]: readonly [string, CaseCount]): string => {
+  const names = Object.entries(one.exempted).toSorted(([, m], [, n]) => n - m).map(([name, n]) => `${name} ${count(n)}`)
+  return `  ${id}: ${count(one.premises)}` +
+    (names.length === 0 ? "" : `, exempted ${count(exemptedOf(one))} (${names.join(", ")})`)
+}
+
+/** `isListed` is true for the properties whose counts are printed. */
+export const caseRows = (cases: CaseCounts, isListed: (id: string) => boolean): ReadonlyArray<string> => {
+  const all = Object.entries(cases)
+  if (all.length === 0) return []
+  const listed = all.filter(([id]) => isListed(id))
+  const unused = all.filter(([, { premises }]) => premises === 0).length
+  const mostlyExempt = all.filter(([, one]) => exemptedOf(one) > one.premises / 2).length
+  const lead = `true at least once for ${count(all.length - unused)} of ` +
+    `${plural(all.length, "property", "properties")}; ${count(mostlyExempt)} exempted in most cases`
+  return [row("Premises", lead + (listed.length < all.length ? " (see --verbose)" : ""), ...listed.map(caseText))]
+}
