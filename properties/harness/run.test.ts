@@ -121,7 +121,7 @@ describe("a failure", () => {
   const begins = (wrong: (at_ms: number) => boolean) => ({ at_ms, event }: Line) =>
     event.type === "phase.began" && event.phase === "healed" && wrong(at_ms)
 
-  it("repeats alone although the phases of the whole run ended earlier", { timeout: 60_000 }, () => {
+  it("reproduces alone, although the original run's phases ended earlier", { timeout: 60_000 }, () => {
     const early = always("test.phase-long", "the core phase is long", [], () => (line) =>
       begins((at_ms) => at_ms < 200_000)(line) ? "it was not" : undefined)
     const { broken } = run(quiet, { properties: [early] })
@@ -131,7 +131,7 @@ describe("a failure", () => {
     expect(recorded(small.input, broken!, { properties: [early] }, () => {}).broken?.message).toBe("it was not")
   })
 
-  it("repeats alone although another promise made the phases of the whole run longer", { timeout: 60_000 }, () => {
+  it("reproduces alone, although another property prolonged the original run", { timeout: 60_000 }, () => {
     const busy = (until_ms: number) => leadsTo("test.time-passes", "time passes", [], () => {
       let now_ms = 0
       return {
@@ -177,7 +177,7 @@ describe("a campaign", () => {
     const isAsEver = drawnAgain.map((input, i) => JSON.stringify(input) === JSON.stringify(drawRun(7, 1 + 2 * i)))
     expect(isAsEver.indexOf(false)).toBe(4)
   })
-  it("repeats from its seed, counts, and says when it was too short to tell", { timeout: 120_000 }, async () => {
+  it("is reproducible, counts its runs, and reports what it did not reach", { timeout: 120_000 }, async () => {
     const once = await campaign({ seed: 9, runs: 3, properties })
     const again = await campaign({ seed: 9, runs: 3, properties })
     const { wall_ms: _, ...rest } = once
@@ -213,7 +213,7 @@ describe("a campaign", () => {
     expect({ verdict, runs, failures }).toMatchObject(expected)
   })
 
-  it("goes on after a failure, and counts each kind of failure with its first run", { timeout: 60_000 }, async () => {
+  it("continues after a failure, and counts each distinct failure", { timeout: 60_000 }, async () => {
     const seldom = always("test.no-deletion", "no pod is ever deleted", [], () => ({ event }) =>
       event.type === "object.deleted" && event.resource === "pods" ? event.key : undefined)
     const ran: Array<number> = []
