@@ -33,7 +33,7 @@ describe("a trace file", () => {
     expect(trace.lines).toEqual([line(0), line(1, { cause: 0 }), line(2)])
     expect([encodeHeader(trace.header), ...trace.lines.map(encodeLine), encodeFooter(3)].join("\n") + "\n").toBe(whole)
   })
-  it("is refused when anything is missing, wherever it is cut", () => {
+  it("is rejected wherever it is truncated", () => {
     for (let cut = 0; cut < whole.length - 1; cut++) expect(complaint(whole.slice(0, cut))).not.toBe("none")
   })
   it("says where it is damaged and what to do", () => {
@@ -56,12 +56,12 @@ describe("a trace file", () => {
 })
 
 describe("the causal past", () => {
-  it("holds causes, and earlier steps of the same instance, and nothing else", () => {
+  it("contains causes and earlier steps of the same instance, and nothing else", () => {
     const lines = [line(0), line(1), line(2, { cause: 1 }), line(3, { entity: "etcd/2" }), line(4, { cause: 3 })]
     expect(causalPast(lines, 4).map((one) => one.seq)).toEqual([1, 2, 3, 4])
     expect(causalPast(lines, 0).map((one) => one.seq)).toEqual([0])
   })
-  it("is drawn with the violation marked", () => {
+  it("is printed with the violation marked", () => {
     expect(rows([line(0)], 0).at(-1)).toBe(
       "     0    0.000 s  machine/cp-0             process.started  process etcd/0, incarnation 1"
         + "             running  ✗"

@@ -1,8 +1,8 @@
 /**
- * The trace format: newline-delimited JSON. One header, one line per event, one footer.
+ * The trace format: newline-delimited JSON, with a header, one line per event, and a footer.
  *
- * The header holds all that a replay needs; the lines are evidence; the footer says that nothing is missing.
- * The bytes are canonical: the same run writes the same file.
+ * The header contains everything that a replay needs, and the footer shows that nothing is missing. The encoding is
+ * canonical: the same run writes the same bytes.
  */
 import { Schema } from "effect"
 import { Line } from "#model/events.ts"
@@ -18,9 +18,9 @@ export const Header = Schema.Struct({
   version: Schema.String,
   /** The version of the simulator that wrote the events. Absent in format 1, and in an external trace. */
   simulator: Schema.optionalKey(Schema.Number),
-  /** Why the trace was kept, one sentence. */
+  /** One sentence on why the trace was saved. */
   why: Schema.String,
-  /** What the run broke; absent for a run that held, or a foreign trace. */
+  /** The violation. Absent for a run that held, and in an external trace. */
   broke: Schema.optionalKey(Schema.Struct({
     kind: Schema.Literals(["safety", "liveness", "conformance", "crash"]),
     /** The id of the property or chart, and its sentence at the time. Absent in format 1. */
@@ -30,41 +30,41 @@ export const Header = Schema.Struct({
     property: Schema.String,
     invariants: Schema.Array(Schema.Number),
     message: Schema.String,
-    /** The seq of the line at which it broke; absent when it broke at the end. */
+    /** The seq of the violating event; absent for a violation at the end of the run. */
     seq: Schema.optionalKey(Schema.Number),
-    /** What was not done in time: of which entity, since when, by whom and since which line, where that is known. */
+    /** For a missed deadline: its entity and start time and, if known, the responsible actor and the starting event. */
     obligation: Schema.optionalKey(Schema.Struct({
       entity: Schema.String, since_ms: Schema.Number,
       actor: Schema.optionalKey(Schema.String), seq: Schema.optionalKey(Schema.Number)
     }))
   })),
-  /** The planted bug that was in the cluster, by its catalogue id; absent for the cluster as it is. */
+  /** The id of the planted bug, if the run had one. */
   bug: Schema.optionalKey(Schema.String),
-  /** How far the shrinker came, as [before, after] for operations, faults and choices. */
+  /** The numbers of operations, faults and task-order choices, as [before, after] shrinking. */
   shrunk: Schema.optionalKey(Schema.Struct({
     operations: Schema.Tuple([Schema.Number, Schema.Number]),
     faults: Schema.Tuple([Schema.Number, Schema.Number]),
     choices: Schema.Tuple([Schema.Number, Schema.Number])
   })),
-  /** The run: seed, topology, options, operations, faults, choices. Absent in a foreign trace. */
+  /** The run's input: seed, topology, options, operations, faults and choices. Absent in an external trace. */
   input: Schema.optionalKey(Schema.Unknown)
 })
 export type Header = typeof Header.Type
 
 const Footer = Schema.Struct({ plimsoll: Schema.Literal("end"), lines: Schema.Number })
 
-/** The file is no trace that this version can read; `message` says where and what to do. */
+/** The file is not a trace that this version can read. `message` says where, and what to do. */
 export class BadTrace extends Schema.TaggedError<BadTrace>()("BadTrace", { message: Schema.String }) {}
 
 export interface Trace {
   readonly header: Header
   readonly lines: ReadonlyArray<Line>
-  /** The lines as they stand in the file, for a comparison byte by byte. */
+  /** The events' original text, for a comparison byte by byte. */
   readonly text: ReadonlyArray<string>
 }
 
 export const encodeHeader = (header: Header): string => JSON.stringify(header)
-/** A line's bytes: keys in the order in which the journal made them, which is the same in every run. */
+/** Encodes an event. Its keys are in the journal's order, which is the same in every run. */
 export const encodeLine = (line: Line): string => JSON.stringify(line)
 export const encodeFooter = (lines: number): string => JSON.stringify({ plimsoll: "end", lines })
 
@@ -75,7 +75,7 @@ const decodeFooter = Schema.decodeUnknownSync(Footer)
 const reason = (error: unknown): string =>
   (error instanceof Error ? error.message : String(error)).split("\n").slice(0, 3).join(" ").slice(0, 300)
 
-/** Sees each parsed line before it is decoded, and may throw to refuse it. */
+/** Called with each parsed line before it is decoded. It may throw to reject the line. */
 export type Inspect = (value: unknown, where: string) => void
 
 const parseJson = (text: string, where: string, inspect: Inspect | undefined): unknown => {
@@ -109,16 +109,16 @@ const readHeader = (text: string | undefined, file: string, inspect: Inspect | u
 }
 
 /**
- * Reads a trace line by line: the header first, then each line once the next is there, since the last is the footer.
- * Throws BadTrace, naming file and line, for anything that is not one: no JSON, another format version, an unknown
- * event, a gap in `seq`, a missing footer. Events of the early shape (early-shape.ts) are returned unchanged.
+ * Reads a trace line by line. Each event is returned when the next line arrives, because the last line is the footer.
+ * Throws BadTrace, with file and line, for invalid JSON, another format version, an unknown event, a gap in `seq` or a
+ * missing footer. Events of the early shape (early-shape.ts) are returned unchanged.
  */
 export class TraceReader {
   readonly #file: string
   readonly #inspect: Inspect | undefined
   readonly #decode = Schema.decodeUnknownSync(Line)
   readonly header: Header
-  /** Lines so far. */
+  /** The number of events so far. */
   lines = 0
   #number = 1
   #pending: string | undefined
@@ -129,7 +129,7 @@ export class TraceReader {
     this.header = readHeader(first, file, inspect)
   }
 
-  /** Returns the line before, if that one was not the header. */
+  /** Returns the event on the previous line, unless that was the header. */
   take(text: string): Line | undefined {
     const before = this.#pending
     this.#pending = text
@@ -150,7 +150,7 @@ export class TraceReader {
     return line
   }
 
-  /** After the last line: it must be the footer. */
+  /** Call after the last line, which must be the footer. */
   end(): void {
     const truncated = new BadTrace({ message: `${this.#file} is truncated: its last line is not the footer ` +
       `{"plimsoll":"end","lines":${this.lines}}` })

@@ -1,4 +1,4 @@
-/** A map of the last so many entries: as many older ones are forgotten at once, so that it costs nothing more. */
+/** A map that keeps at least the latest `max` entries. Older entries are dropped in bulk, which is cheap. */
 export class Latest<Key, Value> {
   readonly #max: number
   #entries = new Map<Key, Value>()

@@ -18,13 +18,13 @@ const heard = (...lines: ReadonlyArray<Line>): Names => {
 }
 
 describe("stable names", () => {
-  it("call an object by its key, and the next one of that key by its number", () => {
+  it("name an object by its key, and number later objects with that key", () => {
     const names = heard(created("pods", 1, { name: "solo" }), created("pods", 2, { name: "solo" }),
       created("nodes", 3, { name: "worker-1", namespace: "" }))
     expect([1, 2, 3].map((n) => names.of(uid(n))))
       .toEqual(["pods/default/solo", "pods/default/solo#2", "nodes/worker-1"])
   })
-  it("call one with a drawn name by its owner and its place among the owner's, wherever the name stands", () => {
+  it("name an object with a generated name by its owner and its position, wherever the name appears", () => {
     const names = heard(set(1), created("pods", 2, { name: "web-x7k2p", ...ownedBy(1) }),
       created("pods", 3, { name: "web-a", ...ownedBy(1) }),
       set(4), created("pods", 5, { name: "web-qq9zz", ...ownedBy(4) }))
@@ -33,13 +33,13 @@ describe("stable names", () => {
     expect(names.of("default/web-qq9zz")).toBe("default/web#2-#1")
     expect(names.of("web-unknown")).toBe("web-unknown")
   })
-  it("do not depend on what was drawn, nor on what else there is", () => {
+  it("do not depend on generated values or on other objects", () => {
     const one = heard(set(1), created("pods", 2, { name: "web-x7k2p", ...ownedBy(1) }))
     const other = heard(created("pods", 9, { name: "solo" }), set(7),
       created("pods", 8, { name: "web-mmmmm", ...ownedBy(7) }))
     expect(other.of(uid(8))).toBe(one.of(uid(2)))
   })
-  it("call a container by its pod's and its own, a request by what it asks for", () => {
+  it("name a container by its pod and its own name, and a request by what it requests", () => {
     const made = line("container-runtime/a", "container-runtime.container", uid(5),
       { type: "container.created", podUid: uid(1), name: "main" })
     const sent = line("controller-manager/0", "client.request", "1.7",

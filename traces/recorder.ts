@@ -1,13 +1,13 @@
-/** Records the lines of a run as text, at once, so that nothing later can change what was seen. */
+/** Records the events of a run as text immediately, so that later mutation cannot change them. */
 import type { Line } from "#model/events.ts"
 import { encodeFooter, encodeHeader, encodeLine, type Header } from "#traces/format.ts"
 
 export interface Recorder {
   readonly line: (line: Line) => void
   readonly count: () => number
-  /** The lines so far, encoded. */
+  /** The encoded events so far. */
   readonly lines: () => ReadonlyArray<string>
-  /** The whole file: header, lines, footer, each with a newline. */
+  /** The whole file: header, events and footer, each followed by a newline. */
   readonly trace: (header: Header) => string
 }
 

@@ -20,7 +20,7 @@ describe("the file of a regression", () => {
     const once = decodeRegression(JSON.stringify(regression), "a.json")
     expect(decodeRegression(encodeRegression(once), "a.json")).toEqual(once)
   })
-  it("is refused with its name and what is wrong with it", () => {
+  it("is rejected with its name and the cause", () => {
     expect(() => decodeRegression("{", "a.json")).toThrow(/^a\.json is not JSON/)
     for (const key of ["plimsoll", "format", "why", "found", "broke", "reaches", "input"]) {
       const reason = new RegExp(`^a\\.json is not a valid saved input: .*"${key}"`)
@@ -33,7 +33,7 @@ describe("the file of a regression", () => {
   })
 })
 
-describe("the sights of a regression", () => {
+describe("the expected events of a regression", () => {
   const line = (type: string, rest: object = {}, actor = "machine/a") =>
     ({ actor, event: { type, ...rest } }) as unknown as Line
   const missing = (...lines: ReadonlyArray<Line>) => {
@@ -44,17 +44,17 @@ describe("the sights of a regression", () => {
   const started = line("process.started", { process: "kubelet/a", incarnation: 1 })
   const crashed = line("process.crashed")
 
-  it("are seen in their order, with other lines between them", () => {
+  it("match in their order, with other events between them", () => {
     expect(missing(started, started, crashed)).toBeUndefined()
     expect(missing(line("process.started", { process: "kubelet/a" }, "machine"), crashed)).toBe("process.started")
     expect(missing(crashed, started)).toBe("process.crashed")
     expect(missing()).toBe("process.started")
   })
-  it("are seen only where actor and all named fields are the same", () => {
+  it("match only if the actor and all named fields are equal", () => {
     expect(missing(line("process.started", { process: "kubelet/b" }), crashed)).toBe("process.started")
     expect(missing(started, line("process.crashed", {}, "machine/b"))).toBe("process.crashed")
   })
-  it("name of an object the fields that matter, at any depth", () => {
+  it("match an object by the named fields, at any depth", () => {
     const sights = new Sights([{ actor: "machine", event: { type: "process.started", one: { deep: { size: 5 } } } }])
     sights.hear(line("process.started", { one: { deep: { size: 4 } } }))
     expect(sights.missing).toBeDefined()

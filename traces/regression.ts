@@ -1,9 +1,9 @@
 /**
- * An input that broke something, kept as JSON: what the header of the failure's trace says, and `found`.
+ * A saved input that once caused a violation, as JSON: the header of the failure's trace, and `found`.
  *
- *   - A regression broke what was mended since. It must hold now, and it must still reach the situation in which it
- *     broke (`reaches`): an input that no longer does looks at nothing.
- *   - That of a planted bug (`bug`) breaks what it broke as long as the bug is planted.
+ * - A regression exposed a defect that has been fixed. It must hold now, and must still reach the events around its
+ *   violation (`reaches`), or it would test nothing.
+ * - The input of a planted bug (`bug`) must still cause its violation when the bug is planted.
  */
 import { Schema } from "effect"
 import type { Line } from "#model/events.ts"
@@ -14,8 +14,8 @@ import { Names } from "#traces/names.ts"
 export const regressionFormat = 2
 
 /**
- * Some of what a line says: its actor, or the component that it is of; what it is about; and fields of its event. All
- * that is named must be equal, with stable names (names.ts) for whatever is drawn anew in each run.
+ * A pattern for an event: its actor or component, its subject, and some of its fields. Everything that it names must be
+ * equal, with stable names (names.ts) in place of generated values.
  */
 const Sight = Schema.Struct({
   actor: Schema.String,
@@ -28,19 +28,21 @@ const broke = Header.fields.broke.schema.fields
 export const Regression = Schema.Struct({
   plimsoll: Schema.Literals(["regression", "bug"]),
   format: Schema.Literals([1, regressionFormat]),
-  /** What was wrong, and what was made of it: one line. */
+  /** The defect and its fix, in one line. */
   why: Schema.String,
   /** When, and by which run: "2026-11-22, seed 42, run 729". */
   found: Schema.String,
-  /** What the input broke, before it was mended. */
+  /** The violation before the fix. */
   broke: Schema.Struct({
     kind: broke.kind, id: broke.id, property: Schema.optionalKey(broke.property), invariants: broke.invariants
   }).check(Schema.makeFilter(({ id, property }) => (id ?? property) === undefined ? "it needs an \"id\"" : undefined)),
   shrunk: Header.fields.shrunk,
   bug: Header.fields.bug,
-  /** "hint": it could not be aimed by events. Campaigns run it and what is near it; it may come to rot unnoticed. */
+  /**
+   * "hint": the input has no reliable event triggers. Campaigns run and vary it, but no test requires its `reaches`.
+   */
   aim: Schema.optionalKey(Schema.Literal("hint")),
-  /** Lines of the run in which it shows that the situation came about, in this order, others between them. */
+  /** The events that the run must have, in this order and with any others between them. */
   reaches: Schema.Array(Sight),
   input: Schema.Unknown
 }).check(Schema.makeFilter(({ bug, plimsoll, reaches }) => plimsoll === "regression"
@@ -48,7 +50,7 @@ export const Regression = Schema.Struct({
   : bug === undefined ? "a planted bug needs its \"bug\", an id of the catalogue" : undefined))
 export type Regression = typeof Regression.Type
 
-/** The file is no regression; `message` says where and what was expected. */
+/** The file is not a valid saved input. `message` says where, and what was expected. */
 export class BadRegression extends Schema.TaggedError<BadRegression>()("BadRegression", { message: Schema.String }) {}
 
 const decode = Schema.decodeUnknownSync(Regression)
@@ -85,12 +87,12 @@ export const encodeRegression = (regression: Regression & { readonly broke: { re
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value)
-/** Of an object the fields that are named, at any depth: a committed one has too many to name all. */
+/** Matches only the named fields of an object, at any depth. */
 const has = (said: unknown, named: unknown): boolean => isRecord(said) && isRecord(named)
   ? Object.entries(named).every(([field, value]) => has(said[field], value))
   : JSON.stringify(said) === JSON.stringify(named)
 
-/** Hears a run; afterwards `missing` has the first sight that did not come, or undefined. */
+/** Receives the events of a run. Afterwards `missing` is the first expected event that did not occur, if any. */
 export class Sights {
   readonly #expected: ReadonlyArray<Sight>
   readonly #names = new Names()

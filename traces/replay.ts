@@ -3,11 +3,11 @@ import type { Header, Trace } from "#traces/format.ts"
 
 export type Replay =
   | { readonly same: true; readonly lines: number }
-  /** The first difference; an absent side had no such line. */
+  /** The first difference. A side is undefined if it has no such event. */
   | { readonly same: false; readonly seq: number;
       readonly recorded: string | undefined; readonly replayed: string | undefined }
 
-/** `run` produces the encoded lines of the run that the header describes. It knows the cluster; this file does not. */
+/** `run` returns the encoded events of the run that the header describes. This file does not know the cluster. */
 export const replay = (trace: Trace, run: (header: Header) => ReadonlyArray<string>): Replay => {
   const replayed = run(trace.header)
   const most = Math.max(replayed.length, trace.text.length)

@@ -72,7 +72,7 @@ describe("a checkout", () => {
 })
 
 describe("a trace", () => {
-  it("of a run that broke replays byte for byte, shows its causal past, and is judged as it was", () => {
+  it("of a violating run replays byte for byte, is explained, and gets the same verdict", () => {
     const recorded = golden
     const replayed = plimsoll("replay", recorded)
     expect(replayed.stderr).toBe("")
@@ -80,7 +80,7 @@ describe("a trace", () => {
     expect(plimsoll("show", recorded, "--why").stdout).toContain("✗")
     expect(plimsoll("judge", recorded).status).toBeGreaterThan(0)
   })
-  it("of another format version, cut short, or changed is refused or found out", () => {
+  it("of another format version, truncated or changed is rejected or detected", () => {
     const recorded = readFileSync(golden, "utf8")
     const file = join(directory, "trace.ndjson")
     const given = (text: string) => {
@@ -108,7 +108,7 @@ describe("hostile and unusual input", () => {
     expect(JSON.parse(plimsollWith({ input }, "show", "-", "--last", "1", "--json").stdout).header.why)
       .toBe("a\u001b]0;title\u0007\u009b2J\u202eb")
   })
-  it("is refused if the run is too large, with the limit", () => {
+  it("is rejected if the run is too large, with the limit", () => {
     const input = withHeader((one) => {
       one.input.topology.workers = Array(20_001).fill(one.input.topology.workers[0])
       return one
@@ -158,7 +158,7 @@ describe("an input without lines", () => {
 })
 
 describe("check", () => {
-  it("says what it looked at, and the same seed says it again", () => {
+  it("reports what it checked, and the same seed gives the same report", () => {
     const once = plimsoll("check", "--seed", "3", "--runs", "1", "--no-examples", "--json", "--out", directory)
     const twice = plimsoll("check", "--seed", "3", "--runs", "1", "--no-examples", "--json", "--out", directory)
     const { wall_ms: _, times: __, ...first } = JSON.parse(once.stdout) as Record<string, unknown>
@@ -199,7 +199,7 @@ describe("a campaign in shares", () => {
   })
   const merge = (...args: ReadonlyArray<string>) => plimsoll("merge", ...args, "--out", directory)
 
-  it("is one campaign when it is put together, with JUnit for who wants it", () => {
+  it("merges into one campaign, with optional JUnit output", () => {
     const file = join(directory, "junit.xml")
     const { status, stdout } = merge(...shares, "--json", "--junit", file)
     expect(JSON.parse(stdout)).toMatchObject({ verdict: "held", runs: 4, seed: 3, failures: [], unfinished: [] })
@@ -208,7 +208,7 @@ describe("a campaign in shares", () => {
     expect(xml).toMatch(/<testsuites tests="\d+" failures="0" errors="0" skipped="\d+"/)
     expect(xml).toContain("<testcase classname=\"plimsoll.campaign\" name=\"the campaign is complete\"/>")
   })
-  it("of which one is missing, or did not come to its end, is unknown", () => {
+  it("with a missing or unfinished shard is inconclusive", () => {
     const missing = merge(shares[0]!)
     expect([missing.status, missing.stdout]).toEqual([5, expect.stringContaining("shard 2/2 is missing")])
     const cut = mkdtempSync(join(tmpdir(), "plimsoll-cut-"))
@@ -228,7 +228,7 @@ describe("a campaign in shares", () => {
     expect(results(two)).toEqual(["results-2-of-2.1-of-2.ndjson", "results-2-of-2.2-of-2.ndjson"])
     expect(JSON.parse(merge(shares[0]!, two, "--json").stdout)).toMatchObject({ verdict: "held", runs: 4 })
   })
-  it("refuses what does not belong together", () => {
+  it("rejects results of different campaigns", () => {
     expect(merge(shares[0]!, shares[0]!).stderr).toContain("that shard is given twice")
     const other = mkdtempSync(join(tmpdir(), "plimsoll-other-"))
     const [name] = results(shares[1]!)
@@ -265,13 +265,13 @@ describe("a campaign in shares", () => {
   })
 })
 
-describe("a scope of somebody's own", () => {
+describe("a user's own scope", () => {
   const scope = (limit: number) => `
     export const mine = {
       name: "mine", says: "pods end",
       components: {}, channels: {}, always: { "one is less than ${limit}": () => 1 < ${limit} }
     }`
-  it("is searched, and breaks what it breaks", () => {
+  it("is searched, and its violations are reported", () => {
     const file = join(directory, "scope.ts")
     writeFileSync(file, scope(2))
     const searched = plimsoll("model-check", "--file", file)
@@ -279,7 +279,7 @@ describe("a scope of somebody's own", () => {
     writeFileSync(file, scope(1))
     expect(plimsoll("model-check", "--file", file)).toMatchObject({ status: 1 })
   })
-  it("is asked for in a sentence where there is none", () => {
+  it("gives a clear error if the module has none", () => {
     const file = join(directory, "no-scope.ts")
     writeFileSync(file, "export const x = 1\n")
     expect(plimsoll("model-check", "--file", file)).toMatchObject({ status: 64,

@@ -1,6 +1,6 @@
 /**
- * What the input files say, in the order in which it happened. Each form has its reader in input/, and several files
- * are merged by revision. Only what waits for its turn is kept in memory.
+ * Reads the input files in the order in which their events happened. Each format has a reader in read/formats/, and
+ * several files are merged by revision. Only events that wait to be ordered are kept in memory.
  */
 import type { Unreadable } from "#properties/harness/read/files/record.ts"
 import { AuditReader } from "#properties/harness/read/formats/audit.ts"

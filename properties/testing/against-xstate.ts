@@ -1,6 +1,6 @@
 /**
- * Walks a chart by its table and by XState at once and says where they first part: in `can`, state value, context or
- * what is emitted.
+ * Steps a chart in its compiled form and in XState together, and reports where they first diverge: in `can`, the state
+ * value, the context or the emitted events.
  */
 import { initialTransition, transition, type AnyMachineSnapshot, type AnyStateMachine } from "xstate"
 import type { Line } from "#model/events.ts"
@@ -11,16 +11,18 @@ interface AnyEvent { readonly type: string }
 export interface Walk {
   readonly offered: number
   readonly taken: number
-  /** Undefined: they agree. */
+  /** Undefined if they agree. */
   readonly parted: string | undefined
 }
 
-/** An error is an outcome too: a guard may throw on an event that is not for it, and then throws in both. */
+/**
+ * An exception is an outcome too. A guard may throw on an event that it does not apply to, and must then throw in both.
+ */
 const outcome = <A>(of: () => A): A | string => {
   try { return of() } catch { return "threw" }
 }
 
-/** `next` draws an event, knowing the context so that it can aim at what guards accept. */
+/** `next` generates an event. It gets the context, so that it can produce events that guards accept. */
 export const walk = (machine: AnyStateMachine, input: unknown, steps: number,
   next: (context: any, value: unknown) => AnyEvent): Walk => {
   const chart = new CompiledChart(machine, input)
@@ -42,7 +44,7 @@ export const walk = (machine: AnyStateMachine, input: unknown, steps: number,
   return { offered: steps, taken, parted: undefined }
 }
 
-/** One event through both; the instance steps when both accept. */
+/** Sends one event to both. The instance steps if both accept it. */
 const compare = (machine: AnyStateMachine, chart: CompiledChart, instance: Instance,
   snapshot: AnyMachineSnapshot, event: AnyEvent): { parted: string | undefined; snapshot?: AnyMachineSnapshot } => {
   const can = outcome(() => snapshot.can(event))
@@ -72,11 +74,13 @@ const compare = (machine: AnyStateMachine, chart: CompiledChart, instance: Insta
 
 const sorted = (value: any): unknown => typeof value === "string" ? value
   : Object.fromEntries(Object.keys(value).sort().map((key) => [key, sorted(value[key])]))
-/** Maps and sets count too. */
+/** Serializes Maps and Sets too. */
 const spread = (_key: string, value: unknown): unknown =>
   value instanceof Map || value instanceof Set ? [...value] : value
 
-/** A recorded run through both: instances are made, and hear the end of their process, as the judge does it. */
+/**
+ * Compares the two on a recorded run. Instances are created, and receive the end of their process, as in Conformance.
+ */
 export class Twins {
   readonly compared = new Map<string, number>()
   readonly #charts: Readonly<Record<string, AnyStateMachine>>
@@ -84,13 +88,13 @@ export class Twins {
   readonly #twins = new Map<string, Map<string, { chart: string; snapshot: AnyMachineSnapshot; instance: Instance }>>()
   readonly #lines_max: number
 
-  /** XState takes its time: at most so many lines of each chart, whole instances. */
+  /** XState is slow, so no new instances of a chart are compared after `lines_max` events. */
   constructor(charts: Readonly<Record<string, AnyStateMachine>>, lines_max: number) {
     this.#charts = charts
     this.#lines_max = lines_max
   }
 
-  /** Another run: nobody from the last one lives on. */
+  /** Starts another run, and forgets all instances. */
   begin(): void {
     this.#twins.clear()
   }

@@ -1,7 +1,7 @@
-/** Small charts that use all that a chart may be drawn with, for the tests of the judge and of the search. */
+/** Small charts that use every supported feature, for the tests of the chart checker and of the search. */
 import { assign, emit, setup } from "xstate"
 
-/** A lease as judged on the store: guards compare a remembered instant with the actor's clock. */
+/** A lease. Its guards compare a remembered time with the actor's clock. */
 export const lease = setup({
   types: { context: {} as { holder: string; at_ms: number; duration_ms: number }, events: {} as any,
     input: {} as { limits?: { duration_ms?: number } } },
@@ -26,7 +26,7 @@ export const lease = setup({
   }
 })
 
-/** Regions, nested states, transitions of the chart, of parents and of leaves, several candidates, lawful nothings. */
+/** Regions, nested states, transitions at every level, several candidates, and transitions without an effect. */
 export const worker = setup({
   types: { context: {} as { restarts: number; probes: number; lease: number; log: string }, events: {} as any },
   guards: {
@@ -88,7 +88,7 @@ export const worker = setup({
   }
 })
 
-/** It ends, and some of what it hears goes on being lawful then. */
+/** A chart with a final state. */
 export const job = setup({
   types: { context: {} as { done: number }, events: {} as any },
   guards: { isEnough: ({ context }) => context.done >= 2 },

@@ -1,7 +1,7 @@
 /**
- * What kubectl asks of an API server for a line of a recorded story: set image, rollout status and undo, drain and
- * uncordon. Source: kubectl pkg/drain/drain.go evictPods; pkg/polymorphichelpers/rollback.go and
- * rollout_status.go, v1.36.
+ * The API requests that kubectl makes for a command in a recorded scenario: set image, rollout status and undo, drain
+ * and uncordon.
+ * Source: kubectl pkg/drain/drain.go evictPods; pkg/polymorphichelpers/rollback.go and rollout_status.go, v1.36.
  */
 import { Effect } from "effect"
 import type { Deployment } from "#model/objects/deployment.ts"
@@ -11,12 +11,12 @@ import type { Endings } from "#properties/harness/run/end-state.ts"
 
 export interface Hands {
   readonly seen: Endings
-  /** "PATCH /api/v1/nodes/w1" with a strategic patch, or a POST. The code of the answer. */
+  /** Sends "PATCH /api/v1/nodes/w1" with a strategic merge patch, or a POST. Returns the status code. */
   readonly ask: (what: string, body: object) => Effect.Effect<number>
   readonly until: (what: string, came: () => boolean) => Effect.Effect<void>
 }
 
-const refusedFor_ms = 5_000 // drain.go: after 429 it tries again in 5 s
+const refusedFor_ms = 5_000 // drain.go: the retry delay after a 429
 const revision = "deployment.kubernetes.io/revision"
 const hash = "pod-template-hash"
 
@@ -54,7 +54,7 @@ const drain = (hands: Hands, node: string): Effect.Effect<void> => Effect.gen(fu
   yield* hands.until(`${node} is empty`, () => left().length === 0)
 })
 
-/** Undefined: it is not known here. */
+/** Returns undefined for an unsupported command. */
 export const kubectl = (line: string, hands: Hands): Effect.Effect<unknown> | undefined => {
   const [, verb = "", ...rest] = line.split(" ")
   const name = rest.find((word) => word.startsWith("deploy/"))?.slice("deploy/".length) ?? ""

@@ -1,4 +1,4 @@
-/** kubelet/hand-made: synthetic events of a node "n", shared by the tests of kubelet properties. */
+/** Synthetic events of a node "n", shared by the tests of kubelet properties. */
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { staticPod } from "#model/objects/pod/static.ts"
 import type { Given } from "#properties/testing/history.ts"

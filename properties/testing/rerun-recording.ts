@@ -1,6 +1,6 @@
 /**
- * Tells the story of a recorded cluster again in ours: what its user asked for, what failed, what was waited for. Each
- * step comes when what the story waited for has come about here, or as long after the one before as it did there.
+ * Reruns the scenario of a recorded cluster in the simulator: its user's requests, its faults and its waits. Each step
+ * happens when the condition that the recording waited for holds in the simulator, or else after the recorded delay.
  */
 import { Effect } from "effect"
 import { type Answer, Transport } from "#impl/client/transport.ts"
@@ -19,13 +19,13 @@ import { groupBy } from "#properties/group-by.ts"
 
 export interface Retold {
   readonly ending: Ending
-  /** What came otherwise: an answer, or something that never came about. */
+  /** The differences on the way: another response, or a condition that never held. */
   readonly surprises: ReadonlyArray<string>
-  /** Undefined: the story is told to its end. */
+  /** The unsupported step at which the rerun stopped, if any. */
   readonly lacks: string | undefined
 }
 
-/** Nobody recorded them. */
+/** Resources that the recordings omit. */
 const unrecorded: ReadonlySet<string> = new Set(["ipaddresses"])
 const isRecorded = ({ event }: Line): boolean => !("resource" in event) || !unrecorded.has(event.resource)
 
@@ -33,7 +33,7 @@ interface Given {
   readonly kind?: string
   readonly spec?: { readonly template?: { readonly metadata?: Stored["metadata"]; readonly spec?: object } }
 }
-/** kwok ends the pods of Jobs by their labels; here a container ends because of what it runs. */
+/** kwok ends the pods of Jobs according to their labels. Here the container's program must do that. */
 const playable = (body: string): unknown => {
   const given = JSON.parse(body) as Given
   const { spec, kind } = given
@@ -45,24 +45,24 @@ const playable = (body: string): unknown => {
 
 const capacity = { cpu: "4", memory: "8Gi", pods: "20" }
 const workers = ["w1", "w2", "w3", "w4", "w5"]
-/** Nodes that come later: their kubelets start when the user makes them. */
+/** The Node that a step creates. Its kubelet starts at that step. */
 const comes = ({ body = "", what }: Step): string | undefined =>
   what === "POST /api/v1/nodes" ? (JSON.parse(body) as Stored).metadata.name : undefined
-/** Processes of the recorded cluster; a kwok is the kubelets of some nodes. */
+/** The simulated processes for each recorded one. A kwok stands for the kubelets of several nodes. */
 const processes: Readonly<Record<string, ReadonlyArray<string>>> = {
   "kwok-a": ["kubelet/w1", "kubelet/w2", "kubelet/w3"], "kwok-b": ["kubelet/w4", "kubelet/w5"],
   kcm1: [], sched0: ["scheduler/0"]
 }
-/** The first controller-manager is the one that leads. */
+/** In the recordings the first controller manager leads. */
 const leader = "kcm0"
 const machineOf = (process: string): string => process.replace(/^kubelet\//, "").replace(/^[a-z-]+\//, "cp-")
 
 const look_ms = 50 // ASSUMED
-const longest_ms = 180_000 // ASSUMED: a node is given up, and its pods are made anew.
-const settled_ms = 20_000 // ASSUMED: graces are over, states are told.
+const longest_ms = 180_000 // ASSUMED: enough for a node to be marked Unknown and its pods to be replaced.
+const settled_ms = 20_000 // ASSUMED: enough for grace periods to end and statuses to be written.
 
 type Came = (seen: Endings) => boolean
-/** All, or those of one workload: a story counts what it waits for. */
+/** Whether `count` pods are running, in total or of one workload. */
 const runs = (count: number): Came => (seen) => {
   const running = seen.of("pods").filter((pod) =>
     pod.metadata.deletionTimestamp === undefined && pod.status?.phase === "Running")
@@ -89,7 +89,7 @@ class Teller {
   readonly #transport: Transport
   readonly #seen: Endings
   readonly #world: World
-  /** The controller-manager that leads, or did last. */
+  /** The controller manager that leads, or led last. */
   readonly #leads: () => string
   #id = 0
 
@@ -122,7 +122,7 @@ class Teller {
     }
   })
 
-  /** What a Deployment made has another hash in its name here. */
+  /** Translates the name of a Deployment's ReplicaSet, whose hash differs in the simulator. */
   #named(path: string): string {
     const [, before = "", stem = "", hash = "", after = ""] =
       /^(.+\/replicasets\/)(.+)-([0-9a-z]{8,10})(\/scale)?$/.exec(path) ?? []
@@ -159,7 +159,7 @@ class Teller {
     })
   }
 
-  /** The code of the answer. */
+  /** Returns the status code. */
   #call(what: string, code: number, body: string | undefined): Effect.Effect<number> {
     const [method = "", path = ""] = what.split(" ")
     const asking = askingOf({ method, path: this.#named(path), code,
@@ -175,7 +175,7 @@ class Teller {
     return Effect.map(call, codeOf)
   }
 
-  /** Not in the midst of a process's work. */
+  /** Defers the task, so that it does not run in the middle of a process's work. */
   #later(task: () => void): void {
     this.#world.at(this.#world.now_ms + 0.001, task)
   }
@@ -195,7 +195,7 @@ class Teller {
   }
 }
 
-/** Until it is healed; no earlier than it has started. */
+/** Keeps the process down until it is healed. The crash comes just after its start. */
 const dead = (process: string): Fault =>
   ({ type: "process.crash", process, restart_ms: never_ms, id: 0, at_ms: 1 })
 const never_ms = 1e9
@@ -203,7 +203,7 @@ const never_ms = 1e9
 const codeOf = (answer: Answer): number => answer.type === "object" ? answer.code
   : answer.type === "status" ? answer.status.code ?? 200 : answer.type === "list" ? 200 : 500
 
-/** Hears every line of the run as well. */
+/** `listen` receives every event of the run. */
 export const retell = (steps: ReadonlyArray<Step>, listen: (line: Line) => void): Retold => {
   const seen = new Endings()
   let lead = ""
@@ -238,7 +238,7 @@ export const retell = (steps: ReadonlyArray<Step>, listen: (line: Line) => void)
   return { ending: seen.ending, surprises: teller!.surprises, lacks: teller!.lacks }
 }
 
-/** What the recorded story came to, in what ours has: from its beginning on, without the system's own. */
+/** The end state of the recorded scenario, without the objects that existed before it. */
 export const endingOf = (lines: ReadonlyArray<Line>, began_ms: number): Ending => {
   const seen = new Endings()
   let hasBegun = false
@@ -253,6 +253,6 @@ export const endingOf = (lines: ReadonlyArray<Line>, began_ms: number): Ending =
   return seen.ending
 }
 
-/** From its BEGINS to its ENDS. */
+/** The steps between BEGINS and ENDS. */
 export const storyOf = (steps: ReadonlyArray<Step>): ReadonlyArray<Step> =>
   steps.slice(steps.findIndex(({ type }) => type === "BEGINS"), steps.findIndex(({ type }) => type === "ENDS") + 1)

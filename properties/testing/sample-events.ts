@@ -1,12 +1,12 @@
 /**
- * Events at random from the vocabulary's own schemas, aimed: half of the numbers and strings are taken from what a
- * chart remembers, so that guards that compare identities and instants are met on both sides.
+ * Generates random events from the event schemas. Half of the numbers and strings come from a chart's context, so that
+ * guards that compare identities and times are both satisfied and not.
  */
 import { Event } from "#model/events.ts"
 
 export type Draw = (below: number) => number
 
-/** A small generator with a fixed seed: the same walks every time. */
+/** A small seeded generator, so that the walks are reproducible. */
 export const draws = (seed: number): Draw => {
   let state = seed
   return (below) => {
@@ -52,7 +52,7 @@ const sample = (ast: any, draw: Draw, known: ReadonlyArray<unknown>, depth: numb
   }
 }
 
-/** An object of no kind and every kind: what charts of committed objects look at. */
+/** A generic object, with the fields that the charts of committed objects read. */
 const sampleObject = (draw: Draw, known: ReadonlyArray<unknown>): object => ({
   metadata: { name: "a", namespace: "b", uid: aimed("string", strings, draw, known), generation: 1, labels: {},
     resourceVersion: String(aimed("number", numbers, draw, known)) },
@@ -70,7 +70,7 @@ const aimed = (kind: string, small: ReadonlyArray<unknown>, draw: Draw, known: R
 
 const pick = <A>(from: ReadonlyArray<A>, draw: Draw): A => from[draw(from.length)]!
 
-/** What a chart remembers, flattened. */
+/** The scalar values in a chart's context. */
 const primitives = (value: unknown, depth: number): ReadonlyArray<unknown> => {
   if (typeof value !== "object" || value === null) return [value]
   if (depth === 0) return []

@@ -31,10 +31,10 @@ export interface LockOptions {
   readonly clients: 1 | 2 | 3
   readonly losses?: number
   readonly duplicates?: number
-  /** The server forgets a holder that it has not heard from: unsound without fencing. */
+  /** The server expires a silent holder, which is unsound without fencing. */
   readonly expires?: boolean
   readonly retries?: boolean
-  /** How often the lock may be freed; without it nobody counts. */
+  /** The maximum number of releases. Without it they are not counted. */
   readonly epochs?: number
   readonly full?: "dropped"
   /** Requests may overtake each other. */

@@ -1,6 +1,6 @@
 /**
- * The same search by XState itself, on plain objects and strings: slow and simple, a second witness of what a scope
- * means. It shares with the tabulated search nothing but the scope.
+ * The same search with XState itself, on plain objects and strings. It is slow and simple, and serves as an oracle for
+ * the tabulated search, with which it shares only the scope.
  */
 import { initialTransition, transition, type AnyMachineSnapshot } from "xstate"
 import type { At, Channel, Component, EventValue, Scope, View } from "#model/cluster/scope.ts"
@@ -12,7 +12,7 @@ interface State {
   readonly duplicates: number
   readonly crashes: Readonly<Record<string, number>>
 }
-/** refused: some chart does not allow it. cut: it leaves a bound. */
+/** "refused": a chart rejects the step. "cut": the step exceeds a bound. */
 type Outcome = State | "refused" | "cut"
 
 export const plainSearch = (scope: Scope): { states: number; transitions: number; cut: number } => {
@@ -111,7 +111,7 @@ const taken = (scope: Scope, state: State, name: string, event: EventValue, afte
   const messages = Object.entries(scope.channels).filter(([, channel]) => channel.from === name)
     .flatMap(([wire, { kind, to, sends, refused }]) => [sends[event.type]?.(step) ?? []].flat().map((message) =>
       ({ wire, kind, to, refused, message: message as EventValue })))
-  // Messages go out before those that step along do their part.
+  // Messages are sent before the joint components step.
   for (const { wire, message } of messages.filter(({ kind }) => kind !== "joint")) {
     if (typeof next !== "string") next = sent(scope, next, wire, message)
   }
@@ -124,7 +124,7 @@ const taken = (scope: Scope, state: State, name: string, event: EventValue, afte
   return next
 }
 
-/** Whether the component's own chart takes it, whoever else refuses to step along. */
+/** Whether the component's own chart accepts the event, regardless of the joint components. */
 const couldAlone = (scope: Scope, state: State, name: string, event: EventValue): boolean =>
   state.locals[name]!.can(judged(name, scope.components[name]!, event, 0))
 
@@ -171,7 +171,7 @@ const viewOf = (snapshot: AnyMachineSnapshot): View =>
 const mapped = <A, B>(record: Readonly<Record<string, A>>, f: (value: A, key: string) => B): Record<string, B> =>
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, f(value, key)]))
 
-/** Parts are shared between states and never change: each is written out once. */
+/** Parts are immutable and shared between states, so each is serialized once. */
 const keys = new WeakMap<object, string>()
 const keyOf = (part: object): string => {
   const known = keys.get(part)

@@ -21,5 +21,5 @@ export const answersBench = (print: (line: string) => void): ReadonlyArray<Measu
     print(`${title}:`)
     for (const line of report(verdicts)) print(`  ${line}`)
   }
-  return [share("requests answered as by a kube-apiserver", asked), share("writes of audit logs answered so", written)]
+  return [share("responses that match a kube-apiserver's", asked), share("the same for writes in audit logs", written)]
 }

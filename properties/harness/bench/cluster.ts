@@ -58,9 +58,9 @@ export const clusterBench = (): ReadonlyArray<Measured> => {
   const alone = measured(rounds.map((round) => round.silent.times))
   const ratio = measured(rounds.map((round) => round.listening.cost / round.silent.cost - 1))
   return [
-    { name: "simulated time / time on one core, faults on, all listening", ...all, unit: "times", least: 1000 },
-    { name: "the same, nobody listening", ...alone, unit: "times" },
-    { name: "cost of listening / cost of running", ...ratio, unit: "ratio", most: 1 },
+    { name: "simulated time / time on one core, faults on, all checks", ...all, unit: "times", least: 1000 },
+    { name: "the same without checks", ...alone, unit: "times" },
+    { name: "cost of checking / cost of running", ...ratio, unit: "ratio", most: 1 },
     ...shares(inputs[0]!)
   ]
 }

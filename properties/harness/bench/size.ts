@@ -60,9 +60,9 @@ export const sizeBench = (): ReadonlyArray<Measured> => {
   return [
     { name: "50 nodes, 1,500 pods: create to Running", value: small.pods / (small.cost / 1000), unit: "pods/s" },
     { name: "500 nodes, 15,000 pods: create to Running", value: large.pods / (large.cost / 1000), unit: "pods/s" },
-    { name: "pods that run of 15,000", value: large.pods, unit: "pods", least: 15_000 },
+    { name: "running pods, of 15,000", value: large.pods, unit: "pods", least: 15_000 },
     { name: "simulated time until they run", value: large.virtual_s, unit: "s" },
-    { name: "heap in use at the most", value: large.heap_MB, unit: "MB" },
+    { name: "peak heap", value: large.heap_MB, unit: "MB" },
     { name: "cost per pod at 500 nodes / at 50 nodes", value: growth, unit: "ratio", most: 2 }
   ]
 }

@@ -53,6 +53,6 @@ export const trafficBench = (): ReadonlyArray<Measured> => {
   return [
     { name: "simulated time / time on one core, Services and traffic", ...measured(rounds.map(({ times }) => times)),
       unit: "times" },
-    { name: "requests of clients in it", ...measured(rounds.map(({ requests }) => requests)), unit: "a second" }
+    { name: "client requests in that run", ...measured(rounds.map(({ requests }) => requests)), unit: "a second" }
   ]
 }

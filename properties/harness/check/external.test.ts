@@ -75,7 +75,7 @@ describe("recordings of the simulated cluster", () => {
     const judged = await judgeFiles([cut])
     expect([broken(judged), judged.notes]).toEqual([[], [expect.stringContaining("the file ends within a line")]])
   })
-  it("are refused with the cause if they are damaged", async () => {
+  it("are rejected with the cause if they are damaged", async () => {
     const bad = (name, text) => judgeFiles([scratch.write(text, name)]).catch((error) => error.message)
     expect(await bad("a", "")).toContain("is empty")
     expect(await bad("b", "hello\n")).toContain("is not JSON")

@@ -48,7 +48,7 @@ export interface Judged {
   readonly undecided: ReadonlyArray<string>
   /** The first event of each chart that the model does not have. */
   readonly unknownCharts: ReadonlyArray<Breach>
-  /** What became of the records of each file. */
+  /** The account of each file's records. */
   readonly inputs: ReadonlyArray<Accounted>
   readonly incomplete: ReadonlyArray<Shortfall>
   /** Present if --only or --skip left properties out of `verdicts`. */

@@ -155,7 +155,7 @@ describe("the text", () => {
     [edn("0 invoke append 1; 1 invoke write 2"), /appends and writes/],
     [edn("0 invoke txn [[:r]]"), /is not a step/], [edn("0 invoke cas 1"), /:cas expects \[old new\]/],
     [edn("0 invoke write 12345678901234567890; 0 ok write 12345678901234567890"), /too large/]
-  ])("that is invalid is refused with its cause: %s", async (text, sentence) => {
+  ])("that is invalid is rejected with its cause: %s", async (text, sentence) => {
     await expect(judge(text)).rejects.toThrow(BadHistory)
     await expect(judge(text)).rejects.toThrow(sentence)
   })
@@ -168,7 +168,7 @@ describe("the text", () => {
     ["a long keyword", () => edn(`0 invoke write :${"k".repeat(1e6)}`), "limit of 4,096 characters"],
     ["a long line", () => `{:value "${"x".repeat(33 << 20)}"}`, "limit of 32 MiB"],
     ["too many entries", () => "{}\n".repeat(500_001), "F:500001: the history has more entries than the limit"]
-  ])("with %s is refused, naming the limit", async (_, text, limit) => {
+  ])("with %s is rejected, naming the limit", async (_, text, limit) => {
     await expect(read(text())).rejects.toThrow(limit)
   })
   it("counts what it skips", async () => {

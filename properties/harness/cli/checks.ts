@@ -46,7 +46,7 @@ type About = Pick<Header, "why"> & Partial<Pick<Header, "bug" | "shrunk">>
 export interface Recorded {
   readonly text: string
   readonly result: RunResult
-  /** The line at which it broke. */
+  /** The seq of the violating event. */
   readonly seq: number | undefined
 }
 
@@ -60,7 +60,7 @@ export const record = (
   return { text: traceOf(recorder, input, result.broken, about), result, seq: result.broken?.line?.seq }
 }
 
-/** What was recorded, as a file. */
+/** The text of the trace. */
 export const traceOf = (
   recorder: Recorder, input: RunInput, broken: Broken | undefined, about: About
 ): string => {
@@ -79,7 +79,7 @@ export const traceOf = (
   })
 }
 
-/** V8 knows no text above 512 MiB, and nobody could read such a trace. */
+/** V8's strings are limited to 512 MiB. */
 const written = (recorder: Recorder, header: Header): string => {
   try {
     return recorder.trace(header)

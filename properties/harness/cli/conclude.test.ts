@@ -1,4 +1,4 @@
-/** What becomes of a failure, whatever shrinking and recording come to. */
+/** A failure is reported whatever the outcome of shrinking and recording. */
 import { mkdtempSync, readFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -33,7 +33,7 @@ describe("a failure", () => {
     const { header, lines } = readTrace(file)
     expect([header.broke?.property, lines.at(-1)!.event.type]).toEqual(["no pod is ever deleted", "object.deleted"])
   })
-  it("is printed and written when it does not break again", () => {
+  it("is printed and written if it does not reproduce", () => {
     const said = concluded({ properties: [] }, 60)
     expect(said).toContain("Safety violation: test.no-deletion\n  Property   no pod is ever deleted")
     expect(said).toContain("the violation did not recur")

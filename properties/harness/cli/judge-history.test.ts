@@ -90,7 +90,7 @@ it.each<readonly [string, () => string, string | undefined, RegExp]>([
   ["an invalid initial value", () => file(begun), "[", /--initial \[: expected one EDN value/],
   ["two initial values", () => file(begun), "1 2", /expected one EDN value/],
   ["an initial value for lists", () => file(op(0, "invoke", "append", "1")), "0", /applies to registers/]
-])("refuses %s", async (_, path, initial, message) => {
+])("rejects %s", async (_, path, initial, message) => {
   const error = await judgeHistory(path(), initial).catch((thrown) => thrown)
   expect(error).toBeInstanceOf(BadInput)
   expect(error.message).toMatch(message)

@@ -102,6 +102,6 @@ describe("--allow", () => {
   it.each([
     ["- {property: pod.pod, object: x}", ":1: the entry has no \"reason\""],
     ["- {property: pod.nod, object: x, reason: y}", "no property or chart has the id \"pod.nod\""]
-  ])("refuses %s", (text, message) =>
+  ])("rejects %s", (text, message) =>
     expect(judged(sample("audit-good.log"), { allow: scratch.write(text) })).rejects.toThrow(message))
 })

@@ -10,6 +10,7 @@ import { recordsIn } from "#properties/harness/read/files/records.ts"
 import { sortOf } from "#properties/harness/read/files/file-kind.ts"
 import { type RecordedTeeth, teethOfRecordings } from "#properties/harness/strength/trace-mutation/recorded.ts"
 import type { Recorded } from "#properties/harness/strength/trace-mutation/recorded-history.ts"
+import releasedReasons from "#properties/harness/strength/trace-mutation/released-reasons.json" with { type: "json" }
 
 const required = 0.95
 const requiredOfKind = 0.8
@@ -67,13 +68,22 @@ const textOfRecorded = (teeth: RecordedTeeth, most: number): string => {
   ].join("\n")
 }
 
+/** Reasons are keys in the JSON output, so there they keep the wording of release 0.1.0. */
+const released = (reason: string): string => (releasedReasons as Readonly<Record<string, string>>)[reason] ?? reason
+const jsonOf = (outcome: RecordedTeeth): string => JSON.stringify({
+  ...outcome,
+  reasons: Object.fromEntries(Object.entries(outcome.reasons).map(([why, count]) => [released(why), count])),
+  contradicted: outcome.contradicted.map((mutant) => ({ ...mutant, why: released(mutant.why) })),
+  ...totalOf(outcome)
+})
+
 /** Returns the exit code. */
 export const mutateRecordings = (files: ReadonlyArray<string>, flags: TeethFlags): number => {
   const chance = new Chance(flags.seed)
   const outcome = teethOfRecordings(files.map(recordingIn), { charts, properties: [...properties, ...foreign],
     perKind: flags.perKind, pick: (n) => chance.stream("teeth", "mutant").below(n) })
   const total = totalOf(outcome)
-  console.log(flags.json ? JSON.stringify({ ...outcome, ...total }) : `${textOfRecorded(outcome, flags.survivors)}\n` +
+  console.log(flags.json ? jsonOf(outcome) : `${textOfRecorded(outcome, flags.survivors)}\n` +
     `Required: ${required * 100} % overall, ${requiredOfKind * 100} % of each kind with at least ${enough} mutants ` +
     `(weakest: ${total.weakest?.kind ?? "none"}).`)
   if (total.lies === 0) return exitCodes.unknown

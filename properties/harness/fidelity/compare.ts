@@ -20,10 +20,10 @@ const sameText = (theirs: string, ours: string, names: Names): boolean => {
   return names.text(theirs) === ours
 }
 
-/** The differing fields: "spec.x: theirs … ours …". */
+/** The differing fields: "spec.x: real … ours …". */
 const differences = (theirs: unknown, ours: unknown, names: Names, path = ""): ReadonlyArray<string> => {
   if (typeof theirs === "string" && typeof ours === "string") {
-    return sameText(theirs, ours, names) ? [] : [`${path}: theirs ${short(theirs)}, ours ${short(ours)}`]
+    return sameText(theirs, ours, names) ? [] : [`${path}: real ${short(theirs)}, simulated ${short(ours)}`]
   }
   if (Array.isArray(theirs) && Array.isArray(ours) && theirs.length === ours.length) {
     return theirs.flatMap((one, i) => differences(one, ours[i], names, `${path}[${i}]`))
@@ -36,7 +36,7 @@ const differences = (theirs: unknown, ours: unknown, names: Names, path = ""): R
       differences(theirs[key], ours[own], names, path === "" ? key : `${path}.${key}`))
   }
   return theirs === ours || (path.endsWith(".nodePort") && names.matchPort(theirs, ours)) ? []
-    : [`${path}: theirs ${short(theirs)}, ours ${short(ours)}`]
+    : [`${path}: real ${short(theirs)}, simulated ${short(ours)}`]
 }
 
 interface Answered {
@@ -92,9 +92,9 @@ const asTheirs = (theirs: unknown, ours: unknown, names: Names): unknown => {
 /** The differences between the real and the simulated response. */
 export const compare = (theirs: Answered, ours: Answered, names: Names): ReadonlyArray<string> => [
   ...(theirs.code === ours.code ? []
-    : [`code: theirs ${theirs.code} ${short(theirs.message)}, ours ${ours.code} ${short(ours.message)}`]),
-  ...(theirs.reason === ours.reason ? [] : [`reason: theirs ${theirs.reason}, ours ${ours.reason}`]),
+    : [`code: real ${theirs.code} ${short(theirs.message)}, simulated ${ours.code} ${short(ours.message)}`]),
+  ...(theirs.reason === ours.reason ? [] : [`reason: real ${theirs.reason}, simulated ${ours.reason}`]),
   ...(theirs.causes.join() === ours.causes.join() ? []
-    : [`causes: theirs ${theirs.causes.join(", ")}; ours ${ours.causes.join(", ")}`]),
+    : [`causes: real ${theirs.causes.join(", ")}; simulated ${ours.causes.join(", ")}`]),
   ...(theirs.code !== ours.code ? [] : differences(theirs.object, asTheirs(theirs.object, ours.object, names), names))
 ]

@@ -49,7 +49,7 @@ const isOwn = ({ answer, by, method, path }: Recorded): boolean => {
 const isEarlier = (difference: string, own: boolean, resource: Resource): boolean =>
   ((own || resource === "servicecidrs") && difference.startsWith("metadata.creationTimestamp"))
     || (resource === "servicecidrs"
-      && /^status\.conditions(\[0\]\.lastTransitionTime|: theirs nothing)/.test(difference))
+      && /^status\.conditions(\[0\]\.lastTransitionTime|: real nothing)/.test(difference))
 
 /** Sends the requests one by one, and records the differences. */
 class Player {

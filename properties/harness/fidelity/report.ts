@@ -21,7 +21,7 @@ export const report = (verdicts: ReadonlyArray<Verdict>): ReadonlyArray<string> 
   const worded = now.filter(({ sameWords }) => sameWords !== undefined)
   return [
     `${now.filter(agrees).length} of ${now.length} requests agree; of ${worded.length} failures ` +
-      `${worded.filter(({ sameWords }) => sameWords).length} in the very words`,
+      `${worded.filter(({ sameWords }) => sameWords).length} have the same message`,
     ...count(now, ({ resource }) => resource).flatMap(([resource, of]) => [
       `${resource.padEnd(18)} ${of.filter(agrees).length} of ${of.length}`,
       ...count(of, ({ verb }) => verb).map(([verb, some]) =>

@@ -128,9 +128,9 @@ describe("openb", () => {
     ["a manifest", "apiVersion: v1\nkind: Pod\nmetadata:\n  name: p\n", /this is a manifest; expected a CSV table/],
     ["kubectl's table", "NAME   READY   STATUS\np      1/1     Running\n", /a table printed by kubectl/],
     ["a spreadsheet", "PK\u0003\u0004 [Content_Types].xml", /this is a spreadsheet/], ["nothing", "", /is empty/]
-  ])("refuses %s", (_, text, message) => expect(() => read(text)).toThrow(message))
+  ])("rejects %s", (_, text, message) => expect(() => read(text)).toThrow(message))
 
-  it("refuses a table beyond a limit, unless only its first rows are read", () => {
+  it("rejects a table beyond a limit, unless only its first rows are read", () => {
     const many = `${header}\n${`${good}\n`.repeat(150_001)}`
     expect(() => read(many)).toThrow(/p.csv:150002: .* more pods than the limit of 150,000/)
     expect(read(many, 1)).toHaveLength(1)

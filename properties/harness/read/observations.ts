@@ -1,6 +1,6 @@
 /**
- * What input files say about a cluster, whatever their format. The readers produce these values, order.ts sorts them by
- * revision, and course.ts turns them into trace events.
+ * The observations in input files, whatever their format. The readers produce these values, order.ts sorts them by
+ * revision, and segments.ts turns them into trace events.
  */
 import type { Line } from "#model/events.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"

@@ -30,7 +30,7 @@ describe("streams of one etcd", () => {
   it("come out in order however they are interleaved within the time that is allowed", () => {
     const streams = ["pods", "nodes", "leases"]
     fc.assert(fc.property(fc.array(fc.record({ of: fc.nat(2), late_ms: fc.nat(900) }), { maxLength: 60 }), (all) => {
-      // Each stream keeps its own order; what is late is late on the way.
+      // Each stream keeps its own order, and only its delivery is delayed.
       const last = [0, 0, 0]
       const heard = all.map(({ late_ms, of }, i) => {
         last[of] = Math.max(last[of]!, i * 100 + late_ms)
@@ -42,7 +42,7 @@ describe("streams of one etcd", () => {
       expect(order.stragglers).toBe(0)
     }))
   })
-  it("let a change go when arrivals are far ahead of it, and tell what comes after that", () => {
+  it("release a change when arrivals are far ahead of it, and report later stragglers", () => {
     const { order, out } = play([listed(0, "pods", 5), listed(0, "nodes", 6), change(10, "pods", 9),
       change(2_000, "pods", 12), change(2_010, "nodes", 8)])
     expect(brief(out).slice(4)).toEqual(["change 9", "straggled", "change 8", "change 12"])
@@ -56,7 +56,7 @@ describe("streams of one etcd", () => {
     expect(brief(out).filter((one) => one.startsWith("change"))).toEqual(["change 8", "change 9", "change 12"])
     expect(order.stragglers).toBe(0)
   })
-  it("leave a gap where a kind is listed anew", () => {
+  it("leave a gap where a resource is listed again", () => {
     const { out } = play([listed(0, "pods", 5), change(10, "pods", 7), change(1_500, "pods", 8),
       listed(1_600, "pods", 20), change(1_700, "pods", 21)])
     expect(brief(out)).toEqual(["gap 0", "listed 5", "change 7", "change 8", "gap 8", "listed 20", "change 21"])

@@ -104,7 +104,7 @@ export class Course {
       default:
     }
   }
-  /** Ends the input. What is heard afterwards is an independent input, such as a snapshot. */
+  /** Ends the input. Anything received afterwards is an independent input, such as a snapshot. */
   end(): void {
     if (!this.#isRunning && this.#present.size > 0 && this.#lost.size === 0) this.#start()
     this.#at_ms = this.#now_ms

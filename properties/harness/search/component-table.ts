@@ -32,7 +32,7 @@ export class LocalTable {
     const instance = this.#chart.start()
     for (const event of component.begins ?? []) {
       if (!this.#chart.step(instance, this.#judged(event, 0))) {
-        throw new Error(`${name} refuses ${JSON.stringify(event)}, with which its scope begins`)
+        throw new Error(`${name} rejects the scope's initial event ${JSON.stringify(event)}`)
       }
     }
     this.initial = this.#intern(this.#canonical(instance, 0))

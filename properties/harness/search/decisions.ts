@@ -82,7 +82,7 @@ export class Decisions {
         this.entries[at] = node
       }
       const node = this.entries[at]!
-      if (this.entries[node] !== field) throw new Error("a condition looks at something other than the state")
+      if (this.entries[node] !== field) throw new Error("a condition depends on something other than the state")
       at = node + 1 + fields[field]!
     }
     this.entries[at] = ~answer

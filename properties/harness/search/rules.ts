@@ -122,7 +122,7 @@ export class Rules {
   }
   #wireNamed(name: string, by: string): number {
     const i = this.wires.findIndex((wire) => wire.name === name)
-    if (i < 0) throw new Error(`scope ${this.scope.name}: ${by} names the channel "${name}", which is none`)
+    if (i < 0) throw new Error(`scope ${this.scope.name}: ${by} names the unknown channel "${name}"`)
     return i
   }
 

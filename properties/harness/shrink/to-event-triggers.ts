@@ -86,7 +86,7 @@ export const aim = (input: RunInput, comes: Comes, options: Options, isOver: () 
     return hits
   }
   const before = score(input, 0)
-  if (before < 0) throw new Error("the situation does not come about in the input that is to be aimed")
+  if (before < 0) throw new Error("the input does not reproduce its failure")
   let best = input
   let most = before
   for (const one of [...input.operations, ...input.faults]) {

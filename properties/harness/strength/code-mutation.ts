@@ -27,7 +27,7 @@ const refuse = (why: string): never => {
   console.error(`mutate: ${why}\nusage: npm run mutate -- COMPONENT [--sample N] [--again] [--jobs N]\n` +
     "  --again     only the mutants of the last run, or sample, that survived, or were not reached\n" +
     "  --sample N  only the mutants on every N-th line: a quick estimate\n" +
-    `  --jobs N    processes, 2 unless told\nCOMPONENT is one of ${known}, or a file of one, as in kubelet/images`)
+    `  --jobs N    processes (default: 2)\nCOMPONENT is one of ${known}, or a file of one, as in kubelet/images`)
   process.exit(64)
 }
 

@@ -40,6 +40,6 @@ describe("charts and properties", () => {
     const at = lines.findIndex(({ event }) => event.type === "entry.applied")
     const lie = lines.map((line, i) => i === at ? { ...line, state: "down" } : line)
     const bite = () => teeth([lie], { charts, properties, perKind: 1, pick: () => 0 })
-    expect(bite).toThrow(/refused before it is mutated/)
+    expect(bite).toThrow(/rejected before it is mutated/)
   })
 })

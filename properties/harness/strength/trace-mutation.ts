@@ -93,7 +93,7 @@ export const teeth = (traces: ReadonlyArray<ReadonlyArray<Line>>, options: Optio
   const survivors: Array<Survivor> = []
   for (const lines of traces) {
     const honest = caught(lines, options)
-    if (honest !== undefined) throw new Error(`the trace is refused before it is mutated: ${honest.message}`)
+    if (honest !== undefined) throw new Error(`the trace is rejected before it is mutated: ${honest.message}`)
     const vocabulary = vocabularyOf(lines)
     const equivalence = new Equivalence(lines, options.charts)
     for (const kind of kinds) {

@@ -24,7 +24,7 @@ export class UnsupportedChart extends Error {
 const nameOf = (machine: AnyStateMachine, what: "guard" | "action", given: unknown): string => {
   if (typeof given === "string") return given
   throw new UnsupportedChart(`${machine.id}: ${what} ${JSON.stringify(given) ?? "as a function"} ` +
-    "stands inline or has parameters; give it a name in setup")
+    "is inline or has parameters; give it a name in setup")
 }
 
 export const compileGuard = (machine: AnyStateMachine, guard: unknown): Guard | undefined => {
@@ -53,7 +53,7 @@ const compileAction = (machine: AnyStateMachine, name: string): Action | undefin
       return (run) => void run.outputs.push(typeof event === "function" ? event(run.args) : event)
     }
     default: throw new UnsupportedChart(`${machine.id}: action "${name}" is ${implementation.type}; ` +
-      "a chart is pure: it assigns and emits")
+      "a chart may only assign and emit")
   }
 }
 

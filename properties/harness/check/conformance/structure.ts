@@ -69,23 +69,23 @@ export class Structure {
       } }
     if (state.type === "history") this.#refuse(node, "is a history state: its past is not part of the state value")
     if (state.invoke.length > 0) this.#refuse(node, "invokes an actor")
-    if (state.after.length > 0) this.#refuse(node, "has a delayed transition: a timeout is an event of the world")
-    if (state.always !== undefined) this.#refuse(node, "has an eventless transition: every step is told by a line")
+    if (state.after.length > 0) this.#refuse(node, "has a delayed transition: write the timeout as an event")
+    if (state.always !== undefined) this.#refuse(node, "has an eventless transition: every step needs an event")
     if (state.output !== undefined) this.#refuse(node, "has an output")
     if (state.type === "final" && (parent?.parent !== undefined || parent?.state.type !== "compound")) {
       this.#refuse(node, "is final within the chart: only the whole chart ends")
     }
     if (state.entry.length + state.exit.length > 0) {
-      this.#refuse(node, "has actions of its entry or exit: name them on the transitions")
+      this.#refuse(node, "has entry or exit actions: put them on the transitions")
     }
     this.nodes.push(node)
     this.#byState.set(state, node)
     for (const child of Object.values(state.states)) node.children.push(this.#add(child as StateNode, node))
     if (state.type === "compound") {
       const { actions, target } = state.initial
-      if (actions.length > 0) this.#refuse(node, "has actions of its initial state")
+      if (actions.length > 0) this.#refuse(node, "has actions on its initial transition")
       const isOwn = node.children.some((child) => child.state === target?.[0])
-      if (!isOwn) this.#refuse(node, "begins in no child of its own")
+      if (!isOwn) this.#refuse(node, "has an initial state that is not its child")
     }
     return node
   }
@@ -94,16 +94,16 @@ export class Structure {
     const own = new Map<string, Array<Transition>>()
     this.#bySource.set(node, own)
     for (const [descriptor, definitions] of node.state.transitions as Map<string, ReadonlyArray<any>>) {
-      if (descriptor.startsWith("xstate.")) this.#refuse(node, `listens to ${descriptor}: every step is told by a line`)
+      if (descriptor.startsWith("xstate.")) this.#refuse(node, `listens to ${descriptor}: every step needs an event`)
       if (descriptor.includes("*")) this.#refuse(node, `listens to ${descriptor}: name the events`)
       own.set(descriptor, definitions.map((definition) => {
         const on = `on ${descriptor}`
         const targets: ReadonlyArray<StateNode> = definition.target ?? []
         const target = targets.length === 0 ? undefined : this.#byState.get(targets[0]!)!
         if (targets.length > 1) this.#refuse(node, `${on} goes to several states at once`)
-        if (definition.reenter) this.#refuse(node, `${on} enters a state anew, where nothing is done at an entry`)
+        if (definition.reenter) this.#refuse(node, `${on} re-enters a state, which has no effect without entry actions`)
         if (target === undefined && definition.actions.length === 0) {
-          this.#refuse(node, `${on} does nothing: a lawful nothing names an action, what is forbidden is left out`)
+          this.#refuse(node, `${on} does nothing: name an action to allow the event, or omit it to forbid it`)
         }
         const transition: Transition = { index: this.transitions.length, source: node, descriptor, target,
           guard: definition.guard, actions: definition.actions }

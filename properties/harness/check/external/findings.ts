@@ -8,7 +8,7 @@ export class Findings {
   readonly #subjects = new Set<string>()
   readonly #violations: Array<Breach> = []
   readonly #allowed: Array<AllowedBreach> = []
-  /** How often the premise came true. */
+  /** How often the premise held. */
   times = 0
 
   constructor(id: string, allowances: ReadonlyArray<Allowance> = []) {

@@ -113,7 +113,7 @@ describe("kubectl get --watch", () => {
   const unbound = (name, revision, metadata) =>
     ({ ...pod(name, revision, "Pending", metadata), spec: { containers: [] } })
   const timesOf = ({ verdicts }, id) => verdicts.find((one) => one.id === id).times
-  it("tells a creation from the initial list by the order of names", async () => {
+  it("distinguishes a creation from the initial list by the order of names", async () => {
     const added = [unbound("b", 20), unbound("c", 10), unbound("a", 30)].map((object) => ({ type: "ADDED", object }))
     const creations = async (events) => timesOf(await check(events), "api-server.uid-unique")
     expect([await creations(added), await creations(added.slice(0, 2))]).toEqual([1, 0])
@@ -159,7 +159,7 @@ describe("a snapshot", () => {
     }
     expect(await judged(`${scratch.directory}/dump`)).toMatchObject({ verdict: "held", skipped: { "other-file": 1 } })
   })
-  it("is told from a watch although its first object is large and looks like an audit log", async () => {
+  it("is distinguished from a watch although its first object is large and looks like an audit log", async () => {
     const large = (revision) => ({ apiVersion: "v1", data: { a: `auditID: ${revision} ${"x".repeat(70_000)}` },
       kind: "ConfigMap", metadata: pod("c", revision, "", { generation: undefined }).metadata })
     const files = [[list([large(1)])], stringify(list([large(1)])), [large(1), large(2)]]
@@ -171,7 +171,7 @@ describe("a snapshot", () => {
     expect(await check([list([pod("p", 1, "Succeeded")])], [list([pod("p", 9, "Pending", { uid: "new" })])]))
       .toMatchObject({ verdict: "held", lines: 2 })
   })
-  it("is refused if it is cut short", async () => {
+  it("is rejected if it is truncated", async () => {
     await expect(check(JSON.stringify(list(items), null, 4).slice(0, -50))).rejects.toThrow("is cut short")
   })
 })

@@ -78,6 +78,6 @@ it("does not expect the collection of objects whose owners or dependents are in 
   expect((await judge(recording)).broken).toEqual([])
 })
 
-it("refuses a format that it does not know", async () => {
+it("rejects an unknown format", async () => {
   await expect(judge([{ recording: 3 }])).rejects.toThrow("reads formats 1 and 2")
 })

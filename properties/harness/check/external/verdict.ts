@@ -33,7 +33,7 @@ export interface Identity {
 export interface Verdict extends Identity {
   readonly kind: "chart" | "always" | "leadsTo" | "eventually"
   readonly invariants: ReadonlyArray<number>
-  /** How often the premise came true; for a chart, the number of events that it checked. */
+  /** How often the premise held; for a chart, the number of events that it checked. */
   readonly times: number
   /** "allowed": it was violated, and --allow accepts every violation. */
   readonly verdict: "held" | "broken" | "allowed" | "not judged"

@@ -1,4 +1,4 @@
-/** Names the sort of a file from its first lines, so that a command can refuse it and name the one that takes it. */
+/** Identifies the kind of a file from its first lines, so that a command can reject it and name the right command. */
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 
 const sorts = {

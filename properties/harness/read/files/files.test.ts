@@ -131,10 +131,10 @@ describe("limits", () => {
     ["an endless record", `{\n"a": [\n${"1,\n".repeat(600_000)}`, "limit of 500,000"],
     ["blank lines", gzipSync("\n".repeat(1 << 20)), "limit of 100,000"],
     ["blanks", " ".repeat(long.length), "limit of 32 MiB"]
-  ])("refuses %s", async (_, content, message) => {
+  ])("rejects %s", async (_, content, message) => {
     await expect(records(content)).rejects.toThrow(message)
   })
-  it("refuses a long line in every reader", async () => {
+  it("rejects a long line in every reader", async () => {
     const file = write(long)
     expect(() => readText(file)).toThrow("limit of 32 MiB")
     await expect(all(linesOf(await openInput(file)))).rejects.toThrow(`${file}:1: a line or record is longer`)

@@ -6,9 +6,9 @@ export const runLimits = {
   nodes: 20_000,
   operations: 500_000,
   faults: 100_000,
-  /** Of etcd members, API servers, schedulers and controller managers, each. */
+  /** The limit for each of etcd members, API servers, schedulers and controller managers. */
   "control plane instances": 99,
-  /** Of each phase: ten years. */
+  /** The limit for each phase: ten years. */
   "simulated days": 3_650,
   jobs: 256,
   shards: 100_000

@@ -133,7 +133,7 @@ describe("the kubeconfig", () => {
     ["groups without a user", () => config({ "as-groups": ["g"] }), "need `as`"],
     ["an unknown provider", () => config({ "auth-provider": { name: "x" } }), "\"x\" is not supported"],
     ["a bad proxy", () => config({}, { "proxy-url": "ftp://u:canary@p" }), "proxy-url is not a valid proxy address"]
-  ])("with %s is refused without quoting a secret", async (_, content, cause) => {
+  ])("with %s is rejected without quoting a secret", async (_, content, cause) => {
     const error = await open({ kubeconfig: write("config", content()) }).catch((thrown) => thrown)
     expect(error.message).toContain(cause)
     expect(error.message).not.toContain("canary")

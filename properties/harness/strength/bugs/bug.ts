@@ -1,4 +1,4 @@
-/** What a planted bug is. */
+/** The description of a planted bug. */
 import type { Parts } from "#impl/cluster.ts"
 import type { Subject } from "#properties/harness/generators/focus-areas.ts"
 
@@ -9,13 +9,13 @@ export interface Bug {
   readonly source: string
   /** The mechanism, one line. */
   readonly mechanism: string
-  /** What it violates in the catalogue's words. */
+  /** The invariants that it violates, by their names in the catalogue of real bugs. */
   readonly violates: ReadonlyArray<string>
   /** The violations that count as finding it: invariant numbers and property ids. */
   readonly names: ReadonlyArray<number | string>
   /** Prefixes of the names of charts whose conformance failures also count. */
   readonly charts?: ReadonlyArray<string>
   readonly parts: Parts
-  /** What runs are about in which it is hunted: it shows only among those objects. Absent: any run. */
+  /** The focus area in which to search for it, if it shows only there. */
   readonly about?: Subject
 }

@@ -1,6 +1,6 @@
 /**
- * Planted bugs: real ones, each re-created by replacing a part of the cluster, one file per component. A row says
- * where it comes from and which guarantees it must be seen to break.
+ * Planted bugs: real bugs, each re-created through the cluster's override points, in one file per component. Each names
+ * its source and the properties that it must violate.
  */
 import type { Parts } from "#impl/cluster.ts"
 import { bugs as apiServer } from "#properties/harness/strength/bugs/api-server.ts"
@@ -36,5 +36,5 @@ export const bugs: ReadonlyArray<Bug> = [
   ...storage
 ]
 
-/** The parts of a planted bug, by its id; undefined when there is none. */
+/** The override points of a planted bug; undefined for an unknown id. */
 export const partsOf = (id: string): Parts | undefined => bugs.find((bug) => bug.id === id)?.parts

@@ -3,7 +3,7 @@ import * as informer from "#impl/informer.ts"
 import type { InitialList } from "#impl/informer/initial-list.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
-/** The first copy from any cache of any age; a relist asks for what it has seen before. */
+/** The initial list accepts a cache of any age (resourceVersion 0); a relist requires the last observed revision. */
 const anyCache: InitialList = (client, resource, selectors, atLeast) =>
   client.list(resource, { ...selectors, resourceVersion: atLeast === "" ? "0" : atLeast })
 

@@ -1,4 +1,4 @@
-/** Planted in the controllers that know the cloud. */
+/** Planted bugs of the cloud controller manager. */
 import { Effect, Schedule } from "effect"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 

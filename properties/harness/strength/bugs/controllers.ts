@@ -34,8 +34,8 @@ export const bugs: ReadonlyArray<Bug> = [{
   names: [75],
   parts: { nodeLifecycle: { letsOff: (taints) => taints.length === 0 } }
 }, {
-  // The issue tells the symptom; until v1.35 timed_workers.go kept the name of whom it had evicted until it was told
-  // that the pod was gone, which it was not when the next of that name was there already. Here it never is.
+  // The issue describes the symptom. Until v1.35 timed_workers.go kept an evicted pod's name until it observed the
+  // deletion, which it missed if a new pod of that name already existed. The planted bug never forgets the name.
   id: "NOD-05",
   about: "evictions",
   source: "kubernetes/kubernetes#133650",

@@ -1,4 +1,4 @@
-/** Planted in the Deployment controller. */
+/** Planted bugs of the Deployment controller. */
 import { isOfTemplate } from "#impl/controllers/deployment/sets.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 

@@ -1,4 +1,4 @@
-/** Planted in the disruption controller. */
+/** Planted bugs of the disruption controller. */
 import { Effect } from "effect"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 

@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
 const managedBy = "endpointslice.kubernetes.io/managed-by"
-/** What its slices say is not so, or they are not its own. */
+/** The invariants on the content and the ownership of EndpointSlices. */
 const names = [98, 99]
 
 export const bugs: ReadonlyArray<Bug> = [{

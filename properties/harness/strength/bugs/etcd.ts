@@ -1,4 +1,4 @@
-/** Planted bugs of raft and the store. */
+/** Planted bugs of etcd. */
 import { mayVote } from "#impl/etcd/election.ts"
 import { answerRead } from "#impl/etcd/replication.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"

@@ -1,6 +1,6 @@
 /**
- * Planted bugs of the garbage collector and of what empties namespaces. Those of Sieve's classes (Sun et al., OSDI
- * 2022) are ours: what a crash left half done, a copy that is older than another, an event that was never seen.
+ * Planted bugs of the garbage collector and the namespace controller. Three are not real bugs but instances of Sieve's
+ * classes (Sun et al., OSDI 2022): intermediate, stale and unobserved states.
  */
 import { Effect } from "effect"
 import { notFound } from "#impl/api-server/status.ts"

@@ -1,4 +1,4 @@
-/** Planted in the Job controller. */
+/** Planted bugs of the Job controller. */
 import { writesOf } from "#impl/controllers/job/writes.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 

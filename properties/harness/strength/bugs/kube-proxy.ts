@@ -4,7 +4,7 @@ import * as client from "#impl/client.ts"
 import { type Connection, Network } from "#impl/ports.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
-/** Nobody pings: that the other end is gone without a word never comes out. */
+/** A connection without health checks, so that a half-open one is never detected. */
 const deaf = (connection: Connection): Connection => ({
   get peer() {
     return connection.peer

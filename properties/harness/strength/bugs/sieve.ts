@@ -1,9 +1,9 @@
 /**
- * One defect of each of Sieve's classes (Sun et al., OSDI 2022) in each controller:
- *   - intermediate: what a crash left half done is taken for done;
- *   - stale: what is shown is taken for what is;
- *   - unobserved: what happened must have been seen happening.
- * They belong to nobody's track record: whoever writes a controller plants its three here.
+ * One defect of each of Sieve's classes (Sun et al., OSDI 2022) for each controller:
+ * - intermediate: the controller treats work that a crash interrupted as done;
+ * - stale: it treats its informer cache as current;
+ * - unobserved: it depends on observing every change.
+ * They are synthetic, unlike the catalogue's bugs. A new controller adds its three here.
  */
 import { Effect } from "effect"
 import type { Parts } from "#impl/cluster.ts"
@@ -25,12 +25,12 @@ const classes = ["intermediate", "stale", "unobserved"] as const
 export interface Defect {
   readonly controller: string
   readonly class: typeof classes[number]
-  /** What the controller does, one line. */
+  /** The defect, in one line. */
   readonly mechanism: string
   readonly parts: Parts
 }
 
-/** What one incarnation of a process remembers: it has informers of its own. */
+/** State that lasts for one incarnation of a process, keyed by its informers. */
 const remembered = <A>(make: (view: Informers["Service"]) => A): ((view: Informers["Service"]) => A) => {
   const all = new WeakMap<object, A>()
   return (view) => {
@@ -40,7 +40,7 @@ const remembered = <A>(make: (view: Informers["Service"]) => A): ((view: Informe
   }
 }
 
-/** Who finds work begun that it does not remember takes it for done. */
+/** Skips an object on which a previous leader had begun to work. */
 export const trustsWhatIsBegun = (isBegun: (object: ApiObject, owned: ReadonlyArray<ApiObject>) => boolean) => {
   const known = remembered(() => new Map<string, boolean>())
   return (object: ApiObject, owned: ReadonlyArray<ApiObject>, view: Informers["Service"]): boolean => {
@@ -51,7 +51,7 @@ export const trustsWhatIsBegun = (isBegun: (object: ApiObject, owned: ReadonlyAr
   }
 }
 
-/** Who begins where this has been done for some takes it for done for all that are there. */
+/** At start-up, if the work is done for any object, skips all objects that exist then. */
 const trustsItsPredecessor = <R extends Resource>(
   resource: R, isDone: (object: Objects[R], view: Informers["Service"]) => boolean
 ): Partial<framework.Parts> => {
@@ -62,7 +62,7 @@ const trustsItsPredecessor = <R extends Resource>(
   return { reconciles: ({ metadata }, _, view) => !served(view).has(metadata.uid) }
 }
 
-/** After a start these are listed from the cache of whichever API server answers, of whatever age. */
+/** The initial lists of these resources accept an API server's cache of any age. */
 const listsFromAnyCache = (...resources: ReadonlyArray<Resource>): Parts => ({
   controllerManager: { informers: informer.make({
     initialList: (client, resource, selectors, atLeast, timeoutSeconds) => resources.includes(resource)
@@ -71,14 +71,14 @@ const listsFromAnyCache = (...resources: ReadonlyArray<Resource>): Parts => ({
   }) }
 })
 
-/** What makes work for a controller, if not pods and sets alone: runs are about that when its defects are sought. */
+/** The focus area in which to search for each controller's defects, unless pods and ReplicaSets suffice. */
 const subjectsOf: Readonly<Record<string, Subject>> = {
   namespace: "namespaces", "service-account": "namespaces", job: "jobs", "ttl-after-finished": "jobs",
   deployment: "deployments", "endpoint-slice": "services", disruption: "budgets", "garbage-collector": "owners",
   "pod-gc": "nodes", "node-ipam": "nodes", "resource-quota": "quotas"
 }
 const often = 0.95 // ASSUMED
-/** And who is cut off in the midst of its work. */
+/** The swarm weights of that search. They also make crashes in the middle of a sync likely. */
 export const concerning = (controller: string): Weights => new Map([
   ["run:halfDone", often], ["run:cutOff", often],
   ...subjectNames.map((subject) => [about(subject), subject === subjectsOf[controller] ? 1 : 0] as const)
@@ -86,11 +86,11 @@ export const concerning = (controller: string): Weights => new Map([
 
 const marks = "DeletionByPodGC"
 const isCounted = (quota: ApiObject): boolean => (quota as ResourceQuota).status.used !== undefined
-const lateRenewal_ms = 15_000 // Kubelets renew each 10 s.
-const overdue_ms = 2_000 // ASSUMED: longer than it takes to look.
+const lateRenewal_ms = 15_000 // Kubelets renew every 10 s.
+const overdue_ms = 2_000 // ASSUMED: longer than a sync.
 const isOverdue = ({ spec, status }: Job, wall_ms: number): boolean => (status.conditions ?? []).some((condition) =>
   millisOf(condition.lastTransitionTime!) + 1_000 * spec.ttlSecondsAfterFinished! + overdue_ms < wall_ms)
-/** What has another uid than the first of its name is not looked at. */
+/** Ignores an object whose uid differs from the first that was observed under its name. */
 const isKnownByName = (): framework.Parts["reconciles"] => {
   const known = remembered(() => new Map<string, string>())
   return (object, _, view) => {

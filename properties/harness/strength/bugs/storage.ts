@@ -1,4 +1,4 @@
-/** Planted in those who deal with volumes. */
+/** Planted bugs of the volume controllers and the CSI driver. */
 import { Effect } from "effect"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"

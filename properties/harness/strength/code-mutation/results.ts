@@ -33,11 +33,11 @@ export class Results {
 
   /** Loads the mutants that the last run killed. Returns the reason if that is not possible. */
   goOn(): string | undefined {
-    if (!existsSync(this.#file)) return `there is no ${this.#file} to go on from`
+    if (!existsSync(this.#file)) return `there is no ${this.#file} to resume from`
     const { sample, sources, statuses } = JSON.parse(readFileSync(this.#file, "utf8")) as Kept
-    if (sample !== this.#sample) return `${this.#file} is of another sample, every ${sample}th line`
+    if (sample !== this.#sample) return `${this.#file} has another sample: every ${sample}th line`
     const changed = Object.keys(this.#sources).find((name) => this.#sources[name] !== sources[name])
-    if (changed !== undefined) return `${changed} has changed since: all its mutants have to be tried`
+    if (changed !== undefined) return `${changed} has changed, so all its mutants must be tested again`
     for (const [id, status] of Object.entries(statuses)) if (!missed.includes(status)) this.statuses.set(id, status)
     return undefined
   }

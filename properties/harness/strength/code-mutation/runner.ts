@@ -78,7 +78,7 @@ class ClusterRunner implements TestRunner {
       tests.push(result)
       const endless = determineHitLimitReached(context.hitCount, context.hitLimit)
       if (endless !== undefined) return toMutantRunResult(endless)
-      if (ranAway) return { status: MutantRunStatus.Timeout, reason: `${one.name} writes lines without end` }
+      if (ranAway) return { status: MutantRunStatus.Timeout, reason: `${one.name} records events without end` }
       if (result.status !== TestStatus.Failed) continue
       this.#kills.set(one.name, (this.#kills.get(one.name) ?? 0) + 1)
       if (!options.disableBail) break

@@ -9,7 +9,7 @@ type Rule = (lie: Lie, story: Story, line: RecordedLine) => string | undefined
 
 /** Events are best effort: a component that cannot write one continues. Source: client-go tools/events. */
 const isOfEvent: Rule = (_lie, _story, { resource }) =>
-  resource === "events" ? "an Event is a note that may be lost or say anything" : undefined
+  resource === "events" ? "Events are best effort, and their content is free" : undefined
 
 /** Whether one write can cause the change: it affects metadata and spec, or the status, but not both. */
 const isOneWrite = (before: any, after: any): boolean => {
@@ -40,7 +40,7 @@ const isLastHeartbeat = (before: RecordedLine, last: RecordedLine): string | und
   last.resource === "nodes" ? saidBut(before) === saidBut(last)
     ? "a recording may end before the next heartbeat" : undefined
     : last.resource === "leases" && before.object.spec.holderIdentity === last.object.spec.holderIdentity
-    ? "a recording that ends before a lease runs out cannot show that it is not renewed" : undefined
+    ? "the recording ends before the Lease expires" : undefined
 
 /** A missing renewal has no required consequence until the Lease expires. */
 const isNotOver: Rule = (lie, story, line) => {
@@ -56,11 +56,11 @@ const isNotOver: Rule = (lie, story, line) => {
   // A silent node is detected after the node monitor grace period, not after its Lease's duration.
   const isNodes = before.object.metadata.namespace === "kube-node-lease"
   if (end_ms - from_ms < (isNodes ? noticed_ms : lasts_ms)) {
-    return "a recording that ends before a lease runs out cannot show that it is not renewed"
+    return "the recording ends before the Lease expires"
   }
   return !isNodes && !story.events.some((place) => actsFor(story, place, name)
     && Date.parse(story.lines[place]!.at!) > from_ms + lasts_ms + late_ms)
-    ? "of a leader that does nothing any more nobody can tell that it does not lead" : undefined
+    ? "the leader does not act after its Lease has expired" : undefined
 }
 /** A write that began while the Lease was valid may be committed this much later. */
 const late_ms = 10_000 // The same as in the property.
@@ -86,13 +86,13 @@ const isLeft: Rule = (lie, story) => {
     && line.resource !== "leases" && line.resource !== "events" && line.resource !== "nodes"))
   return last !== undefined && end_ms - Date.parse(last.at!) < rest_ms + 200
     && story.nextOf([...lie.edits.keys()].at(-1)!) === undefined
-    ? "what is not done when a recording ends in the midst of it may be done later" : undefined
+    ? "the recording ends before the cluster is quiescent" : undefined
 }
 /** Two versions that differ only in timestamps, because the writer's clock may be set back. */
 const isOnlyTimes: Rule = ({ other }, story, line) => {
   if (other === undefined || uidOf(line) !== uidOf(story.lines[other]!)) return undefined
   return line.type === "MODIFIED" && story.lines[other]!.type === "MODIFIED"
-    && saidBut(line) === saidBut(story.lines[other]!) ? "times are those of their writer's clock, which may be set back"
+    && saidBut(line) === saidBut(story.lines[other]!) ? "timestamps come from the writer's clock, which may be set back"
     : undefined
 }
 
@@ -128,7 +128,7 @@ const isOfNoOrder: Rule = (lie, story, line) => {
   // Events that arrive out of revision order are always the watch's fault.
   if (other === undefined || revisionOf(lie.edits.get(lie.place)!) !== revisionOf(line)) return undefined
   return areApart(line, story.lines[other]!) || areTold(story, lie.place, other)
-    ? "writes to two objects that know nothing of each other have no order" : undefined
+    ? "writes to unrelated objects have no required order" : undefined
 }
 /** A changed revision that keeps its order in its watch, is unused, and passes only unrelated events. */
 const isInGap: Rule = (lie, story, line) => {
@@ -140,29 +140,29 @@ const isInGap: Rule = (lie, story, line) => {
   const passed = story.events.map((place) => story.lines[place]!).filter((one) => one !== line
     && revisionOf(one) >= low && revisionOf(one) <= high)
   return passed.every((one) => revisionOf(one) !== is && one.resource !== line.resource && areApart(one, line))
-    ? "between what is watched there are revisions of what is not" : undefined
+    ? "unwatched resources leave gaps in the revisions" : undefined
 }
 
 /** Fields that may have any value, with the reason and the kinds to which it applies. */
 const free: ReadonlyArray<readonly [reason: string, path: RegExp, kinds?: RegExp]> = [
-  ["a message is for people", /^status\.conditions\.\d+\.message$/],
-  ["notes and labels that no controller reads are anybody's",
+  ["a message is free text", /^status\.conditions\.\d+\.message$/],
+  ["no controller reads this annotation or label",
     /^metadata\.(annotations|labels)\.(?!.*(kubernetes\.io|hash|generation)).*$/,
     /^(nodes|leases|configmaps|serviceaccounts|services|namespaces)$/],
-  ["a node's labels are what it says of itself", /^metadata\.labels\..*$/, /^nodes$/],
-  ["what a machine says of itself only the machine knows",
+  ["a node reports its own labels", /^metadata\.labels\..*$/, /^nodes$/],
+  ["only the node knows its own properties",
     /^status\.(nodeInfo|addresses|images|capacity|allocatable|daemonEndpoints|features|runtimeHandlers|volumes)\b/,
     /^nodes$/],
-  ["what a kubelet calls its reason is a word for people", /^status\.conditions\.\d+\.reason$/, /^(nodes|pods)$/],
-  ["when a kubelet says that it saw something is its own clock",
+  ["a kubelet's reason is free text", /^status\.conditions\.\d+\.reason$/, /^(nodes|pods)$/],
+  ["a kubelet's timestamps come from its own clock",
     /^status\.(conditions\.\d+\.last(Heartbeat|Transition)Time|startTime)$/, /^(nodes|pods)$/],
-  ["what a runtime reports only the node knows",
+  ["only the node knows what its runtime reports",
     /^status\.(containerStatuses\.\d+\.(containerID|image|imageID|state|lastState)|podIP|podIPs|hostIP|hostIPs)\b/,
     /^pods$/],
-  ["the zone of its node is told to a pod, and may be taken away", /^metadata\.labels\.topology/, /^pods$/],
-  ["who holds a lease, for how long and since when is its holder's word",
+  ["a pod's topology label may be removed", /^metadata\.labels\.topology/, /^pods$/],
+  ["a Lease's spec is written by its holder",
     /^spec\.(leaseDurationSeconds|renewTime|acquireTime|holderIdentity)$/, /^leases$/],
-  ["a certificate or its like is content that nobody interprets", /^(data|binaryData)\./, /^configmaps$/]
+  ["no controller interprets this content", /^(data|binaryData)\./, /^configmaps$/]
 ]
 const isFree: Rule = ({ path }, _story, { resource = "" }) => {
   const text = path?.join(".")
@@ -178,7 +178,7 @@ const isAlone: Rule = ({ path }, story, line) => {
   const [first, second] = path
   const isName = first === "metadata" && ["uid", "creationTimestamp", "name", "namespace"].includes(second!)
   return isName && ownerOf(line) === undefined
-    ? "of what is told once any name, uid and time are as good" : undefined
+    ? "an object that appears once may have any name, uid and time" : undefined
 }
 /** A user-written field that is changed from the object's creation on: the user could have written that value. */
 const isAuthored: Rule = ({ edits, path }, story, line) => {
@@ -188,14 +188,14 @@ const isAuthored: Rule = ({ edits, path }, story, line) => {
   const isPlain = typeof path.reduce((value: any, key) => value?.[key], line.object) !== "string"
   if (line.resource === "pods" && ownerOf(line) === undefined && path[0] === "spec" && isPlain) {
     return /(priority|replicas|resources|grace|toleration|Seconds)/i.test(path.join(".")) ? undefined
-      : "whoever made it may have made it so"
+      : "the object's creator could have chosen this value"
   }
   if (line.resource === "leases" && path[0] === "metadata" && path[1] !== "labels") {
-    return path[1] === "ownerReferences" ? undefined : "what a lease is called is its holder's choice"
+    return path[1] === "ownerReferences" ? undefined : "a Lease's holder chooses its name"
   }
   return line.resource === "serviceaccounts" || line.resource === "configmaps" || line.resource === "priorityclasses"
     ? path[0] === "metadata" && path[1] !== "labels" && path[1] !== "annotations" && path[1] !== "uid" ? undefined
-      : "whoever made it may have made it so" : undefined
+      : "the object's creator could have chosen this value" : undefined
 }
 
 /** A field that a user may remove, and that no controller has to restore. */
@@ -204,10 +204,10 @@ const isUsersToTake: Rule = (lie, story, line) => {
   const edit = lie.edits.get(lie.place)
   if (edit === undefined || edit.object.metadata.ownerReferences !== undefined) return undefined
   if (line.object.metadata.ownerReferences === undefined) return undefined
-  if (line.resource === "leases") return "a kubelet that cannot read its node makes a lease without an owner"
+  if (line.resource === "leases") return "a kubelet that cannot read its Node creates an ownerless Lease"
   const last = story.lines[story.from(lie.place).at(-1)!]!
   return last.type === "DELETED" && line.type !== "ADDED"
-    ? "an owner may be taken away, and who is about to go is not adopted" : undefined
+    ? "an owner may be removed, and a terminating object is not adopted" : undefined
 }
 /** A dropped deletion of an object that nothing refers to and that was not terminating. */
 const isNotMissed: Rule = (lie, story, line) => {
@@ -215,17 +215,17 @@ const isNotMissed: Rule = (lie, story, line) => {
   if (line.object.metadata.deletionTimestamp !== undefined || ownerOf(line) !== undefined) return undefined
   const isNamed = story.events.some((place) => story.lines[place] !== line
     && uidOf(story.lines[place]!) !== uidOf(line) && JSON.stringify(story.lines[place]!.object).includes(uidOf(line)))
-  return isNamed ? undefined : "that nobody deleted what nobody needs is as good"
+  return isNamed ? undefined : "nothing requires the deletion of this object"
 }
 
 /** Only the API servers' own Lease garbage collector reads an API server's Lease. */
 const isServersLease: Rule = ({ edits, place }, _story, { object, resource }) => resource === "leases"
   && object.metadata.name.startsWith("apiserver-") && edits.get(place) === undefined
-  ? "nobody acts on an API server's own lease" : undefined
+  ? "no controller acts on an API server's Lease" : undefined
 /** The owner of a finalizer may leave it in place indefinitely. */
 const isHeld: Rule = ({ edits, path }, _story, { object: { metadata } }) => path === undefined && edits.size > 0
   && [...edits.values()].every((edit) => edit === undefined) && (metadata.finalizers ?? []).length > 0
-  && metadata.deletionTimestamp !== undefined ? "whoever holds an object by a finalizer may hold it for ever"
+  && metadata.deletionTimestamp !== undefined ? "a finalizer may stay indefinitely"
   : undefined
 /** A dropped binding, after which the scheduler shows no further activity. */
 const isUnheard: Rule = ({ edits, place }, story, line) => {
@@ -237,7 +237,7 @@ const isUnheard: Rule = ({ edits, place }, story, line) => {
   const heard = story.lines.findLast(({ object, resource }) => resource === "leases"
     && object?.metadata.name === "kube-scheduler")
   return Date.parse(heard?.at ?? "") - Date.parse(before.at ?? "") >= 1_000 ? undefined
-    : "a scheduler that has not been heard of since may be gone"
+    : "the scheduler shows no later activity and may be down"
 }
 
 /** For each resource, the resources whose selectors match its labels. */
@@ -252,11 +252,13 @@ const isNotSelected: Rule = ({ edits, path, place }, story, line) => {
   if (selectors === undefined || path?.[1] !== "labels") return undefined
   const edit = edits.get(place)
   if (edit === undefined || path[2]! in edit.object.metadata.labels) return undefined
-  if (line.object.metadata.deletionTimestamp !== undefined) return "who is about to go is neither adopted nor released"
+  if (line.object.metadata.deletionTimestamp !== undefined) {
+    return "a terminating object is neither adopted nor released"
+  }
   const isAsked = story.events.some((at) => selectors.includes(story.lines[at]!.resource!)
     && JSON.stringify(story.lines[at]!.object.spec?.selector ?? {})
       .includes(`"${path[2]}":"${line.object.metadata.labels[path[2]!]}"`))
-  return isAsked ? undefined : "a label that nobody selects by is anybody's"
+  return isAsked ? undefined : "no selector uses this label"
 }
 
 const rules: ReadonlyArray<Rule> = [isServersLease, isHeld, isUnheard, isNotSelected, isOnlyTimes, isLeft, isMerged,
@@ -272,7 +274,8 @@ export const whyEquivalent = (kind: string, lie: Lie, story: Story): string | un
   if (ofEvent !== undefined && kind !== "creation dropped") return ofEvent
   if (kind === "creation dropped") {
     return story.nextOf(lie.place) === undefined && ownerOf(line) === undefined
-      && line.resource !== "pods" && line.resource !== "nodes" ? "what is told once may never have been" : undefined
+      && line.resource !== "pods" && line.resource !== "nodes"
+      ? "an object that appears once need not have existed" : undefined
   }
   for (const rule of rules) {
     const why = rule(lie, story, line)

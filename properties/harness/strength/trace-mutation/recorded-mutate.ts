@@ -10,10 +10,10 @@ import type { Pick } from "#properties/harness/strength/trace-mutation/mutate.ts
 const whatOf = (line: RecordedLine): string => `${line.type} ${nameOf(line)} ${revisionOf(line)}`
 
 const dropped = (type: string): Liar => ({ lines }, place) => lines[place]!.type !== type ? undefined
-  : { what: `${whatOf(lines[place]!)} is not told`, place, edits: withoutAll([place]) }
+  : { what: `${whatOf(lines[place]!)} is dropped`, place, edits: withoutAll([place]) }
 
 const repeated: Liar = ({ lines }, place) =>
-  ({ what: `${whatOf(lines[place]!)} is told twice`, place, edits: new Map(), repeats: new Set([place]) })
+  ({ what: `${whatOf(lines[place]!)} is duplicated`, place, edits: new Map(), repeats: new Set([place]) })
 
 /** Swaps two lines but not their arrival times. */
 const exchanged = (a: RecordedLine, b: RecordedLine): [RecordedLine, RecordedLine] => [
