@@ -1,6 +1,6 @@
 /**
- * The composition as data: which charts there are, and the scopes in which they are searched together. What a scope
- * is made of stands in cluster/scope.ts; each scope in cluster/<name>.ts.
+ * The composed model as data: all charts, and the scopes in which they are searched together. cluster/scope.ts defines
+ * the types of a scope, and each scope is in cluster/<name>.ts.
  */
 import type { AnyStateMachine } from "xstate"
 import { charts as apiServer } from "#model/api-server.ts"
@@ -37,14 +37,14 @@ import { charts as scheduler } from "#model/scheduler.ts"
 import { charts as storage } from "#model/storage.ts"
 import { charts as workQueue } from "#model/work-queue.ts"
 
-/** Every chart, by the name that a line gives it. */
+/** Every chart, by the name that events use for it. */
 export const charts: Readonly<Record<string, AnyStateMachine>> = {
   ...hardware, ...containerRuntime, ...kubelet, ...etcd, ...client, ...informer, ...workQueue, ...leaderElection,
   ...controller, ...controllerManager, ...scheduler, ...apiServer, ...controllers, ...pod, ...nodeNetwork,
   ...kubeProxy, ...cloudProvider, ...cloudControllerManager, ...storage
 } as {}
 
-/** Those that a run of ours can come to. */
+/** The charts that a simulated run can reach. */
 export const ownCharts: Readonly<Record<string, AnyStateMachine>> =
   Object.fromEntries(Object.entries(charts).filter(([name]) => !Object.hasOwn(foreignCharts, name)))
 

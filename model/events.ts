@@ -1,8 +1,8 @@
 /**
- * The vocabulary: everything that can happen in the cluster, the line of a trace, operations and faults, once.
+ * The event schemas: every event of the cluster, the envelope of a trace event, operations and faults.
  *
- * An event is a fact in the past tense, `subject.verbed`. Each component's events stand in events/<component>.ts,
- * operations in events/operations.ts, faults in events/faults.ts.
+ * An event is a fact in the past tense, `subject.verbed`. Each component's events are in events/<component>.ts,
+ * operations in events/operations.ts, and faults in events/faults.ts.
  */
 import { Schema } from "effect"
 import { ApiServerEvent } from "#model/events/api-server.ts"
@@ -32,7 +32,7 @@ export type Event = typeof Event.Type
 /** The events whose type begins with one of the given subjects. */
 export type EventOf<Subject extends string> = Extract<Event, { readonly type: `${Subject}.${string}` }>
 
-/** What a chart's guards and actions get beside the event's own fields: the line that carried it. */
+/** The fields of the trace event that a chart's guards and actions get besides the payload. */
 export interface Envelope {
   readonly seq: number
   readonly at_ms: number
@@ -54,7 +54,7 @@ export const StateValue: Schema.Codec<StateValue> = Schema.Union([
 export const Line = Schema.Struct({
   /** 0, 1, 2, … without gaps. */
   seq: Schema.Number,
-  /** The world's time: orders and displays. */
+  /** Simulated time, for ordering and display. */
   at_ms: Schema.Number,
   /** The actor's own monotonic clock: timing guards use it. */
   clock_ms: Schema.Number,
@@ -65,9 +65,9 @@ export const Line = Schema.Struct({
   /** The instance of the chart within the actor. */
   entity: Schema.String,
   event: Event,
-  /** The chart's full state value after the event; absent where the writer does not know it: the judge finds out. */
+  /** The chart's full state value after the event. If it is absent, the checker computes it. */
   state: Schema.optionalKey(StateValue),
-  /** The seq of the line that led to this one; absent for a beginning. */
+  /** The seq of the event that caused this one, if any. */
   cause: Schema.optionalKey(Schema.Number)
 })
 export type Line = typeof Line.Type

@@ -1,6 +1,6 @@
 /**
- * The catalogue of what Kubernetes promises: each invariant's number, its sentence, its source and its exceptions.
- * Properties cite the numbers, which are stable, and a failure prints the sentences.
+ * The catalogue of Kubernetes' invariants, each with its number, sentence, source and exceptions. Properties cite the
+ * numbers, which are stable, and a failure prints the sentences.
  */
 import { collected, services, shared, whole, workloads } from "#model/invariants/controllers.ts"
 import type { Invariant } from "#model/invariants/invariant.ts"
@@ -14,11 +14,11 @@ export const invariants = {
 } as const
 
 type Catalogue = typeof invariants
-/** The number of an invariant that Kubernetes promises: what a promise may name. */
+/** The number of a guaranteed invariant, which a property may cite. */
 export type InvariantNumber = {
   [Number in keyof Catalogue]: Catalogue[Number]["kind"] extends "none" ? never : Number
 }[keyof Catalogue]
 
-/** By a number that may come from a trace of another version. */
+/** Looks up a number, which may come from a trace of another version. */
 export const invariantOf = (number: number): Invariant | undefined =>
   (invariants as Readonly<Record<number, Invariant>>)[number]

@@ -1,4 +1,4 @@
-/** The table of kinds against what Kubernetes published, and against recorded objects. */
+/** Compares the table of kinds with Kubernetes' published schemas and with recorded objects. */
 import { createHash } from "node:crypto"
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
@@ -14,7 +14,7 @@ describe("the published schemas", () => {
     const hash = createHash("sha256").update(schemas).digest("hex")
     expect(readFileSync(here("objects/generated.d.ts"), "utf8")).toContain(`sha256 ${hash}`)
   })
-  it.each(resources)("hold %s", (resource) => {
+  it.each(resources)("include %s", (resource) => {
     const published = JSON.parse(schemas) as Readonly<Record<string, unknown>>
     expect(published[kinds[resource].schema]).toBeDefined()
   })
@@ -33,7 +33,7 @@ const missing = (value: unknown, path: ReadonlyArray<string>): boolean => {
   return Array.isArray(found) && found.some((one) => missing(one, rest))
 }
 
-describe("every path that a kind promises is in every recorded object of it", () => {
+describe("every guaranteed path of a kind is in every recorded object of it", () => {
   const found = new Map<Resource, { objects: number; readonly lacks: Set<string> }>(
     resources.map((resource) => [resource, { objects: 0, lacks: new Set() }]))
   const look = (object: Json, listed?: string): void => {
@@ -44,7 +44,7 @@ describe("every path that a kind promises is in every recorded object of it", ()
     entry.objects++
     for (const path of kinds[resource].guaranteed) if (missing(object, path.split("."))) entry.lacks.add(path)
   }
-  // What nobody watched stands in the answers to its writes.
+  // Kinds that no recording watched appear in the responses to their writes.
   for (const file of [...recordings, "answers.ndjson.gz", "namespace.full.audit.log.gz"]) {
     type Line = {
       type?: string; resource?: string; object?: Json & { items?: ReadonlyArray<Json> }; responseObject?: Json
@@ -59,7 +59,7 @@ describe("every path that a kind promises is in every recorded object of it", ()
       else if (line.object !== undefined && /^(ADDED|MODIFIED|DELETED)$/.test(line.type ?? "")) look(line.object)
     }
   }
-  // No node of a recorded cluster had a driver of storage.
+  // No node of a recorded cluster had a CSI driver.
   it.each(resources.filter((one) => one !== "csinodes"))("%s", (resource) => {
     const { lacks, objects } = found.get(resource)!
     expect(objects).toBeGreaterThan(0)

@@ -1,10 +1,10 @@
 /**
- * The table of kinds: every kind that the API server stores, by the plural name of its resource. API server, caches,
- * client, informers, users, ground truth, teeth and the judge derive from it. A new kind is a row here and a file
- * objects/<kind>.ts. Charts are named, not imported: impl/ reads this table and must not import charts by value.
+ * The table of kinds: every kind that the API server stores, by the plural name of its resource. The API server,
+ * caches, clients and the harness derive from it. A new kind needs a row here and a file objects/<kind>.ts. Charts are
+ * named and not imported, because impl/ reads this table and must not import charts as values.
  *
  * Source: discovery and conversion functions of kubernetes v1.36 (subresources, short names, selectable fields);
- * PrepareForCreate of each kind's strategy (who counts generations).
+ * PrepareForCreate of each kind's strategy (generations).
  */
 import {
   type EndpointSlice, type GivenEndpointSlice, guaranteedEndpointSlice
@@ -70,7 +70,7 @@ export interface Objects {
   readonly configmaps: ConfigMap
   readonly secrets: Secret
 }
-/** As a client may give it: the published schema, before defaulting. */
+/** As a client sends them: the published schema, before defaulting. */
 export interface GivenObjects {
   readonly pods: GivenPod
   readonly nodes: GivenNode
@@ -98,15 +98,16 @@ export interface GivenObjects {
 }
 export type Resource = keyof Objects
 export type ApiObject = Objects[Resource]
-/** Also what is stored is such a one. */
+/** A stored object has this type too. */
 export type GivenObject = GivenObjects[Resource]
 
 /**
- * What metadata.generation counts, beside the beginning of the deletion.
- *
- * given: nothing; it is what the creator gave, mostly none. fixed: nothing; it is 1. spec: changes of the spec.
- * annotations: of the spec and of the annotations, unless these are written with the status. content: of everything
- * but the metadata, and of the labels.
+ * What increments metadata.generation, besides the start of a deletion:
+ * - given: nothing; it keeps the creator's value, usually none.
+ * - fixed: nothing; it is 1.
+ * - spec: changes of the spec.
+ * - annotations: changes of the spec or of the annotations, unless these are written with the status.
+ * - content: changes of the labels or of anything outside the metadata.
  */
 export type Generations = "given" | "fixed" | "spec" | "annotations" | "content"
 
@@ -119,9 +120,9 @@ export interface Kind {
   readonly namespaced: boolean
   readonly subresources: ReadonlyArray<string>
   readonly generations: Generations
-  /** Beside metadata.name and, of namespaced kinds, metadata.namespace. */
+  /** Besides metadata.name and, for namespaced kinds, metadata.namespace. */
   readonly selectableFields: ReadonlyArray<string>
-  /** The chart of its committed life. */
+  /** The chart of its committed versions. */
   readonly chart: string
   /** Name of its schema in objects/schemas.json. */
   readonly schema: string
@@ -274,7 +275,7 @@ export const apiVersionOf = ({ group, version }: Pick<Kind, "group" | "version">
 
 const byKind = new Map(resources.map((resource) =>
   [`${apiVersionOf(kinds[resource])}/${kinds[resource].kind}`, resource]))
-/** "deployments" of "apps/v1" and "Deployment". */
+/** Returns "deployments" for "apps/v1" and "Deployment". */
 export const resourceOfKind = (apiVersion: string, kind: string): Resource | undefined =>
   byKind.get(`${apiVersion}/${kind}`)
 

@@ -1,9 +1,9 @@
 /**
- * Timers and bounds that more than one component must agree on. Those of a single component stand in
- * limits/<component>.ts. Unit last in the name; each line with its source and version; ASSUMED where there is none.
+ * Timers and bounds that several components share. Those of one component are in limits/<component>.ts. The unit comes
+ * last in a name. Each value has its source and version, or is marked ASSUMED.
  */
 
-/** Wall-clock time at which every simulated world begins: 2026-01-01T00:00:00Z. ASSUMED: any date would do. */
+/** The wall-clock time at which every run begins: 2026-01-01T00:00:00Z. ASSUMED: any date would do. */
 export const epoch_ms = 1_767_225_600_000
 
 export const nodeLeaseDuration_s = 40 // kubelet nodeLeaseDurationSeconds; kubelet/apis/config/v1beta1, v1.36

@@ -1,4 +1,4 @@
-/** The table of observed kinds against what Kubernetes published, and what its strategies count. */
+/** Compares the table of observed kinds with Kubernetes' published schemas and strategies. */
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
@@ -28,7 +28,7 @@ describe("observed kinds", () => {
     expect(chartOf("widgets")).toBe("api-server.object")
     expect(generationsOf("widgets")).toBe(undefined)
   })
-  it("are kept, but for the many that no promise asks about", () => {
+  it("are kept in the history, except for the numerous ones that no property reads", () => {
     expect(keptResources).toEqual(expect.arrayContaining(["pods", "deployments", "services"]))
     expect(keptResources).not.toContain("events")
   })

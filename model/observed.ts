@@ -1,10 +1,10 @@
 /**
- * The kinds of a real cluster that our API server does not serve: what a recording of one shows beside model/kinds.ts.
- * The judge, the history and the recorder derive from both tables. A kind moves to kinds.ts when our API server stores
- * it. Of a kind that is in neither (a custom resource) nothing is claimed but what every object obeys.
+ * The kinds that recordings of real clusters contain and that the simulated API server does not serve. The checker, the
+ * history and the recorder derive from this table and model/kinds.ts. A kind moves there when the API server stores it.
+ * For a kind in neither table, such as a custom resource, only the rules for all objects are checked.
  *
  * Source: discovery of a kube-apiserver 1.36.3; PrepareForCreate and PrepareForUpdate of each kind's strategy in
- * kubernetes pkg/registry, apiserver registry/rest/create.go and update.go, v1.36 (who counts generations, and what).
+ * kubernetes pkg/registry, apiserver registry/rest/create.go and update.go, v1.36 (generations).
  */
 import {
   apiVersionOf, type Generations, isResource, kinds, type Kind, type Objects, type Resource, resources
@@ -17,14 +17,14 @@ export interface ObservedKind {
   readonly kind: string
   readonly namespaced: boolean
   readonly generations: Generations
-  /** The chart of its committed life. */
+  /** The chart of its committed versions. */
   readonly chart: string
   /** Name of its schema in objects/schemas.json. */
   readonly schema: string
 }
 
 type Namespaced<S extends keyof Schemas> = Replace<Schemas[S], { readonly metadata: NamespacedMeta }>
-/** With a spec and a status, and generations that are counted. */
+/** An object with a spec, a status and a generation. */
 type Counted<S extends keyof Schemas> = Replace<
   With<Schemas[S], Extract<"spec" | "status", keyof Schemas[S]>>,
   { readonly metadata: With<NamespacedMeta, "generation"> }>
@@ -44,7 +44,7 @@ export interface ObservedObjects {
 }
 export type ObservedResource = keyof ObservedObjects
 
-/** Of both tables. */
+/** The objects of both tables. */
 export type AnyObjects = Objects & ObservedObjects
 export type AnyResource = Resource | ObservedResource
 
@@ -74,21 +74,21 @@ export const observedKinds: { readonly [R in ObservedResource]: ObservedKind } =
 
 export const observedResources = Object.keys(observedKinds) as ReadonlyArray<ObservedResource>
 const isObserved = (text: string): text is ObservedResource => Object.hasOwn(observedKinds, text)
-/** So many, and no promise asks about them: the history does not keep them. */
+/** The history does not keep these, because they are numerous and no property reads them. */
 const unkept = ["endpoints", "events"] as const satisfies ReadonlyArray<ObservedResource>
 type Unkept = (typeof unkept)[number]
 export type KeptResource = Exclude<AnyResource, Unkept>
 export const keptResources = [...resources, ...observedResources]
   .filter((resource): resource is KeptResource => !(unkept as ReadonlyArray<AnyResource>).includes(resource))
 
-/** Undefined: a kind of which nothing is known. */
+/** Undefined for an unknown kind. */
 export const kindOf = (resource: string): Kind | ObservedKind | undefined =>
   isResource(resource) ? kinds[resource] : isObserved(resource) ? observedKinds[resource] : undefined
 
-/** The chart that follows the committed life of such an object. */
+/** The chart that checks the committed versions of the resource's objects. */
 export const chartOf = (resource: string): string => kindOf(resource)?.chart ?? "api-server.object"
 
-/** Undefined: nothing is said about its generation. */
+/** Undefined for an unknown kind, whose generation is not checked. */
 export const generationsOf = (resource: string): Generations | undefined => kindOf(resource)?.generations
 
 const byKind = new Map<string, AnyResource>([...resources, ...observedResources].map((resource) => {
@@ -97,6 +97,6 @@ const byKind = new Map<string, AnyResource>([...resources, ...observedResources]
 }))
 // Events are one kind under two groups.
 byKind.set("v1/Event", "events")
-/** "deployments" of "apps/v1" and "Deployment". */
+/** Returns "deployments" for "apps/v1" and "Deployment". */
 export const anyResourceOf = (apiVersion: string, kind: string): AnyResource | undefined =>
   byKind.get(`${apiVersion}/${kind}`)

@@ -1,15 +1,16 @@
 /**
- * Scope garbage-collection: an owner is deleted in the foreground, by a collector whose informers are late.
+ * Scope garbage-collection: an owner is deleted in the foreground, by a collector whose informers lag.
  *
- * States: of an informer's copy of an object, which is the scope's own: unlisted, absent, live, waiting, gone (initial:
- *         unlisted).
+ * States: an object in an informer's cache, a chart of this scope: unlisted, absent, live, waiting, gone (initial:
+ * unlisted).
  * Time:   none.
- * Errors: a request or an answer that is lost is `failed`, "unknown"; what is refused had been done before.
+ * Errors: a lost request or response is `failed` with reason "unknown"; a rejected request had already taken effect.
  * Source: pkg/controller/garbagecollector, v1.36.
  *
- * Of its dependents one was there before, the other comes whenever it likes, also when its owner is gone: who makes it
- * has an old copy too. Each kind has an informer, so they are late one by one. The collector begins when all have
- * listed, and asks live for an owner before it deletes anything; who depends on an owner it knows from them alone.
+ * One dependent exists from the start. The other may be created at any time, even after its owner is gone, because its
+ * creator has a stale cache too. Each kind has its own informer, so they lag independently. The collector starts when
+ * all have listed, and makes a live GET for an owner before it deletes anything. It knows an owner's dependents only
+ * from its informers.
  */
 import { assign, setup } from "xstate"
 import { charts as apiServer } from "#model/api-server.ts"
@@ -25,7 +26,7 @@ interface Size {
 const dependents = ["early", "late"]
 const objects = ["owner", ...dependents]
 
-/** Revisions are an object's own: 1 made, 2 marked, 3 removed. */
+/** Each object has its own revisions: 1 created, 2 terminating, 3 removed. */
 const objectAt = (name: string, revision: number, isMarked: boolean): object => ({
   apiVersion: "v1", kind: "ServiceAccount", metadata: {
     name, namespace: "default", uid: name, resourceVersion: String(revision), creationTimestamp: timeOf(1_000),
@@ -46,7 +47,7 @@ const copy = setup({
 }).createMachine({
   context: { as: "unlisted" },
   initial: "there",
-  states: { there: { description: "Shows what the store was a while ago.",
+  states: { there: { description: "Holds a possibly stale version of the object.",
     on: { "copy.showed": { actions: "show" } } } }
 })
 const showed = (as: string): EventValue => ({ type: "copy.showed", as })
@@ -72,7 +73,7 @@ const release: Component = {
       && dependents.every((name) => shown(at, name) !== "live")
   }] : [{ event: { type: "garbageRelease.failed", reason: "unknown" }, if: (at) => isIdle(at, "owner") }]
 }
-/** What a live GET of its owner finds. */
+/** The collector's attempt to delete a dependent, by what a live GET of its owner finds. */
 const attempt = (name: string): Component => ({
   chart: charts["garbage-collector.dependent"], entity: name,
   does: ({ state }) => {
@@ -103,7 +104,7 @@ const channelsOf = (name: string): Readonly<Record<string, Channel>> => {
   }
 }
 
-/** What its informers list. */
+/** The cached state after an initial list, by the committed state. */
 const listed: Readonly<Record<string, string>> = { absent: "absent", live: "live", terminating: "waiting",
   removed: "absent" }
 

@@ -1,14 +1,15 @@
 /**
- * Scope job-tracking: an indexed Job of two, a pod that fails, a controller that dies between any two of its writes.
+ * Scope job-tracking: an Indexed Job of two pods, a pod that fails, and a controller that may crash between any two
+ * writes.
  *
- * States: of the pods, the status and the controller, which are the scope's own: one each; what matters is remembered.
- * Time:   none; a Job that waits before it replaces a pod only does so later.
- * Errors: a write on an old version of the Job fails and is made on the new one, which is one step here.
+ * States: the pods, the status and the controller, charts of this scope: one state each, with the rest in the context.
+ * Time:   none; a back-off only delays a replacement.
+ * Errors: a write that conflicts is retried on the new version, which is one step here.
  * Source: job_controller.go trackJobStatusAndRemoveFinalizers, flushUncountedAndRemoveFinalizers, v1.36.
  *
- * A pod that has ended is noted in the Job's status, then let go by taking its finalizer away, then counted. Only the
- * committed Job and the pods outlive the controller, which sees pods through its informer and does nothing before that
- * has shown what it made and let go.
+ * A finished pod is listed in the Job's status, then its finalizer is removed, then it is counted. Only the committed
+ * Job and the pods survive a crash. The controller observes pods through its informer, and waits until that reflects
+ * its own creations and finalizer removals.
  */
 import { assign, setup } from "xstate"
 import type { At, Channel, Component, Deed, EventValue, Labels, Scope, Step } from "#model/cluster/scope.ts"
@@ -16,7 +17,7 @@ import { charts } from "#model/controllers/job.ts"
 import { timeOf } from "#model/objects/time.ts"
 
 interface Size {
-  /** How often a pod comes to a bad end. */
+  /** How often a pod may fail. */
   readonly failures: number
   readonly crashes: number
 }
@@ -56,7 +57,7 @@ const podsAt = (at: At): ReadonlyArray<PodIs> => (at("pods").context as Pods).po
 const seenAt = (at: At): ReadonlyArray<PodIs> => (at("controller").context as Seen).pods
 const statusAt = (at: At): Status => at("status").context
 
-/** The informer has shown every pod, and of each that it has been let go. */
+/** The informer has observed every pod and every finalizer removal. */
 const isInStep = (at: At): boolean => {
   const [pods, seen] = [podsAt(at), seenAt(at)]
   return seen.length === pods.length && pods.every(({ is }, id) => (is === "gone") === (seen[id]!.is === "gone"))
@@ -86,7 +87,7 @@ const podsOf = ({ failures }: Size): Component => ({
   }).createMachine({
     context: { pods: [], failures: 0 },
     initial: "there",
-    states: { there: { description: "As they are committed; what was let go is gone.", on: {
+    states: { there: { description: "The committed pods; one without its finalizer is gone.", on: {
       "pod.made": { actions: "make" }, "pod.ended": { actions: "end" }, "pod.released": { actions: "release" } } } }
   }),
   within: ({ context }) => context.pods.length <= indexes.length + failures,
@@ -110,7 +111,7 @@ const controller: Component = {
   }).createMachine({
     context: { pods: [] },
     initial: "watching",
-    states: { watching: { description: "Holds the pods as its informer has shown them.",
+    states: { watching: { description: "Holds the pods as its informer has observed them.",
       on: { "informer.showed": { actions: "hold" } } } }
   })
 }
@@ -135,7 +136,7 @@ const status: Component = {
   }).createMachine({
     context: fresh,
     initial: "committed",
-    states: { committed: { description: "What the Job's status says.", on: {
+    states: { committed: { description: "The Job's committed status.", on: {
       "status.started": { actions: "start" }, "status.succeeded": { actions: "succeed" },
       "status.listed": { actions: "list" }, "status.counted": { actions: "count" },
       "status.met": { actions: "meet" }, "status.completed": { actions: "complete" } } } }

@@ -1,17 +1,17 @@
 /**
- * Scope leader-election: candidates for one lease, on clocks that run alike, over a network that delays and loses.
+ * Scope leader-election: candidates for one Lease, with clocks of equal rate, over a network that delays and loses.
  *
- * States: of the candidate, which is the scope's own: idle, writing, ended (initial: idle).
- * Time:   a write is given up after requestTimeout_ms, the lead at renewDeadline_ms: both are urgent.
- * Errors: a refused write and one without an answer are failures of the elector.
+ * States: the candidate, a chart of this scope: idle, writing, ended (initial: idle).
+ * Time:   a write times out after requestTimeout_ms, and leadership at renewDeadline_ms; both are urgent.
+ * Errors: a rejected write and one without a response are failures of the elector.
  * Source: client-go tools/leaderelection/leaderelection.go v0.37.
  *
- * Per candidate the elector's chart and what client-go's LeaderElector remembers of the record (the Candidate below);
- * the record itself as it is committed. A write carries the revision after the one that was seen, so the record's own
- * guard refuses it when somebody else wrote meanwhile: that is the compare-and-swap. Times are client-go's 15 s,
- * 10 s and 5 s in units of 5 s, but for the lease, which gets a unit more: an answer may take the whole request
- * time-out, and then the holder counts its deadline from later than the others do. (With 15 s the search finds that
- * two lead at once; client-go says as much: it does not fence.) Revisions are bounded.
+ * The scope has the committed Lease and, per candidate, the elector's chart and the record that client-go's
+ * LeaderElector has observed (Candidate below). A write carries the revision after the observed one, so the Lease's own
+ * guard rejects it after a concurrent write: that is the compare-and-swap. Times are client-go's 15 s, 10 s and 5 s in
+ * units of 5 s, except that the lease gets one more unit. A response may take the whole request timeout, and the holder
+ * then counts its deadline from later than the others do. With 15 s the search finds two leaders at once; client-go
+ * documents that it does not fence. Revisions are bounded.
  */
 import { assign, setup } from "xstate"
 import type { At, Channel, Component, EventValue, Labels, Scope, Step } from "#model/cluster/scope.ts"
@@ -31,12 +31,12 @@ const requestTimeout_ms = unit_ms
 
 interface Candidate {
   readonly duration_ms: number
-  /** The record as last seen; revision 0: none. */
+  /** The last observed record; revision 0 means none. */
   readonly revision: number
   readonly holder: string
   readonly transitions: number
   readonly seen_ms: number
-  /** The write that is out: since when, and for which revision; its answer is told from a late one by that. */
+  /** The in-flight write: its start time, and its revision, which distinguishes its response from a late one. */
   readonly sent_ms: number
   readonly asked: number
   /** What allowed the write. */
@@ -68,9 +68,9 @@ const candidate = setup({
   initial: "idle",
   on: { "record.seen": { guard: "isNews", actions: "see" } },
   states: {
-    idle: { description: "Between two tries.",
+    idle: { description: "Between two attempts.",
       on: { "write.sent": { guard: "mayWrite", target: "writing", actions: "send" }, "elector.ended": "ended" } },
-    writing: { description: "A write is out.", on: {
+    writing: { description: "A write is in flight.", on: {
       "write.accepted": [{ guard: "isAnswerAndNews", target: "idle", actions: ["see", "end"] },
         { guard: "isAnswer", target: "idle", actions: "end" }],
       "write.refused": { guard: "isAnswer", target: "idle", actions: "end" },
@@ -94,7 +94,7 @@ const told = (type: string, event: EventValue): EventValue => ({ type, revision:
 const candidateOf = (me: string, { leaseDuration_ms }: Size): Component => ({
   chart: candidate, actor: me, limits: { duration_ms: leaseDuration_ms },
   instants: ["seen_ms", "sent_ms"], horizon_ms: leaseDuration_ms,
-  // Only a write that is out has a time, and only somebody else's record expires.
+  // Only an in-flight write has a time, and only another candidate's record expires.
   canonical: (context) => ({ ...context, sent_ms: context.asked === 0 ? 0 : context.sent_ms,
     seen_ms: context.holder === me || context.holder === "" ? 0 : context.seen_ms }),
   does: ({ state, context }) => state === "idle" ? [{ event: { type: "write.sent", revision: context.revision + 1,
@@ -108,7 +108,7 @@ const electorOf = (me: string, { leaseDuration_ms }: Size): Component => ({
   limits: { leaseDuration_ms, renewDeadline_ms },
   begins: [{ type: "elector.started", identity: me }],
   instants: ["startedAt_ms", "succeededAt_ms"], horizon_ms: leaseDuration_ms,
-  // The time of its start matters while it waits, that of its success while it leads.
+  // Its start time matters only on standby, and its last success only while it leads.
   canonical: (context, state) => ({ ...context, startedAt_ms: state === "standby" ? context.startedAt_ms : 0,
     succeededAt_ms: state === "leading" || state === "renewing" ? context.succeededAt_ms : 0 }),
   does: ({ state, context }) => {
@@ -141,7 +141,7 @@ const channelsOf = (me: string, { leaseDuration_ms }: Size): Readonly<Record<str
         with: (message) => ({ type: "write.refused", revision: message["revision"] }) } },
     [`answers to ${me}`]: { from: "lease", to: `candidate ${me}`, kind: "stream", lossy: true, capacity: 2,
       sends: { "object.created": accepted, "object.updated": accepted } },
-    // It reads so often that it sees each change at once: the boldest that a candidate can be.
+    // A candidate observes each change at once, which is the most aggressive polling possible.
     [`reads of ${me}`]: part("lease", `candidate ${me}`, { "object.created": seen, "object.updated": seen }),
     [`success of ${me}`]: part(`candidate ${me}`, `elector ${me}`, { "write.accepted": ({ event, before }) => [
       { type: "elector.acquired", identity: me, how: before.context.how, transitions: event["transitions"],

@@ -1,9 +1,9 @@
 /**
- * Scope machine-power: a machine's power and boot chain with its management controller, and who looks after it.
+ * Scope machine-power: a machine's power and boot chain, its management controller, and an administrator.
  *
- * States: of the site, which is the scope's own: there; what matters is remembered. Of the machine: hardware.machine.
- * Time:   none; each stage takes as long as it likes.
- * Errors: whatever can fail fails at any time, so often in all; what has failed is mended in the end.
+ * States: site, a chart of this scope: there, with the state in its context. machine: hardware.machine.
+ * Time:   none; each stage may take any time.
+ * Errors: anything may fail at any time, up to a total number of failures; every failure is eventually repaired.
  * Source: the chart of model/hardware.ts and its sources.
  */
 import { assign, setup } from "xstate"
@@ -11,12 +11,12 @@ import type { At, Channel, Component, Deed, EventValue, Labels, Scope } from "#m
 import { machine } from "#model/hardware.ts"
 
 interface Size {
-  /** How often something fails, or somebody has the machine switched off. */
+  /** The total number of failures and of requests to power the machine off. */
   readonly failures: number
 }
 interface Site {
   readonly failures: number
-  /** Which of its two supplies deliver. */
+  /** Which of the two power supplies work. */
   readonly a: boolean
   readonly b: boolean
   readonly isWanted: boolean
@@ -53,12 +53,12 @@ const siteOf = (size: Size): Component => ({
     context: { failures: 0, a: true, b: true, isWanted: true },
     initial: "there",
     states: { there: {
-      description: "What feeds the machine, and whether somebody wants it to run.",
+      description: "The power supplies, and whether the machine should be on.",
       on: Object.fromEntries(Object.keys(changes).map((what) => [what, { actions: "step" }])) as {}
     } }
   }),
   does: ({ context }) => possible(context, size).map((type): Deed =>
-    // Who had it switched off may leave it so.
+    // The administrator may leave the machine off.
     ({ event: { type }, fair: !isFailure(type) && type !== "site.wanted" }))
 })
 
@@ -68,7 +68,7 @@ const isWanted = (at: At): boolean => siteAt(at).isWanted
 const partAt = (at: At, region: string): string => (at("machine").state as Readonly<Record<string, string>>)[region]!
 const powerAt = (at: At): string => partAt(at, "power")
 
-/** What the machine does by itself, and those who look after it with it. */
+/** The steps of the machine and of its administrator. */
 const deeds = (
   state: Readonly<Record<string, string>>, asked: boolean, bootId: string
 ): ReadonlyArray<Deed | false> => {
@@ -84,7 +84,7 @@ const deeds = (
     dimms === "uncorrected" && { event: { type: "machine.dimmsChanged", dimms: "ok" } },
     !isOn && isUp && { event: { type: "machine.poweredOn" }, if: isWanted },
     isOn && isUp && !asked && { event: { type: "machine.softOffAsked" }, if: (at) => !isWanted(at) },
-    // An operating system may do as it is asked.
+    // The operating system may react to the power button.
     power === "serving" && asked && { event: { type: "machine.shutdownBegan" }, fair: false },
     power === "shuttingDown" && { event: { type: "machine.poweredOff" } },
     isOn && isUp && asked && { event: { type: "machine.powerLost", by: "bmc" }, if: (at) => !isWanted(at) },
@@ -116,7 +116,7 @@ const host: Component = {
       .filter((deed) => deed !== false)
 }
 
-/** The first supply that fails changes nothing, the second takes the power. */
+/** The machine loses power only when both supplies have failed. */
 const supplyFailed = ({ after }: { readonly after: { readonly context: Site } }): EventValue =>
   after.context.a || after.context.b ? { type: "machine.supplyChanged", delivering: 1 } : { type: "machine.powerLost" }
 const supplyMended = ({ after }: { readonly after: { readonly context: Site } }): EventValue | undefined =>

@@ -1,13 +1,12 @@
 /**
- * Scope node-replacement: machines die for good and pods come, and whoever orders machines does not hear the cloud.
+ * Scope node-replacement: machines die and pods are created, while the autoscaler loses responses from the cloud.
  *
- * States: of the cluster, which is the scope's own: there; the others are cloud-provider.group and node-group.group.
- * Time:   that of the back-off. A round is one step: it takes less time than a Node needs to go.
- * Errors: a call or its answer is lost: whoever asked gives up and waits.
+ * States: cluster, a chart of this scope: there. The others are cloud-provider.group and node-group.group.
+ * Time:   only the back-off. A scan is one step, because it is shorter than the removal of a Node.
+ * Errors: a request or its response is lost; the autoscaler then times out and backs off.
  * Source: kubernetes/autoscaler core/static_autoscaler.go RunOnce.
  *
- * Each pod fills a machine. It waits when its Node has been taken away, not before: that is sooner than any of its
- * tolerations ends.
+ * Each pod fills a machine. It becomes pending when its Node is deleted, which happens before its tolerations expire.
  */
 import { assign, setup } from "xstate"
 import type { At, Channel, Component, Deed, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
@@ -16,7 +15,7 @@ import { charts as nodeGroup } from "#model/controllers/node-group.ts"
 import { backoff_ms } from "#model/limits/controllers/node-group.ts"
 
 interface Size {
-  /** Pods that come beside the first. */
+  /** The number of pods that are created besides the first. */
   readonly pods: number
   /** How many machines die. */
   readonly deaths: number
@@ -28,11 +27,11 @@ interface Size {
 interface Cluster {
   readonly pods: number
   readonly deaths: number
-  /** Machines on their way, those that are Nodes, the dead ones of which the cloud does not know it. */
+  /** The machines that are being provisioned, those that are Nodes, and dead ones that the cloud has not detected. */
   readonly coming: number
   readonly nodes: number
   readonly dead: number
-  /** Nodes whose machine is no more, as the cloud says. */
+  /** Nodes whose machine the cloud reports as gone. */
   readonly left: number
 }
 type What = "podCame" | "machineCame" | "joined" | "died" | "seenDead" | "nodeRemoved"
@@ -72,12 +71,12 @@ const clusterOf = ({ deaths, pods }: Size): Component => ({
 })
 
 const clusterAt = (at: At): Cluster => at("cluster").context
-/** Who fits on no Node that there is. */
+/** The pods that fit on no existing Node. */
 const waiting = (at: At): number => {
   const { dead, left, nodes, pods } = clusterAt(at)
   return Math.max(0, pods - nodes - dead - left)
 }
-/** Wanted and not a Node yet, by what the cloud says. */
+/** The machines that the cloud's target size includes and that are not Nodes yet. */
 const upcoming = (at: At): number => {
   const { dead, nodes } = clusterAt(at)
   return Math.max(0, at("group").context.size - nodes - dead)
@@ -100,7 +99,7 @@ const autoscalerOf = ({ pods }: Size): Component => ({
     if (state === "backedOff") {
       return [{ event: { type: "nodeGroup.reopened" }, after_ms: backoff_ms * 2 ** (context.failures - 1) }]
     }
-    // It gives up on whom it does not hear: an answer that is under way comes in time.
+    // The request times out only if neither it nor its response is in flight.
     if (state === "asking") {
       return [{ event: { type: "nodeGroup.failed", reason: "unknown" },
         if: (at) => at.underWay("calls") === 0 && at.underWay("answers") === 0 }]
@@ -118,7 +117,7 @@ const autoscalerOf = ({ pods }: Size): Component => ({
 const channels: Readonly<Record<string, Channel>> = {
   calls: { from: "autoscaler", to: "group", kind: "datagram", capacity: 2, lossy: true,
     sends: { "nodeGroup.asked": ({ event }) => ({ type: "instanceGroup.resized", size: event["size"] }) },
-    // It has that size already.
+    // The group already has that size.
     refused: { through: "answers", with: () => ({ type: "nodeGroup.accepted" }) } },
   answers: { from: "group", to: "autoscaler", kind: "datagram", capacity: 2, lossy: true,
     sends: { "instanceGroup.resized": () => ({ type: "nodeGroup.accepted" }) } },

@@ -1,4 +1,4 @@
-/** A pod as the store holds it, in the few versions that a scope needs. Revisions count from 1 without gaps. */
+/** Committed versions of a pod, for scopes. Revisions count from 1 without gaps. */
 import { timeOf } from "#model/objects/time.ts"
 import type { EventValue } from "#model/cluster/scope.ts"
 
@@ -7,14 +7,14 @@ export interface PodVersion {
   readonly node?: string
   readonly phase?: "Pending" | "Running" | "Succeeded" | "Failed"
   readonly generation?: number
-  /** Deleted, with so much grace left. */
+  /** The deletionGracePeriodSeconds of a terminating pod. */
   readonly grace_s?: number
 }
 
 const created = timeOf(1_000)
 const deleted_ms = 100_000
 
-/** The object at one version of its life. */
+/** The pod at one version. */
 const podObject = (name: string, version: PodVersion): object => {
   const { revision, node, phase = "Pending", generation = 1, grace_s } = version
   return {

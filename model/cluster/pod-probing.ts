@@ -1,13 +1,14 @@
 /**
- * Scope pod-probing: a container that answers nothing is stopped for its probe, and followed by another, while a user
- * may delete the pod and its kubelet crash.
+ * Scope pod-probing: an unresponsive container is killed for its liveness probe and restarted, while a user may delete
+ * the pod and its kubelet may crash.
  *
- * States: of the committed pod, which is the scope's own: live, terminating (initial: live).
- * Time:   passes in seconds; a probe is made in each, and two failures in a row condemn. The grace is two of them.
- * Errors: none but the crash: a new kubelet lists, and begins to probe anew.
+ * States: the committed pod, a chart of this scope: live, terminating (initial: live).
+ * Time:   passes in seconds, with one probe in each. The failure threshold is 2, and the grace period 2 s.
+ * Errors: only the crash, after which the kubelet lists and starts probing again.
  * Source: pkg/kubelet/prober/worker.go, kuberuntime_manager.go computePodActions, v1.36.
  *
- * In the kubelet its pod worker and the probe; on the machine two runs of the container, which outlive it.
+ * The kubelet has a pod worker and the probe. The machine has two instances of the container, which survive the
+ * kubelet.
  */
 import { setup } from "xstate"
 import type { At, Channel, Component, Deed, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
@@ -27,8 +28,8 @@ const pod: Component = {
   chart: setup({ types: { events: {} as { type: "pod.deleted" } } }).createMachine({
     initial: "live",
     states: {
-      live: { description: "Its containers are to run.", on: { "pod.deleted": "terminating" } },
-      terminating: { description: "Somebody has deleted it." }
+      live: { description: "Its containers should run.", on: { "pod.deleted": "terminating" } },
+      terminating: { description: "A user has deleted it." }
     }
   }),
   does: ({ state }) => state === "live" ? [{ event: { type: "pod.deleted" }, fair: false }] : []
@@ -46,7 +47,7 @@ const worker: Component = {
     : state === "terminated" ? [{ event: { type: "podWorker.finished" } }] : []
 }
 
-/** It asks the first run, which never answers; the next one is well, and not asked. */
+/** Probes the first instance, which never responds. The second is healthy and is not probed. */
 const probe: Component = {
   chart: kubeletCharts["kubelet.probe"], entity: `${uid}/main/liveness`,
   instants: ["notBefore_ms", "rowSince_ms"], horizon_ms: 5 * second_ms,
@@ -61,7 +62,7 @@ const probe: Component = {
   }
 }
 
-/** What the world makes of a run, and what the kubelet asks for it. */
+/** A container instance, with its own steps and those that the kubelet requests. */
 const runOf = (asked: ReadonlyArray<Deed>, begins: ReadonlyArray<EventValue> = []): Component => ({
   chart: runtimeCharts["container-runtime.container"], begins,
   instants: ["started_ms", "sigterm_ms", "killNotBefore_ms"], horizon_ms: 3 * second_ms,
@@ -92,7 +93,7 @@ const channels: Readonly<Record<string, Channel>> = {
   stopsFirst: { from: "worker", to: "first", kind: "joint", refused: "dropped", sends: stops },
   stopsNext: { from: "worker", to: "next", kind: "joint", refused: "dropped", sends: stops }
 }
-/** What the informer of a new kubelet lists. */
+/** The event that a restarted kubelet derives from its initial list. */
 const listed = (at: At): EventValue => at("pod").state === "live"
   ? { type: "podWorker.started", namespace: "default", pod: uid } : terminating
 

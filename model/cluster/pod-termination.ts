@@ -1,14 +1,13 @@
 /**
- * Scope pod-termination: a running pod is deleted by a user, on a node whose kubelet may crash.
+ * Scope pod-termination: a user deletes a running pod, on a node whose kubelet may crash.
  *
- * States: of the status manager, which is the scope's own: untold, reporting, told, deleting, done (initial: untold).
- * Time:   passes in seconds; the grace is two of them.
- * Errors: a request or an answer that is lost is `request.lost`; what is refused had been done before.
+ * States: the status manager, a chart of this scope: untold, reporting, told, deleting, done (initial: untold).
+ * Time:   passes in seconds; the grace period is 2 s.
+ * Errors: a lost request or response is `request.lost`; a rejected request had already taken effect.
  * Source: pkg/kubelet/status/status_manager.go, v1.36.
  *
- * The committed object, the kubelet's pod worker and what it has told the API server (the Status below), and the
- * container as it really runs: it outlives the kubelet. Requests and their answers may be lost; a request is given up
- * when neither is under way. Time passes in seconds; the grace is two of them.
+ * The scope has the committed pod, the kubelet's pod worker and status manager, and the container, which survives the
+ * kubelet. A request times out only when neither it nor its response is in flight.
  */
 import { setup } from "xstate"
 import { podCreated, podUpdated, podDeleted, type PodVersion } from "#model/cluster/objects.ts"
@@ -18,7 +17,7 @@ import { charts as kubeletCharts } from "#model/kubelet.ts"
 import { charts as podCharts } from "#model/pod.ts"
 
 interface Size {
-  /** server: ends a second after SIGTERM. stubborn: ends when it is killed. */
+  /** "server" exits a second after SIGTERM; "stubborn" only on SIGKILL. */
   readonly program: "server" | "stubborn"
   readonly crashes: number
   readonly losses: number
@@ -37,19 +36,19 @@ const object: Component = {
   begins: [podCreated(pod, { revision: 1, node: "n" }), podUpdated(pod, { revision: 1, node: "n" }, running)],
   does: ({ context }) => context.revision === running.revision
     ? [{ event: podUpdated(pod, running, deleted), fair: false }]
-    // The API server removes what has no grace and no finalizer left.
+    // The API server removes an object with grace period 0 and no finalizers.
     : context.revision === released.revision ? [{ event: podDeleted(pod, { ...released, revision: 6 }) }] : []
 }
 const lifeOf = (view: View): string => (view.state as { readonly life: string }).life
 
-/** What the kubelet has told the API server of the pod's end, in one incarnation. */
+/** What one incarnation of the kubelet has reported about the pod's termination. */
 const status = setup({ types: { events: {} as { type: string } } }).createMachine({
   initial: "untold",
   states: {
-    untold: { description: "The API server does not know.", on: { "end.reported": "reporting" } },
-    reporting: { description: "The final status is out.", on: { "end.taken": "told", "request.lost": "untold" } },
-    told: { description: "It has the final status.", on: { "deletion.asked": "deleting" } },
-    deleting: { description: "The last DELETE is out.", on: { "deletion.taken": "done", "request.lost": "told" } },
+    untold: { description: "The final status is not written yet.", on: { "end.reported": "reporting" } },
+    reporting: { description: "The final status is in flight.", on: { "end.taken": "told", "request.lost": "untold" } },
+    told: { description: "The final status is committed.", on: { "deletion.asked": "deleting" } },
+    deleting: { description: "The final DELETE is in flight.", on: { "deletion.taken": "done", "request.lost": "told" } },
     done: { description: "The object is gone, or about to." }
   }
 })
@@ -74,7 +73,7 @@ const worker: Component = {
   does: ({ state }) => state === "terminating"
     ? [{ event: { type: "podWorker.terminated" }, if: (at) => at("container").state === "exited" }]
     : state === "terminated" ? [{ event: { type: "podWorker.finished" } }]
-      // Housekeeping: nothing is left of it, here and in the API.
+      // Housekeeping: the pod is gone from the node and from the API.
       : state === "finished" ? [{ event: { type: "podWorker.forgotten" },
         if: (at) => lifeOf(at("pod")) === "removed" && at.underWay("shown") === 0 }] : []
 }
@@ -94,7 +93,7 @@ const containerOf = ({ program }: Size): Component => ({
 })
 
 const terminating = { type: "podWorker.terminating", grace_s, reason: "deleted" }
-/** What the kubelet makes of the object that it is shown. */
+/** The pod worker's events for an observed version of the pod. */
 const shown = (life: string): ReadonlyArray<EventValue> => life === "terminating" ? [terminating]
   : life === "live" ? [{ type: "podWorker.started", namespace: "default", pod }]
     : [{ type: "podWorker.forgotten" }, { ...terminating, reason: "orphan" }]
@@ -108,7 +107,7 @@ const channels: Readonly<Record<string, Channel>> = {
   requests: { from: "status", to: "pod", kind: "datagram", lossy: true, capacity: 2, sends: {
     "end.reported": () => podUpdated(pod, deleted, ended),
     "deletion.asked": () => podUpdated(pod, ended, released) },
-  // What is refused has been done before, or the object is gone: the answer is good news both times.
+  // A rejection means that the write had already happened or the pod is gone. Both count as success.
   refused: { through: "answers", with: ({ revision }) => answer(revision as number) } },
   answers: { from: "pod", to: "status", kind: "stream", lossy: true, capacity: 2, sends: {
     "object.updated": ({ event }) => (event["revision"] as number) > deleted.revision

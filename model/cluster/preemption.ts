@@ -46,7 +46,7 @@ const sight = setup({ types: { events: {} as { type: string } } }).createMachine
   states: {
     there: { description: "It runs.", on: { "victim.left": "leaving", "victim.went": "gone" } },
     leaving: { description: "It is being deleted.", on: { "victim.went": "gone" } },
-    gone: { description: "Its room is free." }
+    gone: { description: "Its capacity is free." }
   }
 })
 

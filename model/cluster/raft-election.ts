@@ -1,16 +1,16 @@
 /**
- * Scope raft-election: the members of an etcd cluster choose a leader over a lossy network.
+ * Scope raft-election: the members of an etcd cluster elect a leader over a lossy network.
  *
- * Elections may time out at any moment (the chart's limit is 0 here), pre-votes are always granted: more than etcd
- * allows, so what holds here holds there. Datagrams are reordered, lost and duplicated; a queue that is full drops,
- * as etcd's streams do. A member that crashes comes back with its term and vote. Terms are bounded.
+ * Elections may time out at any moment (the chart's limit is 0 here), and pre-votes are always granted. That allows
+ * more than etcd does, so what holds here holds there. Datagrams are reordered, lost and duplicated, and a full queue
+ * drops messages, as etcd's streams do. A member that crashes recovers its term and vote. Terms are bounded.
  */
 import { charts } from "#model/etcd.ts"
 import type { At, Channel, Component, Deed, Labels, Scope, View } from "#model/cluster/scope.ts"
 
 interface Size {
   readonly members: ReadonlyArray<string>
-  /** Those whose elections time out; the others only vote. */
+  /** The members whose elections time out. The others only vote. */
   readonly candidates: ReadonlyArray<string>
   readonly term_max: number
   readonly crashes: number
@@ -36,7 +36,7 @@ const deeds = (me: string, members: ReadonlyArray<string>, { state, context }: V
     case "down": return [{ event: { type: "raft.recovered", term, vote, lastIndex: appliedEver, applied, appliedTerm,
       revision, members: members.length } }]
     case "follower": return [timedOut]
-    // Who grants a pre-vote promises nothing: any majority will do.
+    // Pre-votes are not binding, so any majority will do.
     case "preCandidate": return [
       { event: { type: "raft.campaigned", term: term + 1, voters: majorityWith(me, members) } }]
     case "candidate": return [timedOut]
@@ -47,7 +47,10 @@ const deeds = (me: string, members: ReadonlyArray<string>, { state, context }: V
 const majorityWith = (me: string, members: ReadonlyArray<string>): ReadonlyArray<string> =>
   [me, ...members.filter((name) => name !== me)].slice(0, Math.floor(members.length / 2) + 1)
 
-/** Requests for votes, votes and heartbeats. A request tells of the term, and asks: the two parts may be reordered. */
+/**
+ * Vote requests, votes and heartbeats. A vote request is two messages, the term and the request, which may be
+ * reordered.
+ */
 const link = (from: string, to: string): Channel => ({
   from, to, kind: "datagram", lossy: true, capacity: 2, full: "dropped",
   sends: {

@@ -1,15 +1,15 @@
 /**
- * Scope rolling-update: a Deployment of two goes from one template to the next while pods are lost and its controller
- * dies.
+ * Scope rolling-update: a Deployment of two replicas rolls out a new template while pods fail and its controller
+ * crashes.
  *
- * States: of the two ReplicaSets, the status and the controller, which are the scope's own: one each; what matters is
- *         remembered.
- * Time:   none; a roll-out that takes too long is told of, and goes on.
- * Errors: a set that somebody has written since it was seen cannot be resized: the step is not there.
+ * States: the two ReplicaSets, the status and the controller, charts of this scope: one state each, with the rest in
+ * the context.
+ * Time:   none; a rollout continues after its progress deadline.
+ * Errors: a ReplicaSet that has changed since it was observed cannot be scaled, so that step is not enabled.
  * Source: pkg/controller/deployment/rolling.go reconcileNewReplicaSet, reconcileOldReplicaSets; progress.go, v1.36.
  *
- * One pod may be added, none may be missing. The controller sees both sets through its informer, late, and each of them
- * takes one more or one less pod into service at a time.
+ * maxSurge is 1 and maxUnavailable is 0. The controller observes both ReplicaSets through a lagging informer, and each
+ * changes its available pods by one at a time.
  */
 import { assign, setup } from "xstate"
 import type { At, Channel, Component, Deed, EventValue, Labels, Scope, Step } from "#model/cluster/scope.ts"
@@ -17,7 +17,7 @@ import { charts } from "#model/controllers/deployment.ts"
 import { timeOf } from "#model/objects/time.ts"
 
 interface Size {
-  /** Pods that stop to be available by themselves, with their node, say. */
+  /** How often a pod becomes unavailable by itself, for example with its node. */
   readonly losses: number
   readonly crashes: number
 }
@@ -41,7 +41,7 @@ const setsOf = ({ losses }: Size): Component => ({
   chart: setup({
     types: {} as { context: Sets; events: SetEvent },
     actions: {
-      /** Who is not available goes first. */
+      /** Unavailable pods are deleted first. */
       resize: assign(({ context, event }) => event.type !== "set.resized" ? {}
         : { [event.set]: { asked: event.asked, available: Math.min(context[event.set].available, event.asked) } }),
       serve: assign(({ context, event }) =>
@@ -52,7 +52,7 @@ const setsOf = ({ losses }: Size): Component => ({
   }).createMachine({
     context: { ...first, losses: 0 },
     initial: "there",
-    states: { there: { description: "How many pods each set is asked for, and how many of them are available.", on: {
+    states: { there: { description: "The desired and the available replicas of each ReplicaSet.", on: {
       "set.resized": { actions: "resize" }, "set.served": { actions: "serve" }, "set.lost": { actions: "lose" } } } }
   }),
   does: ({ context }) => which.flatMap((set): ReadonlyArray<Deed> => {
@@ -64,7 +64,7 @@ const setsOf = ({ losses }: Size): Component => ({
   })
 })
 
-/** What the controller asks for next, by what it sees; undefined: it waits. */
+/** The controller's next scaling step for the observed state; undefined if it waits. */
 const nextOf = (seen: Groups): { readonly set: Which; readonly asked: number } | undefined => {
   const { old, new: current } = seen
   const room = replicas + maxSurge - sum(seen, "asked")
@@ -97,7 +97,7 @@ const controller: Component = {
   }).createMachine({
     context: {},
     initial: "watching",
-    states: { watching: { description: "Holds the sets as its informer has shown them.",
+    states: { watching: { description: "Holds the observed ReplicaSets.",
       on: { "informer.showed": { actions: "hold" }, "rollout.resized": { actions: "write" },
         "rollout.reported": { actions: "write" } } } }
   }),
@@ -118,9 +118,9 @@ const controller: Component = {
 interface Status {
   readonly revision: number
   readonly seen: Groups
-  /** Of the new template. */
+  /** The status has reported the new template. */
   readonly isTold: boolean
-  /** Once it was all there. */
+  /** The rollout has been complete at some time. */
   readonly isComplete: boolean
 }
 const begin: Status = { revision: 1, seen: first, isTold: false, isComplete: false }
@@ -132,7 +132,7 @@ const status: Component = {
   }).createMachine({
     context: begin,
     initial: "committed",
-    states: { committed: { description: "What the Deployment's status says.",
+    states: { committed: { description: "The Deployment's committed status.",
       on: { "status.written": { actions: "write" } } } }
   })
 }

@@ -29,7 +29,7 @@ interface Size {
 const informer = setup({ types: { events: {} as { type: "informer.showed" } }, actions: { handOn: () => {} } })
   .createMachine({
     initial: "watching",
-    states: { watching: { description: "Shows pods as they are committed.",
+    states: { watching: { description: "Delivers the committed pods.",
       on: { "informer.showed": { actions: "handOn" } } } }
   })
 

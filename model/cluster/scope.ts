@@ -1,12 +1,12 @@
 /**
- * What a scope of the exhaustive search is made of. A scope is data: charts as components, channels between them, an
- * alphabet of event values, a budget of faults, and what is promised. The search derives everything from it.
+ * The types of a scope for the exhaustive search. A scope is data: charts as components, channels between them, a
+ * finite set of event values, a budget of faults, and properties.
  *
- * Time. Every component lives at its own "now", which is 0: what it remembers lies in the past (negative) or is a
- * deadline ahead (positive). Time passes by the scope's ticks, for all components at once, unless one of them is
- * urgent; or, for a component whose clock is independent, by `after_ms` of what it does.
+ * Time: each component's "now" is 0, so the times in its context are negative for the past and positive for deadlines.
+ * Time passes by the scope's ticks, for all components at once, unless one is urgent. For a component with an
+ * independent clock it passes by the `after_ms` of its steps.
  *
- * Bounds. What would leave a bound (`within`, a channel's capacity) is cut and counted, never saturated.
+ * Bounds: a step that would exceed a bound (`within`, or a channel's capacity) is cut and counted, never saturated.
  */
 import type { AnyStateMachine } from "xstate"
 import type { StateValue } from "#model/events.ts"
@@ -17,45 +17,47 @@ export interface EventValue {
   readonly [field: string]: unknown
 }
 
-/** A component as others may see it: its chart's state and what it remembers, rebased to now. */
+/** A component's state and context, with times relative to now. */
 export interface View {
   readonly state: StateValue
   readonly context: any
 }
 
-/** Something that a component does by itself: a decision, a timeout, something that the world does to it. */
+/** A local step of a component: a decision, a timeout, or a fault. */
 export interface Deed {
   readonly event: EventValue
-  /** Weakly fair (the default): it does not stay possible for ever without being done. */
+  /** Whether the step is weakly fair (the default): it is eventually taken if it stays enabled. */
   readonly fair?: boolean
-  /** By the component's own clock, since its last event: give values on both sides of each limit. */
+  /** The time since the component's last event, on its own clock. Give values on both sides of each limit. */
   readonly after_ms?: number
-  /** Only then. For what parts of one process know of each other, and for a timeout that is longer than any delay. */
+  /** A condition on the whole state, for parts of one process, or for a timeout that is longer than any delay. */
   readonly if?: (at: At) => boolean
 }
 
 export interface Component {
   readonly chart: AnyStateMachine
   readonly limits?: object
-  /** The envelope's, where guards compare them. By default the component's name. */
+  /** The envelope's actor and entity, for guards that compare them (default: the component's name). */
   readonly actor?: string
   readonly entity?: string
-  /** What brought it where the search begins. */
+  /** The events that lead to its initial state in the search. */
   readonly begins?: ReadonlyArray<EventValue>
   readonly does?: (view: View) => ReadonlyArray<Deed>
-  /** Fields of the context that hold an instant of the component's clock. Undefined and infinite ones stay. */
+  /**
+   * The fields of the context that hold times on the component's clock. Undefined and infinite values are not shifted.
+   */
   readonly instants?: ReadonlyArray<string>
-  /** Instants further back than this are the same; it must exceed the largest limit of the chart. */
+  /** Times further in the past than this are equivalent. It must exceed the chart's largest limit. */
   readonly horizon_ms?: number
-  /** Forgets what no guard looks at and sorts interchangeable names. */
+  /** Removes what no guard reads, and sorts interchangeable names, to merge equivalent states. */
   readonly canonical?: (context: any, state: StateValue) => any
-  /** False cuts the step that leads there. */
+  /** A step to a state for which this is false is cut. */
   readonly within?: (view: View) => boolean
-  /** True: something is due now, and time does not pass before it is done. */
+  /** True if a step is due now, so that time may not pass. */
   readonly urgent?: (view: View) => boolean
 }
 
-/** A step that a component took, for channels to say what it sends. */
+/** A step of a component, from which channels derive their messages. */
 export interface Step {
   readonly event: EventValue
   readonly before: View
@@ -67,40 +69,43 @@ export interface Channel {
   readonly from: string
   readonly to: string
   /**
-   * datagram: delivered in any order. stream: in order; emptied when one of its ends crashes.
-   * joint: no message but one step of both; where `to` refuses its part, `from` cannot do its own, unless `refused`
-   * says that the part is dropped.
+   * - datagram: messages are delivered in any order.
+   * - stream: they are delivered in order, and lost when either end crashes.
+   * - joint: both components take one step together. If `to` rejects its event, `from` cannot step either, unless
+   *   `refused` is "dropped".
    */
   readonly kind: "datagram" | "stream" | "joint"
-  /** By the type of the event that `from` takes: the events that `to` is given. */
+  /** The events to send to `to`, by the type of the event that `from` takes. */
   readonly sends: Readonly<Record<string, (step: Step) => EventValue | ReadonlyArray<EventValue> | undefined>>
-  /** Messages that may be under way; one more is cut, */
+  /** The number of messages that may be in flight. */
   readonly capacity?: number
-  /** or dropped, where the sender's real queue has a bound and drops what it cannot hold. */
+  /** What happens to one more: the step is cut, or the message is dropped as by a bounded real queue. */
   readonly full?: "cut" | "dropped"
   /** Messages may be lost, within the budget of losses. */
   readonly lossy?: boolean
-  /** What becomes of a message that the chart of `to` refuses: it is dropped (the default), stays, or is answered. */
+  /**
+   * What happens to a message that `to` rejects: it is dropped (the default), stays in the channel, or gets a response.
+   */
   readonly refused?: "dropped" | "kept" | Answer
 }
-/** A refusal that goes back through another channel. */
+/** A response to a rejected message, sent through another channel. */
 export interface Answer {
   readonly through: string
   readonly with: (message: EventValue) => EventValue | undefined
 }
 
-/** Components that crash together, and how often in all. */
+/** Components that crash together, and the total number of their crashes. */
 export interface CrashBudget {
   readonly of: ReadonlyArray<string>
   readonly times: number
-  /** What reaches the next incarnation first, put on channels in this order: what its informers list. */
+  /** The messages that the restarted process receives first, in this order: its informers' initial lists. */
   readonly then?: (at: At) => ReadonlyArray<{ readonly through: string; readonly message: EventValue }>
 }
 
-/** The whole state, for those who may look at it. */
+/** Read access to the whole state. */
 export interface At {
   (component: string): View
-  /** Messages under way on a channel. */
+  /** The number of messages in flight on a channel. */
   readonly underWay: (channel: string) => number
 }
 
@@ -109,7 +114,7 @@ export type Labels = Readonly<Record<string, { readonly id: string; readonly say
 
 export interface Scope {
   readonly name: string
-  /** One sentence: what is searched. */
+  /** One sentence that describes the scope. */
   readonly says: string
   readonly components: Readonly<Record<string, Component>>
   readonly channels: Readonly<Record<string, Channel>>
@@ -121,10 +126,10 @@ export interface Scope {
   }
   /** A property without a label has its key as both id and sentence. */
   readonly labels?: Labels
-  /** Sentences that are true of every reachable state. */
+  /** Predicates that must hold in every reachable state, by their sentences. */
   readonly always: Readonly<Record<string, (at: At) => boolean>>
-  /** Sentences that some reachable state makes true: a search in which nothing happens proves nothing. */
+  /** Predicates that must hold in some reachable state, so that the search is not vacuous. */
   readonly sometimes?: Readonly<Record<string, (at: At) => boolean>>
-  /** Under weak fairness, wherever `from` holds, `to` comes to hold. */
+  /** Under weak fairness, `to` eventually holds after every state in which `from` holds. */
   readonly leadsTo?: Readonly<Record<string, { readonly from: (at: At) => boolean; readonly to: (at: At) => boolean }>>
 }

@@ -50,7 +50,7 @@ const informer = setup({
 }).createMachine({
   context: { revision: 0 },
   initial: "watching",
-  states: { watching: { description: "Shows the slice as it is committed.",
+  states: { watching: { description: "Delivers the committed slice.",
     on: { "informer.showed": { actions: "hold" } } } }
 })
 
@@ -74,9 +74,9 @@ const kernelOf = ({ refusals }: Size): Component => ({
     context: { revision: 0, given: 0, refusals: 0 },
     initial: "idle",
     states: {
-      idle: { description: "Sends packets by the table that it has.",
+      idle: { description: "Routes packets by its current table.",
         on: { "table.given": { target: "writing", actions: "hold" } } },
-      writing: { description: "Still the old table is in force. Nobody else gets the lock.",
+      writing: { description: "The old table is still in force, and the lock is held.",
         on: { "table.taken": { target: "idle", actions: "replace" },
           "table.refused": { target: "idle", guard: "mayRefuse", actions: "keep" } } }
     }

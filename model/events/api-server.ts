@@ -1,11 +1,11 @@
 /**
  * Events of api-server, and the committed history of its objects (ground truth).
  *
- * A scope is the set of objects that a list or watch asked for, see `Scope`.
+ * A scope is the set of objects that a list or watch selects; see `scope`.
  */
 import { Schema } from "effect"
 
-/** An object of any stored kind, see objects.ts; kept open here so that a line is decoded without its kind's codec. */
+/** An object of any stored kind (kinds.ts). It is untyped here, so that decoding an event needs no codec per kind. */
 const StoredObject = Schema.Any
 const text = Schema.String
 const number = Schema.Number
@@ -15,17 +15,17 @@ const optional = Schema.optionalKey
 const scope = {
   resource: text, namespace: optional(text), fieldSelector: optional(text), labelSelector: optional(text)
 }
-/** A state of a scope: how many objects, and the sum of their resource versions. */
+/** A summary of a scope's state: the number of objects, and the sum of their resourceVersions. */
 const snapshot = { count: number, versions: number }
-/** What a watch delivered since its last such line, in order: model/api-server/digest.ts. */
+/** The number and the digest (events/digest.ts) of what a watch delivered since its last such event. */
 const delivered = { events: number, digest: number }
 
 export const ApiServerEvent = [
-  // Ground truth, actor "etcd": one line per object and revision, from the first member that applied it. entity: uid.
-  // chart "pod.pod" for pods, "leader-election.lease" for leases, else "api-server.object".
+  // Ground truth, actor "etcd": one event per object and revision, from the first member that applied it. Entity: the
+  // uid. Chart: that of the object's kind (kinds.ts).
   Schema.Struct({ type: Schema.tag("object.created"), revision: Schema.Number, resource: Schema.String,
     key: Schema.String, object: StoredObject }),
-  /** The first that a foreign trace shows of an object which was there before: `revision` is where that trace began. */
+  /** The initial observation of an existing object in an external trace. `revision` is where that trace begins. */
   Schema.Struct({ type: Schema.tag("object.seen"), revision: Schema.Number, resource: Schema.String,
     key: Schema.String, object: StoredObject }),
   Schema.Struct({ type: Schema.tag("object.updated"), revision: Schema.Number, resource: Schema.String,
@@ -36,32 +36,33 @@ export const ApiServerEvent = [
 
   // Actor "api-server/<n>", chart "api-server.instance", entity: the process's name.
   Schema.Struct({ type: Schema.tag("apiServer.started") }),
-  /** Its watch caches are filled and etcd answers: it accepts connections. */
+  /** Its watch caches are initialized and etcd responds, so it accepts connections. */
   Schema.Struct({ type: Schema.tag("apiServer.becameReady") }),
-  /** It could not read from etcd several times in a row: it accepts no connections until it can. */
+  /** Several consecutive reads from etcd failed. It accepts no connections until one succeeds. */
   Schema.Struct({ type: Schema.tag("apiServer.becameUnready") }),
-  /** Told to stop: it does not listen any more and has closed its watches. */
-  /** Told to stop: it finishes what it has begun and asks others to come back later. */
+  /** It received SIGTERM. It finishes in-flight requests, and rejects new ones with Retry-After. */
   Schema.Struct({ type: Schema.tag("apiServer.draining") }),
   Schema.Struct({ type: Schema.tag("apiServer.stopped") }),
 
   // Actor "api-server/<n>", chart "api-server.watchCache", entity: the resource.
   Schema.Struct({ type: Schema.tag("watchCache.initialised"), resource: text, revision: number, ...snapshot }),
-  /** The stream from etcd broke; it goes on after `revision`, maybe from another member. */
+  /** The watch on etcd broke and resumes after `revision`, perhaps on another member. */
   Schema.Struct({ type: Schema.tag("watchCache.resumed"), resource: text, revision: number }),
-  /** etcd has compacted what the cache would have to see next: everything in it is dropped. */
+  /** etcd has compacted the revision that the cache needs next, so the cache is emptied. */
   Schema.Struct({ type: Schema.tag("watchCache.reset"), resource: text, revision: number, compacted: number }),
 
   // Actor "api-server/<n>", chart "api-server.watch", entity "<connection>/<request id>".
   /**
-   * Events after `from` follow. With an initial state, that of revision `from` was sent first (count, versions).
-   * `required`: the revision that the initial state must reach before its end is told; 0 when nobody asked.
+   * Events after revision `from` follow. `initial` summarizes the initial events at `from`, if they were sent.
+   * `required`: the revision that they must reach before their end is signalled; 0 if that was not requested.
    */
   Schema.Struct({ type: Schema.tag("serverWatch.opened"), agent: text, ...scope, from: number,
     initial: optional(Schema.Struct(snapshot)), required: number, timeout_ms: number, bookmarks: Schema.Boolean }),
-  /** The end of the initial events was told, as a bookmark at `revision`. */
+  /** A bookmark at `revision` signalled the end of the initial events. */
   Schema.Struct({ type: Schema.tag("serverWatch.synced"), revision: number, ...delivered }),
-  /** A bookmark at `revision` was sent. Only told when something was delivered since the last such line. */
+  /**
+   * A bookmark at `revision` was sent. Recorded only if the watch has delivered something since the last such event.
+   */
   Schema.Struct({ type: Schema.tag("serverWatch.bookmarked"), revision: number, ...delivered }),
   /** `revision`: everything up to it had been sent. */
   Schema.Struct({ type: Schema.tag("serverWatch.closed"), revision: number, ...delivered,
@@ -70,8 +71,8 @@ export const ApiServerEvent = [
   Schema.Struct({ type: Schema.tag("serverWatch.refused"), agent: text, ...scope, requested: number, oldest: number,
     current: number, reason: Schema.Literals(["Expired", "Timeout", "TooManyRequests", "InternalError"]) }),
 
-  // Actor "api-server/<n>", chart "api-server.read", entity "<connection>/<request id>". Lists; single reads from etcd
-  // are kv.* lines.
+  // Actor "api-server/<n>", chart "api-server.read", entity "<connection>/<request id>". Only lists; single reads from
+  // etcd are kv.* events.
   /** mode consistent: resourceVersion "". any: "0". notOlderThan and exact: `asked`. */
   Schema.Struct({ type: Schema.tag("read.requested"), agent: text, ...scope, asked: number,
     mode: Schema.Literals(["consistent", "any", "notOlderThan", "exact"]) }),
@@ -80,18 +81,18 @@ export const ApiServerEvent = [
     source: Schema.Literals(["cache", "etcd"]) }),
   Schema.Struct({ type: Schema.tag("read.refused"), code: number, reason: text }),
 
-  // Actor "api-server/<n>", chart "api-server.write", entity "<connection>/<request id>". Writes with a condition of
-  // the client's, and deletions.
+  // Actor "api-server/<n>", chart "api-server.write", entity "<connection>/<request id>". Only writes with a
+  // precondition, and deletions.
   /** `expected`: the client's resourceVersion, 0 for none. `uid`: the client's precondition, "" for none. */
   Schema.Struct({ type: Schema.tag("write.requested"), agent: text,
     verb: Schema.Literals(["update", "patch", "delete"]),
     resource: text, key: text, expected: number, uid: text, grace: optional(number) }),
-  /** The object as written (or as found, when nothing had to be written), and its revision; of a removal: its own. */
+  /** The uid and revision of the written object, or of the existing one for a no-op. A removal has its own revision. */
   Schema.Struct({ type: Schema.tag("write.done"), uid: text, revision: number, removed: Schema.Boolean }),
   Schema.Struct({ type: Schema.tag("write.refused"), code: number, reason: text }),
-  /** etcd gave no answer: it may have happened. */
+  /** etcd did not respond, so the write may have committed. */
   Schema.Struct({ type: Schema.tag("write.outcomeUnknown") }),
   // Actor "api-server/<n>", chart "api-server.finalization", entity: the object's uid.
-  /** An update took the last finalizer from a terminating object, so it removes the object instead of being written. */
+  /** An update removed the last finalizer of a terminating object, so the object is deleted instead of updated. */
   Schema.Struct({ type: Schema.tag("finalizers.emptied"), revision: number })
 ] as const

@@ -4,34 +4,36 @@ import { Schema } from "effect"
 const optional = Schema.optionalKey
 
 export const ClientEvent = [
-  // Chart "client.request", entity "<incarnation>.<request id>". Mutations only, and of Leases only deletions of all.
+  // Chart "client.request", entity "<incarnation>.<request id>". Only writes; for Leases only deletecollection.
   Schema.Struct({ type: Schema.tag("request.sent"),
     verb: Schema.Literals(["create", "update", "patch", "delete", "deletecollection"]),
     resource: Schema.String, subresource: optional(Schema.String), key: Schema.String, timeout_ms: Schema.Number }),
-  /** With uid and revision of the object in the answer, when there is one. */
+  /** `uid` and `revision` are those of the object in the response, if it has one. */
   Schema.Struct({ type: Schema.tag("request.answered"), code: Schema.Number, reason: optional(Schema.String),
     uid: optional(Schema.String), revision: optional(Schema.Number) }),
-  /** 429 or 5xx with Retry-After: it is sent again after that time. */
+  /** A 429 or 5xx with Retry-After. The request is resent after that time. */
   Schema.Struct({ type: Schema.tag("request.postponed"), code: Schema.Number, retryAfter_s: Schema.Number }),
   Schema.Struct({ type: Schema.tag("request.outcomeUnknown"),
     reason: Schema.Literals(["timeout", "connection lost", "server timeout"]) }),
-  /** It never left the process. */
+  /** The request was never sent. */
   Schema.Struct({ type: Schema.tag("request.unreached") }),
 
   // Chart "informer.reflector", entity "<resource>" or "<resource>?<selectors>".
-  /** atLeast: the resourceVersion asked for; 0 means a consistent read. */
+  /** `atLeast`: the requested resourceVersion; 0 means a consistent read. */
   Schema.Struct({ type: Schema.tag("reflector.listStarted"), resource: Schema.String, atLeast: Schema.Number }),
-  /** The store was replaced. digest: see model/objects/digest.ts. isStreamed: by a watch, which goes on. */
+  /**
+   * The cache was replaced. `digest`: see objects/digest.ts. `isStreamed`: the list came from a watch, which continues.
+   */
   Schema.Struct({ type: Schema.tag("reflector.listed"), resource: Schema.String, resourceVersion: Schema.Number,
     objects: Schema.Number, digest: Schema.Number, isStreamed: Schema.Boolean }),
   Schema.Struct({ type: Schema.tag("reflector.watched"), resourceVersion: Schema.Number }),
-  /** The stream ended, by its time-out or with its connection. */
+  /** The watch ended, by its timeout or with its connection. */
   Schema.Struct({ type: Schema.tag("reflector.watchEnded"), resourceVersion: Schema.Number }),
-  /** 410, or an error that only a new list cures. */
+  /** A 410, or another error that requires a relist. */
   Schema.Struct({ type: Schema.tag("reflector.expired"), reason: Schema.String }),
   Schema.Struct({ type: Schema.tag("reflector.failed"), step: Schema.Literals(["list", "watch"]),
     reason: Schema.String }),
-  /** What the store holds some time after a change: tells nothing new to the reflector, but to the judge. */
+  /** The cache's content shortly after a change. The reflector records it only for the properties. */
   Schema.Struct({ type: Schema.tag("reflector.reported"), resource: Schema.String, resourceVersion: Schema.Number,
     objects: Schema.Number, digest: Schema.Number }),
 
@@ -46,16 +48,16 @@ export const ClientEvent = [
 
   // Chart "leader-election.elector", entity: the lease's name.
   Schema.Struct({ type: Schema.tag("elector.started"), identity: Schema.String }),
-  /** how: what allowed it; "own" when the record already named this identity (an answer had been lost). */
+  /** `how`: why it was allowed. "own": the Lease already named this identity, because a response had been lost. */
   Schema.Struct({ type: Schema.tag("elector.acquired"), identity: Schema.String,
     how: Schema.Literals(["created", "free", "expired", "own"]), transitions: Schema.Number, took_ms: Schema.Number }),
   Schema.Struct({ type: Schema.tag("elector.renewFailed") }),
-  /** After failures, or when it took long. */
+  /** Recorded only after failures, or if the renewal was slow. */
   Schema.Struct({ type: Schema.tag("elector.renewed"), took_ms: Schema.Number }),
   /** The renew deadline has passed. The instance tries to release the Lease, and acts as leader until it is lost. */
   Schema.Struct({ type: Schema.tag("elector.gaveUp"), identity: Schema.String }),
   Schema.Struct({ type: Schema.tag("elector.lost"), identity: Schema.String }),
-  /** The lead effect has stopped; the lease is given back next. */
+  /** The leader's work has stopped. The Lease is released next. */
   Schema.Struct({ type: Schema.tag("elector.stopped"), identity: Schema.String }),
   Schema.Struct({ type: Schema.tag("elector.released") })
 ] as const

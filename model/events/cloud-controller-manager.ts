@@ -4,7 +4,7 @@ import { Schema } from "effect"
 export const CloudControllerManagerEvent = [
   // Chart "cloud-controller-manager.process", entity: "cloud-controller-manager".
   Schema.Struct({ type: Schema.tag("cloudManager.started") }),
-  /** It holds the lease; its informers and controllers start. */
+  /** The process has acquired the Lease, and starts its informers and controllers. */
   Schema.Struct({ type: Schema.tag("cloudManager.led") }),
   Schema.Struct({ type: Schema.tag("cloudManager.controllerStarted"), controller: Schema.String })
 ] as const

@@ -1,34 +1,34 @@
-/** Events of the cloud: what its provider does, whoever asked for it. Actor "cloud-provider/cloud". */
+/** Events of the cloud provider, whichever client caused them. Actor "cloud-provider/cloud". */
 import { Schema } from "effect"
 
 export const CloudProviderEvent = [
-  // Chart "cloud-provider.instance", entity: the instance's id. `name`: of its machine, and so of its Node.
-  /** It ran already when the run began. */
+  // Chart "cloud-provider.instance", entity: the instance's id. `name` is that of its machine and its Node.
+  /** The instance was already running when the run began. */
   Schema.Struct({ type: Schema.tag("instance.joined"), name: Schema.String, group: Schema.String }),
   Schema.Struct({ type: Schema.tag("instance.requested"), name: Schema.String, group: Schema.String }),
-  /** A host carries it: its machine is switched on. */
+  /** The instance was placed on a host, and its machine is powered on. */
   Schema.Struct({ type: Schema.tag("instance.started") }),
-  /** No host takes it: the account's quota is used up, or the zone has no room for such a machine. */
+  /** The instance cannot be placed: the account's quota is exhausted, or the zone lacks capacity. */
   Schema.Struct({ type: Schema.tag("instance.failed"),
     reason: Schema.Literals(["QuotaExceeded", "InsufficientCapacity"]) }),
-  /** Somebody deletes it: its machine gets the time to stop. */
+  /** The instance is being deleted, and its machine gets time to shut down. */
   Schema.Struct({ type: Schema.tag("instance.stopping") }),
-  /** Seen by the provider: its machine is gone for good, and so is its disk. */
+  /** The provider has detected that the machine and its disk are gone permanently. */
   Schema.Struct({ type: Schema.tag("instance.terminated") }),
 
   // Chart "cloud-provider.group", entity: the group's name.
   Schema.Struct({ type: Schema.tag("instanceGroup.joined"), size: Schema.Number, size_max: Schema.Number }),
-  /** Somebody wants so many instances. */
+  /** A client set the group's target size. */
   Schema.Struct({ type: Schema.tag("instanceGroup.resized"), size: Schema.Number }),
-  /** It has an instance more, to come to its size. */
+  /** The group created an instance to reach its target size. */
   Schema.Struct({ type: Schema.tag("instanceGroup.grew"), instance: Schema.String }),
-  /** An instance is gone, or could not come; another will take its place. */
+  /** An instance is gone or failed to start, and will be replaced. */
   Schema.Struct({ type: Schema.tag("instanceGroup.lost"), instance: Schema.String }),
-  /** Somebody deleted an instance: the group is smaller by it. */
+  /** A client deleted an instance, which lowers the target size. */
   Schema.Struct({ type: Schema.tag("instanceGroup.shrank"), instance: Schema.String }),
 
   // Chart "cloud-provider.balancer", entity: its name.
-  /** It is made, or sends to these from now on. `check`: where its machines say whether they have endpoints. */
+  /** The load balancer was created or got new targets. `check`: the health check node port. */
   Schema.Struct({ type: Schema.tag("balancer.ensured"), ip: Schema.String, hosts: Schema.Array(Schema.String),
     ports: Schema.Array(Schema.Struct({ port: Schema.Number, nodePort: Schema.Number })),
     check: Schema.optionalKey(Schema.Number) }),
@@ -36,12 +36,12 @@ export const CloudProviderEvent = [
 
   // Chart "cloud-provider.balancerHost", entity: "<balancer>/<machine>".
   Schema.Struct({ type: Schema.tag("balancerHost.registered") }),
-  /** Whether a connection to its port opened; where it has a port for checks, whether that says 200. */
+  /** Whether a connection to its port opened or, with a health check port, whether that returned 200. */
   Schema.Struct({ type: Schema.tag("balancerHost.checked"), passed: Schema.Boolean }),
   Schema.Struct({ type: Schema.tag("balancerHost.deregistered") }),
 
   // Chart "cloud-provider.route", entity: its name.
-  /** What goes to that range of addresses goes to that machine. */
+  /** Traffic to that podCIDR is routed to that machine. */
   Schema.Struct({ type: Schema.tag("route.created"), node: Schema.String, range: Schema.String }),
   Schema.Struct({ type: Schema.tag("route.deleted") })
 ] as const

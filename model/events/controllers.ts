@@ -1,4 +1,4 @@
-/** The events of all controllers: a new one adds its own here. */
+/** The events of all controllers. */
 import { CloudNodeLifecycleEvent } from "#model/events/controllers/cloud-node-lifecycle.ts"
 import { GarbageCollectorEvent } from "#model/events/controllers/garbage-collector.ts"
 import { NodeLifecycleEvent } from "#model/events/controllers/node-lifecycle.ts"

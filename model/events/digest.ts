@@ -1,6 +1,6 @@
 /**
- * A number for what a watch delivered, in order: the server counts what it sends, a property what it should have
- * sent, and neither needs a line per event.
+ * An order-sensitive digest of the events that a watch delivered. The server computes it from what it sends, and a
+ * property from what it should have sent, so the trace needs no event per delivery.
  */
 export type WatchEventType = "ADDED" | "MODIFIED" | "DELETED"
 
@@ -8,6 +8,6 @@ const codes: Readonly<Record<WatchEventType, number>> = { ADDED: 1, MODIFIED: 2,
 
 export const emptyDigest = 17
 
-/** The digest after one more event. The order counts. */
+/** The digest after one more watch event. */
 export const digested = (digest: number, type: WatchEventType, revision: number): number =>
   (Math.imul(digest, 31) + Math.imul(revision, 4) + codes[type]) >>> 0

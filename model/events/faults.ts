@@ -1,13 +1,13 @@
 /**
- * Faults: what the world does to the cluster. Each carries an `id`, drawn with it, that keys its draws: taking one
- * fault away leaves the others as they were. Times are world time in ms since the start of the run.
+ * The faults that can be injected. Each has an `id` that keys its random numbers, so removing one fault leaves the
+ * others unchanged. Times are simulated ms since the start of the run.
  *
- * `upon`: a moment of the run instead of a time, counted from `at_ms` on. What fails between two steps of one process
- * fails there. If it strikes a component by name, the process is meant that is on the machine of whoever wrote the
- * line: the writer itself, or its neighbour ("container-runtime", at a line of "kubelet").
+ * `upon` is an event trigger, armed from `at_ms` on, which can place a fault between two steps of a process. A
+ * triggered fault may name a component instead of a process. It then hits that component's process on the machine of
+ * the triggering actor: the actor itself, or its neighbour ("container-runtime" at an event of "kubelet").
  *
- * Of each kind: its schema in faults/, what it does in impl/sim/faults/, how it is drawn and made simpler in
- * properties/harness/generators/faults/, and a line in each table; the types say what is missing. A field that names a
+ * Each kind has its schema in faults/, its effect in impl/sim/faults/, its generator and shrinker in
+ * properties/harness/generators/faults/, and a row in each table; a missing row is a type error. A field that names a
  * machine or a process is called `machine`, `process`, `backend`, `from` or `to`.
  */
 import { Schema } from "effect"
@@ -38,6 +38,6 @@ export const Fault = Schema.Union(kinds)
 export type Fault = typeof Fault.Type
 export type FaultOf<Type extends Fault["type"]> = Extract<Fault, { readonly type: Type }>
 
-/** Faults that go on until they end or are healed; the others strike and are over. */
+/** The faults that last until they end or are healed. The others are instantaneous. */
 export const lasting: ReadonlySet<Fault["type"]> = new Set(kinds.filter(({ fields }) => "duration_ms" in fields)
   .map(({ fields }) => fields.type.schema.literal))

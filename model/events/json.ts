@@ -1,6 +1,6 @@
 /**
- * Parts of an event that are Kubernetes' own: typed by its published schemas, and not checked again when a line or an
- * input is read. Who stores them validates them.
+ * A field of an event that has one of Kubernetes' published types. It is not validated when a trace or an input is
+ * read; the API server validates what it stores.
  */
 import { Schema } from "effect"
 

@@ -1,10 +1,10 @@
 /**
- * Operations: what users do to the cluster. `id` is drawn with the operation and keys its draws; `upon`: a moment of
- * the run at which it begins, instead of the time `at_ms`.
+ * Operations: what users do to the cluster. `id` keys the operation's random numbers. `upon` is an event trigger that
+ * replaces the time `at_ms`.
  *
  * Each kind has its schema in operations/, its generator, executor and shrinker in
- * properties/harness/generators/operations/, and a row in each table; a missing row is a type error. `name` is the
- * name of the object, and `node` a worker that must exist.
+ * properties/harness/generators/operations/, and a row in each table; a missing row is a type error. `name` is the name
+ * of the object, and `node` a worker that must exist.
  */
 import { Schema } from "effect"
 import { finalizations } from "#model/events/operations/finalize.ts"

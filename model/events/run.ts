@@ -11,9 +11,9 @@ const Cloud = Schema.Struct({
   quota: Schema.Number
 })
 
-/** Lines of actor "world", chart "run.phase" (entity "run"), "run.fault" (entity: id), "run.operation" (entity: id). */
+/** Events of actor "world": charts "run.phase" (entity "run"), "run.fault" and "run.operation" (entity: the id). */
 export const RunEvent = [
-  /** Seen once per run, first: what the run consists of. */
+  /** The first event of a run: its topology. */
   Schema.Struct({ type: Schema.tag("run.started"), etcds: Schema.Number, apiServers: Schema.Number,
     schedulers: Schema.Number, controllerManagers: Schema.Number,
     workers: Schema.Array(Schema.String), zones: Schema.Record(Schema.String, Schema.String),
@@ -21,15 +21,15 @@ export const RunEvent = [
     endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
     /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */
     controllerRequests_per_s: Schema.optionalKey(Schema.Number),
-    /** Whose machines the workers are: what each group makes, how many it may have, and how many all may. */
+    /** The cloud of the workers: each node group's template and size limits, and the total quota. */
     cloud: Schema.optionalKey(Cloud) }),
   /** safety: operations and faults. core: operations stopped, a survivable core healed. healed: everything healed. */
   Schema.Struct({ type: Schema.tag("phase.began"), phase: Schema.Literals(["safety", "core", "healed"]),
-    /** Machines whose faults stay frozen in this phase. */
+    /** The machines whose faults stay in force during this phase. */
     frozen: Schema.Array(Schema.String) }),
   Schema.Struct({ type: Schema.tag("fault.injected"), fault: Fault }),
   Schema.Struct({ type: Schema.tag("fault.ended"), fault: Fault }),
   Schema.Struct({ type: Schema.tag("operation.invoked"), operation: Operation }),
-  /** outcome: ok, or the Status reason, or "unknown" when the answer was lost. */
+  /** `outcome`: "ok", the Status reason, or "unknown" if the response was lost. */
   Schema.Struct({ type: Schema.tag("operation.completed"), operation: Operation, outcome: Schema.String })
 ] as const

@@ -1,4 +1,4 @@
-/** Invariants 79 to 114: controllers, services, what components share, the whole. Part of model/invariants.ts. */
+/** Invariants 79 to 114: controllers, Services, shared libraries and the whole cluster. Part of model/invariants.ts. */
 import { liveness, notPromised, safety } from "#model/invariants/invariant.ts"
 
 const podSafety = "design-proposals-archive storage/pod-safety.md"

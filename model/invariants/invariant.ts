@@ -1,11 +1,11 @@
-/** What the catalogue says of one invariant. Part of model/invariants.ts. */
+/** One entry of the catalogue of invariants. Part of model/invariants.ts. */
 
 /** safety: nothing bad happens. liveness: something good eventually happens. none: not guaranteed. */
 export type Kind = "safety" | "liveness" | "none"
 
 export interface Invariant {
   readonly kind: Kind
-  /** One sentence that is false when it fails. */
+  /** The invariant, as one sentence. */
   readonly says: string
   readonly source: string
   /** The only conditions under which it may be false. */

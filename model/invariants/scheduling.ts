@@ -1,4 +1,4 @@
-/** Invariants 64 to 78: the scheduler, and what becomes of nodes. Part of model/invariants.ts. */
+/** Invariants 64 to 78: the scheduler and the node lifecycle. Part of model/invariants.ts. */
 import { liveness, safety } from "#model/invariants/invariant.ts"
 
 const queue = "kubernetes pkg/scheduler/backend/queue, v1.36"

@@ -9,13 +9,13 @@ export const redialBackoff_max_ms = 1_000 // ASSUMED: same
 export const reflectorBackoff_ms = 800 // client-go tools/cache/reflector.go NewReflectorWithOptions, v0.37
 export const reflectorBackoff_max_ms = 30_000 // same; jitter 1.0 may double it
 export const reflectorBackoffReset_ms = 120_000 // same
-export const watchTimeout_min_s = 300 // minWatchTimeout; asked is × U(1, 2); reflector.go, v0.37
-export const shortWatch_ms = 1_000 // a watch that ended sooner and saw nothing failed; reflector.go, v0.37
-export const digestDelay_ms = 5_000 // ASSUMED: our own: a reflector gathers changes so long, then tells its digest
+export const watchTimeout_min_s = 300 // minWatchTimeout; the request has × U(1, 2); reflector.go, v0.37
+export const shortWatch_ms = 1_000 // a shorter watch without events counts as failed; reflector.go, v0.37
+export const digestDelay_ms = 5_000 // ASSUMED: Plimsoll's own: a reflector reports its digest this long after a change
 
 export const queueBackoff_ms = 5 // DefaultTypedControllerRateLimiter; client-go util/workqueue, v0.37
 export const queueBackoff_max_ms = 1_000_000 // same
-/** Of queues that have bounds of their own, by name: the longest, and after the first failure. */
+/** For queues with their own rate limiter, by name: the maximum delay, and below the first delay. */
 export const slowestRetry_ms: Readonly<Record<string, number>> = {
   namespace: 60_000, // nsControllerRateLimiter; pkg/controller/namespace/namespace_controller.go, v1.36
   job: 60_000, job_orphan_pod: 60_000, // MaxJobApiBackOff; pkg/controller/job/job_controller.go, v1.36
@@ -33,7 +33,7 @@ export const queueBurst = 100 // same
 
 export const electionJitter = 1.2 // JitterFactor; client-go tools/leaderelection/leaderelection.go, v0.37
 export const electionRequestTimeout_ms = 5_000 // renewDeadline / 2; kube-scheduler app/options, v1.36
-export const slowRenewal_ms = 500 // ASSUMED: our own: a renewal that takes longer is told, its holder may overstay
+export const slowRenewal_ms = 500 // ASSUMED: Plimsoll's own: a slower renewal is recorded as an event
 export const releasedLeaseDuration_s = 1 // release(); leaderelection.go, v0.37
 
-export const clockGrain_ms = 1 // ASSUMED: a line carries whole milliseconds, a timer may have fired within one
+export const clockGrain_ms = 1 // ASSUMED: events have whole milliseconds, and timers may fire within one

@@ -55,7 +55,7 @@ export const migrationPause_ms_max = 10_000 // ASSUMED: mostly below a second; l
 /** The notice before a spot instance is reclaimed: Google and Azure, then Amazon. */
 export const spotNotices_ms: ReadonlyArray<number> = [30_000, 120_000]
 
-// Network: one-way latencies. Drawn as min + (max - min) × u³: mostly near the minimum, with a tail.
+// Network: one-way latencies, distributed as min + (max - min) × u³, so mostly near the minimum.
 export const latency_us_min = 100 // ASSUMED: within one site
 export const latency_us_max = 2_000 // ASSUMED
 export const loopback_us_min = 15 // ASSUMED

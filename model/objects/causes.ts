@@ -1,5 +1,5 @@
 /**
- * Why an object is refused: one cause per field, in Kubernetes' words, which clients and people read.
+ * Validation errors: one cause per field, with Kubernetes' messages.
  * Source: apimachinery util/validation/field errors.go, v1.36.
  */
 export interface Cause {
@@ -9,7 +9,7 @@ export interface Cause {
 }
 export type Causes = ReadonlyArray<Cause>
 
-/** Texts in quotes, the rest as JSON. */
+/** Formats a value as JSON. */
 const shown = (value: unknown): string => value === undefined ? "null" : JSON.stringify(value)
 const withDetail = (text: string, detail: string): string => detail === "" ? text : `${text}: ${detail}`
 
@@ -17,7 +17,7 @@ export const required = (field: string, detail = ""): Cause =>
   ({ reason: "FieldValueRequired", message: withDetail("Required value", detail), field })
 export const invalidValue = (field: string, value: unknown, detail: string): Cause =>
   ({ reason: "FieldValueInvalid", message: withDetail(`Invalid value: ${shown(value)}`, detail), field })
-/** As the whole is, whatever its value. */
+/** An invalid value that the message does not quote. */
 export const unfit = (field: string, detail: string): Cause =>
   ({ reason: "FieldValueInvalid", message: `Invalid value: ${detail}`, field })
 export const forbidden = (field: string, detail: string): Cause =>
@@ -35,7 +35,7 @@ export const tooMany = (field: string, count: number, most: number): Cause =>
 
 export const immutable = "field is immutable"
 
-/** One cause for each complaint about the value. */
+/** One cause for each error message about the value. */
 export const each = (field: string, value: unknown, complaints: ReadonlyArray<string>): Causes =>
   complaints.map((complaint) => invalidValue(field, value, complaint))
 

@@ -9,7 +9,7 @@ export const hasCondition = (
   { conditions }: { readonly conditions?: ReadonlyArray<Condition> }, type: string
 ): boolean => conditions?.some((one) => one.type === type && one.status === "True") === true
 
-/** In the place of the one of its type. The time of its state stays as long as the state does. */
+/** Adds or replaces the condition of its type. lastTransitionTime is kept unless the status changes. */
 export const withCondition = <C extends Condition>(conditions: ReadonlyArray<C>, condition: C): ReadonlyArray<C> => {
   const at = conditions.findIndex(({ type }) => type === condition.type)
   if (at < 0) return [...conditions, condition]

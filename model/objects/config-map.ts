@@ -18,11 +18,11 @@ type Texts = Readonly<Record<string, string>>
 
 export const guaranteedConfigMap: ReadonlyArray<string> = ["metadata.namespace"]
 
-/** Of ConfigMaps and of Secrets. Source: MaxSecretSize. */
+/** For ConfigMaps and Secrets. Source: MaxSecretSize. */
 export const data_max_bytes = 1024 * 1024
 const key = "[-._a-zA-Z0-9]+"
 const keyPattern = new RegExp(`^${key}$`)
-/** It becomes the name of a file. */
+/** Validates a data key, which becomes a file name. */
 export const dataKey = (name: string): ReadonlyArray<string> => [
   ...(name.length > 253 ? ["must be no more than 253 characters"] : []),
   ...(keyPattern.test(name) ? name === "." ? ["must not be '.'"] : name === ".." ? ["must not be '..'"]
@@ -30,7 +30,7 @@ export const dataKey = (name: string): ReadonlyArray<string> => [
     : ["a valid config key must consist of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or 'KEY_NAME',  "
       + `or 'key-name', regex used for validation is '${key}')`])
 ]
-/** What a text in base 64 holds. */
+/** The decoded length of a base64 string. */
 export const bytesOf = (text: string): number => text.length * 3 / 4 - (/=*$/.exec(text)?.[0].length ?? 0)
 
 export const validateConfigMap = ({ binaryData = {}, data = {}, metadata }: ConfigMap): Causes => {
@@ -48,7 +48,7 @@ export const validateConfigMap = ({ binaryData = {}, data = {}, metadata }: Conf
   ]
 }
 
-/** Of ConfigMaps and of Secrets: what was declared to stay stays. */
+/** Rejects changes to an immutable ConfigMap or Secret. */
 export const immutableData = (next: object, existing: object, fields: ReadonlyArray<string>): Causes => {
   const [now, before] = [next, existing] as ReadonlyArray<Readonly<Record<string, boolean | Texts | undefined>>>
   if (before!["immutable"] !== true) return []

@@ -1,6 +1,6 @@
 /**
- * csinodes: the stored form: which drivers of storage a node has, and how many volumes each of them can attach there.
- * Source: kubernetes apis/storage/validation ValidateCSINode and its kin, v1.36.
+ * csinodes: the stored form. A CSINode lists a node's CSI drivers, and how many volumes each can attach.
+ * Source: kubernetes apis/storage/validation ValidateCSINode and related, v1.36.
  */
 import { type Causes, duplicate, immutable, invalidValue, positive, required } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -30,7 +30,7 @@ export const validateCSINode = ({ metadata, spec: { drivers } }: CSINode): Cause
   })
 ]
 
-/** A driver that is there keeps what it said, but for how much it can take. */
+/** An existing driver's entry is immutable, except for `allocatable`. */
 export const validateCSINodeUpdate = (next: CSINode, existing: CSINode): Causes => [
   ...validateCSINode(next),
   ...existing.spec.drivers.flatMap(({ allocatable: _old, ...before }) => next.spec.drivers

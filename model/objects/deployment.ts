@@ -2,7 +2,7 @@
  * deployments: the stored form. Spec: model/controllers/deployment.ts.
  *
  * Source: kubernetes apis/apps/v1/defaults.go (SetDefaults_Deployment), registry/apps/deployment/strategy.go,
- * apis/apps/validation ValidateDeployment and its kin, v1.36.
+ * apis/apps/validation ValidateDeployment and related, v1.36.
  */
 import {
   type Causes, forbidden, immutable, invalidValue, notNegative, notSupported

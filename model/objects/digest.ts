@@ -1,6 +1,6 @@
 /**
- * A number for a set of objects. A revision changes one object, so the set of resourceVersions names the whole state;
- * the sum of their terms can be kept up to date in O(1), by who holds the objects and by who judges him.
+ * A digest of a set of objects. Each revision changes one object, so the set of resourceVersions identifies the state.
+ * Both a cache and the property that checks it can update the sum of their terms in O(1).
  */
 
 /** What the object at this revision adds to the digest; sums are taken modulo 2^32. */

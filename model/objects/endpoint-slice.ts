@@ -136,7 +136,7 @@ export const validateEndpointSliceUpdate = (slice: EndpointSlice, existing: Endp
     : [invalidValue("addressType", slice.addressType, immutable)])
 ]
 
-/** A field of v1beta1 that v1 reads and never writes. */
+/** Drops deprecatedTopology, a v1beta1 field that cannot be written through v1. */
 export const withoutTopology = (slice: EndpointSlice): EndpointSlice =>
   slice.endpoints?.some(({ deprecatedTopology }) => deprecatedTopology !== undefined) !== true ? slice : {
     ...slice, endpoints: slice.endpoints.map(({ deprecatedTopology: _topology, ...endpoint }) => endpoint)

@@ -1,4 +1,4 @@
-/** Stored objects for tests: what the API server would have made of little, with what a test says of them. */
+/** Builds stored objects for tests, from a few fields and the API server's defaults. */
 import { defaultNode, type Node } from "#model/objects/node.ts"
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
 import { defaultPodSpec, qosClassOf } from "#model/objects/pod/defaults.ts"

@@ -1,9 +1,9 @@
 /**
- * A map of what comes and goes: requests under way, fibers that run. Mostly it holds a few entries, in arrays.
+ * A map for short-lived entries, such as in-flight requests and running fibers. It keeps a few entries in arrays.
  *
- * Why not a Map: V8 gives one a new table each time it has lost half of its entries, and the old table points to the
- * new one. Once one of them has grown old all that follow stay until the next collection of everything, with what they
- * held. A cluster of 1,500 nodes filled gigabytes with them.
+ * A Map is unsuitable: V8 allocates a new table each time a Map has lost half of its entries, and the old table points
+ * to the new one. Once one table is in the old generation, all later ones and their values survive until a full
+ * collection. A cluster of 1,500 nodes filled gigabytes that way.
  */
 const few_max = 8
 
@@ -11,7 +11,7 @@ export class Few<Key, Value> {
   readonly #keys: Array<Key | undefined> = []
   readonly #values: Array<Value | undefined> = []
   #count = 0
-  /** All of them, as long as there are more than a few. */
+  /** Holds all entries while there are more than `few_max`. */
   #many: Map<Key, Value> | undefined
 
   get size(): number {
@@ -38,7 +38,7 @@ export class Few<Key, Value> {
     this.#keys[place] = key
     this.#values[place] = value
   }
-  /** False: it was not there. */
+  /** Returns false if the key was absent. */
   delete(key: Key): boolean {
     if (this.#many !== undefined) {
       const was = this.#many.delete(key)
@@ -52,7 +52,7 @@ export class Few<Key, Value> {
       this.#keys[i] = this.#keys[i + 1]
       this.#values[i] = this.#values[i + 1]
     }
-    // The arrays keep their length: to shrink and grow costs more than the places.
+    // The arrays keep their length, because resizing costs more than the empty slots.
     this.#keys[this.#count] = undefined
     this.#values[this.#count] = undefined
     return true
@@ -62,7 +62,7 @@ export class Few<Key, Value> {
     this.#forget()
   }
 
-  /** In the order in which they came, as it is now: whoever goes through them may change it. */
+  /** A copy in insertion order, so the caller may change the map while it iterates. */
   keys(): ReadonlyArray<Key> {
     return this.#many === undefined ? this.#keys.slice(0, this.#count) as Array<Key> : [...this.#many.keys()]
   }

@@ -1,12 +1,12 @@
 /**
- * A number, or a share of another: "25%".
+ * A number, or a percentage of a total: "25%".
  * Source: apimachinery pkg/util/intstr GetScaledValueFromIntOrPercent, v1.36.
  */
 import type { Schemas } from "#model/objects/metadata.ts"
 
 type IntOrString = Schemas["io.k8s.apimachinery.pkg.util.intstr.IntOrString"]
 
-/** Undefined: none. A share is rounded down, unless it is to be rounded up. */
+/** Returns 0 for undefined. A percentage is rounded down by default. */
 export const scaled = (
   value: IntOrString | undefined, total: number, rounding: "down" | "up" = "down"
 ): number => {

@@ -1,7 +1,7 @@
 /**
- * ipaddresses: the stored form. An address is taken by whoever creates the object that has its name; a Service's
- * cluster IP stands for no more than that. Spec: model/api-server.ts, chart api-server.object.
- * Source: kubernetes apis/networking/validation ValidateIPAddress and its kin, v1.36.
+ * ipaddresses: the stored form. Creating the object that is named after an address allocates that cluster IP. Spec:
+ * model/api-server.ts, chart api-server.object.
+ * Source: kubernetes apis/networking/validation ValidateIPAddress and related, v1.36.
  */
 import { type Causes, each, immutable, invalidValue, required } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"

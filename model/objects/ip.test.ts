@@ -1,4 +1,4 @@
-/** IP addresses and ranges as Kubernetes reads and writes them. */
+/** IP addresses and CIDRs as Kubernetes parses and formats them. */
 import { describe, expect, it } from "vitest"
 import {
   isWithin, parseAddress, parseRange, showAddress, showRange, sizeOf, validateAddress, validateEndpoint, validateRange
@@ -19,7 +19,7 @@ describe("an address", () => {
   it.each([
     ["1.2.3.4", []], ["1.2.3", [/must be a valid IP/]], ["1.2.3.04", [/leading 0s/]],
     ["2001:DB8::1", [/canonical form \("2001:db8::1"\)/]], ["::ffff:1.2.3.4", [/IPv4-mapped/]]
-  ])("%s is lawful, or told why not", (text, complaints) => {
+  ])("%s is valid, or has a cause", (text, complaints) => {
     expect(validateAddress(text, "f").map(({ message }) => message)).toEqual(
       complaints.map((one) => expect.stringMatching(one)))
   })
@@ -29,7 +29,7 @@ describe("an address", () => {
     })
 })
 
-describe("a range", () => {
+describe("a CIDR", () => {
   it("has its addresses and no others", () => {
     const range = parseRange("10.96.0.0/12")!
     expect([sizeOf(range), showRange(range)]).toEqual([1_048_576n, "10.96.0.0/12"])

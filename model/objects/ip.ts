@@ -1,5 +1,5 @@
 /**
- * IP addresses and ranges as numbers, and what Kubernetes holds against a text that is to be one.
+ * Parses, formats and validates IP addresses and CIDRs.
  * Source: apimachinery util/validation/ip.go, v1.36 (StrictIPCIDRValidation, on by default).
  */
 import { type Causes, invalidValue } from "#model/objects/causes.ts"
@@ -17,7 +17,9 @@ export interface Range {
 
 const bitsOf = { IPv4: 32, IPv6: 128 } as const
 
-/** Undefined: no such address. "010.1.1.1" is none either: programs disagree on what it means. */
+/**
+ * Undefined for an invalid address. Leading zeros, as in "010.1.1.1", are invalid because programs disagree on them.
+ */
 const parseV4 = (text: string): bigint | undefined => {
   const parts = text.split(".")
   if (parts.length !== 4 || !parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) < 256)) {
@@ -51,7 +53,7 @@ export const parseAddress = (text: string): Address | undefined => {
 const groupsOf = (value: bigint): ReadonlyArray<string> =>
   Array.from({ length: 8 }, (_, i) => ((value >> BigInt(16 * (7 - i))) & 0xffffn).toString(16))
 
-/** As RFC 5952 writes it: the longest run of zeros left out, the first of equals. */
+/** Formats by RFC 5952: the longest run of zeros is omitted, the first one on a tie. */
 const showV6 = (value: bigint): string => {
   const text = groupsOf(value).join(":")
   const runs = [...text.matchAll(/(?<![0-9a-f])0(:0)+(?![0-9a-f])/g)]
@@ -61,7 +63,7 @@ const showV6 = (value: bigint): string => {
     : `${text.slice(0, at).replace(/:$/, "")}::${text.slice(at + longest.length).replace(/^:/, "")}`
 }
 
-/** In its canonical form. */
+/** Formats an address canonically. */
 export const showAddress = ({ family, value }: Address): string => family === "IPv6" ? showV6(value)
   : [24n, 16n, 8n, 0n].map((shift) => (value >> shift) & 255n).join(".")
 
@@ -76,7 +78,7 @@ export const parseRange = (text: string): Range | undefined => {
 }
 export const showRange = ({ family, first, prefix }: Range): string =>
   `${showAddress({ family, value: first })}/${prefix}`
-/** How many addresses the range has. */
+/** The number of addresses in the CIDR. */
 export const sizeOf = ({ family, prefix }: Range): bigint => 1n << BigInt(bitsOf[family] - prefix)
 export const isWithin = (range: Range, { family, value }: Address): boolean =>
   family === range.family && value >= range.first && value < range.first + sizeOf(range)
@@ -84,13 +86,13 @@ export const isWithin = (range: Range, { family, value }: Address): boolean =>
 export const overlap = (a: Range, b: Range): boolean => a.family === b.family
   && a.first < b.first + sizeOf(b) && b.first < a.first + sizeOf(a)
 
-/** An IPv4 address written as one of IPv6. */
+/** True of an IPv4-mapped IPv6 address. */
 const isMapped = ({ family, value }: Address): boolean => family === "IPv6" && value >> 32n === 0xffffn
 
 const noAddress = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"
 const hasZeros = (text: string): boolean => /(^|[.:/])0\d/.test(text) && text.includes(".")
 
-/** Of fields that are older than the rule that an address has one form. */
+/** Validates a legacy field, which does not require the canonical form. */
 export const validateOldAddress = (text: string, field: string): Causes => {
   const address = parseAddress(text)
   if (address === undefined) {

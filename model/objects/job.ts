@@ -1,8 +1,8 @@
 /**
  * jobs: the stored form. Spec: model/controllers/job.ts.
  *
- * Source: kubernetes apis/batch/v1/defaults.go SetDefaults_Job, registry/batch/job/strategy.go, v1.36. What may be
- * stored stands in job/spec.ts and job/status.ts.
+ * Source: kubernetes apis/batch/v1/defaults.go SetDefaults_Job, registry/batch/job/strategy.go, v1.36. The validation
+ * is in job/spec.ts and job/status.ts.
  */
 import { hasCondition } from "#model/objects/conditions.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -37,10 +37,10 @@ export const legacyUidLabel = "controller-uid"
 export const legacyNameLabel = "job-name"
 
 const backoffLimit = 6 // SetDefaults_Job
-/** math.MaxInt32: failures count by index then. */
+/** math.MaxInt32, the default with backoffLimitPerIndex */
 const unlimited = 2_147_483_647
 
-/** Who gives a Job no labels gives it those of its pods. */
+/** A Job without labels gets those of its pod template. */
 const labelled = (job: Job): Job => {
   const { labels } = job.spec.template.metadata
   return labels === undefined || Object.keys(job.metadata.labels ?? {}).length > 0 ? job
@@ -62,7 +62,7 @@ export const defaultJob = (given: Job): Job => {
   })
 }
 
-/** Unless its creator chose a selector, a Job selects by its uid what it labels with it. */
+/** Generates the selector and the template's labels from the Job's uid, unless manualSelector is set. */
 export const withSelector = (job: Job): Job => {
   const { metadata: { name, uid }, spec } = job
   if (spec.manualSelector) return job

@@ -4,7 +4,7 @@ import { joining } from "#model/objects/joining.ts"
 
 const join = (first: string, second: string): string => `${first}/${second}`
 
-it("answers what its function does, whatever was asked before", () => {
+it("returns what its function returns, whatever was requested before", () => {
   const part = fc.constantFrom("", "a", "b", "a/", "/b")
   fc.assert(fc.property(fc.array(fc.tuple(part, part)), (asked) => {
     const joined = joining(join)
@@ -12,7 +12,7 @@ it("answers what its function does, whatever was asked before", () => {
   }))
 })
 
-it("makes a text once, until it has made very many others", () => {
+it("builds a string once, until it has built very many others", () => {
   let made = 0
   const joined = joining((first, second) => {
     if (second === "often") made++

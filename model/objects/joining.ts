@@ -1,12 +1,12 @@
 /**
- * Texts that are put together only to be looked up, again and again: the keys of objects, the kinds of messages.
+ * Interns strings that are concatenated repeatedly only to be looked up, such as object keys and message kinds.
  *
- * A Map has to flatten a new text, hash it and find it among all texts of the process before it can look for it, which
- * costs more than the look. The parts have been through that, so the whole is remembered under them.
+ * Before a Map lookup V8 must flatten, hash and internalize a new string, which costs more than the lookup. The parts
+ * are already internalized, so the whole is cached under them.
  */
 const remembered_max = 50_000 // ASSUMED: the objects of a large cluster, in some megabytes
 
-/** `join`, which must depend on its arguments alone: for the same parts it answers the text that it has made before. */
+/** Memoizes `join`, which must be pure, so that the same parts give the same string instance. */
 export const joining = (join: (first: string, second: string) => string): (first: string, second: string) => string => {
   const byFirst = new Map<string, Map<string, string>>()
   let size = 0

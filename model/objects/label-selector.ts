@@ -1,5 +1,5 @@
 /**
- * Label selectors: whether they are lawful, and what they match.
+ * Validates and evaluates label selectors.
  * Source: apimachinery apis/meta/v1/validation ValidateLabelSelector, meta/v1/helpers.go LabelSelectorAsSelector,
  * v1.36.
  */
@@ -35,7 +35,7 @@ export const isEmptySelector = ({ matchExpressions, matchLabels }: LabelSelector
 }
 
 type Labels = Readonly<Record<string, string>>
-/** A loop that makes nothing: controllers ask this of each pod of a set, each time that one of them changes. */
+/** This loop does not allocate, because controllers run it for every pod of a workload at each change. */
 const hasAll = (labels: Labels, wanted: Labels): boolean => {
   for (const key in wanted) if (ownValue(labels, key) !== wanted[key]) return false
   return true

@@ -1,5 +1,5 @@
 /**
- * leases: the stored form; its stamps have microseconds. Spec: model/leader-election.ts. No defaulting of its own.
+ * leases: the stored form. Its timestamps have microseconds, and it has no defaults. Spec: model/leader-election.ts.
  * Source: kubernetes apis/coordination/validation/validation.go ValidateLease, v1.36.
  */
 import { type Causes, forbidden, notNegative, notSupported, positive } from "#model/objects/causes.ts"
@@ -33,6 +33,6 @@ const validateSpec = ({ leaseDurationSeconds, leaseTransitions, preferredHolder,
 export const validateLease = (lease: Lease): Causes =>
   [...validateMeta(lease.metadata, true, dnsSubdomain), ...validateSpec(lease.spec)]
 
-/** The spec alone: who may write it may write all of it. */
+/** No field of the spec is immutable. */
 export const validateLeaseUpdate = (lease: Lease, existing: Lease): Causes =>
   [...validateMetaUpdate(lease.metadata, existing.metadata), ...validateSpec(lease.spec)]

@@ -1,5 +1,5 @@
 /**
- * limitranges: the stored form; between what pods and containers may ask for, and what they get who ask for nothing.
+ * limitranges: the stored form. A LimitRange bounds and defaults the resources of pods and containers.
  *
  * Source: kubernetes apis/core/v1/defaults.go (SetDefaults_LimitRangeItem); apis/core/validation ValidateLimitRange;
  * registry/core/limitrange/strategy.go, v1.36.
@@ -24,7 +24,7 @@ export interface LimitRange {
 
 export const guaranteedLimitRange: ReadonlyArray<string> = ["metadata.namespace", "spec"]
 
-/** What a container may have at the most it gets; and asks for as much as it gets, or for the least. */
+/** A container's default limit defaults to the maximum, and its default request to the default limit or the minimum. */
 const defaultItem = (item: LimitRangeItem): LimitRangeItem => {
   if (item.type !== "Container") return item
   const limits = { ...item.max, ...item.default }
@@ -33,16 +33,13 @@ const defaultItem = (item: LimitRangeItem): LimitRangeItem => {
   return { ...rest, ...(Object.keys(limits).length === 0 ? {} : { default: limits }),
     ...(Object.keys(requests).length === 0 ? {} : { defaultRequest: requests }) }
 }
-/** A client may leave out everything. */
+/** Every field is optional. */
 export const defaultLimitRange = (range: LimitRange): LimitRange => {
   const { limits } = range.spec as Partial<LimitRange["spec"]>
   return { ...range, spec: { limits: (limits ?? []).map(defaultItem) } }
 }
 
-/**
- * One without a name is called by its uid.
- * Deviates: A LimitRange without a name is named after its UID; Kubernetes generates a separate UUID.
- */
+/** Deviates: A LimitRange without a name is named after its UID; Kubernetes generates a separate UUID. */
 export const namedLimitRange = (range: LimitRange): LimitRange => range.metadata.name !== "" ? range
   : { ...range, metadata: { ...range.metadata, name: range.metadata.uid } }
 
@@ -56,7 +53,7 @@ const validateType = (type: string, at: string): Causes => {
 interface Order {
   readonly less: Bound
   readonly more: Bound
-  /** Of both, in words. */
+  /** The names of both bounds in the error message. */
   readonly called: readonly [string, string]
   readonly field: Bound
   readonly shown: Bound
@@ -85,7 +82,7 @@ const validateRatio = (item: LimitRangeItem, name: string, at: string): Causes =
   ]
 }
 
-/** The bounds of one resource among each other. */
+/** Validates the order of one resource's bounds. */
 const validateOrder = (item: LimitRangeItem, name: string, at: string): Causes => {
   const [limit, request] = [ownValue(item.default, name), ownValue(item.defaultRequest, name)]
   return [

@@ -1,5 +1,5 @@
 /**
- * What the metadata of every kind must be, and what of it an update may change.
+ * Validates the metadata of all kinds, and updates to it.
  * Source: apimachinery api/validation/objectmeta.go, apis/meta/v1/validation; apiserver
  * registry/rest/{create,update}.go.
  */
@@ -56,15 +56,13 @@ const validateFinalizers = (finalizers: ReadonlyArray<string>, field: string): C
       `finalizer ${orphanFinalizer} and ${foregroundFinalizer} cannot be both set`)] : [])
 ]
 
-/**
- * Core kinds know their finalizers: others need a domain. Source: validateKubeFinalizerName in apis/core/validation.
- */
+/** On core kinds a non-standard finalizer needs a domain. Source: validateKubeFinalizerName in apis/core/validation. */
 const standardFinalizers = ["kubernetes", orphanFinalizer, foregroundFinalizer]
 export const validateCoreFinalizer = (finalizer: string, field: string): Causes =>
   finalizer.includes("/") || standardFinalizers.includes(finalizer) ? []
     : [invalidValue(field, finalizer, "name is neither a standard finalizer name nor is it fully qualified")]
 
-/** Of a new object. `nameRule` is the kind's own. */
+/** Validates a new object's metadata. `nameRule` validates the kind's names. */
 export const validateMeta = (meta: GivenMeta, namespaced: boolean, nameRule: NameRule, isCore = false): Causes => {
   const { annotations, finalizers = [], generateName = "", generation, labels, name = "", namespace = "",
     ownerReferences = [] } = meta
@@ -87,7 +85,7 @@ export const validateMeta = (meta: GivenMeta, namespaced: boolean, nameRule: Nam
 const unchangeable = ["name", "namespace", "uid", "creationTimestamp", "deletionTimestamp",
   "deletionGracePeriodSeconds"] as const
 
-/** Of an object that is written over another. */
+/** Validates the metadata in an update. */
 export const validateMetaUpdate = (meta: GivenMeta, existing: GivenMeta): Causes => {
   if (meta === existing) return []
   const { annotations, finalizers = [], labels, ownerReferences } = meta

@@ -1,6 +1,6 @@
 /**
- * What names, labels and their like may look like: each function lists its complaints about a text, in Kubernetes'
- * words. Source: apimachinery api/validate/content {dns,kube}.go, api/validation/generic.go, v1.36.
+ * Validates names, label keys and label values. Each function returns Kubernetes' error messages. Source: apimachinery
+ * api/validate/content {dns,kube}.go, api/validation/generic.go, v1.36.
  */
 type Complaints = ReadonlyArray<string>
 
@@ -21,7 +21,7 @@ const atMost = (most: number): string => `must be no more than ${most} character
 const example = (text: string, format: string, ...examples: ReadonlyArray<string>): string =>
   `${text} (e.g. ${examples.map((one) => `'${one}', `).join(" or ")}regex used for validation is '${format}')`
 
-/** Remembered: the same few texts come with every write. */
+/** Caches valid strings, because the same few come with every write. */
 const remembered = (complain: (text: string) => Complaints): ((text: string) => Complaints) => {
   const fine = new Set<string>()
   const fine_max = 10_000
@@ -62,7 +62,7 @@ const keyWords = "must consist of alphanumeric characters, '-', '_' or '.', and 
   + "alphanumeric character"
 const keyExamples = ["MyName", "my.name", "123-abc"]
 
-/** Of labels, annotations, finalizers, conditions: "name" or "domain/name". */
+/** "name" or "domain/name", for labels, annotations, finalizers and conditions. */
 export const qualifiedName = remembered((text) => {
   const parts = text.split("/")
   if (parts.length > 2) {
@@ -87,10 +87,10 @@ export const labelValue = remembered((text) => [
   "MyValue", "my_value", "12345")])
 ])
 
-/** A prefix to which a suffix is drawn may end with a dash. */
+/** A generateName prefix may end with a dash. */
 export const asPrefix = (complain: (text: string) => Complaints) => (prefix: string): Complaints =>
   complain(prefix.endsWith("-") && prefix.length > 1 ? `${prefix.slice(0, -1)}a` : prefix)
 
-/** What no part of a path may be. Source: ValidatePathSegmentName. */
+/** Validates a name as a path segment. Source: ValidatePathSegmentName. */
 export const pathSegment = (text: string): Complaints => text === "." || text === ".." ? [`may not be '${text}'`]
   : ["/", "%"].filter((one) => text.includes(one)).map((one) => `may not contain '${one}'`)

@@ -25,7 +25,7 @@ export const guaranteedNamespace: ReadonlyArray<string> = ["spec", "status.phase
 
 const nameLabel = "kubernetes.io/metadata.name"
 
-/** Every namespace can be selected by its name. */
+/** Adds the label by which a namespace can be selected by name. */
 export const defaultNamespace = (given: Namespace): Namespace => {
   const { labels = {}, name = "" } = given.metadata
   return {
@@ -35,10 +35,10 @@ export const defaultNamespace = (given: Namespace): Namespace => {
   }
 }
 
-/** Who takes its content away holds it with this one, in the spec. */
+/** The finalizer in the spec, which the namespace controller removes after it has deleted the content. */
 export const contentFinalizer = "kubernetes"
 
-/** Its name may have been drawn after its defaults were filled in. */
+/** Defaults again, because the name may have been generated after the first defaulting. */
 export const newNamespace = (given: Namespace): Namespace => {
   const { finalizers = [] } = given.spec
   return {

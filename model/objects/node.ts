@@ -17,7 +17,7 @@ export type GivenNode = Replace<Schemas["io.k8s.api.core.v1.Node"], {
 export type Taint = Replace<Schemas["io.k8s.api.core.v1.Taint"], {
   readonly effect: "NoSchedule" | "PreferNoSchedule" | "NoExecute"
 }>
-/** Stamps that are none are written as null: they are no pointers in Go. */
+/** Zero timestamps are written as null, because they are not pointers in Go. */
 export type NodeCondition = Replace<Schemas["io.k8s.api.core.v1.NodeCondition"],
   { readonly lastHeartbeatTime?: string | null; readonly lastTransitionTime?: string | null }>
 export type NodeSpec = Replace<Schemas["io.k8s.api.core.v1.NodeSpec"], { readonly taints?: ReadonlyArray<Taint> }>
@@ -40,14 +40,14 @@ const noInfo: NodeStatus["nodeInfo"] = {
   kubeletVersion: "", machineID: "", operatingSystem: "", osImage: "", systemUUID: ""
 }
 
-/** The old field says what the first of the list says. */
+/** Keeps podCIDR equal to the first of podCIDRs. */
 const withCidrs = (spec: NodeSpec): NodeSpec => {
   const { podCIDR, podCIDRs } = spec
   if (podCIDRs !== undefined) return podCIDR === podCIDRs[0] ? spec : { ...spec, podCIDR: podCIDRs[0]! }
   return podCIDR === undefined ? spec : { ...spec, podCIDRs: [podCIDR] }
 }
 
-/** What is no pointer in Go is written, even when nobody said anything of it. */
+/** Fields that are not pointers in Go are always written. */
 export const defaultNode = (given: Node): Node => {
   const { allocatable, capacity, daemonEndpoints, nodeInfo, ...status } = given.status ?? {}
   const room = allocatable ?? capacity
@@ -73,7 +73,7 @@ const validateTaints = (taints: ReadonlyArray<Taint>, field: string): Causes => 
   ]
 })
 
-/** An address and how many of its bits count. Deviates: An IPv6 podCIDR is validated only for its characters. */
+/** Deviates: An IPv6 podCIDR is validated only for its characters. */
 const isCidr = (text: string): boolean => {
   const v4 = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})\/(\d{1,2})$/.exec(text)
   if (v4 !== null) return v4.slice(1, 5).every((part) => Number(part) <= 255) && Number(v4[5]) <= 32
@@ -83,13 +83,13 @@ const isCidr = (text: string): boolean => {
 
 export const validateNode = ({ metadata, spec: { podCIDRs = [], taints = [] } }: Node): Causes => [
   ...validateMeta(metadata, false, dnsSubdomain, true),
-  // In Kubernetes' words: its own path of the taints is wrong.
+  // Kubernetes reports taints at this wrong path.
   ...validateTaints(taints, "metadata.taints"),
   ...podCIDRs.flatMap((one, i): Causes => isCidr(one) ? [] : [invalidValue(`spec.podCIDRs[${i}]`, one,
     "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")])
 ]
 
-/** Of its spec and of its status. */
+/** Validates an update of the spec or the status. */
 export const validateNodeUpdate = (node: Node, existing: Node): Causes => {
   const { podCIDRs: before = [], providerID = "" } = existing.spec
   const { podCIDRs = [], taints = [] } = node.spec

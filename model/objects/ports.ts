@@ -1,4 +1,6 @@
-/** Ports as containers, probes and Services name them. Source: apimachinery util/validation, v1.36. */
+/**
+ * Validates the port numbers and names of containers, probes and Services. Source: apimachinery util/validation, v1.36.
+ */
 import { between, type Causes, each } from "#model/objects/causes.ts"
 
 const port_max = 65_535

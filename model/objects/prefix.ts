@@ -1,8 +1,8 @@
-/** Keys of a store and the prefixes that are watched. */
+/** Matches etcd keys against watched prefixes. */
 
 /**
- * `key.startsWith(prefix)`, the prefix's last character first: each change is held against every watch, and their
- * prefixes all begin alike ("/registry/") but end at different places.
+ * `key.startsWith(prefix)`, testing the prefix's last character first. Each change is compared with every watch, and
+ * all prefixes begin with "/registry/".
  */
 export const hasPrefix = (key: string, prefix: string): boolean => {
   const last = prefix.length - 1

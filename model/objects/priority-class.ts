@@ -1,6 +1,6 @@
 /**
- * priorityclasses: the stored form; cluster-wide names for the priorities of pods.
- * Source: kubernetes apis/scheduling/validation ValidatePriorityClass and its kin, apis/scheduling/v1
+ * priorityclasses: the stored form.
+ * Source: kubernetes apis/scheduling/validation ValidatePriorityClass and related, apis/scheduling/v1
  * {defaults,helpers}.go, v1.36.
  */
 import { type Causes, forbidden, immutable, invalidValue, oneOf } from "#model/objects/causes.ts"
@@ -18,7 +18,7 @@ export type PriorityClass = Replace<With<GivenPriorityClass, "preemptionPolicy" 
 
 export const guaranteedPriorityClass: ReadonlyArray<string> = ["metadata.generation", "value", "preemptionPolicy"]
 
-/** Those of the system's own pods: each cluster has them. Source: SystemPriorityClasses. */
+/** The built-in classes. Source: SystemPriorityClasses. */
 export const systemPriorities: Readonly<Record<string, number>> =
   { "system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000 }
 /** Source: HighestUserDefinablePriority. */

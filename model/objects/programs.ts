@@ -1,30 +1,27 @@
 /**
- * What a container does when it runs. A real image holds a program; here the program is data, which the registry gives
- * for an image's name and the container's arguments, as a shell gives them to a binary.
+ * The program that a simulated container runs. It is data, selected by the image's name and the container's arguments:
  *
- *   server (nginx, web, pause)  runs until stopped, leaves on SIGTERM after --stop-ms with --exit-code
+ *   server (nginx, web, pause)  runs until SIGTERM, then exits after --stop-ms with --exit-code
  *   job (busybox, openb)        exits with --exit-code after --run-ms
- *   crasher                     exits 1 after --run-ms, each time
- *   stubborn                    a server that ignores SIGTERM and dies only by SIGKILL
+ *   crasher                     exits with 1 after --run-ms, every time
+ *   stubborn                    a server that ignores SIGTERM and ends only by SIGKILL
  *
- *   --memory-mib=N     holds so much memory, --leaks-mib=N so much more with each minute
- *   --fails=N          its first N runs exit with 1, as of one that waits for what is not there yet
+ *   --memory-mib=N     uses N MiB of memory
+ *   --leaks-mib=N      uses N MiB more every minute
+ *   --fails=N          exits with 1 in its first N attempts
+ *   --write-ms=N       writes to each mounted volume at its start, and then every N ms
+ *   --port=N           listens on this port; may be repeated (default for a server or a stubborn one: 8080)
+ *   --ready-ms=N       responds with 503 for the first N ms, but with 200 to /livez
+ *   --answer-ms=N      takes N ms for each response
+ *   --sick-after-ms=N  responds with 500 after N ms, for --sick-for-ms if that is given
+ *   --hang-after-ms=N  stops responding after N ms without exiting; its kernel still accepts connections
  *
- * What listens answers requests, and runs commands beside itself (exec probes and hooks):
+ * Exec probes and hooks can run these commands in the container:
  *
- *   --port=N           listens there, may be given several times; a server or a stubborn one on 8080 without it
- *   --ready-ms=N       answers 503 until so long after its start, but 200 to /livez, as who is alive and not ready
- *   --answer-ms=N      takes so long for each answer
- *   --sick-after-ms=N  answers 500 from then on, --sick-for-ms=N for so long only
- *   --hang-after-ms=N  answers nothing any more and does not end; its kernel still opens connections
+ *   get /path          requests the path from the program, and exits with 0 for a status below 400, else with 1
+ *   sleep N            exits with 0 after N seconds
  *
- *   get /path          asks itself: exit code 0 below 400, else 1; as long as the answer takes
- *   sleep N            exit code 0 after N seconds
- *
- *   --write-ms=N       writes to each volume that it sees when it starts, and then each N ms
- *
- * An argument that is none of these ends the program at once with exit code 2. An unknown name is an image that cannot
- * be pulled.
+ * Any other argument makes the program exit at once with code 2. An image with an unknown name cannot be pulled.
  * Deviates: Only the last segment of an image's name selects its program; registry, tag and digest are ignored.
  */
 import { ownValue } from "#model/objects/own.ts"
@@ -39,9 +36,9 @@ export interface Program {
   readonly fails?: number
   readonly memory_mib?: number
   readonly leaks_mib?: number
-  /** Absent: the usual ones of its kind, see `portsOf`. */
+  /** Absent means the default of its kind; see `portsOf`. */
   readonly ports?: ReadonlyArray<number>
-  /** All counted from its start, but `answer_ms` from the request. */
+  /** These times count from the program's start, except `answer_ms`, which counts from the request. */
   readonly ready_ms?: number
   readonly answer_ms?: number
   readonly sickAfter_ms?: number
@@ -57,7 +54,9 @@ const images: Readonly<Record<string, ProgramKind>> = {
   job: "job", busybox: "job", openb: "job",
   crasher: "crasher", stubborn: "stubborn"
 }
-/** Of images that are worth being near. ASSUMED: a small web server, and whatever drags a whole runtime along. */
+/**
+ * The sizes of images that are large enough for the ImageLocality score. ASSUMED: from a web server to a whole runtime.
+ */
 const heavy_mib: Readonly<Record<string, number>> = { nginx: 180, server: 700, stubborn: 900 }
 const light_mib = 16
 const options: Readonly<Record<string, Numbered>> = {
@@ -66,7 +65,7 @@ const options: Readonly<Record<string, Numbered>> = {
   "--answer-ms": "answer_ms", "--sick-after-ms": "sickAfter_ms", "--sick-for-ms": "sickFor_ms",
   "--hang-after-ms": "hangAfter_ms", "--write-ms": "write_ms"
 }
-/** Exit code of a program that does not understand its arguments. Source: the shells' convention. */
+/** The exit code for invalid arguments. Source: the shells' convention. */
 const usageExitCode = 2
 
 /** "web" of "registry.example/team/web:1@sha256:…" */
@@ -76,10 +75,10 @@ const isMissing = (image: string): boolean => image.startsWith("missing/")
 const kindOfImage = (image: string): ProgramKind | undefined =>
   isMissing(image) ? undefined : ownValue(images, nameOf(image))
 export const isKnownImage = (image: string): boolean => kindOfImage(image) !== undefined
-/** As container runtimes name it: who names no tag means the latest. */
+/** Adds the default tag "latest", as container runtimes do. */
 export const withTag = (image: string): string =>
   image.lastIndexOf(":") <= image.lastIndexOf("/") ? `${image}:latest` : image
-/** What it takes on a disk. */
+/** The image's size on disk, in bytes. */
 export const sizeOfImage = (image: string): number => (ownValue(heavy_mib, nameOf(image)) ?? light_mib) * mib_bytes
 
 type Said = Pick<GivenContainer, "image" | "args">
@@ -100,7 +99,7 @@ const read = (kind: ProgramKind, args: ReadonlyArray<string>): Program => {
   return program
 }
 
-/** What the container runs; undefined: its image is not to be had. The same text gives the same object. */
+/** The container's program; undefined if its image cannot be pulled. Equal inputs give the same instance. */
 export const programOf = ({ image = "", args = [] }: Said): Program | undefined => {
   const kind = kindOfImage(image)
   if (kind === undefined) return undefined
@@ -110,32 +109,32 @@ export const programOf = ({ image = "", args = [] }: Said): Program | undefined 
   return program
 }
 
-/** What it does in the run with that number, counted from 0. */
+/** The program's behaviour in attempt number `attempt`, counted from 0. */
 export const inRun = (program: Program, attempt: number): Program => {
   const { fails, ...rest } = program
   return fails === undefined ? program : attempt < fails ? { ...rest, exitCode: 1 } : rest
 }
 
-/** What it holds at that age, in bytes. */
+/** The program's memory use at that age, in bytes. */
 export const memoryOf = ({ leaks_mib = 0, memory_mib = 0 }: Program, age_ms: number): number =>
   (memory_mib + leaks_mib * age_ms / 60_000) * mib_bytes
 
 const usualPorts: ReadonlyArray<number> = [8080]
 const noPorts: ReadonlyArray<number> = []
-/** Where it listens from its start to its end. */
+/** The ports on which the program listens. */
 export const portsOf = ({ kind, ports }: Program): ReadonlyArray<number> =>
   ports ?? (kind === "server" || kind === "stubborn" ? usualPorts : noPorts)
 
 export interface ProgramAnswer {
-  /** A status of HTTP. 0: nothing was asked but whether the connection opens. */
+  /** The HTTP status, or 0 for a TCP check. */
   readonly code: number
   readonly after_ms: number
 }
 const opened: ProgramAnswer = { code: 0, after_ms: 0 }
 
 /**
- * What a program answers `age_ms` after its start to a request on one of its ports; undefined: nothing, ever. The path
- * "" asks nothing: the kernel opens the connection, whatever state the program is in.
+ * The response to a request that arrives `age_ms` after the program's start; undefined if it hangs. The path "" is a
+ * TCP check, which the kernel accepts whatever the program's state.
  */
 export const answerOf = (program: Program, path: string, age_ms: number): ProgramAnswer | undefined => {
   if (path === "") return opened
@@ -153,7 +152,7 @@ export interface CommandEnd {
 /** Source: the shells' convention. */
 const notFoundExitCode = 127
 
-/** How a command ends that is run in the program's container; undefined: never. */
+/** The result of a command that is executed in the container; undefined if it never exits. */
 export const endOfCommand = (
   program: Program, [name, argument = ""]: ReadonlyArray<string>, age_ms: number
 ): CommandEnd | undefined => {
@@ -163,11 +162,11 @@ export const endOfCommand = (
   return answer && { exitCode: answer.code < 400 ? 0 : 1, after_ms: answer.after_ms }
 }
 
-/** The usual name of an image that holds such a program. */
+/** The default image name for each kind of program. */
 const usual: Readonly<Record<ProgramKind, string>> =
   { server: "web", job: "job", crasher: "crasher", stubborn: "stubborn" }
 
-/** Image and arguments of a container that runs the program; `tag` tells two versions apart. */
+/** The image and arguments of a container that runs the program. `tag` distinguishes versions. */
 export const containerOf = (
   program: Program, tag = "1"
 ): { readonly image: string; readonly args?: ReadonlyArray<string> } => {

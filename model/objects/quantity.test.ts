@@ -1,4 +1,4 @@
-/** Quantities: values, and what the API server writes for what it reads. */
+/** The values of quantities, and their canonical forms. */
 import { expect, it } from "vitest"
 import { amount, canonical, quantity } from "#model/objects/quantity.ts"
 
@@ -10,7 +10,7 @@ it.each([
   expect(canonical(given)).toBe(written)
   expect(quantity(written)).toBeCloseTo(quantity(given))
 })
-it("refuses what is none", () => {
+it("rejects invalid quantities", () => {
   for (const text of ["abc", "", "1 Gi", "1Qi", "--1"]) expect(canonical(text)).toBeUndefined()
   expect(() => quantity("x")).toThrow(/"x" is not a Kubernetes quantity/)
 })

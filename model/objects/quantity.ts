@@ -6,7 +6,7 @@ const decimal: Readonly<Record<string, number>> =
 const binary: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40, Pi: 50, Ei: 60 }
 
 interface Parsed {
-  /** The value in billionths, rounded up: no quantity is finer. */
+  /** The value in billionths, rounded up, which is Kubernetes' precision. */
   readonly nano: bigint
   readonly form: "decimal" | "binary" | "exponent"
 }
@@ -67,11 +67,11 @@ export const amount = (resource: string, text: string): number => {
 const suffixOf = (form: Parsed["form"], tens: number): string => form === "exponent"
   ? tens === 0 ? "" : `e${tens}` : Object.keys(decimal).find((suffix) => ownValue(decimal, suffix) === tens)!
 
-/** No fraction, and the largest suffix that leaves none. */
+/** Formats with the largest suffix that leaves no fraction. */
 const write = ({ form, nano }: Parsed): string => {
   if (nano === 0n) return "0"
   const [sign, size] = nano < 0n ? ["-", -nano] as const : ["", nano] as const
-  // Binary suffixes say nothing below 1024, and nothing of fractions.
+  // Binary suffixes apply only to whole numbers from 1024 up.
   if (form === "binary" && size >= 1024n * nanoPerUnit && size % nanoPerUnit === 0n) {
     let units = size / nanoPerUnit
     let suffix = ""
@@ -93,7 +93,7 @@ const write = ({ form, nano }: Parsed): string => {
 
 const canonicals = new Map<string, string | undefined>()
 
-/** As the API server writes it: "1000m" → "1", "0.5" → "500m", "1048576Ki" → "1Gi"; undefined: no quantity. */
+/** The canonical form: "1000m" → "1", "0.5" → "500m", "1048576Ki" → "1Gi". Undefined for an invalid quantity. */
 export const canonical = (text: string): string | undefined => {
   if (canonicals.has(text)) return canonicals.get(text)
   const parsed = parsedOf(text)
@@ -109,13 +109,13 @@ const read = (text: string | undefined): Parsed => {
   return parsedOf(text)!
 }
 
-/** Below 0: a is less than b. Absent counts as nothing. */
+/** Negative if a is less than b. An absent quantity counts as 0. */
 export const compareQuantities = (a: string | undefined, b: string | undefined): number => {
   const [one, other] = [read(a).nano, read(b).nano]
   return one < other ? -1 : one > other ? 1 : 0
 }
 
-/** In the form of the first that is more than nothing. */
+/** The sum or difference, in the format of the first non-zero operand. */
 const combined = (a: string | undefined, b: string | undefined, sign: bigint): string => {
   const [one, other] = [read(a), read(b)]
   return write({ nano: one.nano + sign * other.nano, form: one.nano === 0n ? other.form : one.form })

@@ -2,7 +2,7 @@
  * replicasets: the stored form. Spec: model/controllers/replica-set.ts.
  *
  * Source: kubernetes apis/apps/v1/defaults.go (SetDefaults_ReplicaSet), registry/apps/replicaset/strategy.go,
- * apis/apps/validation ValidateReplicaSet and its kin, v1.36.
+ * apis/apps/validation ValidateReplicaSet and related, v1.36.
  */
 import {
   type Causes, forbidden, immutable, invalidValue, notNegative, notSupported, required
@@ -40,7 +40,7 @@ export const defaultReplicaSet = (given: ReplicaSet): ReplicaSet => ({
 
 const noMatch = "`selector` does not match template `labels`"
 
-/** Of what keeps pods of a template: also of a Deployment. */
+/** Validates the fields that ReplicaSets and Deployments share. */
 export const validateReplicated = (
   { minReadySeconds, replicas, selector, template }: Omit<ReplicaSetSpec, "strategy">
 ): Causes => {
@@ -48,7 +48,7 @@ export const validateReplicated = (
   return [
     ...notNegative("spec.replicas", replicas), ...notNegative("spec.minReadySeconds", minReadySeconds),
     ...validateLabelSelector(selector, "spec.selector"),
-    // The field is required, but nothing before this has asked for it.
+    // The type requires a selector, but decoding does not enforce that.
     ...((selector as typeof selector | undefined) === undefined
       ? [required("spec.selector"), invalidValue("spec.template.metadata.labels", labels, noMatch)]
       : isEmptySelector(selector)

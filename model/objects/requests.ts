@@ -1,6 +1,6 @@
 /**
- * What a pod asks for, in the units of quantity.ts, and one of "pods": the sum of its containers' requests with those
- * of sidecars, or the most that it needs while an init container runs, whichever is more; and its overhead.
+ * A pod's resource requests in the units of quantity.ts, plus one of "pods". They are the larger of the sum over its
+ * containers and sidecars and the peak during initialization, plus the overhead.
  * Source: component-helpers/resource/helpers.go PodRequests, v1.36.
  * Deviates: Pod-level resources (`spec.resources`) and resizes in progress do not count toward a pod's requests.
  */
@@ -21,7 +21,7 @@ const merge = <V>(sum: Sum<V>, more: Readonly<Sum<V>>, combine: Combine<V>): voi
   }
 }
 
-/** Of all containers together, without the pod's overhead; added to `sum`. */
+/** Adds the total of all containers, without the pod's overhead, to `sum`. */
 export const totalOf = <V>(
   { containers, initContainers = [] }: PodSpec, ofOne: (container: Container) => Readonly<Sum<V>>, plus: Combine<V>,
   most: Combine<V>, sum: Sum<V> = {}
@@ -52,10 +52,7 @@ const amountsTogether = (spec: PodSpec, ofOne: (container: Container) => Amounts
   return sum
 }
 
-/**
- * Remembered by the array of containers, which pods of one template share; and so they share the others, but for what
- * a user writes by hand.
- */
+/** Caches by the array of containers, which the pods of one template share, and verifies the other inputs. */
 class Remembered<A> {
   readonly #known = new WeakMap<object, { readonly init: unknown; readonly overhead: unknown; readonly value: A }>()
   readonly #compute: (spec: PodSpec) => A
@@ -97,8 +94,8 @@ const scored = new Remembered((spec): Scored => {
 })
 
 /**
- * What a pod asks for in the eyes of a score: a container that does not say how much counts as if it asked for a
- * little. Source: NonMissingContainerRequests in plugins/noderesources/resource_allocation.go, v1.36.
+ * A pod's requests for scoring, in which a container without a request counts with a small default. Source:
+ * NonMissingContainerRequests in plugins/noderesources/resource_allocation.go, v1.36.
  */
 export const scoredRequestsOf = (spec: PodSpec): Scored => scored.of(spec)
 

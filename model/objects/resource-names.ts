@@ -1,13 +1,13 @@
 /**
- * Which names resources may have: where containers ask for them, where a LimitRange bounds them, where a quota counts
- * them. Each function lists its complaints. Source: kubernetes apis/core/helper/helpers.go; apis/core/validation
- * validateResourceName, validateContainerResourceName, ValidateResourceQuotaResourceName, v1.36.
+ * Validates resource names in containers, LimitRanges and ResourceQuotas. Each function returns error messages. Source:
+ * kubernetes apis/core/helper/helpers.go; apis/core/validation validateResourceName, validateContainerResourceName,
+ * ValidateResourceQuotaResourceName, v1.36.
  */
 import { qualifiedName } from "#model/objects/names.ts"
 
 type Complaints = ReadonlyArray<string>
 
-/** Counted in objects. */
+/** The resources that count objects. */
 const counted = ["pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "configmaps",
   "persistentvolumeclaims", "services.nodeports", "services.loadbalancers"]
 const ofContainers = ["cpu", "memory", "ephemeral-storage"]
@@ -20,29 +20,29 @@ const isOfContainers = (name: string): boolean => ofContainers.includes(name) ||
 const isOfQuotas = (name: string): boolean =>
   ofQuotas.has(name) || isHugePages(name) || name.startsWith(`requests.${hugePages}`)
 
-/** Kubernetes' own, or without a domain. */
+/** True of a name in Kubernetes' own domain or without a domain. */
 const isNative = (name: string): boolean => !name.includes("/") || name.includes("kubernetes.io/")
 export const isExtended = (name: string): boolean => !isNative(name) && !name.startsWith("requests.")
-/** More of it may be asked for than there is. */
+/** Whether the resource's request may be below its limit. */
 export const mayOvercommit = (name: string): boolean => isNative(name) && !isHugePages(name)
-/** There are no halves of it. */
+/** Whether the resource's quantities must be integers. */
 export const isWhole = (name: string): boolean => counted.includes(name) || isExtended(name)
 
-/** Of any resource. */
+/** Validates any resource name. */
 export const anyResource = (name: string): Complaints => {
   const complaints = qualifiedName(name)
   return complaints.length > 0 || name.includes("/") || isOfQuotas(name) || name === "storage" ? complaints
     : ["must be a standard resource type or fully qualified"]
 }
 
-/** Of what a container may ask for. */
+/** Validates a resource name in a container. */
 export const containerResource = (name: string): Complaints => {
   const isFit = name.includes("/") ? isNative(name) || isExtended(name) : isOfContainers(name)
   return isFit ? anyResource(name) : [...anyResource(name), name.includes("/")
     ? "doesn't follow extended resource name standard" : "must be a standard resource for containers"]
 }
 
-/** Of what a quota may count. */
+/** Validates a resource name in a quota. */
 export const quotaResource = (name: string): Complaints => [
   ...anyResource(name), ...(name.includes("/") || isOfQuotas(name) ? [] : ["must be a standard resource for quota"])
 ]

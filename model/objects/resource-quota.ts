@@ -1,8 +1,7 @@
 /**
- * resourcequotas: the stored form. Spec: model/controllers/resource-quota.ts. What an object takes of one:
- * resource-quota/usage.ts.
+ * resourcequotas: the stored form. Spec: model/controllers/resource-quota.ts. resource-quota/usage.ts computes usage.
  *
- * Source: kubernetes apis/core/validation ValidateResourceQuota and its kin; registry/core/resourcequota/strategy.go,
+ * Source: kubernetes apis/core/validation ValidateResourceQuota and related; registry/core/resourcequota/strategy.go,
  * v1.36.
  * Deviates: The API server gives no warning when a quota's requests exceed its limits.
  */
@@ -23,13 +22,13 @@ export interface ResourceQuota {
   readonly kind: "ResourceQuota"
   readonly metadata: NamespacedMeta
   readonly spec: ResourceQuotaSpec
-  /** `hard` is what is enforced, `used` what is charged; absent until its controller has counted. */
+  /** `hard` is what is enforced and `used` what is charged. Both are absent until the controller's first sync. */
   readonly status: { readonly hard?: Quantities; readonly used?: Quantities }
 }
 
 export const guaranteedResourceQuota: ReadonlyArray<string> = ["metadata.namespace", "spec", "status"]
 
-/** What it demands of the objects that it counts: all of them. */
+/** The requirements of `scopes` and `scopeSelector`. An object must satisfy all of them. */
 export const scopesOf = ({ scopeSelector, scopes = [] }: ResourceQuotaSpec): ReadonlyArray<ScopeRequirement> =>
   [...scopes.map((scopeName) => ({ scopeName, operator: "Exists" as const })), ...scopeSelector?.matchExpressions ?? []]
 
@@ -45,7 +44,7 @@ const validateAmounts = (amounts: Quantities, field: string): Causes => Object.e
 
 type Scope = ScopeRequirement["scopeName"]
 const ofPods = ["pods", "cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"]
-/** By scope: of the resources that Kubernetes itself knows those that it can be about. */
+/** The standard resources to which each scope applies. */
 const scoped: Readonly<Record<Scope, ReadonlyArray<string>>> = {
   Terminating: ofPods, NotTerminating: ofPods, NotBestEffort: ofPods, PriorityClass: ofPods,
   CrossNamespacePodAffinity: ofPods, BestEffort: ["pods"],
@@ -58,7 +57,7 @@ const conflicts = (scopes: ReadonlyArray<Scope>, all: unknown): Causes =>
   opposites.filter((pair) => pair.every((one) => scopes.includes(one)))
     .map(() => invalidValue("spec.scopes", all, "conflicting scopes"))
 
-/** One complaint for each resource of the quota that the scope has nothing to do with. */
+/** One error for each resource of the quota to which the scope does not apply. */
 const strangers = (scope: Scope, hard: Quantities): ReadonlyArray<string> => {
   const may = ownValue(scoped, scope) as ReadonlyArray<string> | undefined
   return may === undefined ? []

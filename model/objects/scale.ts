@@ -1,5 +1,5 @@
 /**
- * scale: how many pods a Deployment or a ReplicaSet has, and shall have, as an object of its own, which nobody stores.
+ * The scale subresource of a Deployment or a ReplicaSet. It is derived from the object and not stored.
  *
  * Source: ScaleSpec and ScaleStatus in apis/autoscaling/v1; registry/apps/{deployment,replicaset}/storage ScaleREST,
  * v1.36.
@@ -19,18 +19,18 @@ export interface Scale {
   readonly kind: "Scale"
   readonly metadata: { readonly name: string; readonly namespace: string; readonly uid: string
     readonly resourceVersion: string; readonly creationTimestamp: string }
-  /** Without replicas: none. */
+  /** Absent replicas mean 0. */
   readonly spec: { readonly replicas?: number }
   readonly status: { readonly replicas: number; readonly selector?: string }
 }
-/** How its bodies are read. */
+/** The kind and schema with which its bodies are decoded. */
 export const scaleKind: Pick<Kind, "group" | "version" | "kind" | "schema"> =
   { group: "autoscaling", version: "v1", kind: "Scale", schema: "io.k8s.api.autoscaling.v1.Scale" }
 
 type Scaled = Deployment | ReplicaSet
 export const hasScale = (resource: Resource): boolean => kinds[resource].subresources.includes("scale")
 
-/** Of a kind that has one. */
+/** The Scale of a Deployment or a ReplicaSet. */
 export const scaleOf = (object: ApiObject): Scale => {
   const { metadata: { creationTimestamp, name, namespace, resourceVersion, uid }, spec, status } = object as Scaled
   const selector = selectorText(spec.selector)
@@ -45,7 +45,7 @@ export const scaleOf = (object: ApiObject): Scale => {
 export const validateScale = ({ metadata = {}, spec: { replicas } = {} }: GivenScale): Causes =>
   [...validateMeta(metadata, true, dnsSubdomain), ...notNegative("spec.replicas", replicas)]
 
-/** The object with as many replicas as the scale says, on its condition. */
+/** The object with the Scale's replicas, and with its resourceVersion as the precondition. */
 export const scaledTo = (object: ApiObject, { metadata = {}, spec: { replicas = 0 } = {} }: GivenScale): ApiObject => {
   const scaled = object as Scaled
   const { resourceVersion = "" } = metadata

@@ -28,7 +28,7 @@ export const defaultSecret = (given: Secret): Secret => {
     ...(texts.length === 0 ? {} : { data: { ...given.data, ...Object.fromEntries(texts) } }) }
 }
 
-/** By type: what its data must have. */
+/** The data keys that each type of Secret requires. */
 const demanded: Readonly<Record<string, ReadonlyArray<string>>> = {
   "kubernetes.io/dockercfg": [".dockercfg"], "kubernetes.io/dockerconfigjson": [".dockerconfigjson"],
   "kubernetes.io/ssh-auth": ["ssh-privatekey"], "kubernetes.io/tls": ["tls.crt", "tls.key"]

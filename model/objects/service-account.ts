@@ -21,7 +21,7 @@ export const validateServiceAccount = ({ metadata }: ServiceAccount): Causes =>
 export const validateServiceAccountUpdate = (account: ServiceAccount, existing: ServiceAccount): Causes =>
   [...validateMetaUpdate(account.metadata, existing.metadata), ...validateServiceAccount(account)]
 
-/** Of its secrets only the names are kept. */
+/** Keeps only the names in its references to Secrets. */
 export const withoutStrangeSecrets = (account: ServiceAccount): ServiceAccount =>
   account.secrets === undefined ? account
   : { ...account, secrets: account.secrets.map(({ name }) => name === undefined ? {} : { name }) }

@@ -1,7 +1,7 @@
 /**
- * servicecidrs: the stored form: ranges from which Services get their cluster IPs. Spec: model/api-server.ts, chart
+ * servicecidrs: the stored form of the CIDRs from which cluster IPs are allocated. Spec: model/api-server.ts, chart
  * api-server.object.
- * Source: kubernetes apis/networking/validation ValidateServiceCIDR and its kin, v1.36.
+ * Source: kubernetes apis/networking/validation ValidateServiceCIDR and related, v1.36.
  */
 import { type Causes, immutable, invalidValue, required } from "#model/objects/causes.ts"
 import { parseRange, validateRange } from "#model/objects/ip.ts"
@@ -37,7 +37,7 @@ const validateSpec = (spec: ServiceCIDR["spec"]): Causes => {
 export const validateServiceCIDR = ({ metadata, spec }: ServiceCIDR): Causes =>
   [...validateMeta(metadata, false, dnsSubdomain, true), ...validateSpec(spec)]
 
-/** A range stays what it is; a second one, of the other family, may come beside it. */
+/** A CIDR is immutable, but one of the other IP family may be added. */
 export const validateServiceCIDRUpdate = (object: ServiceCIDR, existing: ServiceCIDR): Causes => {
   const { cidrs: now = [] } = object.spec
   const { cidrs: before = [] } = existing.spec

@@ -1,12 +1,12 @@
 /**
- * What a node's kernel does with the packets of one port of a Service: no object of the API, but what kube-proxy makes
- * of some. Source: kubernetes pkg/proxy/iptables/proxier.go, v1.36.
+ * The kernel's rule for one port of a Service, which kube-proxy derives from Services and EndpointSlices. Source:
+ * kubernetes pkg/proxy/iptables/proxier.go, v1.36.
  */
 export interface Backend {
   readonly ip: string
   readonly port: number
 }
-/** What becomes of a new connection: refused at once, dropped without a word, or sent to one of the backends. */
+/** The fate of a new connection: rejected, dropped silently, or sent to one of the backends. */
 export type Verdict =
   | { readonly type: "reject" }
   | { readonly type: "drop" }
@@ -18,20 +18,20 @@ export interface ServiceRule {
   readonly clusterIP: string
   readonly port: number
   readonly nodePort?: number
-  /** To the cluster IP, from anywhere. */
+  /** For traffic to the cluster IP, from anywhere. */
   readonly internal: Verdict
-  /** To the node port, from outside the node; from this node and its pods `externalFromHere` counts. */
+  /** For traffic to the node port from outside the node. `externalFromHere` applies to the node and its pods. */
   readonly external: Verdict
   readonly externalFromHere: Verdict
-  /** Session affinity by client address: for how long after its last connection a client keeps its backend. */
+  /** The timeout of ClientIP session affinity, from a client's last connection. */
   readonly affinity_s?: number
 }
 
-/** Of a Service whose node ports lead to endpoints of the same node alone: how many there are, told at that port. */
+/** The health check node port of a Service with externalTrafficPolicy Local. It reports the local endpoints. */
 export interface HealthCheck {
   /** "<namespace>/<name>". */
   readonly service: string
   readonly port: number
-  /** Ready ones on the node, each address once. */
+  /** The number of distinct ready endpoint addresses on the node. */
   readonly endpoints: number
 }

@@ -1,14 +1,14 @@
 /**
- * services: the stored form; service/ has its defaulting, and what is lawful. Spec: model/api-server.ts, chart
+ * services: the stored form. Defaulting and validation are in service/. Spec: model/api-server.ts, chart
  * api-server.object.
  */
 import type { NamespacedMeta, Replace, Schemas, With } from "#model/objects/metadata.ts"
 
 export type GivenService = Schemas["io.k8s.api.core.v1.Service"]
 export type GivenServiceSpec = Schemas["io.k8s.api.core.v1.ServiceSpec"]
-/** `targetPort`: a number, or the name of a container's port. `nodePort` absent: none is taken. */
+/** `targetPort` is a number or the name of a container port. `nodePort` is absent if none is allocated. */
 export type ServicePort = With<Schemas["io.k8s.api.core.v1.ServicePort"], "protocol" | "targetPort">
-/** `clusterIP` is an address, "None" of a headless Service, absent of an ExternalName. */
+/** `clusterIP` is an address, "None" for a headless Service, and absent for an ExternalName. */
 export type ServiceSpec = Replace<With<GivenServiceSpec, "type" | "sessionAffinity">,
   { readonly ports?: ReadonlyArray<ServicePort> }>
 
@@ -20,7 +20,7 @@ export interface Service {
   readonly status: With<Schemas["io.k8s.api.core.v1.ServiceStatus"], "loadBalancer">
 }
 
-/** Of a headless Service. */
+/** The clusterIP of a headless Service. */
 export const headless = "None"
 
 export const guaranteedService: ReadonlyArray<string> = ["metadata.namespace", "spec.type", "spec.sessionAffinity",

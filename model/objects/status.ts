@@ -12,5 +12,5 @@ export type StatusCause = Schemas["io.k8s.apimachinery.pkg.apis.meta.v1.StatusCa
 export type StatusDetails = Schemas["io.k8s.apimachinery.pkg.apis.meta.v1.StatusDetails"]
 export type Status = Omit<With<Published, "code" | "status">, "reason"> & { readonly reason?: StatusReason }
 
-/** Whether it is an answer instead of an object. */
+/** Whether a response is a Status instead of an object. */
 export const isStatus = (object: { readonly kind?: string }): object is Status => object.kind === "Status"

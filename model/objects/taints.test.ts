@@ -17,7 +17,7 @@ it("matches key, value and effect as Kubernetes does", () => {
   expect(toleratesTaint({ key: "a", operator: "Exists", effect: "NoSchedule" }, taint("a"))).toBe(false)
 })
 
-it("grants the shortest toleration, nothing without one, and for ever with none that ends", () => {
+it("grants the shortest toleration: 0 without one, and for ever without tolerationSeconds", () => {
   expect(toleratedSeconds([taint("a")], [brief("a", 30), brief("b", 10)])).toBe(30)
   expect(toleratedSeconds([taint("a"), taint("b")], [brief("a", 30), brief("b", 10)])).toBe(10)
   expect(toleratedSeconds([taint("a"), taint("c")], [brief("a", 30)])).toBe(0)

@@ -1,4 +1,4 @@
-/** Stamps: what Kubernetes writes is read, and written again as it was. */
+/** Timestamps as Kubernetes writes them survive a round trip. */
 import { expect, it } from "vitest"
 import { laterBy, microTimeOf, millisOf, timeOf } from "#model/objects/time.ts"
 
@@ -17,6 +17,6 @@ it("reads both kinds, of any zone and precision", () => {
     expect(millisOf(timeOf(wall_ms))).toBe(Math.floor(wall_ms / 1_000) * 1_000)
   }
 })
-it("moves a stamp by seconds", () => {
+it("shifts a timestamp by seconds", () => {
   expect(laterBy("2026-12-31T23:59:45Z", 30)).toBe("2027-01-01T00:00:15Z")
 })

@@ -1,8 +1,8 @@
 /**
- * Kubernetes' stamps: RFC 3339 text in UTC, of a second (`Time`) or a microsecond (`MicroTime`). This file alone
- * converts between them and milliseconds of a wall clock. Nobody takes a duration from stamps that others wrote.
+ * Kubernetes' timestamps: RFC 3339 in UTC, with seconds (`Time`) or microseconds (`MicroTime`). Only this file converts
+ * between them and wall-clock milliseconds. Do not compute durations from timestamps that another machine wrote.
  *
- * What is below the resolution is cut off, as Go's Format does. Source: apimachinery meta/v1 time.go, micro_time.go.
+ * Values are truncated to the resolution, as by Go's Format. Source: apimachinery meta/v1 time.go, micro_time.go.
  */
 
 /** "2026-01-01T00:00:09Z" */
@@ -16,7 +16,7 @@ let lastMinute = Number.NaN
 let lastText = ""
 const twoDigits = Array.from({ length: minute_s }, (_, second) => String(second).padStart(2, "0"))
 
-/** "2026-01-01T00:00:09" of the second. A run writes many stamps of one minute. */
+/** Formats a second as "2026-01-01T00:00:09". The minute is cached, because a run writes many timestamps in each. */
 const textOf = (second: number): string => {
   const minute = Math.floor(second / minute_s)
   if (minute !== lastMinute) {
@@ -38,7 +38,7 @@ const known = new Map<string, number>()
 const known_max = 20_000
 
 /**
- * Milliseconds since 1970 of a stamp of either kind, with fractions of a MicroTime. Throws a TypeError that names it.
+ * Parses either kind of timestamp to ms since 1970, with a MicroTime's fraction. Throws a TypeError if it is invalid.
  */
 export const millisOf = (stamp: Time | MicroTime): number => {
   const before = known.get(stamp)
@@ -52,7 +52,7 @@ export const millisOf = (stamp: Time | MicroTime): number => {
   return value
 }
 
-/** The stamp as much later (or earlier) as that; a whole number of seconds keeps a Time a Time. */
+/** Shifts a timestamp by `by_s` seconds. */
 export const laterBy = (stamp: Time, by_s: number): Time => timeOf(millisOf(stamp) + by_s * second_ms)
 
 /** When the object was created; 0, as Go's zero time is before every other, if it lacks the timestamp. */

@@ -2,12 +2,12 @@
 import { Schema } from "effect"
 
 export const CloudNodeLifecycleEvent = [
-  /** It is not ready, and the cloud has no such machine. */
+  /** The Node is not ready, and the cloud has no instance for it. */
   Schema.Struct({ type: Schema.tag("cloudNode.missed") }),
   Schema.Struct({ type: Schema.tag("cloudNode.deleted") }),
-  /** Its machine is switched off: no pod comes to it. And it is ready again. */
+  /** The instance is stopped and the Node is tainted; then the Node is ready again and the taint is removed. */
   Schema.Struct({ type: Schema.tag("cloudNode.shutDown") }),
   Schema.Struct({ type: Schema.tag("cloudNode.returned") }),
-  /** Its deletion failed; the next round looks at it anew. */
+  /** The Node's deletion failed. The next period checks it again. */
   Schema.Struct({ type: Schema.tag("cloudNode.kept"), reason: Schema.String })
 ] as const

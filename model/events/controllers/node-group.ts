@@ -3,23 +3,23 @@ import { Schema } from "effect"
 
 export const NodeGroupEvent = [
   // Chart "node-group.group", entity: the group's name.
-  /** `pods` wait that fit nowhere, and would on `by` more machines of the group: it is asked to have `size`. */
+  /** `pods` unschedulable pods would fit on `by` more machines of the group, so its size is requested to be `size`. */
   Schema.Struct({ type: Schema.tag("nodeGroup.asked"), size: Schema.Number, by: Schema.Number, pods: Schema.Number }),
-  /** The cloud took it: machines are on their way. */
+  /** The cloud accepted the request, and machines are being provisioned. */
   Schema.Struct({ type: Schema.tag("nodeGroup.accepted") }),
-  /** The cloud refused, did not answer, or a machine did not come: the group is left alone for a while. */
+  /** The cloud rejected the request or did not respond, or a machine did not appear. The group backs off. */
   Schema.Struct({ type: Schema.tag("nodeGroup.failed"), reason: Schema.String }),
-  /** All machines have come that were on their way. */
+  /** All requested machines have registered. */
   Schema.Struct({ type: Schema.tag("nodeGroup.completed") }),
   Schema.Struct({ type: Schema.tag("nodeGroup.reopened") }),
 
   // Chart "node-group.node", entity: the Node's name.
-  /** It is mostly empty, and its pods would fit elsewhere. */
+  /** The node is underutilized, and its pods would fit elsewhere. */
   Schema.Struct({ type: Schema.tag("idleNode.seen") }),
   Schema.Struct({ type: Schema.tag("idleNode.needed") }),
-  /** No new pods come, and its own are evicted. */
+  /** The node is tainted against new pods, and its pods are evicted. */
   Schema.Struct({ type: Schema.tag("idleNode.drained") }),
-  /** Its machine is given back. */
+  /** The node's instance is deleted. */
   Schema.Struct({ type: Schema.tag("idleNode.returned") }),
   Schema.Struct({ type: Schema.tag("idleNode.kept"), reason: Schema.String })
 ] as const

@@ -1,11 +1,11 @@
-/** The cloud takes a machine back for good, or its provider has troubles of its own. */
+/** The cloud reclaims a machine permanently, or the provider's API fails. */
 import { Schema } from "effect"
 import { base, lasting } from "#model/events/faults/fields.ts"
 
 export const cloudFaults = [
-  /** Its host is no more, or has been promised to somebody else. */
+  /** The machine's host is gone, or was assigned to another customer. */
   Schema.Struct({ ...base, type: Schema.tag("machine.lose"), machine: Schema.String }),
-  /** Answers only errors, or "too many"; does as it is asked and does not answer; has no room for more machines. */
+  /** The API returns errors, throttles, executes requests without responding, or has no capacity for more machines. */
   Schema.Struct({ ...lasting, type: Schema.tag("cloud.trouble"),
     trouble: Schema.Literals(["failing", "throttling", "silent", "soldOut"]) })
 ] as const

@@ -1,8 +1,8 @@
-/** What every fault has. */
+/** The fields that all faults have. */
 import { Schema } from "effect"
 import { Moment } from "#model/events/moment.ts"
 
-/** `upon`: a moment of the run instead of the time `at_ms`, and counted from then on: see ../faults.ts. */
+/** `upon`: an event trigger, armed from `at_ms` on; see ../faults.ts. */
 export const base = { id: Schema.Number, at_ms: Schema.Number, upon: Schema.optionalKey(Moment) }
-/** How long until the world undoes it; absent: until the liveness phase heals it. */
+/** Without `duration_ms` the fault lasts until a later phase heals it. */
 export const lasting = { ...base, duration_ms: Schema.optionalKey(Schema.Number) }

@@ -1,14 +1,14 @@
-/** A machine goes down with all that is on it, and boots again; or what would switch it on and off fails. */
+/** A machine goes down and boots again, or its power supplies or management controller fail. */
 import { Schema } from "effect"
 import { base, lasting } from "#model/events/faults/fields.ts"
 
 export const powerFaults = [
-  /** One of its two power supplies delivers nothing. It loses its power when neither does. */
+  /** One of the two power supplies fails. The machine loses power if both do. */
   Schema.Struct({ ...lasting, type: Schema.tag("supply.fail"), machine: Schema.String, feed: Schema.Literals(["a", "b"])
   }),
-  /** Its management controller answers nobody; when it ends, the controller is reset and sees nothing for minutes. */
+  /** The BMC stops responding. When the fault ends it is reset, and is unavailable for minutes. */
   Schema.Struct({ ...lasting, type: Schema.tag("bmc.fail"), machine: Schema.String }),
-  /** Somebody has it switched off, and on again when it ends. `heeds`: its operating system does as it is asked. */
+  /** An administrator powers the machine off, and on when the fault ends. `heeds`: the OS shuts down gracefully. */
   Schema.Struct({ ...lasting, type: Schema.tag("machine.switchOff"), machine: Schema.String, heeds: Schema.Boolean }),
   Schema.Struct({ ...lasting, type: Schema.tag("machine.powerLoss"), machine: Schema.String }),
   Schema.Struct({ ...base, type: Schema.tag("machine.kernelPanic"), machine: Schema.String }),

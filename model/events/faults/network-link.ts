@@ -1,4 +1,4 @@
-/** A bad way between two machines. */
+/** The link between two machines is lossy or slow. */
 import { Schema } from "effect"
 import { lasting } from "#model/events/faults/fields.ts"
 

@@ -1,4 +1,4 @@
-/** The registry of images is down. */
+/** The image registry is down. */
 import { Schema } from "effect"
 import { lasting } from "#model/events/faults/fields.ts"
 

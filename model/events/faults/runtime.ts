@@ -1,4 +1,4 @@
-/** The container runtime answers slowly. */
+/** The container runtime responds slowly. */
 import { Schema } from "effect"
 import { lasting } from "#model/events/faults/fields.ts"
 

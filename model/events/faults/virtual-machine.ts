@@ -1,12 +1,12 @@
-/** A virtual machine is brought elsewhere, loses its host, or is to go. */
+/** A virtual machine is migrated, loses its host, or is reclaimed. */
 import { Schema } from "effect"
 import { base, lasting } from "#model/events/faults/fields.ts"
 
 export const vmFaults = [
-  /** Live: it stands still for a moment. */
+  /** Live migration, which pauses the machine briefly. */
   Schema.Struct({ ...base, type: Schema.tag("vm.migrate"), machine: Schema.String }),
-  /** It loses its power with its host. Another host starts it when the fault ends. */
+  /** The host fails, so the machine loses power. Another host starts it when the fault ends. */
   Schema.Struct({ ...lasting, type: Schema.tag("host.fail"), machine: Schema.String }),
-  /** It is told so long before that it will be taken back, and is, unless the fault ends before. */
+  /** The machine gets a termination notice, and is reclaimed after `notice_ms` unless the fault ends first. */
   Schema.Struct({ ...lasting, type: Schema.tag("vm.reclaim"), machine: Schema.String, notice_ms: Schema.Number })
 ] as const

@@ -1,14 +1,17 @@
 /**
- * What is watched reaches a process late: a stream has a window of its own (RFC 9113 §5.2), and one that stands still
- * holds up neither requests nor the other streams of its connection. Who is restarted meanwhile lists anew, and its new
- * watch stands still too. Each event comes in the end, in order, unless the connection ends: then the watch goes on
- * from where it stood, and only a server that no longer knows that revision has it listed anew.
+ * A process's watch stalls. An HTTP/2 stream has its own flow-control window (RFC 9113 §5.2), so other requests and
+ * streams on the connection are unaffected. A process that restarts meanwhile lists again, and its new watch stalls
+ * too. Every event is delivered eventually and in order. If the connection ends, the watch resumes from its last
+ * revision, and relists only if the server no longer has that revision.
  */
 import { Schema } from "effect"
 import { lasting } from "#model/events/faults/fields.ts"
 
 export const watchFaults = [
-  /** `resource`: only watches of that one. An API server's are those of etcd, which share one stream. */
+  /**
+   * `resource`: only watches of that resource. For an API server the fault affects its etcd watches, which share one
+   * stream.
+   */
   Schema.Struct({ ...lasting, type: Schema.tag("watch.hold"), process: Schema.String,
     resource: Schema.optionalKey(Schema.String) })
 ] as const

@@ -1,4 +1,4 @@
-/** The account `default` of a namespace is deleted: `name`. */
+/** Deletes the `default` ServiceAccount of the namespace `name`. */
 import { Schema } from "effect"
 import { named } from "#model/events/operations/fields.ts"
 

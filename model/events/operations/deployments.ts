@@ -1,4 +1,4 @@
-/** A Deployment is made, scaled, given another template, paused, resumed or deleted. */
+/** Creates, scales, updates, pauses, resumes or deletes a Deployment. */
 import { Schema } from "effect"
 import { json } from "#model/events/json.ts"
 import { cascade, named, PodSpec } from "#model/events/operations/fields.ts"
@@ -14,7 +14,7 @@ export const deploymentOperations = [
   Schema.Struct({ ...named, type: Schema.tag("deployment.scale"), replicas: Schema.Number }),
   Schema.Struct({ ...named, type: Schema.tag("deployment.update"), template: PodSpec }),
   Schema.Struct({ ...named, type: Schema.tag("deployment.pause"), paused: Schema.Boolean }),
-  /** Somebody else makes a ReplicaSet that looks like one of its own. */
+  /** Creates a ReplicaSet that looks like one of the Deployment's own. */
   Schema.Struct({ ...named, type: Schema.tag("deployment.imitate"), replicas: Schema.Number }),
   Schema.Struct({ ...named, type: Schema.tag("deployment.delete"), policy: cascade })
 ] as const

@@ -1,4 +1,4 @@
-/** A finalizer of the user's own is added or removed. */
+/** Adds or removes the users' finalizer. */
 import { Schema } from "effect"
 import { named } from "#model/events/operations/fields.ts"
 

@@ -1,4 +1,4 @@
-/** A Job is made, gets more or less to do, is suspended, resumed or deleted. */
+/** Creates, scales, suspends, resumes or deletes a Job. */
 import { Schema } from "effect"
 import { json } from "#model/events/json.ts"
 import { named } from "#model/events/operations/fields.ts"
@@ -8,7 +8,7 @@ type GivenJobSpec = NonNullable<GivenJob["spec"]>
 
 export const jobOperations = [
   Schema.Struct({ ...named, type: Schema.tag("job.create"), spec: json<GivenJobSpec>() }),
-  /** Of an Indexed Job its completions go with them. */
+  /** For an Indexed Job this sets `completions` too. */
   Schema.Struct({ ...named, type: Schema.tag("job.scale"), parallelism: Schema.Number }),
   Schema.Struct({ ...named, type: Schema.tag("job.suspend"), suspend: Schema.Boolean }),
   Schema.Struct({ ...named, type: Schema.tag("job.delete"),

@@ -1,4 +1,4 @@
-/** Somebody logs on to a node and writes down what is to run there, or no longer. */
+/** Writes or removes a static pod manifest on a node. */
 import { Schema } from "effect"
 import { named, PodSpec } from "#model/events/operations/fields.ts"
 

@@ -1,4 +1,4 @@
-/** A node is closed for new pods, or opened again. */
+/** Cordons or uncordons a node. */
 import { Schema } from "effect"
 import { base } from "#model/events/operations/fields.ts"
 

@@ -1,6 +1,6 @@
 /**
- * A node is marked as one that has something special, or no longer. `zone`: instead it is said to be there; nobody
- * draws that, since whoever moves a node in earnest makes it anew.
+ * Adds or removes a label of a node. With `zone` it changes the zone label instead; that is never generated, because a
+ * node that really moves is recreated.
  */
 import { Schema } from "effect"
 import { base } from "#model/events/operations/fields.ts"

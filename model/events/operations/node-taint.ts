@@ -3,9 +3,9 @@ import { Schema } from "effect"
 import { base } from "#model/events/operations/fields.ts"
 
 export const taintings = [
-  /** Asks pods to prefer other nodes, or no longer. */
+  /** Adds or removes a PreferNoSchedule taint. */
   Schema.Struct({ ...base, type: Schema.tag("node.avoid"), node: Schema.String, present: Schema.Boolean }),
-  /** With NoExecute: whatever does not tolerate the key must go. */
+  /** Adds or removes a NoExecute taint. */
   Schema.Struct({ ...base, type: Schema.tag("node.taint"), node: Schema.String, key: Schema.String,
     present: Schema.Boolean })
 ] as const

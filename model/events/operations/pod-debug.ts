@@ -1,4 +1,4 @@
-/** Somebody looks into a pod that runs, with a container that is there for that alone. */
+/** Adds an ephemeral container to a running pod. */
 import { Schema } from "effect"
 import { named } from "#model/events/operations/fields.ts"
 

@@ -1,4 +1,4 @@
-/** A pod is deleted. */
+/** Deletes a pod. */
 import { Schema } from "effect"
 import { named } from "#model/events/operations/fields.ts"
 

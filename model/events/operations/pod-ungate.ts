@@ -1,4 +1,4 @@
-/** A pod's scheduling gates are taken away. */
+/** Removes a pod's scheduling gates. */
 import { Schema } from "effect"
 import { named } from "#model/events/operations/fields.ts"
 

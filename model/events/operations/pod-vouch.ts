@@ -1,4 +1,4 @@
-/** Somebody sets the condition that a pod's readiness gate asks for, or takes it back. */
+/** Sets the condition of a pod's readiness gate. */
 import { Schema } from "effect"
 import { named } from "#model/events/operations/fields.ts"
 

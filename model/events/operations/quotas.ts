@@ -1,4 +1,4 @@
-/** A ResourceQuota or a LimitRange is made, changed or deleted. */
+/** Creates, changes or deletes a ResourceQuota or a LimitRange. */
 import { Schema } from "effect"
 import { json } from "#model/events/json.ts"
 import { named } from "#model/events/operations/fields.ts"
@@ -7,10 +7,10 @@ import type { ResourceQuotaSpec } from "#model/objects/resource-quota.ts"
 
 export const quotaOperations = [
   Schema.Struct({ ...named, type: Schema.tag("quota.create"), spec: json<ResourceQuotaSpec>() }),
-  /** It allows as much as that from now on. */
+  /** Sets the quota's hard limits. */
   Schema.Struct({ ...named, type: Schema.tag("quota.change"), hard: json<NonNullable<ResourceQuotaSpec["hard"]>>() }),
   Schema.Struct({ ...named, type: Schema.tag("quota.delete") }),
-  /** So many pods of a new ReplicaSet and so many of the user's own want in at once, by whichever API server. */
+  /** Creates a ReplicaSet and bare pods at once, which compete for the quota. */
   Schema.Struct({ ...named, type: Schema.tag("quota.crowd"), replicas: Schema.Number, pods: Schema.Number }),
   Schema.Struct({ ...named, type: Schema.tag("range.create"), limits: json<ReadonlyArray<LimitRangeItem>>() }),
   Schema.Struct({ ...named, type: Schema.tag("range.delete") })

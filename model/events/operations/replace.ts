@@ -1,4 +1,4 @@
-/** kubectl replace --force: an object is deleted and made anew, as it was. */
+/** kubectl replace --force: deletes an object and recreates it unchanged. */
 import { Schema } from "effect"
 import { named } from "#model/events/operations/fields.ts"
 

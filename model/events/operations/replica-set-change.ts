@@ -1,4 +1,4 @@
-/** A ReplicaSet is scaled, or gets another template. */
+/** Scales a ReplicaSet, or changes its template. */
 import { Schema } from "effect"
 import { named, PodSpec } from "#model/events/operations/fields.ts"
 

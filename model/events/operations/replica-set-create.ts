@@ -1,4 +1,4 @@
-/** A ReplicaSet is made. */
+/** Creates a ReplicaSet. */
 import { Schema } from "effect"
 import { held, named, PodSpec } from "#model/events/operations/fields.ts"
 

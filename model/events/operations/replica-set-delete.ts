@@ -1,4 +1,4 @@
-/** A ReplicaSet is deleted. */
+/** Deletes a ReplicaSet. */
 import { Schema } from "effect"
 import { cascade, named } from "#model/events/operations/fields.ts"
 

@@ -1,4 +1,4 @@
-/** A Service gets other pods, or becomes one of another type. */
+/** Changes a Service's selector or type. */
 import { Schema } from "effect"
 import { named } from "#model/events/operations/fields.ts"
 

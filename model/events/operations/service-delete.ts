@@ -1,4 +1,4 @@
-/** A Service is deleted. */
+/** Deletes a Service. */
 import { Schema } from "effect"
 import { cascade, named } from "#model/events/operations/fields.ts"
 

@@ -1,11 +1,11 @@
-/** Programs read files that say what a ConfigMap says, and share a directory. */
+/** Operations on ConfigMaps, and on pods that mount them and share an emptyDir. */
 import { Schema } from "effect"
 import { named } from "#model/events/operations/fields.ts"
 
 export const settingsOperations = [
-  /** Made, or changed: it says that value from then on. */
+  /** Creates or updates the ConfigMap. */
   Schema.Struct({ ...named, type: Schema.tag("settings.write"), value: Schema.String }),
-  /** A pod of two containers that read them. `limit`: of the directory that they share. */
+  /** Creates a pod with two containers that read the ConfigMap. `limit`: the sizeLimit of their emptyDir. */
   Schema.Struct({ ...named, type: Schema.tag("reader.create"), settings: Schema.String,
     limit: Schema.optionalKey(Schema.String) }),
   Schema.Struct({ ...named, type: Schema.tag("reader.delete") })

@@ -1,10 +1,10 @@
-/** The nodes of a whole zone. */
+/** Creates or deletes the Nodes of a whole zone. */
 import { Schema } from "effect"
 import { base } from "#model/events/operations/fields.ts"
 
 export const zoneOperations = [
-  /** Announced before there are machines for them. */
+  /** Creates Nodes that have no machines. */
   Schema.Struct({ ...base, type: Schema.tag("nodes.create"), zone: Schema.String, count: Schema.Number }),
-  /** Every node that the API has of a zone. */
+  /** Deletes every Node of the zone. */
   Schema.Struct({ ...base, type: Schema.tag("nodes.delete"), zone: Schema.String })
 ] as const

@@ -1,6 +1,6 @@
 /**
- * Timers and bounds of the controller of node groups. Sources: kubernetes/autoscaler, cluster-autoscaler FAQ.md and
- * main.go, 2026-08. Where a flag differs from its default, Plimsoll's clusters set it so: they live for minutes.
+ * Timers and bounds of the cluster autoscaler. Sources: kubernetes/autoscaler, cluster-autoscaler FAQ.md and main.go,
+ * 2026-08. Some flags are set below their defaults, because runs last only minutes.
  */
 export const scanInterval_ms = 10_000 // --scan-interval
 export const newPodAge_ms = 2_000 // unschedulablePodTimeBuffer; core/static_autoscaler.go

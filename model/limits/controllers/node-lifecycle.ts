@@ -1,7 +1,7 @@
-/** Timers and bounds of node-lifecycle. Those that others share stand in model/limits.ts. */
+/** Timers and bounds of node-lifecycle. Those that other components share are in model/limits.ts. */
 
 export const nodeStartupGracePeriod_ms = 60_000 // --node-startup-grace-period; nodelifecycle/config, v1.36
-export const lateHeartbeat_ms = 25_000 // ASSUMED: half of the grace; from here on Plimsoll tells that a node is late
+export const lateHeartbeat_ms = 25_000 // ASSUMED: half the grace period; the controller then records nodeHealth.late
 export const excludeDisruptionLabel = "node.kubernetes.io/exclude-disruption" // node_lifecycle_controller.go, v1.36
 export const nodeEvictionRate_per_s = 0.1 // --node-eviction-rate; kube-controller-manager options, v1.36
 export const secondaryNodeEvictionRate_per_s = 0.01 // --secondary-node-eviction-rate; same

@@ -1,4 +1,4 @@
-/** Timers and bounds of the controller that gives Services their load balancers. Source: cloud-provider, v0.36. */
+/** Timers and bounds of the Service controller, which manages load balancers. Source: cloud-provider, v0.36. */
 export const cleanupFinalizer = "service.kubernetes.io/load-balancer-cleanup" // service/helpers/helper.go
 export const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers" // core/v1 well_known_labels.go
 export const workers = 1 // --concurrent-service-syncs; controllers/service/config/v1alpha1/defaults.go

@@ -4,7 +4,7 @@
  */
 export type Indexes = ReadonlySet<number>
 
-/** Below `completions`; what cannot be read is left out. */
+/** The indexes below `completions`. Malformed intervals are skipped. */
 export const indexesOf = (text: string, completions: number): Set<number> => {
   const found = new Set<number>()
   for (const interval of text === "" ? [] : text.split(",")) {
@@ -14,7 +14,7 @@ export const indexesOf = (text: string, completions: number): Set<number> => {
   return found
 }
 
-/** Two neighbours are two numbers, three and more an interval. */
+/** Writes two consecutive indexes as two numbers, and three or more as an interval. */
 export const textOf = (indexes: Indexes): string => {
   const sorted = [...indexes].sort((a, b) => a - b)
   const intervals: Array<[from: number, to: number]> = []
@@ -43,7 +43,7 @@ const intervalOf = (text: string, completions: number): Interval | string => {
   return ends.length === 2 && from! >= to! ? `non-increasing order, previous: ${from}, current: ${to}` : [from!, to!]
 }
 
-/** How many there are, or what is wrong with the text. */
+/** The number of indexes, or an error message. */
 export const countOf = (text: string, completions: number): number | string => {
   let count = 0
   let last = -Infinity

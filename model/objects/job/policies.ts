@@ -1,5 +1,5 @@
 /**
- * What a Job may say of failed pods and of when it has succeeded.
+ * Validates a Job's podFailurePolicy and successPolicy.
  * Source: kubernetes apis/batch/validation validatePodFailurePolicy, validateSuccessPolicy, v1.36.
  */
 import {

@@ -1,5 +1,5 @@
 /**
- * What a Job may ask for, and what of it an update may change.
+ * Validates a Job's spec, and updates to it.
  * Source: kubernetes apis/batch/validation ValidateJob, ValidateJobSpecUpdate; registry/batch/job/strategy.go
  * validationOptionsForJob, v1.36.
  */
@@ -25,7 +25,7 @@ const manyCompletions = 100_000 // completionsSoftLimit
 const parallelismOfMany_max = 10_000 // parallelismLimitForHighCompletions
 const failedIndexesOfMany_max = 10_000 // maxFailedIndexesLimitForHighCompletions
 
-/** The labels by which a Job finds its pods are those that the server gave them. */
+/** Validates the generated selector and labels. */
 const validateGenerated = ({ metadata: { name, uid }, spec }: Job): Causes => {
   if (spec.manualSelector) return []
   const expected = { [legacyUidLabel]: uid, [legacyNameLabel]: name, [uidLabel]: uid, [nameLabel]: name }
@@ -126,7 +126,7 @@ const validateSpec = (spec: JobSpec): Causes => {
 
 export const validateJob = (job: Job): Causes => {
   const { metadata, spec } = job
-  // Those that it took over from its template are complained about there.
+  // Labels that came from the template are reported at the template's path.
   const { labels, ...unlabelled } = metadata
   const meta = labels === spec.template.metadata.labels ? unlabelled : metadata
   const hostname = `${metadata.name}-${(spec.completions ?? 0) - 1}`
@@ -137,7 +137,7 @@ export const validateJob = (job: Job): Causes => {
   ]
 }
 
-/** Where pods may be placed is open while none has been made, or all are gone. */
+/** The template's scheduling fields are mutable while the Job has no pods. */
 const placedAs = (old: PodTemplate, template: PodTemplate): PodTemplate => {
   const { affinity, nodeSelector: _selector, schedulingGates: _gates, tolerations: _tolerations, ...rest } = old.spec
   const { affinity: wanted, nodeSelector, schedulingGates, tolerations } = template.spec

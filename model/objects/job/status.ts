@@ -1,6 +1,6 @@
 /**
- * What the status of a Job may say. Since anybody may manage Jobs, the API server itself refuses what clients could not
- * rely on; of what was wrong before only what changes is asked.
+ * Validates a Job's status. Any controller may manage Jobs, so the API server enforces what clients rely on. Only the
+ * fields that change are validated.
  *
  * Source: kubernetes apis/batch/validation validateJobStatus, ValidateJobStatusUpdate; registry/batch/job/strategy.go
  * getStatusValidationOptions, v1.36.
@@ -29,7 +29,7 @@ const validateUncounted = ({ uncountedTerminatedPods: uncounted = {} }: JobStatu
   }))
 }
 
-/** Which of its statements are new. */
+/** The parts of the status that this update changes. */
 const newsOf = (job: Job, existing: Job) => {
   const flips = (type: string): boolean => hasCondition(job.status, type) !== hasCondition(existing.status, type)
   const changes = (field: keyof JobStatus): boolean => !equal(job.status[field], existing.status[field])
@@ -108,7 +108,7 @@ const validateIndexes = (job: Job, existing: Job): Causes => {
   ]
 }
 
-/** What was decided or counted stays so. */
+/** Terminal conditions and counters may not be taken back. */
 const validateMemory = ({ spec, status }: Job, existing: Job): Causes => {
   const old = existing.status
   const keeps = (type: string): boolean => !hasCondition(old, type) || hasCondition(status, type)

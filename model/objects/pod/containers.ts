@@ -1,6 +1,6 @@
 /**
- * What the containers of a pod must be. Source: validateContainers, validateInitContainers, validateContainerCommon and
- * those under them in kubernetes apis/core/validation/validation.go, v1.36.
+ * Validates a pod's containers. Source: validateContainers, validateInitContainers, validateContainerCommon and their
+ * callees in kubernetes apis/core/validation/validation.go, v1.36.
  *
  * Deviates: A container's security context, resize policy, sub-paths and devices are not validated.
  */
@@ -98,7 +98,7 @@ const validateCommon = (container: Container, volumes: ReadonlySet<string>, fiel
   ]
 }
 
-/** Ports of the host: nobody else on the pod may have one. */
+/** No two containers of a pod may use the same host port. */
 const validateHostPorts = (containers: ReadonlyArray<Container>, field: string): Causes => {
   const taken = new Set<string>()
   return containers.flatMap(({ ports = [] }, i) => ports.flatMap(({ hostIP = "", hostPort = 0, protocol = "" }, p) => {

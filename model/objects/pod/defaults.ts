@@ -1,17 +1,17 @@
 /**
- * What stands for what a client leaves out of a pod, or of a template.
+ * The defaults of a pod or a pod template.
  * Source: kubernetes apis/core/v1/defaults.go (SetDefaults_Pod, _PodSpec, _Container, _Probe, _Volume …) and
- * zz_generated.defaults.go; conversion.go (a negative grace is 1 s); apis/core/v1/helper/qos, v1.36.
+ * zz_generated.defaults.go; conversion.go (a negative grace period becomes 1 s); apis/core/v1/helper/qos, v1.36.
  *
- * Each list and struct that is complete already comes out as it went in, and what was completed is remembered, so that
- * pods of one template share their parts.
+ * A list or struct that needs no defaults keeps its identity, and results are cached, so that the pods of one template
+ * share their parts.
  */
 import { terminationGracePeriod_s } from "#model/limits.ts"
 import type { Container, GivenContainer, GivenPodSpec, Pod, PodSpec, PodStatus } from "#model/objects/pod.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** The value with those of the fields that it lacks. */
+/** Adds the fields that the value lacks. */
 const withFields = <T extends object>(given: T, fields: Fields): T => {
   let made: Record<string, unknown> | undefined
   for (const name in fields) {
@@ -21,13 +21,13 @@ const withFields = <T extends object>(given: T, fields: Fields): T => {
   }
   return (made ?? given) as T
 }
-/** The list with each element completed. */
+/** Defaults each element of a list. */
 const eachOf = <T>(list: ReadonlyArray<T> | undefined, complete: (one: T) => T): ReadonlyArray<T> | undefined => {
   if (list === undefined) return undefined
   const made = list.map(complete)
   return made.every((one, i) => one === list[i]) ? list : made
 }
-/** The struct with those of its parts replaced that changed. */
+/** Replaces the parts that changed, and returns the same struct if none did. */
 const withParts = <T extends object>(given: T, parts: Fields): T => {
   let made: Record<string, unknown> | undefined
   for (const name in parts) {
@@ -43,7 +43,7 @@ const get = (given: Probe["httpGet"]): Probe["httpGet"] =>
   given === undefined ? undefined : withFields(given, { path: "/", scheme: "HTTP" })
 const probe = (given: Probe | undefined): Probe | undefined => {
   if (given === undefined) return undefined
-  // Go tells none from 0 in one field alone.
+  // Only terminationGracePeriodSeconds is a pointer in Go, so only there 0 differs from absent.
   const zeroAsAbsent = Object.fromEntries(Object.entries(given)
     .filter(([name, value]) => value !== 0 || name === "terminationGracePeriodSeconds")) as Probe
   const { grpc } = given
@@ -103,11 +103,11 @@ const volume = (given: Volume): Volume => {
 
 const filled = new WeakMap<object, PodSpec>()
 
-/** Of a pod and of a template. The same given spec gives the same stored one. */
+/** Defaults the spec of a pod or a template. The same input gives the same instance. */
 export const defaultPodSpec = (given: GivenPodSpec): PodSpec => {
   const before = filled.get(given)
   if (before !== undefined) return before
-  // The old name of the account's field always says the same.
+  // The deprecated field serviceAccount mirrors serviceAccountName.
   const serviceAccountName = given.serviceAccountName ?? given.serviceAccount
   const parts = withParts(given, {
     containers: eachOf(given.containers ?? [], container), initContainers: eachOf(given.initContainers, container),
@@ -123,14 +123,14 @@ export const defaultPodSpec = (given: GivenPodSpec): PodSpec => {
   return spec
 }
 
-/** Of a pod, not of a template: what it may use, it asks for. */
+/** Defaults requests to limits, in pods but not in templates. */
 const asking = (one: Container): Container => {
   const { limits, requests } = one.resources
   if (limits === undefined) return one
   const asked = withFields(requests ?? {}, limits)
   return asked === requests ? one : { ...one, resources: { ...one.resources, requests: asked } }
 }
-/** Of a pod on the host's network: its ports are the host's. */
+/** Defaults hostPort to containerPort, for a pod with hostNetwork. */
 const hosting = (one: Container): Container => withParts(one, {
   ports: eachOf(one.ports, (port) => (port.hostPort ?? 0) === 0 ? { ...port, hostPort: port.containerPort } : port)
 })

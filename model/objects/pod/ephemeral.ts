@@ -1,5 +1,5 @@
 /**
- * Containers that somebody adds to a pod that runs, to look at it: `kubectl debug`. They stay in its spec.
+ * Validates ephemeral containers, which `kubectl debug` adds to a running pod. They cannot be removed.
  * Source: validateEphemeralContainers and ValidatePodEphemeralContainersUpdate in apis/core/validation/validation.go;
  * podEphemeralContainersStrategy in registry/core/pod/strategy.go, v1.36.
  */
@@ -9,7 +9,7 @@ import { dnsLabel } from "#model/objects/names.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 
 const field = "spec.ephemeralContainers"
-/** Nobody should rely on them. */
+/** The fields that an ephemeral container may not set. */
 const unfit = ["ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle", "restartPolicy"] as const
 const why = "cannot be set for an Ephemeral Container"
 
@@ -21,14 +21,14 @@ const validateOne = (one: Container, at: string, others: ReadonlyArray<{ readonl
   ...(Object.keys(one.resources).length === 0 ? [] : [forbidden(`${at}.resources`, why)])
 ]
 
-/** Nothing else of the pod may be written there. */
+/** The subresource ignores all other changes to the pod. */
 export const withEphemeral = (pod: Pod, existing: Pod): Pod => {
   const { ephemeralContainers } = pod.spec
   return { ...pod, metadata: { ...existing.metadata, resourceVersion: pod.metadata.resourceVersion },
     spec: { ...existing.spec, ...(ephemeralContainers === undefined ? {} : { ephemeralContainers }) } }
 }
 
-/** They may be added, not changed and not taken away. */
+/** Ephemeral containers may be added, but not changed or removed. */
 export const validateEphemeral = ({ spec }: Pod, existing: Pod): Causes => {
   const { containers, ephemeralContainers: now = [], initContainers = [] } = spec
   const kept = (existing.spec.ephemeralContainers ?? []).flatMap((old): Causes => {

@@ -1,4 +1,4 @@
-/** Probes and hooks that an API server refuses, by the fields that it names. */
+/** Probes and hooks that the API server rejects, with the fields that it names. */
 import { expect, it } from "vitest"
 import type { GivenContainer } from "#model/objects/pod.ts"
 import { defaultPodSpec } from "#model/objects/pod/defaults.ts"

@@ -1,6 +1,6 @@
 /**
- * What a container is asked from outside must be: probes, and hooks at its start and end. Source: validateProbe,
- * validateLifecycle, validateHandler and those under them in kubernetes apis/core/validation/validation.go, v1.36.
+ * Validates probes and lifecycle hooks. Source: validateProbe, validateLifecycle, validateHandler and their callees in
+ * kubernetes apis/core/validation/validation.go, v1.36.
  *
  * Deviates: Stop signals are not validated.
  */
@@ -34,7 +34,7 @@ const validateOne = ({ exec, grpc, httpGet, sleep, tcpSocket }: Handler, grace_s
       `must be non-negative and less than terminationGracePeriodSeconds (${grace_s})`)]
 }
 
-/** In the order in which they are looked at: the first one counts. */
+/** In Kubernetes' order of validation. The first one that is set counts. */
 const kinds = ["exec", "httpGet", "tcpSocket", "grpc", "sleep"] as const
 const validateHandler = (handler: Handler, grace_s: number, field: string): Causes => {
   const given = kinds.filter((one) => handler[one] !== undefined)
@@ -63,7 +63,7 @@ const validateProbe = (probe: Probe | undefined, field: string, isReadiness: boo
   ]
 }
 
-/** `grace_s`: of the pod; no pause may be longer. */
+/** `grace_s`: the pod's grace period, which a sleep action may not exceed. */
 export const validateHandlers = (container: Container, grace_s: number, field: string): Causes => {
   const { lifecycle: { postStart, preStop } = {}, livenessProbe, readinessProbe, startupProbe } = container
   return [

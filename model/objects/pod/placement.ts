@@ -1,5 +1,5 @@
 /**
- * What of a pod's spec says where it may run: tolerations, affinities, spread constraints, gates.
+ * Validates a pod's tolerations, affinities, topology spread constraints and scheduling gates.
  * Source: ValidateTolerations, validateAffinity, validateTopologySpreadConstraints, validateSchedulingGates in
  * kubernetes apis/core/validation/validation.go, v1.36.
  */
@@ -63,7 +63,7 @@ const validateRequirement = ({ key, operator, values = [] }: Requirement, field:
     ...values.flatMap((one, i) => each(`${field}.values[${i}]`, one, labelValue(one)))
   ]
 }
-/** Of its fields only the name can be asked for, as one of one. */
+/** A field selector may only match metadata.name, with exactly one value. */
 const validateFieldRequirement = ({ key, operator, values = [] }: Requirement, field: string): Causes => [
   ...(operator !== "In" && operator !== "NotIn"
     ? [invalidValue(`${field}.operator`, operator, "not a valid selector operator")]

@@ -1,5 +1,5 @@
 /**
- * What the spec of a pod, or of a template, must be. Source: ValidatePodSpec and those under it in kubernetes
+ * Validates the spec of a pod or a template. Source: ValidatePodSpec and its callees in kubernetes
  * apis/core/validation/validation.go, v1.36.
  *
  * Deviates: A pod's security context, resource claims, host aliases, overhead and Windows fields are not validated. Of
@@ -17,7 +17,7 @@ import { validateAffinity, validateGates, validateSpread, validateTolerations } 
 type Volume = NonNullable<PodSpec["volumes"]>[number]
 
 const sourcesOf = ({ name: _name, ...sources }: Volume): ReadonlyArray<string> => Object.keys(sources)
-/** In the order in which Kubernetes looks: the first that is there may stay. */
+/** Kubernetes' order of validation. The first source that is set is accepted, and any further one is an error. */
 const sourceOrder = ["emptyDir", "hostPath", "gitRepo", "gcePersistentDisk", "awsElasticBlockStore", "secret", "nfs",
   "iscsi", "glusterfs", "persistentVolumeClaim", "rbd", "flexVolume", "cinder", "cephfs", "flocker", "downwardAPI",
   "fc", "azureFile", "configMap", "projected", "csi", "ephemeral", "image"]
@@ -32,13 +32,13 @@ const validateVolume = (volume: Volume, earlier: ReadonlyArray<Volume>, field: s
   ]
 }
 
-/** What is lawful is remembered by the lists that pods of one template share. */
+/** Caches valid specs by the lists that the pods of one template share. */
 const lawful = new WeakMap<object, PodSpec["volumes"]>()
 const noVolumes: NonNullable<PodSpec["volumes"]> = []
 
 const validateParts = (spec: PodSpec, field: string): Causes => {
   const volumes = spec.volumes ?? noVolumes
-  // How long a hook may take depends on the rest of the spec.
+  // A hook's validity depends on the pod's grace period, so it is not cached.
   const isPlain = spec.initContainers === undefined && spec.containers.every((one) => one.lifecycle === undefined)
   if (isPlain && lawful.get(spec.containers) === volumes) return []
   const names = new Set(volumes.map(({ name }) => name))

@@ -1,6 +1,6 @@
 /**
- * Static pods: what a machine's own disk says is to run there. No API server decides on them; it has a mirror of each,
- * to look at. Source: pkg/kubelet/config/common.go applyDefaults, types/pod_update.go, v1.36.
+ * Static pods, which a kubelet runs from manifests on its disk. The API server has only a read-only mirror pod for
+ * each. Source: pkg/kubelet/config/common.go applyDefaults, types/pod_update.go, v1.36.
  */
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
 import { defaultPod, qosClassOf } from "#model/objects/pod/defaults.ts"
@@ -10,7 +10,7 @@ export interface Manifest {
   readonly spec: GivenPodSpec
 }
 /** Deviates: All static pods are in one namespace. */
-/** It goes last: nobody evicts it, and others have to make room for it. Source: types/pod_update.go IsCriticalPod. */
+/** A critical pod is never evicted, and preempts other pods. Source: types/pod_update.go IsCriticalPod. */
 export const isCritical = (pod: Pick<Pod, "metadata" | "spec">): boolean =>
   isStatic(pod) || isMirror(pod) || (pod.spec.priority ?? 0) >= systemCriticalPriority
 const systemCriticalPriority = 2_000_000_000 // SystemCriticalPriority; pkg/apis/scheduling/types.go, v1.36
@@ -20,7 +20,7 @@ const sourceKey = "kubernetes.io/config.source"
 const hashKey = "kubernetes.io/config.hash"
 export const mirrorKey = "kubernetes.io/config.mirror"
 
-/** Of an object of the API: it shows a static pod, and whatever becomes of it the pod runs on. */
+/** True of a mirror pod. The static pod keeps running whatever happens to its mirror. */
 export const isMirror = ({ metadata: { annotations } }: Pick<Pod, "metadata">): boolean =>
   annotations?.[mirrorKey] !== undefined
 export const isStatic = (pod: Pick<Pod, "metadata">): boolean =>
@@ -28,14 +28,16 @@ export const isStatic = (pod: Pick<Pod, "metadata">): boolean =>
 
 export const staticName = (manifest: string, node: string): string => `${manifest}-${node}`
 
-/** FNV-1a; four of them make as long a text as upstream's. */
+/** FNV-1a. Four of these hashes are as long as upstream's. */
 const hash = (text: string, basis: number): string => {
   let value = basis
   for (let i = 0; i < text.length; i++) value = Math.imul(value ^ text.charCodeAt(i), 0x0100_0193)
   return (value >>> 0).toString(16).padStart(8, "0")
 }
 
-/** The pod of a manifest: another one as soon as a letter of it changes, the same one if it comes back. */
+/**
+ * The pod of a manifest. Its uid is a hash, so any change gives a new pod, and the same manifest gives the same one.
+ */
 export const staticPod = ({ name, spec: given }: Manifest, node: string): Pod => {
   const text = JSON.stringify([node, name, given])
   const uid = [0x811c_9dc5, 1, 2, 3].map((basis) => hash(text, basis)).join("")

@@ -1,5 +1,5 @@
 /**
- * The template of pods that other kinds carry.
+ * Defaults and validates a pod template.
  * Source: kubernetes apis/core/validation ValidatePodTemplateSpec, v1.36.
  */
 import { type Causes, forbidden } from "#model/objects/causes.ts"

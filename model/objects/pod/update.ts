@@ -1,6 +1,6 @@
 /**
- * What a write may change of a pod that is there, and of its status. Source: ValidatePodUpdate, ValidatePodStatusUpdate
- * and those under them in kubernetes apis/core/validation/validation.go, v1.36.
+ * Validates updates of a pod's spec and status. Source: ValidatePodUpdate, ValidatePodStatusUpdate and their callees in
+ * kubernetes apis/core/validation/validation.go, v1.36.
  */
 import { type Cause, type Causes, each, forbidden, immutable, invalidValue } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -45,7 +45,7 @@ const validateSelectorGrowth = (after: PodSpec["nodeSelector"] = {}, before: Pod
 type NodeAffinity = NonNullable<PodSpec["affinity"]>["nodeAffinity"]
 const needs = (affinity: NodeAffinity): ReadonlyArray<NodeSelectorTerm> | undefined =>
   affinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms
-/** And its required node affinity may get stricter: more expressions in each term. */
+/** While gated, a pod's required node affinity may gain expressions in each term. */
 const validateAffinityGrowth = (after: NodeAffinity, before: NodeAffinity): Causes => {
   const field = "spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution"
   const [now, old] = [needs(after), needs(before)]
@@ -65,7 +65,7 @@ const validateAffinityGrowth = (after: NodeAffinity, before: NodeAffinity): Caus
   })
 }
 
-/** With what may change put back as it was. */
+/** The new spec with its mutable fields reset to their old values. */
 const putBack = (after: PodSpec, before: PodSpec): { readonly spec: PodSpec; readonly causes: Causes } => {
   const images = <C extends { readonly image: string }>(
     now: ReadonlyArray<C>, old: ReadonlyArray<C>
@@ -95,7 +95,7 @@ const putBack = (after: PodSpec, before: PodSpec): { readonly spec: PodSpec; rea
   return { spec, causes }
 }
 
-/** What of the spec may change. `after` has passed for itself. */
+/** Validates a change of the spec. `after` must be valid by itself. */
 const validateSpecUpdate = (after: PodSpec, before: PodSpec): Causes => {
   const lists = ["containers", "initContainers"] as const
   const causes: Array<Cause> = []
@@ -121,7 +121,7 @@ export const validatePodUpdate = (pod: Pod, existing: Pod): Causes => [
     : [...validatePodSpec(pod.spec, "spec"), ...validateSpecUpdate(pod.spec, existing.spec)])
 ]
 
-/** What has ended for good does not come back. */
+/** A container that has terminated and may not restart must stay terminated. */
 const validateEnded = (
   after: ReadonlyArray<ContainerStatus> = [], before: ReadonlyArray<ContainerStatus> = [], spec: PodSpec
 ): Causes => {
@@ -136,7 +136,7 @@ const validateEnded = (
 }
 const systemConditions = ["PodScheduled", "Ready", "Initialized"]
 
-/** Of a write to the status: metadata of a pod is fair, its status is the new one. */
+/** Validates a write to the status subresource, which may also change the metadata. */
 export const validatePodStatusUpdate = (pod: Pod, existing: Pod): Causes => {
   const { conditions = [], containerStatuses, nominatedNodeName = "", qosClass } = pod.status
   const before = existing.status

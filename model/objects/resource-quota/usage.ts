@@ -1,5 +1,5 @@
 /**
- * What an object takes of a quota: asked by the API server that lets it in, and by the controller that counts anew.
+ * An object's quota usage, for admission and for the quota controller.
  *
  * Source: apiserver pkg/quota/v1/{resources,generic/evaluator}.go; kubernetes pkg/quota/v1/evaluator/core
  * {pods,services,registry}.go, v1.36.
@@ -47,7 +47,7 @@ const isOfPods = (name: string): boolean => ofPods.has(name) || name.startsWith(
   || (name.startsWith(requested) && (name.startsWith(hugePages, requested.length)
     || isExtended(name.slice(requested.length))))
 
-/** In the words of quotas. */
+/** Converts requests and limits to quota resource names. */
 const inWords = (requests: Quantities, limits: Quantities): Quantities => {
   const amounts: Record<string, string> = { pods: "1" }
   for (const [name, amount] of Object.entries(requests)) {
@@ -59,7 +59,7 @@ const inWords = (requests: Quantities, limits: Quantities): Quantities => {
 }
 const most = (a: string, b: string): string => compareQuantities(a, b) < 0 ? b : a
 
-/** By the containers, which pods of one template share. */
+/** Cached by the containers, which the pods of one template share. */
 const taken = new WeakMap<object, Quantities>()
 const takenBy = (spec: PodSpec): Quantities => {
   const before = taken.get(spec)
@@ -73,7 +73,7 @@ const takenBy = (spec: PodSpec): Quantities => {
   return made
 }
 
-/** Whoever has ended takes nothing, nor who should be gone by now: its node may be lost. */
+/** A pod is not charged in a terminal phase, nor after its deletion grace period, since its node may be lost. */
 export const isCharged = ({ metadata, status: { phase } }: Pod, now_ms: number): boolean => {
   const { deletionGracePeriodSeconds: grace_s, deletionTimestamp } = metadata
   return phase !== "Failed" && phase !== "Succeeded" && (deletionTimestamp === undefined || grace_s === undefined
@@ -88,7 +88,7 @@ const ofService = ({ spec: { allocateLoadBalancerNodePorts, ports = [], type } }
     "services.loadbalancers": isBalanced ? "1" : "0" }
 }
 
-/** What an object takes, by the names that quotas have for it. */
+/** An object's usage, by quota resource name. */
 export const usageOf = (resource: Resource, object: ApiObject, now_ms: number): Quantities => {
   if (object.kind === "Service") return ofService(object)
   const count = { [countName(resource)]: "1" }
@@ -97,7 +97,7 @@ export const usageOf = (resource: Resource, object: ApiObject, now_ms: number): 
 }
 
 const ofServices = ["services", "count/services", "services.nodeports", "services.loadbalancers"]
-/** Those of the names that objects of the kind can take of. */
+/** The names among `names` that objects of the resource can be charged for. */
 export const takenFrom = (resource: Resource, names: Names): Names => {
   if (resource === "pods") return names.filter(isOfPods)
   if (resource === "services") return names.filter((name) => ofServices.includes(name))
@@ -134,14 +134,14 @@ const isWithin = (pod: Pod, requirement: ScopeRequirement): boolean => {
   }
 }
 
-/** Whether the quota is about such an object. Scopes are about pods. */
+/** Whether the quota's scopes match the object. Only pods match a scope. */
 export const isInScope = ({ spec }: Pick<ResourceQuota, "spec">, object: ApiObject): boolean => {
   const scopes = scopesOf(spec)
   return scopes.length === 0
     || (object.kind === "Pod" && scopes.every((requirement) => isWithin(object, requirement)))
 }
 
-/** What a container must say because the quota counts it, and does not. */
+/** The requests and limits that the quota requires and that containers omit. */
 export const unsaid = ({ containers, initContainers = [] }: PodSpec, names: Names): ReadonlyMap<string, Names> => {
   const demanded = names.filter((name) => /^((requests|limits)\.)?(cpu|memory)$/.test(name)).toSorted()
   const lacking = new Map<string, Array<string>>()

@@ -17,7 +17,7 @@ const families = ["IPv4", "IPv6"]
 const policies = ["PreferDualStack", "RequireDualStack", "SingleStack"]
 
 export const isHeadless = ({ clusterIP, type }: ServiceSpec): boolean => type === "ClusterIP" && clusterIP === headless
-/** Whether it has an address of its own. */
+/** Whether the Service has an allocated cluster IP. */
 export const hasClusterIP = ({ clusterIP = "", type }: ServiceSpec): boolean =>
   type !== "ExternalName" && clusterIP !== "" && clusterIP !== headless
 
@@ -30,7 +30,7 @@ const validateFamilies = ({ ipFamilies: given = [], ipFamilyPolicy }: ServiceSpe
     : [notSupported(policyField, ipFamilyPolicy, policies)])
 ]
 
-/** Whether the old field and the new one, a list, say the same. */
+/** Validates that clusterIP and clusterIPs agree. */
 const validateBoth = ({ clusterIP = "", clusterIPs: all = [] }: ServiceSpec): Causes => clusterIP === ""
   ? all.length === 0 ? [] : [invalidValue(clusterIPs, all, "must be empty when `clusterIP` is not specified")]
   : all.length === 0 ? [required(clusterIPs)]
@@ -59,7 +59,7 @@ export const validateClusterIPs = (spec: ServiceSpec, existing: ServiceSpec | un
   ]
 }
 
-/** An address stays as long as the Service needs one. */
+/** A cluster IP is immutable as long as the Service needs one. */
 export const validateClusterIPsUpdate = (spec: ServiceSpec, existing: ServiceSpec): Causes => {
   if (spec.type === "ExternalName" || existing.type === "ExternalName") return []
   if (isHeadless(spec) && isHeadless(existing)) return []
@@ -84,7 +84,7 @@ const defaultPolicy = (spec: ServiceSpec, existing: ServiceSpec | undefined): Se
     ?? (spec.clusterIP === headless && isUnselective(spec) ? "RequireDualStack" : "SingleStack")
 const isUnselective = ({ selector = {} }: ServiceSpec): boolean => Object.keys(selector).length === 0
 
-/** With the families of its addresses, before it has them. */
+/** Sets ipFamilies and ipFamilyPolicy, before addresses are allocated. */
 export const withFamilies = (given: ServiceSpec, existing: ServiceSpec | undefined): ServiceSpec | Refusal => {
   if (given.type === "ExternalName") return given
   const policy = defaultPolicy(given, existing)

@@ -1,5 +1,5 @@
 /**
- * services: what an update says about the fields that it leaves out, and about those that go with the type.
+ * services: how an update treats omitted allocated fields, and fields that depend on the type.
  * Source: patchAllocatedValues and normalizeClusterIPs in registry/core/service/storage/storage.go,
  * dropTypeDependentFields in registry/core/service/strategy.go, v1.36.
  */
@@ -8,11 +8,11 @@ import type { Service, ServicePort, ServiceSpec } from "#model/objects/service.t
 import { isExternal } from "#model/objects/service/defaults.ts"
 
 const needsClusterIP = ({ type }: ServiceSpec): boolean => type !== "ExternalName"
-/** Whether it gets a port of the nodes for each port that asks for none. */
+/** Whether node ports are allocated for ports that request none. */
 export const needsNodePorts = ({ allocateLoadBalancerNodePorts = true, type }: ServiceSpec): boolean =>
   type === "NodePort" || (type === "LoadBalancer" && allocateLoadBalancerNodePorts)
 const mayHaveNodePorts = ({ type }: ServiceSpec): boolean => type === "NodePort" || type === "LoadBalancer"
-/** Whether load balancers ask nodes if they have an endpoint. */
+/** Whether the Service needs a health check node port. */
 export const needsHealthCheck = ({ externalTrafficPolicy, type }: ServiceSpec): boolean =>
   type === "LoadBalancer" && externalTrafficPolicy === "Local"
 
@@ -22,7 +22,7 @@ export const nodePortsOf = ({ ports = [] }: ServiceSpec): ReadonlyArray<number> 
 const without = <K extends keyof ServiceSpec>(spec: ServiceSpec, ...keys: ReadonlyArray<K>): ServiceSpec =>
   Object.fromEntries(Object.entries(spec).filter(([key]) => !keys.includes(key as K))) as unknown as ServiceSpec
 
-/** Clients name one address, or the list, or both: the other follows. */
+/** Derives clusterIP and clusterIPs from each other, since clients may set either or both. */
 const normalised = (spec: ServiceSpec, existing: ServiceSpec | undefined): ServiceSpec => {
   const { clusterIP = "", clusterIPs = [] } = spec
   if (existing === undefined) {
@@ -36,7 +36,7 @@ const normalised = (spec: ServiceSpec, existing: ServiceSpec | undefined): Servi
   return clusterIP === "" ? without(spec, "clusterIPs") : { ...spec, clusterIPs: [clusterIP] }
 }
 
-/** Those of the same name keep theirs, unless another one asks for it now. */
+/** A port keeps the node port of the old port with its name, unless another port now requests that number. */
 const withOldNodePorts = (spec: ServiceSpec, existing: ServiceSpec): ReadonlyArray<ServicePort> | undefined => {
   const asked = nodePortsOf(spec)
   const before = new Map((existing.ports ?? []).map(({ name = "", nodePort = 0 }) => [name, nodePort]))
@@ -46,7 +46,7 @@ const withOldNodePorts = (spec: ServiceSpec, existing: ServiceSpec): ReadonlyArr
   })
 }
 
-/** Whoever sends the same text again gets what was chosen for it. */
+/** Copies allocated values from the existing Service, so that reapplying a manifest keeps them. */
 export const withAllocated = (spec: ServiceSpec, existing: ServiceSpec | undefined): ServiceSpec => {
   if (existing === undefined) return normalised(spec, existing)
   const keepsAddress = needsClusterIP(spec) && needsClusterIP(existing)
@@ -63,7 +63,7 @@ export const withAllocated = (spec: ServiceSpec, existing: ServiceSpec | undefin
   }, existing)
 }
 
-/** Fields that the old type had and the new one has not go by themselves, unless the client changed them too. */
+/** Drops the fields that only the old type uses, unless the client changed them too. */
 const withoutStrange = (spec: ServiceSpec, existing: ServiceSpec): ServiceSpec => {
   const gone: Array<keyof ServiceSpec> = []
   const drop = (isGone: boolean, ...keys: ReadonlyArray<keyof ServiceSpec>): void => {
@@ -85,7 +85,7 @@ const withoutStrange = (spec: ServiceSpec, existing: ServiceSpec): ServiceSpec =
     : { ...left, ports: left.ports.map(({ nodePort: _port, ...port }) => port) }
 }
 
-/** The status is the old one already. */
+/** The caller must already have copied the old status. */
 export const withoutTypeDependent = (service: Service, existing: Service): Service => {
   const spec = withoutStrange(service.spec, existing.spec)
   const isBalanced = spec.type === "LoadBalancer" || service.status.loadBalancer.ingress === undefined

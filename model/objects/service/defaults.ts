@@ -1,10 +1,10 @@
-/** services: what stands for a field that a client leaves out. Source: SetDefaults_Service in apis/core/v1, v1.36. */
+/** services: the defaults. Source: SetDefaults_Service in apis/core/v1, v1.36. */
 import type { Service, ServicePort, ServiceSpec } from "#model/objects/service.ts"
 
 /** Source: DefaultClientIPServiceAffinitySeconds in k8s.io/api core/v1. */
 const affinityTimeout_s = 10_800
 
-/** Whether somebody outside of the cluster can reach it. Source: pkg/api/service/util.go ExternallyAccessible. */
+/** Whether the Service is reachable from outside the cluster. Source: pkg/api/service/util.go ExternallyAccessible. */
 export const isExternal = ({ externalIPs = [], type }: ServiceSpec): boolean =>
   type === "LoadBalancer" || type === "NodePort" || (type === "ClusterIP" && externalIPs.length > 0)
 

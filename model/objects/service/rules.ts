@@ -1,4 +1,4 @@
-/** services: what may be stored, and what an update may change. Source: apis/core/validation validateService, v1.36. */
+/** services: validation of creations and updates. Source: apis/core/validation validateService, v1.36. */
 import {
   type Causes, duplicate, each, forbidden, immutable, invalidValue, notSupported, oneOf, required
 } from "#model/objects/causes.ts"
@@ -51,7 +51,7 @@ const validatePort = (port: ServicePort, i: number, all: ReadonlyArray<ServicePo
   ]
 }
 
-/** Of each protocol a port comes once, and so does a port of the nodes. */
+/** Ports and node ports must be unique per protocol. */
 const validateUnique = ({ ports = [], type }: ServiceSpec): Causes => {
   const first = (field: "port" | "nodePort", { protocol, [field]: value }: ServicePort): number =>
     ports.findIndex((other) => other.protocol === protocol && other[field] === value)
