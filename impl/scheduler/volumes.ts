@@ -64,7 +64,12 @@ export class Volumes {
     this.#process = process
   }
 
-  /** Registers handlers that report affected claims through `moved` and wake the bindings that are waiting. */
+  /**
+   * Registers handlers that report affected claims through `moved` and wake the bindings that are waiting.
+   * Deviates: A pod that a volume plugin rejected is requeued only by volumes that concern its claims, and not by
+   * CSINodes. Kubernetes requeues it for any PersistentVolume and for a changed CSINode, and one that
+   * VolumeRestrictions rejected for any new Node.
+   */
   follow(moved: (key: string) => void): void {
     const wakeWaiters = (): void => {
       for (const cell of this.#waiting) cell.succeed(undefined)
