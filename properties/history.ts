@@ -113,11 +113,11 @@ export class History {
   }
 
   /** Returns state that several properties share. It is created with the first of their monitors, before any event. */
-  part<P extends Part>(kind: new (moment: Moment) => P): P {
+  part<P extends Part>(kind: new (moment: Moment, history: History) => P): P {
     let part = this.#shared.get(kind)
     if (part === undefined) {
       if (this.#heard > 1) throw new Error(`${kind.name} has missed events: list it in the property's "uses"`)
-      this.#shared.set(kind, part = new kind(this.#now))
+      this.#shared.set(kind, part = new kind(this.#now, this))
       this.#add(part)
     }
     return part as P

@@ -1,7 +1,7 @@
 /**
  * What each process has observed through its informers. A process starts with none, so a restart resets everything.
  *
- * An informer reports its revision when it lists, before a sync or a scheduling cycle reads it, and otherwise within
+ * An informer reports its revision when it lists, before a sync reads it, and otherwise within
  * `reported_ms` of a change. Between those events its cache may be ahead of the revision known here. The property
  * informer.cache-matches-revision checks every report against the committed objects.
  */
@@ -125,6 +125,12 @@ export class Informers {
   staleSince_ms(actor: string, resource: string): number | undefined {
     const informer = this.#get(actor, resource)
     return informer && this.#overdueSince_ms(informer, this.last(actor, resource), this.#moment.at_ms)
+  }
+
+  /** True if the informer had listed by the event `seq`, and no change has been committed since its report then. */
+  isCurrent(actor: string, resource: string, seq = this.#moment.seq): boolean {
+    const [informer, last] = [this.#get(actor, resource, seq), this.last(actor, resource, seq)]
+    return last !== undefined && this.#sets?.get(informer!.entity)?.firstAfter(last.revision) === undefined
   }
 
   /** The periods in which the informer had no watch. They may extend past the current event. */

@@ -58,7 +58,7 @@ export interface Declaration {
   /** The event types that callbacks pass to `last`. */
   readonly recalls?: ReadonlyArray<EventType>
   /** The parts that callbacks get from `history.part`. */
-  readonly uses?: ReadonlyArray<new (moment: Moment) => Part>
+  readonly uses?: ReadonlyArray<new (moment: Moment, history: History) => Part>
   /** True if it holds only in simulated runs. */
   readonly isOurs?: true
 }

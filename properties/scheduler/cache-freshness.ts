@@ -4,19 +4,19 @@
  *
  * Other files compare its decisions with this cache; this file compares the cache with the API.
  */
-import type { EventOf, Line } from "#model/events.ts"
+import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { heardByHealth } from "#properties/etcd/health.ts"
-import { caughtUp_ms } from "#properties/history/bounds.ts"
+import { recentFault } from "#properties/exemptions.ts"
+import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
 import { committed, type Committed, type History } from "#properties/history.ts"
+import type { Said } from "#properties/property.ts"
 import { hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
-import { matchesCached } from "#properties/scheduler/snapshot.ts"
+import { type CachedNode, differsIn } from "#properties/scheduler/snapshot.ts"
 
 /** The latency of a watch, and of a binding in flight, which counts before it is committed. */
-const learns_ms = 10_000 // ASSUMED
-
-type CachedNode = Extract<EventOf<"schedulerNode">, { readonly type: "schedulerNode.changed" }>
+const learns_ms = sync_ms
 
 interface Known {
   readonly nodes: Map<string, CachedNode>
@@ -24,7 +24,7 @@ interface Known {
   readonly counted: Map<string, string>
   readonly queued: Set<string>
   /** Each pod's nominated node. */
-  readonly kept: Map<string, string>
+  readonly nominated: Map<string, string>
   /** A leader makes its own nominations, and its writes of them may be lost. */
   hasLed: boolean
 }
@@ -37,12 +37,18 @@ const placeOf = (pod: Pod): Place => isOver(pod) ? undefined : nodeOf(pod) !== "
 const needsClaim = (volume: NonNullable<Pod["spec"]["volumes"]>[number]): boolean =>
   volume.persistentVolumeClaim !== undefined || volume.ephemeral !== undefined
 
+interface Mismatch {
+  readonly actor: string
+  readonly since_ms: number
+}
+
 class Schedulers {
   readonly #now: History["now"]
   readonly #known = new Map<string, Known>()
-  readonly #frozen = new Set<string>()
-  /** Mismatches such as "scheduler/0 node worker-1", with the time at which each began, oldest first. */
-  readonly wrong = new Map<string, number>()
+  /** Mismatches such as "scheduler/0 node worker-1", oldest first. */
+  readonly wrong = new Map<string, Mismatch>()
+  /** The number of mismatches that have ended. */
+  resolved = 0
 
   constructor({ now }: History) {
     this.#now = now
@@ -57,20 +63,12 @@ class Schedulers {
     switch (event.type) {
       case "schedulerProcess.started":
         this.#forget(actor)
-        this.#known.set(actor, { nodes: new Map(), counted: new Map(), queued: new Set(), kept: new Map(),
+        this.#known.set(actor, { nodes: new Map(), counted: new Map(), queued: new Set(), nominated: new Map(),
           hasLed: false })
         return this.#checkAll(actor, at_ms)
       case "process.crashed":
       case "process.stopped":
-        this.#frozen.delete(event.process)
         if (this.#known.delete(event.process)) this.#forget(event.process)
-        return
-      // A pause may outlast its fault: a hung kernel stays hung until the machine's BMC is back.
-      case "process.paused":
-        this.#frozen.add(event.process)
-        return this.#forget(event.process)
-      case "process.resumed":
-        if (this.#frozen.delete(event.process) && this.#known.has(event.process)) this.#checkAll(event.process, at_ms)
         return
       default:
         this.#schedulerEvent(actor, entity, event, at_ms)
@@ -122,10 +120,10 @@ class Schedulers {
         known.hasLed = true
         return this.#checkAll(actor, at_ms)
       case "podNomination.began":
-        known.kept.set(entity, event.node)
+        known.nominated.set(entity, event.node)
         return this.#checkPod(actor, entity, at_ms)
       case "podNomination.ended":
-        known.kept.delete(entity)
+        known.nominated.delete(entity)
         return this.#checkPod(actor, entity, at_ms)
       default:
     }
@@ -139,31 +137,33 @@ class Schedulers {
   #checkNode(actor: string, name: string, at_ms: number): void {
     const node = this.#now.nodes.named(name)
     const cached = this.#known.get(actor)!.nodes.get(name)
-    const isRight = node === undefined || cached === undefined ? node === cached : matchesCached(node, cached)
-    this.#record(`${actor} node ${name}`, isRight || this.#frozen.has(actor), at_ms)
+    const isRight = node === undefined || cached === undefined ? node === cached
+      : differsIn(node, cached) === undefined
+    this.#record(actor, `node ${name}`, isRight, at_ms)
   }
 
   #checkPod(actor: string, uid: string, at_ms: number): void {
     const pod = this.#now.pods.get(uid)
     const place = pod === undefined ? undefined : placeOf(pod)
-    const { counted, hasLed, kept, queued } = this.#known.get(actor)!
-    const isKept = hasLed || place !== "" || kept.get(uid) === pod!.status.nominatedNodeName
-    this.#record(`${actor} nomination of ${uid}`, this.#frozen.has(actor) || isKept, at_ms)
+    const { counted, hasLed, nominated, queued } = this.#known.get(actor)!
+    const isNominationRight = hasLed || place !== "" || nominated.get(uid) === pod!.status.nominatedNodeName
+    this.#record(actor, `nomination of ${uid}`, isNominationRight, at_ms)
     const isCounted = (counted.get(uid) ?? "") === (place ?? "")
     // The binding waits up to ten minutes for the pod's volumes to be provisioned and bound.
     const waits = place === "" && counted.has(uid) && pod!.spec.volumes?.some(needsClaim) === true
     // A terminating pod may stay in the queue until it is popped.
     const isQueued = queued.has(uid) === (place === "") || place === undefined && pod !== undefined
-    this.#record(`${actor} pod ${uid}`, waits || this.#frozen.has(actor) || isCounted && isQueued, at_ms)
+    this.#record(actor, `pod ${uid}`, waits || isCounted && isQueued, at_ms)
   }
 
-  #record(what: string, isRight: boolean, at_ms: number): void {
-    if (isRight) this.wrong.delete(what)
-    else if (!this.wrong.has(what)) this.wrong.set(what, at_ms)
+  #record(actor: string, subject: string, isRight: boolean, since_ms: number): void {
+    const what = `${actor} ${subject}`
+    if (isRight) this.resolved += Number(this.wrong.delete(what))
+    else if (!this.wrong.has(what)) this.wrong.set(what, { actor, since_ms })
   }
 
   #forget(actor: string): void {
-    for (const what of this.wrong.keys()) if (what.startsWith(`${actor} `)) this.wrong.delete(what)
+    for (const [what, mismatch] of this.wrong) if (mismatch.actor === actor) this.wrong.delete(what)
   }
 }
 
@@ -171,39 +171,42 @@ class Schedulers {
 export const cacheEvents = ["object.", "schedulerProcess.", "schedulerNode.", "schedulerCache.", "podNomination.",
   "schedulingQueue.added", "schedulingQueue.removed", ...heardByHealth]
 
+/** Describes the mismatch if its scheduler has had time to learn of it. A pause may outlast its fault. */
+const overdue = ({ processes }: History, what: string, { actor, since_ms }: Mismatch, at_ms: number) => {
+  const process = processes.get(actor)
+  return process?.state === "paused" || at_ms - Math.max(since_ms, process?.since_ms ?? 0) <= learns_ms ? undefined
+    : `${what} has differed from the API since ${Math.round(since_ms)} ms`
+}
+
 /** Checked at quiescence regardless of earlier faults, so it needs no fault-free period of minutes. */
 export const cacheConverges = (history: History) => {
   const schedulers = new Schedulers(history)
-  let now_ms = 0
   return {
-    line: (line: Line) => {
-      now_ms = line.at_ms
-      schedulers.line(line)
-    },
-    holds: (): string | undefined => {
-      for (const [what, since_ms] of schedulers.wrong) {
-        if (now_ms - since_ms > learns_ms) return `${what} has differed from the API since ${Math.round(since_ms)} ms`
-      }
-      return undefined
-    }
+    line: (line: Line) => schedulers.line(line),
+    holds: (): Said => [...schedulers.wrong].map(([what, one]) => overdue(history, what, one, history.at_ms))
+      .find((why) => why !== undefined) ?? history.now.nodes.all().length + history.now.pods.all().length
   }
 }
 
-export const cacheIsFresh = (history: History): (line: Line) => string | undefined => {
+export const cacheIsFresh = (history: History): (line: Line) => Said => {
+  const { calm } = history
   const schedulers = new Schedulers(history)
   return (line) => {
     const { at_ms } = line
+    schedulers.resolved = 0
     schedulers.line(line)
-    for (const [what, since_ms] of schedulers.wrong) {
+    let result: Said = schedulers.resolved
+    for (const [what, mismatch] of schedulers.wrong) {
+      const { actor, since_ms } = mismatch
       if (at_ms - since_ms <= learns_ms) break
-      const { calm } = history
-      if (calm.isUntouched ? calm.wasSettled(since_ms) : calm.wasWellFor(caughtUp_ms, since_ms)) {
-        return `${what} has differed from the API since ${Math.round(since_ms)} ms`
-      }
-      // A fault was active, so the deadline starts again.
+      const wasFaultFree = calm.isUntouched ? calm.wasSettled(since_ms) : calm.wasWellFor(caughtUp_ms, since_ms)
+      const why = wasFaultFree ? overdue(history, what, mismatch, at_ms) : undefined
+      if (why !== undefined) return why
+      // The deadline starts again.
       schedulers.wrong.delete(what)
-      schedulers.wrong.set(what, at_ms)
+      schedulers.wrong.set(what, { actor, since_ms: at_ms })
+      result = recentFault
     }
-    return undefined
+    return result
   }
 }

@@ -1,11 +1,11 @@
 /**
  * A pod's constraints that come from its claims, computed from the committed objects alone.
  *
- * A scheduler emits no events about its view of claims. That view equals the committed objects before any fault, if
- * they have not changed recently; at other times nothing is checked.
+ * A scheduler's view of an object is known if the object has not changed since its informer last reported.
  * Source: kubernetes.io/docs/concepts/storage/{persistent-volumes,storage-classes,storage-limits}; where they are
  * silent, plugins/{volumerestrictions,nodevolumelimits,volumebinding,volumezone}, v1.36.
  */
+import type { Objects } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
@@ -28,42 +28,36 @@ export interface Claims {
   readonly limits: ReadonlyMap<string, number>
 }
 
-/** Time for a scheduler to observe a change while no fault is active. */
-export const shows_ms = 3_000 // ASSUMED
-
 const isBound = ({ metadata, spec }: Claim): boolean =>
   (spec.volumeName ?? "") !== "" && metadata.annotations?.[bindCompleted] !== undefined
 
-/** Undefined if the scheduler's view of the claims is unknown. `now_ms` is when its cycle begins. */
+type Watched = "csinodes" | "persistentvolumeclaims" | "persistentvolumes" | "storageclasses"
+
+/** Undefined if the scheduler's view of the claims is uncertain, or it does not watch them. */
 export const claimsFor = (
-  { calm, now }: History, pod: Pod, nodes: Iterable<string>, now_ms: number
+  { informers, now }: History, actor: string, pod: Pod, nodes: Iterable<string>
 ): Claims | undefined => {
-  const { csinodes, persistentvolumeclaims, persistentvolumes, storageclasses } = now
-  // Without StorageClasses the cluster has no storage, and the scheduler ignores it.
-  if (!calm.isUntouched || storageclasses.all().length === 0) return undefined
-  let changed_ms = -Infinity
-  const see = <T>(versions: Iterable<{ readonly at_ms: number; readonly object: T | undefined }>): T | undefined => {
-    for (const { at_ms, object } of versions) {
-      changed_ms = Math.max(changed_ms, at_ms)
-      return object
-    }
-    return undefined
+  let isCertain = informers.last(actor, "persistentvolumeclaims") !== undefined
+  const observed = <R extends Watched>(resource: R, key: string): Objects[R] | undefined => {
+    const [newest] = now[resource].history(key)
+    if (newest !== undefined && newest.revision > informers.revision(actor, resource)) isCertain = false
+    return newest?.object as Objects[R] | undefined
   }
   const wanted = claimsOf(pod).map((key): Wanted => {
-    const claim = see(persistentvolumeclaims.history(key))
+    const claim = observed("persistentvolumeclaims", key)
     const { storageClassName = "", volumeName = "" } = claim?.spec ?? {}
-    const volume = volumeName === "" ? undefined : see(persistentvolumes.history(volumeName))
-    const one = see(storageclasses.history(storageClassName))
+    const volume = observed("persistentvolumes", volumeName)
+    const one = observed("storageclasses", storageClassName)
     // Without a provisioner the result depends on the unbound volumes.
-    if (claim !== undefined && one?.provisioner === noProvisioner) changed_ms = Infinity
+    if (one?.provisioner === noProvisioner) isCertain = false
     return { key, claim, volume, waits: one?.volumeBindingMode === "WaitForFirstConsumer" && volumeName === "" }
   })
   const limits = new Map<string, number>()
   for (const name of nodes) {
-    const count = see(csinodes.history(name))?.spec.drivers[0]?.allocatable?.count
+    const count = observed("csinodes", name)?.spec.drivers[0]?.allocatable?.count
     if (count !== undefined) limits.set(name, count)
   }
-  return now_ms - changed_ms >= shows_ms ? { wanted, limits } : undefined
+  return isCertain ? { wanted, limits } : undefined
 }
 
 interface Rejection {
@@ -95,7 +89,7 @@ interface Neighbour {
   readonly node: Node
 }
 type Demand = (node: Node) => ReadonlyArray<string>
-const if_ = (isSo: boolean, reason: string): ReadonlyArray<string> => isSo ? [reason] : []
+const when = (isSo: boolean, reason: string): ReadonlyArray<string> => isSo ? [reason] : []
 
 const places = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"]
 /** Compares zone and region labels. A node without them matches any volume. */
@@ -108,13 +102,13 @@ export const volumeFilters: Readonly<Record<string, (claims: Claims, placed: Rea
   VolumeRestrictions: ({ wanted }, placed) => {
     const own = wanted.filter(({ claim }) => claim!.spec.accessModes.includes("ReadWriteOncePod"))
     const isTaken = placed.some(({ pod }) => claimsOf(pod).some((key) => own.some((one) => one.key === key)))
-    return () => if_(isTaken, "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode "
+    return () => when(isTaken, "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode "
       + "already in-use by another pod")
   },
   NodeVolumeLimits: ({ limits, wanted }, placed) => ({ metadata: { name } }) => {
     const there = new Set(placed.flatMap(({ node, pod }) => node.metadata.name === name ? claimsOf(pod) : []))
     const then = new Set([...there, ...wanted.map(({ key }) => key)])
-    return if_(then.size > there.size && then.size > (limits.get(name) ?? Infinity),
+    return when(then.size > there.size && then.size > (limits.get(name) ?? Infinity),
       "node(s) exceed max volume count")
   },
   VolumeBinding: ({ wanted }) => (node) => {
@@ -125,10 +119,10 @@ export const volumeFilters: Readonly<Record<string, (claims: Claims, placed: Rea
     // A claim with a selected node gets its volume on that node.
     const isAway = wanted.some(({ claim, waits }) => waits
       && (claim!.metadata.annotations?.[selectedNode] ?? node.metadata.name) !== node.metadata.name)
-    return [...if_(isFar, "node(s) didn't match PersistentVolume's node affinity"),
-      ...if_(isAway, "node(s) didn't find available persistent volumes to bind")]
+    return [...when(isFar, "node(s) didn't match PersistentVolume's node affinity"),
+      ...when(isAway, "node(s) didn't find available persistent volumes to bind")]
   },
   VolumeZone: ({ wanted }) => (node) =>
-    if_(wanted.some(({ volume }) => volume !== undefined && !isInPlace(volume, node)),
+    when(wanted.some(({ volume }) => volume !== undefined && !isInPlace(volume, node)),
       "node(s) had no available volume zone")
 }

@@ -12,10 +12,11 @@ import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import { annotationOf, claimsOf, selectedNode } from "#model/objects/volume-constants.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import { afterFault } from "#properties/exemptions.ts"
+import { reported_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { backTo, type Version } from "#properties/history/kept.ts"
 import { kept, type Said } from "#properties/property.ts"
-import { shows_ms } from "#properties/scheduler/claims.ts"
 import { isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
 import { meetsRequest } from "#properties/storage/attachments.ts"
 
@@ -88,7 +89,7 @@ export const waitsForVolumes = ({ calm, now }: History): (line: Line) => Said =>
   /** True if another pod was placed with the claim, or what the pod's first placement relied on has been deleted. */
   const isInvalidated = (key: string, uid: string, node: string): boolean => {
     const pods = placed.get(key)!
-    const since_ms = pods.get(uid)!.first_ms - shows_ms
+    const since_ms = pods.get(uid)!.first_ms - reported_ms
     const claim = now.persistentvolumeclaims.named(key)
     if (claim === undefined || wasGone(now.persistentvolumeclaims.history(key), since_ms)) return true
     const made_ms = now.persistentvolumeclaims.first(claim.metadata.uid)!.at_ms
@@ -112,10 +113,10 @@ export const waitsForVolumes = ({ calm, now }: History): (line: Line) => Said =>
       return undefined
     }
     const waited_ms = at_ms - (began.take(actor, entity) ?? -Infinity)
-    if (event.reason !== "NotBound" || !calm.isUntouched) return undefined
-    const isExempt = waited_ms >= bindTimeout_ms || now.pods.get(entity) === undefined || nodeOf(pod!) !== ""
+    if (event.reason !== "NotBound") return undefined
+    const isJustified = waited_ms >= bindTimeout_ms || now.pods.get(entity) === undefined || nodeOf(pod!) !== ""
       || claims.some((key) => isInvalidated(key, entity, event.node))
-    return isExempt ? undefined
+    return isJustified ? kept : !calm.isUntouched ? afterFault
       : `${actor} stopped waiting for the claims of ${pod!.metadata.name} after ${Math.round(waited_ms)} ms; ` +
         `the timeout is ${bindTimeout_ms} ms`
   }

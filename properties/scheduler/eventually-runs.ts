@@ -7,31 +7,29 @@
  */
 import type { Line } from "#model/events.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
+import { keyOf } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { sidecarsOf } from "#model/objects/pod/roles.ts"
 import { isOver } from "#model/pod/phase.ts"
 import * as limits from "#model/limits/scheduler.ts"
+import { caughtUp_ms, elected_ms, sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { isHookedForEver } from "#properties/kubelet/programs.ts"
-import type { Obligation } from "#properties/property.ts"
+import { leadsTo, type LeadsTo, needing } from "#properties/property.ts"
 import { domainOf, keysOf, hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { hasDefaultScheduler, isReady, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
+import { flush_ms } from "#properties/scheduler/queue.ts"
 
-/**
- * The Lease (15 s), a keep-alive (45 s) and a reflector (30 s) in sequence, then backoffs. Less than the flush (330 s).
- */
-const schedule_ms = 180_000 // ASSUMED
+/** A new leader, its informers, then the pod's backoff. Less than the flush. */
+const schedule_ms = elected_ms + caughtUp_ms + limits.podMaxBackoff_ms
 /** Each pod in front costs a cycle, a binding, and its share of the API server. */
 const perPodAhead_ms = 50 // ASSUMED
 const wait_ms = (ahead: number): number => schedule_ms + perPodAhead_ms * ahead
-/** A pod that no event requeues is retried after this long. */
-const flush_ms = limits.unschedulableStay_ms_max + limits.unschedulableFlushPeriod_ms
-/** Pull time and a kubelet that has to find the API server again. */
-const start_ms = 180_000 // ASSUMED
+/** The kubelet reconnects and catches up, then pulls the image and starts the containers. */
+const start_ms = caughtUp_ms + 3 * sync_ms // ASSUMED: a pull and a start take as long as three syncs
 
-const keyOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name} (${metadata.uid})`
 /** properties/storage/liveness.ts covers pods with claims. */
 const isPending = (pod: Pod): boolean => nodeOf(pod) === "" && !isOver(pod) && !hasClaims(pod) &&
   pod.metadata.deletionTimestamp === undefined && (pod.spec.schedulingGates?.length ?? 0) === 0 &&
@@ -48,11 +46,6 @@ interface Pending {
   readonly unnoticed: Set<string>
   /** The change that made the pod feasible requeues nothing, so it waits for the flush. */
   awaitsFlush: boolean
-}
-
-interface Owing {
-  readonly line: (line: Line) => number
-  readonly open: () => Iterable<Obligation>
 }
 
 /**
@@ -180,7 +173,7 @@ class Waiting {
   }
 }
 
-export const fittingPodIsBound = (history: History): Owing => {
+export const fittingPodIsBound: LeadsTo["make"] = (history) => {
   const waiting = new Waiting(history)
   return {
     line: (line) => {
@@ -198,7 +191,7 @@ export const fittingPodIsBound = (history: History): Owing => {
       for (const { ahead, pod, since: { at_ms: since_ms, seq }, awaitsFlush, witness } of waiting.pending.values()) {
         if (witness === undefined) continue
         const within_ms = wait_ms(ahead) + (awaitsFlush ? flush_ms : 0)
-        yield { entity: `${keyOf(pod)}, which fits ${witness}`, since_ms, seq, within_ms }
+        yield { entity: `Pod ${keyOf(pod)}`, since_ms, seq, within_ms, detail: `it fits ${witness}, but has no node` }
       }
     }
   }
@@ -208,69 +201,32 @@ export const fittingPodIsBound = (history: History): Owing => {
 const exemptReasons = new Set(["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "CrashLoopBackOff",
   "CreateContainerError", "RunContainerError", "PostStartHookError"])
 
-/**
- * A bound pod leaves Pending while its node is ready; a kubelet that rejects it marks it Failed. In the core phase a
- * node may be ready although its disk or runtime stays broken.
- */
-export const boundPodRuns = ({ now }: History): Owing => {
-  const waiting = new Map<string, { readonly pod: Pod; since: Line }>()
-  const onNode = new Map<string, Set<string>>()
-  let frozen: ReadonlyArray<string> = []
-  const isStuck = ({ lastState, state }: ContainerStatus): boolean => lastState.terminated !== undefined ||
-    state.waiting !== undefined && exemptReasons.has(state.waiting.reason ?? "")
-  /** True for a running init container, which may take any time, or a sidecar that has not started. */
-  const prepares = ({ name, started, state }: ContainerStatus, { spec }: Pod): boolean => state.running !== undefined &&
-    (started !== true || sidecarsOf(spec).every((one) => one.name !== name))
-  const isExempt = (pod: Pod): boolean => isHookedForEver(pod) ||
-    pod.status.containerStatuses?.some((one) => isStuck(one) || one.state.terminated !== undefined) === true ||
-    pod.status.initContainerStatuses?.some((one) => isStuck(one) || prepares(one, pod) ||
-      (one.state.terminated?.exitCode ?? 0) !== 0) === true
-  const drop = (uid: string): void => {
-    const entry = waiting.get(uid)
-    if (entry === undefined) return
-    waiting.delete(uid)
-    onNode.get(nodeOf(entry.pod))?.delete(uid)
-  }
-  const podChanged = (pod: Pod, isGone: boolean, line: Line): number => {
-    const { uid } = pod.metadata
-    const node = nodeOf(pod)
-    const waits = !isGone && node !== "" && !hasClaims(pod) && pod.status.phase === "Pending" &&
-      pod.metadata.deletionTimestamp === undefined && !isExempt(pod)
-    if (!waits) {
-      drop(uid)
-      return 0
-    }
-    const before = waiting.get(uid)
-    waiting.set(uid, { pod, since: before?.since ?? line })
-    let set = onNode.get(node)
-    if (set === undefined) onNode.set(node, set = new Set())
-    set.add(uid)
-    return before === undefined ? 1 : 0
-  }
-  return {
-    line: (line) => {
-      if (line.event.type === "phase.began") frozen = line.event.frozen
-      const pod = committed(line, "pods")
-      const opened = pod === undefined ? 0 : podChanged(pod.object, pod.type === "object.deleted", line)
-      const node = committed(line, "nodes")
-      if (node === undefined) return opened
-      const wasReady = node.type === "object.updated" ? isReady(node.previous)
-        : node.type === "object.deleted" && isReady(node.object)
-      if (wasReady) return opened
-      // The kubelet's time counts from when its node is ready again.
-      for (const uid of onNode.get(node.object.metadata.name) ?? []) {
-        const entry = waiting.get(uid)
-        if (entry !== undefined) entry.since = line
-      }
-      return opened
-    },
-    open: function*() {
-      for (const { pod, since: { at_ms: since_ms, seq } } of waiting.values()) {
-        const node = now.nodes.named(nodeOf(pod))
-        if (node === undefined || !isReady(node) || frozen.includes(nodeOf(pod))) continue
-        yield { entity: `${keyOf(pod)} on ${nodeOf(pod)}`, since_ms, within_ms: start_ms, seq,
-          by: `kubelet/${nodeOf(pod)}` }
-      }
-    }
-  }
-}
+const isFailing = ({ lastState, state }: ContainerStatus): boolean => lastState.terminated !== undefined ||
+  state.waiting !== undefined && exemptReasons.has(state.waiting.reason ?? "")
+/** True for a running init container, which may take any time, or a sidecar that has not started. */
+const isInitializing = ({ name, started, state }: ContainerStatus, { spec }: Pod): boolean =>
+  state.running !== undefined && (started !== true || sidecarsOf(spec).every((one) => one.name !== name))
+const isHeldUpByContainer = (pod: Pod): boolean => isHookedForEver(pod) ||
+  pod.status.containerStatuses?.some((one) => isFailing(one) || one.state.terminated !== undefined) === true ||
+  pod.status.initContainerStatuses?.some((one) => isFailing(one) || isInitializing(one, pod) ||
+    (one.state.terminated?.exitCode ?? 0) !== 0) === true
+
+/** A kubelet that rejects the pod marks it Failed. In the core phase a node may be ready although it stays broken. */
+export const boundPodRuns: LeadsTo = needing(["pods", "nodes"], { inCore: true, ...leadsTo({
+  id: "scheduler.scheduled-pod-runs",
+  says: "every pod that is bound to a ready node eventually leaves the Pending phase",
+  each: "pods", recalls: ["phase.began"],
+  while: (pod, { now }) => {
+    if (pod.status.phase !== "Pending" || pod.metadata.deletionTimestamp !== undefined || hasClaims(pod)) return false
+    const node = now.nodes.named(nodeOf(pod))
+    return node !== undefined && isReady(node)
+  },
+  related: { nodes: ({ metadata }, { now }) => now.pods.by("node", metadata.name) },
+  unless: [
+    { name: "held-up-by-container", when: isHeldUpByContainer },
+    { name: "node-stays-faulty",
+      when: (pod, { last }) => last("phase.began", "run", "world")?.event.frozen.includes(nodeOf(pod)) === true }
+  ],
+  within_ms: start_ms,
+  detail: (pod) => `it is still Pending on the ready node ${nodeOf(pod)}`
+}) })

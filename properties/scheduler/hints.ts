@@ -10,6 +10,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { committed, type History } from "#properties/history.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import { type Exemption, kept, type Said } from "#properties/property.ts"
 import {
   domainOf, keysOf, mattersTo, changesAffinity, noNeighbours
 } from "#properties/scheduler/inter-pod-constraints.ts"
@@ -27,7 +28,7 @@ interface ClusterEvent {
   /** The pod was only nominated to the node, which blocked only pods of equal or lower priority. */
   readonly isNominee?: boolean
   /** The pod came from the informer. Otherwise it is the version that was placed or nominated, however old. */
-  readonly isShown?: boolean
+  readonly isFromInformer?: boolean
 }
 
 /** PodTopologySpread compares whole taints, so a re-added taint counts as a change (DeepEqual in its hint). */
@@ -38,7 +39,7 @@ const hasGrown = ({ spec }: Pod, before: KnownNode, after: KnownNode): boolean =
   Object.entries(requestsOf(spec)).some(([resource, amount]) => amount > 0
     && (after.allocatable[resource] ?? 0) > (before.allocatable[resource] ?? 0))
 const empty: Sums = new Map()
-const looksAtPods: ReadonlySet<string> = new Set(["PodTopologySpread", "InterPodAffinity"])
+const interPodPlugins: ReadonlySet<string> = new Set(["PodTopologySpread", "InterPodAffinity"])
 
 /** The hint of the inter-pod plugins: a node event may add a domain or move a node between domains. */
 const changesDomains = ({ after, before, kind }: ClusterEvent, plugin: string, pod: Pod): boolean => {
@@ -58,12 +59,12 @@ const mayHelp = (change: ClusterEvent, plugin: string, pod: Pod): boolean => {
       && mattersTo(plugin, pod, other, kind === "assignedPodAdded")
   }
   if (after?.node.metadata.uid === "" || before?.node.metadata.uid === "") return true
-  if (looksAtPods.has(plugin)) return changesDomains(change, plugin, pod)
-  const says = plugins.get(plugin)
-  if (after === undefined || says === undefined || says(pod, noNeighbours)(after, empty).length > 0) return false
+  if (interPodPlugins.has(plugin)) return changesDomains(change, plugin, pod)
+  const filter = plugins.get(plugin)
+  if (after === undefined || filter === undefined || filter(pod, noNeighbours)(after, empty).length > 0) return false
   // A node that did not reject the pod before cannot help it now.
   return before === undefined || (plugin === "NodeResourcesFit" ? hasGrown(pod, before, after)
-    : says(pod, noNeighbours)(before, empty).length > 0)
+    : filter(pod, noNeighbours)(before, empty).length > 0)
 }
 
 interface Preempted {
@@ -86,8 +87,8 @@ class ClusterEvents {
   readonly snapshots: Snapshots
   /** Pods before and after a label change. A scheduler emits no event when it observes one. */
   readonly #relabelled: Array<{ readonly revision: number; readonly pods: ReadonlyArray<Pod> }> = []
-  /** `#shown`: by scheduler, its last cycle's revision. `taken`: by pod, that revision when it was popped. */
-  readonly #shown = new Map<string, number>()
+  /** `#cycleRevisions`: by scheduler, its last cycle's revision. `taken`: by pod, that revision when it was popped. */
+  readonly #cycleRevisions = new Map<string, number>()
   readonly taken = new ByActor<number>()
   readonly last = new Map<string, ClusterEvent>()
   /** By scheduler: the preemption that ended last. */
@@ -128,14 +129,14 @@ class ClusterEvents {
       case "schedulerCache.confirmed":
       case "schedulerCache.corrected":
         this.#add(actor, { kind: "assignedPodAdded", at_ms, pod: this.#now.pods.known(entity),
-          isShown: event.type === "schedulerCache.confirmed" })
+          isFromInformer: event.type === "schedulerCache.confirmed" })
         return
       case "schedulerCache.removed":
       case "schedulerCache.forgotten":
       case "podNomination.ended":
       case "podBinding.failed":
         this.#add(actor, { kind: "assignedPodDeleted", at_ms, pod: this.#now.pods.known(entity),
-          isNominee: event.type === "podNomination.ended", isShown: event.type === "schedulerCache.removed" })
+          isNominee: event.type === "podNomination.ended", isFromInformer: event.type === "schedulerCache.removed" })
         return
       case "preemption.began": {
         const seen = [...this.inFlight.get(actor) ?? []]
@@ -155,11 +156,11 @@ class ClusterEvents {
         return
       }
       case "scheduling.began":
-        this.#shown.set(actor, event.revision)
+        this.#cycleRevisions.set(actor, event.revision)
         return
       case "schedulingQueue.popped":
         this.inFlight.set(actor, [])
-        this.taken.set(actor, entity, this.#shown.get(actor) ?? 0)
+        this.taken.set(actor, entity, this.#cycleRevisions.get(actor) ?? 0)
         return
       case "schedulingQueue.removed":
         this.taken.take(actor, entity)
@@ -168,7 +169,7 @@ class ClusterEvents {
       case "process.stopped":
         this.last.delete(event.process)
         this.inFlight.delete(event.process)
-        this.#shown.delete(event.process)
+        this.#cycleRevisions.delete(event.process)
         for (const known of [this.#preempting, this.taken]) known.forget(event.process)
         return
       default:
@@ -177,7 +178,7 @@ class ClusterEvents {
 
   /** True if the labels of the pod, or of a pod that matters to it, have changed since it was popped. */
   areLabelsNewTo(actor: string, pod: Pod, plugins: ReadonlyArray<string>): boolean {
-    const looking = plugins.filter((plugin) => looksAtPods.has(plugin))
+    const looking = plugins.filter((plugin) => interPodPlugins.has(plugin))
     const shown = this.taken.get(actor, pod.metadata.uid) ?? 0
     const matters = (other: Pod): boolean => other.metadata.uid === pod.metadata.uid
       || looking.some((plugin) => mattersTo(plugin, pod, other, true) || mattersTo(plugin, pod, other, false))
@@ -191,14 +192,18 @@ class ClusterEvents {
   }
 }
 
-export const wakeUpIsJustified = (history: History): (line: Line) => string | undefined => {
+/** The scheduler records no events about claims, so the cause of such a pod's wake-up is unknown. */
+const claimEvents: Exemption = { name: "pod-with-claims" }
+const podDeleted: Exemption = { name: "pod-deleted" }
+
+export const wakeUpIsJustified = (history: History): (line: Line) => Said => {
   const { now } = history
   const clusterEvents = new ClusterEvents(history)
   const refused = new ByActor<ReadonlyArray<string>>()
   /** Tries every version of both pods since the pod was popped, since the informer may still have any of them. */
   const mightHaveHelped = (actor: string, last: ClusterEvent, by: ReadonlyArray<string>, pod: Pod): boolean => {
     const taken = clusterEvents.taken.get(actor, pod.metadata.uid) ?? 0
-    const others = last.pod === undefined ? [] : podsSince(history, last.pod, last.isShown === true ? taken : 0)
+    const others = last.pod === undefined ? [] : podsSince(history, last.pod, last.isFromInformer === true ? taken : 0)
     return others.some((other) => podsSince(history, pod, taken).some((one) =>
       by.some((plugin) => mayHelp({ ...last, pod: other }, plugin, one))))
   }
@@ -208,57 +213,39 @@ export const wakeUpIsJustified = (history: History): (line: Line) => string | un
     const tried = history.at(clusterEvents.taken.get(actor, uid) ?? 0).pods.get(uid) ?? now.pods.first(uid)?.object
     return tolerations.length > (tried?.spec.tolerations?.length ?? 0)
   }
+  /** `events`: the cluster events that the scheduler may have acted on. */
+  const check = ({ actor, entity }: Line, events: ReadonlyArray<ClusterEvent>, mayBeUpdate: boolean, what: string) => {
+    const pod = now.pods.get(entity)
+    const by = refused.get(actor, entity) ?? []
+    if (pod === undefined) return podDeleted
+    return events.some((one) => helps(actor, one, by, pod))
+      || (mayBeUpdate && (clusterEvents.areLabelsNewTo(actor, pod, by) || isMoreTolerant(actor, pod))) ? kept
+      : `${actor} requeued pod ${pod.metadata.name}, rejected by ${by}, ${what}`
+  }
   return (line) => {
     const { actor, at_ms, entity, event } = line
     clusterEvents.line(line)
-    switch (event.type) {
-      case "process.crashed":
-      case "process.stopped":
-        refused.forget(event.process)
-        return undefined
-      case "schedulingQueue.returned": {
-        refused.set(actor, entity, event.plugins)
-        if (event.reason === "error" || !event.woken) return undefined
-        const pod = now.pods.get(entity)
-        const seen = clusterEvents.inFlight.get(actor) ?? []
-        if (pod === undefined || hasClaims(pod) || clusterEvents.areLabelsNewTo(actor, pod, event.plugins)
-          || isMoreTolerant(actor, pod) || seen.some((one) => helps(actor, one, event.plugins, pod))) {
-          return undefined
-        }
-        return `${actor} requeued pod ${pod.metadata.name}, rejected by ${event.plugins}, ` +
-          "although no event could help it"
+    if (event.type === "process.crashed" || event.type === "process.stopped") refused.forget(event.process)
+    else if (event.type === "schedulingQueue.returned") refused.set(actor, entity, event.plugins)
+    const isRequeued = event.type === "schedulingQueue.woken"
+      || (event.type === "schedulingQueue.returned" && event.reason !== "error" && event.woken)
+    if (!isRequeued) return undefined
+    const known = now.pods.known(entity)
+    if (known !== undefined && hasClaims(known)) return claimEvents
+    const useless = "although no event could help it"
+    const inFlight = clusterEvents.inFlight.get(actor) ?? []
+    if (event.type !== "schedulingQueue.woken") return check(line, inFlight, true, useless)
+    if (event.by === "preemptionEnded") {
+      const ended = clusterEvents.preempted.get(actor)
+      if (ended?.uid !== entity || ended.at_ms !== at_ms) {
+        return `${actor} requeued pod ${entity} for the end of its preemption, which has not ended`
       }
-      case "schedulingQueue.woken": {
-        const last = clusterEvents.last.get(actor)
-        const pod = now.pods.get(entity)
-        // The scheduler emits no events about claims. This also covers a pod with claims that was just deleted.
-        const known = now.pods.known(entity)
-        if (known !== undefined && hasClaims(known)) return undefined
-        if (event.by === "assignedPodUpdated" || event.by === "podUpdated") {
-          return pod === undefined || clusterEvents.areLabelsNewTo(actor, pod, refused.get(actor, entity) ?? [])
-            || isMoreTolerant(actor, pod) ? undefined
-            : `${actor} requeued pod ${entity} on ${event.by}, which cannot help it`
-        }
-        if (event.by === "preemptionEnded") {
-          const ended = clusterEvents.preempted.get(actor)
-          if (ended?.uid !== entity || ended.at_ms !== at_ms) {
-            return `${actor} requeued pod ${entity} for the end of its preemption, which has not ended`
-          }
-          const by = refused.get(actor, entity) ?? []
-          return ended.hasFailed || pod === undefined || clusterEvents.areLabelsNewTo(actor, pod, by)
-            || isMoreTolerant(actor, pod) || ended.meanwhile.some((one) => helps(actor, one, by, pod)) ? undefined
-            : `${actor} requeued pod ${pod.metadata.name} before its victims were removed, ` +
-              "although no event could help it"
-        }
-        if (last === undefined || last.at_ms !== at_ms || last.kind !== event.by) {
-          return `${actor} requeued pod ${entity} on ${event.by}, which did not happen`
-        }
-        const by = refused.get(actor, entity) ?? []
-        return pod === undefined || helps(actor, last, by, pod) ? undefined
-          : `${actor} requeued pod ${pod.metadata.name}, rejected by ${by}, on ${event.by}, which cannot help it`
-      }
-      default:
-        return undefined
+      return ended.hasFailed ? kept : check(line, ended.meanwhile, true, `before its victims were removed, ${useless}`)
     }
+    const what = `on ${event.by}, which cannot help it`
+    if (event.by === "assignedPodUpdated" || event.by === "podUpdated") return check(line, [], true, what)
+    const last = clusterEvents.last.get(actor)
+    return last?.at_ms === at_ms && last.kind === event.by ? check(line, [last], false, what)
+      : `${actor} requeued pod ${entity} on ${event.by}, which did not happen`
   }
 }

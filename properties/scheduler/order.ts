@@ -6,7 +6,7 @@ import { after, atOnce, said } from "#properties/order.ts"
 import {
   anywhere, boundAsCommitted, itself, onNode, processOf, registered, startOf
 } from "#properties/order/keys.ts"
-import { always, ours, type Property } from "#properties/property.ts"
+import { always, kept, ours, type Property } from "#properties/property.ts"
 
 /**
  * Exempt is a pod that left the queue during its cycle, because it was deleted or another scheduler bound it.
@@ -34,7 +34,7 @@ const failedAreRequeued = ours(always("scheduler.unschedulable-pod-requeued",
       if (event.type === "schedulingQueue.popped") inFlight.set(actor, entity)
       else if (event.type === "schedulingQueue.removed" && inFlight.get(actor) === entity) inFlight.delete(actor)
       else if (event.type === "scheduling.failed" && inFlight.get(actor) === event.uid) due.set(actor, line)
-      return undefined
+      return failed && kept
     }
   }, ["scheduling.failed", "schedulingQueue.", "phase.began", "process.crashed", "process.stopped"]))
 
@@ -121,7 +121,7 @@ const bindsSamePod = always("scheduler.binding-targets-same-pod",
       if (!hasScheduler || change?.type !== "object.updated") return undefined
       const { nodeName = "" } = change.object.spec
       if (nodeName === "" || nodeName === change.previous.spec.nodeName) return undefined
-      return begun.has(`${entity} on ${nodeName}`) || byUser.has(entity) ? undefined
+      return begun.has(`${entity} on ${nodeName}`) || byUser.has(entity) ? kept
         : `pod ${change.key} (${entity}) was bound to ${nodeName}, but no scheduler began that binding`
     }
   }, ["pods.updated", "podBinding.began", "schedulerProcess.started", "request.sent"])

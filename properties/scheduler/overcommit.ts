@@ -14,9 +14,10 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { ByActor } from "#properties/by-actor.ts"
 import { committed, type Committed, type History } from "#properties/history.ts"
 import { settled_ms } from "#properties/history/bounds.ts"
+import { kept, type Said } from "#properties/property.ts"
+import { Attempts } from "#properties/scheduler/attempts.ts"
 import { add, allocatableOf, nodeOf, type Sums } from "#properties/scheduler/fit.ts"
 
 /** Describes the resource that the pod overcommits on its node, if any. */
@@ -47,28 +48,26 @@ interface Decision {
 
 /** By pod and node: the oldest decision that may still take effect. */
 class Decisions {
-  readonly #began = new Map<string, { readonly at_ms: number; readonly revision: number }>()
-  /** By scheduler and node: the version that it read last. */
-  readonly #nodes = new ByActor<number>()
+  readonly #attempts: Attempts
   readonly #epochs = new Map<string, number>()
   readonly #open = new Map<string, Decision>()
   readonly #now: History["now"]
   leaders = 0
 
-  constructor(now: History["now"]) {
-    this.#now = now
+  constructor(history: History) {
+    this.#now = history.now
+    this.#attempts = history.part(Attempts)
   }
 
-  hear({ actor, at_ms, entity, event }: Line): void {
+  hear(line: Line): void {
+    const { actor, at_ms, entity, event } = line
     if (event.type === "schedulerProcess.led") this.#epochs.set(actor, ++this.leaders)
-    else if (event.type === "scheduling.began") this.#began.set(actor, { at_ms, revision: event.revision })
-    else if (event.type === "schedulerNode.changed") this.#nodes.set(actor, entity, event.revision)
     else if (event.type === "podBinding.began") {
       const key = `${entity} ${event.node}`
       if (this.#open.has(key)) return
-      const began = this.#began.get(actor)
+      const { began, chosen } = this.#attempts.at(line) ?? {}
       this.#open.set(key, { at_ms: began?.at_ms ?? at_ms, epoch: this.#epochs.get(actor) ?? 0, isForgotten: false,
-        pods: began?.revision ?? 0, node: this.#nodes.get(actor, event.node) ?? 0 })
+        pods: began?.event.revision ?? 0, node: chosen?.revision ?? 0 })
     } else if (event.type === "podBinding.failed") {
       const decision = this.#open.get(`${entity} ${event.node}`)
       if (decision !== undefined) decision.isForgotten = true
@@ -103,9 +102,10 @@ class Decisions {
   }
 }
 
-export const boundPodsFit = ({ now }: History): (line: Line) => string | undefined => {
+export const boundPodsFit = (history: History): (line: Line) => Said => {
+  const { now } = history
   const exemptUntil_ms = new Map<string, number>()
-  const decisions = new Decisions(now)
+  const decisions = new Decisions(history)
   let allExemptUntil_ms = 0
   /** The uids of pods that bypassed the scheduler, or may do so. */
   const byUser = new Set<string>()
@@ -120,7 +120,7 @@ export const boundPodsFit = ({ now }: History): (line: Line) => string | undefin
     for (const { object } of now.nodes.history(name)) if (object !== undefined && last.push(object) === 2) break
     return last
   }
-  const podChanged = (change: Committed<"pods">, at_ms: number): string | undefined => {
+  const podChanged = (change: Committed<"pods">, at_ms: number): Said => {
     const pod = change.object
     const name = nodeOf(pod)
     if (change.type === "object.deleted" || name === "" || isOver(pod)) return undefined
@@ -137,9 +137,11 @@ export const boundPodsFit = ({ now }: History): (line: Line) => string | undefin
     if (isFromOldLeader || decision?.isForgotten === true) {
       exemptUntil_ms.set(name, Math.max(at_ms + settled_ms, exemptUntil_ms.get(name) ?? 0))
     }
-    if (node === undefined || isExempt || byUser.has(pod.metadata.uid)) return undefined
+    if (node === undefined || byUser.has(pod.metadata.uid)) return undefined
     const why = overfull(pod, node, usedOn(name))
-    return why === undefined || !decisions.wasObserved(pod, node) ? undefined : why
+    if (why === undefined) return kept
+    return isExempt ? { name: "unsettled", atMost_ms: settled_ms }
+      : decisions.wasObserved(pod, node) ? why : { name: "stale-cache" }
   }
   const nodeChanged = ({ object, type }: Committed<"nodes">, at_ms: number): void => {
     const { name } = object.metadata
@@ -151,10 +153,6 @@ export const boundPodsFit = ({ now }: History): (line: Line) => string | undefin
     const { actor, at_ms, event } = line
     decisions.hear(line)
     switch (event.type) {
-      case "scheduling.began":
-      case "schedulerNode.changed":
-      case "podBinding.began":
-        return undefined
       case "schedulerProcess.led":
         // The first leader has no predecessor, and nothing was bound before it.
         if (decisions.leaders > 1) allExemptUntil_ms = at_ms + settled_ms

@@ -10,6 +10,8 @@ import { isLacking, isTolerated, selectsNode, type Sums, toleratesCordon } from 
 export interface KnownNode {
   readonly node: Node
   readonly allocatable: Amounts
+  /** The revision that the scheduler reported for it. */
+  readonly revision?: number
 }
 /** Why the plugin rejects a node, with Kubernetes' messages. Empty if the node passes. */
 type Filter = (known: KnownNode, used: Sums) => ReadonlyArray<string>

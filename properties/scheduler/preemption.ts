@@ -1,5 +1,5 @@
 /**
- * Preemption: which victims a scheduler selects, on which node, and how long it keeps the nomination. Invariant 67.
+ * Preemption: which victims a scheduler selects, and on which node. Invariant 67.
  *
  * Checked on the snapshot of the cycle that found no node. Source: kubernetes.io/docs/concepts/scheduling-eviction/
  * pod-priority-preemption; plugins/defaultpreemption, framework/preemption/preemption.go, v1.36.
@@ -11,14 +11,15 @@ import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.t
 import { requestsOf } from "#model/objects/requests.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { covers } from "#properties/controllers/disruption/disrupted-pods.ts"
-import { committed, type History } from "#properties/history.ts"
-import { ByActor } from "#properties/by-actor.ts"
-import { kept, type Obligation, type Said } from "#properties/property.ts"
+import { clockSkew } from "#properties/exemptions.ts"
+import type { History } from "#properties/history.ts"
+import { always } from "#properties/property.ts"
+import { attemptAt, Attempts } from "#properties/scheduler/attempts.ts"
+import { type Cycle, refusalOn } from "#properties/scheduler/expected-cycle.ts"
 import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
-import { add, nodeOf, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
+import { add, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
 import { isFinal, type Refusal } from "#properties/scheduler/plugins.ts"
 import type { Place } from "#properties/scheduler/snapshot.ts"
-import { type Cycle, Cycles, refusalOn } from "#properties/scheduler/cycle-results.ts"
 
 /** Why the node would still reject the pod if those pods were removed. */
 export const refusalWithout = (
@@ -136,44 +137,27 @@ const whyNeverValid = ({ now }: History, uid: string, { victims }: Began): strin
   return urgent && `victim ${nameOf(urgent)} has no lower priority than ${nameOf(pod)}`
 }
 
-/** Time for the scheduler's informer to observe a PodDisruptionBudget change. */
-const learns_ms = 10_000 // ASSUMED: the latency of a watch
-
-/** Invariant 67. */
-export const preemptsMinimally = (history: History): (line: Line) => Said => {
-  const cycles = new Cycles(history)
-  /** By scheduler: its last cycle, if it found no node and has not preempted. Not every cycle can be recomputed. */
-  const failed = new Map<string, { readonly uid: string; readonly cycle: Cycle | undefined }>()
-  let changed_ms = -Infinity
-  /** Schedulers whose PodDisruptionBudget informer has no watch. Its backoff may outlast the fault. */
-  const unwatched = new Set<string>()
-  return (line) => {
-    const { actor, at_ms, entity, event } = line
-    if (event.type.startsWith("reflector.")) {
-      if (entity !== "poddisruptionbudgets") return undefined
-      if (event.type === "reflector.watchEnded" || event.type === "reflector.failed") unwatched.add(actor)
-      else unwatched.delete(actor)
-      return undefined
-    }
-    const cycle = cycles.line(line)
-    if (event.type === "scheduling.failed") failed.set(actor, { uid: event.uid, cycle })
-    else if (event.type === "scheduling.began") failed.delete(actor)
-    else if (event.type === "process.crashed" || event.type === "process.stopped") failed.delete(event.process)
-    if (committed(line, "poddisruptionbudgets") !== undefined) changed_ms = at_ms
-    if (event.type !== "preemption.began") return undefined
-    const last = failed.get(actor)
-    failed.delete(actor)
-    const budgets = history.now.poddisruptionbudgets.all()
-    // Start times come from the clocks of different machines.
-    const areKnown = history.calm.doClocksAgree && !unwatched.has(actor)
-      && (changed_ms === -Infinity || (at_ms - changed_ms > learns_ms && history.calm.wasSettled(at_ms)))
-    const why = last?.uid !== entity ? "the pod's scheduling cycle did not just fail"
-      : whyNeverValid(history, entity, event)
-        ?? (last.cycle && whyInvalid(last.cycle, event, areKnown ? budgets : undefined))
-    if (why === undefined) return last?.cycle && kept
-    return `${actor} preempted ${event.victims.length} pods on ${event.node} for ${event.pod}: ${why}`
+export const victimsAreMinimal = always({
+  id: "scheduler.preemption-victims-minimal",
+  says: "preemption selects only lower-priority victims, no more than needed, on the node with the least cost",
+  invariants: [67], each: "preemption.began", uses: [Attempts],
+  needs: ["pods", "nodes", "poddisruptionbudgets", "informers"],
+  check: (event, context) => {
+    const { actor, entity, history, now } = context
+    const wrong = (why: string): string =>
+      `preempted ${event.victims.length} pods on ${event.node} for ${event.pod}: ${why}`
+    const { began, expected, failed, hasPreempted } = attemptAt(context) ?? {}
+    if (failed?.event.uid !== entity || hasPreempted) return wrong("the pod's scheduling cycle did not just fail")
+    const never = whyNeverValid(history, entity, event)
+    if (never !== undefined) return wrong(never)
+    if (!("pod" in expected!)) return expected
+    // Only the comparison of costs is exempt. It uses start times, which come from the clocks of different machines.
+    const exemption = !history.calm.doClocksAgree ? clockSkew
+      : history.informers.isCurrent(actor, "poddisruptionbudgets", began!.seq) ? undefined : { name: "stale-cache" }
+    const why = whyInvalid(expected, event, exemption === undefined ? now.poddisruptionbudgets.all() : undefined)
+    return why === undefined ? exemption : wrong(why)
   }
-}
+})
 
 const isPreempted = ({ metadata, status }: Pod): boolean => metadata.deletionTimestamp !== undefined &&
   status.conditions?.some(({ reason, type }) =>
@@ -184,109 +168,4 @@ export const awaitsVictims = (cycle: Cycle): boolean => {
   const place = places.get(pod.status.nominatedNodeName ?? "")
   return place !== undefined && !isFinal(refusalWithout(cycle, place, new Set())!, pod, place.known)
     && place.pods.some((other) => priorityOf(other) < priorityOf(pod) && isPreempted(other))
-}
-
-/**
- * An unschedulable pod is nominated to a node exactly while a lower-priority pod is due to leave it. Checked at a later
- * instant, since all events at the end of an attempt share one.
- */
-export const nominatesWithVictims = (history: History): (line: Line) => string | undefined => {
-  const cycles = new Cycles(history)
-  const kept = new ByActor<string>()
-  /** By pod: the node and time of its last preemption. */
-  const asked = new ByActor<string>()
-  const failed = new Map<string, { readonly at_ms: number; readonly cycle: Cycle; readonly revision: number }>()
-  /** By scheduler: the pod revision that its cycle had observed. */
-  const shown = new Map<string, number>()
-  /** Pending nominations: a preemption must nominate its node at the same instant. */
-  const due = new Map<string, { readonly at_ms: number; readonly node: string; readonly uid: string }>()
-  const check = (actor: string, at_ms: number): string | undefined => {
-    const owed = due.get(actor)
-    if (owed !== undefined && owed.at_ms < at_ms) {
-      return `${actor} preempted pods on ${owed.node} for pod ${owed.uid} but did not nominate that node`
-    }
-    const last = failed.get(actor)
-    if (last === undefined || last.at_ms >= at_ms) return undefined
-    failed.delete(actor)
-    const { places, pod, uid } = last.cycle
-    const node = kept.get(actor, uid)
-    if (node === undefined || asked.get(actor, uid) === `${node} ${last.at_ms}`) return undefined
-    // Includes pods that began terminating during the cycle.
-    const isLeaving = ({ metadata }: Pod): boolean => {
-      const now = history.now.pods.get(metadata.uid)
-      return now === undefined || now.metadata.deletionTimestamp !== undefined
-    }
-    const isWaiting = places.get(node)?.pods.some((other) => priorityOf(other) < priorityOf(pod) && isLeaving(other))
-    return isWaiting === true ? undefined
-      : `${actor} keeps pod ${nameOf(pod)} nominated to ${node}, where no lower-priority pod is terminating`
-  }
-  /** Reports a nomination that was dropped too early, unless the scheduler has just observed a change of the pod. */
-  const givenUp = (actor: string, uid: string, at_ms: number): string | undefined => {
-    const last = failed.get(actor)
-    if (last?.at_ms !== at_ms || last.cycle.uid !== uid || !awaitsVictims(last.cycle)) return undefined
-    const isAsShown = (history.now.pods.versions(uid).at(-1)?.revision ?? Infinity) <= last.revision
-    return isAsShown
-      ? `${actor} dropped the nomination of pod ${nameOf(last.cycle.pod)} while its victims were ` +
-        "terminating" : undefined
-  }
-  return (line) => {
-    const { actor, at_ms, entity, event } = line
-    let broken: string | undefined
-    for (const one of new Set([...failed.keys(), ...due.keys()])) broken ??= check(one, at_ms)
-    const cycle = cycles.line(line)
-    // A pod keeps the nomination from an earlier binding cycle if its claims are unusable or it may not preempt, since
-    // no candidate node is evaluated then.
-    const isOpen = cycle !== undefined && cycle.rejected === undefined && cycle.pod.spec.preemptionPolicy !== "Never"
-    if (event.type === "scheduling.began") shown.set(actor, event.revision)
-    else if (event.type === "scheduling.failed" && isOpen) {
-      failed.set(actor, { at_ms, cycle, revision: shown.get(actor)! })
-    } else if (event.type === "podNomination.began") {
-      kept.set(actor, entity, event.node)
-      if (due.get(actor)?.uid === entity) due.delete(actor)
-    } else if (event.type === "podNomination.ended") {
-      kept.take(actor, entity)
-      broken ??= givenUp(actor, entity, at_ms)
-    } else if (event.type === "preemption.began") {
-      asked.set(actor, entity, `${event.node} ${at_ms}`)
-      if (kept.get(actor, entity) !== event.node) due.set(actor, { at_ms, node: event.node, uid: entity })
-    } else if (event.type === "process.crashed" || event.type === "process.stopped") {
-      for (const known of [kept, asked]) known.forget(event.process)
-      for (const known of [failed, due]) known.delete(event.process)
-    }
-    return broken
-  }
-}
-
-/** The informer must observe that the pod is deleted or bound, and may first have to reconnect. */
-const notices_ms = 180_000 // ASSUMED: as for a pod that fits.
-
-/** The nomination of a deleted or bound pod eventually ends. */
-export const nominationsEnd = ({ now }: History): {
-  readonly line: (line: Line) => void; readonly open: () => Iterable<Obligation>
-} => {
-  const kept = new ByActor<Line>()
-  const idle = new ByActor<Line>()
-  const isOver = (uid: string): boolean => {
-    const pod = now.pods.get(uid)
-    return pod === undefined || nodeOf(pod) !== ""
-  }
-  return {
-    line: (line) => {
-      const { actor, entity, event } = line
-      if (event.type === "podNomination.began") kept.set(actor, entity, line)
-      else if (event.type === "podNomination.ended") {
-        kept.take(actor, entity)
-        idle.take(actor, entity)
-      } else if (event.type === "process.crashed" || event.type === "process.stopped") {
-        kept.forget(event.process)
-        idle.forget(event.process)
-      }
-      for (const [by, uid] of kept) if (idle.get(by, uid) === undefined && isOver(uid)) idle.set(by, uid, line)
-    },
-    open: function*() {
-      for (const [by, uid, { at_ms: since_ms, seq }] of idle) {
-        yield { entity: `${uid} at ${by}`, since_ms, within_ms: notices_ms, seq, by }
-      }
-    }
-  }
 }

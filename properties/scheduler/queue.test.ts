@@ -1,6 +1,7 @@
 /** The queue uses the committed priorities and keeps its deadlines, which a pause only postpones. */
 import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
+import { slow } from "#properties/history/bounds.ts"
 import { properties } from "#properties/scheduler.ts"
 
 it("a pod is queued with the priority that it has", () => {
@@ -25,5 +26,5 @@ describe.each([
     [resumed_ms, "machine/cp-0", { type: "process.resumed", process: "scheduler/0" }],
     added(resumed_ms), added(resumed_ms + ms)])
   it("counts again from the end of a pause", () => expect(liesAfterAPause(within_ms)).toBeUndefined())
-  it("applies again after that", () => expect(liesAfterAPause(within_ms + 2_000)).toContain("scheduler/0"))
+  it("applies again after that", () => expect(liesAfterAPause(slow(within_ms) + 1)).toContain("scheduler/0"))
 })

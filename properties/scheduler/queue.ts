@@ -1,27 +1,30 @@
-/** Monitors over the schedulers' queues and caches. */
+/** The order in which a scheduler pops its pods, and how long a pod may stay in each sub-queue. */
 import type { Line } from "#model/events.ts"
-import { backoffOrderingWindow_ms, podInitialBackoff_ms, podMaxBackoff_ms } from "#model/limits/scheduler.ts"
-import { bindTimeout_ms } from "#model/limits/storage.ts"
-import { claimsOf } from "#model/objects/volume-constants.ts"
+import * as limits from "#model/limits/scheduler.ts"
+import { request_ms, retried_ms, slow } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
-import { settled_ms } from "#properties/history/bounds.ts"
-import type { Obligation } from "#properties/property.ts"
+import { always, kept, leadsTo, type Property, type Said } from "#properties/property.ts"
+import { processEnds } from "#properties/property/declaration.ts"
 import { priorityOf } from "#properties/scheduler/fit.ts"
 
-type QueueState = "gated" | "active" | "backoff" | "unschedulable" | "inFlight"
+/** A pod that no event requeues is retried after this long. */
+export const flush_ms = limits.unschedulableStay_ms_max + limits.unschedulableFlushPeriod_ms
+
 interface Queued {
   readonly priority: number
-  readonly state: QueueState
-  /** When it entered the queue or came back to it. */
-  readonly stamp_ms: number
-  /** 0 if its last attempt did not fail. */
+  readonly state: Line["state"]
+  /** On the scheduler's clock: when the pod entered the queue or returned to it, and when its backoff ends. */
+  readonly returned_ms: number
   readonly backoffUntil_ms: number
   readonly isError: boolean
 }
 interface Queue {
   readonly pods: Map<string, Queued>
-  /** How many are active, by priority. */
+  /** The number of active pods, by priority. */
   readonly active: Map<number, number>
+  /** The pods that may be popped, each with the event since which. A backoff after an error must be waited out. */
+  readonly eligible: Map<string, Line>
+  hasLed: boolean
 }
 
 /** Each pod's state in each scheduler's queue, from the events' states. */
@@ -30,284 +33,160 @@ class Queues {
 
   of(actor: string): Queue {
     let queue = this.byActor.get(actor)
-    if (queue === undefined) this.byActor.set(actor, queue = { pods: new Map(), active: new Map() })
+    if (queue === undefined) {
+      this.byActor.set(actor, queue = { pods: new Map(), active: new Map(), eligible: new Map(), hasLed: false })
+    }
     return queue
   }
 
-  /** Applies a schedulingQueue event or the end of a process. */
-  line({ actor, clock_ms, entity, event, state }: Line): void {
-    if (event.type === "process.crashed" || event.type === "process.stopped") {
-      this.byActor.delete(event.process)
-      return
-    }
+  line(line: Line): void {
+    const { actor, clock_ms, entity, event, state } = line
+    if (event.type === "process.crashed" || event.type === "process.stopped") this.byActor.delete(event.process)
+    else if (event.type === "schedulerProcess.led") this.of(actor).hasLed = true
     if (!event.type.startsWith("schedulingQueue.")) return
-    const { active, pods } = this.of(actor)
+    const { active, eligible, pods } = this.of(actor)
     const before = pods.get(entity)
     const priority = event.type === "schedulingQueue.added" ? event.priority : before?.priority ?? 0
     if (before?.state === "active") active.set(priority, active.get(priority)! - 1)
     if (state === "active") active.set(priority, (active.get(priority) ?? 0) + 1)
+    const attempt = event.type !== "schedulingQueue.returned"
+      ? before ?? { returned_ms: clock_ms, backoffUntil_ms: 0, isError: false }
+      : { returned_ms: clock_ms, backoffUntil_ms: clock_ms + backoff_ms(event.failures),
+        isError: event.reason === "error" }
     if (state === "gone") pods.delete(entity)
-    else if (event.type === "schedulingQueue.returned") {
-      const backoff_ms = Math.min(podMaxBackoff_ms, podInitialBackoff_ms * 2 ** Math.min(event.failures - 1, 30))
-      pods.set(entity, { priority, state: state as QueueState, stamp_ms: clock_ms,
-        backoffUntil_ms: clock_ms + backoff_ms, isError: event.reason === "error" })
-    } else {
-      pods.set(entity, { priority, state: state as QueueState, stamp_ms: before?.stamp_ms ?? clock_ms,
-        backoffUntil_ms: before?.backoffUntil_ms ?? 0, isError: before?.isError ?? false })
-    }
+    else pods.set(entity, { ...attempt, priority, state })
+    if (state !== "active" && (state !== "backoff" || attempt.isError)) eligible.delete(entity)
+    else if (!eligible.has(entity)) eligible.set(entity, line)
   }
 }
+const queueEvents = ["schedulingQueue.", ...processEnds]
 
+const backoff_ms = (failures: number): number =>
+  Math.min(limits.podMaxBackoff_ms, limits.podInitialBackoff_ms * 2 ** (failures - 1))
 /** Backoffs that end in the same window are ordered by priority. */
-const windowOf = (pod: Queued): number => Math.floor(pod.backoffUntil_ms / backoffOrderingWindow_ms)
+const windowOf = (pod: Queued): number => Math.floor(pod.backoffUntil_ms / limits.backoffOrderingWindow_ms)
 /** Longer queues are not scanned, since that would cost more than the run. */
 const scanned_max = 300
+const longQueue = { name: "long-queue" }
 
-/** A pod that should have been popped first: an older one of equal priority, or one whose backoff ends earlier. */
-const passedOver = (queue: Queue, taken: Queued): string | undefined => {
-  if (queue.pods.size > scanned_max) return undefined
-  for (const [uid, other] of queue.pods) {
-    if (other === taken || other.state !== taken.state) continue
-    if (taken.state === "backoff") {
-      if (!other.isError && windowOf(other) < windowOf(taken)) return uid
-    } else if (other.priority === taken.priority && other.stamp_ms < taken.stamp_ms) return uid
+/** PrioritySort: the highest priority first, then the oldest. A pod is popped from backoff only if none is active. */
+const popped = ({ active, pods }: Queue, { actor, entity }: Line): Said => {
+  const pod = pods.get(entity)
+  if (pod?.state !== "active" && pod?.state !== "backoff") {
+    return `${actor} popped ${entity}, which is ${pod?.state ?? "not in its queue"}; expected active or backoff`
   }
-  return undefined
+  for (const [priority, count] of active) {
+    if (count === 0) continue
+    if (pod.state === "backoff") return `${actor} popped ${entity} from backoff while ${count} pods were active`
+    if (priority > pod.priority) {
+      return `${actor} popped ${entity} of priority ${pod.priority} before one of ${priority}`
+    }
+  }
+  if (pods.size > scanned_max) return longQueue
+  for (const [uid, other] of pods) {
+    const isAhead = other.state === pod.state && (pod.state === "backoff"
+      ? !other.isError && windowOf(other) < windowOf(pod)
+      : other.priority === pod.priority && other.returned_ms < pod.returned_ms)
+    if (isAhead) return `${actor} popped ${entity} before ${uid}, which has waited longer`
+  }
+  return kept
 }
 
-/**
- * Invariant 69 and PrioritySort: no active pod has a higher priority than the popped one, and a pod is popped from
- * backoff only if none is active.
- */
-export const popsByPriority = ({ now }: History): (line: Line) => string | undefined => {
-  const queues = new Queues()
-  return (line) => {
-    const { actor, entity, event } = line
-    let broken: string | undefined
-    if (event.type === "schedulingQueue.popped") {
-      const queue = queues.of(actor)
-      const pod = queue.pods.get(entity)
-      if (pod === undefined) broken = `${actor} popped ${entity}, which is not in its queue`
-      else if (pod.state !== "active" && pod.state !== "backoff") {
-        broken = `${actor} popped ${entity}, which is ${pod.state}`
-      } else {
-        const older = passedOver(queue, pod)
-        if (older !== undefined) broken = `${actor} popped ${entity} before ${older}, which has waited longer`
-      }
-      for (const [priority, count] of queue.active) {
-        if (count === 0 || pod === undefined) continue
-        if (pod.state === "backoff") broken = `${actor} popped ${entity} from backoff while other pods were active`
-        else if (priority > pod.priority) {
-          broken = `${actor} popped ${entity} of priority ${pod.priority} before one of ${priority}`
-        }
-      }
-    } else if (event.type === "schedulingQueue.added") {
+const popsByPriority = always("scheduler.queue-priority-order",
+  "a pod is in one scheduling sub-queue at a time, and the active pod with the highest priority is popped first",
+  [69], ({ now }) => {
+    const queues = new Queues()
+    const check = (line: Line): Said => {
+      const { actor, entity, event } = line
+      if (event.type === "schedulingQueue.popped") return popped(queues.of(actor), line)
+      if (event.type !== "schedulingQueue.added") return undefined
+      if (queues.of(actor).pods.has(entity)) return `${actor} queued ${entity} twice`
       // A pod's priority never changes, so any version will do.
       const pod = now.pods.known(entity)
-      if (queues.of(actor).pods.has(entity)) broken = `${actor} queued ${entity} twice`
-      else if (pod !== undefined && priorityOf(pod) !== event.priority) {
-        broken = `${actor} queued ${entity} with priority ${event.priority}; expected ${priorityOf(pod)}`
-      }
+      return pod === undefined || priorityOf(pod) === event.priority ? undefined
+        : `${actor} queued ${entity} with priority ${event.priority}; expected ${priorityOf(pod)}`
     }
-    queues.line(line)
-    return broken
-  }
-}
-
-/** A paused scheduler's deadlines restart at its queue's next event. */
-class Pauses {
-  /** On the scheduler's clock. Infinity until its first event after the pause. */
-  readonly #over_ms = new Map<string, number>()
-
-  line({ actor, clock_ms, event }: Line): void {
-    if (event.type === "process.paused") this.#over_ms.set(event.process, Infinity)
-    else if (event.type === "process.crashed" || event.type === "process.stopped") this.#over_ms.delete(event.process)
-    else if (this.#over_ms.get(actor) === Infinity) this.#over_ms.set(actor, clock_ms)
-  }
-  over_ms(actor: string): number {
-    return this.#over_ms.get(actor) ?? -Infinity
-  }
-}
-
-/** Invariant 68: 5 min, checked every 30 s, on the scheduler's clock. */
-const stay_ms_max = 330_000
-const slack_ms = 1_000 // ASSUMED
-
-export const unschedulableIsFlushed = (): (line: Line) => string | undefined => {
-  const order = new Map<string, Map<string, number>>()
-  const pauses = new Pauses()
-  return (line) => {
-    const { actor, clock_ms, entity, event, state } = line
-    pauses.line(line)
-    if (event.type === "process.crashed" || event.type === "process.stopped") order.delete(event.process)
-    if (!event.type.startsWith("schedulingQueue.")) return undefined
-    let unschedulable = order.get(actor)
-    if (unschedulable === undefined) order.set(actor, unschedulable = new Map())
-    // The map is in insertion order, so the first pod has been unschedulable longest.
-    const [first] = unschedulable
-    unschedulable.delete(entity)
-    if (state === "unschedulable") unschedulable.set(entity, clock_ms)
-    if (first === undefined) return undefined
-    if (clock_ms - Math.max(first[1], pauses.over_ms(actor)) <= stay_ms_max + slack_ms) return undefined
-    return `${actor} left pod ${first[0]} unschedulable for ${Math.round((clock_ms - first[1]) / 1000)} s; ` +
-      `expected a retry within ${stay_ms_max / 1000} s`
-  }
-}
-
-/** Backoffs are checked every second, on the scheduler's clock. */
-export const backoffEnds = (): (line: Line) => string | undefined => {
-  const queues = new Queues()
-  const pauses = new Pauses()
-  return (line) => {
-    const { actor, clock_ms, entity, event, state } = line
-    pauses.line(line)
-    if (!event.type.startsWith("schedulingQueue.")) {
+    return (line) => {
+      const result = check(line)
       queues.line(line)
-      return undefined
+      return result
     }
-    const { pods } = queues.of(actor)
+  }, queueEvents)
+
+/** The time since the process last started or resumed. */
+const runningFor_ms = ({ processes }: History, { actor, at_ms }: Line): number =>
+  at_ms - (processes.get(actor)?.since_ms ?? -Infinity)
+
+/** Checks at each of a queue's events that no pod is overdue in that sub-queue, on the scheduler's clock. */
+const leavesInTime = (state: string, stay_ms: number, due_ms: (pod: Queued) => number) => (history: History) => {
+  const queues = new Queues()
+  return (line: Line): Said => {
+    const { actor, clock_ms, entity } = line
+    const pods = queues.byActor.get(actor)?.pods ?? new Map<string, Queued>()
+    const own = pods.get(entity)
+    const checked = pods.size <= scanned_max ? [...pods] : own === undefined ? [] : [[entity, own] as const]
+    const late = checked.find(([, pod]) => pod.state === state && clock_ms > due_ms(pod) + request_ms)
     queues.line(line)
-    if (pods.size > scanned_max) return undefined
-    const restarted_ms = pauses.over_ms(actor) + podMaxBackoff_ms
-    for (const [uid, pod] of pods) {
-      const late_ms = clock_ms - Math.max(pod.backoffUntil_ms, restarted_ms) - backoffOrderingWindow_ms
-      if (pod.state === "backoff" && late_ms > slack_ms) {
-        return `${actor} kept pod ${uid} in backoff ${Math.round(late_ms)} ms too long, as ${entity} became ${state}`
-      }
-    }
-    return undefined
+    if (late === undefined) return own?.state === state ? kept : undefined
+    return runningFor_ms(history, line) <= slow(stay_ms) ? { name: "recent-pause" }
+      : `${actor} kept pod ${late[0]} in ${state} for ${Math.round(clock_ms - late[1].returned_ms)} ms; expected at `
+        + `most ${Math.round(due_ms(late[1]) - late[1].returned_ms)} ms`
   }
 }
 
-/** Invariant 68: a leading scheduler pops every pod that is active or in backoff. */
-const takeWithin_ms = 60_000 // ASSUMED: back-off 10 s and a queue in front.
-export const activePodIsPopped = (): { line: (line: Line) => void; open: () => Iterable<Obligation> } => {
-  const waiting = new Map<string, Map<string, Line>>()
-  const leading = new Set<string>()
-  return {
-    line: (line) => {
-      const { actor, entity, event, state } = line
-      if (event.type === "schedulerProcess.led") leading.add(actor)
-      else if (event.type === "process.crashed" || event.type === "process.stopped") {
-        waiting.delete(event.process)
-        leading.delete(event.process)
-      } else if (event.type.startsWith("schedulingQueue.")) {
-        let pods = waiting.get(actor)
-        if (pods === undefined) waiting.set(actor, pods = new Map())
-        // A pod that failed with an error, as all do in a cluster without nodes, repeatedly waits out its whole
-        // backoff.
-        const isError = event.type === "schedulingQueue.returned" && event.reason === "error"
-        if (!isError && (state === "active" || state === "backoff")) pods.set(entity, pods.get(entity) ?? line)
-        else pods.delete(entity)
-      }
-    },
-    open: function*() {
-      for (const actor of leading) {
-        for (const [entity, { at_ms: since_ms, seq }] of waiting.get(actor) ?? []) {
-          yield { entity: `${entity} at ${actor}`, since_ms, within_ms: takeWithin_ms, seq, by: actor }
+const backoffEnds = always("scheduler.backoff-ends-on-time",
+  "a pod leaves the backoff queue at most 1 s after its backoff ends", [68],
+  leavesInTime("backoff", limits.podMaxBackoff_ms + limits.backoffOrderingWindow_ms,
+    ({ backoffUntil_ms }) => backoffUntil_ms + limits.backoffOrderingWindow_ms), queueEvents)
+
+const unschedulableIsFlushed = always("scheduler.unschedulable-pod-flushed",
+  "an unschedulable pod is retried within 5 min 30 s", [68],
+  leavesInTime("unschedulable", flush_ms, ({ returned_ms }) => returned_ms + flush_ms), queueEvents)
+
+/** A scheduler that has lost its Lease, or is stopping, begins no new work. */
+const leads = ({ able }: History, actor: string, { hasLed }: Queue): boolean =>
+  hasLed && able.actor("scheduler") === actor
+
+const activePodIsPopped = leadsTo("scheduler.active-pod-popped",
+  "a leading scheduler eventually pops every pod in its active queue", [68], (history) => {
+    const queues = new Queues()
+    return {
+      line: (line) => {
+        queues.line(line)
+        return Number(queues.byActor.get(line.actor)?.eligible.get(line.entity) === line)
+      },
+      open: function*() {
+        for (const [by, queue] of queues.byActor) {
+          for (const [uid, { at_ms: since_ms, seq }] of leads(history, by, queue) ? queue.eligible : []) {
+            yield { entity: `${uid} of ${by}`, since_ms, within_ms: retried_ms, seq, by: "scheduler", reads: [],
+              detail: "the pod is eligible, but has not been popped" }
+          }
         }
       }
     }
-  }
-}
+  }, ["schedulerProcess.led", ...queueEvents])
 
-/** Invariant 64: no pod is assumed while it is already counted. */
-export const assumedOnce = (): (line: Line) => string | undefined => {
-  const counted = new Map<string, Map<string, string>>()
-  return ({ actor, entity, event }) => {
-    if (event.type === "process.crashed" || event.type === "process.stopped") {
-      counted.delete(event.process)
-      return undefined
-    }
-    let pods = counted.get(actor)
-    if (pods === undefined) counted.set(actor, pods = new Map())
-    const node = pods.get(entity)
-    switch (event.type) {
-      case "schedulerCache.assumed":
-        pods.set(entity, event.node)
-        return node === undefined ? undefined
-          : `${actor} assumed ${entity} on ${event.node} while it counts on ${node}`
-      case "schedulerCache.confirmed":
-        pods.set(entity, event.node)
-        return node === undefined || node === event.node ? undefined
-          : `${actor} confirmed ${entity} on ${event.node} while it counts on ${node}`
-      case "schedulerCache.corrected":
-        pods.set(entity, event.node)
-        return undefined
-      case "schedulerCache.forgotten":
-      case "schedulerCache.removed":
-        pods.delete(entity)
-        return node === undefined
-          ? `${actor} removed ${entity} from ${event.node} without having counted it` : undefined
-      default:
-        return undefined
-    }
-  }
-}
-
-interface Owed {
-  readonly line: (line: Line) => void
-  readonly open: () => Iterable<Obligation>
-}
-/** A scheduler's obligation for a pod, open until a closing event or the end of the process. */
-const until = (
-  opens: string, closes: ReadonlyArray<string>, within_ms: number
-) => (): Owed => {
-  const byActor = new Map<string, Map<string, Line>>()
-  return {
-    line: (line) => {
-      const { actor, entity, event } = line
-      if (event.type === "process.crashed" || event.type === "process.stopped") byActor.delete(event.process)
-      else if (event.type === opens) {
-        const pods = byActor.get(actor) ?? new Map<string, Line>()
-        byActor.set(actor, pods)
-        if (!pods.has(entity)) pods.set(entity, line)
-      } else if (closes.includes(event.type)) byActor.get(actor)?.delete(entity)
-    },
-    open: function*() {
-      for (const [actor, pods] of byActor) {
-        for (const [entity, { at_ms: since_ms, seq }] of pods) {
-          yield { entity: `${entity} at ${actor}`, since_ms, within_ms, seq, by: actor }
-        }
-      }
-    }
-  }
-}
-
-/**
- * A pod with claims is bound once they are. It is forgotten after ten minutes, or as soon as it or a claim is deleted
- * (BindPodVolumes, checkBindings in binder.go, v1.36).
- */
-export const assumptionEnds = ({ now }: History): Owed => {
-  const assumed = until("schedulerCache.assumed", ["schedulerCache.confirmed", "schedulerCache.corrected",
-    "schedulerCache.forgotten"], settled_ms)()
-  return {
-    line: assumed.line,
-    open: function*() {
-      for (const one of assumed.open()) {
-        const uid = one.entity.slice(0, one.entity.indexOf(" "))
-        const pod = now.pods.known(uid)
-        const claims = (pod === undefined ? [] : claimsOf(pod))
-          .map((key) => [...now.persistentvolumeclaims.history(key)][0])
-        const lost = [now.pods.versions(uid).at(-1), ...claims]
-          .find((newest) => newest !== undefined && newest.object === undefined)
-        const bound_ms = claims.map((newest) => newest?.object?.status.phase === "Bound" ? newest.at_ms : Infinity)
-        const since_ms = Math.max(one.since_ms, ...lost === undefined ? bound_ms : [lost.at_ms])
-        yield since_ms === Infinity ? { ...one, within_ms: bindTimeout_ms + settled_ms } : { ...one, since_ms }
-      }
-    }
-  }
-}
-/** The handler runs in the task that receives the failure. The pod may have been removed from the queue before. */
-export const failedBindingIsQueued = (): Owed => {
-  const requeued = until("podBinding.failed", ["schedulingQueue.returned", "schedulingQueue.removed"], 1_000)()
-  const queues = new Queues()
-  return {
-    line: (line) => {
-      const inQueue = queues.of(line.actor).pods.has(line.entity)
+const neverIdle = always("scheduler.no-idling", "an idle leading scheduler pops any pod that is eligible", [68],
+  (history) => {
+    const queues = new Queues()
+    /** By scheduler: "busy" during a cycle, or since when it has been idle with eligible pods. */
+    const states = new Map<string, "busy" | number>()
+    return (line) => {
+      const { actor, at_ms, event } = line
       queues.line(line)
-      if (line.event.type !== "podBinding.failed" || inQueue) requeued.line(line)
-    },
-    open: requeued.open
-  }
-}
+      if (event.type === "process.crashed" || event.type === "process.stopped") return void states.delete(event.process)
+      const [queue, before] = [queues.of(actor), states.get(actor)]
+      if (event.type === "schedulingQueue.popped") states.set(actor, "busy")
+      else if (before !== "busy" || event.type.startsWith("scheduling.")) {
+        if (!queue.hasLed || queue.eligible.size === 0) states.delete(actor)
+        else if (typeof before !== "number") states.set(actor, at_ms)
+      }
+      if (typeof before !== "number" || !leads(history, actor, queue)) return undefined
+      const idle_ms = Math.min(at_ms - before, runningFor_ms(history, line))
+      return idle_ms <= request_ms ? kept
+        : `${actor} was idle for ${Math.round(idle_ms)} ms with eligible pods in its queue`
+    }
+  }, ["scheduling.placed", "scheduling.failed", "scheduling.skipped", "schedulerProcess.led", ...queueEvents])
+
+export const queue: ReadonlyArray<Property> =
+  [popsByPriority, backoffEnds, unschedulableIsFlushed, activePodIsPopped, neverIdle]

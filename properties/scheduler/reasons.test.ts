@@ -8,7 +8,8 @@ const says = (at_ms: number, event: object): Given => [at_ms, "scheduler/0", eve
 it("an attempt in which nodes rejected a pod is not reported as an error", () => {
   const endsInError = (...lines: ReadonlyArray<Given>): string | undefined =>
     broken(named(properties, "scheduler.requeued-with-rejecting-plugins"),
-      [...lines, says(1, { type: "schedulingQueue.returned", reason: "error", plugins: [], woken: false })])
+      [says(1, { type: "scheduling.began", uid: "u", revision: 2 }), ...lines,
+        says(1, { type: "schedulingQueue.returned", reason: "error", plugins: [], woken: false })])
   const failed = (nodes: number): Given =>
     says(1, { type: "scheduling.failed", uid: "u", nodes, refused: nodes === 0 ? {} : { NodePorts: nodes } })
   expect(endsInError(failed(0))).toBeUndefined()

@@ -4,11 +4,16 @@
  * Checked on the committed conditions and the results of the scheduler's cycles.
  */
 import type { Line } from "#model/events.ts"
+import { keyOf } from "#model/kinds.ts"
 import { epoch_ms } from "#model/limits.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
-import { committed, type History } from "#properties/history.ts"
-import type { Obligation } from "#properties/property.ts"
 import { millisOf } from "#model/objects/time.ts"
+import { retried_ms, slow } from "#properties/history/bounds.ts"
+import { committed, type History } from "#properties/history.ts"
+import { kept, type LeadsTo, type Obligation, type Said } from "#properties/property.ts"
+import { Attempts } from "#properties/scheduler/attempts.ts"
+import { nodeOf } from "#properties/scheduler/fit.ts"
+import { flush_ms } from "#properties/scheduler/queue.ts"
 
 const scheduledOf = (pod: Pod): PodCondition | undefined =>
   pod.status.conditions?.find(({ type }) => type === "PodScheduled")
@@ -35,8 +40,8 @@ const bindingFailure = (at_ms: number): Finding =>
 const describes = ({ message = "" }: PodCondition, { begin, reasons, whole }: Finding): boolean =>
   message.startsWith(whole) || message.startsWith(begin) && reasons.every((reason) => message.includes(reason))
 
-/** Timestamps have whole seconds and come from another clock. */
-const stamp_ms = 2_000 // ASSUMED
+/** A timestamp is truncated to a whole second, and comes from a clock that may be off by less than another. */
+const stamp_ms = 2 * 1_000
 
 /**
  * A merge patch replaces the whole list, so the other conditions must not change, nor lastTransitionTime unless the
@@ -62,7 +67,7 @@ const wrongList = (
 }
 
 /** The condition's content is the result of some cycle. */
-export const conditionIsTrue = ({ calm }: History): (line: Line) => string | undefined => {
+export const conditionIsTrue = ({ calm }: History): (line: Line) => Said => {
   /** By pod: what its failed cycles found. */
   const failed = new Map<string, Array<Finding>>()
   return (line) => {
@@ -82,50 +87,40 @@ export const conditionIsTrue = ({ calm }: History): (line: Line) => string | und
       const findings = failed.get(entity)?.filter((one) => one.reason === now.reason && describes(now, one)) ?? []
       const wrong = findings.length > 0 ? wrongList(pod, previous, findings, calm.doClocksAgree)
         : `with reason ${now.reason} and a message that no cycle produced: ${now.message}`
-      return wrong === undefined ? undefined : `pod ${key} is reported as unschedulable ${wrong}`
+      return wrong === undefined ? kept : `pod ${key} is reported as unschedulable ${wrong}`
     }
     return undefined
   }
 }
 
-/** An unschedulable pod reports why. A lost write is repeated at the next attempt. */
-const reported_ms = 400_000 // ASSUMED: 5 min 30 s until the flush, a cycle, a request.
-export const reasonIsReported = (
-  { now }: History
-): { line: (line: Line) => void; open: () => Iterable<Obligation> } => {
-  const unreported = new Map<string, Obligation & { finding: Finding }>()
-  /** By scheduler: the pod revision that it had observed when its cycle began. */
-  const shown = new Map<string, number>()
-  /** True if the write will be rejected because the pod has changed since that revision. */
-  const isLate = (by: string, uid: string): boolean =>
-    (now.pods.versions(uid).at(-1)?.revision ?? 0) > (shown.get(by) ?? Infinity)
-  const isReported = (pod: Pod, finding: Finding): boolean => {
+/** A lost write is repeated at the next attempt. */
+const reported_ms = slow(flush_ms) + retried_ms
+
+export const reasonIsReported: LeadsTo["make"] = (history) => {
+  const { now } = history
+  const attempts = history.part(Attempts)
+  const unreported = new Map<string, Obligation & { readonly finding: Finding }>()
+  /** A scheduler may fail a pod before it observes that the pod is bound or terminating. */
+  const isSettled = (uid: string, finding: Finding): boolean => {
+    const pod = now.pods.get(uid)
+    if (pod === undefined || nodeOf(pod) !== "" || pod.metadata.deletionTimestamp !== undefined) return true
     const condition = scheduledOf(pod)
     return condition?.status === "False" && describes(condition, finding)
   }
-  /** False for a pod that is bound or terminating. A scheduler that has not observed that yet may still fail it. */
-  const isPending = ({ metadata, spec }: Pod) =>
-    (spec.nodeName ?? "") === "" && metadata.deletionTimestamp === undefined
   return {
     line: (line) => {
       const { actor: by, at_ms, entity, event, seq } = line
-      if (event.type === "scheduling.began") return void shown.set(by, event.revision)
-      if (event.type === "scheduling.failed") {
-        const pod = now.pods.get(event.uid)
-        const finding = findingOf(event, at_ms)
-        if (pod === undefined || isReported(pod, finding) || !isPending(pod)) unreported.delete(event.uid)
-        else {
-          const before = isLate(by, event.uid) ? undefined : unreported.get(event.uid)
-          const since = before ?? { since_ms: at_ms, seq, by }
-          unreported.set(event.uid, { ...since, entity: pod.metadata.name, within_ms: reported_ms, finding })
-        }
-        return
-      }
-      const pod = now.pods.get(entity)
-      const owed = unreported.get(entity)
-      if (owed !== undefined && (pod === undefined || isReported(pod, owed.finding) || !isPending(pod))) {
-        unreported.delete(entity)
-      }
+      const uid = event.type === "scheduling.failed" ? event.uid : entity
+      const before = unreported.get(uid)
+      const finding = event.type === "scheduling.failed" ? findingOf(event, at_ms) : before?.finding
+      if (finding === undefined || isSettled(uid, finding)) return void unreported.delete(uid)
+      if (event.type !== "scheduling.failed") return 0
+      // The write is rejected if the pod has changed since the cycle's revision, so the deadline starts again.
+      const isStale = now.pods.versions(uid).at(-1)!.revision > (attempts.at(line)?.began.event.revision ?? Infinity)
+      unreported.set(uid, { ...isStale || before === undefined ? { since_ms: at_ms, seq, by } : before, finding,
+        entity: `Pod ${keyOf(now.pods.get(uid)!)}`, within_ms: reported_ms,
+        detail: `expected PodScheduled=False with "${finding.begin}${finding.reasons.join(", ")}"` })
+      return Number(before === undefined)
     },
     open: () => unreported.values()
   }

@@ -48,12 +48,14 @@ export const podsSince = ({ now }: History, { metadata }: Pod, revision: number)
 const none: ReadonlyArray<never> = []
 const nothing: Scored = { cpu: 0, memory: 0 }
 
-/** True if the Node matches what a scheduler reports of it. */
-export const matchesCached = (
-  node: Node, picture: Omit<Extract<Line["event"], { readonly type: "schedulerNode.changed" }>, "type" | "revision">
-): boolean => (node.spec.unschedulable === true) === picture.unschedulable &&
-  (node.spec.taints ?? []).map(taintText).join(",") === picture.taints.join(",") &&
-  sameRecord(node.metadata.labels, picture.labels) && sameRecord(allocatableOf(node), picture.allocatable)
+export type CachedNode = Extract<Line["event"], { readonly type: "schedulerNode.changed" }>
+/** The first field in which the Node differs from what a scheduler reports of it. */
+export const differsIn = (node: Node, cached: CachedNode): string | undefined => {
+  if ((node.spec.unschedulable === true) !== cached.unschedulable) return "unschedulable"
+  if ((node.spec.taints ?? []).map(taintText).join() !== cached.taints.join()) return "taints"
+  if (!sameRecord(node.metadata.labels, cached.labels)) return "labels"
+  return sameRecord(allocatableOf(node), cached.allocatable) ? undefined : "allocatable"
+}
 
 /** A node with its pods. */
 export interface Place {
@@ -117,7 +119,8 @@ export class Snapshots {
         this.#byActor.delete(event.process)
         return
       case "schedulerNode.changed":
-        this.of(actor).nodes.set(entity, { node: this.#version(entity, event), allocatable: event.allocatable })
+        this.of(actor).nodes.set(entity,
+          { node: this.#version(entity, event), allocatable: event.allocatable, revision: event.revision })
         return
       case "schedulerNode.removed":
         this.of(actor).nodes.delete(entity)
@@ -189,10 +192,10 @@ export class Snapshots {
   }
 
   /** Why the pod does not fit, in the scheduler's own view; undefined when it does. */
-  refusal(snapshot: Snapshot, uid: string, requests: Amounts, name: string, used?: Sums): string | undefined {
+  refusal(snapshot: Snapshot, uid: string, requests: Amounts, name: string): string | undefined {
     const known = snapshot.nodes.get(name)
     if (known === undefined) return `node ${name} is not in the scheduler's cache`
-    const resource = lacks(requests, used ?? snapshot.used.get(name) ?? new Map(), known.allocatable)
+    const resource = lacks(requests, snapshot.used.get(name) ?? new Map(), known.allocatable)
     if (resource !== undefined) return `${name} has insufficient ${resource}`
     const pod = this.#now.pods.get(uid)
     return pod === undefined || isAllowedOn(pod, known.node) ? undefined
@@ -200,10 +203,10 @@ export class Snapshots {
   }
 
   /** The Node version that the event names, however old, if it matches the event. */
-  #version(name: string, event: Extract<Line["event"], { readonly type: "schedulerNode.changed" }>): Node {
+  #version(name: string, event: CachedNode): Node {
     for (const { object, revision } of this.#now.nodes.history(name)) {
       if (revision > event.revision) continue
-      return revision === event.revision && object !== undefined && matchesCached(object, event) ? object
+      return revision === event.revision && object !== undefined && differsIn(object, event) === undefined ? object
         : placeholder(name)
     }
     return placeholder(name)

@@ -7,11 +7,12 @@
 import type { Line } from "#model/events.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
+import { Attempts, cycleOf } from "#properties/scheduler/attempts.ts"
+import type { Cycle } from "#properties/scheduler/expected-cycle.ts"
 import { priorityOf } from "#properties/scheduler/fit.ts"
 import { isFinal } from "#properties/scheduler/plugins.ts"
 import { awaitsVictims, refusalWithout } from "#properties/scheduler/preemption.ts"
 import type { Place } from "#properties/scheduler/snapshot.ts"
-import { type Cycle, Cycles } from "#properties/scheduler/cycle-results.ts"
 
 /** "0/3 nodes are available: 1 Insufficient cpu, 2 node(s) were unschedulable." */
 const sentence = (nodes: number, reasons: ReadonlyMap<string, number>): string =>
@@ -19,7 +20,7 @@ const sentence = (nodes: number, reasons: ReadonlyMap<string, number>): string =
 
 /** Why preemption does not help. Undefined if it does. */
 const whyNoPreemption = (cycle: Cycle): string | undefined => {
-  const { nodes, places, pod } = cycle
+  const { nodes: { length: nodes }, places, pod } = cycle
   if (pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never."
   const lowerOn = ({ pods }: Place) => pods.filter((other) => priorityOf(other) < priorityOf(pod))
   const open = [...places].filter(([, place]) =>
@@ -43,16 +44,17 @@ const whyNoPreemption = (cycle: Cycle): string | undefined => {
  * finds no cycle state, and its error ends the message.
  */
 const messageOf = (cycle: Cycle): string => {
-  if (cycle.nodes === 0) return "no nodes available to schedule pods"
-  if (cycle.rejected !== undefined) return `0/${cycle.nodes} nodes are available: ${cycle.rejected}. not found`
+  const { length: nodes } = cycle.nodes
+  if (nodes === 0) return "no nodes available to schedule pods"
+  if (cycle.rejected !== undefined) return `0/${nodes} nodes are available: ${cycle.rejected}. not found`
   const why = whyNoPreemption(cycle)
-  const found = sentence(cycle.nodes, cycle.reasons)
+  const found = sentence(nodes, cycle.reasons)
   return why === undefined ? found : `${found} no new claims to deallocate, preemption: ${why}`
 }
 
 /** The message comes from one of the pod's attempts, however late it is written. */
 export const messageIsCorrect = (history: History): (line: Line) => Said => {
-  const cycles = new Cycles(history)
+  const attempts = history.part(Attempts)
   const messages = new Map<string, Set<string>>()
   /** By pod: the number of attempts that cannot be recomputed. Each may produce one arbitrary message. */
   const unclear = new Map<string, number>()
@@ -60,8 +62,8 @@ export const messageIsCorrect = (history: History): (line: Line) => Said => {
     const { entity, event } = line
     const change = committed(line, "pods")
     if (change === undefined) {
-      const cycle = cycles.line(line)
       if (event.type !== "scheduling.failed") return undefined
+      const cycle = cycleOf(attempts.at(line))
       if (cycle === undefined) unclear.set(event.uid, (unclear.get(event.uid) ?? 0) + 1)
       else messages.set(event.uid, (messages.get(event.uid) ?? new Set()).add(messageOf(cycle)))
       return undefined
@@ -81,6 +83,6 @@ export const messageIsCorrect = (history: History): (line: Line) => Said => {
     }
     unclear.set(entity, left - 1)
     messages.set(entity, (known ?? new Set()).add(is.message ?? ""))
-    return undefined
+    return { name: "cycle-uncertain" }
   }
 }

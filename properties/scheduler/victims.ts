@@ -11,6 +11,7 @@ import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
+import { Attempts } from "#properties/scheduler/attempts.ts"
 import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 
 type Began = Extract<EventOf<"preemption">, { readonly type: "preemption.began" }>
@@ -41,7 +42,7 @@ export const deletesOnlyVictims = ({ now }: History): (line: Line) => Said => {
     if (agent !== "kube-scheduler" || resource !== "pods") return undefined
     const schedulers = victims.get(uid)
     if (schedulers === undefined) return `${agent} deleted ${key} (${uid}), which is not a preemption victim`
-    if (removedByIt.has(uid)) return undefined
+    if (removedByIt.has(uid)) return { name: "removed-by-patch" }
     // Any version counts, since the condition may have changed since.
     const isMarked = now.pods.versions(uid).some(({ object }) =>
       object?.status.conditions?.some((one) => isPreemptionMark(one, schedulers)) === true)
@@ -53,22 +54,24 @@ export const deletesOnlyVictims = ({ now }: History): (line: Line) => Said => {
  * A scheduler that has observed a victim's DisruptionTarget condition keeps its lastTransitionTime (UpdatePodCondition,
  * v1.36). Each preemption that had not observed it may set it once, however late.
  */
-export const marksVictimsOnce = ({ now }: History): (line: Line) => Said => {
-  /** `shown`: each scheduler's observed pod revision. `choices`: by victim, that revision at each selection. */
-  const shown = new Map<string, number>()
+export const marksVictimsOnce = (history: History): (line: Line) => Said => {
+  const { now } = history
+  const attempts = history.part(Attempts)
+  /** By victim: the pod revision that its scheduler had observed at each selection. */
   const choices = new Map<string, Array<number>>()
   const markOf = (pod: Pod | undefined): PodCondition | undefined => pod?.status.conditions?.find(({ reason, type }) =>
     type === "DisruptionTarget" && reason === "PreemptionByScheduler")
   return (line) => {
-    const { actor, entity, event } = line
-    if (event.type === "scheduling.began") shown.set(actor, event.revision)
-    else if (event.type === "preemption.began") {
-      for (const uid of event.victims) choices.set(uid, [...choices.get(uid) ?? [], shown.get(actor) ?? 0])
+    const { entity, event } = line
+    if (event.type === "preemption.began") {
+      const revision = attempts.at(line)?.began.event.revision ?? 0
+      for (const uid of event.victims) choices.set(uid, [...choices.get(uid) ?? [], revision])
     }
     const change = committed(line, "pods")
     if (change?.type !== "object.updated") return undefined
     const [was, is] = [markOf(change.previous), markOf(change.object)]
-    if (was === undefined || is === undefined || was === is || was.message !== is.message) return undefined
+    if (is === undefined || was === is) return undefined
+    if (was?.message !== is.message || was === undefined) return kept
     if (was.lastTransitionTime === is.lastTransitionTime) return kept
     const marks = now.pods.versions(entity).flatMap(({ object, revision }) => {
       const { lastTransitionTime } = markOf(object) ?? {}
@@ -77,7 +80,7 @@ export const marksVictimsOnce = ({ now }: History): (line: Line) => Said => {
     const first = marks.find(({ lastTransitionTime }) => lastTransitionTime === was.lastTransitionTime)
     if (first === undefined) return kept
     const unaware = (choices.get(entity) ?? []).filter((revision) => revision < first.revision)
-    return new Set(marks.map(({ lastTransitionTime }) => lastTransitionTime)).size <= unaware.length ? undefined
+    return new Set(marks.map(({ lastTransitionTime }) => lastTransitionTime)).size <= unaware.length ? kept
       : `the DisruptionTarget of ${change.key} was set again at ${is.lastTransitionTime}; ` +
         `expected it to keep ${was.lastTransitionTime}`
   }
@@ -98,10 +101,10 @@ export const preemptionIsComplete = (history: History): (line: Line) => Said => 
   const { now } = history
   const begun = new ByActor<Preemption>()
   const nominated = new ByActor<string>()
-  /** The pod revision that each scheduler's last cycle had observed. */
-  const shown = new Map<string, number>()
-  const began = (actor: string, uid: string, { node, victims }: Began): void => {
-    const revision = shown.get(actor) ?? 0
+  const attempts = history.part(Attempts)
+  const began = (line: Line, { node, victims }: Began): void => {
+    const { actor, entity: uid } = line
+    const revision = attempts.at(line)?.began.event.revision ?? 0
     const { pods } = history.at(revision)
     const isLess = (other: string): boolean => {
       const [pod, its] = [pods.get(uid), pods.get(other)]
@@ -110,24 +113,19 @@ export const preemptionIsComplete = (history: History): (line: Line) => Said => 
     const coming = [...nominated.of(actor)].flatMap(([other, on]) => on === node && isLess(other) ? [other] : [])
     begun.set(actor, uid, { victims, coming, revision })
   }
-  return ({ actor, entity, event }) => {
+  return (line) => {
+    const { actor, entity, event } = line
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
         for (const known of [begun, nominated]) known.forget(event.process)
         return undefined
-      case "scheduling.began":
-        shown.set(actor, event.revision)
-        return undefined
       case "podNomination.began":
-        nominated.set(actor, entity, event.node)
-        return undefined
+        return void nominated.set(actor, entity, event.node)
       case "podNomination.ended":
-        nominated.take(actor, entity)
-        return undefined
+        return void nominated.take(actor, entity)
       case "preemption.began":
-        began(actor, entity, event)
-        return undefined
+        return void began(line, event)
       case "schedulingQueue.popped":
         return begun.get(actor, entity) === undefined ? undefined
           : `${actor} popped pod ${entity} again while its preemption was in progress`

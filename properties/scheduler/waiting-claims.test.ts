@@ -25,6 +25,8 @@ const sleepsOn = (...lines: ReadonlyArray<Given>): string | undefined => {
       spec: { volumeName: "v", accessModes: ["ReadWriteMany"] } }),
     commits.put(0, "pods", podOf("p", "u", spec)),
     commits.put(0, "pods", podOf("other", "other", { ...spec, nodeName: "n" })),
+    ...["persistentvolumeclaims", "persistentvolumes"].map((resource): Given =>
+      [0, "scheduler/0", { type: "reflector.listed", resourceVersion: commits.revision }, resource]),
     ...lines, [10_000, "harness", { type: "phase.began", phase: "core" }]])
 }
 

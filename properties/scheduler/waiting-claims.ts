@@ -8,18 +8,20 @@ import { isGoing } from "#model/api-server/life.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import { afterFault } from "#properties/exemptions.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { nodeOf } from "#properties/scheduler/fit.ts"
-import { Cycles } from "#properties/scheduler/cycle-results.ts"
+import { expectedCycle } from "#properties/scheduler/expected-cycle.ts"
+import { Snapshots } from "#properties/scheduler/snapshot.ts"
 
 /** Events that change a scheduler's cache. Its queue has been notified by the next instant. */
 const changesCache = ({ event: { type } }: Line): boolean => type.startsWith("schedulerNode.") ||
   type.startsWith("schedulerCache.") || type.startsWith("podNomination.") || type === "preemption.ended"
 
 export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Said => {
-  const cycles = new Cycles(history)
+  const snapshots = new Snapshots(history)
   /** The unschedulable pods, with the time of the last change that has not been checked yet. */
   const unschedulable = new ByActor<{ readonly since_ms: number }>()
   /** A paused leader and its successor may both be preempting for the same pod. */
@@ -39,13 +41,13 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Sai
     return false
   }
   /** Undefined if the result cannot be determined yet. */
-  const check = (actor: string, uid: string, now_ms: number): Said => {
+  const check = (actor: string, uid: string): Said => {
     const pod = history.now.pods.get(uid)
-    // properties/scheduler/decisions.ts covers pods with inter-pod constraints.
+    // properties/scheduler/lost-wake-ups.ts covers pods with inter-pod constraints.
     if (pod === undefined || isGoing(pod) || nodeOf(pod) !== "" || hasInterPodConstraints(pod)) return 0
     if (preempting.get(actor, uid) === true) return 0
-    const cycle = cycles.of(actor, uid, Infinity, now_ms)
-    if (cycle === undefined) return undefined
+    const cycle = expectedCycle(history, snapshots, actor, uid, Infinity)
+    if (!("pod" in cycle)) return undefined
     if (cycle.around.placed.some(({ pod: other }) => hasInterPodConstraints(other))) return 0
     const [node] = cycle.feasible
     return node === undefined ? kept
@@ -53,18 +55,21 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Sai
   }
   return (line) => {
     const { actor, at_ms, entity, event, state } = line
-    if (!history.calm.isUntouched) return undefined
+    if (!history.calm.isUntouched) {
+      const pod = state === "unschedulable" ? history.now.pods.get(entity) : undefined
+      return pod !== undefined && hasClaims(pod) ? afterFault : undefined
+    }
     let said: Said
     for (const [by, uid, { since_ms }] of unschedulable) {
       if (since_ms >= at_ms) continue
-      const one = check(by, uid, at_ms)
+      const one = check(by, uid)
       if (typeof one === "string") return one
       if (one === undefined) continue
       said = one
       // The result stands until something changes.
       unschedulable.set(by, uid, { since_ms: Infinity })
     }
-    cycles.line(line)
+    snapshots.line(line)
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const known of [unschedulable, preempting, assumed]) known.forget(event.process)
     } else if (event.type === "schedulerNode.removed" || event.type === "podBinding.failed" || isBypass(line)) {

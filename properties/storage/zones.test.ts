@@ -4,7 +4,7 @@ import { zoneLabel } from "#model/objects/taints.ts"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { zones } from "#properties/storage/zones.ts"
 
-const promise = named(zones, "scheduler.volume-topology-respected")
+const property = named(zones, "scheduler.volume-topology-respected")
 const inZone = (kind: string, name: string, zone: string) =>
   ({ ...nodeOf(name), kind, metadata: { name, uid: name, labels: { [zoneLabel]: zone } } })
 const claimOf = (uid: string) => ({ ...podOf("data", uid), kind: "PersistentVolumeClaim", spec: { volumeName: "v" } })
@@ -18,16 +18,17 @@ const cases: ReadonlyArray<readonly [string, Past, (revision: number) => Given]>
   (resourceVersion) => [1, "scheduler/0", { type: "reflector.reported", resourceVersion }, claims]],
   ["a node that was in the zone", (commits) => ["a", "b"].map((zone) =>
     commits.put(0, "nodes", inZone("Node", "n", zone))),
-  (revision) => [1, "scheduler/0", { type: "schedulerNode.changed", revision }, "n"]]
+  (revision) => [1, "scheduler/0", { type: "schedulerNode.changed", revision, allocatable: {} }, "n"]]
 ]
 
 describe.each(cases)("%s", (_, past, show) => {
   const sent = (isShownFirst: boolean): string | undefined => {
     const commits = new Commits()
-    return broken(promise, [commits.put(0, "persistentvolumes", inZone("PersistentVolume", "v", "a")),
+    return broken(property, [commits.put(0, "persistentvolumes", inZone("PersistentVolume", "v", "a")),
       commits.put(0, "pods", podOf("p", "u", { volumes: [{ persistentVolumeClaim: { claimName: "data" } }] })),
       commits.put(0, claims, claimOf("old")), ...past(commits),
       ...isShownFirst ? [show(commits.revision), began] : [began, show(commits.revision)],
+      [1, "scheduler/0", { type: "scheduling.placed", uid: "u", node: "n" }],
       [1, "scheduler/0", { type: "podBinding.began", node: "n" }, "u"],
       [1, "scheduler/0", { type: "request.sent", subresource: "binding", key: "default/p" }, "1.1"]])
   }

@@ -6,33 +6,10 @@ import { annotationOf, boundByController, claimsOf } from "#model/objects/volume
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
 import type { Version } from "#properties/history/kept.ts"
-import { always, kept, type Property, sometimes } from "#properties/property.ts"
+import { always, kept, type Property, type Said, sometimes } from "#properties/property.ts"
+import { Attempts } from "#properties/scheduler/attempts.ts"
 import { isInZones, volumesOf, zonesOf } from "#properties/storage/attachments.ts"
 import type { Line } from "#model/events.ts"
-
-/** The revisions that a scheduler had observed when its last cycle began, by informer or by "nodes/<name>". */
-class Observed {
-  readonly #began = new Map<string, number>()
-  readonly #told = new ByActor<Array<readonly [seq: number, revision: number]>>()
-
-  hear({ actor, entity, event, seq }: Line): void {
-    if (event.type === "scheduling.began") this.#began.set(actor, seq)
-    else if (event.type === "schedulerNode.changed") this.#tell(actor, `nodes/${entity}`, seq, event.revision)
-    else if (event.type === "reflector.listed" || event.type === "reflector.reported") {
-      if (entity.startsWith("persistentvolume")) this.#tell(actor, entity, seq, event.resourceVersion)
-    }
-  }
-  #tell(actor: string, what: string, seq: number, revision: number): void {
-    const before = this.#before(actor, what)
-    this.#told.set(actor, what, [...before === undefined ? [] : [before], [seq, revision]])
-  }
-  #before(actor: string, what: string): readonly [seq: number, revision: number] | undefined {
-    return this.#told.get(actor, what)?.findLast(([seq]) => seq < (this.#began.get(actor) ?? 0))
-  }
-  of(actor: string, what: string): number {
-    return this.#before(actor, what)?.[1] ?? 0
-  }
-}
 
 /**
  * True if the name has had one uid since that revision. Until it observes a recreation, the scheduler uses the old
@@ -67,17 +44,18 @@ interface Choice {
 }
 
 /** Checked when the scheduler sends the binding, since claims may become bound while it waits for them. */
-const placedThere = (history: History): (line: Line) => string | typeof kept | undefined => {
-  const { now } = history
-  const shown = new Observed()
+const placedThere = (history: History): (line: Line) => Said => {
+  const { informers, now } = history
+  const attempts = history.part(Attempts)
   const chosen = new ByActor<Choice>()
   return (line) => {
     const { actor, entity, event } = line
     if (!actor.startsWith("scheduler/")) return undefined
-    shown.hear(line)
     if (event.type === "podBinding.began") {
-      chosen.set(actor, entity, { name: event.node, node: shown.of(actor, `nodes/${event.node}`),
-        claims: shown.of(actor, "persistentvolumeclaims"), volumes: shown.of(actor, "persistentvolumes") })
+      const attempt = attempts.at(line)
+      const observed = (resource: string): number => informers.revision(actor, resource, attempt?.began.seq ?? 0)
+      chosen.set(actor, entity, { name: event.node, node: attempt?.chosen?.revision ?? 0,
+        claims: observed("persistentvolumeclaims"), volumes: observed("persistentvolumes") })
     }
     if (event.type !== "request.sent" || event.subresource !== "binding") return undefined
     const pod = now.pods.named(event.key)
@@ -87,7 +65,9 @@ const placedThere = (history: History): (line: Line) => string | typeof kept | u
     const volumes = volumesOf(history, pod)
     const areKnown = claimsOf(pod).every((key) => isNoOther(now.persistentvolumeclaims.history(key), choice.claims))
       && volumes.every(({ metadata }) => isNoOther(now.persistentvolumes.history(metadata.name), choice.volumes))
-    if (zones.length === 0 || !areKnown || volumes.some(isBindableAnywhere)) return undefined
+    if (zones.length === 0) return undefined
+    if (!areKnown) return { name: "recreated-object" }
+    if (volumes.some(isBindableAnywhere)) return { name: "zone-only-in-label" }
     const { name } = choice
     // A node without a zone matches every zone.
     const isThere = since(now.nodes.history(name), choice.node).some((node) =>
@@ -99,11 +79,10 @@ const placedThere = (history: History): (line: Line) => string | typeof kept | u
 export const zones: ReadonlyArray<Property> = [
   always("scheduler.volume-topology-respected",
     "the scheduler binds a pod only to a node from which its volumes are accessible", [], placedThere,
-    ["podBinding.began", "request.sent", "scheduling.began", "schedulerNode.changed", "reflector.listed",
-      "reflector.reported"]),
-  sometimes("scheduler.zonal-volume-pod-bound", "a pod with a zonal volume is scheduled",
-    (history) => ({ event }) => {
-      const pod = event.type === "volume.mounted" ? history.now.pods.known(event.podUid) : undefined
-      return pod !== undefined && zonesOf(history, pod).length > 0
-    }, ["volume.mounted"])
+    ["podBinding.began", "request.sent"]),
+  sometimes({ id: "scheduler.zonal-volume-pod-bound", says: "a pod with a zonal volume is scheduled",
+    each: "volume.mounted", while: ({ podUid }, context) => {
+      const pod = context.now.pods.known(podUid)
+      return pod !== undefined && zonesOf(context, pod).length > 0
+    } })
 ]

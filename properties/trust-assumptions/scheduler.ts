@@ -13,15 +13,13 @@ export const words: Words = {
     "scheduler.no-overcommit":
       "that it became leader, got no response, or had not observed a change: leading needs the Lease, its client "
       + "must confirm the missing response, and its snapshot must match the committed state at the reported revisions",
-    "scheduler.chosen-node-feasible":
-      `${picture}; that the node changed during the cycle: that must be a newer committed version`,
-    "scheduler.inter-pod-constraints-respected": picture,
+    "scheduler.chosen-node-feasible": picture,
     "scheduler.filter-results-correct": picture,
     "scheduler.highest-score-chosen": picture,
     "scheduler.unschedulable-message-correct":
       `${picture}; that there was an attempt which cannot be checked: each exempts one message`,
     "scheduler.preemption-victims-minimal":
-      `${picture}; that its PodDisruptionBudget watch ended, which exempts it from budgets: every informer must `
+      `${picture}; that its PodDisruptionBudget cache is stale, which exempts it from budgets: every informer must `
       + "catch up",
     "scheduler.nomination-needs-victims":
       `${picture}; that it deleted victims: another property checks which pods it may preempt`,

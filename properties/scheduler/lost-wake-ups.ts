@@ -1,91 +1,16 @@
-/** Monitors that compare a scheduler's decisions with its cache. */
+/** An unschedulable pod without claims is requeued when a node in its scheduler's cache becomes feasible for it. */
 import type { Line } from "#model/events.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import { request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
+import type { Said } from "#properties/property.ts"
 import { interPodFilters, isFirstOfKind, noNeighbours } from "#properties/scheduler/inter-pod-constraints.ts"
 import { podsSince, sameRecord, Snapshots } from "#properties/scheduler/snapshot.ts"
-import { selectsNode, type Sums } from "#properties/scheduler/fit.ts"
-
-/** Invariant 65. The snapshot is from the start of the cycle, so totals that change later are saved first. */
-export const chosenNodePasses = (history: History): (line: Line) => string | undefined => {
-  const { now } = history
-  const snapshots = new Snapshots(history)
-  interface Cycle {
-    readonly uid: string
-    /** The previous values of the totals that changed during the cycle. */
-    readonly used: Map<string, Sums>
-    /** Nodes that changed during the cycle: the decision was on one of their versions. */
-    readonly changed: Set<string>
-  }
-  const cycles = new Map<string, Cycle>()
-  const save = (actor: string, { used }: Cycle, node: string): void => {
-    if (!used.has(node)) used.set(node, new Map(snapshots.of(actor).used.get(node)))
-  }
-  return (line) => {
-    const { actor, event } = line
-    if (event.type === "scheduling.began") {
-      cycles.set(actor, { uid: event.uid, used: new Map(), changed: new Set() })
-      return undefined
-    }
-    const cycle = cycles.get(actor)
-    if (event.type === "scheduling.placed") {
-      cycles.delete(actor)
-      if (cycle?.uid !== event.uid || cycle.changed.has(event.node)) return undefined
-      const pod = now.pods.get(event.uid)
-      if (pod === undefined) return undefined
-      const why = snapshots.refusal(
-        snapshots.of(actor), event.uid, requestsOf(pod.spec), event.node, cycle.used.get(event.node))
-      return why === undefined ? undefined : `${actor} chose ${event.node} for ${pod.metadata.name}: ${why}`
-    }
-    if (cycle !== undefined) {
-      const touched = snapshots.touches(line)
-      if (touched !== undefined && event.type.startsWith("schedulerNode.")) cycle.changed.add(touched)
-      else if (touched !== undefined) save(actor, cycle, touched)
-      // A correction moves a pod from one node to another.
-      if (event.type === "schedulerCache.corrected") save(actor, cycle, event.node)
-    }
-    if (event.type === "process.crashed" || event.type === "process.stopped") cycles.delete(event.process)
-    snapshots.line(line)
-    return undefined
-  }
-}
-
-/**
- * Invariant 66: host ports, topology spread, and affinity and anti-affinity in both directions, at any cluster size.
- */
-export const constraintsHold = (history: History): (line: Line) => string | undefined => {
-  const snapshots = new Snapshots(history)
-  interface Cycle {
-    readonly uid: string
-    readonly nodes: ReadonlyArray<Node>
-    readonly demands: ReadonlyArray<(node: Node) => string | undefined>
-  }
-  const cycles = new Map<string, Cycle>()
-  return (line) => {
-    const { actor, event } = line
-    snapshots.line(line)
-    if (event.type === "scheduling.began") {
-      cycles.delete(actor)
-      // The pod with the labels that the scheduler had observed.
-      const pod = history.at(event.revision).pods.get(event.uid)
-      const around = pod === undefined ? noNeighbours : snapshots.around(actor, pod, event.revision)
-      if (around === noNeighbours) return undefined
-      const demands = Object.values(interPodFilters).map((of) => of(pod!, around))
-      cycles.set(actor, { uid: event.uid, nodes: around.nodes, demands })
-      return undefined
-    }
-    const cycle = cycles.get(actor)
-    if (event.type !== "scheduling.placed" || cycle?.uid !== event.uid) return undefined
-    const node = cycle.nodes.find(({ metadata }) => metadata.name === event.node)
-    if (node === undefined) return undefined
-    const why = cycle.demands.map((demand) => demand(node)).find((reason) => reason !== undefined)
-    return why === undefined ? undefined : `${actor} chose ${event.node} for ${event.uid}: ${why}`
-  }
-}
+import { selectsNode } from "#properties/scheduler/fit.ts"
 
 /** Omits the node's topology labels, which a pod gets when it is bound (PodTopologyLabels). */
 const usersLabels = (pod: Pod | undefined): Readonly<Record<string, string>> =>
@@ -93,7 +18,8 @@ const usersLabels = (pod: Pod | undefined): Readonly<Record<string, string>> =>
 
 type Nodes = Set<string>
 const byNeighbours = ["InterPodAffinity", "PodTopologySpread"] as const
-const observed_ms = 1_000 // ASSUMED: time for informers to observe a change while no fault is active
+/** Time for informers to observe a change while no fault is active. */
+const observed_ms = request_ms
 
 /**
  * Invariant 70. An unschedulable pod has lost a wake-up if a node has since changed and now fits it. Checked at the
@@ -105,15 +31,15 @@ class WakeUps {
   readonly #now: History["now"]
   readonly #snapshots: Snapshots
   /** The revision that each pod's last cycle saw. */
-  readonly #looked = new ByActor<number>()
+  readonly #cycleRevisions = new ByActor<number>()
   /** By actor: pods in flight, with the nodes that changed since they were popped. */
   readonly #inFlight = new Map<string, Map<string, Nodes>>()
   /** By actor: the unschedulable pods. */
-  readonly #parked = new Map<string, Set<string>>()
+  readonly #unschedulable = new Map<string, Set<string>>()
   /** A paused leader and its successor may both be preempting for the same pod. */
   readonly #preempting = new ByActor<true>()
   /** Pods rejected because of other pods. Those may disappear with their node, which requeues nothing. */
-  readonly #crowdedOut = new ByActor<true>()
+  readonly #blockedByPods = new ByActor<true>()
   /**
    * For those pods: nodes that began or ceased to match their node affinity. That changes their topology spread and may
    * make other nodes feasible, but requeues nothing (isSchedulableAfterNodeChange, v1.36).
@@ -133,8 +59,8 @@ class WakeUps {
     this.#snapshots = new Snapshots(history)
   }
 
-  line(line: Line): string | undefined {
-    const { actor, at_ms, entity, event } = line
+  line(line: Line): Said {
+    const { actor, at_ms, entity } = line
     const pod = committed(line, "pods")
     if (pod !== undefined) {
       const isOther = pod.type === "object.updated" && this.#calm.isUntouched
@@ -144,16 +70,23 @@ class WakeUps {
     }
     this.#seeLabels(actor, at_ms)
     this.#seeVacated(at_ms)
-    const broken = this.#check(actor, at_ms)
-    if (broken !== undefined) return broken
+    const result = this.#check(actor, at_ms)
+    if (typeof result !== "string") this.#apply(line)
+    return result
+  }
+
+  #apply(line: Line): void {
+    const { actor, at_ms, entity, event } = line
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
-        for (const map of [this.#inFlight, this.#parked, this.#suspects]) map.delete(event.process)
-        for (const by of [this.#looked, this.#preempting, this.#crowdedOut, this.#unnoticed]) by.forget(event.process)
+        for (const map of [this.#inFlight, this.#unschedulable, this.#suspects]) map.delete(event.process)
+        for (const by of [this.#cycleRevisions, this.#preempting, this.#blockedByPods, this.#unnoticed]) {
+          by.forget(event.process)
+        }
         break
       case "scheduling.began":
-        this.#looked.set(actor, event.uid, event.revision)
+        this.#cycleRevisions.set(actor, event.uid, event.revision)
         break
       case "schedulingQueue.popped":
         this.#leave(actor, entity)
@@ -177,14 +110,16 @@ class WakeUps {
         this.#nodeChanged(actor, at_ms, entity)
         this.#snapshots.line(line)
         if (before !== undefined) this.#relabelledNode(actor, before, this.#snapshots.of(actor).nodes.get(entity)!.node)
-        return undefined
+        return
       }
       case "schedulerCache.forgotten":
       case "schedulerCache.removed":
         this.#nodeChanged(actor, at_ms, this.#snapshots.touches(line)!)
         break
       case "schedulerNode.removed":
-        for (const uid of this.#parked.get(actor) ?? []) if (this.#crowdedOut.get(actor, uid)) this.#leave(actor, uid)
+        for (const uid of this.#unschedulable.get(actor) ?? []) {
+          if (this.#blockedByPods.get(actor, uid)) this.#leave(actor, uid)
+        }
         break
       case "podNomination.ended":
         if (this.#calm.isUntouched) {
@@ -199,10 +134,8 @@ class WakeUps {
         this.#preempting.take(actor, entity)
         break
       default:
-        break
     }
     this.#snapshots.line(line)
-    return undefined
   }
 
   /** A pod with new labels may fit where it did not before. */
@@ -210,7 +143,7 @@ class WakeUps {
     for (const [uid, since_ms] of this.#relabelled) {
       if (at_ms - since_ms < observed_ms) continue
       this.#relabelled.delete(uid)
-      if (this.#parked.get(actor)?.has(uid) !== true) continue
+      if (this.#unschedulable.get(actor)?.has(uid) !== true) continue
       for (const node of this.#snapshots.of(actor).nodes.keys()) this.#suspect(actor, since_ms, uid, node)
     }
   }
@@ -223,12 +156,13 @@ class WakeUps {
     this.#vacated = this.#vacated.filter(({ at_ms }) => now_ms - at_ms < observed_ms)
   }
 
-  #check(actor: string, at_ms: number): string | undefined {
+  /** Returns the number of pods that were rightly requeued or left unschedulable. */
+  #check(actor: string, at_ms: number): Said {
     const suspect = this.#suspects.get(actor)
     if (suspect === undefined || suspect.at_ms >= at_ms) return undefined
     this.#suspects.delete(actor)
     for (const [uid, nodes] of suspect.pods) {
-      const isUnschedulable = this.#parked.get(actor)?.has(uid) === true && !this.#preempting.get(actor, uid)
+      const isUnschedulable = this.#unschedulable.get(actor)?.has(uid) === true && !this.#preempting.get(actor, uid)
       const pod = isUnschedulable ? this.#now.pods.get(uid) : undefined
       // A pod that has changed since is evaluated again.
       if (pod === undefined || this.#now.pods.versions(uid).at(-1)!.at_ms > suspect.at_ms) continue
@@ -239,17 +173,17 @@ class WakeUps {
       for (const node of nodes) {
         if (unnoticed.some((other) => other !== node)) continue
         const why = this.#snapshots.refusal(this.#snapshots.of(actor), uid, requestsOf(pod.spec), node)
-        if (why !== undefined || this.#isHeldOff(actor, pod, node) || this.#hasNewLabels(actor, pod, at_ms)) continue
+        if (why !== undefined || this.#mayBeBlocked(actor, pod, node) || this.#hasNewLabels(actor, pod, at_ms)) continue
         return `${actor} left pod ${pod.metadata.name} unschedulable although ${node} has been feasible since ` +
           `${suspect.at_ms} ms`
       }
     }
-    return undefined
+    return suspect.pods.size
   }
 
   #relabelledNode(actor: string, before: Node, after: Node): void {
-    for (const uid of this.#parked.get(actor) ?? []) {
-      const pod = this.#crowdedOut.get(actor, uid) ? this.#now.pods.get(uid) : undefined
+    for (const uid of this.#unschedulable.get(actor) ?? []) {
+      const pod = this.#blockedByPods.get(actor, uid) ? this.#now.pods.get(uid) : undefined
       if (pod?.spec.topologySpreadConstraints === undefined) continue
       if (selectsNode(pod, before) === selectsNode(pod, after)) continue
       this.#unnoticed.set(actor, uid, (this.#unnoticed.get(actor, uid) ?? new Set()).add(after.metadata.name))
@@ -259,7 +193,7 @@ class WakeUps {
   /** True if the pod's labels changed after its last cycle and the scheduler may not have observed that yet. */
   #hasNewLabels(actor: string, pod: Pod, at_ms: number): boolean {
     const { uid } = pod.metadata
-    const seen = this.#history.at(this.#looked.get(actor, uid) ?? 0).pods.known(uid)
+    const seen = this.#history.at(this.#cycleRevisions.get(actor, uid) ?? 0).pods.known(uid)
     if (seen === undefined || sameRecord(usersLabels(seen), usersLabels(pod))) return false
     return !this.#calm.isUntouched || at_ms - this.#now.pods.versions(uid).at(-1)!.at_ms < observed_ms
   }
@@ -268,7 +202,7 @@ class WakeUps {
    * True if other pods may keep the pod off the node. An assumed pod may still be forgotten, and labels or deletion
    * timestamps newer than the last cycle may be unobserved.
    */
-  #isHeldOff(actor: string, pod: Pod, name: string): boolean {
+  #mayBeBlocked(actor: string, pod: Pod, name: string): boolean {
     if (this.#snapshots.coming(actor, pod, Infinity)(name).length > 0) return true
     const around = this.#snapshots.around(actor, pod, Infinity)
     if (around === noNeighbours) return false
@@ -276,38 +210,39 @@ class WakeUps {
     if (node === undefined) return true
     const { pods } = this.#snapshots.of(actor)
     // For an assumed pod, the cache has the version that was placed.
-    const looked = ({ metadata: { uid } }: Pod): number =>
-      pods.get(uid)?.isAssumed === true ? 0 : this.#looked.get(actor, pod.metadata.uid) ?? 0
-    const isNew = around.placed.some(({ pod: other }) => podsSince(this.#history, other, looked(other)).some((was) =>
-      (was.metadata.deletionTimestamp === undefined) !== (other.metadata.deletionTimestamp === undefined)
+    const observedAt = ({ metadata: { uid } }: Pod): number =>
+      pods.get(uid)?.isAssumed === true ? 0 : this.#cycleRevisions.get(actor, pod.metadata.uid) ?? 0
+    const isNew = around.placed.some(({ pod: other }) =>
+      podsSince(this.#history, other, observedAt(other)).some((was) =>
+        (was.metadata.deletionTimestamp === undefined) !== (other.metadata.deletionTimestamp === undefined)
         || !sameRecord(usersLabels(was), usersLabels(other))))
     const certain = around.placed.filter(({ pod: other }) => pods.get(other.metadata.uid)?.isAssumed === false)
-    return isNew || [around, { ...around, placed: certain }].some((picture) =>
-      Object.values(interPodFilters).some((of) => of(pod, picture)(node) !== undefined))
+    return isNew || [around, { ...around, placed: certain }].some((neighbours) =>
+      Object.values(interPodFilters).some((of) => of(pod, neighbours)(node) !== undefined))
   }
 
   #becameUnschedulable({ actor, at_ms, entity, event }: Line): void {
-    const isCrowded = event.type === "schedulingQueue.returned"
+    const isBlockedByPods = event.type === "schedulingQueue.returned"
       && byNeighbours.some((plugin) => event.plugins?.includes(plugin) === true)
     this.#unnoticed.take(actor, entity)
-    if (isCrowded) this.#crowdedOut.set(actor, entity, true)
-    else this.#crowdedOut.take(actor, entity)
+    if (isBlockedByPods) this.#blockedByPods.set(actor, entity, true)
+    else this.#blockedByPods.take(actor, entity)
     // Pods with claims can be blocked by more than nodes.
     const pod = this.#now.pods.get(entity)
     if (pod !== undefined && hasClaims(pod)) return
-    let unschedulable = this.#parked.get(actor)
-    if (unschedulable === undefined) this.#parked.set(actor, unschedulable = new Set())
+    let unschedulable = this.#unschedulable.get(actor)
+    if (unschedulable === undefined) this.#unschedulable.set(actor, unschedulable = new Set())
     unschedulable.add(entity)
     for (const node of this.#inFlightAt(actor).get(entity) ?? []) this.#suspect(actor, at_ms, entity, node)
   }
 
   #nodeChanged(actor: string, at_ms: number, node: string): void {
     for (const nodes of this.#inFlightAt(actor).values()) nodes.add(node)
-    for (const uid of this.#parked.get(actor) ?? []) this.#suspect(actor, at_ms, uid, node)
+    for (const uid of this.#unschedulable.get(actor) ?? []) this.#suspect(actor, at_ms, uid, node)
   }
 
   #leave(actor: string, uid: string): void {
-    this.#parked.get(actor)?.delete(uid)
+    this.#unschedulable.get(actor)?.delete(uid)
     this.#inFlight.get(actor)?.delete(uid)
   }
 
@@ -326,7 +261,7 @@ class WakeUps {
   }
 }
 
-export const noLostWakeUp = (history: History): (line: Line) => string | undefined => {
+export const noLostWakeUp = (history: History): (line: Line) => Said => {
   const wakeUps = new WakeUps(history)
   return (line) => wakeUps.line(line)
 }
