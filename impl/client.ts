@@ -19,7 +19,7 @@ import type { EventOf } from "#model/events.ts"
 import { clientRetries_max } from "#model/limits/client.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import type { ApiObject, GivenObject, GivenObjects, Objects, Resource } from "#model/kinds.ts"
-import { slashed, spaced } from "#model/objects/joining.ts"
+import { slashed, spaced } from "#model/objects/string-interning.ts"
 import type { Binding, GivenContainer } from "#model/objects/pod.ts"
 import type { Scale } from "#model/objects/scale.ts"
 

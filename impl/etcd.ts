@@ -9,7 +9,7 @@
 import { Effect } from "effect"
 import { Journal } from "#impl/journal.ts"
 import { Disk, Draws, Network, Process } from "#impl/ports.ts"
-import { Few } from "#model/objects/few.ts"
+import { SmallMap } from "#model/objects/small-map.ts"
 import { bootstrapQuery_ms, proposalsRemembered_max } from "#model/limits/etcd.ts"
 import * as Log from "#impl/etcd/log.ts"
 import { applyEntry, drain, persist, receive, recordPersisted, type Member } from "#impl/etcd/member.ts"
@@ -151,7 +151,7 @@ const makeMember = (config: Config, parts: Parts, { known, state }: Recovered) =
     process, journal, raft, store, network: yield* Network, apply: parts.apply,
     hub: { store, journal, watchStart: parts.watchStart, byPrefix: new Map() },
     known, applied: before?.entry.index ?? 0, appliedTerm: before?.entry.term ?? 0,
-    appliedProposals: before?.proposals ?? new Recent(proposalsRemembered_max), waiters: new Few(),
+    appliedProposals: before?.proposals ?? new Recent(proposalsRemembered_max), waiters: new SmallMap(),
     onRead: () => {}, onApplied: () => {},
     journalledRole: "follower", wake: process.mailbox<true>(), isPersisting: false,
     timer: undefined, timerDue_ms: 0, leaderlessTimer: undefined

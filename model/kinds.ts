@@ -23,7 +23,7 @@ import {
 import { type GivenCSINode, guaranteedCSINode, type CSINode } from "#model/objects/csi-node.ts"
 import { type GivenConfigMap, guaranteedConfigMap, type ConfigMap } from "#model/objects/config-map.ts"
 import { type GivenSecret, guaranteedSecret, type Secret } from "#model/objects/secret.ts"
-import { slashed } from "#model/objects/joining.ts"
+import { slashed } from "#model/objects/string-interning.ts"
 import { guaranteedJob, type GivenJob, type Job } from "#model/objects/job.ts"
 import { guaranteedDeployment, type Deployment, type GivenDeployment } from "#model/objects/deployment.ts"
 import { guaranteedLease, type GivenLease, type Lease } from "#model/objects/lease.ts"

@@ -2,17 +2,17 @@
  * A map keyed by actor and by a name local to that actor, such as a call, watch or request. Two lookups cost much less
  * than building a combined key, which most events would need several times.
  */
-import { Few } from "#model/objects/few.ts"
+import { SmallMap } from "#model/objects/small-map.ts"
 
 export class ByActor<Value> {
-  readonly #actors = new Map<string, Few<string, Value>>()
+  readonly #actors = new Map<string, SmallMap<string, Value>>()
 
   get(actor: string, name: string): Value | undefined {
     return this.#actors.get(actor)?.get(name)
   }
   set(actor: string, name: string, value: Value): void {
     let own = this.#actors.get(actor)
-    if (own === undefined) this.#actors.set(actor, own = new Few())
+    if (own === undefined) this.#actors.set(actor, own = new SmallMap())
     own.set(name, value)
   }
   /** Removes the entry and returns its value. */

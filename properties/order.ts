@@ -9,7 +9,7 @@
  * Events are matched by home (by default the emitting process) and key. A process's unmatched events are dropped when
  * it exits, unless the rule sets `stays`. A paused process remains in the same instant until it resumes.
  */
-import { Few } from "#model/objects/few.ts"
+import { SmallMap } from "#model/objects/small-map.ts"
 import type { Event, Line } from "#model/events.ts"
 import { always, type Invariants, type Always, ours } from "#properties/property.ts"
 
@@ -176,7 +176,7 @@ export const inTime = (law: InTime): Always => always(
   law.id, law.says, law.invariants ?? [],
   () => {
     const home = law.home ?? byActor
-    const open = new Map<string, Few<string, Promised>>()
+    const open = new Map<string, SmallMap<string, Promised>>()
     /** In order of creation, which is nearly deadline order. An overdue entry is found when it reaches the front. */
     let waiting: Array<Promised> = []
     let from = 0
@@ -219,7 +219,7 @@ export const inTime = (law: InTime): Always => always(
       const first = law.first[type]?.(line)
       if (first === undefined) return undefined
       let mine = open.get(at)
-      if (mine === undefined) open.set(at, mine = new Few())
+      if (mine === undefined) open.set(at, mine = new SmallMap())
       const promised = { line, key: first, due_ms: line.at_ms + law.within_ms(line), isOpen: true }
       mine.set(first, promised)
       waiting.push(promised)

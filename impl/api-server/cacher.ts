@@ -18,7 +18,7 @@ import type { EventOf } from "#model/events.ts"
 import { etcdDialBackoff_ms, progressRequestPeriod_ms, waitForRevision_ms } from "#model/limits/api-server.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
-import { spaced } from "#model/objects/joining.ts"
+import { spaced } from "#model/objects/string-interning.ts"
 
 type State = StateOf<(typeof charts)["api-server.watchCache"]>
 

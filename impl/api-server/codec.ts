@@ -6,11 +6,11 @@
  */
 import type { KeyValue } from "#impl/ports/etcd.ts"
 import { type ApiObject, type Resource, resources } from "#model/kinds.ts"
-import { joining, slashed } from "#model/objects/joining.ts"
+import { interned, slashed } from "#model/objects/string-interning.ts"
 
 /** What has objects under its name: the kinds that are served, and the ports that Services have. */
 export type Stored = Resource | "ranges"
-const under = joining((resource, rest) => `/registry/${resource}/${rest}`)
+const under = interned((resource, rest) => `/registry/${resource}/${rest}`)
 export const prefixOf = (resource: Resource): string => under(resource, "")
 export const keyFor = (resource: Stored, namespace: string | undefined, name: string): string =>
   under(resource, namespace === undefined || namespace === "" ? name : slashed(namespace, name))

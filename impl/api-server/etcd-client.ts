@@ -11,7 +11,7 @@ import type { Cell, Connection, Draws, Network, Process, Timer } from "#impl/por
 import {
   etcdDialBackoff_max_ms, etcdDialBackoff_ms, etcdReadAttempts_max, etcdWatchRetry_max_ms, etcdWatchRetry_ms
 } from "#model/limits/api-server.ts"
-import { Few } from "#model/objects/few.ts"
+import { SmallMap } from "#model/objects/small-map.ts"
 
 /** etcd did not do as asked. effect "unknown": it may have, or may yet. */
 export class EtcdFailed extends Schema.TaggedError<EtcdFailed>()("EtcdFailed", {
@@ -71,7 +71,7 @@ interface Stream {
 class Link {
   readonly address: string
   connection: Connection | undefined
-  readonly calls = new Few<number, Call>()
+  readonly calls = new SmallMap<number, Call>()
   readonly streams = new Map<number, Stream>()
   failedDials = 0
   constructor(address: string) {

@@ -22,7 +22,7 @@ import type { charts } from "#model/api-server.ts"
 import type { EventOf } from "#model/events.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
-import { spaced } from "#model/objects/joining.ts"
+import { spaced } from "#model/objects/string-interning.ts"
 import { hasScale, type Scale, scaleOf } from "#model/objects/scale.ts"
 
 type State = StateOf<(typeof charts)["api-server.write"]>

@@ -14,7 +14,7 @@ import type { KeyValue, Operation, Request } from "#impl/ports/etcd.ts"
 import type { charts } from "#model/etcd.ts"
 import type { EventOf } from "#model/events.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
-import { spaced } from "#model/objects/joining.ts"
+import { spaced } from "#model/objects/string-interning.ts"
 import type { Status } from "#model/objects/status.ts"
 
 /** What to do with an object as it is now. Plain code: it runs once per attempt. */

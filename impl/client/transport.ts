@@ -9,7 +9,7 @@ import { Effect } from "effect"
 import { exponentialBackoff_ms } from "#impl/backoff.ts"
 import type { ClientFrame, Request, ServerFrame, WatchFrameEvent } from "#impl/ports/api.ts"
 import type { Cell, Connection, Mailbox, Network, Process, Timer } from "#impl/ports.ts"
-import { Few } from "#model/objects/few.ts"
+import { SmallMap } from "#model/objects/small-map.ts"
 import { redialBackoff_max_ms, redialBackoff_ms } from "#model/limits/client.ts"
 
 /** How a request ended. "unsent": no server could be reached. "unknown": it may or may not have taken effect. */
@@ -47,7 +47,7 @@ export class Transport {
   readonly #network: Network["Service"]
   readonly #address: string
   readonly #userAgent: string
-  readonly #calls = new Few<number, Call>()
+  readonly #calls = new SmallMap<number, Call>()
   readonly #watches = new Map<number, Mailbox<WatchMail>>()
   #connection: Connection | undefined
   #isDialling = false

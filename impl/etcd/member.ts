@@ -8,7 +8,7 @@ import { Effect } from "effect"
 import type { Journal } from "#impl/journal.ts"
 import type { Mailbox, Network, Process, Timer } from "#impl/ports.ts"
 import type { Response } from "#impl/ports/etcd.ts"
-import type { Few } from "#model/objects/few.ts"
+import type { SmallMap } from "#model/objects/small-map.ts"
 import { noLeaderWatchCancel_ms } from "#model/limits/etcd.ts"
 import { nextTick_ms, tick } from "#impl/etcd/election.ts"
 import type { Command, Entry, Message, Outbound } from "#impl/etcd/messages.ts"
@@ -38,7 +38,7 @@ export interface Member {
    */
   readonly appliedProposals: Recent
   /** Callbacks for proposals from this member's clients, called when the proposal is applied. */
-  readonly waiters: Few<string, (response: Response) => void>
+  readonly waiters: SmallMap<string, (response: Response) => void>
   /** Called when a read is confirmed, and after entries are applied. */
   onRead: (id: number, index: number) => void
   onApplied: () => void

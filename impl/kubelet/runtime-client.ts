@@ -6,7 +6,7 @@
 import { Effect } from "effect"
 import type { Cell, Connection, Network, Process, Timer } from "#impl/ports.ts"
 import type { Answer, Call, ContainerState, RuntimeFrame, SandboxStatus } from "#impl/ports/runtime.ts"
-import { Few } from "#model/objects/few.ts"
+import { SmallMap } from "#model/objects/small-map.ts"
 import { runtimeRedial_ms, runtimeRequestTimeout_ms, runtimeStatusPeriod_ms } from "#model/limits/kubelet.ts"
 
 /** Whether to process a runtime event, given the time since the last status response. */
@@ -45,7 +45,7 @@ export class RuntimeClient {
   readonly #process: Process["Service"]
   readonly #network: Network["Service"]
   readonly #address: string
-  readonly #pending = new Few<number, Pending>()
+  readonly #pending = new SmallMap<number, Pending>()
   #subscriber: Subscriber | undefined
   #views = new Map<string, PodView>()
   /** Set once the runtime has sent its snapshot. */

@@ -14,7 +14,7 @@ import type { Address } from "#impl/sim/network.ts"
 import { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import type { Surroundings } from "#impl/sim/surroundings.ts"
 import type { Timer } from "#impl/sim/kernel.ts"
-import { Few } from "#model/objects/few.ts"
+import { SmallMap } from "#model/objects/small-map.ts"
 import type { Event, EventOf } from "#model/events.ts"
 import type * as model from "#model/hardware/process.ts"
 import * as limits from "#model/limits/hardware.ts"
@@ -32,7 +32,7 @@ interface Incarnation {
   readonly startedAt_us: number
   main: Fiber.Fiber<unknown> | undefined
   /** The running root fibers: main, and those forked from non-Effect code. */
-  readonly fibers: Few<Fiber.Fiber<unknown>, true>
+  readonly fibers: SmallMap<Fiber.Fiber<unknown>, true>
 }
 
 /** Why a process is paused: SIGSTOP, stalled CPUs, a hung kernel, or a VM migration. */
@@ -73,7 +73,7 @@ export class SimProcess {
     const { kernel } = this.#world
     const scheduler = new ProcessScheduler(kernel, this.machine.clock, this.name, (error) => this.#panic(error))
     const current: Incarnation = {
-      scheduler, context: this.#context(scheduler), startedAt_us: kernel.now_us, main: undefined, fibers: new Few()
+      scheduler, context: this.#context(scheduler), startedAt_us: kernel.now_us, main: undefined, fibers: new SmallMap()
     }
     this.#current = current
     this.#address.scheduler = scheduler

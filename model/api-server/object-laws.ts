@@ -191,7 +191,7 @@ export const isLawfulChange = (
       || !equal(withoutVersion(event.previous as ApiObject), withoutVersion(objectOf(event))))
 }
 
-/** Why `isLawfulChange` is false, where model/refusals.ts has no more specific reason. */
+/** Why `isLawfulChange` is false, where model/guard-messages.ts has no more specific reason. */
 export const changeFault = (event: Updated): string =>
   equal(withoutVersion(event.previous as ApiObject), withoutVersion(objectOf(event))) ? "the write changes nothing"
     : "metadata.generation must increase by one exactly when the spec changes or the deletion begins"

@@ -48,7 +48,7 @@ const status = setup({ types: { events: {} as { type: string } } }).createMachin
     untold: { description: "The final status is not written yet.", on: { "end.reported": "reporting" } },
     reporting: { description: "The final status is in flight.", on: { "end.taken": "told", "request.lost": "untold" } },
     told: { description: "The final status is committed.", on: { "deletion.asked": "deleting" } },
-    deleting: { description: "The final DELETE is in flight.", on: { "deletion.taken": "done", "request.lost": "told" } },
+    deleting: { description: "The DELETE is in flight.", on: { "deletion.taken": "done", "request.lost": "told" } },
     done: { description: "The object is gone, or about to." }
   }
 })

@@ -3,7 +3,7 @@
  * invocation and its response. An operation without a response may take effect at any later moment, or never.
  * Serializable reads have no such guarantee and are ignored.
  */
-import { Few } from "#model/objects/few.ts"
+import { SmallMap } from "#model/objects/small-map.ts"
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import {
@@ -131,7 +131,7 @@ export const properties: ReadonlyArray<Property> = [
     "no etcd operation observes an older revision than an operation that completed before it began", [2], () => {
       let latest = 0
       let latestOf = ""
-      const floors = new Few<Invoked, { readonly revision: number; readonly of: string }>()
+      const floors = new SmallMap<Invoked, { readonly revision: number; readonly of: string }>()
       return follow(
         ({ op }) => void floors.set(op, { revision: latest, of: latestOf }),
         ({ op }, answer) => {

@@ -14,7 +14,7 @@ const root = fileURLToPath(new URL("../../../../model/", import.meta.url))
 const components = globSync("{,controllers/}*.ts", { cwd: root })
   .filter((file) => !file.endsWith(".test.ts")
     && !["cluster.ts", "draw.ts", "events.ts", "invariants.ts", "limits.ts", "kinds.ts",
-      "refusals.ts", "typed.ts"].includes(file))
+      "guard-messages.ts", "typed.ts"].includes(file))
   .toSorted()
 
 /** These guards accept only valid changes of objects, which random events are not. A run below checks them. */

@@ -1,8 +1,8 @@
 /** The messages of conformance failures, and that no reason contradicts its guard. */
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
-import { refusals } from "#model/refusals.ts"
-import { sentences } from "#model/refusals/sentences.ts"
+import { refusals } from "#model/guard-messages.ts"
+import { sentences } from "#model/guard-messages/sentences.ts"
 import { drawRun } from "#properties/harness/generators.ts"
 import { run } from "#properties/harness/run.ts"
 import { compile, type Instance } from "#properties/harness/check/conformance/compile.ts"

@@ -7,8 +7,8 @@ import {
 } from "#model/api-server/object-laws.ts"
 import type { Explained } from "#model/api-server/rules.ts"
 import { charts } from "#model/cluster.ts"
-import { refusals, type Reasons } from "#model/refusals.ts"
-import { sentences } from "#model/refusals/sentences.ts"
+import { refusals, type Reasons } from "#model/guard-messages.ts"
+import { sentences } from "#model/guard-messages/sentences.ts"
 
 /** "isNextEntry" as "is next entry". */
 export const wordsOf = (guard: string): string => guard.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
@@ -30,8 +30,8 @@ const faultOfChange = (context: unknown, event: Fields): string | undefined => {
 }
 
 /**
- * The cause for which none of these guards held. In order of preference: a reason of model/refusals.ts, the answer of
- * a guard that explains itself (model/api-server/rules.ts), the guards' sentences, a rule for all objects.
+ * The cause for which none of these guards held. In order of preference: a reason of model/guard-messages.ts, the
+ * answer of a guard that explains itself (model/api-server/rules.ts), the guards' sentences, a rule for all objects.
  */
 export const reasonOf = (chart: string, guards: ReadonlyArray<string>, context: unknown, event: Fields): string => {
   const known = [...new Set(guards.flatMap((guard): Reasons => refusals[chart]?.[guard] ?? []))]

@@ -6,8 +6,10 @@
  */
 const remembered_max = 50_000 // ASSUMED: the objects of a large cluster, in some megabytes
 
+type Join = (first: string, second: string) => string
+
 /** Memoizes `join`, which must be pure, so that the same parts give the same string instance. */
-export const joining = (join: (first: string, second: string) => string): (first: string, second: string) => string => {
+export const interned = (join: Join): Join => {
   const byFirst = new Map<string, Map<string, string>>()
   let size = 0
   return (first, second) => {
@@ -24,6 +26,9 @@ export const joining = (join: (first: string, second: string) => string): (first
 }
 
 /** "first/second" */
-export const slashed = joining((first, second) => `${first}/${second}`)
+export const slashed = interned((first, second) => `${first}/${second}`)
 /** "first second" */
-export const spaced = joining((first, second) => `${first} ${second}`)
+export const spaced = interned((first, second) => `${first} ${second}`)
+
+/** @deprecated Use `interned`. */
+export const joining = interned

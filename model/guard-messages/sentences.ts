@@ -1,6 +1,6 @@
 /**
- * The message for an event that a guard rejected: one sentence for each guard whose conditions model/refusals.ts does
- * not distinguish. Guards that only select among the values of one field share a sentence.
+ * The message for an event that a guard rejected: one sentence for each guard whose conditions model/guard-messages.ts
+ * does not distinguish. Guards that only select among the values of one field share a sentence.
  */
 
 /** Chart name, then sentence, then the guards that the sentence explains. */

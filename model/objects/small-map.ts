@@ -7,7 +7,7 @@
  */
 const few_max = 8
 
-export class Few<Key, Value> {
+export class SmallMap<Key, Value> {
   readonly #keys: Array<Key | undefined> = []
   readonly #values: Array<Value | undefined> = []
   #count = 0
@@ -85,3 +85,8 @@ export class Few<Key, Value> {
     this.#count = 0
   }
 }
+
+/** @deprecated Use `SmallMap`. */
+export const Few = SmallMap
+/** @deprecated Use `SmallMap`. */
+export type Few<Key, Value> = SmallMap<Key, Value>

@@ -1,7 +1,7 @@
 /**
  * Explains which condition of a guard an event violated. Each reason implies that its guard is false, which
  * properties/harness/check/conformance/failure-message.test.ts checks. Guards with a single condition, and events to
- * which no reason applies, are explained by refusals/sentences.ts.
+ * which no reason applies, are explained by guard-messages/sentences.ts.
  */
 import { deletionIsLawful } from "#model/api-server/object-laws.ts"
 import { ownValue } from "#model/objects/own.ts"

@@ -1,20 +1,20 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { joining } from "#model/objects/joining.ts"
+import { interned } from "#model/objects/string-interning.ts"
 
 const join = (first: string, second: string): string => `${first}/${second}`
 
 it("returns what its function returns, whatever was requested before", () => {
   const part = fc.constantFrom("", "a", "b", "a/", "/b")
   fc.assert(fc.property(fc.array(fc.tuple(part, part)), (asked) => {
-    const joined = joining(join)
+    const joined = interned(join)
     expect(asked.map((parts) => joined(...parts))).toEqual(asked.map((parts) => join(...parts)))
   }))
 })
 
 it("builds a string once, until it has built very many others", () => {
   let made = 0
-  const joined = joining((first, second) => {
+  const joined = interned((first, second) => {
     if (second === "often") made++
     return join(first, second)
   })

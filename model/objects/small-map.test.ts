@@ -1,11 +1,11 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { Few } from "#model/objects/few.ts"
+import { SmallMap } from "#model/objects/small-map.ts"
 
 it("holds what a Map holds, in the same order", () => {
   const change = fc.tuple(fc.constantFrom("set", "delete"), fc.nat(14), fc.nat(99))
   fc.assert(fc.property(fc.array(change, { maxLength: 200 }), (changes) => {
-    const few = new Few<number, number>()
+    const few = new SmallMap<number, number>()
     const map = new Map<number, number>()
     for (const [what, key, value] of changes) {
       if (what === "delete") expect(few.delete(key)).toBe(map.delete(key))
