@@ -8,27 +8,15 @@ import { objectProperties } from "#properties/api-server/objects.ts"
 import { order } from "#properties/api-server/order.ts"
 import { serviceProperties } from "#properties/api-server/services.ts"
 import { servingProperties } from "#properties/api-server/serving.ts"
-import { always, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import { always, kept, leadsTo, type Property, sometimes } from "#properties/property.ts"
+import { dialTimeout_ms } from "#model/limits/hardware.ts"
+import { slack_ms } from "#properties/history/bounds.ts"
 
-/** Allows for dials, four lists and their retries after etcd has a leader again; ASSUMED generous. */
-const ready_ms = 60_000
-
-const isEnd = (type: string): boolean =>
-  type === "process.terminating" || type === "process.crashed" || type === "process.stopped"
-
-const readiness = leadsTo("api-server.becomes-ready",
-  "an API server that has started, or has lost etcd, eventually becomes ready", [], () => {
-    const starting = new Map<string, Obligation>()
-    return {
-      line: ({ actor, at_ms, entity, event, seq }) => {
-        if (event.type === "apiServer.started" || event.type === "apiServer.becameUnready") {
-          starting.set(actor, { entity: actor, since_ms: at_ms, within_ms: ready_ms, seq, by: actor })
-        } else if (event.type === "apiServer.becameReady") starting.delete(actor)
-        else if (isEnd(event.type)) starting.delete(entity)
-      },
-      open: () => starting.values()
-    }
-  }, ["apiServer.", "process."])
+const readiness = leadsTo({ id: "api-server.becomes-ready",
+  says: "an API server that has started, or has lost etcd, eventually becomes ready",
+  each: ["apiServer.started", "apiServer.becameUnready"], until: ["apiServer.becameReady", "process.terminating"],
+  // It dials etcd, and lists every resource.
+  within_ms: dialTimeout_ms + 2 * slack_ms })
 
 /** A request in the same instant was already accepted. The machine reports the signal, whatever the server does. */
 const closed = always("api-server.no-requests-after-shutdown",
@@ -38,59 +26,43 @@ const closed = always("api-server.no-requests-after-shutdown",
       if (event.type === "process.terminating") since_ms.set(event.process, at_ms)
       else if (event.type === "apiServer.draining") since_ms.set(actor, since_ms.get(actor) ?? at_ms)
       else if (event.type === "apiServer.started") since_ms.delete(actor)
-      else if (at_ms > (since_ms.get(actor) ?? Infinity)) return `${actor} began ${event.type} ${entity} after SIGTERM`
+      else return at_ms > (since_ms.get(actor) ?? Infinity) ? `${actor} began ${event.type} ${entity} after SIGTERM`
+        : kept
       return undefined
     }
   }, ["process.terminating", "apiServer.started", "apiServer.draining", "read.requested", "write.requested"])
 
 const reached: ReadonlyArray<Property> = [
-  sometimes("api-server.request-retried-after-delay", "a request is told to retry later, and is retried", () => {
-    const postponed = new Set<string>()
-    return ({ actor, entity, event }) => {
-      if (event.type === "request.postponed") postponed.add(`${actor} ${entity}`)
-      return event.type === "request.sent" && postponed.has(`${actor} ${entity}`)
-    }
-  }, ["request.postponed", "request.sent"]),
-  sometimes("api-server.unready-without-etcd", "an API server that cannot read from etcd becomes unready",
-    () => ({ event }) =>
-      event.type === "apiServer.becameUnready",
-      ["apiServer.becameUnready"]),
-  sometimes("api-server.write-conflict", "a conditional write fails with a conflict", () => ({ event }) =>
-    event.type === "write.refused" && event.reason === "Conflict", ["write.refused"]),
-  sometimes("api-server.conditional-write-succeeded", "a conditional write succeeds", () => {
-    const conditional = new Set<string>()
-    return ({ actor, entity, event }) => {
-      if (event.type === "write.requested" && event.expected > 0) conditional.add(`${actor} ${entity}`)
-      return event.type === "write.done" && conditional.delete(`${actor} ${entity}`)
-    }
-  }, ["write."]),
-  sometimes("api-server.write-outcome-unknown", "an API server does not learn the outcome of a write to etcd",
-    () => ({ event }) => event.type === "write.outcomeUnknown"
-      || (event.type === "kv.returned" && event.outcome === "unknown"), ["write.outcomeUnknown", "kv.returned"]),
-  sometimes("api-server.delete-with-uid-precondition", "a delete carries a UID precondition", () => ({ event }) =>
-    event.type === "write.requested" && event.verb === "delete" && event.uid !== "", ["write.requested"]),
-  sometimes("api-server.finalizers-delayed-removal", "finalizers delay the removal of an object and are then removed",
-    () => ({ event }) => event.type === "finalizers.emptied",
-    ["finalizers."]),
-  sometimes("api-server.watch-cache-switched-member",
-    "a watch cache switches to another etcd member after its stream fails", () => ({ event }) =>
-      event.type === "watchCache.resumed", ["watchCache.resumed"]),
-  sometimes("api-server.watch-expired", "a watch is rejected because its resourceVersion is too old",
-    () => ({ event }) =>
-      event.type === "serverWatch.refused" && event.reason === "Expired", ["serverWatch.refused"]),
-  sometimes("api-server.consistent-list-from-cache", "a consistent list is served from the watch cache", () => {
-    const consistent = new Set<string>()
-    return ({ actor, entity, event }) => {
-      if (event.type === "read.requested" && event.mode === "consistent") consistent.add(`${actor} ${entity}`)
-      return event.type === "read.served" && consistent.delete(`${actor} ${entity}`) && event.source === "cache"
-    }
-  }, ["read."]),
-  sometimes("api-server.watch-delivered-changes", "a watch reports that it delivered changes", () => ({ event }) =>
-    event.type === "serverWatch.bookmarked" && event.events > 0, ["serverWatch.bookmarked"])
+  sometimes({ id: "api-server.request-retried-after-delay", says: "a request is told to retry later, and is retried",
+    each: "request.sent", recalls: ["request.postponed"], while: (_, { last }) =>
+      last("request.postponed") !== undefined }),
+  sometimes({ id: "api-server.unready-without-etcd", says: "an API server that cannot read from etcd becomes unready",
+    each: "apiServer.becameUnready" }),
+  sometimes({ id: "api-server.write-conflict", says: "a conditional write fails with a conflict",
+    each: "write.refused", while: ({ reason }) => reason === "Conflict" }),
+  sometimes({ id: "api-server.conditional-write-succeeded", says: "a conditional write succeeds",
+    each: "write.done", recalls: ["write.requested"],
+    while: (_, { last }) => (last("write.requested")?.event.expected ?? 0) > 0 }),
+  sometimes({ id: "api-server.write-outcome-unknown",
+    says: "an API server does not learn the outcome of a write to etcd",
+    each: ["write.outcomeUnknown", "kv.returned"],
+    while: (event) => event.type !== "kv.returned" || event.outcome === "unknown" }),
+  sometimes({ id: "api-server.delete-with-uid-precondition", says: "a delete carries a UID precondition",
+    each: "write.requested", while: ({ uid, verb }) => verb === "delete" && uid !== "" }),
+  sometimes({ id: "api-server.finalizers-delayed-removal",
+    says: "finalizers delay the removal of an object and are then removed", each: "finalizers.emptied" }),
+  sometimes({ id: "api-server.watch-cache-switched-member",
+    says: "a watch cache switches to another etcd member after its stream fails", each: "watchCache.resumed" }),
+  sometimes({ id: "api-server.watch-expired", says: "a watch is rejected because its resourceVersion is too old",
+    each: "serverWatch.refused", while: ({ reason }) => reason === "Expired" }),
+  sometimes({ id: "api-server.consistent-list-from-cache", says: "a consistent list is served from the watch cache",
+    each: "read.served", recalls: ["read.requested"],
+    while: ({ source }, { last }) => source === "cache" && last("read.requested")?.event.mode === "consistent" }),
+  sometimes({ id: "api-server.watch-delivered-changes", says: "a watch reports that it delivered changes",
+    each: "serverWatch.bookmarked", while: ({ events }) => events > 0 })
 ]
 
 export const properties: ReadonlyArray<Property> = [
   ...objectProperties, ...lastStateProperties, ...namespaceProperties, ...serviceProperties,
-  ...servingProperties, ...order, closed,
-  readiness, ...reached
+  ...servingProperties, ...order, closed, readiness, ...reached
 ]

@@ -1,50 +1,29 @@
 /** Properties of the client: every request gets an outcome, and a known outcome is true. Invariants 11, 15. */
 import { requestTimeout_ms } from "#model/limits.ts"
-import { slowestClock } from "#model/limits/hardware.ts"
-import { answers } from "#properties/client/answers.ts"
-import { always, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
-
-/** Allows for the timeout on a slow clock, and the run queue's backlog after a pause. ASSUMED generous. */
-const fate_ms = requestTimeout_ms / slowestClock + 15_000
-
-const acknowledgedIsCommitted = always(
-  "client.acknowledged-write-committed", "a write that was acknowledged with a revision is committed at that revision",
-  [11, 15], ({ changes }) => ({ actor, entity, event }) => {
-    if (event.type !== "request.answered" || event.revision === undefined) return undefined
-    const uid = changes.at(event.revision)?.uid
-    return uid === event.uid ? undefined
-      : `request ${entity} of ${actor} was answered with ${event.uid} at revision ${event.revision}, which ` +
-        (uid === undefined ? "was never committed" : `changed ${uid}`)
-  }, ["request.answered"])
-
-/** A process that crashes or stops is exempt. */
-const everyRequestEnds = leadsTo("client.request-resolved",
-  "every request eventually gets a response or ends with an unknown outcome", [], () => {
-    const sent = new Map<string, Map<string, Obligation>>()
-    return {
-      line: ({ actor, entity, event, at_ms, seq }) => {
-        if (event.type === "request.sent") {
-          let ofActor = sent.get(actor)
-          if (ofActor === undefined) sent.set(actor, ofActor = new Map())
-          ofActor.set(entity, { entity: `request ${entity} of ${actor}`, since_ms: at_ms, within_ms: fate_ms, seq,
-            by: actor })
-        } else if (event.type === "process.crashed" || event.type === "process.stopped") sent.delete(event.process)
-        else sent.get(actor)?.delete(entity)
-      },
-      *open() {
-        for (const ofActor of sent.values()) yield* ofActor.values()
-      }
-    }
-  }, ["request.", "process.crashed", "process.stopped"])
+import { responses } from "#properties/client/responses.ts"
+import { slack_ms, slow } from "#properties/history/bounds.ts"
+import { always, leadsTo, type Property, sometimes } from "#properties/property.ts"
 
 export const properties: ReadonlyArray<Property> = [
-  acknowledgedIsCommitted,
-  everyRequestEnds,
-  ...answers,
-  sometimes("client.write-outcome-unknown", "a client never learns the outcome of a write", () =>
-    ({ event }) => event.type === "request.outcomeUnknown", ["request.outcomeUnknown"]),
-  sometimes("client.write-conflict", "a write is rejected because of a concurrent write", () =>
-    ({ event }) => event.type === "request.answered" && event.reason === "Conflict", ["request.answered"]),
-  sometimes("client.api-server-unreachable", "a request cannot be sent because no API server is reachable", () =>
-    ({ event }) => event.type === "request.unreached", ["request.unreached"])
+  always({ id: "client.acknowledged-write-committed", invariants: [11, 15],
+    says: "a write that was acknowledged with a revision is committed at that revision",
+    each: "request.answered", while: ({ revision }) => revision !== undefined,
+    check: ({ revision, uid }, { entity, history }) => {
+      const changed = history.changes.at(revision!)?.uid
+      return changed === uid
+        || `got the response ${uid} at revision ${revision} to request ${entity}, but that revision `
+        + (changed === undefined ? "was never committed" : `changed ${changed}`)
+    } }),
+  leadsTo({ id: "client.request-resolved",
+    says: "every request eventually gets a response or ends with an unknown outcome",
+    each: "request.sent",
+    until: ["request.answered", "request.postponed", "request.outcomeUnknown", "request.unreached"],
+    within_ms: slow(requestTimeout_ms) + slack_ms }),
+  ...responses,
+  sometimes({ id: "client.write-outcome-unknown", says: "a client never learns the outcome of a write",
+    each: "request.outcomeUnknown" }),
+  sometimes({ id: "client.write-conflict", says: "a write is rejected because of a concurrent write",
+    each: "request.answered", while: ({ reason }) => reason === "Conflict" }),
+  sometimes({ id: "client.api-server-unreachable", says: "a request cannot be sent because no API server is reachable",
+    each: "request.unreached" })
 ]

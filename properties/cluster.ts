@@ -7,15 +7,14 @@ import { ownWrites } from "#properties/cluster/own-writes.ts"
 import { properties as processes } from "#properties/cluster/processes.ts"
 import { properties as seats } from "#properties/cluster/seats.ts"
 import { committed } from "#properties/history.ts"
-import { always, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
+import { always, kept, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
+import { reflectorBackoff_max_ms } from "#model/limits/client.ts"
+import { elected_ms, reconnected_ms } from "#properties/history/bounds.ts"
 
-/** Allows for a keep-alive (45 s), a dial (30 s), a reflector's backoff (30 s) and a Lease takeover (15 s). */
-const coreWorks_ms = 130_000 // ASSUMED
+/** A client reconnects, waits out a backoff, and a standby takes over the Lease. */
+const coreWorks_ms = reconnected_ms + reflectorBackoff_max_ms + elected_ms
 
 const nodeLeases = "/kube-node-lease/"
-
-const noPanic = () => ({ event }: Line): string | undefined =>
-  event.type === "process.crashed" && event.reason.startsWith("panic") ? `${event.process}: ${event.reason}` : undefined
 
 /**
  * Once the core is healed, the leader election Leases and the Lease of each of its nodes are renewed. That requires an
@@ -30,7 +29,7 @@ const coreWorks = () => {
   const leaders = ["kube-scheduler", "kube-controller-manager"]
   const open = new Map<string, Obligation>()
   const owe = ({ at_ms, seq }: Line, entity: string) =>
-    open.set(entity, { entity, since_ms: at_ms, seq, within_ms: coreWorks_ms })
+    open.set(entity, { entity, detail: "the Lease was not renewed", since_ms: at_ms, seq, within_ms: coreWorks_ms })
   const oweNode = (line: Line, name: string): void => {
     if (workers.includes(name) && !frozen.includes(name)) owe(line, nodeLeases + name)
   }
@@ -50,7 +49,7 @@ const coreWorks = () => {
         frozen = event.frozen
         for (const one of leaders) owe(line, `/kube-system/${one}`)
         for (const name of nodes) oweNode(line, name)
-        return
+        return open.size
       }
       const node = committed(line, "nodes")
       if (node !== undefined) {
@@ -72,18 +71,19 @@ const coreWorks = () => {
 }
 
 export const properties: ReadonlyArray<Property> = [
-  always("cluster.no-panic", "no process panics", [], noPanic, ["process.crashed"]),
+  always("cluster.no-panic", "no process panics", [], () => ({ event }) =>
+    event.type === "process.crashed" && event.reason.startsWith("panic") ? `${event.process}: ${event.reason}` : kept,
+  ["process.crashed"]),
   leadsTo("cluster.core-available",
     "an etcd majority with an API server, a scheduler, a controller manager and nodes works while the rest is faulty",
     [12],
     coreWorks, ["run.started", "phase.began", "machine.vanished", "nodes.", "leases.created", "leases.updated"], true),
   ...processes, ...knowledge, ...answers, ...ownWrites, ...hotLoops, ...seats,
-  sometimes("cluster.operation-succeeded", "a user operation succeeds",
-    () => ({ event }) => event.type === "operation.completed" && event.outcome === "ok",
-    ["operation.completed"]),
-  sometimes("cluster.operation-outcome-unknown", "the outcome of a user operation is unknown", () => ({ event }) =>
-    event.type === "operation.completed" && event.outcome === "unknown", ["operation.completed"]),
-  sometimes("cluster.core-ran-beside-faults", "a machine stays faulty while the healed core of the cluster works",
-    () => ({ event }) =>
-      event.type === "phase.began" && event.phase === "core" && event.frozen.length > 0, ["phase.began"])
+  sometimes({ id: "cluster.operation-succeeded", says: "a user operation succeeds",
+    each: "operation.completed", while: ({ outcome }) => outcome === "ok" }),
+  sometimes({ id: "cluster.operation-outcome-unknown", says: "the outcome of a user operation is unknown",
+    each: "operation.completed", while: ({ outcome }) => outcome === "unknown" }),
+  sometimes({ id: "cluster.core-ran-beside-faults",
+    says: "a machine stays faulty while the healed core of the cluster works",
+    each: "phase.began", while: ({ frozen, phase }) => phase === "core" && frozen.length > 0 })
 ]

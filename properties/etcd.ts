@@ -5,7 +5,7 @@
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import {
-  changeOf, heardByHistory, heardByMembers, heardByWatches, History, Members, Watches
+  changeOf, heardByHistory, heardByMembers, heardByWatches, Members, Revisions, Watches
 } from "#properties/etcd/history.ts"
 import { durable } from "#properties/etcd/durable.ts"
 import { healthy } from "#properties/etcd/health.ts"
@@ -13,15 +13,14 @@ import { properties as lease } from "#properties/etcd/lease.ts"
 import { members } from "#properties/etcd/members.ts"
 import { notifications } from "#properties/etcd/notifications.ts"
 import { order } from "#properties/etcd/order.ts"
-import { properties as pace } from "#properties/etcd/pace.ts"
-import { always, eventually, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
+import { elects_ms, properties as pace } from "#properties/etcd/pace.ts"
+import { always, kept, eventually, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
+import { slack_ms, slow, sync_ms } from "#properties/history/bounds.ts"
 
-/** An election takes a few rounds of at most 2 s, also after split votes; ASSUMED generous. */
-const election_ms = 30_000
-/** An entry committed this long ago must have reached every working member and watch; ASSUMED generous. */
-const spread_ms = 10_000
+/** An election after several split votes, on a slow clock. */
+const election_ms = slow(elects_ms) + slack_ms
 
-const history: ReadonlyArray<Property> = [
+const revisions: ReadonlyArray<Property> = [
   always("etcd.revision-increments",
     "the etcd revision increases by exactly one with every transaction that changes a key", [1], () => {
       let last: number | undefined
@@ -30,7 +29,7 @@ const history: ReadonlyArray<Property> = [
         if (change === undefined) return undefined
         const before = last
         last = change.revision
-        return before === undefined || change.revision === before || change.revision === before + 1 ? undefined
+        return before === undefined || change.revision === before || change.revision === before + 1 ? kept
           : `revision ${change.revision} of ${change.key} follows revision ${before}; expected ${before + 1}`
       }
     }, heardByHistory),
@@ -51,17 +50,17 @@ const history: ReadonlyArray<Property> = [
         const had = exists.has(change.key)
         if (line.event.type === "object.deleted") exists.delete(change.key)
         else exists.add(change.key)
-        return had === (line.event.type !== "object.created") ? undefined
+        return had === (line.event.type !== "object.created") ? kept
           : `${line.event.type} of ${change.key} at revision ${revision}, which ${had ? "exists" : "does not exist"}`
       }
     }, heardByHistory),
 
   always("etcd.acknowledged-write-durable", "a write that etcd acknowledged is committed at the acknowledged revision",
     [11], () => {
-      const history = new History()
+      const committed = new Revisions()
       const writes = new ByActor<string>()
       return (line) => {
-        if (history.hear(line)) return undefined
+        if (committed.hear(line)) return undefined
         const { actor, event } = line
         if (event.type === "kv.invoked") {
           if (event.kind === "put" || event.kind === "txn") writes.set(actor, event.id, event.key)
@@ -69,7 +68,8 @@ const history: ReadonlyArray<Property> = [
         }
         if (event.type !== "kv.returned") return undefined
         const key = writes.take(actor, event.id)
-        return key === undefined || event.outcome !== "ok" || history.has(event.revision, key) ? undefined
+        if (key === undefined || event.outcome !== "ok") return undefined
+        return committed.has(event.revision, key) ? kept
           : `a write of ${key} was acknowledged at revision ${event.revision}, which does not contain it`
       }
     }, [...heardByHistory, "kv."])
@@ -84,7 +84,7 @@ const raft: ReadonlyArray<Property> = [
       if (leader === "") return undefined
       const known = leaders.get(event.term)
       leaders.set(event.term, leader)
-      return known === undefined || known === leader ? undefined
+      return known === undefined || known === leader ? kept
         : `${known} and ${leader} both lead term ${event.term}`
     }
   }, ["raft."]),
@@ -96,8 +96,8 @@ const raft: ReadonlyArray<Property> = [
       const candidate = event.type === "vote.granted" ? event.candidate : actor
       const last = votes.get(actor)
       votes.set(actor, { term: event.term, candidate })
-      if (last === undefined || event.term > last.term) return undefined
-      return event.term === last.term && candidate === last.candidate ? undefined
+      if (last === undefined || event.term > last.term) return kept
+      return event.term === last.term && candidate === last.candidate ? kept
         : `${actor} voted for ${last.candidate} in term ${last.term}, then for ${candidate} in term ${event.term}`
     }
   }, ["vote.granted", "raft.campaigned"]),
@@ -115,6 +115,7 @@ const raft: ReadonlyArray<Property> = [
         if (event.voters.length * 2 <= members) {
           return `${actor} leads term ${event.term} with only the votes of ${event.voters} among ${members} members`
         }
+        return kept
       }
       return undefined
     }
@@ -148,7 +149,7 @@ const raft: ReadonlyArray<Property> = [
           return isRepeated ? `proposal ${proposal} took effect twice` : undefined
         }
         return known.term === event.term && known.proposal === event.proposal && known.revision === event.revision
-          ? undefined : `${actor} applied entry ${event.index} as ${event.proposal} of term ${event.term} at revision ${
+          ? kept : `${actor} applied entry ${event.index} as ${event.proposal} of term ${event.term} at revision ${
             event.revision}; before it was ${known.proposal} of term ${known.term} at revision ${known.revision}`
       }
     }, ["raft.recovered", "entry.applied"]),
@@ -173,7 +174,7 @@ const raft: ReadonlyArray<Property> = [
         const debt = owed.get(actor)
         if (debt === undefined || event.term < debt.term) return undefined
         owed.delete(actor)
-        return event.term > debt.term || event.index > debt.index ? undefined
+        return event.term > debt.term || event.index > debt.index ? kept
           : `${actor}'s first entry of term ${debt.term} is ${event.index}, but ${debt.index} was applied before`
       }
     }, ["raft.elected", "entry.applied"])
@@ -188,7 +189,7 @@ const watch: ReadonlyArray<Property> = [
       } else if (event.type === "etcdWatch.sent") {
         const before = last.get(actor, entity) ?? 0
         last.set(actor, entity, event.revision)
-        if (event.revision <= before) return `${actor} sent revision ${event.revision} after ${before} on ${entity}`
+        return event.revision > before ? kept : `${actor} sent revision ${event.revision} after ${before} on ${entity}`
       } else if (event.type !== "etcdWatch.progressed") last.take(actor, entity)
       return undefined
     }
@@ -199,7 +200,7 @@ const watch: ReadonlyArray<Property> = [
       const watches = new Watches()
       return (line) => {
         const wrong = watches.hear(line)
-        return wrong?.kind === "reliable" ? wrong.text : undefined
+        return wrong?.kind === "reliable" ? wrong.text : line.event.type === "etcdWatch.sent" ? kept : undefined
       }
     }, heardByWatches),
   always("etcd.progress-notification-ordered", "an etcd progress notification follows all events up to its revision",
@@ -207,28 +208,27 @@ const watch: ReadonlyArray<Property> = [
       const watches = new Watches()
       return (line) => {
         const wrong = watches.hear(line)
-        return wrong?.kind === "bookmarkable" ? wrong.text : undefined
+        return wrong?.kind === "bookmarkable" ? wrong.text
+          : line.event.type === "etcdWatch.progressed" ? kept : undefined
       }
     }, heardByWatches),
   eventually("etcd.watches-caught-up",
-    "at quiescence every open watch on a working etcd member has delivered all committed changes", [5], () => {
+    "at quiescence every open watch on a working etcd member has delivered all committed changes", [5], (history) => {
       const watches = new Watches()
       const members = new Members()
-      let now_ms = 0
       return {
         line: (line) => {
-          now_ms = line.at_ms
           watches.hear(line)
           members.hear(line)
         },
         holds: () => {
           for (const [member, name, open] of watches.open) {
             const due = members.isFree(member) ? watches.next(open) : undefined
-            if (due !== undefined && now_ms - due.at_ms > spread_ms) {
+            if (due !== undefined && history.at_ms - due.at_ms > sync_ms) {
               return `${member} has not delivered revision ${due.revision} on watch ${name}`
             }
           }
-          return undefined
+          return [...watches.open].length
         }
       }
     }, [...heardByWatches, ...heardByMembers])
@@ -262,6 +262,7 @@ const progress: ReadonlyArray<Property> = [
       line: (line) => {
         members.hear(line)
         if (followLeader(leading, line)) lost = line
+        return lost === line || line.event.type === "phase.began" ? 1 : 0
       },
       open: (): ReadonlyArray<Obligation> => {
         if (!members.canWork || [...leading.keys()].some((leader) => members.isFree(leader))) return []
@@ -282,6 +283,7 @@ const progress: ReadonlyArray<Property> = [
         if (event.type === "raft.elected") {
           owing.set(actor, { entity: actor, since_ms: at_ms, within_ms: election_ms, seq, by: actor })
         } else if (event.type === "entry.applied" && event.term === leading.get(actor)) owing.delete(actor)
+        return event.type === "raft.elected" ? 1 : 0
       },
       open: () => {
         if (!members.canWork) return []
@@ -292,44 +294,40 @@ const progress: ReadonlyArray<Property> = [
     }
   }, heardByMembers, true),
   eventually("etcd.members-caught-up", "at quiescence every working etcd member has applied all committed entries",
-    [12], () => {
+    [12], (history) => {
       const members = new Members()
       const firstApplied_ms: Array<number> = []
-      let now_ms = 0
       return {
         line: (line) => {
-          now_ms = line.at_ms
           members.hear(line)
           if (line.event.type === "entry.applied") firstApplied_ms[line.event.index] ??= line.at_ms
         },
         holds: () => {
           for (const [member, applied] of members.applied) {
             const next_ms = firstApplied_ms[applied + 1]
-            if (members.isFree(member) && members.canWork && next_ms !== undefined && now_ms - next_ms > spread_ms) {
+            if (members.isFree(member) && members.canWork && next_ms !== undefined
+              && history.at_ms - next_ms > sync_ms) {
               return `${member} has not applied committed entry ${applied + 1}`
             }
           }
-          return undefined
+          return members.applied.size
         }
       }
     }, heardByMembers)
 ]
 
 const reached: ReadonlyArray<Property> = [
-  sometimes("etcd.leader-stepped-down", "an etcd leader loses its quorum and steps down",
-    () => ({ event }) => event.type === "raft.quorumLost",
-    ["raft.quorumLost"]),
-  sometimes("etcd.leader-changed", "the etcd leader changes",
-    () => ({ event }) => event.type === "raft.elected" && event.term > 1,
-    ["raft.elected"]),
-  sometimes("etcd.member-restarted-with-log", "an etcd member restarts with entries in its log", () => ({ event }) =>
-    event.type === "member.recovered" && event.lastIndex > 0, ["member.recovered"]),
-  sometimes("etcd.watch-from-past-revision", "an etcd watch starts from a past revision", () => ({ event }) =>
-    event.type === "etcdWatch.opened" && event.startRevision > 0 && event.startRevision <= event.revision,
-    ["etcdWatch.opened"])
+  sometimes({ id: "etcd.leader-stepped-down", says: "an etcd leader loses its quorum and steps down",
+    each: "raft.quorumLost" }),
+  sometimes({ id: "etcd.leader-changed", says: "the etcd leader changes",
+    each: "raft.elected", while: ({ term }) => term > 1 }),
+  sometimes({ id: "etcd.member-restarted-with-log", says: "an etcd member restarts with entries in its log",
+    each: "member.recovered", while: ({ lastIndex }) => lastIndex > 0 }),
+  sometimes({ id: "etcd.watch-from-past-revision", says: "an etcd watch starts from a past revision",
+    each: "etcdWatch.opened", while: ({ revision, startRevision }) => startRevision > 0 && startRevision <= revision })
 ]
 
 export const properties: ReadonlyArray<Property> = [
-  ...history, ...raft, ...durable, ...watch, ...healthy, ...pace, ...lease, ...progress, ...notifications, ...order,
+  ...revisions, ...raft, ...durable, ...watch, ...healthy, ...pace, ...lease, ...progress, ...notifications, ...order,
   ...members, ...reached
 ]

@@ -11,7 +11,7 @@
  */
 import { SmallMap } from "#model/objects/small-map.ts"
 import type { Event, Line } from "#model/events.ts"
-import { always, type Invariants, type Always, ours } from "#properties/property.ts"
+import { always, kept, type Invariants, type Always, ours } from "#properties/property.ts"
 
 type EventNamed<Type extends Event["type"]> = Extract<Event, { readonly type: Type }>
 
@@ -22,7 +22,7 @@ export const said = <Type extends Event["type"]>(
   type: Type, key: (event: EventNamed<Type>, line: Line) => string | undefined = (_event, { entity }) => entity
 ): Said => ({ [type]: (line) => key(line.event as EventNamed<Type>, line) })
 
-export interface Law {
+export interface Rule {
   readonly id: string
   readonly says: string
   readonly invariants?: Invariants
@@ -41,8 +41,8 @@ const hearsOf = (...sides: ReadonlyArray<Said>): ReadonlyArray<string> =>
   [...new Set(sides.flatMap((side) => Object.keys(side)))]
 const describe = ({ actor, entity, event, seq }: Line): string => `line ${seq}, ${event.type} of ${actor} ${entity}`
 const typesOf = (side: Said): string => Object.keys(side).join(" or ")
-const unfollowed = (law: Law, first: Line): string =>
-  `${describe(first)} was not followed by ${typesOf(law.second)} in the same instant`
+const unfollowed = (rule: Rule, first: Line): string =>
+  `${describe(first)} was not followed by ${typesOf(rule.second)} in the same instant`
 
 /** The latest instant of one home. The object is reused for each new instant. */
 interface Instant {
@@ -52,15 +52,16 @@ interface Instant {
 }
 
 /** With `onlyBack` the second event is optional. With `onlyForth` it may occur without the first. */
-export const atOnce = (law: Law & { readonly onlyBack?: true; readonly onlyForth?: true }): Always => ours(always(
-  law.id, law.says, law.invariants ?? [],
+export const atOnce = (rule: Rule & { readonly onlyBack?: true; readonly onlyForth?: true }): Always => ours(always(
+  rule.id, rule.says, rule.invariants ?? [],
   () => {
-    const home = law.home ?? byActor
+    const home = rule.home ?? byActor
     const instants = new Map<string, Instant>()
     return (line) => {
       const { event } = line
       const { type } = event
-      if (type === "phase.began") return law.onlyBack === true ? undefined : firstUnfollowed(law, instants, line.at_ms)
+      if (type === "phase.began") return rule.onlyBack === true ? undefined
+        : firstUnfollowed(rule, instants, line.at_ms)
       if (event.type === "process.paused" || event.type === "process.resumed") {
         hold(instants.get(event.process), line)
         return undefined
@@ -70,8 +71,8 @@ export const atOnce = (law: Law & { readonly onlyBack?: true; readonly onlyForth
         instants.get(ended)?.open.clear()
         return undefined
       }
-      const second = law.second[type]?.(line)
-      const first = law.first[type]?.(line)
+      const second = rule.second[type]?.(line)
+      const first = rule.first[type]?.(line)
       if (first === undefined && second === undefined) return undefined
       const at = home(line)
       let instant = instants.get(at)
@@ -81,14 +82,14 @@ export const atOnce = (law: Law & { readonly onlyBack?: true; readonly onlyForth
         if (instant.open.size > 0) {
           const [left] = instant.open.values()
           instant.open.clear()
-          if (law.onlyBack !== true) return unfollowed(law, left!.line)
+          if (rule.onlyBack !== true) return unfollowed(rule, left!.line)
         }
       }
       if (second !== undefined) {
         const found = instant.open.get(second)
         if (found === undefined) {
-          if (law.onlyForth !== true) {
-            return `${describe(line)} was not preceded by ${typesOf(law.first)} in the same instant (${second})`
+          if (rule.onlyForth !== true) {
+            return `${describe(line)} was not preceded by ${typesOf(rule.first)} in the same instant (${second})`
           }
         } else if (--found.count === 0) instant.open.delete(second)
       }
@@ -97,10 +98,10 @@ export const atOnce = (law: Law & { readonly onlyBack?: true; readonly onlyForth
         if (known === undefined) instant.open.set(first, { count: 1, line })
         else known.count++
       }
-      return undefined
+      return second === undefined ? undefined : kept
     }
   },
-  [...hearsOf(law.first, law.second), ...endings, ...pauses, ...(law.onlyBack === true ? [] : ["phase.began"])]
+  [...hearsOf(rule.first, rule.second), ...endings, ...pauses, ...(rule.onlyBack === true ? [] : ["phase.began"])]
 ))
 
 /** A process that is paused in the middle of an instant continues that instant when it resumes. */
@@ -114,15 +115,15 @@ const hold = (instant: Instant | undefined, { at_ms, event }: Line): void => {
 }
 
 /** Describes a first event whose instant has ended without the second, if there is one. */
-const firstUnfollowed = (law: Law, instants: ReadonlyMap<string, Instant>, now_ms: number): string | undefined => {
+const firstUnfollowed = (rule: Rule, instants: ReadonlyMap<string, Instant>, now_ms: number): string | undefined => {
   for (const { at_ms, isHeld, open } of instants.values()) {
     const [left] = open.values()
-    if (at_ms < now_ms && !isHeld && left !== undefined) return unfollowed(law, left.line)
+    if (at_ms < now_ms && !isHeld && left !== undefined) return unfollowed(rule, left.line)
   }
   return undefined
 }
 
-export interface After extends Law {
+export interface After extends Rule {
   readonly spends?: true
   /** Events that cancel the first. */
   readonly until?: Said
@@ -130,57 +131,58 @@ export interface After extends Law {
   readonly stays?: true
 }
 
-export const after = (law: After): Always => always(
-  law.id, law.says, law.invariants ?? [],
+export const after = (rule: After): Always => always(
+  rule.id, rule.says, rule.invariants ?? [],
   () => {
-    const home = law.home ?? byActor
+    const home = rule.home ?? byActor
     const begun = new Map<string, Map<string, number>>()
     return (line) => {
-      const ended = law.stays === true ? undefined : processOf(line)
+      const ended = rule.stays === true ? undefined : processOf(line)
       if (ended !== undefined) begun.delete(ended)
       const { type } = line.event
-      const second = law.second[type]?.(line)
-      const over = law.until?.[type]?.(line)
-      const first = law.first[type]?.(line)
+      const second = rule.second[type]?.(line)
+      const over = rule.until?.[type]?.(line)
+      const first = rule.first[type]?.(line)
       if (second === undefined && over === undefined && first === undefined) return undefined
       const at = home(line)
       if (second !== undefined) {
         const counts = begun.get(at)
         const count = counts?.get(second) ?? 0
-        if (count === 0) return `${describe(line)} was not preceded by ${typesOf(law.first)} (${second})`
-        if (law.spends === true) counts!.set(second, count - 1)
+        if (count === 0) return `${describe(line)} was not preceded by ${typesOf(rule.first)} (${second})`
+        if (rule.spends === true) counts!.set(second, count - 1)
       }
       if (over !== undefined) begun.get(at)?.delete(over)
-      if (first === undefined) return undefined
+      const result = second === undefined ? undefined : kept
+      if (first === undefined) return result
       let counts = begun.get(at)
       if (counts === undefined) begun.set(at, counts = new Map())
-      counts.set(first, law.spends === true ? (counts.get(first) ?? 0) + 1 : 1)
-      return undefined
+      counts.set(first, rule.spends === true ? (counts.get(first) ?? 0) + 1 : 1)
+      return result
     }
   },
-  [...hearsOf(law.first, law.second, law.until ?? {}), ...(law.stays === true ? [] : endings)]
+  [...hearsOf(rule.first, rule.second, rule.until ?? {}), ...(rule.stays === true ? [] : endings)]
 )
 
-export interface InTime extends Law {
+export interface InTime extends Rule {
   /** In simulated time. A process that exits or is paused is exempt. */
   readonly within_ms: (line: Line) => number
 }
-interface Promised {
+interface Awaited {
   readonly line: Line
   readonly key: string
   due_ms: number
   isOpen: boolean
 }
 
-export const inTime = (law: InTime): Always => always(
-  law.id, law.says, law.invariants ?? [],
-  () => {
-    const home = law.home ?? byActor
-    const open = new Map<string, SmallMap<string, Promised>>()
+export const inTime = (rule: InTime): Always => always(
+  rule.id, rule.says, rule.invariants ?? [],
+  (_history, _giveUp, exempted) => {
+    const home = rule.home ?? byActor
+    const open = new Map<string, SmallMap<string, Awaited>>()
     /** In order of creation, which is nearly deadline order. An overdue entry is found when it reaches the front. */
-    let waiting: Array<Promised> = []
+    let waiting: Array<Awaited> = []
     let from = 0
-    const overdue = (now_ms: number): Promised | undefined => {
+    const overdue = (now_ms: number): Awaited | undefined => {
       while (from < waiting.length && (!waiting[from]!.isOpen || waiting[from]!.due_ms < now_ms)) {
         const first = waiting[from++]!
         if (first.isOpen) return first
@@ -195,20 +197,23 @@ export const inTime = (law: InTime): Always => always(
       const { type } = line.event
       const late = overdue(line.at_ms)
       if (late !== undefined) {
-        return `${describe(late.line)} was not followed by ${typesOf(law.second)}, due at ${late.due_ms} ms`
+        return `${describe(late.line)} was not followed by ${typesOf(rule.second)}, due at ${late.due_ms} ms`
       }
       const { event } = line
       if (event.type === "process.crashed" || event.type === "process.stopped" || event.type === "process.paused") {
         const { process } = event
         const mine = open.get(process)
         if (mine !== undefined) {
-          for (const promised of mine.values()) promised.isOpen = false
+          for (const awaited of mine.values()) {
+            awaited.isOpen = false
+            if (event.type === "process.paused") exempted?.({ name: "process-paused" })
+          }
           open.delete(process)
         }
         return undefined
       }
       const at = home(line)
-      const second = law.second[type]?.(line)
+      const second = rule.second[type]?.(line)
       if (second !== undefined) {
         const found = open.get(at)?.get(second)
         if (found !== undefined) {
@@ -216,15 +221,15 @@ export const inTime = (law: InTime): Always => always(
           open.get(at)!.delete(second)
         }
       }
-      const first = law.first[type]?.(line)
+      const first = rule.first[type]?.(line)
       if (first === undefined) return undefined
       let mine = open.get(at)
       if (mine === undefined) open.set(at, mine = new SmallMap())
-      const promised = { line, key: first, due_ms: line.at_ms + law.within_ms(line), isOpen: true }
-      mine.set(first, promised)
-      waiting.push(promised)
-      return undefined
+      const awaited = { line, key: first, due_ms: line.at_ms + rule.within_ms(line), isOpen: true }
+      mine.set(first, awaited)
+      waiting.push(awaited)
+      return kept
     }
   },
-  [...hearsOf(law.first, law.second), ...endings, "process.paused"]
+  [...hearsOf(rule.first, rule.second), ...endings, "process.paused"]
 )

@@ -1,67 +1,32 @@
 /** Properties of work queues: one worker per key, and no add is lost. Invariants 107, 108. */
-import type { Line } from "#model/events.ts"
-import { ByActor } from "#properties/by-actor.ts"
+import { retried_ms } from "#properties/history/bounds.ts"
 import { after, said } from "#properties/order.ts"
-import { always, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import { always, leadsTo, type Property, sometimes } from "#properties/property.ts"
 
-/** A sync may make several requests that each time out, and other keys may be ahead of it. ASSUMED generous. */
-const sync_ms = 300_000
-const ends = ["process.crashed", "process.stopped"]
-/** Drops the entries of a process that exits. Returns true if the event was an exit. */
-const ended = (held: ByActor<unknown>, { event }: Line): boolean => {
-  if (event.type !== "process.crashed" && event.type !== "process.stopped") return false
-  held.forget(event.process)
-  return true
-}
-
-const oneWorker = always("work-queue.one-worker-per-key",
-  "a work queue key is never processed by two workers of a process at once", [108], () => {
-    const handled = new ByActor<number>()
-    return (line) => {
-      if (ended(handled, line)) return undefined
-      const { actor, entity, event, at_ms } = line
-      const since_ms = handled.get(actor, entity)
-      if (event.type === "key.done") handled.take(actor, entity)
-      if (event.type !== "key.taken") return undefined
-      handled.set(actor, entity, at_ms)
-      return since_ms === undefined ? undefined
-        : `${actor} took ${entity} at ${at_ms} ms, which a worker has handled since ${since_ms} ms`
-    }
-  }, ["key.", ...ends])
-
-type Step = "key.added" | "key.taken" | "key.done"
-const follows = (id: string, says: string, first: Step, second: Step): Property => leadsTo(id, says, [107], () => {
-  const open = new ByActor<Obligation>()
-  return {
-    line: (line) => {
-      if (ended(open, line)) return
-      const { actor, entity, event, at_ms, seq } = line
-      if (event.type === second) open.take(actor, entity)
-      else if (event.type === first) {
-        open.set(actor, entity,
-          { entity: `${entity} of ${actor}`, since_ms: at_ms, within_ms: sync_ms, seq, by: actor })
-      }
-    },
-    open: () => Array.from(open, ([, , obligation]) => obligation)
-  }
-}, ["key.", ...ends])
-
-const noAddIsLost = follows("work-queue.added-key-processed",
-  "a key that is added to a work queue is eventually processed from the start", "key.added", "key.taken")
-const syncsEnd = follows("work-queue.taken-key-done", "a worker that takes a key eventually marks it done",
-  "key.taken", "key.done")
+/** Several requests of a sync may time out, and so may those of the keys ahead of it. */
+const processed_ms = 5 * retried_ms // ASSUMED: five timeouts in a row
 
 export const properties: ReadonlyArray<Property> = [
-  oneWorker,
-  noAddIsLost,
-  syncsEnd,
+  always({ id: "work-queue.one-worker-per-key", invariants: [108],
+    says: "a work queue key is never processed by two workers of a process at once",
+    each: "key.taken", recalls: ["key.taken"], forgetsAt: ["key.done"],
+    check: (_, { entity, last }) => {
+      const before = last("key.taken")
+      return before === undefined || `took ${entity}, which a worker has been processing since ${before.at_ms} ms`
+    } }),
+  leadsTo({ id: "work-queue.added-key-processed", invariants: [107],
+    says: "a key that is added to a work queue is eventually processed from the start",
+    each: "key.added", until: "key.taken", within_ms: processed_ms }),
+  leadsTo({ id: "work-queue.taken-key-done", invariants: [107],
+    says: "a worker that takes a key eventually marks it done",
+    each: "key.taken", until: "key.done", within_ms: processed_ms }),
   after({ id: "work-queue.retry-recorded-by-worker",
     says: "only the worker that holds a key records its failure or success",
     first: said("key.taken"), until: said("key.done"),
     second: { ...said("retry.postponed"), ...said("retry.forgotten") } }),
-  sometimes("work-queue.key-added-while-processing", "a key is added to a work queue while it is being processed",
-    () => ({ event, state }) =>
-      event.type === "key.added" && state === "dirty", ["key.added"]),
-  sometimes("work-queue.failed-key-retried", "a key whose processing failed is retried",
-    () => ({ event }) => event.type === "retry.due", ["retry.due"])
+  sometimes({ id: "work-queue.key-added-while-processing",
+    says: "a key is added to a work queue while it is being processed",
+    each: "key.added", while: (_, { line }) => line.state === "dirty" }),
+  sometimes({ id: "work-queue.failed-key-retried", says: "a key whose processing failed is retried",
+    each: "retry.due" })
 ]

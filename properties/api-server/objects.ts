@@ -10,6 +10,7 @@ import { mayBePredecessorsStatus, type Reported, retriedByName } from "#properti
 import { always, kept, needing, type Property } from "#properties/property.ts"
 import type { Line } from "#model/events.ts"
 import { Latest } from "#traces/latest.ts"
+import { slack_ms, slow } from "#properties/history/bounds.ts"
 
 const specOf = (object: ApiObject): unknown => ("spec" in object ? object.spec : undefined)
 const statusOf = (object: ApiObject): unknown => ("status" in object ? object.status : undefined)
@@ -30,42 +31,35 @@ const withoutScheduled = (object: ApiObject): unknown => {
 const isBinding = (object: ApiObject, before: ApiObject): boolean => object.kind === "Pod" && before.kind === "Pod"
   && (before.spec.nodeName ?? "") === "" && (object.spec.nodeName ?? "") !== ""
 
-const lostUpdates = needing(["objects", "requests", "versions"], always("api-server.no-lost-update",
-  "a write that carries a resourceVersion is committed only on top of that version", [15], ({ changes }) => {
-    const writes = new ByActor<{ readonly key: string; readonly expected: number }>()
-    return ({ actor, entity, event }) => {
-      if (event.type === "write.requested" && event.verb !== "delete" && event.expected > 0
-        && changes.isTold(event.resource)) {
-        writes.set(actor, entity, { key: event.key, expected: event.expected })
-      }
-      if (event.type !== "write.done" && event.type !== "write.refused" && event.type !== "write.outcomeUnknown") {
-        return undefined
-      }
-      const write = writes.take(actor, entity)
-      if (write === undefined || event.type !== "write.done" || event.revision === write.expected) return undefined
-      const change = changes.at(event.revision)
-      if (change?.key === write.key && change.before === write.expected) return kept
-      return `${write.key} had the precondition resourceVersion ${write.expected}; revision ${event.revision} wrote `
-        + (change === undefined ? "nothing" : `${change.key} on ${change.before}`)
-    }
-  }, ["write."]))
+const writeEnds = ["write.done", "write.refused", "write.outcomeUnknown"] as const
 
-const preconditions = always("api-server.delete-honors-uid-precondition",
-  "a delete with a UID precondition affects only the object with that UID", [19], ({ changes }) => {
-    const deletions = new ByActor<{ readonly key: string; readonly uid: string }>()
-    return ({ actor, entity, event }) => {
-      if (event.type === "write.requested" && event.verb === "delete" && event.uid !== ""
-        && changes.isTold(event.resource)) {
-        deletions.set(actor, entity, { key: event.key, uid: event.uid })
-      }
-      if (event.type !== "write.done") return undefined
-      const deletion = deletions.take(actor, entity)
-      const change = deletion === undefined ? undefined : changes.at(event.revision)
-      return deletion === undefined ? undefined : event.uid === deletion.uid && change?.uid === deletion.uid ? kept
-        : `${deletion.key} was deleted with the precondition uid ${deletion.uid}; revision ${event.revision} changed `
-          + (change?.uid ?? event.uid)
-    }
-  }, ["write."])
+const lostUpdates = always({ id: "api-server.no-lost-update", invariants: [15],
+  says: "a write that carries a resourceVersion is committed only on top of that version",
+  each: "write.done", recalls: ["write.requested"], forgetsAt: writeEnds, needs: ["objects", "versions"],
+  while: ({ revision }, { history, last }) => {
+    const write = last("write.requested")?.event
+    return write !== undefined && write.verb !== "delete" && write.expected > 0 && revision !== write.expected
+      && history.changes.isTold(write.resource)
+  },
+  check: ({ revision }, { history, last }) => {
+    const [{ expected, key }, change] = [last("write.requested")!.event, history.changes.at(revision)]
+    return (change?.key === key && change.before === expected)
+      || `wrote ${key} with the precondition resourceVersion ${expected}; revision ${revision} wrote `
+        + (change === undefined ? "nothing" : `${change.key} on ${change.before}`)
+  } })
+
+const preconditions = always({ id: "api-server.delete-honors-uid-precondition", invariants: [19],
+  says: "a delete with a UID precondition affects only the object with that UID",
+  each: "write.done", recalls: ["write.requested"], forgetsAt: writeEnds,
+  while: (_, { history, last }) => {
+    const write = last("write.requested")?.event
+    return write?.verb === "delete" && write.uid !== "" && history.changes.isTold(write.resource)
+  },
+  check: (done, { history, last }) => {
+    const [{ key, uid }, change] = [last("write.requested")!.event, history.changes.at(done.revision)]
+    return (done.uid === uid && change?.uid === uid)
+      || `deleted ${key} with the precondition uid ${uid}; revision ${done.revision} changed ${change?.uid ?? done.uid}`
+  } })
 
 const versions = always("api-server.resource-version-increases",
   "an object's resourceVersion increases with every change, including its deletion", [14], () => {
@@ -119,7 +113,7 @@ const uids = always("api-server.uid-unique", "a UID is assigned only once, and a
  */
 const ofCollector: ReadonlyArray<string> = [orphanFinalizer, foregroundFinalizer]
 /** A request gets a response, or its server abandons it, within this time. */
-const request_ms = requestTimeout_ms + 30_000 // ASSUMED: 30 s for delays in between.
+const abandoned_ms = slow(requestTimeout_ms) + slack_ms
 
 const finalizers = needing(["objects", "requests", "servers"], always("api-server.finalizers-block-removal",
   "an object that has finalizers is not removed", [21], () => {
@@ -165,8 +159,8 @@ const finalizers = needing(["objects", "requests", "servers"], always("api-serve
       last.delete(entity)
       const isDoubtful = doubtful.delete(event.key)
       const isGivenUp = held.every((one) => ofCollector.includes(one))
-        && (isDoubtful || at_ms - (asked_ms.get(event.key) ?? -Infinity) <= request_ms)
-      return held.length === 0 || isEmptied || isGivenUp ? undefined
+        && (isDoubtful || at_ms - (asked_ms.get(event.key) ?? -Infinity) <= abandoned_ms)
+      return held.length === 0 || isEmptied || isGivenUp ? kept
         : `${at(event)} was removed with the finalizers ${held.join(", ")}`
     }
   }, ["object.", "finalizers.", "write.", "process.crashed", "process.stopped"]))
@@ -175,6 +169,10 @@ const finalizers = needing(["objects", "requests", "servers"], always("api-serve
 const losesItsBalancer = (object: ApiObject, before: ApiObject): boolean =>
   object.kind === "Service" && before.kind === "Service" && before.spec.type === "LoadBalancer"
   && object.spec.type !== "LoadBalancer" && equal(object.status, { ...before.status, loadBalancer: {} })
+
+const controllersOf = ({ object }: { readonly object: unknown }): ReadonlyArray<string> =>
+  ((object as ApiObject).metadata.ownerReferences ?? []).flatMap(({ controller, uid }) =>
+    controller === true ? uid : [])
 
 export const objectProperties: ReadonlyArray<Property> = [
   versions,
@@ -230,7 +228,7 @@ export const objectProperties: ReadonlyArray<Property> = [
       const { metadata: { generation }, status: { observedGeneration = 0 } } = event.object as unknown as Reported
       if (observedGeneration <= generation) return kept
       const isCarriedOver = (event.previous as unknown as Reported).status.observedGeneration === observedGeneration
-      return isCarriedOver || mayBePredecessorsStatus(history, line) ? undefined
+      return isCarriedOver || mayBePredecessorsStatus(history, line) ? { name: "name-reused" }
         : `${at(event)}: observedGeneration is ${observedGeneration}, but generation is only ${generation}`
     }, ["object.updated"]),
   // A binding writes spec.nodeName and the PodScheduled condition in one step.
@@ -241,13 +239,9 @@ export const objectProperties: ReadonlyArray<Property> = [
         : equal(statusOf(object), statusOf(before))
       return isSame ? kept : `${at(event)} changed both its spec and its status`
     }),
-  always("api-server.single-controller-reference", "an object has at most one controller reference",
-    [81], () => ({ event }) => {
-      if (!("object" in event)) return undefined
-      const owners = (event.object as ApiObject).metadata.ownerReferences?.filter(({ controller }) =>
-        controller === true)
-      const controllers = owners?.length ?? 0
-      return controllers === 0 ? undefined : controllers === 1 ? kept
-        : `${at(event)} has the controllers ${owners!.map(({ uid }) => uid).join(" and ")}`
-    }, ["object.seen", "object.created", "object.updated"])
+  always({ id: "api-server.single-controller-reference", invariants: [81],
+    says: "an object has at most one controller reference",
+    each: ["object.seen", "object.created", "object.updated"], while: (event) => controllersOf(event).length > 0,
+    check: (event) =>
+      controllersOf(event).length === 1 || `has the controllers ${controllersOf(event).join(" and ")}` })
 ]

@@ -4,37 +4,38 @@ import { requestTimeout_ms } from "#model/limits.ts"
 import { resources } from "#model/kinds.ts"
 import { after, atOnce, inTime, said } from "#properties/order.ts"
 import { anywhere, clockLeeway, itself, processOf } from "#properties/order/keys.ts"
-import { always, ours, type Property } from "#properties/property.ts"
+import { always, kept, ours, type Property } from "#properties/property.ts"
 
 /** A custom monitor, for speed: etcd responses make up half of a run's events. */
 const answersFollowEtcd = ours(always("api-server.write-response-matches-etcd",
   "an API server responds to a write with the result that etcd has just returned", [], () => {
-    const heard_ms = new Map<string, number>()
+    const returned_ms = new Map<string, number>()
     /** The processes that were paused in that instant, which continues when they resume. */
     const held = new Set<string>()
     return ({ actor, at_ms, entity, event }) => {
       if (event.type === "process.paused") {
-        if (heard_ms.get(event.process) === at_ms) held.add(event.process)
+        if (returned_ms.get(event.process) === at_ms) held.add(event.process)
       } else if (event.type === "process.resumed") {
-        if (held.delete(event.process)) heard_ms.set(event.process, at_ms)
-      } else if (event.type === "kv.returned") heard_ms.set(actor, at_ms)
-      else if (heard_ms.get(actor) !== at_ms) {
-        return `${actor} emitted ${event.type} for ${entity} without an etcd response in the same instant`
+        if (held.delete(event.process)) returned_ms.set(event.process, at_ms)
+      } else if (event.type === "kv.returned") returned_ms.set(actor, at_ms)
+      else {
+        return returned_ms.get(actor) === at_ms ? kept
+          : `${actor} emitted ${event.type} for ${entity} without an etcd response in the same instant`
       }
       return undefined
     }
   }, ["kv.returned", "write.done", "write.refused", "write.outcomeUnknown", "process.paused", "process.resumed"]))
 
 const conditional = (verb: string): boolean => verb === "update" || verb === "patch" || verb === "delete"
-const isTold = (resource: string): boolean => resource !== "leases"
+const isRecorded = (resource: string): boolean => resource !== "leases"
 /** The whole cluster is one home, because a server records only the user agent, not the requesting process. */
 const askedBeforeServed = after({
   id: "api-server.write-served-once", says: "an API server handles only writes that a client sent, each at most once",
   home: anywhere, spends: true,
   stays: true,
   first: said("request.sent", ({ key, resource, verb }) =>
-    conditional(verb) && isTold(resource) ? `${verb} /registry/${resource}/${key}` : undefined),
-  second: said("write.requested", ({ key, resource, verb }) => isTold(resource) ? `${verb} ${key}` : undefined)
+    conditional(verb) && isRecorded(resource) ? `${verb} /registry/${resource}/${key}` : undefined),
+  second: said("write.requested", ({ key, resource, verb }) => isRecorded(resource) ? `${verb} ${key}` : undefined)
 })
 
 /** "<process>#<incarnation>.<number>". */
@@ -48,7 +49,7 @@ const numbersRise = always("api-server.etcd-requests-sequential",
       const number = numberOf(event.id)
       const before = last.get(actor) ?? 0
       last.set(actor, number)
-      return number > before ? undefined : `${actor} sent etcd request ${event.id} after number ${before}`
+      return number > before ? kept : `${actor} sent etcd request ${event.id} after number ${before}`
     }
   }, ["kv.invoked", "process.crashed", "process.stopped"])
 

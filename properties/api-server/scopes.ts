@@ -41,6 +41,8 @@ interface Entry {
   readonly revision: number
   readonly now: Traits | undefined
   readonly before: Traits | undefined
+  /** The revision of `before`. */
+  readonly replaced: number
   /** The number of objects in the log's scope after this entry, and the sum of their versions. */
   readonly count: number
   readonly versions: number
@@ -104,7 +106,7 @@ export class Scopes {
     const removed = old?.revision ?? 0
     if (now === undefined) this.#current.delete(key)
     else this.#current.set(key, { revision, traits: now })
-    const change = { seq, revision, now, before }
+    const change = { seq, revision, now, before, replaced: removed }
     this.#add(resource, change, now === undefined ? 0 : revision, removed)
     if (own[resource] === undefined) return
     const nodeOf = (traits: Traits | undefined) => resource === "nodes" ? traits?.name : traits?.node
@@ -140,6 +142,9 @@ export class Scopes {
   }
 }
 
+/** Keeps the cost of a run linear in its length. A generated run rarely changes one resource more often. */
+const scanned_max = 5_000
+
 export class Cursor {
   readonly #moment: Moment
   readonly #log: Log
@@ -155,11 +160,22 @@ export class Cursor {
     this.#position = positionAfter(log.entries, revision, moment)
   }
 
-  /** The state at the cursor; undefined if the scope is narrower than any log. */
+  /** The state at the cursor. A scope that is narrower than its log needs a scan; undefined if that is too long. */
   state(): { readonly count: number; readonly versions: number } | undefined {
-    if (!this.#isWhole) return undefined
+    if (!this.#isWhole) return this.#position > scanned_max ? undefined : this.#scan()
     const entry = this.#log.entries[this.#position - 1]
     return { count: entry?.count ?? 0, versions: entry?.versions ?? 0 }
+  }
+
+  #scan(): { readonly count: number; readonly versions: number } {
+    const state = { count: 0, versions: 0 }
+    for (const { before, now, replaced, revision } of this.#log.entries.slice(0, this.#position)) {
+      const [is, was] =
+        [now, before].map((traits) => traits !== undefined && this.#matches(traits) ? 1 : 0) as [number, number]
+      state.count += is - was
+      state.versions += is * revision - was * replaced
+    }
+    return state
   }
 
   /** Returns what a watch must have delivered from here up to `revision`, and moves the cursor there. */

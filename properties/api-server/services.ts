@@ -13,7 +13,7 @@ import { slowestClock } from "#model/limits/hardware.ts"
 import type { IPAddress } from "#model/objects/ip-address.ts"
 import type { Service } from "#model/objects/service.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
-import { settled_ms } from "#properties/history/bounds.ts"
+import { settled_ms, slow } from "#properties/history/bounds.ts"
 import {
   always, kept, leadsTo, needing, type Obligation, type Property, type Said, sometimes
 } from "#properties/property.ts"
@@ -93,6 +93,7 @@ const belongsToOne = (history: History) => {
     if (change === undefined || change.type === "object.deleted") return undefined
     const { object } = change
     const holdings = holdingsOf(object)
+    let said: Said = holdings.length === 0 ? undefined : kept
     for (const [what, taking] of holdings) {
       leaks.used(taking)
       for (const other of history.now.services.all()) {
@@ -104,9 +105,10 @@ const belongsToOne = (history: History) => {
           return `${keyOf(object)} and ${keyOf(other)} both have ${what}`
         }
         for (const one of both) sharers.add(one)
+        said = { name: "late-commit" }
       }
     }
-    return holdings.length === 0 ? undefined : kept
+    return said
   }
 }
 
@@ -153,7 +155,7 @@ const isRefusedRightly = () => {
 }
 
 /** Two repair runs and the grace period between them on a slow clock, plus a restart of the repairing server. */
-const repaired_ms = (leakGrace_ms + 2 * systemNamespaces_ms + requestTimeout_ms) / slowestClock + settled_ms
+const repaired_ms = slow(leakGrace_ms + 2 * systemNamespaces_ms + requestTimeout_ms) + settled_ms
 
 /** The allocations eventually match what the Services have. */
 const isGivenBack = ({ now }: History) => {
@@ -166,16 +168,16 @@ const isGivenBack = ({ now }: History) => {
     for (const one of services) {
       for (const ip of addressesOf(one.spec)) {
         used.add(`${ip} ${keyOf(one)}`)
-        if (now.ipaddresses.named(ip) === undefined) yield `the address ${ip} of ${keyOf(one)}, which nobody has taken`
+        if (now.ipaddresses.named(ip) === undefined) yield `the address ${ip} of ${keyOf(one)}, which is not allocated`
       }
     }
     for (const address of now.ipaddresses.all()) {
       const [ip, parent] = [address.metadata.name, parentOf(address)]
       // If two Services share it after a late write, the allocation stays with one (repairip.go syncService).
-      if (!used.has(`${ip} ${parent}`)) yield `the address ${ip}, taken for ${parent}`
+      if (!used.has(`${ip} ${parent}`)) yield `the address ${ip}, allocated for ${parent}, which does not have it`
     }
     const usedPorts = new Set(services.flatMap(({ spec }) => portsOf(spec)))
-    for (const port of usedPorts) if (!ports.taken.has(port)) yield `the port ${port}, which nobody has taken`
+    for (const port of usedPorts) if (!ports.taken.has(port)) yield `the port ${port}, which is not allocated`
     for (const port of ports.taken) if (!usedPorts.has(port)) yield `the port ${port}, which no Service has`
   }
   return {
@@ -187,6 +189,7 @@ const isGivenBack = ({ now }: History) => {
       for (const entity of differences()) {
         open.set(entity, before.get(entity) ?? { entity, since_ms: at_ms, within_ms: repaired_ms, seq })
       }
+      return [...open.keys()].filter((entity) => !before.has(entity)).length
     },
     open: () => open.values()
   }
@@ -202,10 +205,10 @@ export const serviceProperties: ReadonlyArray<Property> = [
     ["ranges.", "operation."]),
   needing(["services", "ipaddresses"], leadsTo("api-server.service-allocations-released",
     "the allocated cluster IPs and node ports eventually match those that Services have", [], isGivenBack, heard)),
-  sometimes("api-server.service-allocation-conflict",
-    "a Service is rejected because another Service has its cluster IP or node port",
-    () => ({ event }) => event.type === "operation.completed"
-      && event.operation.type === "service.create" && event.outcome === "Invalid", ["operation.completed"]),
+  sometimes({ id: "api-server.service-allocation-conflict",
+    says: "a Service is rejected because another Service has its cluster IP or node port",
+    each: "operation.completed",
+    while: ({ operation, outcome }) => operation.type === "service.create" && outcome === "Invalid" }),
   sometimes("api-server.node-port-released", "a Service releases a node port", () => {
     const ports = new Ports()
     return (line) => {
@@ -213,11 +216,6 @@ export const serviceProperties: ReadonlyArray<Property> = [
       return ports.freed_ms.size > 0
     }
   }, ["ranges."]),
-  sometimes("api-server.leaked-ip-address-repaired", "a leaked cluster IP is released",
-    ({ now }) => (line) => {
-      const address = committed(line, "ipaddresses")
-      if (address?.type !== "object.deleted") return false
-      const [, before] = now.services.history(parentOf(address.object))
-      return before === undefined
-    }, ["ipaddresses.deleted"])
+  sometimes({ id: "api-server.leaked-ip-address-repaired", says: "a leaked cluster IP is released",
+    each: "ipaddresses.deleted", while: (address, { now }) => [...now.services.history(parentOf(address))].length < 2 })
 ]

@@ -10,16 +10,17 @@ import type { Pod } from "#model/objects/pod.ts"
 import { mirrorKey, staticName } from "#model/objects/pod/static.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { type Ending, failureOf, isToldOf, type Sent } from "#properties/cluster/told.ts"
+import { type Ending, failureOf, reportMatches, type Sent } from "#properties/cluster/write-reports.ts"
 import type { History } from "#properties/history.ts"
-import { always, eventually, needing, type Property } from "#properties/property.ts"
+import { always, eventually, kept, needing, type Property } from "#properties/property.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
 
 const component = (actor: string): string => actor.slice(0, actor.indexOf("/"))
 const requestOf = ({ resource, subresource, verb }: Sent): string =>
   `${verb} ${resource}${subresource === undefined ? "" : `/${subresource}`}`
 
 /** By component and request: the event that reports its success. */
-const saidOfSuccess: Readonly<Record<string, (request: string) => Event["type"] | undefined>> = {
+const successEvents: Readonly<Record<string, (request: string) => Event["type"] | undefined>> = {
   // Node and pod status is written by controllers that emit no sync events.
   "controller-manager": (request) => /^(update|patch) (nodes|pods)\/status/.test(request) ? undefined : "sync.wrote",
   "cloud-controller-manager": (request) =>
@@ -30,13 +31,14 @@ const saidOfSuccess: Readonly<Record<string, (request: string) => Event["type"] 
   scheduler: (request) => request === "create pods/binding" ? "podBinding.succeeded" : undefined
 }
 /** The events that always require a response. */
-const needsAnswer: ReadonlySet<string> = new Set(["sync.wrote", "sync.failed", "nodeStatus.posted", "podStatus.posted",
+const needsResponse: ReadonlySet<string> =
+  new Set(["sync.wrote", "sync.failed", "nodeStatus.posted", "podStatus.posted",
   "podBinding.succeeded"])
-const needers = [...needsAnswer]
+const reports = [...needsResponse]
 /**
  * Clients emit no events for Lease writes other than deletions, but orphaning a Node's dependents patches its Lease.
  */
-const isUntold = (event: Event): boolean => (event.type === "sync.wrote" || event.type === "sync.failed")
+const isUnrecorded = (event: Event): boolean => (event.type === "sync.wrote" || event.type === "sync.failed")
   && event.resource === "leases" && !event.verb.startsWith("delete")
 
 interface Open {
@@ -47,7 +49,7 @@ interface Open {
   readonly request: string
   readonly said: Event["type"]
 }
-interface Asker {
+interface Requester {
   readonly sent: Map<string, Sent>
   /** By key: how often it has marked the pod. Controllers without syncs mark a pod before they delete it. */
   readonly marked: Map<string, number>
@@ -60,13 +62,14 @@ interface Asker {
 
 const fits = (history: History, { ending, said, sent }: Open, { at_ms, entity, event }: Line): boolean => {
   if (said !== event.type) return false
-  if (event.type === "sync.wrote" || event.type === "sync.failed") return isToldOf(history, sent, ending, event, at_ms)
+  if (event.type === "sync.wrote" || event.type === "sync.failed") return reportMatches(history, sent, ending, event,
+    at_ms)
   return event.type !== "podStatus.posted" || (ending.type === "request.answered"
     && ending.uid === (event.mirror ?? entity) && ending.revision === event.revision)
 }
 
 /** Records that a request ended, so that its component must now report it. */
-const end = ({ marked, open, sent: all }: Asker, line: Line, ending: Ending): void => {
+const end = ({ marked, open, sent: all }: Requester, line: Line, ending: Ending): void => {
   const sent = all.get(line.entity)
   all.delete(line.entity)
   if (sent === undefined) {
@@ -74,7 +77,7 @@ const end = ({ marked, open, sent: all }: Asker, line: Line, ending: Ending): vo
     return
   }
   const [request, by] = [requestOf(sent), component(line.actor)]
-  const said = saidOfSuccess[by]?.(request)
+  const said = successEvents[by]?.(request)
   if (failureOf(ending) !== undefined) {
     if (said === "sync.wrote") open.push({ line, ending, sent, request, said: "sync.failed" })
   } else if (said !== undefined) open.push({ line, ending, sent, request, said })
@@ -84,7 +87,7 @@ const end = ({ marked, open, sent: all }: Asker, line: Line, ending: Ending): vo
 }
 
 /** Matches the event with an unreported request, or returns the violation. */
-const take = (history: History, { open }: Asker, line: Line): string | undefined => {
+const take = (history: History, { open }: Requester, line: Line): string | undefined => {
   // An unsent request matches any "unreachable" report and need not be reported, so try it last.
   let found = open.findIndex((one) => one.sent !== undefined && fits(history, one, line))
   if (found < 0) found = open.findIndex((one) => fits(history, one, line))
@@ -96,7 +99,7 @@ const take = (history: History, { open }: Asker, line: Line): string | undefined
  * The pod garbage collector and taint eviction have no syncs. Each marks a pod before deleting it, unless the pod has
  * finished, and deletes by name from a cache of any age (gc_controller.go, taint_eviction.go, v1.36).
  */
-const isSwept = ({ now }: History, { marked }: Asker, key: string): boolean => {
+const isSwept = ({ now }: History, { marked }: Requester, key: string): boolean => {
   const marks = marked.get(key) ?? 0
   if (marks > 1) marked.set(key, marks - 1)
   else marked.delete(key)
@@ -122,11 +125,11 @@ class Manifests {
   }
 }
 
-const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler", "processes"], always(
+const outcomesAreReported = needing(["clients", "controllers", "kubelets", "scheduler", "processes"], always(
   "cluster.reported-outcome-matches-response",
   "a component reports a request's outcome when the response arrives, and reports every success", [], (history) => {
     const { now } = history
-    const askers = new Map<string, Asker>()
+    const requesters = new Map<string, Requester>()
     /** Static pods whose manifest was removed or that were cleaned up. Their mirror pods may still exist. */
     const forgotten = new Set<string>()
     /** The mirror pods that a kubelet has asked to delete. It reports no later response for them. */
@@ -139,10 +142,10 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
         || manifests.areNewerThan(pod, now.pods.first(uid)!.seq)
         || forgotten.has(pod.metadata.annotations?.[mirrorKey] ?? ""))
     }
-    const mayGoUntold = (asker: Asker, { ending, line: { actor }, request, sent }: Open): boolean => {
+    const mayBeUnreported = (requester: Requester, { ending, line: { actor }, request, sent }: Open): boolean => {
       // Node taint patches belong to no sync, although podCIDR patches do.
       if (sent === undefined || request === "patch nodes") return true
-      if (request === "delete pods") return isSwept(history, asker, sent.key)
+      if (request === "delete pods") return isSwept(history, requester, sent.key)
       if (request !== "patch pods/status" || ending.type !== "request.answered") return false
       return isGone(ending.uid ?? "") || unwanted.get(actor, ending.uid ?? "") === true
     }
@@ -151,11 +154,11 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
       switch (event.type) {
         case "process.crashed":
         case "process.stopped":
-          askers.delete(event.process)
+          requesters.delete(event.process)
           return undefined
         case "process.paused":
         case "process.resumed": {
-          const held = askers.get(event.process)
+          const held = requesters.get(event.process)
           if (held === undefined) return undefined
           if (event.type === "process.resumed" && held.isPaused) held.at_ms = at_ms
           held.isPaused = event.type === "process.paused" && held.at_ms === at_ms
@@ -164,14 +167,14 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
         case "operation.invoked":
           return manifests.hear(line)
       }
-      let asker = askers.get(actor)
-      if (asker === undefined) {
-        askers.set(actor, asker = { sent: new Map(), marked: new Map(), open: [], at_ms, isPaused: false })
+      let requester = requesters.get(actor)
+      if (requester === undefined) {
+        requesters.set(actor, requester = { sent: new Map(), marked: new Map(), open: [], at_ms, isPaused: false })
       }
-      if (asker.at_ms !== at_ms) {
-        const silent = asker.open.find((open) => !mayGoUntold(asker, open))
-        asker.open = []
-        asker.at_ms = at_ms
+      if (requester.at_ms !== at_ms) {
+        const silent = requester.open.find((open) => !mayBeUnreported(requester, open))
+        requester.open = []
+        requester.at_ms = at_ms
         if (silent !== undefined) {
           return `${actor} did not report its ${silent.request}, which ended at line ${silent.line.seq}`
         }
@@ -180,16 +183,16 @@ const answersAreTold = needing(["clients", "controllers", "kubelets", "scheduler
       if (isTaken || event.type === "podWorker.forgotten") forgotten.add(entity)
       else if (event.type === "podWorker.started") forgotten.delete(entity)
       else if (event.type === "request.sent") {
-        asker.sent.set(entity, event)
+        requester.sent.set(entity, event)
         const going = event.verb === "delete" && event.resource === "pods" ? now.pods.named(event.key) : undefined
         if (going?.metadata.annotations?.[mirrorKey] !== undefined) unwanted.set(actor, going.metadata.uid, true)
       } else if (event.type === "request.answered" || event.type === "request.outcomeUnknown"
-        || event.type === "request.unreached") end(asker, line, event)
-      else if (needsAnswer.has(event.type) && !isUntold(event)) return take(history, asker, line)
+        || event.type === "request.unreached") end(requester, line, event)
+      else if (needsResponse.has(event.type) && !isUnrecorded(event)) return take(history, requester, line) ?? kept
       return undefined
     }
   },
-  ["request.", ...needers, "podWorker.started", "podWorker.terminating", "podWorker.forgotten", "process.crashed",
+  ["request.", ...reports, "podWorker.started", "podWorker.terminating", "podWorker.forgotten", "process.crashed",
     "process.stopped", "process.paused", "process.resumed", "operation.invoked"]
 ))
 
@@ -277,6 +280,7 @@ const requestsHaveReasons = always("cluster.requests-match-plan",
         const left = mine.get(reason) ?? 0
         if (left < 1) return `${actor} sent ${requestOf(event)} for ${event.key} without having planned it`
         mine.set(reason, left - 1)
+        return kept
       } else {
         const { gives, takes } = rules(line, podOf)
         if (gives !== undefined) mine.set(gives[0], Math.max(0, mine.get(gives[0]) ?? 0) + gives[1])
@@ -288,17 +292,13 @@ const requestsHaveReasons = always("cluster.requests-match-plan",
   ["request.sent", "request.postponed", "podBinding.began", "sync.batchStarted", "sync.planned", "sync.failed",
     "key.taken", "key.done", "kubelet.registered", "podWorker.", "process.crashed", "process.stopped"])
 
-/** Longer than any request takes in a fault-free cluster. ASSUMED. */
-const settled_ms = 10_000
 const begins: ReadonlySet<string> = new Set(["kv.invoked", "write.requested", "read.requested", "request.sent"])
 const nothingIsLeftOpen = eventually("cluster.no-pending-requests",
-  "at quiescence no request has been waiting long for its response", [], () => {
+  "at quiescence no request has been waiting long for its response", [], (history) => {
     const open = new ByActor<Line>()
-    let now_ms = 0
     return {
       line: (line) => {
-        const { actor, at_ms, entity, event } = line
-        now_ms = at_ms
+        const { actor, entity, event } = line
         if (event.type === "process.crashed" || event.type === "process.stopped") {
           open.forget(event.process)
           return
@@ -309,11 +309,12 @@ const nothingIsLeftOpen = eventually("cluster.no-pending-requests",
       },
       holds: () => {
         for (const [, , { actor, at_ms, entity, event, seq }] of open) {
-          if (now_ms - at_ms > settled_ms) return `line ${seq}, ${event.type} of ${actor} ${entity}, has no response`
+          if (history.at_ms - at_ms <= sync_ms) continue
+          return `line ${seq}, ${event.type} of ${actor} ${entity}, has had no response since ${at_ms} ms`
         }
-        return undefined
+        return kept
       }
     }
   }, ["kv.", "write.", "read.", "request.", "process.crashed", "process.stopped"])
 
-export const properties: ReadonlyArray<Property> = [nothingIsLeftOpen, answersAreTold, requestsHaveReasons]
+export const properties: ReadonlyArray<Property> = [nothingIsLeftOpen, outcomesAreReported, requestsHaveReasons]

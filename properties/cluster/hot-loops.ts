@@ -13,19 +13,16 @@
  * - A new Node is written twenty times per sync while the cache is stale (cloud-provider UpdateNodeSpecBackoff).
  */
 import type { Line } from "#model/events.ts"
-import { reflectorBackoff_max_ms } from "#model/limits/client.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type History, isChange } from "#properties/history.ts"
-import { always, type Property } from "#properties/property.ts"
+import { always, kept, type Property, type Said } from "#properties/property.ts"
+import { relist_ms, request_ms } from "#properties/history/bounds.ts"
 
 /** Also the burst size. A key that keeps failing is tried 14 times in its first minute (5 ms, doubling). */
 const perMinute = 60 // ASSUMED: 100 runs keep to 24; an eviction whose writes fail is tried five times each 5 s.
 
 /** The cost of a Node conflict for the cloud controller manager, so that a first minute's 14 syncs fit the bound. */
 const conflictOverNode = 1 / 5 // ASSUMED: 14 syncs of 20 attempts then count as 56 writes.
-
-/** The longest backoff before an informer relists, doubled by jitter. */
-const blind_ms = 2 * reflectorBackoff_max_ms
 
 /** A token bucket that is refilled by time and by changes to other objects. */
 interface Bucket {
@@ -38,32 +35,17 @@ interface Bucket {
 
 const componentOf = (actor: string): string => actor.slice(0, actor.indexOf("/"))
 
-/** Detects mirror pods that a kubelet creates for a deleted Node that is still in its informer cache. */
-class Orphans {
-  readonly #now: History["now"]
-  /** By kubelet: the revision of its Node cache. */
-  readonly #shown = new Map<string, number>()
-
-  constructor({ now }: History) {
-    this.#now = now
-  }
-  hear({ actor, entity, event }: Line): void {
-    if (event.type === "process.crashed" || event.type === "process.stopped") this.#shown.delete(event.process)
-    else if (event.type === "reflector.listed" || event.type === "reflector.reported") {
-      if (entity.startsWith("nodes?")) this.#shown.set(actor, event.resourceVersion)
-    }
-  }
-  isMadeFor(actor: string, resource: string, key: string): boolean {
-    const shown = this.#shown.get(actor)
-    if (resource !== "pods" || shown === undefined) return false
-    const owner = this.#now.pods.named(key)?.metadata.ownerReferences?.find(({ kind }) => kind === "Node")
-    const last = owner === undefined ? undefined : this.#now.nodes.versions(owner.uid).at(-1)
-    return last !== undefined && last.object === undefined && last.revision > shown
-  }
+/** True if the kubelet writes a mirror pod for a deleted Node that is still in its informer cache. */
+const isForDeletedNode = (history: History, actor: string, key: string): boolean => {
+  const owner = history.now.pods.named(key)?.metadata.ownerReferences?.find(({ kind }) => kind === "Node")
+  return owner !== undefined && history.now.nodes.get(owner.uid) === undefined
+    && history.view(actor, "nodes").get(owner.uid) !== undefined
 }
+/** True if one of the actor's informers has had no watch for longer than renewing one takes. */
+const lacksWatch = ({ at_ms, informers }: History, actor: string): boolean => informers.of(actor).some((entity) =>
+  informers.withoutWatch(actor, entity).some(({ from_ms, to_ms }) => from_ms < at_ms - request_ms && at_ms <= to_ms))
 
-const isBounded = (history: History): (line: Line) => string | undefined => {
-  const orphans = new Orphans(history)
+const isBounded = (history: History): (line: Line) => Said => {
   const buckets = new ByActor<Bucket>()
   const changes = new Map<string, number>()
   let all = 0
@@ -79,11 +61,8 @@ const isBounded = (history: History): (line: Line) => string | undefined => {
     }
     return count
   }
-  /** By actor: its informers that have no watch. */
-  const blind = new ByActor<true>()
   /** By object: when a component without a watch last wrote it. */
-  const mistaken = new Map<string, number>()
-  const isMistaken = (object: string, at_ms: number): boolean => at_ms - (mistaken.get(object) ?? -Infinity) < blind_ms
+  const writtenStale_ms = new Map<string, number>()
   const answered = (actor: string, object: string): void => {
     const name = `${componentOf(actor)} ${object}`
     let writers = written.get(name)
@@ -92,7 +71,6 @@ const isBounded = (history: History): (line: Line) => string | undefined => {
   }
   return (line) => {
     const { actor, at_ms, entity, event } = line
-    orphans.hear(line)
     if (isChange(event)) {
       if (event.resource === "leases") return undefined
       all++
@@ -101,12 +79,9 @@ const isBounded = (history: History): (line: Line) => string | undefined => {
     }
     if (event.type === "operation.invoked") operations++
     else if (event.type === "process.crashed" || event.type === "process.stopped") {
-      for (const memory of [blind, buckets, sent]) memory.forget(event.process)
+      for (const memory of [buckets, sent]) memory.forget(event.process)
     } else if (event.type === "preemption.ended" && event.hasFailed) {
       for (const [, bucket] of buckets.of(actor)) bucket.left++
-    } else if (event.type === "reflector.failed") blind.set(actor, entity, true)
-    else if (event.type === "reflector.listed" || event.type === "reflector.watched") {
-      blind.take(actor, entity)
     } else if (event.type === "request.answered") {
       const object = sent.take(actor, entity)
       if (object === undefined) return undefined
@@ -118,15 +93,17 @@ const isBounded = (history: History): (line: Line) => string | undefined => {
     if (event.type !== "request.sent" || event.verb === "create" || actor.startsWith("user/")) return undefined
     const object = `${event.resource}/${event.key}`
     sent.set(actor, entity, object)
-    if (blind.has(actor) || orphans.isMadeFor(actor, event.resource, event.key)) mistaken.set(object, at_ms)
     const others = all - (changes.get(`/registry/${object}`) ?? 0) + byRivals(actor, object)
     const before = buckets.get(actor, object)
     const filled = before === undefined || before.operations !== operations ? perMinute
       : before.left + (at_ms - before.at_ms) * perMinute / 60_000 + others - before.others
-    const now = { left: isMistaken(object, at_ms) ? perMinute : Math.min(perMinute, filled) - 1, at_ms, others,
-      operations }
-    buckets.set(actor, object, now)
-    return now.left >= 0 ? undefined
+    const isStale = lacksWatch(history, actor)
+      || (event.resource === "pods" && isForDeletedNode(history, actor, event.key))
+    if (isStale) writtenStale_ms.set(object, at_ms)
+    const isExempt = at_ms - (writtenStale_ms.get(object) ?? -Infinity) < relist_ms
+    const left = isExempt ? perMinute : Math.min(perMinute, filled) - 1
+    buckets.set(actor, object, { left, at_ms, others, operations })
+    return isExempt ? { name: "stale-cache" } : left >= 0 ? kept
       : `${actor} writes ${object} more than ${perMinute} times a minute, although nothing else changes`
   }
 }
@@ -135,6 +112,5 @@ export const hotLoops: ReadonlyArray<Property> = [
   always("cluster.no-hot-loop",
     `a component writes one object at most ${perMinute} times a minute, unless users act or other objects change`,
     [112], isBounded, ["request.sent", "request.answered", "operation.invoked", "object.", "process.crashed",
-      "process.stopped", "preemption.ended", "reflector.failed", "reflector.listed", "reflector.reported",
-      "reflector.watched"])
+      "process.stopped", "preemption.ended"])
 ]

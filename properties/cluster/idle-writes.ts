@@ -9,6 +9,8 @@ import type { Line } from "#model/events.ts"
 import type { Resource } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
+import { requestTimeout_ms } from "#model/limits.ts"
+import { kept, type Said } from "#properties/property.ts"
 
 interface Write {
   readonly agent: string
@@ -20,12 +22,12 @@ interface Write {
  * After a conflict or a lost response, the status is written to the current version without comparing again. Source:
  * its single GET/PUT retry. A process that is paused in between continues the retry when it resumes.
  */
-const blind_ms = 60_000
+const retry_ms = requestTimeout_ms
 
 export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: History) => {
   const requests = new ByActor<Write>()
   const sent = new ByActor<string>()
-  const blindAt_ms = new Map<string, number>()
+  const failedAt_ms = new Map<string, number>()
   const pausedAt_ms = new Map<string, number>()
   /** The sender and the API server. A paused server handles its pending requests when it resumes. */
   const isBetween = (component: string): boolean => of.endsWith(component) || component === "api-server"
@@ -34,7 +36,7 @@ export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: Histor
     for (const { revision } of now[kind].history(key.slice(`/registry/${kind}/`.length))) return revision
     return 0
   }
-  return ({ actor, at_ms, entity, event }: Line): string | undefined => {
+  return ({ actor, at_ms, entity, event }: Line): Said => {
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
@@ -47,7 +49,7 @@ export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: Histor
       case "process.resumed": {
         const since_ms = pausedAt_ms.get(event.process) ?? Infinity
         pausedAt_ms.delete(event.process)
-        for (const [key, last_ms] of blindAt_ms) if (since_ms - last_ms <= blind_ms) blindAt_ms.set(key, at_ms)
+        for (const [key, last_ms] of failedAt_ms) if (since_ms - last_ms <= retry_ms) failedAt_ms.set(key, at_ms)
         return undefined
       }
       case "request.sent":
@@ -58,7 +60,7 @@ export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: Histor
         return undefined
       case "request.outcomeUnknown": {
         const key = sent.take(actor, entity)
-        if (key !== undefined) blindAt_ms.set(key, at_ms)
+        if (key !== undefined) failedAt_ms.set(key, at_ms)
         return undefined
       }
       case "write.requested": {
@@ -69,13 +71,14 @@ export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: Histor
       }
       case "write.refused": {
         const write = requests.take(actor, entity)
-        if (write !== undefined && event.code === 409) blindAt_ms.set(write.key, at_ms)
+        if (write !== undefined && event.code === 409) failedAt_ms.set(write.key, at_ms)
         return undefined
       }
       case "write.done": {
         const write = requests.take(actor, entity)
-        if (write === undefined || event.revision > write.latest) return undefined
-        return at_ms - (blindAt_ms.get(write.key) ?? -Infinity) <= blind_ms ? undefined
+        if (write === undefined) return undefined
+        if (event.revision > write.latest) return kept
+        return at_ms - (failedAt_ms.get(write.key) ?? -Infinity) <= retry_ms ? { name: "status-retry" }
           : `${write.agent} rewrote ${write.key} without a change at revision ${event.revision}`
       }
       default:

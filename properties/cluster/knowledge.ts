@@ -4,7 +4,7 @@
  */
 import type { Event, Line } from "#model/events.ts"
 import { resources } from "#model/kinds.ts"
-import { always, type Property } from "#properties/property.ts"
+import { always, kept, type Property } from "#properties/property.ts"
 
 /** The store begins at revision 1, without any change. */
 const firstRevision = 1
@@ -39,19 +39,17 @@ const citedRevisionsAreCommitted = always("cluster.cited-revision-committed",
       else if (revision > newest) {
         return `${line.actor} emitted ${event.type} with revision ${revision} while the newest is ${newest}`
       } else if (revision < 0) return `${line.actor} emitted ${event.type} with revision ${revision}`
-      return undefined
+      return isCommitted(line) ? undefined : kept
     }
   },
   ["object.", "history.", "serverWatch.", "reflector.", "etcdWatch.", "kv.returned", "watchCache.", "read.served",
     "write.done", "request.answered", "podStatus.posted", "finalizers.", "entry.applied", "raft.recovered"])
 
-const answersNameVersions = always("cluster.response-version-existed",
-  "a response carries a resourceVersion that the object really had", [], ({ now }) => ({ actor, event }) => {
-    if (event.type !== "request.answered" && event.type !== "write.done") return undefined
-    const { revision, uid } = event
-    if (uid === undefined || revision === undefined) return undefined
-    return resources.some((resource) => now[resource].written(uid, revision) !== undefined) ? undefined
-      : `${actor} emitted ${event.type} for ${uid} at revision ${revision}, which it never had`
-  }, ["request.answered", "write.done"])
+const responsesNameVersions = always({ id: "cluster.response-version-existed",
+  says: "a response carries a resourceVersion that the object really had",
+  each: ["request.answered", "write.done"], while: ({ revision, uid }) => uid !== undefined && revision !== undefined,
+  check: ({ revision, type, uid }, { now }) =>
+    resources.some((resource) => now[resource].written(uid!, revision!) !== undefined)
+      || `emitted ${type} for ${uid} at revision ${revision}, which it never had` })
 
-export const properties: ReadonlyArray<Property> = [citedRevisionsAreCommitted, answersNameVersions]
+export const properties: ReadonlyArray<Property> = [citedRevisionsAreCommitted, responsesNameVersions]

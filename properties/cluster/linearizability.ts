@@ -9,7 +9,7 @@ import { ByActor } from "#properties/by-actor.ts"
 import {
   beginning, search, type Configuration, type Known, type Unknown
 } from "#properties/cluster/linearizability/search.ts"
-import { always, sometimes, type Always, type GiveUp, type Property } from "#properties/property.ts"
+import { always, kept, type Said, sometimes, type Always, type GiveUp, type Property } from "#properties/property.ts"
 
 /** The most configurations searched in one window. Beyond that the key is inconclusive and no longer checked. */
 const budget = 100_000
@@ -45,7 +45,7 @@ const follow = (
   done: (pending: Pending, answer: Returned | undefined, seq: number) => string | undefined
 ) => {
   const pending = new ByActor<Pending>()
-  return (line: Line): string | undefined => {
+  return (line: Line): Said => {
     const { event } = line
     if (event.type === "kv.invoked") {
       if (!event.linearizable) return undefined
@@ -54,7 +54,7 @@ const follow = (
       begun(one)
     } else if (event.type === "kv.returned") {
       const one = pending.take(line.actor, event.id)
-      return one === undefined ? undefined : done(one, event.outcome === "unknown" ? undefined : event, line.seq)
+      return one && (done(one, event.outcome === "unknown" ? undefined : event, line.seq) ?? kept)
     } else if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const [name, one] of pending.of(event.process)) {
         pending.take(event.process, name)
@@ -150,13 +150,12 @@ export const properties: ReadonlyArray<Property> = [
       )
     }, heardByFollow),
 
-  sometimes("cluster.storage-write-outcome-unknown", "the outcome of an etcd write is unknown", () => {
-    const writing = new ByActor<true>()
-    return ({ actor, event }) => {
-      if (event.type === "kv.invoked" && isWrite(event)) writing.set(actor, event.id, true)
-      return event.type === "kv.returned" && writing.take(actor, event.id) === true && event.outcome === "unknown"
-    }
-  }, ["kv."]),
-  sometimes("cluster.storage-transaction-failed", "a conditional etcd write fails", () =>
-    ({ event }) => event.type === "kv.returned" && event.outcome === "failed", ["kv.returned"])
+  sometimes({ id: "cluster.storage-write-outcome-unknown", says: "the outcome of an etcd write is unknown",
+    each: "kv.returned", recalls: ["kv.invoked"], forgetsAt: ["kv.returned"],
+    while: ({ outcome }, { last }) => {
+      const invoked = last("kv.invoked")
+      return outcome === "unknown" && invoked !== undefined && isWrite(invoked.event)
+    } }),
+  sometimes({ id: "cluster.storage-transaction-failed", says: "a conditional etcd write fails",
+    each: "kv.returned", while: ({ outcome }) => outcome === "failed" })
 ]

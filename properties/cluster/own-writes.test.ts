@@ -122,9 +122,9 @@ describe("without users", () => {
     const shown = (resourceVersion: number): Given =>
       [0, "kubelet/n", { type: "reflector.reported", resource: "nodes", resourceVersion }, "nodes?metadata.name=n"]
     const gone = commits.drop(0, "nodes", node)
-    expect(broken(noLoop, [...begin, shown(1), gone, ...writes(200, 100)])).toBeUndefined()
+    expect(broken(noLoop, [...begin, shown(2), gone, ...writes(200, 100)])).toBeUndefined()
     expect(broken(noLoop, [...begin, gone, shown(1_000), ...writes(200, 100)])).toContain("kubelet/n writes")
-    expect(broken(noLoop, [...begin, shown(1), ...writes(200, 100)])).toContain("kubelet/n writes")
+    expect(broken(noLoop, [...begin, shown(2), ...writes(200, 100)])).toContain("kubelet/n writes")
   })
   it("the cloud controller manager may get twenty Node conflicts per sync, but backs off between syncs", () => {
     const conflicts = (actor: string, count: number) => Array.from({ length: count }, (_, i): ReadonlyArray<Given> => [

@@ -14,7 +14,10 @@ import { equal } from "#model/objects/equality.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { clockLeeway } from "#properties/order/keys.ts"
 import type { History } from "#properties/history.ts"
-import { always, type Property, sometimes } from "#properties/property.ts"
+import { always, type Exemption, kept, type Property, type Said, sometimes } from "#properties/property.ts"
+
+const otherWriter: Exemption = { name: "other-writer" }
+const unconditional: Exemption = { name: "unconditional-by-design" }
 
 const heartbeats = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"]
 /** By component and resource: the conditions that the component writes. */
@@ -53,7 +56,7 @@ interface Writer {
   readonly revision?: number
 }
 /** The request timeout on a slow clock. After it the server does not retry the write on a later version. */
-const givenUp_ms = requestTimeout_ms * clockLeeway
+const abandoned_ms = requestTimeout_ms * clockLeeway
 /**
  * Tracks which other clients may have written a version. A no-op patch returns the current version, which another
  * client may just have written. etcd without a quorum can delay a write for minutes and then commit it on the version
@@ -85,12 +88,12 @@ class Writers {
     if (revision === undefined) this.#byKey.get(`${request.resource} ${request.key}`)?.delete(`${writer.actor} ${name}`)
     else this.note(request, name, { ...writer, revision })
   }
-  isDoubtful({ key, resource }: Sent, actor: string, uid: string, revision: number): boolean {
+  hasOtherWriter({ key, resource }: Sent, actor: string, uid: string, revision: number): boolean {
     const versions = this.#now[resource as Resource].versions(uid)
     const place = versions.findLastIndex((one) => one.revision === revision)
     const [before_ms = 0, now_ms = 0] = [versions[place - 1]?.at_ms, versions[place]?.at_ms]
-    const mayCome = ({ since_ms }: Writer): boolean => before_ms <= since_ms + givenUp_ms
-      || (since_ms <= this.#resumed_ms && now_ms <= this.#resumed_ms + givenUp_ms)
+    const mayCome = ({ since_ms }: Writer): boolean => before_ms <= since_ms + abandoned_ms
+      || (since_ms <= this.#resumed_ms && now_ms <= this.#resumed_ms + abandoned_ms)
     return [...this.#byKey.get(`${resource} ${key}`)?.values() ?? []].some((other) => other.actor !== actor
       && (other.revision === undefined ? mayCome(other) : other.revision === revision))
   }
@@ -100,7 +103,7 @@ class Writers {
 const isBinding = (history: History, uid: string, revision: number): boolean =>
   history.at(revision).pods.get(uid)?.spec.nodeName !== history.at(revision - 1).pods.get(uid)?.spec.nodeName
 
-const keepsOthers = (history: History): (line: Line) => string | undefined => {
+const keepsOthers = (history: History): (line: Line) => Said => {
   const { now } = history
   const sent = new ByActor<Sent & { readonly seq: number }>()
   const writers = new Writers(history)
@@ -125,8 +128,9 @@ const keepsOthers = (history: History): (line: Line) => string | undefined => {
     // A version that was committed before the request is not its result.
     if (before?.object === undefined || after?.object === undefined || after.seq < request!.seq) return undefined
     const type = othersChanged(before.object as Conditioned, after.object as Conditioned, types)
-    return type === undefined || writers.isDoubtful(request!, actor, event.uid, event.revision!)
-      || isBinding(history, event.uid, event.revision!) ? undefined
+    if (type === undefined) return kept
+    return writers.hasOtherWriter(request!, actor, event.uid, event.revision!)
+      || isBinding(history, event.uid, event.revision!) ? otherWriter
       : `${actor} changes the condition ${type} of ${request!.resource} ${request!.key} at revision ${event.revision}`
   }
 }
@@ -138,7 +142,8 @@ const areFreed = ({ metadata: before }: ApiObject, { metadata: after }: ApiObjec
     || (owner.blockOwnerDeletion === false && equal({ ...one, blockOwnerDeletion: false }, owner))))
 }
 /** True if deletion began or its grace period shrank, which no patch can cause (rest/update.go BeforeUpdate). */
-const isAsked = (before: ApiObject | undefined, { metadata: after }: ApiObject): boolean => before !== undefined
+const isDeletionRequest = (before: ApiObject | undefined, { metadata: after }: ApiObject): boolean =>
+  before !== undefined
   && (before.metadata.deletionTimestamp !== after.deletionTimestamp
     || before.metadata.deletionGracePeriodSeconds !== after.deletionGracePeriodSeconds)
 /**
@@ -158,7 +163,7 @@ const isRelease = (
   const isOthers = subresource === undefined && before !== undefined && after !== undefined
     && before.metadata.generation === after.metadata.generation
     && equal({ ...rest(before), status: undefined }, { ...rest(after), status: undefined })
-  if (isOthers || (after !== undefined && isAsked(before, after))) return true
+  if (isOthers || (after !== undefined && isDeletionRequest(before, after))) return true
   // Removing the last finalizer of a terminating object removes the object.
   return before !== undefined && (after === undefined || (areFreed(before, after) && equal(rest(before), rest(after))))
 }
@@ -168,22 +173,22 @@ const isRelease = (
  * status patch, which is merged by condition type (PatchNodeStatus, component-helpers/node/util/status.go, v1.36), and
  * a scheduler's mark on its preemption victims, which names their uid (framework/preemption/executor.go).
  */
-const isConditional = (history: History): (line: Line) => string | undefined => {
+const isConditional = (history: History): (line: Line) => Said => {
   const sent = new ByActor<Sent & { readonly seq: number }>()
-  const told = new Set<string>()
+  const conditional = new Set<string>()
   /** By scheduler and uid. */
   const victims = new ByActor<true>()
   const writers = new Writers(history)
-  let areTold = false
+  let hasServerEvents = false
   return (line) => {
     const { actor, at_ms, entity, event, seq } = line
     writers.hear(line)
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       sent.forget(event.process)
       victims.forget(event.process)
-    } else if (event.type === "write.requested") areTold = true
+    } else if (event.type === "write.requested") hasServerEvents = true
     else if (event.type === "preemption.began") for (const uid of event.victims) victims.set(actor, uid, true)
-    else if (event.type === "write.done") told.add(`${event.uid} ${event.revision}`)
+    else if (event.type === "write.done") conditional.add(`${event.uid} ${event.revision}`)
     else if (event.type === "request.sent") {
       const isMeant = event.resource === "pods" || (event.subresource === "status" && event.resource !== "nodes")
       if (isMeant && isWrite(event)) {
@@ -194,14 +199,14 @@ const isConditional = (history: History): (line: Line) => string | undefined => 
     if (event.type !== "request.answered") return undefined
     const request = sent.take(actor, entity)
     if (request !== undefined) writers.answered(request, entity, { actor, since_ms: at_ms }, event.revision)
-    if (request === undefined || !areTold || event.revision === undefined || own[componentOf(actor)] === undefined) {
-      return undefined
-    }
+    if (request === undefined || event.revision === undefined) return undefined
+    if (!hasServerEvents || own[componentOf(actor)] === undefined) return undefined
     // Another client's write counts too, because a no-op write returns the current revision.
-    return told.has(`${event.uid} ${event.revision}`) || victims.get(actor, event.uid ?? "") === true ||
-      writers.isDoubtful(request, actor, event.uid ?? "", event.revision) ||
-      isBinding(history, event.uid ?? "", event.revision) ||
-      isRelease(history, request, event.uid ?? "", event.revision) ? undefined
+    const uid = event.uid ?? ""
+    if (conditional.has(`${uid} ${event.revision}`)) return kept
+    if (victims.get(actor, uid) === true || isRelease(history, request, uid, event.revision)) return unconditional
+    return writers.hasOtherWriter(request, actor, uid, event.revision) || isBinding(history, uid, event.revision)
+      ? otherWriter
       : `${actor} wrote ${request.resource} ${request.key} at revision ${event.revision} without a precondition`
   }
 }
@@ -213,9 +218,7 @@ export const ownWrites: ReadonlyArray<Property> = [
   always("cluster.writes-use-observed-version",
     "a component writes a pod or a status only on top of the version that it observed", [15], isConditional,
     [...hears, "write.requested", "write.done", "preemption.began"]),
-  sometimes("cluster.conditions-shared", "a component writes conditions beside those of another component",
-    ({ now }) => ({ entity, event }) =>
-      event.type === "podStatus.posted" && (now.pods.get(entity)?.status.conditions ?? [])
-        .some(({ type }) => !own["kubelet"]!["pods"]!.includes(type) || type === "DisruptionTarget"),
-      ["podStatus.posted"])
+  sometimes({ id: "cluster.conditions-shared", says: "a component writes conditions beside those of another component",
+    each: "podStatus.posted", while: (_, { entity, now }) => (now.pods.get(entity)?.status.conditions ?? [])
+      .some(({ type }) => !own["kubelet"]!["pods"]!.includes(type) || type === "DisruptionTarget") })
 ]

@@ -132,7 +132,7 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
     [without(of("podWorker.", pod)), /has no worker for/],
     [without(ofPod), /has a worker for .*, which is not bound to its node/]],
   "cluster.no-pending-requests": [
-    [withoutLast((line) => line.event.type === "kv.returned" && line.at_ms < end_ms - 20_000), /has no response/]],
+    [withoutLast((line) => line.event.type === "kv.returned" && line.at_ms < end_ms - 20_000), /has had no response/]],
   "cluster.quiesces": [
     [late(ofPod), /was updated at/]],
   "cluster.workloads-converge": [

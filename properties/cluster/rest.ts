@@ -7,7 +7,6 @@
  */
 import type { Line } from "#model/events.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
-import { slowestClock } from "#model/limits/hardware.ts"
 import { evictionSoft_bytes, pressureTransitionPeriod_ms } from "#model/limits/kubelet.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Container, Pod, PodCondition, PodSpec } from "#model/objects/pod.ts"
@@ -19,9 +18,10 @@ import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/co
 import { committed, type Committed, type History, isChange } from "#properties/history.ts"
 import { mayStillTerminate } from "#properties/history/deadlines.ts"
 import { failsItsHook } from "#properties/kubelet/programs.ts"
-import { eventually, needing, sometimes, type Property } from "#properties/property.ts"
+import { eventually, kept, needing, sometimes, type Property } from "#properties/property.ts"
 import { containersOf, initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
 import { memoryOf, portsOf, programOf } from "#model/objects/programs.ts"
+import { slow } from "#properties/history/bounds.ts"
 
 /** The required time without writes. Longer than every period except resyncs, which write nothing at quiescence. */
 const quiet_ms = 60_000 // ASSUMED
@@ -29,7 +29,7 @@ const quiet_ms = 60_000 // ASSUMED
 const consequence_ms = 60_000 // ASSUMED: scheduling, pulling and starting, with a back-off in between.
 const written = ["object.", "run.started"] as const
 /** A deleted node's quarantine, plus a pod GC period before and after it, on a slow clock. */
-const collected_ms = (quarantine_ms + 2 * podGcPeriod_ms) / slowestClock
+const collected_ms = slow(quarantine_ms + 2 * podGcPeriod_ms)
 
 const ends: ReadonlySet<string> = new Set(["crasher", "job"])
 
@@ -64,7 +64,7 @@ export const livesItsOwnLife = (spec: PodSpec, pod?: Pod): boolean =>
       state.waiting?.reason === "ErrImageNeverPull")
 
 /** The resources whose status or content reflects pods. */
-const tellsOfPods: ReadonlySet<string> = new Set(["deployments", "jobs", "endpointslices", "poddisruptionbudgets"])
+const reflectsPods: ReadonlySet<string> = new Set(["deployments", "jobs", "endpointslices", "poddisruptionbudgets"])
 
 
 const sameBut = (a: PodCondition, b: PodCondition | undefined): boolean =>
@@ -104,7 +104,7 @@ class MemoryUsers {
     const bytes = peakMemory_bytes(spec)
     if (bytes === 0) return
     const isGone = type === "object.deleted" || isOver(object)
-    const until_ms = isGone ? at_ms + pressureTransitionPeriod_ms / slowestClock + consequence_ms : Infinity
+    const until_ms = isGone ? at_ms + slow(pressureTransitionPeriod_ms) + consequence_ms : Infinity
     this.#pods.set(uid, { node: spec.nodeName, bytes, until_ms })
   }
   /** True if only the memory pressure changed, and the Node's pods together can use up its memory. */
@@ -138,7 +138,7 @@ const comesToRest = () => {
     const pod = committed(line, "pods")
     if (pod !== undefined) memoryUsers.hear(pod, line.at_ms)
     if (pod !== undefined && hasItsOwnLife(pod, line.at_ms)) return true
-    if (ownLives.size > 0 && isChange(line.event) && tellsOfPods.has(line.event.resource)) return true
+    if (ownLives.size > 0 && isChange(line.event) && reflectsPods.has(line.event.resource)) return true
     return !isChange(line.event) || line.event.resource === "leases" || line.at_ms <= exemptUntil_ms
   }
   const hasItsOwnLife = ({ object, type }: Committed<"pods">, at_ms: number): boolean => {
@@ -155,7 +155,7 @@ const comesToRest = () => {
       if (line.event.type === "run.started") hasGroups = line.event.cloud !== undefined
       if (!isExempt(line)) last = { at_ms: line.at_ms, what: whatOf(line) }
     },
-    holds: () => last === undefined || now_ms - last.at_ms >= quiet_ms ? undefined
+    holds: () => last === undefined || now_ms - last.at_ms >= quiet_ms ? kept
       : `${last.what} at ${(last.at_ms / 1000).toFixed(1)} s, ${Math.round(now_ms - last.at_ms)} ms before the end`
   }
 }
@@ -169,18 +169,14 @@ const whatOf = ({ event }: Line): string => {
 const desiredIsActual = (history: History) => {
   const { now } = history
   const { mayBeRejected } = rejections(history)
-  let now_ms = 0
   /** True if the removal may still be pending: the kubelet may be dead, or the Node's quarantine may not be over. */
   const isHeld = (nodeName = ""): boolean => {
     const node = now.nodes.named(nodeName)
     if (node !== undefined) return readyOf(node) !== "True"
     const [last] = now.nodes.history(nodeName)
-    return last !== undefined && now_ms - last.at_ms < collected_ms
+    return last !== undefined && history.at_ms - last.at_ms < collected_ms
   }
   return {
-    line: ({ at_ms }: Line) => {
-      now_ms = at_ms
-    },
     holds: () => {
       for (const pod of now.pods.all()) {
         const { deletionTimestamp, finalizers = [], name } = pod.metadata
@@ -211,6 +207,6 @@ export const properties: ReadonlyArray<Property> = [
     eventually("cluster.workloads-converge",
       "at quiescence every ReplicaSet has its pods and no pod is still terminating", [112, 76], desiredIsActual,
       ["object."])),
-  sometimes("cluster.replica-set-running", "a ReplicaSet has running pods", () => (line) =>
-    (committed(line, "replicasets")?.object.status.readyReplicas ?? 0) > 0, ["replicasets.updated"])
+  sometimes({ id: "cluster.replica-set-running", says: "a ReplicaSet has running pods",
+    each: "replicasets.updated", while: ({ status }) => (status.readyReplicas ?? 0) > 0 })
 ]

@@ -6,7 +6,7 @@
  * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", section 5.4.2.
  */
 import type { Line } from "#model/events.ts"
-import { always, type Property, sometimes } from "#properties/property.ts"
+import { always, kept, type Property, sometimes } from "#properties/property.ts"
 
 /**
  * By index: the entry's term, negated if the member accepted it in a later term. That term's leader can have counted
@@ -95,7 +95,8 @@ export const durable: ReadonlyArray<Property> = [
       const disks = new Disks()
       return (line) => {
         const applied = disks.hear(line)
-        return applied === undefined || disks.isDurable(applied.index, applied.term) ? undefined
+        if (applied === undefined) return undefined
+        return disks.isDurable(applied.index, applied.term) ? kept
           : `${line.actor} applied entry ${applied.index} of term ${applied.term}, which is not on a majority of disks`
       }
     }, hears),
@@ -105,10 +106,9 @@ export const durable: ReadonlyArray<Property> = [
       return (line) => {
         disks.hear(line)
         const { actor, event } = line
-        if (event.type !== "entry.applied" || !disks.areRecorded || disks.isOn(actor, event.index, event.term)) {
-          return undefined
-        }
-        return `${actor} applied entry ${event.index} of term ${event.term}, which is not on its own disk`
+        if (event.type !== "entry.applied" || !disks.areRecorded) return undefined
+        return disks.isOn(actor, event.index, event.term) ? kept
+          : `${actor} applied entry ${event.index} of term ${event.term}, which is not on its own disk`
       }
     }, hears),
   always("etcd.commit-needs-current-term",
@@ -116,12 +116,13 @@ export const durable: ReadonlyArray<Property> = [
       const disks = new Disks()
       return (line) => {
         const applied = disks.hear(line)
-        return applied === undefined || disks.isCountedByItsLeader(applied.index) ? undefined
+        if (applied === undefined) return undefined
+        return disks.isCountedByItsLeader(applied.index) ? kept
           : `${line.actor} applied entry ${applied.index} of term ${applied.term}, which reached a majority only in ` +
             "later terms, before any entry of those terms did"
       }
     }, hears),
-  sometimes("etcd.earlier-term-entries-replicated",
-    "an etcd member receives entries of an earlier term from a later leader", () => ({ event }) =>
-      event.type === "entry.persisted" && event.inTerm !== undefined && event.from > 1, ["entry.persisted"])
+  sometimes({ id: "etcd.earlier-term-entries-replicated",
+    says: "an etcd member receives entries of an earlier term from a later leader",
+    each: "entry.persisted", while: ({ from, inTerm }) => inTerm !== undefined && from > 1 })
 ]

@@ -23,7 +23,7 @@ export const heardByHistory = ["object.created", "object.updated", "object.delet
  * The committed revisions in order. A revision gains keys as its events arrive. A large cluster has millions, so each
  * takes three array slots and no object.
  */
-export class History {
+export class Revisions {
   readonly #revisions: Array<number> = []
   /** Most revisions have a single key. */
   readonly #keys: Array<string | Array<string>> = []
@@ -87,7 +87,7 @@ export interface OpenWatch {
 
 /** Follows every open watch along the history. */
 export class Watches {
-  readonly history = new History()
+  readonly history = new Revisions()
   readonly open = new ByActor<OpenWatch>()
 
   /** The next revision that the watch has to send, if it is committed already. */

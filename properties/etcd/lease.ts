@@ -6,7 +6,7 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { electionTimeout_ms } from "#model/limits/etcd.ts"
 import { lasting, machineOf, machinesOf } from "#properties/faults.ts"
-import { always, type Property } from "#properties/property.ts"
+import { always, kept, type Property } from "#properties/property.ts"
 
 /** A fault's effects are over once messages have flowed again for longer than a lease. */
 const recovered_ms = 2 * electionTimeout_ms // ASSUMED
@@ -105,6 +105,6 @@ export const properties: ReadonlyArray<Property> = [
   always("etcd.leader-lease-blocks-votes",
     "an etcd member that is leader, or is in contact with one, grants no pre-vote to another member", [10], () => {
       const terms = new Terms()
-      return (line) => terms.hear(line)
+      return (line) => terms.hear(line) ?? (line.event.type === "raft.campaigned" ? kept : undefined)
     }, ["raft.", "process.", "fault."])
 ]

@@ -4,7 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { hasPrefix } from "#model/objects/prefix.ts"
-import { always, type Property } from "#properties/property.ts"
+import { always, kept, type Property } from "#properties/property.ts"
 import { Latest } from "#traces/latest.ts"
 
 interface Watch {
@@ -116,7 +116,7 @@ export const members: ReadonlyArray<Property> = [
   always("etcd.reported-revision-applied", "an etcd member reports exactly the revisions that it has applied", [],
     () => {
       const etcd = new Members()
-      return (line) => etcd.hear(line)
+      return (line) => etcd.hear(line) ?? (line.event.type.startsWith("etcdWatch.") ? kept : undefined)
     },
     ["entry.applied", "etcdWatch.", "raft.recovered", "object.", "history.", "process.crashed", "process.stopped"])
 ]

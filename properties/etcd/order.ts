@@ -1,6 +1,6 @@
 /** The order of etcd's events: a candidacy precedes its term, and reading the log precedes recovery. */
 import { atOnce, said } from "#properties/order.ts"
-import { always, type Property } from "#properties/property.ts"
+import { always, kept, type Property } from "#properties/property.ts"
 
 /** A candidate starts each term, so no member follows or votes in a term later than the latest candidacy. */
 const termsHaveCandidates = always("etcd.term-begun-by-candidate",
@@ -18,7 +18,7 @@ const termsHaveCandidates = always("etcd.term-begun-by-candidate",
       } else if (event.type === "vote.granted" && !candidates.has(`${event.candidate} ${event.term}`)) {
         return `${actor} voted for ${event.candidate} in term ${event.term}, in which that member is no candidate`
       }
-      return undefined
+      return event.type === "raft.followed" || event.type === "vote.granted" ? kept : undefined
     }
   }, ["raft.campaigned", "raft.recovered", "raft.followed", "vote.granted"])
 

@@ -8,7 +8,8 @@ import { ByActor } from "#properties/by-actor.ts"
 import { heardByHealth } from "#properties/etcd/health.ts"
 import { Calm } from "#properties/history/calm.ts"
 import { latest } from "#properties/history/kept.ts"
-import { always, type Property } from "#properties/property.ts"
+import { always, kept, type Property } from "#properties/property.ts"
+import { request_ms } from "#properties/history/bounds.ts"
 
 /** Some round trips and writes to a disk, each of a few milliseconds. */
 const work_ms = 50 // ASSUMED
@@ -75,24 +76,21 @@ const prompt: ReadonlyArray<Property> = [
             `${Math.round(took_ms)} ms; expected a response within ${repaired_ms} ms`
         }
         return rowOf(rows, actor).isLate(call.at_ms, at_ms)
-          ? `most of the last ${row} responses at ${actor} waited for a heartbeat` : undefined
+          ? `most of the last ${row} responses at ${actor} waited for a heartbeat` : kept
       }
     }, ["kv."]),
 
   // A linearizable read asks etcd for its newest revision, and waits until the watch cache has reached it.
-  always("etcd.consistent-read-prompt", "a healthy API server answers a consistent read without waiting for a timer",
-    [25, 114], ({ calm }) => {
-      const asked = new ByActor<number>()
-      return ({ actor, at_ms, entity, event }) => {
-        if (event.type === "read.requested" && event.mode === "consistent") asked.set(actor, entity, at_ms)
-        if (event.type !== "read.served" && event.type !== "read.refused") return undefined
-        const asked_ms = asked.take(actor, entity)
-        if (asked_ms === undefined || !calm.wasSettled(asked_ms)) return undefined
-        const took_ms = at_ms - asked_ms
-        return took_ms <= copied_ms ? undefined
-          : `${actor} served a consistent read after ${Math.round(took_ms)} ms; expected at most ${copied_ms} ms`
-      }
-    }, ["read."]),
+  always({ id: "etcd.consistent-read-prompt", invariants: [25, 114],
+    says: "a healthy API server answers a consistent read without waiting for a timer",
+    each: ["read.served", "read.refused"], recalls: ["read.requested"], forgetsAt: ["read.served", "read.refused"],
+    while: (_, { history, last }) =>
+      last("read.requested")?.event.mode === "consistent" && history.calm.wasSettled(last("read.requested")!.at_ms),
+    check: (_, { at_ms, last }) => {
+      const took_ms = at_ms - last("read.requested")!.at_ms
+      return took_ms <= copied_ms
+        || `served a consistent read after ${Math.round(took_ms)} ms; expected at most ${copied_ms} ms`
+    } }),
 
   always("etcd.apply-prompt", "a healthy etcd member applies committed entries without waiting for a heartbeat",
     [12], ({ calm }) => {
@@ -114,7 +112,7 @@ const prompt: ReadonlyArray<Property> = [
             `expected at most ${repaired_ms} ms`
         }
         return rowOf(rows, actor).isLate(newest_ms, at_ms)
-          ? `${actor} waited for a heartbeat with most of its last ${row} entries` : undefined
+          ? `${actor} waited for a heartbeat with most of its last ${row} entries` : kept
       }
     }, ["entry.applied"])
 ]
@@ -146,10 +144,8 @@ class Survivors {
 
 /** A dial is retried after at most 8 s (gRPC's backoff), and in-flight requests have ended. */
 const connected_ms = 20_000 // ASSUMED
-/** Timers fire after the work queued before them, and a clock may be slightly slow. */
-const slack_ms = 1_000 // ASSUMED
 /** Some split votes; each costs an election timeout, which is random in [1, 2) of it. */
-const elects_ms = 10 * electionTimeout_ms // ASSUMED
+export const elects_ms = 10 * electionTimeout_ms // ASSUMED
 
 const bounded: ReadonlyArray<Property> = [
   // Source: etcd's ReqTimeout (server/config, 3.8): 5 s for the disk and two elections; then the request has failed.
@@ -169,7 +165,7 @@ const bounded: ReadonlyArray<Property> = [
         const call = invoked.take(actor, event.id)
         if (call === undefined || !survivors.isElseWell(call.at_ms) || !survivors.isElseWell(at_ms)) return undefined
         const took_ms = at_ms - call.at_ms
-        return took_ms <= requestTimeout_ms + slack_ms ? undefined
+        return took_ms <= requestTimeout_ms + request_ms ? kept
           : `a write of ${call.key} at ${actor} ended only after ${Math.round(took_ms)} ms; ` +
             `the timeout is ${requestTimeout_ms} ms`
       }
@@ -193,7 +189,7 @@ const bounded: ReadonlyArray<Property> = [
           return undefined
         }
         since_ms ??= at_ms
-        return at_ms - since_ms <= elects_ms ? undefined
+        return at_ms - since_ms <= elects_ms ? kept
           : `${[...survivors.since_ms.keys()].join(", ")} have had no leader for ${Math.round(at_ms - since_ms)} ms`
       }
     }, [...heardByHealth, "raft."])

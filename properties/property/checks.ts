@@ -22,7 +22,8 @@ interface Claim<S, C extends Context> {
   readonly check: (subject: S, context: C) => Checked
 }
 
-export interface AlwaysDeclaration<E extends Each> extends Declaration, Claim<Subject<E>, EventContext<E>> {
+export interface AlwaysDeclaration<E extends Each> extends Declaration, Claim<NoInfer<Subject<E>>,
+NoInfer<EventContext<E>>> {
   readonly each: E | ReadonlyArray<E>
 }
 export interface EventuallyDeclaration<R extends KeptResource> extends Declaration, Claim<Subject<R>, Context> {

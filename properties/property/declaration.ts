@@ -57,6 +57,8 @@ export interface Declaration {
   readonly optional?: ReadonlyArray<Need>
   /** The event types that callbacks pass to `last`. */
   readonly recalls?: ReadonlyArray<EventType>
+  /** Events after which `last` forgets their entity. Name them if entities are short-lived, as requests are. */
+  readonly forgetsAt?: ReadonlyArray<EventType>
   /** The parts that callbacks get from `history.part`. */
   readonly uses?: ReadonlyArray<new (moment: Moment, history: History) => Part>
   /** True if it holds only in simulated runs. */
@@ -79,7 +81,7 @@ export const listOf = <T extends string>(each: T | ReadonlyArray<T> | undefined)
 export const described = (
   declaration: Declaration, subscribed: ReadonlyArray<Each>, also: ReadonlyArray<string> = []
 ): Named => {
-  const { aliases, id, invariants = [], isOurs, needs = [], optional, recalls = [], says } = declaration
+  const { aliases, forgetsAt = [], id, invariants = [], isOurs, needs = [], optional, recalls = [], says } = declaration
   if (typeof id !== "string" || typeof says !== "string") throw new TypeError('a property needs an "id" and a "says"')
   if (subscribed.length === 0) throw new TypeError(`the property ${id} needs an "each"`)
   const unknown = [...subscribed, ...recalls].find((each) => !isEach(each))
@@ -87,7 +89,7 @@ export const described = (
   const prefixes = [...subscribed, ...recalls].map((each) => isResource(each) ? `${each}.` : each)
   return {
     id, says, name: releasedName(id) ?? says, invariants,
-    hears: [...new Set([...prefixes, ...also, ...recalls.length === 0 ? [] : processEnds])],
+    hears: [...new Set([...prefixes, ...also, ...forgetsAt, ...recalls.length === 0 ? [] : processEnds])],
     needs: [...new Set([...prefixes.map(sourceOf), ...needs])],
     ...(aliases === undefined ? {} : { aliases }), ...(optional === undefined ? {} : { optional }),
     ...(isOurs === undefined ? {} : { isOurs })
@@ -115,12 +117,14 @@ export const nameOf = ({ kind, metadata: { name, namespace } }: ApiObject): stri
 export class Contexts {
   readonly #history: History
   readonly #recalled: ReadonlyMap<string, ByActor<Line>>
+  readonly #forgetsAt: ReadonlyArray<string>
   readonly #id: string
   #line: Line | undefined
 
-  constructor({ id, recalls = [], uses = [] }: Declaration, history: History) {
+  constructor({ forgetsAt = [], id, recalls = [], uses = [] }: Declaration, history: History) {
     this.#history = history
     this.#id = id
+    this.#forgetsAt = forgetsAt
     this.#recalled = new Map(recalls.map((type) => [type, new ByActor()]))
     for (const part of uses) history.part(part)
   }
@@ -136,6 +140,7 @@ export class Contexts {
     if (this.#recalled.size === 0) return
     const { actor, entity, event } = line
     this.#recalled.get(event.type)?.set(actor, entity, line)
+    if (this.#forgetsAt.includes(event.type)) for (const one of this.#recalled.values()) one.take(actor, entity)
     if (event.type !== "process.crashed" && event.type !== "process.stopped") return
     for (const recalled of this.#recalled.values()) recalled.forget(event.process)
   }

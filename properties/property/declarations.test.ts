@@ -44,10 +44,11 @@ describe("always", () => {
     expect([messages, monitors.cases]).toEqual([[], { "test.claim": { premises: 2, exempted: { failed: 1 } } }])
   })
   it("recalls an actor's earlier events until it exits", () => {
-    const taken = always({ ...about, each: "key.done", recalls: ["key.taken"],
+    const taken = always({ ...about, each: "key.done", recalls: ["key.taken"], forgetsAt: ["key.done"],
       check: (_, { entity, last }) => last("key.taken") !== undefined || `never took ${entity}` })
     const [take, done] = ["key.taken", "key.done"].map((type) => [1, kubelet, { type }, "q:a"])
     expect(after(taken, [take, done]).messages).toEqual([])
+    expect(after(taken, [take, done, done]).messages).toEqual(["kubelet/n never took q:a"])
     expect(after(taken, [take, process(1, "crashed"), done]).messages).toEqual(["kubelet/n never took q:a"])
   })
   it("rejects a declaration that could check nothing", () => {

@@ -45,7 +45,10 @@ export interface LeadsToDeclaration<R extends KeptResource> extends Bound<Subjec
   }
 }
 
-/** Each event is followed by one of `until` with the same actor and entity, unless the actor exits first. */
+/**
+ * Each event is followed by one of `until` with the same actor and entity, unless the actor exits first. An event of
+ * `until` about a process, such as process.terminating, closes all obligations of that process.
+ */
 export interface FollowedByDeclaration<E extends EventType> extends Bound<Subject<E>> {
   readonly each: E | ReadonlyArray<E>
   readonly while?: (event: Subject<E>, context: EventContext<E>) => boolean
@@ -152,7 +155,8 @@ const ofEvents = <E extends EventType>(declaration: FollowedByDeclaration<E>, hi
     line: (line: Line): number => {
       const { actor, entity, event } = line
       if (event.type === "process.crashed" || event.type === "process.stopped") byActor.delete(event.process)
-      if (closes(event)) byActor.get(actor)?.delete(entity)
+      if (closes(event) && "process" in event) byActor.delete(event.process)
+      else if (closes(event)) byActor.get(actor)?.delete(entity)
       const subject = event as Subject<E>
       const isOpened = opens(event) && byActor.get(actor)?.has(entity) !== true
         && (declaration.while === undefined || declaration.while(subject, contexts.at<E>(line)))

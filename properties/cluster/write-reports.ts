@@ -14,7 +14,7 @@ import { backTo } from "#properties/history/kept.ts"
 export type Sent = Extract<Event, { readonly type: "request.sent" }>
 export type Ending = Extract<Event,
   { readonly type: "request.answered" | "request.outcomeUnknown" | "request.unreached" }>
-type Told = Extract<Event, { readonly type: "sync.wrote" | "sync.failed" }>
+type Report = Extract<Event, { readonly type: "sync.wrote" | "sync.failed" }>
 
 /** The failure reason as controllers report it; undefined if the request succeeded. */
 export const failureOf = (ending: Ending): string | undefined =>
@@ -40,21 +40,22 @@ const wasTerminating = (history: History, { key }: Sent, at_ms: number): boolean
   ({ object }) => object !== undefined && isGoing(object))
 
 /** `sent` is undefined for a request that was never sent, whose details no event records. */
-export const isToldOf = (
-  history: History, sent: Sent | undefined, ending: Ending, told: Told, at_ms: number
+export const reportMatches = (
+  history: History, sent: Sent | undefined, ending: Ending, report: Report, at_ms: number
 ): boolean => {
-  if (sent === undefined) return told.type === "sync.failed" && told.reason === failureOf(ending)
-  if (told.verb !== sent.verb || told.resource !== sent.resource || told.subresource !== sent.subresource) return false
+  if (sent === undefined) return report.type === "sync.failed" && report.reason === failureOf(ending)
+  if (report.verb !== sent.verb || report.resource !== sent.resource
+    || report.subresource !== sent.subresource) return false
   // For a deletecollection, the reported uid is that of the object being synced.
   const isMeant = (): boolean | undefined =>
-    told.uid === undefined || told.verb === "deletecollection" || isNamed(history, told.uid, sent)
-  if (told.type === "sync.failed") {
+    report.uid === undefined || report.verb === "deletecollection" || isNamed(history, report.uid, sent)
+  if (report.type === "sync.failed") {
     const failure = failureOf(ending)
-    return isMeant() !== false && (told.reason === "NamespaceTerminating"
-      ? failure === "Forbidden" && wasTerminating(history, sent, at_ms) : told.reason === failure)
+    return isMeant() !== false && (report.reason === "NamespaceTerminating"
+      ? failure === "Forbidden" && wasTerminating(history, sent, at_ms) : report.reason === failure)
   }
   if (ending.type !== "request.answered") return false
-  if (!told.verb.startsWith("delete")) return ending.uid === told.uid && ending.revision === told.revision
+  if (!report.verb.startsWith("delete")) return ending.uid === report.uid && ending.revision === report.revision
   // A deletion may return no object, or hit a later object with the same name. Its revision is not compared.
-  return ending.uid === told.uid || (isMeant() ?? ending.uid === undefined)
+  return ending.uid === report.uid || (isMeant() ?? ending.uid === undefined)
 }
