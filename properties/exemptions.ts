@@ -1,5 +1,6 @@
 /** The exemptions that the properties of several components share. */
 import { caughtUp_ms } from "#properties/history/bounds.ts"
+import { ControlPlane } from "#properties/history/control-plane.ts"
 import type { Unless } from "#properties/property.ts"
 
 /** One component writes a timestamp and another counts from it, so their clocks must agree. */
@@ -12,4 +13,9 @@ export const afterFault: Unless<unknown> = { name: "after-fault", when: (_, { hi
 export const recentFault: Unless<unknown> = {
   name: "recent-fault",
   when: (_, { at_ms, history: { calm } }) => !calm.isUntouched && !calm.wasWellFor(caughtUp_ms, at_ms)
+}
+
+/** For claims that hold while only worker nodes have faults. List `ControlPlane` in the property's `uses`. */
+export const controlPlaneFault: Unless<unknown> = {
+  name: "control-plane-fault", when: (_, { at_ms, history }) => !history.part(ControlPlane).isFaultFree(at_ms)
 }

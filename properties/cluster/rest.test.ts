@@ -100,9 +100,9 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
     [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, readyReplicas: 1 } })), /1 ready/],
     [without(ofPod), /has 1 active dependents, expected 2/]],
   "node-lifecycle.node-view-converges": [
-    [without(of("nodeHealth.", "worker-2")), /worker-2 has Ready=True, but .* has recorded no such node/],
+    [without(of("nodeHealth.", "worker-2")), /worker-2 is Ready=True, but .* has recorded no such node/],
     [altered(change("nodes"), (one) => ({ ...one, status: { ...one.status, conditions: [] } })),
-      /, but .* has recorded True/],
+      /, but .* has recorded Ready=True/],
     [without((line) => change("nodes")(line) && line.entity === node), /still tracks worker-., which was deleted/]],
   "node-lifecycle.zone-state-converges": [
     [without(of("zone.")), /zone zone-a is normal, but .* recorded no such zone/]],

@@ -1,35 +1,23 @@
 /** Properties of the node lifecycle controller: grace periods, taints and evictions. Invariants 71-76. */
+import { evictionRate } from "#properties/controllers/node-lifecycle/eviction-rate.ts"
+import { evictions } from "#properties/controllers/node-lifecycle/evictions.ts"
+import { gracePeriod } from "#properties/controllers/node-lifecycle/grace-period.ts"
 import { liveness } from "#properties/controllers/node-lifecycle/liveness.ts"
-import { patience } from "#properties/controllers/node-lifecycle/patience.ts"
-import { rest } from "#properties/controllers/node-lifecycle/rest.ts"
-import { order } from "#properties/controllers/node-lifecycle/order.ts"
-import { safety } from "#properties/controllers/node-lifecycle/safety.ts"
-import { soon } from "#properties/controllers/node-lifecycle/soon.ts"
-import { steady } from "#properties/controllers/node-lifecycle/steady.ts"
-import { words } from "#properties/controllers/node-lifecycle/words.ts"
+import { reports } from "#properties/controllers/node-lifecycle/reports.ts"
+import { stableLeader } from "#properties/controllers/node-lifecycle/stable-leader.ts"
+import { writes } from "#properties/controllers/node-lifecycle/writes.ts"
 import { type Property, sometimes } from "#properties/property.ts"
 
 export const properties: ReadonlyArray<Property> = [
-  ...safety,
-  ...liveness,
-  ...steady,
-  ...soon,
-  ...order,
-  ...rest,
-  ...patience,
-  ...words,
-  sometimes("node-lifecycle.node-marked-unknown", "a node is marked Unknown",
-    () => ({ event }) => event.type === "nodeHealth.markedUnknown",
-    ["nodeHealth.markedUnknown"]),
-  sometimes("node-lifecycle.pods-marked-not-ready", "the pods of an Unknown node are marked not ready",
-    () => ({ event }) =>
-      event.type === "nodeHealth.podsMarked", ["nodeHealth.podsMarked"]),
-  sometimes("node-lifecycle.no-execute-taint-added", "a node gets a NoExecute taint",
-    () => ({ event }) => event.type === "nodeTaint.added",
-    ["nodeTaint.added"]),
-  sometimes("node-lifecycle.pod-evicted", "a toleration expires and its pod is evicted", () => ({ event }) =>
-    event.type === "taintEviction.started" && event.why === "time over", ["taintEviction.started"]),
-  sometimes("node-lifecycle.node-recovered-before-eviction", "a node recovers before its pods are evicted",
-    () => ({ event }) =>
-      event.type === "taintEviction.cancelled", ["taintEviction.cancelled"])
+  ...gracePeriod, ...evictionRate, ...evictions, ...liveness, ...stableLeader, ...writes, ...reports,
+  sometimes({ id: "node-lifecycle.node-marked-unknown", says: "a node is marked Unknown",
+    each: "nodeHealth.markedUnknown" }),
+  sometimes({ id: "node-lifecycle.pods-marked-not-ready", says: "the pods of an Unknown node are marked not ready",
+    each: "nodeHealth.podsMarked" }),
+  sometimes({ id: "node-lifecycle.no-execute-taint-added", says: "a node gets a NoExecute taint",
+    each: "nodeTaint.added" }),
+  sometimes({ id: "node-lifecycle.pod-evicted", says: "a toleration expires and its pod is evicted",
+    each: "taintEviction.started", while: ({ why }) => why === "time over" }),
+  sometimes({ id: "node-lifecycle.node-recovered-before-eviction", says: "a node recovers before its pods are evicted",
+    each: "taintEviction.cancelled" })
 ]

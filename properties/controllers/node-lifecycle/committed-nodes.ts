@@ -1,5 +1,4 @@
 /** Queries on the history about the aspects of nodes and their pods that the node controller acts on. */
-import type { Line } from "#model/events.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { controllerBurst, controllerRate_per_s } from "#model/limits/client.ts"
@@ -7,9 +6,9 @@ import {
   memoryPressureKey, noExecuteTaints, notReadyKey, toleratedSeconds, toleratesTaint, unreachableKey
 } from "#model/objects/taints.ts"
 import { isReady } from "#model/pod/phase.ts"
-import { committed } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { excludeDisruptionLabel } from "#model/limits/controllers/node-lifecycle.ts"
+import { requestTimeout_ms } from "#model/limits.ts"
 
 export type Ready = "none" | "True" | "False" | "Unknown"
 
@@ -19,33 +18,6 @@ const conditionOf = <C extends { readonly type: string }>(object: Conditioned<C>
 export const readyOf = (node: Node): Ready => (conditionOf(node, "Ready")?.status ?? "none") as Ready
 /** Whether the node counts for its zone's disruption (isNodeExcludedFromDisruptionChecks). */
 export const isCounted = ({ metadata }: Node): boolean => metadata.labels?.[excludeDisruptionLabel] === undefined
-/** True if the event may change the set of ready nodes. Most Node events are only heartbeats. */
-export const changesWhoIsReady = (line: Line): boolean => {
-  const change = committed(line, "nodes")
-  return change !== undefined
-    && (change.type !== "object.updated" || readyOf(change.object) !== readyOf(change.previous)
-      || isCounted(change.object) !== isCounted(change.previous))
-}
-/** Counts all nodes and the ready ones incrementally. */
-export class NodeCount {
-  readonly #ready = new Map<string, boolean>()
-  ready = 0
-
-  get all(): number {
-    return this.#ready.size
-  }
-  /** Call for each event for which `changesWhoIsReady` is true. */
-  hear(line: Line): void {
-    const { object, type } = committed(line, "nodes")!
-    const { uid } = object.metadata
-    if (this.#ready.get(uid) === true) this.ready -= 1
-    this.#ready.delete(uid)
-    if (type === "object.deleted" || !isCounted(object)) return
-    const isReady = readyOf(object) === "True"
-    this.#ready.set(uid, isReady)
-    if (isReady) this.ready += 1
-  }
-}
 /** The zone's name in the controller's events: "region/zone", or the zone alone if there is no region (GetZoneKey). */
 export const labelledZone = ({ metadata: { labels } }: Node): string => {
   const zone = labels?.["failure-domain.beta.kubernetes.io/zone"] ?? labels?.["topology.kubernetes.io/zone"] ?? ""
@@ -63,28 +35,28 @@ export const evictingKeys = (node: Node): ReadonlyArray<string> =>
   noExecuteTaints(node).map(({ key }) => key).filter((key) => key === notReadyKey || key === unreachableKey)
 
 /** The NoSchedule taint for each condition and status (nodeConditionToTaintKeyStatusMap). */
-const asked: Readonly<Record<string, string>> = {
+const conditionTaints: Readonly<Record<string, string>> = {
   "Ready False": notReadyKey, "Ready Unknown": unreachableKey,
   "MemoryPressure True": memoryPressureKey, "DiskPressure True": "node.kubernetes.io/disk-pressure",
   "PIDPressure True": "node.kubernetes.io/pid-pressure",
   "NetworkUnavailable True": "node.kubernetes.io/network-unavailable"
 }
 const unschedulableKey = "node.kubernetes.io/unschedulable"
-const mirrored: ReadonlySet<string> = new Set([...Object.values(asked), unschedulableKey])
+const mirrored: ReadonlySet<string> = new Set([...Object.values(conditionTaints), unschedulableKey])
 /** The taint keys that the node's conditions and spec.unschedulable require. */
-export const askedKeys = ({ spec, status }: Node): ReadonlyArray<string> => [
-  ...(status.conditions ?? []).flatMap((one) => asked[`${one.type} ${one.status}`] ?? []),
+export const requiredKeys = ({ spec, status }: Node): ReadonlyArray<string> => [
+  ...(status.conditions ?? []).flatMap((one) => conditionTaints[`${one.type} ${one.status}`] ?? []),
   ...spec.unschedulable === true ? [unschedulableKey] : []
 ].toSorted()
 /** Since when those keys have been required. Taints are not managed before the kubelet's first status. */
-export const askedSince_ms = ({ nodes }: Stored, { metadata }: Node): number => nodes.since(metadata.uid, (a, b) =>
-  askedKeys(a).join() === askedKeys(b).join() && (readyOf(a) === "none") === (readyOf(b) === "none"))?.at_ms ?? Infinity
+export const requiredSince_ms = ({ nodes }: Stored, { metadata }: Node): number => nodes.since(metadata.uid, (a, b) =>
+  requiredKeys(a).join() === requiredKeys(b).join() && (readyOf(a) === "none") === (readyOf(b) === "none"))!.at_ms
 /** The NoSchedule taints that only the node controller adds to an existing node. */
 export const mirroringTaints = ({ spec }: Node): ReadonlyArray<Taint> =>
   (spec.taints ?? []).filter(({ effect, key }) => effect === "NoSchedule" && mirrored.has(key))
 /** Describes how those taints differ from the node's conditions, or returns undefined. */
 export const wrongTaints = (node: Node): string | undefined => {
-  const wanted = askedKeys(node).join(", ")
+  const wanted = requiredKeys(node).join(", ")
   const present = mirroringTaints(node).map(({ key }) => key).toSorted().join(", ")
   return wanted === present ? undefined : `has the taints [${present}] and should have [${wanted}]`
 }
@@ -93,18 +65,26 @@ export const wrongTaints = (node: Node): string | undefined => {
 export const isTaintedByController = (node: Node): boolean => noExecuteTaints(node).some(({ key, timeAdded }) =>
   timeAdded !== undefined && (key === notReadyKey || key === unreachableKey))
 
+/** An abandoned request may still take effect. Allows for its timeout on a slow clock, and for a retry. */
+export const inFlight_ms = 2 * requestTimeout_ms
+
 /** When the Ready condition took its current status. */
 export const readySince_ms = ({ nodes }: Stored, { metadata }: Node): number =>
   nodes.since(metadata.uid, (a, b) => readyOf(a) === readyOf(b))?.at_ms ?? -Infinity
 export const podReadySince_ms = ({ pods }: Stored, { metadata }: Pod): number =>
   pods.since(metadata.uid, (a, b) => isReady(a) === isReady(b))?.at_ms ?? -Infinity
 /**
- * True if the pod's readiness changed after its node became Unknown: the kubelet is alive but has not yet observed the
- * node's status. The controller marks a node's pods only once, at the transition
- * (nodelifecycle/node_lifecycle_controller.go monitorNodeHealth).
+ * The ready pods of an Unknown node that the controller must mark not ready. It does so only when it changes Ready from
+ * True to Unknown (monitorNodeHealth), so a pod that a live kubelet reports ready afterwards is not among them.
  */
-export const hasSpokenSince = (store: Stored, node: Node, pod: Pod): boolean =>
-  podReadySince_ms(store, pod) > readySince_ms(store, node)
+export const unmarkedPods = (store: Stored, node: Node): ReadonlyArray<Pod> => {
+  if (readyOf(node) !== "Unknown") return []
+  const { name, uid } = node.metadata
+  const { at_ms, seq } = store.nodes.since(uid, (a, b) => readyOf(a) === readyOf(b))!
+  const before = store.nodes.before({ entity: uid, seq })?.object
+  return before !== undefined && readyOf(before) !== "True" ? []
+    : store.pods.by("node", name).filter((pod) => isReady(pod) && podReadySince_ms(store, pod) <= at_ms)
+}
 export const boundSince_ms = ({ pods }: Stored, { metadata }: Pod): number =>
   pods.since(metadata.uid, (a, b) => a.spec.nodeName === b.spec.nodeName)?.at_ms ?? -Infinity
 

@@ -1,182 +1,117 @@
-/** Liveness: what eventually happens to a dead node and its pods, and to a live one. Invariants 71, 72, 76. */
+/**
+ * The deadlines of the controller's duties (duties.ts): once faults have ended, and within seconds whenever the control
+ * plane is fault-free, whatever happens to the nodes. Invariants 71-73, 76.
+ */
 import type { Line } from "#model/events.ts"
-import { nodeLeaseRenewInterval_ms } from "#model/limits.ts"
-import { slowestClock } from "#model/limits/hardware.ts"
-import type { Node } from "#model/objects/node.ts"
-import type { Pod } from "#model/objects/pod.ts"
-import { noExecuteTaints, notReadyKey, toleratedSeconds, unreachableKey } from "#model/objects/taints.ts"
-import { isOver, isReady } from "#model/pod/phase.ts"
-import {
-  askedKeys, askedSince_ms, boundSince_ms, changesWhoIsReady, evictingKeys, hasSpokenSince, heartbeats_ms, readyOf,
-  readySince_ms, runningTimer_ms, wrongTaints, zoneOf
-} from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import { queued_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import * as duties from "#properties/controllers/node-lifecycle/duties.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
+import { controlPlaneFault } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
-import { expiredRelist_ms } from "#properties/history/bounds.ts"
-import type { Holder } from "#properties/history/holders.ts"
-import { onceShown } from "#properties/history/informed.ts"
-import type { Stored } from "#properties/history/store.ts"
-import { processOf } from "#properties/leader-election/clocks.ts"
-import {
-  leadsTo, type LeadsTo, needing, type Invariants, type Obligation, type Property
-} from "#properties/property.ts"
+import { expiredRelist_ms, retried_ms, slow, sync_ms } from "#properties/history/bounds.ts"
+import { ControlPlane } from "#properties/history/control-plane.ts"
+import { always, type Invariants, leadsTo, needing, type Property } from "#properties/property.ts"
 
-/** Allows for requests, conflicts and a reconnect, in addition to the periods. ASSUMED. */
-const slack_ms = 60_000
+const begun = (all: ReadonlyArray<duties.Duty>, line: Line): number => {
+  const change = committed(line, "nodes")
+  return Number(change?.type === "object.updated" && all.some(({ begins }) => begins(change.object, change.previous)))
+}
 
-/** The history, and the current leader. A new leader restarts its timers. */
-class View {
-  readonly now: Stored
-  readonly zones: Zones
-  readonly limits: History["limits"]
-  readonly #holders: History["holders"]
-  now_ms = 0
-
-  constructor({ holders, limits, now }: History) {
-    this.now = now
-    this.limits = limits
-    this.zones = new Zones(limits)
-    this.#holders = holders
-  }
-
-  hear(line: Line): void {
-    this.now_ms = line.at_ms
-    if (changesWhoIsReady(line)) this.zones.hear(line, this.now)
-  }
-  get leader(): Holder | undefined {
-    return this.#holders.of("kube-controller-manager", this.now_ms)
+/** Yields what is due from the leader, with two monitor passes added to its timers. A new leader restarts them. */
+function* dueNow(all: ReadonlyArray<duties.Duty>, history: History, zones: Zones) {
+  const leader = history.holders.of("kube-controller-manager", history.at_ms)
+  if (leader === undefined) return
+  for (const node of history.now.nodes.all()) {
+    for (const { detail, since_ms, timers_ms = 0 } of all.flatMap(({ due }) => due(node, history, zones))) {
+      yield { entity: `Node ${node.metadata.name}`, detail, since_ms: Math.max(since_ms, leader.since_ms),
+        timers_ms: timers_ms + 2 * history.limits.nodeMonitorPeriod_ms }
+    }
   }
 }
-/** Unrelated events still advance the clock. */
-const hears = ["object.", "phase.began"]
-const ofNodes = ["nodes", "leases", "times"] as const
 
-/** Set `inCore` if part of the cluster suffices for the property, and its bound is shorter than the core phase. */
-const holds = (
-  id: string, says: string, invariants: Invariants,
-  concerns: (line: Line) => boolean, open: (view: View, leads_ms: number) => Iterable<Obligation>, inCore?: true
-): LeadsTo =>
-  needing([...ofNodes, "pods"], leadsTo(id, says, invariants, (history) => {
-    const view = new View(history)
+interface Claim {
+  readonly id: string
+  readonly says: string
+  readonly invariants?: Invariants
+  readonly duties: ReadonlyArray<duties.Duty>
+}
+interface EventualClaim extends Claim {
+  readonly reads: ReadonlyArray<"nodes" | "pods">
+  /** `History.able` counts no time in the core phase, so such a bound allows for a relist itself. */
+  readonly inCore?: true
+}
+
+const afterFaults = ({ duties: all, id, inCore, invariants = [], reads, says }: EventualClaim): Property =>
+  needing([...reads, "leases", "times"], leadsTo(id, says, invariants, (history) => {
+    const zones = new Zones(history)
     return {
       line: (line) => {
-        view.hear(line)
-        return concerns(line) ? 1 : 0
+        zones.hear(line)
+        return begun(all, line)
       },
-      open: function*() {
-        const { leader } = view
-        if (leader === undefined) return
-        for (const owed of open(view, leader.since_ms)) yield { ...owed, by: processOf(leader.identity) }
-      }
-    }
-  }, hears, inCore))
-
-/** Matches a change of a node's Ready condition to one of these statuses. */
-const becomes = (...to: ReadonlyArray<string>) => (line: Line): boolean => {
-  const change = committed(line, "nodes")
-  return change?.type === "object.updated" && to.includes(readyOf(change.object))
-    && readyOf(change.previous) !== readyOf(change.object)
-}
-
-const silentNodes = holds("node-lifecycle.silent-node-marked-unknown",
-  "a node without heartbeats is eventually marked Unknown", [71], becomes("Unknown"), function*(view, leads_ms) {
-    const { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms } = view.limits
-    const within_ms = (nodeMonitorGracePeriod_ms + 2 * nodeMonitorPeriod_ms) / slowestClock + slack_ms
-    for (const node of view.now.nodes.all()) {
-      const ready = readyOf(node)
-      if (ready === "Unknown" || ready === "none") continue
-      const [heartbeatAt_ms] = heartbeats_ms(view.now, node)
-      if (view.now_ms - heartbeatAt_ms < 3 * nodeLeaseRenewInterval_ms) continue
-      // When a full disruption of every zone ends, every node's grace period restarts.
-      const since_ms = Math.max(heartbeatAt_ms, leads_ms, view.zones.since_ms(zoneOf(view.now, node)) ?? 0)
-      yield { entity: node.metadata.name, since_ms, within_ms }
-    }
-  }, true)
-/** The grace period starts when the controller observes the node's last heartbeat. */
-const silentNodesAreGivenUp = { ...silentNodes, make: onceShown(["nodes", "leases"], silentNodes.make) }
-
-const podsOfUnknownNodes = holds("node-lifecycle.unknown-node-pods-not-ready",
-  "the pods of an Unknown node are eventually marked not ready", [], becomes("Unknown"), function*({ now }, leads_ms) {
-    for (const node of now.nodes.all()) {
-      if (readyOf(node) !== "Unknown") continue
-      const { name } = node.metadata
-      for (const pod of now.pods.by("node", name)) {
-        if (!isReady(pod) || hasSpokenSince(now, node, pod)) continue
-        const since_ms = Math.max(readySince_ms(now, node), leads_ms)
-        yield { entity: `${pod.metadata.name} on ${name}`, since_ms, within_ms: slack_ms + expiredRelist_ms }
-      }
-    }
-  }, true)
-
-const taintsMirrorConditions = holds("node-lifecycle.taints-match-conditions",
-  "a node's taints eventually match its conditions", [72],
-  becomes("True", "False", "Unknown"), function*({ now }, leads_ms) {
-    for (const node of now.nodes.all()) {
-      const ready = readyOf(node)
-      if (ready === "none") continue
-      const asked = askedKeys(node)
-      if (wrongTaints(node) === undefined && evictingKeys(node).every((key) => asked.includes(key))) continue
-      const since_ms = Math.max(askedSince_ms(now, node), leads_ms)
-      yield { entity: `${node.metadata.name}, which is ${ready}`, since_ms, within_ms: slack_ms + expiredRelist_ms }
-    }
-  }, true)
-
-/** The seconds that the pod tolerates a not-ready or unreachable node, whichever is longer; undefined means forever. */
-const grantedOnDeadNode_s = ({ spec }: Pod): number | undefined => {
-  const granted = [notReadyKey, unreachableKey].map((key) =>
-    toleratedSeconds([{ key, effect: "NoExecute" }], spec.tolerations))
-  return granted.includes(undefined) ? undefined : Math.max(...granted as Array<number>)
-}
-
-/** Exemptions: the zone's eviction rate is 0, every zone is disrupted, or the pod tolerates the taint forever. */
-const podsOfDeadNodesLeave = holds(
-  "node-lifecycle.expired-toleration-evicts",
-  "a pod on a node that stays not ready is eventually evicted after its tolerations expire", [76],
-  becomes("False", "Unknown"), function*({ limits: { nodeMonitorPeriod_ms }, now, zones }, leads_ms) {
-    for (const node of now.nodes.all()) {
-      const ready = readyOf(node)
-      if (ready !== "False" && ready !== "Unknown") continue
-      const { name } = node.metadata
-      const zone = zoneOf(now, node)
-      const evicting_ms = zones.since_ms(zone)
-      if (evicting_ms === undefined) continue
-      for (const pod of now.pods.by("node", name)) {
-        const seconds = grantedOnDeadNode_s(pod)
-        if (seconds === undefined || pod.metadata.deletionTimestamp !== undefined || isOver(pod)) continue
-        yield {
-          entity: `${pod.metadata.name} on ${name}`,
-          since_ms: Math.max(readySince_ms(now, node), boundSince_ms(now, pod), evicting_ms, leads_ms),
-          within_ms: (nodeMonitorPeriod_ms + zones.wait_ms(zone) + seconds * 1000) / slowestClock + slack_ms
-            + expiredRelist_ms
+      *open() {
+        for (const { timers_ms, ...due } of dueNow(all, history, zones)) {
+          const within_ms = slow(timers_ms) + retried_ms
+          const by = "controller-manager"
+          yield inCore ? { ...due, by, within_ms: within_ms + expiredRelist_ms }
+            : { ...due, by, reads, within_ms: within_ms + queued_ms(history.now) }
         }
       }
     }
-  })
+  }, ["nodes."], inCore))
 
-/** Applies to a taint from any client, even on a healthy node. */
-const untoleratingPodsLeave = holds(
-  "node-lifecycle.untolerated-taint-evicts",
-  "a pod that does not tolerate a NoExecute taint of its node is eventually evicted", [76], (line) => {
-    const change = committed(line, "nodes")
-    return change?.type === "object.updated" && noExecuteTaints(change.object).length > 0
-      && noExecuteTaints(change.previous).length === 0
-  }, function*({ now }, leads_ms) {
-    for (const node of now.nodes.all()) {
-      if (noExecuteTaints(node).length === 0) continue
-      const { name, uid } = node.metadata
-      for (const pod of now.pods.by("node", name)) {
-        const mustGo = (one: Node): boolean => toleratedSeconds(noExecuteTaints(one), pod.spec.tolerations) === 0
-        if (pod.metadata.deletionTimestamp !== undefined || isOver(pod) || !mustGo(node)) continue
-        const tainted_ms = now.nodes.since(uid, (a, b) => mustGo(a) === mustGo(b))?.at_ms ?? -Infinity
-        yield {
-          entity: `${pod.metadata.name} on ${name}`, since_ms: Math.max(tainted_ms, boundSince_ms(now, pod), leads_ms),
-          within_ms: runningTimer_ms(now, node, pod) / slowestClock + slack_ms + expiredRelist_ms
+/** Checked once per monitor period. Lease renewals serve as clock ticks. */
+const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =>
+  always(id, says, invariants, (history) => {
+    const controlPlane = history.part(ControlPlane)
+    const zones = new Zones(history)
+    let checked_ms = 0
+    return (line) => {
+      const { at_ms } = line
+      zones.hear(line)
+      const cases = begun(all, line)
+      if (!controlPlane.isFaultFree(at_ms)) return cases > 0 ? controlPlaneFault : undefined
+      if (at_ms - checked_ms < history.limits.nodeMonitorPeriod_ms) return cases
+      checked_ms = at_ms
+      for (const { detail, entity, since_ms, timers_ms } of dueNow(all, history, zones)) {
+        const late_ms = at_ms - since_ms - timers_ms - sync_ms
+        if (late_ms > 0 && late_ms > queued_ms(history.now)) {
+          return `${entity} ${detail}; due since ${since_ms} ms, and ${late_ms} ms late`
         }
       }
+      return cases
     }
-  })
+  }, ["nodes.", "leases.updated", "fault.injected"])
 
 export const liveness: ReadonlyArray<Property> = [
-  needing(ofNodes, silentNodesAreGivenUp), podsOfUnknownNodes, needing(ofNodes, taintsMirrorConditions),
-  podsOfDeadNodesLeave, untoleratingPodsLeave
+  afterFaults({ id: "node-lifecycle.silent-node-marked-unknown", invariants: [71],
+    says: "a node without heartbeats is eventually marked Unknown",
+    duties: [duties.markUnknown], reads: ["nodes"], inCore: true }),
+  afterFaults({ id: "node-lifecycle.unknown-node-pods-not-ready",
+    says: "the pods of an Unknown node are eventually marked not ready",
+    duties: [duties.markPodsNotReady], reads: ["nodes", "pods"], inCore: true }),
+  afterFaults({ id: "node-lifecycle.taints-match-conditions", invariants: [72],
+    says: "a node's taints eventually match its conditions",
+    duties: [duties.syncNoScheduleTaints, duties.removeStaleTaint], reads: ["nodes"], inCore: true }),
+  afterFaults({ id: "node-lifecycle.expired-toleration-evicts", invariants: [76],
+    says: "a pod on a node that stays not ready is eventually evicted after its tolerations expire",
+    duties: [duties.evictFromUnhealthyNode], reads: ["nodes", "pods"] }),
+  afterFaults({ id: "node-lifecycle.untolerated-taint-evicts", invariants: [76],
+    says: "a pod that does not tolerate a NoExecute taint of its node is eventually evicted",
+    duties: [duties.evictIntolerantPods], reads: ["nodes", "pods"] }),
+  promptly({ id: "node-lifecycle.silent-node-marked-promptly", invariants: [71], duties: [duties.markUnknown],
+    says: "while no fault is active, a node without heartbeats is marked Unknown soon after the grace period" }),
+  promptly({ id: "node-lifecycle.taints-synced-promptly", invariants: [72], duties: [duties.syncNoScheduleTaints],
+    says: "while no fault is active, a node's taints soon match its conditions" }),
+  promptly({ id: "node-lifecycle.stale-taint-removed-promptly", invariants: [72], duties: [duties.removeStaleTaint],
+    says: "while no fault is active, a NoExecute taint that does not match the node's Ready condition is soon removed"
+  }),
+  promptly({ id: "node-lifecycle.pods-marked-not-ready-promptly", duties: [duties.markPodsNotReady],
+    says: "while no fault is active, the pods of an Unknown node are soon marked not ready" }),
+  promptly({ id: "node-lifecycle.unready-node-tainted-promptly", invariants: [73], duties: [duties.addNoExecuteTaint],
+    says: "while no fault is active, a node that is not ready gets a NoExecute taint as soon as the rate limit allows"
+  }),
+  promptly({ id: "node-lifecycle.untolerated-taint-evicts-promptly", invariants: [76],
+    duties: [duties.evictIntolerantPods],
+    says: "while no fault is active, a pod that does not tolerate a NoExecute taint of its node is soon evicted" })
 ]

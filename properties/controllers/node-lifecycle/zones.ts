@@ -1,80 +1,80 @@
-/** Computes from committed nodes how fast each zone's nodes may be tainted. */
-import { unhealthyZoneNodes_min } from "#model/limits/controllers/node-lifecycle.ts"
+/** Each zone's disruption and eviction rate, computed from the committed Nodes (ComputeZoneState, handleDisruption). */
 import type { Line } from "#model/events.ts"
+import { unhealthyZoneNodes_min } from "#model/limits/controllers/node-lifecycle.ts"
 import { isCounted, readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
-import type { Stored } from "#properties/history/store.ts"
 
-/** Tracks whether, and since when, each zone taints its nodes. None does if no zone has a ready node. */
-export class Zones {
-  readonly #limits: History["limits"]
-  readonly #since_ms = new Map<string, number>()
-  readonly #perNode_ms = new Map<string, number>()
-  /** When a node last became ready after none was. Every node's grace period restarts then. */
-  foundAgain_ms = -Infinity
-  #areLost = false
-  readonly #counted = new Map<string, { readonly at_ms: number; readonly ready: number; readonly notReady: number }>()
-  /** The counts of each non-empty zone. `#nodes` has each node's contribution. */
-  readonly #counts = new Map<string, { ready: number; notReady: number }>()
-  readonly #nodes = new Map<string, { readonly zone: string; readonly isReady: boolean }>()
-
-  constructor(limits: History["limits"]) {
-    this.#limits = limits
-  }
-
-  #add(uid: string, zone: string, isReady: boolean, sign: 1 | -1): void {
-    const count = this.#counts.get(zone) ?? { ready: 0, notReady: 0 }
-    count[isReady ? "ready" : "notReady"] += sign
-    if (count.ready + count.notReady === 0) this.#counts.delete(zone)
-    else this.#counts.set(zone, count)
-    if (sign === 1) this.#nodes.set(uid, { zone, isReady })
-    else this.#nodes.delete(uid)
-  }
-
-  /** Call for each event for which `changesWhoIsReady` is true. */
-  hear(line: Line, now: Stored): void {
-    const change = committed(line, "nodes")!
-    const { uid } = change.object.metadata
-    const before = this.#nodes.get(uid)
-    if (before !== undefined) this.#add(uid, before.zone, before.isReady, -1)
-    if (change.type !== "object.deleted" && isCounted(change.object)) {
-      this.#add(uid, zoneOf(now, change.object), readyOf(change.object) === "True", 1)
-    }
-    this.#judge(line.at_ms)
-  }
-
-  #judge(at_ms: number): void {
-    const { largeClusterThreshold, nodeEvictionRate_per_s, secondaryNodeEvictionRate_per_s, unhealthyZoneThreshold } =
-      this.#limits
-    const areAllFull = [...this.#counts.values()].every(({ ready }) => ready === 0)
-    if (this.#areLost && !areAllFull) this.foundAgain_ms = at_ms
-    this.#areLost = areAllFull
-    for (const zone of this.#since_ms.keys()) if (!this.#counts.has(zone)) this.#since_ms.delete(zone)
-    for (const [zone, { ready, notReady }] of this.#counts) {
-      const nodes = ready + notReady
-      const counted = this.#counted.get(zone)
-      if (counted?.ready !== ready || counted.notReady !== notReady) this.#counted.set(zone, { at_ms, ready, notReady })
-      const isPartial = ready > 0 && notReady >= unhealthyZoneNodes_min && notReady / nodes >= unhealthyZoneThreshold
-      const rate = !isPartial ? nodeEvictionRate_per_s
-        : nodes > largeClusterThreshold ? secondaryNodeEvictionRate_per_s : 0
-      if (areAllFull || rate === 0) this.#since_ms.delete(zone)
-      else if (!this.#since_ms.has(zone)) this.#since_ms.set(zone, at_ms)
-      if (rate > 0) this.#perNode_ms.set(zone, (notReady + 1) * 1000 / rate)
-    }
-  }
-
-  /** Returns undefined if the zone does not taint nodes now. */
-  since_ms(zone: string): number | undefined {
-    return this.#since_ms.get(zone)
-  }
-
-  /** Since when the zone's counts of ready and unready nodes have been unchanged. */
-  countedSince_ms(zone: string): number {
-    return this.#counted.get(zone)?.at_ms ?? Infinity
-  }
-
+export interface Zone {
+  ready: number
+  notReady: number
+  state: "normal" | "partial" | "full" | "stopped"
+  /** Since when the zone has been tainting its nodes; undefined while its rate is 0. */
+  evictingSince_ms: number | undefined
+  /** When the counts last changed. */
+  countedAt_ms: number
   /** The longest that a node waits for its token if the counts do not change. */
-  wait_ms(zone: string): number {
-    return this.#perNode_ms.get(zone) ?? 0
+  wait_ms: number
+}
+
+export class Zones {
+  readonly #history: History
+  readonly #zones = new Map<string, Zone>()
+  /** By uid: how each Node is counted. */
+  readonly #nodes = new Map<string, { readonly zone: string; readonly count: "ready" | "notReady" }>()
+  /** The change after which no counted Node was ready, while that lasts. */
+  disrupted: { readonly at_ms: number; readonly revision: number } | undefined
+  /** When the last full disruption ended. Every node's grace period restarts then. */
+  recovered_ms = -Infinity
+
+  constructor(history: History) {
+    this.#history = history
+  }
+
+  /** Undefined if the zone has no counted Node. */
+  get(name: string): Readonly<Zone> | undefined {
+    return this.#zones.get(name)
+  }
+
+  /** Returns true if the event changed the counts. Most changes of a Node are heartbeats. */
+  hear(line: Line): boolean {
+    const change = committed(line, "nodes")
+    if (change === undefined) return false
+    const { object: node, revision, type } = change
+    const before = this.#nodes.get(node.metadata.uid)
+    const count = type === "object.deleted" || !isCounted(node) ? undefined
+      : readyOf(node) === "True" ? "ready" : "notReady"
+    if (count === before?.count) return false
+    const name = before?.zone ?? zoneOf(this.#history.now, node)
+    const zone = this.#zones.get(name)
+      ?? { ready: 0, notReady: 0, state: "normal", evictingSince_ms: undefined, countedAt_ms: 0, wait_ms: 0 }
+    zone.countedAt_ms = line.at_ms
+    if (before !== undefined) zone[before.count] -= 1
+    if (count === undefined) this.#nodes.delete(node.metadata.uid)
+    else {
+      zone[count] += 1
+      this.#nodes.set(node.metadata.uid, { zone: name, count })
+    }
+    if (zone.ready + zone.notReady === 0) this.#zones.delete(name)
+    else this.#zones.set(name, zone)
+    this.#update(line.at_ms, revision)
+    return true
+  }
+
+  #update(at_ms: number, revision: number): void {
+    const { limits } = this.#history
+    const zones = [...this.#zones.values()]
+    const areAllFull = zones.length > 0 && zones.every(({ ready }) => ready === 0)
+    if (this.disrupted !== undefined && !areAllFull) this.recovered_ms = at_ms
+    this.disrupted = areAllFull ? this.disrupted ?? { at_ms, revision } : undefined
+    for (const zone of zones) {
+      const { notReady, ready } = zone
+      const nodes = ready + notReady
+      const isPartial = notReady >= unhealthyZoneNodes_min && notReady / nodes >= limits.unhealthyZoneThreshold
+      zone.state = areAllFull ? "stopped" : ready === 0 ? "full" : isPartial ? "partial" : "normal"
+      const rate_per_s = areAllFull ? 0 : zone.state !== "partial" ? limits.nodeEvictionRate_per_s
+        : nodes > limits.largeClusterThreshold ? limits.secondaryNodeEvictionRate_per_s : 0
+      zone.evictingSince_ms = rate_per_s === 0 ? undefined : zone.evictingSince_ms ?? at_ms
+      zone.wait_ms = (notReady + 1) * 1000 / rate_per_s
+    }
   }
 }

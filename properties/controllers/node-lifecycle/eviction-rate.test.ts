@@ -1,33 +1,33 @@
 /** Full disruption is derived from the committed nodes and from the controller's informer cache. */
 import { describe, expect, it } from "vitest"
-import { disruption } from "#properties/controllers/node-lifecycle/disruption.ts"
+import { evictionRate } from "#properties/controllers/node-lifecycle/eviction-rate.ts"
 import { broken, Commits, type Given, named, nodeOf } from "#properties/testing/history.ts"
 
-const promise = named(disruption, "node-lifecycle.no-taints-in-full-disruption")
+const property = named(evictionRate, "node-lifecycle.no-taints-in-full-disruption")
 const leader = "controller-manager/0"
 const leads: Given = [0, leader, { type: "elector.acquired" }, "kube-controller-manager"]
 const tainted = nodeOf("a", "Unknown", { taints: [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute",
   timeAdded: "2026-01-01T00:00:00Z" }] })
 
 const lostAt_ms = 1_000
-const history = (shown_ms: number, taintedAt_ms: number, other = "Unknown") => {
+const history = (observed_ms: number, taintedAt_ms: number, other = "Unknown") => {
   const commits = new Commits()
   const lines = [leads, commits.put(0, "nodes", nodeOf("a")), commits.put(0, "nodes", nodeOf("b")),
     commits.put(lostAt_ms, "nodes", nodeOf("a", "Unknown")), commits.put(lostAt_ms, "nodes", nodeOf("b", other))]
-  const shown: Given = [shown_ms, leader, { type: "reflector.reported", resource: "nodes",
+  const observed: Given = [observed_ms, leader, { type: "reflector.reported", resource: "nodes",
     resourceVersion: commits.revision }, "nodes"]
-  return [...lines, shown, commits.put(taintedAt_ms, "nodes", tainted)]
+  return [...lines, observed, commits.put(taintedAt_ms, "nodes", tainted)]
 }
 
 describe("when every zone is fully disrupted", () => {
   it("a controller that observed it long ago taints no node", () => {
-    expect(broken(promise, history(6_000, 127_000))).toContain("a is tainted")
+    expect(broken(property, history(6_000, 127_000))).toContain("Node a was tainted")
   })
   it("in-flight writes and a controller that has not observed it are exempt", () => {
-    expect(broken(promise, history(6_000, 125_000))).toBeUndefined()
-    expect(broken(promise, history(100_000, 127_000))).toBeUndefined()
+    expect(broken(property, history(6_000, 125_000))).toBeUndefined()
+    expect(broken(property, history(100_000, 127_000))).toBeUndefined()
   })
   it("one ready node is enough", () => {
-    expect(broken(promise, history(6_000, 500_000, "True"))).toBeUndefined()
+    expect(broken(property, history(6_000, 500_000, "True"))).toBeUndefined()
   })
 })

@@ -1,9 +1,9 @@
 /** Checks on synthetic events which leader counts as stable. */
 import { expect, it } from "vitest"
-import { steady } from "#properties/controllers/node-lifecycle/steady.ts"
+import { stableLeader } from "#properties/controllers/node-lifecycle/stable-leader.ts"
 import { broken, Commits, type Given, named, nodeOf } from "#properties/testing/history.ts"
 
-const mirrors = named(steady, "node-lifecycle.stable-leader-syncs-taints")
+const mirrors = named(stableLeader, "node-lifecycle.stable-leader-syncs-taints")
 
 /** The process becomes leader, lists that resource, and leaves an unready node without its taint. */
 const idles = (resource: string, listed_ms?: number): ReadonlyArray<Given> => {
@@ -18,7 +18,7 @@ const idles = (resource: string, listed_ms?: number): ReadonlyArray<Given> => {
 }
 
 it.each([["nodeHealth.writeFailed", "n"], ["retry.postponed", "node-lifecycle:n"]])(
-  "a leader is disturbed by its own %s only if its client was refused that", (type, entity) => {
+  "a leader is disturbed by its own %s only if its client saw a rejection", (type, entity) => {
     const fails = (key: string, code: number) => {
       const actor = "controller-manager/0"
       return broken(mirrors, idles("pods", 1_010).toSpliced(-1, 0,

@@ -1,0 +1,69 @@
+/**
+ * Whether faults may be delaying the controller manager's reads and writes. Unlike `History.able`, it ignores faults
+ * that affect only worker nodes, so it also answers while those are active.
+ */
+import type { Line } from "#model/events.ts"
+import type { Fault } from "#model/events/faults.ts"
+import { caughtUp_ms, elected_ms } from "#properties/history/bounds.ts"
+import { Course } from "#properties/history/course.ts"
+import type { Moment } from "#properties/history/kept.ts"
+import type { Period } from "#properties/history/periods.ts"
+
+/** After this long, a leader has been elected and its informers are up to date. */
+const recovered_ms = elected_ms + caughtUp_ms
+/** These faults end as soon as they are injected. */
+const momentary: ReadonlySet<Fault["type"]> = new Set<Fault["type"]>([
+  "process.crash", "process.restart", "machine.kernelPanic", "machine.reboot", "network.reset", "network.halfOpen",
+  "disk.lose", "clock.jump", "containers.kill"
+])
+const isControl = (name: unknown): boolean =>
+  typeof name === "string" && /^(cp-\d|etcd\/|api-server|controller-manager\/)/.test(name)
+const concernsControl = (fault: Fault): boolean => fault.type === "balancer.pin"
+  || Object.values(fault).some((value) => Array.isArray(value) ? value.some(isControl) : isControl(value))
+
+export class ControlPlane {
+  readonly hears = ["fault.injected", "fault.ended", "process.started", "process.crashed", "process.paused",
+    "process.resumed"] as const
+  readonly #moment: Moment
+  readonly #active = new Set<number>()
+  readonly #faultFreeSince_ms = new Course(-Infinity)
+  readonly #paused = new Map<string, Period>()
+  /**
+   * The pauses of etcd members, API servers and both kinds of controller manager, each of which can hold a request
+   * until it resumes. They may extend past the current event.
+   */
+  readonly pauses: Array<Period> = []
+
+  constructor(moment: Moment) {
+    this.#moment = moment
+  }
+
+  hear({ at_ms, event, seq }: Line): void {
+    if (event.type === "fault.injected" || event.type === "fault.ended") {
+      if (!concernsControl(event.fault)) return
+      if (event.type === "fault.ended") this.#active.delete(event.fault.id)
+      else if (!momentary.has(event.fault.type)) this.#active.add(event.fault.id)
+    } else if ("process" in event) {
+      this.#notePause(event.process, event.type === "process.paused", at_ms)
+      const isRestart = event.type === "process.crashed" || (event.type === "process.started" && at_ms > 0)
+      if (!isRestart || !isControl(event.process)) return
+    }
+    this.#faultFreeSince_ms.set(seq, this.#active.size > 0 ? Infinity : at_ms)
+  }
+
+  #notePause(process: string, isPaused: boolean, at_ms: number): void {
+    const pause = this.#paused.get(process)
+    if (pause !== undefined && !isPaused) {
+      pause.to_ms = at_ms
+      this.#paused.delete(process)
+    } else if (pause === undefined && isPaused && isControl(process.replace(/^cloud-/, ""))) {
+      this.pauses.push({ from_ms: at_ms, to_ms: Infinity })
+      this.#paused.set(process, this.pauses.at(-1)!)
+    }
+  }
+
+  /** True if no fault in the control plane or its network is active, and the last one has no effect any more. */
+  isFaultFree(at_ms: number): boolean {
+    return at_ms - this.#faultFreeSince_ms.at(this.#moment) > recovered_ms
+  }
+}
