@@ -67,6 +67,12 @@ export class Processes {
   get(name: string): Process | undefined {
     return this.#processes.get(name)?.at(this.#moment)
   }
+  /** When the last pause of the running process ended, as of `at_ms`; Infinity during one, -Infinity without any. */
+  pausedUntil_ms(name: string, at_ms: number): number {
+    const process = this.get(name)
+    return process?.state === "paused" ? Infinity
+      : process?.pauses.findLast(({ to_ms }) => to_ms <= at_ms)?.to_ms ?? -Infinity
+  }
   /** The last process to acquire the Lease, unless it has since lost it, stopped its elector or exited. */
   leaderOf(election: string): Leader | undefined {
     return this.#leaders.get(election)?.at(this.#moment)

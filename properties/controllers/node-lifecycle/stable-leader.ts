@@ -63,7 +63,7 @@ class Term {
 }
 
 const wasInterrupted = ({ at_ms, informers, processes }: History, { actor, since_ms }: Leader): boolean =>
-  processes.get(actor)?.pauses.some(({ from_ms, to_ms }) => from_ms <= at_ms && to_ms >= since_ms) === true
+  processes.pausedUntil_ms(actor, at_ms) >= since_ms
   || ["nodes", "pods", "leases"].some((resource) => informers.outages(actor, resource).some(({ from_ms, to_ms }) =>
     Math.min(to_ms, at_ms) - from_ms > slowResponse_ms))
 

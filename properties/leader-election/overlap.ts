@@ -1,0 +1,110 @@
+/**
+ * Only a leader's own clock fences it, so these properties bound how long two processes act as leader. Invariant 105.
+ *
+ * After a success the leader sleeps retryPeriod, then tries until renewDeadline is over. Releasing the Lease may take
+ * another renewDeadline: after a missed renewal the leader keeps working meanwhile, and when it is told to stop, it
+ * continues work that is not tied to its term, such as a scheduler's preemptions.
+ * Source: renew and release in client-go tools/leaderelection/leaderelection.go; prepareCandidateAsync in
+ * pkg/scheduler/framework/preemption/executor.go; v1.36.
+ */
+import type { Line } from "#model/events.ts"
+import { clockGrain_ms, electionRequestTimeout_ms, slowRenewal_ms } from "#model/limits/client.ts"
+import { leaseDuration_ms, renewDeadline_ms, retryPeriod_ms } from "#model/limits.ts"
+import type { History } from "#properties/history.ts"
+import { request_ms } from "#properties/history/bounds.ts"
+import { Clocks } from "#properties/history/clocks.ts"
+import { type Elector, electorEvents, Electors, memory_ms } from "#properties/leader-election/electors.ts"
+import { always, type Exemption, kept, type Property, type Said, sometimes } from "#properties/property.ts"
+
+const paused = { name: "process-paused" }
+
+/** Calls `check` for each event, with the electors as they were before it. */
+const withElectors = <T>(check: (line: Line, electors: Electors, history: History) => T) => (history: History) => {
+  history.part(Clocks)
+  const electors = new Electors(history)
+  return (line: Line): T => {
+    const result = check(line, electors, history)
+    electors.hear(line)
+    return result
+  }
+}
+
+/**
+ * By its own clock, the old leader acts for at most (slow response + retry period + renew deadline) after its last
+ * write. The new one waits leaseDuration by its own clock. client-go documents a tolerated rate ratio of leaseDuration
+ * / renewDeadline = 1.5, which overlooks the retry period during which the old leader sleeps.
+ */
+const overlapExemption = (old: Elector, next: string, history: History): Exemption | undefined => {
+  const { at_ms, processes } = history
+  const since_ms = at_ms - memory_ms
+  if (old.gaveUp_ms !== undefined) return { name: "releasing-lease", atMost_ms: renewDeadline_ms }
+  if ([old.actor, next].some((actor) => processes.pausedUntil_ms(actor, at_ms) >= since_ms)) return paused
+  const clocks = history.part(Clocks)
+  const slow_ms = Math.max(old.slowest.at_ms >= since_ms ? old.slowest.took_ms : 0, slowRenewal_ms)
+  const oldActs_ms = (slow_ms + retryPeriod_ms + renewDeadline_ms) / clocks.ratesSince(old.actor, since_ms).min
+  return oldActs_ms + clockGrain_ms < leaseDuration_ms / clocks.ratesSince(next, since_ms).max ? undefined
+    : { name: slow_ms > slowRenewal_ms ? "late-response" : "clock-skew" }
+}
+
+const leadsAlone = withElectors(({ actor, at_ms, entity, event }, electors, history): Said => {
+  if (event.type !== "elector.acquired") return undefined
+  const others = electors.leading().filter((other) => other.lease === entity && other.actor !== actor)
+  const exemptions = others.map((other) => overlapExemption(other, actor, history))
+  const rival = others[exemptions.indexOf(undefined)]
+  return rival === undefined ? exemptions[0] ?? kept
+    : `${actor} acquired ${entity} at ${at_ms} ms while ${rival.actor} still leads, expected one leader`
+})
+
+/** The deadline starts again when the process resumes. Its last successful renewal may have had a late response. */
+const stopsBy_ms = ({ actor, deposed_ms, gaveUp_ms }: Elector, history: History): number => {
+  const lost_ms = gaveUp_ms ?? deposed_ms
+  if (lost_ms === undefined) return Infinity
+  const from_ms = Math.max(lost_ms, history.processes.pausedUntil_ms(actor, history.at_ms))
+  const own_ms = renewDeadline_ms + (gaveUp_ms === undefined ? electionRequestTimeout_ms + retryPeriod_ms : 0)
+  return from_ms + own_ms / history.part(Clocks).ratesSince(actor, from_ms - memory_ms).min + request_ms
+}
+
+const stopsWhenDeposed = withElectors(({ actor, at_ms, event }, electors, history): Said => {
+  const late = electors.leading().find((one) => stopsBy_ms(one, history) < at_ms)
+  if (late !== undefined) {
+    return `${late.actor} still leads at ${at_ms} ms although it has lost its Lease; it had to stop by `
+      + `${Math.round(stopsBy_ms(late, history))} ms`
+  }
+  const elector = event.type === "elector.lost" ? electors.get(actor) : undefined
+  return (elector?.gaveUp_ms ?? elector?.deposed_ms) === undefined ? undefined : kept
+})
+
+/** The least time since the elector's last renewal, by its own clock. */
+const sinceRenewal_ms = ({ actor, renewed_ms }: Elector, history: History): number =>
+  (history.at_ms - renewed_ms) * history.part(Clocks).ratesSince(actor, renewed_ms).min
+const wasPaused = ({ actor, renewed_ms }: Elector, { at_ms, processes }: History): boolean =>
+  processes.pausedUntil_ms(actor, at_ms) >= renewed_ms
+
+const sendsInTime = withElectors(({ actor, at_ms, event }, electors, history): Said => {
+  const sender = event.type === "request.sent" ? electors.get(actor) : undefined
+  if (event.type !== "request.sent" || sender === undefined) return undefined
+  const what = (): string => `${actor} sends ${event.verb} ${event.resource} ${event.key} at ${at_ms} ms`
+  if (sender.state === "standby") return `${what()} but is not the leader`
+  const waited_ms = sinceRenewal_ms(sender, history)
+  const most_ms = sender.took_ms + retryPeriod_ms + (1 + sender.releases) * renewDeadline_ms + clockGrain_ms
+  return waited_ms <= most_ms ? kept : wasPaused(sender, history) ? paused
+    : `${what()}, ${Math.round(waited_ms)} ms after its lease was last renewed; ${most_ms} ms are allowed`
+})
+
+export const overlap: ReadonlyArray<Property> = [
+  always("leader-election.single-leader",
+    "two instances act as leader at once only after clock skew, a pause, late responses or a missed renew deadline",
+    [105], leadsAlone, ["elector.", "process.started"]),
+  always("leader-election.deposed-leader-stops",
+    "a leader whose Lease names another holder stops leading within its own deadlines", [105], stopsWhenDeposed,
+    [...electorEvents, "process.started"]),
+  always("leader-election.no-request-after-renew-deadline",
+    "a leader sends no request after its renew deadline has passed, unless it was paused", [105], sendsInTime,
+    ["request.sent", ...electorEvents, "process.started"]),
+  sometimes("leader-election.write-while-renewal-fails", "a leader keeps writing while it cannot renew its Lease",
+    withElectors(({ actor, event }, electors, history) => {
+      const sender = event.type === "request.sent" ? electors.get(actor) : undefined
+      return sender !== undefined && sender.state !== "standby" && !wasPaused(sender, history)
+        && sinceRenewal_ms(sender, history) > 2 * retryPeriod_ms
+    }), ["request.sent", ...electorEvents])
+]
