@@ -4,13 +4,13 @@ import * as limits from "#model/limits/cloud-provider.ts"
 import * as hardware from "#model/limits/hardware.ts"
 import { machineOf } from "#properties/faults.ts"
 import { balancers } from "#properties/cloud-provider/balancers.ts"
-import { noticed_ms } from "#properties/history/bounds.ts"
+import { noticed_ms, sync_ms } from "#properties/history/bounds.ts"
 import { leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
+import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 
-const slack_ms = 5_000 // ASSUMED: responses and clock readings.
 const boot_ms_max = hardware.post_ms_max + hardware.bootLoader_ms_max + hardware.kernel_ms_max + hardware.units_ms_max
 /** One provisioning attempt, and the delay until the next. */
-const try_ms = limits.provision_ms_max + limits.refusal_ms_max + limits.failedKept_ms + slack_ms
+const try_ms = limits.provision_ms_max + limits.refusal_ms_max + limits.failedKept_ms + sync_ms
 /** A new machine boots, finds an API server, and registers once etcd has a leader. */
 const join_ms = boot_ms_max + noticed_ms + hardware.dialTimeout_ms + 2 * limits.provision_ms_max
 
@@ -26,12 +26,14 @@ const groupsReachTargetSize = () => {
       else if (event.type === "instance.failed") {
         if (event.reason === "QuotaExceeded") full.add(groups.get(entity)!)
       } else if (event.type.startsWith("instanceGroup.")) {
-        if (state === "short") short.set(entity, { entity, since_ms, seq, within_ms: try_ms })
+        const detail = "has fewer instances than its target size"
+        if (state === "short") short.set(entity, { entity, detail, since_ms, seq, within_ms: try_ms })
         else return short.delete(entity) ? 1 : undefined
       }
       return undefined
     },
-    open: (): Iterable<Obligation> => [...short.values()].filter(({ entity }) => !full.has(entity))
+    open: (): Iterable<Obligation> => [...short.values()].map((one) =>
+      full.has(one.entity) ? { ...one, exempt: [{ exemption: { name: "quota-exceeded" }, until_ms: Infinity }] } : one)
   }
 }
 
@@ -46,7 +48,7 @@ const machinesJoin = () => {
           return undefined
         case "instance.started": {
           const name = names.get(entity)!
-          coming.set(name, { entity: name, since_ms, seq, within_ms: join_ms })
+          coming.set(name, { entity: name, detail: "has not registered a Node", since_ms, seq, within_ms: join_ms })
           return undefined
         }
         case "instance.stopping":
@@ -75,14 +77,10 @@ export const properties: ReadonlyArray<Property> = [
       return isLost && event.type === "instance.started"
     }
   }, ["instanceGroup.lost", "instance.started"]),
-  sometimes("cloud-provider.pod-ran-on-new-machine", "a pod runs on a machine that was added during the run",
-    () => {
-      const names = new Set<string>()
-      return ({ actor, event }) => {
-        if (event.type === "instance.requested") names.add(event.name)
-        return event.type === "container.started" && names.size > 0 && names.has(machineOf(actor))
-      }
-    }, ["instance.requested", "container.started"]),
+  sometimes({ id: "cloud-provider.pod-ran-on-new-machine",
+    says: "a pod runs on a machine that was added during the run",
+    each: "container.started", needs: ["cloud"], uses: [CloudMachines],
+    while: (_, { actor, history }) => (history.part(CloudMachines).get(machineOf(actor))?.since_ms ?? 0) > 0 }),
   ...balancers,
-  sometimes("cloud-provider.out-of-capacity", "the cloud is out of capacity", () => () => true, ["instance.failed"])
+  sometimes({ id: "cloud-provider.out-of-capacity", says: "the cloud is out of capacity", each: "instance.failed" })
 ]

@@ -3,6 +3,7 @@ import type { Line } from "#model/events.ts"
 import { checkTimeout_ms } from "#model/limits/cloud-provider.ts"
 import type { HealthCheck } from "#model/objects/service-rule.ts"
 import { always, kept, type Property, sometimes } from "#properties/property.ts"
+import { request_ms } from "#properties/history/bounds.ts"
 
 /** "<balancer>/<machine>" */
 const balancerOf = (entity: string): string => entity.slice(0, entity.indexOf("/"))
@@ -34,7 +35,7 @@ interface Report {
   readonly checks: ReadonlyArray<HealthCheck>
 }
 /** From a kube-proxy's health check response to the provider's event for it. */
-const response_ms = checkTimeout_ms + 1_000 // ASSUMED: 1 s for the steps in between.
+const response_ms = checkTimeout_ms + request_ms
 
 /** With externalTrafficPolicy Local, a machine without endpoints would drop its connections. */
 const passesWithEndpoints = () => {
@@ -66,17 +67,13 @@ export const balancers: ReadonlyArray<Property> = [
   always("cloud-provider.balancer-uses-healthy-targets",
     "a load balancer sends connections only to machines that pass its health check, if any does", [],
     usesHealthyTargets, ["balancerHost.", "connection.balanced"]),
-  sometimes("cloud-provider.balancer-target-removed", "a load balancer takes a machine out of service", () => {
-    const inService = new Set<string>()
-    return ({ entity, state }) => {
-      if (state === "inService") inService.add(entity)
-      return state === "outOfService" && inService.delete(entity)
-    }
-  }, ["balancerHost.checked"]),
-  sometimes("cloud-provider.local-endpoint-reported",
-    "a machine reports a local endpoint for a Service with externalTrafficPolicy Local", () => ({ event }) =>
-      event.type === "proxier.synced" && event.checks?.some(({ endpoints }) => endpoints > 0) === true,
-      ["proxier.synced"]),
+  sometimes({ id: "cloud-provider.balancer-target-removed", says: "a load balancer takes a machine out of service",
+    each: "balancerHost.checked", recalls: ["balancerHost.checked"],
+    while: (_, { last, line }) =>
+      line.state === "outOfService" && last("balancerHost.checked")?.state === "inService" }),
+  sometimes({ id: "cloud-provider.local-endpoint-reported",
+    says: "a machine reports a local endpoint for a Service with externalTrafficPolicy Local",
+    each: "proxier.synced", while: ({ checks = [] }) => checks.some(({ endpoints }) => endpoints > 0) }),
   sometimes("cloud-provider.external-request-answered", "an external client gets a response through a load balancer",
     () => {
       const balanced = new Set<string>()

@@ -73,7 +73,7 @@ it("a Node is not deleted because of a state that ended long ago", () => {
       commits.put(0, "nodes", nodeOf("n", "False")), commits.put(1, "nodes", nodeOf("n")),
       deletes(at_ms, "cloud-controller-manager", "nodes", "n")])
   expect(at(soon_ms)).toBeUndefined()
-  expect(at(late_ms)).toContain("was deleted, but has long been Ready")
+  expect(at(late_ms)).toContain("which has long been Ready")
 })
 
 it("an unreported eviction is not exempt because a pod with that name had an owner long ago", () => {

@@ -14,26 +14,21 @@ import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
-import { converge_ms } from "#properties/controller/converge.ts"
 import { needlessWorkEvents, noNeedlessWork } from "#properties/controller/needless-work.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import { heardByTrying, onceTried } from "#properties/controller/waiting.ts"
 import { unansweredEvents, unexpired, Unanswered } from "#properties/controller/expiry.ts"
 import { committed, type History } from "#properties/history.ts"
-import { always, kept, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import {
+  always, type Context, kept, leadsTo, needing, type Property, type Said, sometimes
+} from "#properties/property.ts"
 import type { Line } from "#model/events.ts"
+import { clockGrain_ms } from "#model/limits/client.ts"
+import type { Node } from "#model/objects/node.ts"
+import { retried_ms } from "#properties/history/bounds.ts"
 
-const startsAsKnown = (history: History) => {
-  const machines = history.part(CloudMachines)
-  return (line: Line): string | number | undefined => {
-    const change = committed(line, "nodes")
-    if (change?.type !== "object.updated" || !isUninitialised(change.previous)) return undefined
-    const { object: node, previous } = change
-    if (isUninitialised(node)) return undefined
-    const why = lawfulStart(previous, node, machines.get(node.metadata.name))
-    return why === undefined ? kept : `${node.metadata.name} lost the uninitialized taint, ${why}`
-  }
-}
+const isInitialization = (node: Node, { previous }: { readonly previous: Node }): boolean =>
+  isUninitialised(previous) && !isUninitialised(node)
+const uninitializedNodes = (_: unknown, { now }: Context) => now.nodes.all().filter(isUninitialised)
 
 const tolerates = ({ spec: { tolerations = [] } }: Pod): boolean => tolerations.some(({ effect, key, operator }) =>
   (key === uninitializedTaint || ((key ?? "") === "" && operator === "Exists"))
@@ -42,7 +37,7 @@ const tolerates = ({ spec: { tolerations = [] } }: Pod): boolean => tolerations.
 const keepsPodsOff = (history: History) => {
   const { now } = history
   const ofUsers = new Unanswered<true>(history)
-  return (line: Line): string | number | undefined => {
+  return (line: Line): Said => {
     const { actor, event } = line
     ofUsers.hear(line)
     if (event.type === "request.sent" && event.subresource === "binding" && !actor.startsWith("scheduler/")) {
@@ -52,36 +47,16 @@ const keepsPodsOff = (history: History) => {
     if (change?.type !== "object.updated" || (change.previous.spec.nodeName ?? "") !== "") return undefined
     const { metadata: { name, namespace }, spec: { nodeName = "" } } = change.object
     const node = now.nodes.named(nodeName)
-    if (node === undefined || !isUninitialised(node) || tolerates(change.object)) return undefined
+    if (node === undefined || tolerates(change.object)) return undefined
+    if (!isUninitialised(node)) return kept
     // The scheduler waits for volumes between choosing a node and binding the pod.
     const seen = unexpired(history, now.nodes.history(nodeName), line.at_ms,
       hasClaims(change.object) ? bindTimeout_ms : 0)
     const hadAnother = Iterable.some(seen, ({ object }) =>
       object !== undefined && object.metadata.uid !== node.metadata.uid && !isUninitialised(object))
-    return hadAnother || ofUsers.arrived(`${namespace}/${name}`, line.at_ms).length > 0 ? undefined
+    if (hadAnother) return { name: "name-reused" }
+    return ofUsers.arrived(`${namespace}/${name}`, line.at_ms).length > 0 ? { name: "bound-by-user" }
       : `${name} was bound to ${nodeName}, which is not initialized`
-  }
-}
-
-/**
- * Nodes without a machine are exempt: they are deleted once they are not ready. After cloud errors the controller
- * retries with a backoff that may last as long as the outage did.
- */
-const comeToStart = (history: History) => {
-  const machines = history.part(CloudMachines)
-  const waiting = new Map<string, Obligation>()
-  return {
-    line: (line: Line): number | void => {
-      const { at_ms: since_ms, entity, seq } = line
-      const { object: node, type } = committed(line, "nodes")!
-      if (type === "object.deleted" || !isUninitialised(node)) return void waiting.delete(entity)
-      if (waiting.has(entity)) return
-      waiting.set(entity, { entity: node.metadata.name, since_ms, seq,
-        within_ms: converge_ms + limits.staleness_ms_max + limits.callTimeout_ms })
-      return 1
-    },
-    open: (): Iterable<Obligation> => [...waiting.values()].filter(({ entity }) =>
-      machines.get(entity)?.isThere === true && machines.goneSince_ms(entity) === undefined)
   }
 }
 
@@ -92,7 +67,6 @@ interface Writing {
   readonly clock_ms: number
 }
 const nothing: Writing = { tries: 0, reason: undefined, clock_ms: 0 }
-const slack_ms = 2 // Allows for two clock readings rounded to whole ms.
 
 /** Source: RetryOnConflict with UpdateNodeSpecBackoff in syncNode, node_controller.go, v1.36. */
 const triesAfterConflicts = () => {
@@ -114,34 +88,45 @@ const triesAfterConflicts = () => {
     writings.set(actor, entity,
       { tries: tries + 1, reason: event.type === "sync.failed" ? event.reason : undefined, clock_ms })
     if (tries === 0) return undefined
-    return reason === "Conflict" && tries < tries_max && clock_ms - last_ms >= retry_ms - slack_ms ? kept
+    return reason === "Conflict" && tries < tries_max && clock_ms - last_ms >= retry_ms - 2 * clockGrain_ms ? kept
       : `${actor} updated ${name} again ${clock_ms - last_ms} ms after ${reason ?? "a success"} (attempt ${tries + 1})`
   }
 }
 
 export const properties: ReadonlyArray<Property> = [
-  needing(["nodes", "cloud"], always("cloud-node.initialized-with-instance-data",
-    "a Node loses the uninitialized taint only together with the cloud's data about its machine", [77],
-    startsAsKnown, ["nodes.updated"])),
+  always({
+    id: "cloud-node.initialized-with-instance-data", invariants: [77],
+    says: "a Node loses the uninitialized taint only together with the cloud's data about its machine",
+    each: "nodes.updated", needs: ["cloud"], uses: [CloudMachines], while: isInitialization,
+    check: (node, { history, previous }) => {
+      const why = lawfulStart(previous, node, history.part(CloudMachines).get(node.metadata.name))
+      return why === undefined || `lost the uninitialized taint, ${why}`
+    }
+  }),
   needing(["pods", "nodes"], always("cloud-node.no-pod-before-initialization",
     "no pod is bound to a Node that the cloud controller has not initialized", [77], keepsPodsOff,
     ["pods.updated", ...unansweredEvents])),
-  needing(["nodes", "cloud"], leadsTo("cloud-node.node-initialized",
-    "the Node of every cloud machine is eventually initialized", [77],
-    onceTried("cloud_node", comeToStart), ["nodes.", ...heardByTrying])),
+  leadsTo({
+    id: "cloud-node.node-initialized", invariants: [77],
+    says: "the Node of every cloud machine is eventually initialized",
+    each: "nodes", needs: ["cloud"], uses: [CloudMachines],
+    // A Node without a machine is deleted instead, once it is not ready.
+    while: (node, { history }) => isUninitialised(node)
+      && history.part(CloudMachines).get(node.metadata.name)?.isThere === true
+      && history.part(CloudMachines).gone(node.metadata.name) === undefined,
+    related: { "machine.vanished": uninitializedNodes, "instance.terminated": uninitializedNodes },
+    by: "cloud-controller-manager", queue: "cloud_node",
+    within_ms: retried_ms + limits.staleness_ms_max + limits.callTimeout_ms,
+    detail: () => `still has the taint ${uninitializedTaint}`
+  }),
   always("cloud-node.queries-only-uninitialized-nodes", "the cloud node controller works only on uninitialized Nodes",
     [], noNeedlessWork("cloud_node", "nodes",
     (node) => isUninitialised(node) ? undefined : "is already initialized"), needlessWorkEvents),
   always("cloud-node.conflict-retries-bounded",
     "the cloud node controller retries a Node update only after a conflict, at most 20 times", [],
     triesAfterConflicts, ["sync.began", "sync.wrote", "sync.failed", "sync.ended"]),
-  sometimes("cloud-node.new-node-initialized", "a Node that was added during the run is initialized", () => {
-    const names = new Set<string>()
-    return (line) => {
-      if (line.event.type === "instance.requested") names.add(line.event.name)
-      const node = committed(line, "nodes")
-      return node?.type === "object.updated" && names.has(node.object.metadata.name)
-        && isUninitialised(node.previous) && !isUninitialised(node.object)
-    }
-  }, ["instance.requested", "nodes.updated"])
+  sometimes({ id: "cloud-node.new-node-initialized", says: "a Node that was added during the run is initialized",
+    each: "nodes.updated", needs: ["cloud"], uses: [CloudMachines],
+    while: (node, context) => isInitialization(node, context)
+      && (context.history.part(CloudMachines).get(node.metadata.name)?.since_ms ?? 0) > 0 })
 ]

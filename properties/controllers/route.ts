@@ -4,30 +4,30 @@
  * Exemptions: a user-created Node has no machine to route to, and with continuous autoscaling some Node has always just
  * been added or removed.
  */
-import { condition } from "#model/limits/controllers/route.ts"
+import { condition, period_ms } from "#model/limits/controllers/route.ts"
 import type { Line } from "#model/events.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import type { History } from "#properties/history.ts"
-import { eventually, type Property, sometimes } from "#properties/property.ts"
+import { type CountExemption, eventually, type Property, sometimes } from "#properties/property.ts"
+import { callTimeout_ms } from "#model/limits/cloud-provider.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
 
-/** Allows for the next reconciliation, which may handle other Nodes first. */
-const routes_ms = 60_000 // ASSUMED: the period is 10 s
+/** Two passes, and a sync with three cloud calls: to list the routes, to delete one and to create one. */
+const routes_ms = 2 * period_ms + 3 * callTimeout_ms + sync_ms
 
-const nodesAreRouted = (history: History) => {
+const nodesAreRouted = (history: History, _?: unknown, exempted?: CountExemption) => {
   const machines = history.part(CloudMachines)
   const routes = new Map<string, { readonly node: string; readonly range: string }>()
   let hasCloud = false
-  let now_ms = 0
   const { nodes } = history.now
   /** True if the Node was created or deleted so recently that the controller may not have handled it. */
-  const isNews = (uid: string): boolean => {
+  const isRecent = (uid: string): boolean => {
     const [first, last] = [nodes.first(uid), nodes.versions(uid).at(-1)]
     const since_ms = last?.object === undefined ? last?.at_ms : first?.at_ms
-    return since_ms !== undefined && now_ms - since_ms < routes_ms
+    return since_ms !== undefined && history.at_ms - since_ms < routes_ms
   }
   return {
-    line: ({ at_ms, entity, event }: Line): void => {
-      now_ms = at_ms
+    line: ({ entity, event }: Line): void => {
       if (event.type === "run.started") hasCloud = event.cloud !== undefined
       else if (event.type === "route.created") routes.set(entity, event)
       else if (event.type === "route.deleted") routes.delete(entity)
@@ -41,13 +41,16 @@ const nodesAreRouted = (history: History) => {
         // Accept a route made for any Node with this name: a recreated Node may get the same podCIDR.
         const route = [...routes].find(([, { node, range }]) => node === name && range === podCIDR)
         if (route !== undefined) left.delete(route[0])
-        if (isNews(uid)) continue
+        if (isRecent(uid)) {
+          exempted?.({ name: "new-node", atMost_ms: routes_ms })
+          continue
+        }
         if (route === undefined) return `${name} has no route for its podCIDR ${podCIDR}`
-        const said = status.conditions?.find(({ type }) => type === condition)
-        if (said?.status !== "False") return `${name} has a route, but its ${condition} condition is not False`
+        const reported = status.conditions?.find(({ type }) => type === condition)
+        if (reported?.status !== "False") return `${name} has a route, but its ${condition} condition is not False`
         count++
       }
-      const leaked = [...left].find((uid) => !isNews(uid))
+      const leaked = [...left].find((uid) => !isRecent(uid))
       return leaked === undefined ? count
         : `the stale route from ${routes.get(leaked)!.range} to ${routes.get(leaked)!.node} remains`
     }
@@ -56,7 +59,7 @@ const nodesAreRouted = (history: History) => {
 
 export const properties: ReadonlyArray<Property> = [
   eventually("route.routes-converge", "at quiescence each Node's podCIDR has a cloud route, and no stale route remains",
-    [], nodesAreRouted, ["run.started", "route.", "leases."]),
-  sometimes("route.route-deleted", "a route is deleted with its Node", () => () => true, ["nodeRoute.removed"]),
-  sometimes("route.creation-failed", "the cloud fails to create a route", () => () => true, ["nodeRoute.failed"])
+    [], nodesAreRouted, ["run.started", "route."]),
+  sometimes({ id: "route.route-deleted", says: "a route is deleted with its Node", each: "nodeRoute.removed" }),
+  sometimes({ id: "route.creation-failed", says: "the cloud fails to create a route", each: "nodeRoute.failed" })
 ]

@@ -2,25 +2,26 @@
  * Properties of the service controller: each Service of type LoadBalancer has a load balancer, and none remains for a
  * Service that was deleted or changed its type.
  *
- * Exemption: cloud calls are not fenced, so a paused leader may make one after another has taken over (Overruled). A
+ * Exemption: cloud calls are not fenced, so a paused leader may make one after another has taken over (StaleCalls). A
  * call in flight when its sender exited is not exempt: it takes under a second, and a Lease lasts fifteen.
  */
 import { balancerOf, isBalanced, isHost } from "#model/controllers/service.ts"
 import { cleanupFinalizer } from "#model/limits/controllers/service.ts"
 import type { Line } from "#model/events.ts"
-import { heardByOverruled, Overruled } from "#properties/cloud-provider/overruled.ts"
+import { deposedLeader, staleCallEvents, StaleCalls } from "#properties/cloud-provider/stale-calls.ts"
 import { needlessWorkEvents, noNeedlessWork } from "#properties/controller/needless-work.ts"
-import { committed, type History } from "#properties/history.ts"
-import { always, eventually, type Property, sometimes } from "#properties/property.ts"
+import type { History } from "#properties/history.ts"
+import { always, type CountExemption, eventually, type Property, sometimes } from "#properties/property.ts"
 
-const balancersAreTheirs = ({ now }: History) => {
+const balancersMatch = (history: History, _?: unknown, exempted?: CountExemption) => {
+  const { now } = history
   const balancers = new Map<string, Extract<Line["event"], { readonly type: "balancer.ensured" }>>()
-  const overruled = new Overruled()
+  const staleCalls = new StaleCalls(history)
   let hasCloud = false
   return {
     line: (line: Line): void => {
       const { entity, event } = line
-      overruled.hear(line)
+      staleCalls.hear(line)
       if (event.type === "run.started") hasCloud = event.cloud !== undefined
       else if (event.type === "balancer.ensured") balancers.set(entity, event)
       else if (event.type === "balancer.deleted") balancers.delete(entity)
@@ -35,7 +36,10 @@ const balancersAreTheirs = ({ now }: History) => {
         if (!isBalanced(service) || deletionTimestamp !== undefined) continue
         const balancer = balancers.get(balancerOf(service))
         left.delete(balancerOf(service))
-        if (overruled.has(balancerOf(service))) continue
+        if (staleCalls.has(balancerOf(service))) {
+          exempted?.(deposedLeader)
+          continue
+        }
         if (balancer === undefined) return `${name} has no balancer`
         if (balancer.hosts.join() !== hosts.join()) {
           return `${name} has the load balancer hosts ${balancer.hosts.join()}, expected ${hosts.join()}`
@@ -45,7 +49,7 @@ const balancersAreTheirs = ({ now }: History) => {
         if (service.status.loadBalancer.ingress?.[0]?.ip !== balancer.ip) return `${name} lacks the IP ${balancer.ip}`
         count++
       }
-      const leaked = [...left].find((name) => !overruled.has(name))
+      const leaked = [...left].find((name) => !staleCalls.has(name))
       return leaked === undefined ? count : `${leaked} is a load balancer without a Service`
     }
   }
@@ -59,15 +63,13 @@ const skipsFinalizedServices = noNeedlessWork("service_lb", "services", ({ metad
 export const properties: ReadonlyArray<Property> = [
   eventually("service.load-balancers-converge",
     "at quiescence each Service of type LoadBalancer has its load balancer, and no other load balancer remains", [],
-    balancersAreTheirs, ["run.started", ...heardByOverruled]),
+    balancersMatch, ["run.started", ...staleCallEvents]),
   always("service.no-sync-of-finalized-service",
     "the service controller does nothing for a terminating Service that has no load balancer", [22],
     skipsFinalizedServices, needlessWorkEvents),
-  sometimes("service.load-balancer-created", "a Service gets a load balancer", () => () => true, ["balancer.ensured"]),
-  sometimes("service.deletion-waited-for-load-balancer",
-    "the deletion of a Service waits for its load balancer to be deleted", () => (line) => {
-      const service = committed(line, "services")
-      return service?.type === "object.updated" && service.object.metadata.deletionTimestamp !== undefined
-        && service.object.metadata.finalizers?.includes(cleanupFinalizer) === true
-    }, ["services.updated"])
+  sometimes({ id: "service.load-balancer-created", says: "a Service gets a load balancer", each: "balancer.ensured" }),
+  sometimes({ id: "service.deletion-waited-for-load-balancer",
+    says: "the deletion of a Service waits for its load balancer to be deleted", each: "services.updated",
+    while: ({ metadata }) => metadata.deletionTimestamp !== undefined
+      && metadata.finalizers?.includes(cleanupFinalizer) === true })
 ]

@@ -9,7 +9,7 @@ import type { Service } from "#model/objects/service.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { caughtUp_ms } from "#properties/history/bounds.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
-import { heardByOverruled, Overruled } from "#properties/cloud-provider/overruled.ts"
+import { staleCallEvents, StaleCalls } from "#properties/cloud-provider/stale-calls.ts"
 import type { History } from "#properties/history.ts"
 import { Backing, backingHears } from "#properties/node-network/backing.ts"
 import { leadsTo, type Obligation, sometimes } from "#properties/property.ts"
@@ -65,7 +65,7 @@ const areAnswered = (history: History) => {
   const { now } = history
   const machines = history.part(CloudMachines)
   const backing = new Backing()
-  const overruled = new Overruled()
+  const staleCalls = new StaleCalls(history)
   const failing = new Map<string, Failing>()
   /** Each client's last request, until it gets a response. */
   const asked = new Map<string, Failing>()
@@ -80,7 +80,7 @@ const areAnswered = (history: History) => {
     // The client's machine, or the machine that it addresses, may have been destroyed.
     if (machines.goneSince_ms(node) !== undefined) return undefined
     const isByBalancer = isBalanced(now, client)
-    if (isByBalancer && overruled.has(balancerOf(stored!))) return undefined
+    if (isByBalancer && staleCalls.has(balancerOf(stored!))) return undefined
     if (to !== clusterIP && !isByBalancer && !isNodeAddress(now, machines, to)) return undefined
     if (stored !== undefined && hasDuplicateAddress(now, stored, to)) return undefined
     if (isBound || typeof servicePort?.targetPort !== "number" || !backing.isTold(service)) return undefined
@@ -99,7 +99,7 @@ const areAnswered = (history: History) => {
     line: (line: Parameters<Backing["hear"]>[0]): number | undefined => {
       const { at_ms, entity, event, seq } = line
       backing.hear(line)
-      overruled.hear(line)
+      staleCalls.hear(line)
       const client = clientOf(entity)
       switch (event.type) {
         case "connection.sent": {
@@ -149,6 +149,6 @@ const endings = ([
 export const answered = [
   leadsTo("node-network.service-reachable",
     "a client that keeps calling a Service with working pods eventually gets a response", [], areAnswered,
-    ["connection.sent", ...ends, "operation.completed", ...backingHears, ...heardByOverruled]),
+    ["connection.sent", ...ends, "operation.completed", ...backingHears, ...staleCallEvents]),
   ...endings
 ]

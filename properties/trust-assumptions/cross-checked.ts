@@ -63,7 +63,6 @@ export const stated: ReadonlyArray<string> = [
   "node-lifecycle.eviction-end-justified",
   "node-lifecycle.taint-removal-reported",
   // node-ipam-controller
-  "node-ipam.pod-cidr-in-cluster-cidr",
   // controller-manager
   "controller-manager.leader-holds-lease",
   "controller-manager.starts-as-standby",

@@ -26,8 +26,6 @@ export const words: Words = {
     "node-ipam.pod-cidrs-disjoint":
       "that the leader changed: it may report that only in the instant in which its elector acquires the committed "
       + "Lease",
-    "node-ipam.pod-cidr-assigned":
-      "that the controller was started: every leader must report that at once",
 
     // cloud-controller-manager
     "node-group.no-duplicate-scale-up":

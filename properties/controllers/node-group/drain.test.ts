@@ -11,6 +11,7 @@ const cloud: ReadonlyArray<Given> = [
   [0, "cloud", { type: "instance.joined", name: "n", group: "pool" }, "i-1"],
   [0, "cloud", { type: "instance.joined", name: "other", group: "pool" }, "i-2"]
 ]
+const leads: Given = [0, actor, { type: "elector.acquired" }, "cloud-controller-manager"]
 const closed = nodeOf("n", "True", { taints: [{ key: toBeDeletedTaint, effect: "NoSchedule" }] })
 const podOn = (nodeName: string, uid = "u", meta: object = {}) =>
   podOf("web", uid, { nodeName }, {}, { ownerReferences: [{ uid: "set", controller: true }], ...meta })
@@ -72,9 +73,9 @@ describe("an idle machine is kept", () => {
 it("draining a Node permits removing only its own machine", () => {
   const promise = named(properties, "node-group.unregistered-machine-timeout")
   const stops = (id: string) =>
-    broken(promise, [...cloud, drained, [9_000, "cloud", { type: "instance.stopping" }, id]])
+    broken(promise, [...cloud, leads, drained, [9_000, "cloud", { type: "instance.stopping" }, id]])
   expect(stops("i-1")).toBeUndefined()
-  expect(stops("i-2")).toContain("other was removed")
+  expect(stops("i-2")).toContain("removed other after")
 })
 
 it("a drain ends, and takes long only while pods are terminating", () => {
@@ -82,7 +83,7 @@ it("a drain ends, and takes long only while pods are terminating", () => {
   const still = (at_ms: number, meta: object = {}) => {
     const commits = new Commits()
     const lease = { kind: "Lease", metadata: { name: "l", uid: "l" }, spec: {}, status: {} }
-    return broken(promise, [...cloud, [0, actor, { type: "cloudManager.led" }], commits.put(0, "leases", lease),
+    return broken(promise, [...cloud, leads, commits.put(0, "leases", lease),
       commits.put(0, "pods", podOn("n", "u", meta)), drained, commits.put(1_100, "nodes", closed),
       commits.put(at_ms, "leases", lease)])
   }

@@ -11,45 +11,29 @@ import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { Account, heardByAccount } from "#properties/cloud-provider/account.ts"
+import { Account, type Machine } from "#properties/cloud-provider/account.ts"
 import { backTo, type Version } from "#properties/history/kept.ts"
-import { committed, type History } from "#properties/history.ts"
+import type { History } from "#properties/history.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { kept } from "#properties/property.ts"
+import { always, type Context, kept, type Property, type Said } from "#properties/property.ts"
 import { matchesSelector, nodeOf } from "#properties/scheduler/fit.ts"
+import { keyOf } from "#model/kinds.ts"
+import { clockGrain_ms } from "#model/limits/client.ts"
+import { afterFault } from "#properties/exemptions.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
 
-const slack_ms = 2 // Allows for two clock readings rounded to whole ms.
-const calls_ms = 10_000 // ASSUMED: its API requests meanwhile, in a fault-free cluster.
+const rounding_ms = 2 * clockGrain_ms
 
-export const isClosed = ({ spec }: Node): boolean =>
+export const isToBeDeleted = ({ spec }: Node): boolean =>
   spec.taints?.some(({ key }) => key === limits.toBeDeletedTaint) === true
 
-/** The taint is added and removed alone. It is removed only if the drain has ended and the machine keeps running. */
-export const closesNodesOnly = ({ calm }: History) => {
-  const account = new Account()
-  const emptied = new Set<string>()
-  return (line: Line): string | number | undefined => {
-    account.hear(line)
-    if (line.event.type === "idleNode.drained") emptied.add(line.entity)
-    else if (line.event.type === "idleNode.kept" || line.event.type === "idleNode.returned") emptied.delete(line.entity)
-    const change = committed(line, "nodes")
-    if (change?.type !== "object.updated" || isClosed(change.object) === isClosed(change.previous)) return undefined
-    const { object, previous } = change
-    const { name } = object.metadata
-    if (calm.isUntouched && !isClosed(object) && (emptied.has(name)
-      || [...account.machines.values()].some((one) => one.name === name && one.state !== "running"))) {
-      return `${name} lost its to-be-deleted taint while it is being drained or its machine is stopping`
-    }
-    const others = (previous.spec.taints ?? []).filter(({ key }) => key !== limits.toBeDeletedTaint)
-    const taint = { key: limits.toBeDeletedTaint, effect: "NoSchedule" }
-    const taints = (object.spec.taints ?? []).map((one) =>
-      one.key === taint.key ? { key: one.key, effect: one.effect } : one)
-    const expected = { ...previous.spec, taints: isClosed(object) ? [...others, taint] : others }
-    return equal({ ...object.spec, taints }, expected) && equal(object.metadata.labels, previous.metadata.labels) ? kept
-      : `${name} changed more than its to-be-deleted taint: spec ${JSON.stringify(previous.spec)} became `
-        + JSON.stringify(object.spec)
-  }
+/** True if the leader has begun to drain the Node and has not finished. */
+const isDraining = ({ history, last }: Context, name: string): boolean => {
+  const leader = history.able.actor("cloud-controller-manager") ?? ""
+  const [began = -1, ...ended] = drainEvents.map((type) => last(type, name, leader)?.seq ?? -1)
+  return began > Math.max(...ended)
 }
+const drainEvents = ["idleNode.drained", "idleNode.kept", "idleNode.returned"] as const
 
 /** The versions of a name, newest first, that have been current since that event. */
 const versionsSince = <T>(versions: Iterable<Version<T>>, seq: number): ReadonlyArray<T | undefined> =>
@@ -66,14 +50,14 @@ interface Try {
  * An eviction is by name, so it may hit a replacement pod on another Node. Meanwhile another leader may have removed
  * the taint, or a user may have recreated the Node.
  */
-export const evictsPatiently = ({ calm, now }: History) => {
+const pacesEvictions = ({ calm, now }: History) => {
   /** By Node: when its drain began. */
   const drains = new ByActor<Pick<Line, "at_ms" | "clock_ms" | "seq">>()
-  const isFromClosed = (actor: string, key: string): boolean => [...drains.of(actor)].some(([name, { seq }]) =>
-    versionsSince(now.nodes.history(name), seq).some((node) => node !== undefined && isClosed(node))
+  const isFromTainted = (actor: string, key: string): boolean => [...drains.of(actor)].some(([name, { seq }]) =>
+    versionsSince(now.nodes.history(name), seq).some((node) => node !== undefined && isToBeDeleted(node))
     && versionsSince(now.pods.history(key), seq).some((pod) => pod !== undefined && nodeOf(pod) === name))
   const tries = new ByActor<Try>()
-  return ({ actor, at_ms, clock_ms, entity, event, seq }: Line): string | number | undefined => {
+  return ({ actor, at_ms, clock_ms, entity, event, seq }: Line): Said => {
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
@@ -92,22 +76,22 @@ export const evictsPatiently = ({ calm, now }: History) => {
         return undefined
       case "request.sent": {
         if (event.subresource !== "eviction" || !actor.startsWith("cloud-controller-manager/")) return undefined
-        if (!isFromClosed(actor, event.key)) return `${event.key} was evicted from a Node not tainted for a drain`
+        if (!isFromTainted(actor, event.key)) return `${event.key} was evicted from a Node not tainted for a drain`
         const pod = now.pods.named(event.key)
         const since = pod === undefined ? undefined : drains.get(actor, nodeOf(pod))
         const last = tries.get(actor, event.key)
         // The client resends the same request if the server did not accept it.
         if (pod === undefined || since === undefined || last?.request === entity) return undefined
         tries.set(actor, event.key, { request: entity, clock_ms, isDone: false })
-        const alone = now.pods.since(pod.metadata.uid, (a, b) => equal(controllerOf(a), controllerOf(b)))
-        if (controllerOf(pod) === undefined && alone!.at_ms <= since.at_ms + limits.taintSettles_ms / 2) {
+        const unowned = now.pods.since(pod.metadata.uid, (a, b) => equal(controllerOf(a), controllerOf(b)))
+        if (controllerOf(pod) === undefined && unowned!.at_ms <= since.at_ms + limits.taintSettles_ms / 2) {
           return `${event.key} was evicted, but has no controller to replace it`
         }
         const past_ms = clock_ms - since.clock_ms
-        const isSettled = past_ms >= limits.taintSettles_ms - slack_ms
-        const isLate = calm.isUntouched && past_ms > limits.taintSettles_ms + limits.eviction_ms_max + calls_ms
+        const isSettled = past_ms >= limits.taintSettles_ms - rounding_ms
+        const isLate = calm.isUntouched && past_ms > limits.taintSettles_ms + limits.eviction_ms_max + sync_ms
         const isDue = last === undefined
-          || (!last.isDone && !isLate && clock_ms - last.clock_ms >= limits.evictionRetry_ms - slack_ms)
+          || (!last.isDone && !isLate && clock_ms - last.clock_ms >= limits.evictionRetry_ms - rounding_ms)
         return isSettled && isDue ? kept : `${event.key} was evicted ${past_ms} ms after the drain of its Node began`
           + (last === undefined ? "" : `, and ${clock_ms - last.clock_ms} ms after the previous attempt`)
       }
@@ -115,21 +99,19 @@ export const evictsPatiently = ({ calm, now }: History) => {
     }
   }
 }
-export const heardByEvictions = ["idleNode.drained", "idleNode.kept", "idleNode.returned", "request.sent",
-  "request.answered", "process.crashed", "process.stopped"]
 
 interface Drain extends Pick<Line, "clock_ms" | "seq"> {
   /** The drain's writes to the Node, and its evictions. */
   readonly requests: Set<string>
   /** The reasons for which those requests were rejected. */
-  readonly refusals: Set<string>
+  readonly rejections: Set<string>
 }
 
 /** The minimum drain time before the reason can apply, and whether it is true. */
 type Reason = readonly [least_ms: number, isThere: boolean]
 /** The valid reasons for keeping an unneeded machine in a fault-free cluster. */
 const reasonsFor = (
-  { now }: History, name: string, { refusals, seq }: Drain
+  { now }: History, name: string, { rejections, seq }: Drain
 ): Readonly<Record<string, Reason>> => {
   const pods = now.pods.by("node", name).filter((pod) => !isOver(pod))
   const tried_ms = limits.taintSettles_ms + limits.eviction_ms_max - limits.evictionRetry_ms
@@ -137,31 +119,30 @@ const reasonsFor = (
     metadata.namespace === pod.metadata.namespace && matchesSelector(spec.selector, pod)).length > 1
   return {
     // A PodDisruptionBudget blocked an eviction.
-    TooManyRequests: [tried_ms, refusals.has("TooManyRequests")],
+    TooManyRequests: [tried_ms, rejections.has("TooManyRequests")],
     // A pod that two PodDisruptionBudgets cover cannot be evicted.
-    500: [tried_ms, refusals.has("500") && pods.some(hasTwoBudgets)],
+    500: [tried_ms, rejections.has("500") && pods.some(hasTwoBudgets)],
     "a pod that nobody would replace": [limits.taintSettles_ms, pods.some((pod) => controllerOf(pod) === undefined)],
     "pods did not stop": [limits.taintSettles_ms + limits.grace_ms_max,
       pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)],
     // Other clients also write the Node.
-    Conflict: [0, refusals.has("Conflict")],
+    Conflict: [0, rejections.has("Conflict")],
     // A user may have recreated the Node since.
     NotFound: [0, versionsSince(now.nodes.history(name), seq).includes(undefined)]
   }
 }
 
-export const longest_ms = limits.taintSettles_ms + limits.eviction_ms_max + limits.grace_ms_max + calls_ms
+export const drain_ms = limits.taintSettles_ms + limits.eviction_ms_max + limits.grace_ms_max + sync_ms
 
-export const endsForAReason = (history: History) => {
-  const account = new Account()
+const endsForAReason = (history: History) => {
+  const account = history.part(Account)
   const drains = new ByActor<Drain>()
   const growths = new ByActor<number>()
-  return (line: Line): string | number | undefined => {
-    account.hear(line)
+  return (line: Line): Said => {
     const { actor, clock_ms, entity, event, seq } = line
     switch (event.type) {
       case "idleNode.drained":
-        return void drains.set(actor, entity, { clock_ms, seq, requests: new Set(), refusals: new Set() })
+        return void drains.set(actor, entity, { clock_ms, seq, requests: new Set(), rejections: new Set() })
       case "request.sent":
         for (const [name, { requests }] of drains.of(actor)) {
           const isOfIt = event.subresource === "eviction" || (event.resource === "nodes" && event.key === name)
@@ -169,8 +150,8 @@ export const endsForAReason = (history: History) => {
         }
         return undefined
       case "request.answered":
-        for (const [, { refusals, requests }] of drains.of(actor)) {
-          if (requests.delete(entity) && event.code >= 400) refusals.add(event.reason ?? String(event.code))
+        for (const [, { rejections, requests }] of drains.of(actor)) {
+          if (requests.delete(entity) && event.code >= 400) rejections.add(event.reason ?? String(event.code))
         }
         return undefined
       case "nodeGroup.accepted": return void growths.set(actor, entity, clock_ms)
@@ -178,62 +159,112 @@ export const endsForAReason = (history: History) => {
       case "cloudManager.led": return void growths.forget(actor)
       case "nodeGroup.failed": {
         const past_ms = clock_ms - (growths.take(actor, entity) ?? clock_ms)
-        const isTrue = event.reason !== "timeout" || past_ms >= limits.provision_ms_max - slack_ms
+        const isTrue = event.reason !== "timeout" || past_ms >= limits.provision_ms_max - rounding_ms
         return event.reason !== "" && isTrue ? kept : `${entity} failed for "${event.reason}" after only ${past_ms} ms`
       }
       case "idleNode.returned": {
-        if ([...account.machines.values()].some(({ name, state }) => name === entity && state === "running")) {
+        if (account.machines.some(({ name, state }) => name === entity && state === "running")) {
           return `${entity} was reported as removed, but its machine is still running`
         }
         const past_ms = clock_ms - drains.take(actor, entity)!.clock_ms
-        return !history.calm.isUntouched || past_ms <= longest_ms ? kept
-          : `${entity} was drained for ${past_ms} ms, expected at most ${longest_ms} ms`
+        return !history.calm.isUntouched || past_ms <= drain_ms ? kept
+          : `${entity} was drained for ${past_ms} ms, expected at most ${drain_ms} ms`
       }
       case "idleNode.kept": {
         const drain = drains.take(actor, entity)!
         // Failed reads and failed cloud calls emit no events. A conflict can always be checked: only a write gets one.
-        if (!history.calm.isUntouched && event.reason !== "Conflict") return undefined
+        if (!history.calm.isUntouched && event.reason !== "Conflict") return afterFault
         const past_ms = clock_ms - drain.clock_ms
         const [least_ms, isThere] = reasonsFor(history, entity, drain)[event.reason] ?? [0, false]
-        return isThere && past_ms >= least_ms - slack_ms ? kept
+        return isThere && past_ms >= least_ms - rounding_ms ? kept
           : `${entity} was kept for "${event.reason}" after ${past_ms} ms, but that reason is false or premature`
       }
       default: return undefined
     }
   }
 }
-export const heardByEnds = [...heardByAccount, "nodeGroup.", "idleNode.", "cloudManager.led", "request.sent",
-  "request.answered"]
 
 /** When the last Node of that name was deleted, ignoring any that may have lived only between two iterations. */
 const lastSeen_ms = ({ nodes }: History["now"], name: string): number => {
   let went_ms = 0
   for (const { at_ms, object } of nodes.history(name)) {
     if (object === undefined) went_ms = at_ms
-    else if (went_ms - at_ms > limits.scanInterval_ms + calls_ms) return went_ms
+    else if (went_ms - at_ms > limits.scanInterval_ms + sync_ms) return went_ms
   }
   return 0
 }
 
-/** A machine without a Node is removed only after the timeout, and only if its group stays at its minimum size. */
-export const waitsForNodes = ({ calm, now }: History) => {
-  const account = new Account()
-  const emptied = new Set<string>()
-  return (line: Line): string | number | undefined => {
-    const { at_ms, entity, event } = line
-    if (event.type === "idleNode.drained") emptied.add(entity)
-    else if (event.type === "idleNode.returned" || event.type === "idleNode.kept") emptied.delete(entity)
-    const { group = "", name = "", since_ms = 0, state } = account.machines.get(entity) ?? {}
-    const size = account.sizeOf(group)
-    account.hear(line)
-    if (event.type !== "instance.stopping" || state !== "running" || emptied.has(name) || !calm.isUntouched) {
-      return undefined
-    }
-    if (now.nodes.named(name) !== undefined) return `${name} was removed without draining its Node`
-    const past_ms = at_ms - Math.max(since_ms, lastSeen_ms(now, name))
-    const least = account.cloud!.groups.find((one) => one.name === group)!.size_min
-    // The machine of a draining Node may have been removed since the iteration read the size.
-    return past_ms >= limits.provision_ms_max && size + emptied.size > least ? kept
-      : `${name} was removed after ${past_ms} ms without a Node; ${group} has ${size} machines (minimum ${least})`
+/** The event at which the Node last got the to-be-deleted taint. */
+const taintedAt = ({ nodes }: History["now"], name: string): number | undefined => {
+  let since: number | undefined
+  for (const { object, seq } of nodes.history(name)) {
+    if (object !== undefined && isToBeDeleted(object)) since = seq
+    else if (since !== undefined) break
   }
+  return since
 }
+const machineOf = ({ entity, history }: Context & { readonly entity: string }): Machine =>
+  history.part(Account).machine(entity)!
+
+export const drain: ReadonlyArray<Property> = [
+  always({
+    id: "node-group.drained-before-removal", says: "a machine is removed only after its Node has been drained",
+    each: "instance.stopping", needs: ["nodes", "pods"], uses: [Account],
+    // A machine without a Node is not drained. The pod garbage collector removes its pods.
+    while: (_, context) => context.now.nodes.named(machineOf(context).name) !== undefined
+      && taintedAt(context.now, machineOf(context).name) !== undefined,
+    // A scheduler that has not observed the taint may still bind pods.
+    check: (_, context) => {
+      const [{ now }, { name }] = [context, machineOf(context)]
+      const left = now.pods.by("node", name).find((pod) => !isOver(pod) && now.pods.versions(pod.metadata.uid)
+        .some(({ object, seq }) => seq < taintedAt(now, name)! && object?.spec.nodeName === name))
+      return left && `removed ${name} with ${keyOf(left)} still on it`
+    }
+  }),
+  always({
+    id: "node-group.only-taint-changed",
+    says: "the autoscaler changes only its own taint on a Node, and keeps the taint while the Node is being removed",
+    each: "nodes.updated", needs: ["cloud"], uses: [Account], recalls: drainEvents,
+    while: (node, { previous }) => isToBeDeleted(node) !== isToBeDeleted(previous),
+    check: (node, context) => {
+      const [{ history, previous }, { name }] = [context, node.metadata]
+      const isLeaving = !isToBeDeleted(node) && (isDraining(context, name)
+        || history.part(Account).machines.some((one) => one.name === name && one.state !== "running"))
+      const others = (previous.spec.taints ?? []).filter(({ key }) => key !== limits.toBeDeletedTaint)
+      const taint = { key: limits.toBeDeletedTaint, effect: "NoSchedule" }
+      const taints = (node.spec.taints ?? []).map((one) =>
+        one.key === taint.key ? { key: one.key, effect: one.effect } : one)
+      const expected = { ...previous.spec, taints: isToBeDeleted(node) ? [...others, taint] : others }
+      if (!equal({ ...node.spec, taints }, expected) || !equal(node.metadata.labels, previous.metadata.labels)) {
+        return `changed more than its to-be-deleted taint: spec ${JSON.stringify(previous.spec)} became `
+          + JSON.stringify(node.spec)
+      }
+      return !isLeaving || (!history.calm.isUntouched ? afterFault
+        : "lost its to-be-deleted taint while it is being drained or its machine is stopping")
+    }
+  }),
+  always("node-group.drain-tainted-and-paced",
+    "the autoscaler evicts pods only from a Node that it has tainted, and paces its retries", [], pacesEvictions,
+    [...drainEvents, "request.sent", "request.answered", "process.crashed", "process.stopped"]),
+  always("node-group.decisions-justified",
+    "the autoscaler backs off a node group, and keeps or removes an unneeded machine, only for a true reason", [],
+    endsForAReason, ["nodeGroup.", "idleNode.", "cloudManager.led", "request.sent", "request.answered"]),
+  always({
+    id: "node-group.unregistered-machine-timeout",
+    says: "a machine without a Node is removed only after the registration timeout",
+    each: "instance.stopping", needs: ["nodes"], uses: [Account], recalls: drainEvents,
+    while: (_, context) => machineOf(context).hasRun && !isDraining(context, machineOf(context).name),
+    unless: [afterFault],
+    check: (_, context) => {
+      const [{ at_ms, history, now }, { group, name, since_ms }] = [context, machineOf(context)]
+      if (now.nodes.named(name) !== undefined) return `removed ${name} without draining its Node`
+      const account = history.part(Account)
+      const past_ms = at_ms - Math.max(since_ms, lastSeen_ms(now, name))
+      const [size, { size_min }] = [account.sizeOf(group), account.configOf(group)]
+      // The machine of a draining Node may have been removed since the iteration read the size.
+      const draining = account.machines.filter((one) => isDraining(context, one.name)).length
+      return (past_ms >= limits.provision_ms_max && size + draining > size_min)
+        || `removed ${name} after ${past_ms} ms without a Node; ${group} has ${size} machines (minimum ${size_min})`
+    }
+  })
+]

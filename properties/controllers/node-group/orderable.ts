@@ -14,21 +14,23 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { Account, type Group } from "#properties/cloud-provider/account.ts"
-import { noticed_ms, relist_ms } from "#properties/history/bounds.ts"
+import { caughtUp_ms, elected_ms, noticed_ms, relist_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import type { Obligation } from "#properties/property.ts"
+import { leadsTo, type Obligation } from "#properties/property.ts"
 import { isBlockedByPods } from "#properties/scheduler/inter-pod-constraints.ts"
 import { fits, hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 import { platformLabels } from "#model/limits/kubelet.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
+import { keyOf } from "#model/kinds.ts"
+import { clockSkew } from "#properties/exemptions.ts"
 
 const boot_ms_max = hardware.post_ms_max + hardware.bootLoader_ms_max + hardware.kernel_ms_max + hardware.units_ms_max
 /** The time until the leader has observed the pod and the group's backoff has ended. */
-const order_ms = noticed_ms + relist_ms + groups.backoff_ms_max + 3 * groups.scanInterval_ms
-const come_ms = limits.provision_ms_max + boot_ms_max + noticed_ms + hardware.dialTimeout_ms
-/** The same bound as for any pod that fits. */
-const schedule_ms = 180_000 // ASSUMED
-export const ordered_ms = order_ms + come_ms + schedule_ms
+const request_ms = noticed_ms + relist_ms + groups.backoff_ms_max + 3 * groups.scanInterval_ms
+const join_ms = limits.provision_ms_max + boot_ms_max + noticed_ms + hardware.dialTimeout_ms
+/** The time until a scheduler leads and has observed the new Node. */
+const schedule_ms = elected_ms + caughtUp_ms
+const scheduled_ms = request_ms + join_ms + schedule_ms
 
 /** The Node that an empty, ready and initialized machine of the group would have. */
 export const emptyOf = ({ capacity, name, zone }: Group): Node => ({
@@ -46,11 +48,12 @@ const isWaiting = (pod: Pod): boolean => nodeOf(pod) === "" && !isOver(pod)
 
 /** Finds where a pod could run: on a ready node, or on a machine that a group can still add. */
 export class Places {
-  readonly #account = new Account()
+  readonly #account: Account
   readonly #bound: Bound
   readonly #now: History["now"]
 
   constructor(history: History) {
+    this.#account = history.part(Account)
     this.#bound = new Bound(history)
     this.#now = history.now
   }
@@ -60,7 +63,6 @@ export class Places {
   }
 
   hear(line: Line): void {
-    this.#account.hear(line)
     if (!this.hasCloud) return
     const pod = committed(line, "pods")
     if (pod !== undefined) this.#bound.pod(pod.object, pod.type === "object.deleted")
@@ -77,19 +79,19 @@ export class Places {
    * True if a running machine of the group (default: any) has no Node. The autoscaler waits for it as if it were new.
    */
   hasStranger(group?: Group): boolean {
-    return [...this.#account.machines.values()].some((one) => (group === undefined || one.group === group.name)
+    return this.#account.machines.some((one) => (group === undefined || one.group === group.name)
       && one.state === "running" && this.#now.nodes.named(one.name) === undefined)
   }
   /** True if the event removes a machine without a Node. Only then is a replacement requested. */
   givesStrangerBack({ entity, event }: Line): boolean {
-    const name = event.type === "instance.stopping" ? this.#account.machines.get(entity)?.name : undefined
+    const name = event.type === "instance.stopping" ? this.#account.machine(entity)?.name : undefined
     return name !== undefined && this.#now.nodes.named(name) === undefined
   }
 
   #canCome(group: Group): boolean {
     const { isFull, machines } = this.#account
     return (this.#account.sizeOf(group.name) < group.size_max && !isFull)
-      || [...machines.values()].some((one) => one.group === group.name && one.state === "coming")
+      || machines.some((one) => one.group === group.name && one.state === "coming")
   }
   #wouldFit(pod: Pod, group: Group): boolean {
     const node = emptyOf(group)
@@ -103,42 +105,50 @@ export class Places {
   }
 }
 
-export const orderablePodIsBound = (history: History) => {
+/** Whether a pod fits is costly to decide, so the start of each wait is sampled once per scan interval. */
+const getsMachine = (history: History) => {
   const places = new Places(history)
-  const waiting = new Map<string, Pod>()
-  const since = new Map<string, { readonly at_ms: number; readonly seq: number }>()
+  const waiting = new Map<string, { pod: Pod; since: Line | undefined }>()
+  const groupFor = (pod: Pod): Group | undefined => places.isOnNode(pod) ? undefined : places.groupFor(pod)
   let last: Line | undefined
-
+  let sampled_ms = -Infinity
   return {
-    line: (line: Line): void => {
-      places.hear(line)
-      if (!places.hasCloud) return
-      last = line
-      if (places.givesStrangerBack(line)) since.clear()
-      const pod = committed(line, "pods")
-      if (pod === undefined) return
-      const { uid } = pod.object.metadata
-      if (pod.type !== "object.deleted" && isWaiting(pod.object)) waiting.set(uid, pod.object)
-      else {
-        waiting.delete(uid)
-        since.delete(uid)
+    line: (line: Line): number => {
+      if (!places.hasCloud) return 0
+      places.hear(last = line)
+      const change = committed(line, "pods")
+      if (change !== undefined && (change.type === "object.deleted" || !isWaiting(change.object))) {
+        waiting.delete(line.entity)
+      } else if (change !== undefined) {
+        waiting.set(line.entity, { pod: change.object, since: waiting.get(line.entity)?.since })
       }
+      if (places.givesStrangerBack(line)) for (const one of waiting.values()) one.since &&= line
+      if (waiting.size === 0 || line.at_ms - sampled_ms < groups.scanInterval_ms) return 0
+      sampled_ms = line.at_ms
+      let opened = 0
+      for (const one of waiting.values()) {
+        const since = groupFor(one.pod) && (one.since ?? line)
+        if (since !== undefined && one.since === undefined) opened++
+        one.since = since
+      }
+      return opened
     },
     *open(): Generator<Obligation> {
       // The autoscaler ignores very new pods, and to a clock that is behind they always look new.
-      if (!history.calm.doClocksAgree) return
-      for (const [uid, pod] of waiting) {
-        const group = places.isOnNode(pod) ? undefined : places.groupFor(pod)
-        if (group === undefined) {
-          since.delete(uid)
-          continue
+      const exempt = history.calm.doClocksAgree ? [] : [{ exemption: clockSkew, until_ms: Infinity }]
+      for (const { pod, since = last! } of waiting.values()) {
+        const group = groupFor(pod)
+        if (group === undefined) continue
+        yield {
+          entity: `Pod ${keyOf(pod)}`, detail: `is pending, but would fit on ${emptyOf(group).metadata.name}`,
+          since_ms: since.at_ms, seq: since.seq, exempt,
+          within_ms: scheduled_ms + (places.hasStranger(group) ? groups.provision_ms_max : 0)
         }
-        if (!since.has(uid)) since.set(uid, last!)
-        const { at_ms: since_ms, seq } = since.get(uid)!
-        const { name, namespace } = pod.metadata
-        yield { entity: `${namespace}/${name} (${uid}), which would fit on ${emptyOf(group).metadata.name}`, since_ms,
-          seq, within_ms: ordered_ms + (places.hasStranger(group) ? groups.provision_ms_max : 0) }
       }
     }
   }
 }
+
+export const pendingPodGetsMachine = leadsTo("node-group.pending-pod-gets-machine",
+  "every pod that would fit on a machine that a node group can still add is eventually scheduled", [68], getsMachine,
+  ["instance.", "instanceGroup.", "pods.", "nodes."], true)

@@ -7,52 +7,49 @@
  */
 import type { Line } from "#model/events.ts"
 import { failedKept_ms } from "#model/limits/cloud-provider.ts"
-import { Account, heardByAccount } from "#properties/cloud-provider/account.ts"
+import { Account } from "#properties/cloud-provider/account.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
 import type { History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { always, type Exemption, kept, type Said } from "#properties/property.ts"
+import { afterFault } from "#properties/exemptions.ts"
 
-export const heardByOrders = [...heardByAccount, "nodeGroup.asked", "nodeGroup.accepted", "nodeGroup.failed",
+const hears = ["instanceGroup.", "nodeGroup.asked", "nodeGroup.accepted", "nodeGroup.failed",
   "fault.injected", "fault.ended", "process.crashed", "process.stopped"]
 
 /** The cloud's error for each kind of fault. */
-const refusals: Readonly<Record<string, string>> = { failing: "InternalError", throttling: "Throttling" }
+const errors: Readonly<Record<string, string>> = { failing: "InternalError", throttling: "Throttling" }
 
 /** A resize request that awaits its response. */
-interface Order {
+interface Resize {
   readonly group: string
   readonly size: number
   /** The responses that the cloud can have given since. */
-  readonly answers: Set<string | undefined>
+  readonly responses: Set<string | undefined>
 }
 
-class Orders {
+class Resizes {
   readonly #history: History
-  readonly #account = new Account()
+  readonly #account: Account
   /** By process. An iteration makes at most one request. */
-  readonly #open = new Map<string, Order>()
-  readonly #unanswered: Array<Order> = []
+  readonly #open = new Map<string, Resize>()
+  readonly #unanswered: Array<Resize> = []
   /** By fault id. */
   readonly #troubles = new Map<number, string>()
-  /** By group: when a machine last failed to be created. */
-  readonly #failed_ms = new Map<string, number>()
 
   constructor(history: History) {
     this.#history = history
+    this.#account = history.part(Account)
   }
 
   readonly line = (line: Line): Said => {
-    this.#account.hear(line)
-    const said = this.#hear(line)
-    for (const { answers, group, size } of this.#open.values()) {
+    const result = this.#hear(line)
+    for (const { responses, group, size } of this.#open.values()) {
       const has = this.#account.sizeOf(group)
-      if (size === has) answers.add("done")
-      if (size < has || size > this.#account.cloud!.groups.find(({ name }) => name === group)!.size_max) {
-        answers.add("InvalidSize")
-      }
-      for (const trouble of this.#troubles.values()) answers.add(refusals[trouble])
+      if (size === has) responses.add("done")
+      if (size < has || size > this.#account.configOf(group).size_max) responses.add("InvalidSize")
+      for (const trouble of this.#troubles.values()) responses.add(errors[trouble])
     }
-    return said
+    return result
   }
 
   #hear({ actor, at_ms, entity, event }: Line): Said {
@@ -61,30 +58,32 @@ class Orders {
         if (event.fault.type === "cloud.trouble") this.#troubles.set(event.fault.id, event.fault.trouble)
         return undefined
       case "fault.ended": return void this.#troubles.delete(event.fault.id)
-      case "instance.failed": return void this.#failed_ms.set(this.#account.machines.get(entity)!.group, at_ms)
       case "process.crashed":
       case "process.stopped": return void this.#end(event.process, false)
-      case "nodeGroup.asked": return void this.#open.set(actor, { group: entity, size: event.size, answers: new Set() })
+      case "nodeGroup.asked":
+        return void this.#open.set(actor, { group: entity, size: event.size, responses: new Set() })
       case "instanceGroup.resized": return this.#resized(entity, event.size)
       case "nodeGroup.accepted":
-        return this.#end(actor, true)?.answers.has("done") === true ? kept
+        return this.#end(actor, true)?.responses.has("done") === true ? kept
           : `${actor} reported a scale-up of ${entity}, which never had the requested size`
-      case "nodeGroup.failed":
-        return this.#isTrue(actor, entity, event.reason, at_ms) ? kept
-          : `${actor} reported that ${entity} failed for "${event.reason}", but no cloud event shows that`
+      case "nodeGroup.failed": {
+        const result = this.#isTrue(actor, entity, event.reason, at_ms)
+        return result === true ? kept
+          : result || `${actor} reported that ${entity} failed for "${event.reason}", but no cloud event shows that`
+      }
       default: return undefined
     }
   }
 
-  #end(process: string, isAnswered: boolean): Order | undefined {
-    const order = this.#open.get(process)
+  #end(process: string, isAnswered: boolean): Resize | undefined {
+    const resize = this.#open.get(process)
     this.#open.delete(process)
-    if (order !== undefined && !isAnswered) this.#unanswered.push(order)
-    return order
+    if (resize !== undefined && !isAnswered) this.#unanswered.push(resize)
+    return resize
   }
 
   #resized(group: string, size: number): Said {
-    const isIt = (order: Order): boolean => order.group === group && order.size === size
+    const isIt = (resize: Resize): boolean => resize.group === group && resize.size === size
     if ([...this.#open.values()].some(isIt)) return kept
     const late = this.#unanswered.findIndex(isIt)
     if (late < 0) return `${group} was resized to ${size} machines, but no autoscaler reported that request`
@@ -92,18 +91,20 @@ class Orders {
     return kept
   }
 
-  #isTrue(actor: string, group: string, reason: string, at_ms: number): boolean {
+  #isTrue(actor: string, group: string, reason: string, at_ms: number): boolean | Exemption {
     if (this.#open.get(actor)?.group === group) {
-      const { answers } = this.#end(actor, reason !== "unknown")!
-      return reason === "unknown" || reason === "unreachable" ? !this.#history.calm.isUntouched
-        : reason !== "done" && answers.has(reason)
+      const { responses } = this.#end(actor, reason !== "unknown")!
+      return reason === "unknown" || reason === "unreachable" ? !this.#history.calm.isUntouched && afterFault
+        : reason !== "done" && responses.has(reason)
     }
     // Another property checks that the timeout had passed.
     if (reason === "timeout") return true
-    const failed_ms = this.#failed_ms.get(group)
-    return reason === "no machine came" && failed_ms !== undefined
+    const failed_ms = this.#account.group(group).failed_ms
+    return reason === "no machine came" && failed_ms > -Infinity
       && !isLongPast(this.#history, failed_ms + failedKept_ms, at_ms)
   }
 }
 
-export const ordersAsItSays = (history: History) => new Orders(history).line
+export const reportsMatchCloud = always("node-group.reported-size-matches-cloud",
+  "the sizes and failures that the autoscaler reports for a node group match the cloud's", [],
+  (history) => new Resizes(history).line, hears)

@@ -7,7 +7,6 @@
  * Source: cluster-autoscaler core/static_autoscaler.go RunOnce, each --scan-interval; clusterstate/clusterstate.go.
  */
 import { controllerOf } from "#model/controller.ts"
-import { isUninitialised } from "#model/controllers/cloud-node.ts"
 import type { Line } from "#model/events.ts"
 import * as cloud from "#model/limits/cloud-provider.ts"
 import * as limits from "#model/limits/controllers/node-group.ts"
@@ -16,101 +15,98 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { Account, type Group, heardByAccount } from "#properties/cloud-provider/account.ts"
-import { isClosed, longest_ms as drain_ms } from "#properties/controllers/node-group/drain.ts"
+import { Account, type Group } from "#properties/cloud-provider/account.ts"
+import { isToBeDeleted, drain_ms } from "#properties/controllers/node-group/drain.ts"
 import { Places } from "#properties/controllers/node-group/orderable.ts"
-import { isPlain, isWaiting, usedOn, utilizationOf } from "#properties/controllers/node-group/sight.ts"
-import { caughtUp_ms } from "#properties/history/bounds.ts"
+import {
+  blocks, isComplete, isPlain, isWaiting, usedOn, utilizationOf
+} from "#properties/controllers/node-group/decisions.ts"
+import { caughtUp_ms, request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { kept } from "#properties/property.ts"
-import { add, fits, matchesSelector, isReady } from "#properties/scheduler/fit.ts"
+import { always, kept, type Said } from "#properties/property.ts"
+import { add, fits, isReady } from "#properties/scheduler/fit.ts"
+import { clockSkew, recentFault } from "#properties/exemptions.ts"
+import type { Leader } from "#properties/history/processes.ts"
 
-const rounds_ms = 3 * limits.scanInterval_ms + 5_000 // ASSUMED: 5 s for its cloud calls.
+/** Three iterations, each with up to five cloud calls. */
+const rounds_ms = 3 * (limits.scanInterval_ms + 5 * cloud.answer_ms_max) + request_ms
 /** The time from requesting a machine until the autoscaler stops waiting for its Node. */
 const late_ms = cloud.provision_ms_max + limits.provision_ms_max + rounds_ms
 /** The server may postpone the last eviction for one request timeout, and its response may take another. */
 const lastEviction_ms = 2 * requestTimeout_ms
 
 /** The leader's last report about a group or a Node. */
-interface Said {
+interface Report {
   readonly state: Line["state"]
   readonly at_ms: number
   /** The number of consecutive failures. */
   readonly failures: number
 }
-const nothing: Said = { state: "needed", at_ms: Infinity, failures: 0 }
-
-/** Lease renewals serve as clock ticks. */
-export const heardByInTime = [...heardByAccount, "nodes.", "pods.", "poddisruptionbudgets.", "leases.updated",
-  "nodeGroup.", "idleNode.", "cloudManager.led", "process.started", "process.crashed", "process.stopped"]
+const nothing: Report = { state: "needed", at_ms: Infinity, failures: 0 }
 
 class Rounds {
   readonly #history: History
-  readonly #account = new Account()
+  readonly #account: Account
   readonly #places: Places
-  readonly #said = new Map<string, Said>()
-  #leader: string | undefined
-  #led_ms = 0
-  #ordered_ms = -Infinity
+  readonly #reports = new Map<string, Report>()
+  #leader: Leader | undefined
+  #scaledUp_ms = -Infinity
   #changed_ms = 0
-  #judged_ms = 0
+  #checked_ms = 0
 
   constructor(history: History) {
     this.#history = history
+    this.#account = history.part(Account)
     this.#places = new Places(history)
   }
 
-  readonly line = (line: Line): string | number | undefined => {
-    this.#account.hear(line)
+  readonly line = (line: Line): Said => {
     if (this.#account.cloud === undefined) return undefined
+    const { at_ms } = line
+    const { calm, processes } = this.#history
+    const leader = processes.leaderOf("cloud-controller-manager")
+    if (leader !== this.#leader) {
+      this.#leader = leader
+      this.#changed_ms = at_ms
+      this.#reports.clear()
+    }
     this.#places.hear(line)
     if (committed(line, "leases") === undefined) return void this.#note(line)
-    const { at_ms } = line
-    const { calm } = this.#history
-    const isCalm = calm.doClocksAgree && (calm.isUntouched || calm.wasWellFor(caughtUp_ms + rounds_ms, at_ms))
-    const isQuiet = at_ms - Math.max(this.#changed_ms, this.#judged_ms) >= rounds_ms
-    if (this.#leader === undefined || !isCalm) return undefined
-    const emptied = [...this.#said].find(([, { state }]) => state === "draining")
-    if (emptied !== undefined) return this.#ofDrain(emptied[0], emptied[1].at_ms, at_ms)
-    if (!isQuiet) return undefined
-    this.#judged_ms = at_ms
+    const draining = [...this.#reports].find(([, { state }]) => state === "draining")
+    const quietSince_ms = Math.max(draining === undefined ? this.#changed_ms : 0, this.#checked_ms)
+    if (leader === undefined || at_ms - quietSince_ms < rounds_ms) return undefined
+    this.#checked_ms = at_ms
+    if (!calm.doClocksAgree) return clockSkew
+    if (!calm.isUntouched && !calm.wasWellFor(caughtUp_ms + rounds_ms, at_ms)) return recentFault
     const { groups } = this.#account.cloud
-    const undone = groups.flatMap((group) => this.#ofGroup(group, at_ms) ?? this.#ofNodes(group, at_ms) ?? [])[0]
-      ?? (groups.every((group) => this.#isWhole(group)) ? this.#ofPods() : undefined)
-    return undone === undefined ? kept : `${this.#leader} left work undone after three iterations: ${undone}`
+    const undone = draining !== undefined ? this.#ofDrain(draining[0], draining[1].at_ms, at_ms)
+      : groups.flatMap((group) => this.#ofGroup(group, at_ms) ?? this.#ofNodes(group, at_ms) ?? [])[0]
+        ?? (groups.every((group) => this.#isComplete(group)) ? this.#ofPods() : undefined)
+    return undone === undefined ? kept : `${leader.actor} left work undone after three iterations: ${undone}`
   }
 
   #note({ actor, at_ms, entity, event, state }: Line): void {
     // Marking a Node as needed or unneeded does not change the cluster.
     if (event.type !== "idleNode.seen" && event.type !== "idleNode.needed") this.#changed_ms = at_ms
-    if (event.type === "cloudManager.led") {
-      this.#leader = actor
-      this.#led_ms = at_ms
-      this.#said.clear()
-    } else if ("process" in event && event.process === this.#leader) this.#leader = undefined
-    if (event.type === "nodeGroup.asked") this.#ordered_ms = at_ms
-    if (actor !== this.#leader || !/^(nodeGroup|idleNode)\./.test(event.type)) return
+    if (event.type === "nodeGroup.asked") this.#scaledUp_ms = at_ms
+    if (actor !== this.#leader?.actor || !/^(nodeGroup|idleNode)\./.test(event.type)) return
     const failures = event.type === "nodeGroup.completed" ? 0
-      : (this.#said.get(entity)?.failures ?? 0) + Number(event.type === "nodeGroup.failed")
-    this.#said.set(entity, { state, at_ms, failures })
+      : (this.#reports.get(entity)?.failures ?? 0) + Number(event.type === "nodeGroup.failed")
+    this.#reports.set(entity, { state, at_ms, failures })
   }
 
   /** The latest time by which the autoscaler must have marked a removable Node as unneeded. */
   get #known_ms(): number {
     const { isUntouched, wellSince_ms = 0 } = this.#history.calm
-    return rounds_ms + Math.max(this.#changed_ms, this.#ordered_ms + limits.delayAfterAdd_ms,
+    return rounds_ms + Math.max(this.#changed_ms, this.#scaledUp_ms + limits.delayAfterAdd_ms,
       isUntouched ? 0 : wellSince_ms + caughtUp_ms)
   }
   #machinesOf({ name }: Group) {
-    return [...this.#account.machines.values()].filter(({ group }) => group === name)
+    return this.#account.machines.filter(({ group }) => group === name)
   }
-  /** True if all the group's machines are running and have an initialized Node. */
-  #isWhole(group: Group): boolean {
-    const machines = this.#machinesOf(group)
-    return machines.length === this.#account.sizeOf(group.name) && machines.every(({ name, state }) => {
-      const node = this.#history.now.nodes.named(name)
-      return state === "running" && node !== undefined && !isUninitialised(node)
-    })
+  #isComplete(group: Group): boolean {
+    return isComplete(this.#account, group.name, this.#history.now.nodes.all())
+      && this.#machinesOf(group).every(({ state }) => state === "running")
   }
   #hasSpare({ name, size_min }: Group): boolean {
     return this.#account.sizeOf(name) > size_min
@@ -123,38 +119,40 @@ class Rounds {
     const mayWait = at_ms - this.#changed_ms < rounds_ms
       || now.pods.by("node", name).some((pod) => !isOver(pod) && pod.metadata.deletionTimestamp !== undefined)
     return past_ms <= drain_ms - (mayWait ? 0 : limits.grace_ms_max) + lastEviction_ms + rounds_ms ? undefined
-      : `${this.#leader} has been draining ${name} since ${since_ms} ms without finishing`
+      : `${name} has been draining since ${since_ms} ms without finishing`
   }
 
   #ofGroup(group: Group, at_ms: number): string | undefined {
     const { calm, now } = this.#history
-    const { at_ms: since_ms, failures, state } = this.#said.get(group.name) ?? nothing
+    const { at_ms: since_ms, failures, state } = this.#reports.get(group.name) ?? nothing
     const longest_ms = Math.min(limits.backoff_ms * 2 ** (failures - 1), limits.backoff_ms_max)
     if (state === "backedOff" && at_ms - since_ms > longest_ms + rounds_ms) {
       return `${group.name} has been backed off since ${since_ms} ms, after ${failures} failures`
     }
-    if (state === "growing" && (this.#isWhole(group) || at_ms - since_ms > limits.provision_ms_max + rounds_ms)) {
+    if (state === "growing" && (this.#isComplete(group) ||
+      at_ms - since_ms > limits.provision_ms_max + rounds_ms)) {
       return `${group.name} is still considered to be scaling up since ${since_ms} ms`
     }
     const lost = !this.#hasSpare(group) ? undefined : this.#machinesOf(group).find((one) => {
       const [last] = now.nodes.history(one.name)
       return one.state === "running" && now.nodes.named(one.name) === undefined
-        && at_ms - Math.max(one.since_ms, last?.at_ms ?? 0, this.#led_ms, calm.wellSince_ms ?? 0) > late_ms
+        && at_ms - Math.max(one.since_ms, last?.at_ms ?? 0, this.#leader!.since_ms, calm.wellSince_ms ?? 0)
+          > late_ms
     })
     return lost === undefined ? undefined : `${lost.name} has had no Node for too long but was not removed`
   }
 
   #ofNodes(group: Group, at_ms: number): string | undefined {
-    for (const { name, state: there } of this.#machinesOf(group)) {
-      const node = there === "running" ? this.#history.now.nodes.named(name) : undefined
+    for (const { name, state: machineState } of this.#machinesOf(group)) {
+      const node = machineState === "running" ? this.#history.now.nodes.named(name) : undefined
       if (node === undefined) continue
-      if (isClosed(node)) return `${name} has the to-be-deleted taint but is not being drained`
-      const { at_ms: since_ms, state } = this.#said.get(name) ?? nothing
+      if (isToBeDeleted(node)) return `${name} has the to-be-deleted taint but is not being drained`
+      const { at_ms: since_ms, state } = this.#reports.get(name) ?? nothing
       const own = this.#podsOn(node)
       if (state === "idle" && own.some((pod) => controllerOf(pod) === undefined)) {
         return `${name} is considered unneeded, but has a pod without a controller`
       }
-      if (!this.#hasSpare(group) || at_ms - this.#ordered_ms < limits.delayAfterAdd_ms + rounds_ms
+      if (!this.#hasSpare(group) || at_ms - this.#scaledUp_ms < limits.delayAfterAdd_ms + rounds_ms
         || !this.#couldGo(node, own)) continue
       const past_ms = at_ms - Math.min(since_ms, this.#known_ms)
       if (state !== "idle" || past_ms > limits.unneeded_ms + rounds_ms) {
@@ -170,9 +168,7 @@ class Rounds {
   #couldGo(node: Node, own: ReadonlyArray<Pod>): boolean {
     const { now } = this.#history
     const pods = now.pods.all()
-    const isKept = (pod: Pod): boolean => now.poddisruptionbudgets.all().some(({ metadata, spec, status }) =>
-      status.disruptionsAllowed === 0 && metadata.namespace === pod.metadata.namespace
-        && matchesSelector(spec.selector, pod))
+    const isKept = (pod: Pod): boolean => now.poddisruptionbudgets.all().some((budget) => blocks(budget, pod))
     const takesAll = (other: Node): boolean => {
       const used = usedOn(other, pods)
       return other !== node && isReady(other) && own.every((pod) => {
@@ -192,10 +188,14 @@ class Rounds {
     if (!pods.every((pod) => isPlain(pod) && pod.status.nominatedNodeName === undefined)) return undefined
     const waiting = pods.filter(isWaiting).find((pod) => {
       const group = this.#places.isOnNode(pod) ? undefined : this.#places.groupFor(pod)
-      return group !== undefined && this.#said.get(group.name)?.state !== "backedOff"
+      return group !== undefined && this.#reports.get(group.name)?.state !== "backedOff"
     })
     return waiting === undefined ? undefined : `${waiting.metadata.name} is pending, but no machine was requested`
   }
 }
 
-export const leavesNothingUndone = (history: History) => new Rounds(history).line
+/** Lease renewals serve as clock ticks. */
+export const noPendingWork = always("node-group.no-pending-work",
+  "while the cluster is unchanged, the autoscaler leaves no scale-up or scale-down undone", [],
+  (history) => new Rounds(history).line, ["instance.", "instanceGroup.", "nodes.", "pods.", "poddisruptionbudgets.",
+    "leases.updated", "nodeGroup.", "idleNode."])

@@ -68,5 +68,5 @@ it("a process's pause does not exempt its successor", () => {
   const after = (type: string) => broken(promise,
     [...cloud, requested, ofProcess(2, "process.paused"), ofProcess(100_000, type), asked(3, 101_000)])
   expect(after("process.resumed")).toBeUndefined()
-  expect(after("process.crashed")).toContain("with 1 pending")
+  expect(after("process.started")).toContain("with 1 pending")
 })
