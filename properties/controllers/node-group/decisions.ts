@@ -177,7 +177,7 @@ export const decisions: ReadonlyArray<Property> = [
   always({
     id: "node-group.no-duplicate-scale-up",
     says: "a node group does not scale up for a pod that a pending machine will take",
-    each: "nodeGroup.asked", needs, uses: [Account], check: isNoDuplicate
+    each: "nodeGroup.asked", needs, uses: [Account], check: (event, context) => isNoDuplicate(event, context)
   }),
   always({
     id: "node-group.scale-up-size-correct",

@@ -249,7 +249,7 @@ export const drain: ReadonlyArray<Property> = [
   always("node-group.decisions-justified",
     "the autoscaler backs off a node group, and keeps or removes an unneeded machine, only for a true reason", [],
     endsForAReason, ["nodeGroup.", "idleNode.", "cloudManager.led", "request.sent", "request.answered"]),
-  always({
+  always<"instance.stopping">({
     id: "node-group.unregistered-machine-timeout",
     says: "a machine without a Node is removed only after the registration timeout",
     each: "instance.stopping", needs: ["nodes"], uses: [Account], recalls: drainEvents,

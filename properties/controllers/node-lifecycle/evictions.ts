@@ -75,7 +75,7 @@ export const evictions: ReadonlyArray<Property> = [
     unless: [{ ...nameReused, atMost_ms: inFlight_ms, when: (pod, { at_ms, now: { pods } }) =>
       at_ms - pods.first(pod.metadata.uid)!.at_ms < inFlight_ms
       && hadNamesake(pods.history(keyOf(pod)), pod.metadata.uid) }],
-    check: isDue
+    check: (pod, context) => isDue(pod, context)
   }),
   always({
     id: "node-lifecycle.disruption-condition-before-eviction", invariants: [75],
