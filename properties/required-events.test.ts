@@ -57,10 +57,12 @@ class Asked {
   }
   told(line: Line): Line {
     const { needs } = this
-    return { ...line, get at_ms() {
+    // Only computing with the time counts: the context of every declared property copies it.
+    const valueOf = (): number => {
       needs.add("times")
       return line.at_ms
-    } }
+    }
+    return { ...line, at_ms: { valueOf } as unknown as number }
   }
 }
 
