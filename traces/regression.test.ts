@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { BadRegression, decodeRegression, encodeRegression, Sights } from "#traces/regression.ts"
+import { BadRegression, decodeRegression, encodeRegression, ExpectedEvents } from "#traces/regression.ts"
 import type { Line } from "#model/events.ts"
 
 const regression = {
@@ -37,7 +37,7 @@ describe("the expected events of a regression", () => {
   const line = (type: string, rest: object = {}, actor = "machine/a") =>
     ({ actor, event: { type, ...rest } }) as unknown as Line
   const missing = (...lines: ReadonlyArray<Line>) => {
-    const sights = new Sights(decodeRegression(JSON.stringify(regression), "a.json").reaches)
+    const sights = new ExpectedEvents(decodeRegression(JSON.stringify(regression), "a.json").reaches)
     for (const one of lines) sights.hear(one)
     return sights.missing?.event.type
   }
@@ -55,7 +55,8 @@ describe("the expected events of a regression", () => {
     expect(missing(started, line("process.crashed", {}, "machine/b"))).toBe("process.crashed")
   })
   it("match an object by the named fields, at any depth", () => {
-    const sights = new Sights([{ actor: "machine", event: { type: "process.started", one: { deep: { size: 5 } } } }])
+    const sights = new ExpectedEvents([{ actor: "machine", event: { type: "process.started",
+      one: { deep: { size: 5 } } } }])
     sights.hear(line("process.started", { one: { deep: { size: 4 } } }))
     expect(sights.missing).toBeDefined()
     sights.hear(line("process.started", { one: { deep: { size: 5, other: 1 }, more: [] } }))

@@ -17,12 +17,12 @@ export const regressionFormat = 2
  * A pattern for an event: its actor or component, its subject, and some of its fields. Everything that it names must be
  * equal, with stable names (names.ts) in place of generated values.
  */
-const Sight = Schema.Struct({
+const ExpectedEvent = Schema.Struct({
   actor: Schema.String,
   of: Schema.optionalKey(Schema.String),
   event: Schema.StructWithRest(Schema.Struct({ type: Schema.String }), [Schema.Record(Schema.String, Schema.Unknown)])
 })
-export type Sight = typeof Sight.Type
+export type ExpectedEvent = typeof ExpectedEvent.Type
 
 const broke = Header.fields.broke.schema.fields
 export const Regression = Schema.Struct({
@@ -43,7 +43,7 @@ export const Regression = Schema.Struct({
    */
   aim: Schema.optionalKey(Schema.Literal("hint")),
   /** The events that the run must have, in this order and with any others between them. */
-  reaches: Schema.Array(Sight),
+  reaches: Schema.Array(ExpectedEvent),
   input: Schema.Unknown
 }).check(Schema.makeFilter(({ bug, plimsoll, reaches }) => plimsoll === "regression"
   ? bug === undefined && reaches.length > 0 ? undefined : "a regression needs events in \"reaches\", and no bug"
@@ -93,12 +93,12 @@ const has = (said: unknown, named: unknown): boolean => isRecord(said) && isReco
   : JSON.stringify(said) === JSON.stringify(named)
 
 /** Receives the events of a run. Afterwards `missing` is the first expected event that did not occur, if any. */
-export class Sights {
-  readonly #expected: ReadonlyArray<Sight>
+export class ExpectedEvents {
+  readonly #expected: ReadonlyArray<ExpectedEvent>
   readonly #names = new Names()
   #seen = 0
 
-  constructor(expected: ReadonlyArray<Sight>) {
+  constructor(expected: ReadonlyArray<ExpectedEvent>) {
     this.#expected = expected
   }
   hear(line: Line): void {
@@ -106,11 +106,11 @@ export class Sights {
     const next = this.#expected[this.#seen]
     if (next !== undefined && this.#isSeen(next, line)) this.#seen++
   }
-  get missing(): Sight | undefined {
+  get missing(): ExpectedEvent | undefined {
     return this.#expected[this.#seen]
   }
 
-  #isSeen({ actor, event, of }: Sight, line: Line): boolean {
+  #isSeen({ actor, event, of }: ExpectedEvent, line: Line): boolean {
     if (event.type !== line.event.type) return false
     if (actor !== line.actor && !line.actor.startsWith(`${actor}/`)) return false
     if (of !== undefined && of !== this.#names.about(line)) return false

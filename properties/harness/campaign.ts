@@ -8,9 +8,9 @@
  * runs and progress go to callbacks, and the summary is data.
  */
 import { setImmediate } from "node:timers/promises"
-import { drawVariation, nth, type Options as DrawOptions } from "#properties/harness/generators.ts"
+import { generateVariation, nth, type Options as DrawOptions } from "#properties/harness/generators.ts"
 import type { Example } from "#properties/harness/generators/corpus.ts"
-import { onlyAbout, type Subject } from "#properties/harness/generators/focus-areas.ts"
+import { onlyAbout, type FocusArea } from "#properties/harness/generators/focus-areas.ts"
 import { Feedback, type Weights } from "#properties/harness/generators/swarm.ts"
 import { Run, type Broken, type Options } from "#properties/harness/run.ts"
 import { runInput } from "#properties/harness/campaign/arbitrary.ts"
@@ -39,7 +39,7 @@ export interface CampaignOptions extends Options {
   readonly selfCheck?: boolean
   readonly draw?: Omit<DrawOptions, "weights">
   /** The focus area of all generated runs. */
-  readonly about?: Subject
+  readonly about?: FocusArea
   /** The number of consecutive runs that are generated with the same weights. */
   readonly epoch_runs?: number
   /** Inputs to run instead of generated ones, such as a recorded workload. */
@@ -64,9 +64,9 @@ export interface Progress {
 }
 
 /** One variation follows every this many generated runs. The number is odd, so that two workers share them. */
-const variedEach = 19 // ASSUMED: about one run in twenty.
+const variationEvery = 19 // ASSUMED: about one run in twenty.
 const epoch_runs = 25 // ASSUMED: the feedback remembers about two hundred.
-const breath_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
+const yieldEvery_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
 
 const overtime_ms = 30_000 // ASSUMED: a run takes about a second, except for recorded workloads.
 
@@ -75,10 +75,10 @@ export const plannedRuns = (
   { every, first }: Required<Pick<CampaignOptions, "every" | "first">>, runs: number, corpus: number
 ): number => {
   const share = (of: number): number => Math.max(0, Math.ceil((of - first) / every))
-  // Which of the worker's runs a variation follows repeats after `variedEach` of them.
-  const variations = Array.from({ length: corpus === 0 ? 0 : variedEach }, (_, count) => count)
-    .filter((count) => (first + count * every + 1) % variedEach === 0)
-    .reduce((sum, count) => sum + Math.max(0, Math.ceil((share(runs) - count) / variedEach)), 0)
+  // Which of the worker's runs a variation follows repeats after `variationEvery` of them.
+  const variations = Array.from({ length: corpus === 0 ? 0 : variationEvery }, (_, count) => count)
+    .filter((count) => (first + count * every + 1) % variationEvery === 0)
+    .reduce((sum, count) => sum + Math.max(0, Math.ceil((share(runs) - count) / variationEvery)), 0)
   return share(runs) + share(corpus) + variations
 }
 
@@ -122,11 +122,11 @@ class Campaign {
         nth(runInput({ ...this.#options.draw, weights: this.#weights }), this.#options.seed, index)
       if (!await this.#one(input, { kind: "numbered", run: index }, this.#options)) break
       this.#learn(input)
-      const place = (index + 1) / variedEach - 1
+      const place = (index + 1) / variationEvery - 1
       const near = known.length === 0 || !Number.isInteger(place) ? undefined : known[place % known.length]!
       if (near === undefined || !this.#goesOn(0)) continue
       const variation = Math.floor(place / known.length)
-      await this.#one(drawVariation(this.#options.seed, near, variation),
+      await this.#one(generateVariation(this.#options.seed, near, variation),
         { kind: "variation", run: index + 1, example: `${near.name}, variation ${variation + 1}` },
         this.#options.examples!.options)
     }
@@ -148,7 +148,7 @@ class Campaign {
     const began_ms = performance.now()
     const run = new Run(input, options)
     while (run.step()) {
-      if (performance.now() - this.#breathed_ms < breath_ms) continue
+      if (performance.now() - this.#breathed_ms < yieldEvery_ms) continue
       const why = await this.#breathe(run)
       if (which.run > (this.#options.lastRun?.() ?? Infinity)) return false
       if (why === undefined) continue

@@ -4,7 +4,9 @@ import { drawRun } from "#properties/harness/generators.ts"
 import { faultKinds } from "#properties/harness/generators/faults.ts"
 import { Feedback, features } from "#properties/harness/generators/swarm.ts"
 import { machineOf } from "#properties/faults.ts"
-import { frozenAfter, legal, survivable, survivableCore } from "#properties/harness/generators/fault-constraints.ts"
+import {
+  frozenAfter, validFaults, survivable, survivableCore
+} from "#properties/harness/generators/fault-constraints.ts"
 import { controlPlane, decodeRunInput, RunInput } from "#properties/harness/generators/run-input.ts"
 import { operationKinds } from "#properties/harness/generators/operations/table.ts"
 
@@ -44,7 +46,7 @@ describe("arbitraries", () => {
 
   it("generates valid faults whose targets exist", () => {
     for (const { faults, topology } of runs) {
-      expect(legal(faults, topology)).toEqual(faults)
+      expect(validFaults(faults, topology)).toEqual(faults)
       const carriers = controlPlane(topology).slice(0, topology.etcds)
       const lost = new Set(faults.flatMap((fault) => fault.type === "disk.lose" ? [fault.machine] : []))
       const left = carriers.filter((machine) => !lost.has(machine))

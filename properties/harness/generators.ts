@@ -10,17 +10,17 @@ import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import { Chance } from "#impl/sim/draws.ts"
-import { blindSpots, deafNodes } from "#properties/harness/generators/watch-delay-scenarios.ts"
+import { watchDelays, deafNodes } from "#properties/harness/generators/watch-delay-scenarios.ts"
 import { single } from "#properties/harness/generators/faults.ts"
 import { targetsOf } from "#properties/harness/generators/faults/kind.ts"
 import { defined, id, logUniform } from "#properties/harness/generators/numbers.ts"
 import { operations } from "#properties/harness/generators/operations.ts"
 import { moment, placed } from "#properties/harness/generators/fault-timing.ts"
-import { cutOffAtSeldom, halfDone, scenario } from "#properties/harness/generators/scenarios.ts"
+import { interruptedAtRareEvent, halfDone, scenario } from "#properties/harness/generators/scenarios.ts"
 import { about } from "#properties/harness/generators/focus-areas.ts"
 import { features, swarm, type Weights } from "#properties/harness/generators/swarm.ts"
 import { variation } from "#properties/harness/generators/variations.ts"
-import { legal, survivable } from "#properties/harness/generators/fault-constraints.ts"
+import { validFaults, survivable } from "#properties/harness/generators/fault-constraints.ts"
 import type { Example } from "#properties/harness/generators/corpus.ts"
 import type { RunInput, Swarm, Topology, Worker } from "#properties/harness/generators/run-input.ts"
 
@@ -104,14 +104,14 @@ export interface Options {
 }
 
 const halfDone_max = 3
-const calmStart_ms = 20_000 // ASSUMED: the time to elect leaders and start the first pods.
+const faultFreeStart_ms = 20_000 // ASSUMED: the time to elect leaders and start the first pods.
 const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safety_ms: number, most: number) => {
   const none: fc.Arbitrary<ReadonlyArray<Fault>> = fc.constant([])
   if (!on.has("run:faults")) return none
   const targets = targetsOf(drawn, on)
   const alone = single(targets, on)
   const together = scenario(targets, on)
-  const placing = { operationTimes: times, calm_ms: on.has("run:calmStart") ? calmStart_ms : 0, safety_ms,
+  const placing = { operationTimes: times, calm_ms: on.has("run:calmStart") ? faultFreeStart_ms : 0, safety_ms,
     moments: on.has("run:moments") ? moment(targets) : fc.constant(undefined) }
   const fromTheBeginning = { ...placing, calm_ms: 0, minLength: 1, maxLength: 1, waits: true }
   return fc.tuple(
@@ -121,12 +121,12 @@ const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safe
     on.has("run:halfDone")
       ? placed({ ...placing, group: halfDone(targets), maxLength: Math.min(most, halfDone_max) }) : none,
     on.has("run:cutOff")
-      ? placed({ ...placing, group: cutOffAtSeldom(), minLength: 1, maxLength: 1, waits: true }) : none,
+      ? placed({ ...placing, group: interruptedAtRareEvent(), minLength: 1, maxLength: 1, waits: true }) : none,
     on.has("run:blindSpots")
-      ? placed({ ...fromTheBeginning, group: blindSpots(on, targets) }) : none,
+      ? placed({ ...fromTheBeginning, group: watchDelays(on, targets) }) : none,
     takesVolumes(on) ? placed({ ...fromTheBeginning, group: deafNodes }) : none
   ).map((all) => {
-    const lawful = legal(all.flat().sort((a, b) => a.at_ms - b.at_ms), drawn)
+    const lawful = validFaults(all.flat().sort((a, b) => a.at_ms - b.at_ms), drawn)
     return on.has("run:blackouts") ? lawful : survivable(lawful, drawn)
   })
 }
@@ -167,11 +167,11 @@ const varied = (on: Swarm, known: RunInput): fc.Arbitrary<RunInput> => variation
 const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.map(({ at_ms }) => at_ms)
 
 /** Has no shrinker; campaign/arbitrary.ts adds one. */
-export const drawnInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
+export const generatedInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
   swarm(options.weights).chain((on) => fresh(on, options))
 
 /** Faults of every kind for a run whose operations are given, such as a recorded workload. */
-export const drawFaults = (
+export const generateFaults = (
   seed: number, topology: Topology, operationTimes: ReadonlyArray<number>, safety_ms: number, most: number
 ): ReadonlyArray<Fault> =>
   fc.sample(fc.noBias(faultsOf(new Set(features.keys()), topology, operationTimes, safety_ms, most)),
@@ -183,10 +183,10 @@ export const nth = <T>(arbitrary: fc.Arbitrary<T>, seed: number, index: number):
 
 /** Run `index` of a campaign. It depends only on the seed, the index and the feedback weights. */
 export const drawRun = (seed: number, index: number, options: Options = {}): RunInput =>
-  nth(drawnInput(options), seed, index)
+  nth(generatedInput(options), seed, index)
 
 /** The nth variation of a corpus entry. It does not depend on other entries or on feedback. */
-export const drawVariation = (seed: number, { input, name }: Example, nth: number): RunInput =>
+export const generateVariation = (seed: number, { input, name }: Example, nth: number): RunInput =>
   fc.sample(fc.noBias(swarm().chain((on) => varied(on, input))), {
     seed: new Chance(seed).stream("campaign/variation", `${name} ${nth}`).next() | 0, numRuns: 1
   })[0]!

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { render, search } from "#properties/harness/search.ts"
-import { plainSearch } from "#properties/testing/xstate-search.ts"
+import { xstateSearch } from "#properties/testing/xstate-search.ts"
 import { leases, lock } from "#properties/testing/scopes.ts"
 
 const verdictOf = (report: ReturnType<typeof search>, start: string) =>
@@ -15,7 +15,7 @@ describe("the tabulated search agrees with XState's", () => {
     ["time", leases(["a", "b", "c"])]
   ])("%s", (_name, scope) => {
     const { states, transitions, cut } = search({ ...scope, always: {} })
-    expect({ states, transitions, cut }).toEqual(plainSearch(scope))
+    expect({ states, transitions, cut }).toEqual(xstateSearch(scope))
   })
 })
 

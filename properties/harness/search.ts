@@ -6,7 +6,7 @@ import type { At, Scope, View } from "#model/cluster/scope.ts"
 import { Batch } from "#properties/harness/search/batch.ts"
 import { GraphBuilder } from "#properties/harness/search/graph.ts"
 import { findUnfulfilled, type Lasso } from "#properties/harness/search/liveness.ts"
-import { makePool, type Pool, repacked } from "#properties/harness/search/state-set.ts"
+import { makeStateSet, type StateSet, repacked } from "#properties/harness/search/state-set.ts"
 import { Successors, Widen } from "#properties/harness/search/successors.ts"
 import { brief } from "#properties/harness/search/format-event.ts"
 
@@ -61,7 +61,7 @@ class Search {
   readonly #scope: Scope
   readonly #states_max: number
   readonly #successors: Successors
-  #pool: Pool
+  #pool: StateSet
   #batch: Batch
   #transitions = 0
   #cut = 0
@@ -88,7 +88,7 @@ class Search {
     this.#promises = Object.values(scope.leadsTo ?? {}).flatMap(({ from, to }) => [ask(from), ask(to)])
     this.#successors = new Successors(scope, questions)
     this.#graph = this.#promises.length === 0 ? undefined : new GraphBuilder()
-    this.#pool = makePool(this.#successors.layout, this.#graph !== undefined)
+    this.#pool = makeStateSet(this.#successors.layout, this.#graph !== undefined)
     this.#batch = new Batch(this.#successors.layout.words)
   }
 

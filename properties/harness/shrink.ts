@@ -11,7 +11,7 @@
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { simplerFault, within } from "#properties/harness/generators/faults.ts"
-import { legal } from "#properties/harness/generators/fault-constraints.ts"
+import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import { sizeOf, type RunInput, type Topology } from "#properties/harness/generators/run-input.ts"
 import { simplerOperation } from "#properties/harness/generators/operations/table.ts"
 
@@ -29,7 +29,7 @@ export type Test = (input: RunInput) => Failure | undefined
  */
 export type Outcome = Failure | "failed" | undefined
 /** Yields candidates and receives their outcomes, until it has no more. */
-type Asking<Result> = Generator<RunInput, Result, Outcome>
+type Candidates<Result> = Generator<RunInput, Result, Outcome>
 
 export interface Shrunk {
   readonly input: RunInput
@@ -80,7 +80,7 @@ export class Shrinker {
   }
 
   /** `first`: the outcome of the original input. */
-  *candidates(first: Outcome): Asking<void> {
+  *candidates(first: Outcome): Candidates<void> {
     const cut = settled(this.best, first)
     if (this.#isKnown) yield* this.accepts(cut)
     for (let before = ""; before !== JSON.stringify(this.best);) {
@@ -107,7 +107,7 @@ export class Shrinker {
   }
 
   /** Yields the candidate, and keeps it if it fails in the same way. */
-  *accepts(candidate: RunInput): Asking<boolean> {
+  *accepts(candidate: RunInput): Candidates<boolean> {
     const text = JSON.stringify(candidate)
     if (this.#tried.has(text)) return false
     this.#tried.add(text)
@@ -122,7 +122,7 @@ export class Shrinker {
 
   /** Removes chunks of an array, from halves down to single elements, starting at the end. */
   *without<T>(get: (input: RunInput) => ReadonlyArray<T>,
-    set: (input: RunInput, values: ReadonlyArray<T>) => RunInput): Asking<void> {
+    set: (input: RunInput, values: ReadonlyArray<T>) => RunInput): Candidates<void> {
     let chunk = get(this.best).length
     while (chunk >= 1) {
       let end = get(this.best).length
@@ -139,7 +139,7 @@ export class Shrinker {
 
   /** Removes pairs, because one element may only undo another. It is quadratic, so it applies to short arrays only. */
   *withoutPairs<T>(get: (input: RunInput) => ReadonlyArray<T>,
-    set: (input: RunInput, values: ReadonlyArray<T>) => RunInput): Asking<void> {
+    set: (input: RunInput, values: ReadonlyArray<T>) => RunInput): Candidates<void> {
     for (let i = get(this.best).length - 1; i > 0 && get(this.best).length <= pairs_max; i--) {
       for (let j = i - 1; j >= 0; j--) {
         const values = get(this.best)
@@ -152,7 +152,7 @@ export class Shrinker {
    * Retries removals with the original run's length. An element that only makes a safety violation come sooner cannot
    * be removed from a run that ends at the violation.
    */
-  *withMoreTime(): Asking<void> {
+  *withMoreTime(): Candidates<void> {
     const { best } = this
     if (!this.#isKnown || sizeOf(best) > small || best.core_ms + best.healed_ms > 0) return
     const longer = { ...best, safety_ms: this.#whole_ms }
@@ -168,7 +168,7 @@ export class Shrinker {
   /**
    * Retries removals with other seeds. If the failure depends on a race, every removal shifts the timing and hides it.
    */
-  *withOtherChances(): Asking<void> {
+  *withOtherChances(): Candidates<void> {
     const { best } = this
     const size = sizeOf(best)
     if (size <= small) return
@@ -183,7 +183,7 @@ export class Shrinker {
   *simpler<T>(
     get: (input: RunInput) => ReadonlyArray<T>, set: (input: RunInput, values: ReadonlyArray<T>) => RunInput,
     forms: (value: T) => ReadonlyArray<T>
-  ): Asking<void> {
+  ): Candidates<void> {
     for (let i = 0; i < get(this.best).length; i++) {
       for (let again = true; again;) {
         again = false
@@ -224,7 +224,7 @@ const cutAt = (input: RunInput, at_ms: number, more_ms: number): RunInput => {
 }
 
 const withFaults = (input: RunInput, faults: ReadonlyArray<Fault>): RunInput =>
-  ({ ...input, faults: legal(faults, input.topology) })
+  ({ ...input, faults: validFaults(faults, input.topology) })
 const withOperations = (input: RunInput, operations: ReadonlyArray<Operation>): RunInput => ({ ...input, operations })
 
 /** Applies a smaller topology, and drops the faults and operations whose machines no longer exist. */
@@ -233,14 +233,14 @@ const withTopology = (input: RunInput, topology: Topology): RunInput => {
   const kept = new Set([...names, ...Array.from({ length: 9 }, (_, i) => `cp-${i}`)])
   const narrowed = input.faults.map((fault) => within(fault, kept))
   return {
-    ...input, topology, faults: legal(narrowed, topology),
+    ...input, topology, faults: validFaults(narrowed, topology),
     operations: input.operations.filter((operation) => !("node" in operation) || names.has(operation.node))
   }
 }
 
 const counts = ["controllerManagers", "schedulers", "apiServers", "etcds"] as const
 
-function* shrinkTopology(shrinker: Shrinker): Asking<void> {
+function* shrinkTopology(shrinker: Shrinker): Candidates<void> {
   yield* shrinker.without((input) => input.topology.workers, (input, workers) =>
     workers.length === 0 ? input : withTopology(input, { ...input.topology, workers }))
   const { cloud, ...without } = shrinker.best.topology
@@ -255,7 +255,7 @@ function* shrinkTopology(shrinker: Shrinker): Asking<void> {
 }
 
 /** Shortens the phases. This comes first, because it makes every later candidate cheaper. */
-function* shrinkTime(shrinker: Shrinker): Asking<void> {
+function* shrinkTime(shrinker: Shrinker): Candidates<void> {
   if (shrinker.best.core_ms > 0) yield* shrinker.accepts({ ...shrinker.best, core_ms: 0 })
   for (const part of [0.25, 0.5, 0.75, 0.9]) {
     const safety_ms = Math.ceil(shrinker.best.safety_ms * part)

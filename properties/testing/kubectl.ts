@@ -7,10 +7,10 @@ import { Effect } from "effect"
 import type { Deployment } from "#model/objects/deployment.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import type { Endings } from "#properties/harness/run/end-state.ts"
+import type { EndStateTracker } from "#properties/harness/run/end-state.ts"
 
-export interface Hands {
-  readonly seen: Endings
+export interface Client {
+  readonly seen: EndStateTracker
   /** Sends "PATCH /api/v1/nodes/w1" with a strategic merge patch, or a POST. Returns the status code. */
   readonly ask: (what: string, body: object) => Effect.Effect<number>
   readonly until: (what: string, came: () => boolean) => Effect.Effect<void>
@@ -21,14 +21,14 @@ const revision = "deployment.kubernetes.io/revision"
 const hash = "pod-template-hash"
 
 const deployments = "/apis/apps/v1/namespaces/default/deployments/"
-const deploymentIn = ({ seen }: Hands, name: string): Deployment =>
+const deploymentIn = ({ seen }: Client, name: string): Deployment =>
   seen.of("deployments").find(({ metadata }) => metadata.name === name) as unknown as Deployment
 
 const isRolledOut = ({ metadata, spec, status }: Deployment): boolean =>
   status.observedGeneration === metadata.generation && status.updatedReplicas === spec.replicas
   && status.replicas === spec.replicas && status.availableReplicas === spec.replicas
 
-const undo = (hands: Hands, name: string): Effect.Effect<unknown> => {
+const undo = (hands: Client, name: string): Effect.Effect<unknown> => {
   const { uid } = deploymentIn(hands, name).metadata
   const revisionOf = ({ metadata }: ReplicaSet): number => Number(metadata.annotations?.[revision])
   const sets = (hands.seen.of("replicasets") as unknown as ReadonlyArray<ReplicaSet>)
@@ -39,10 +39,10 @@ const undo = (hands: Hands, name: string): Effect.Effect<unknown> => {
   return hands.ask(`PATCH ${deployments}${name}`, { spec: { template: { metadata: { labels }, spec } } })
 }
 
-const cordon = ({ ask }: Hands, node: string, unschedulable: true | null): Effect.Effect<unknown> =>
+const cordon = ({ ask }: Client, node: string, unschedulable: true | null): Effect.Effect<unknown> =>
   ask(`PATCH /api/v1/nodes/${node}`, { spec: { unschedulable } })
 
-const drain = (hands: Hands, node: string): Effect.Effect<void> => Effect.gen(function*() {
+const drain = (hands: Client, node: string): Effect.Effect<void> => Effect.gen(function*() {
   yield* cordon(hands, node, true)
   const left = () => (hands.seen.of("pods") as unknown as ReadonlyArray<Pod>)
     .filter(({ spec }) => spec.nodeName === node)
@@ -55,7 +55,7 @@ const drain = (hands: Hands, node: string): Effect.Effect<void> => Effect.gen(fu
 })
 
 /** Returns undefined for an unsupported command. */
-export const kubectl = (line: string, hands: Hands): Effect.Effect<unknown> | undefined => {
+export const kubectl = (line: string, hands: Client): Effect.Effect<unknown> | undefined => {
   const [, verb = "", ...rest] = line.split(" ")
   const name = rest.find((word) => word.startsWith("deploy/"))?.slice("deploy/".length) ?? ""
   switch (`${verb} ${name === "" ? "" : rest[0]}`.trim()) {

@@ -11,14 +11,14 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { isResource } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
-import { askingOf } from "#properties/harness/fidelity/request.ts"
-import { conditionOf, type Ending, Endings, type Stored } from "#properties/harness/run/end-state.ts"
+import { translate } from "#properties/harness/fidelity/request.ts"
+import { conditionOf, type EndState, EndStateTracker, type Stored } from "#properties/harness/run/end-state.ts"
 import { kubectl } from "#properties/testing/kubectl.ts"
 import type { Step } from "#properties/testing/recordings.ts"
 import { groupBy } from "#properties/group-by.ts"
 
-export interface Retold {
-  readonly ending: Ending
+export interface Rerun {
+  readonly ending: EndState
   /** The differences on the way: another response, or a condition that never held. */
   readonly surprises: ReadonlyArray<string>
   /** The unsupported step at which the rerun stopped, if any. */
@@ -57,11 +57,11 @@ const processes: Readonly<Record<string, ReadonlyArray<string>>> = {
 const leader = "kcm0"
 const machineOf = (process: string): string => process.replace(/^kubelet\//, "").replace(/^[a-z-]+\//, "cp-")
 
-const look_ms = 50 // ASSUMED
+const poll_ms = 50 // ASSUMED
 const longest_ms = 180_000 // ASSUMED: enough for a node to be marked Unknown and its pods to be replaced.
 const settled_ms = 20_000 // ASSUMED: enough for grace periods to end and statuses to be written.
 
-type Came = (seen: Endings) => boolean
+type Came = (seen: EndStateTracker) => boolean
 /** Whether `count` pods are running, in total or of one workload. */
 const runs = (count: number): Came => (seen) => {
   const running = seen.of("pods").filter((pod) =>
@@ -81,20 +81,20 @@ const cameAbout = (what: string): Came | undefined => {
 const isUp: Came = (seen) => seen.of("serviceaccounts").some(({ metadata }) => metadata.namespace === "default")
   && seen.of("nodes").filter((node) => conditionOf(node).includes("Ready")).length === workers.length
 
-class Teller {
+class Player {
   readonly surprises: Array<string> = []
   lacks: string | undefined
   isOver = false
   readonly #process: Process["Service"]
   readonly #transport: Transport
-  readonly #seen: Endings
+  readonly #seen: EndStateTracker
   readonly #world: World
   /** The controller manager that leads, or led last. */
   readonly #leads: () => string
   #id = 0
 
   constructor(
-    process: Process["Service"], network: Network["Service"], seen: Endings, world: World, leads: () => string
+    process: Process["Service"], network: Network["Service"], seen: EndStateTracker, world: World, leads: () => string
   ) {
     this.#leads = leads
     this.#process = process
@@ -139,7 +139,7 @@ class Teller {
           this.surprises.push(`it never came about that ${what}`)
           return
         }
-        yield* Effect.sleep(look_ms)
+        yield* Effect.sleep(poll_ms)
       }
     })
   }
@@ -162,7 +162,7 @@ class Teller {
   /** Returns the status code. */
   #call(what: string, code: number, body: string | undefined): Effect.Effect<number> {
     const [method = "", path = ""] = what.split(" ")
-    const asking = askingOf({ method, path: this.#named(path), code,
+    const asking = translate({ method, path: this.#named(path), code,
       type: method === "PATCH" ? "application/strategic-merge-patch+json" : "",
       body: body === undefined ? undefined : playable(body),
       at_ms: 0, why: "", accept: "", warning: "", by: "", answer: undefined })
@@ -204,8 +204,8 @@ const codeOf = (answer: Answer): number => answer.type === "object" ? answer.cod
   : answer.type === "status" ? answer.status.code ?? 200 : answer.type === "list" ? 200 : 500
 
 /** `listen` receives every event of the run. */
-export const retell = (steps: ReadonlyArray<Step>, listen: (line: Line) => void): Retold => {
-  const seen = new Endings()
+export const rerun = (steps: ReadonlyArray<Step>, listen: (line: Line) => void): Rerun => {
+  const seen = new EndStateTracker()
   let lead = ""
   const late = steps.flatMap((step) => comes(step) ?? [])
   const { world } = build({
@@ -218,10 +218,10 @@ export const retell = (steps: ReadonlyArray<Step>, listen: (line: Line) => void)
       controllerManagers: steps.some(({ what }) => what.includes("kcm1")) ? 2 : 1,
       workers: [...workers, ...late].map((name) => ({ name, zone: "z1", capacity })) }
   })
-  let teller: Teller | undefined
+  let teller: Player | undefined
   world.addMachine({ name: "user", role: "outside", capacity: {}, labels: {} })
   world.addProcess({ name: "user/0", machine: "user", program: Effect.gen(function*() {
-    teller = new Teller(yield* Process, yield* Network, seen, world, () => lead)
+    teller = new Player(yield* Process, yield* Network, seen, world, () => lead)
     yield* teller.tell(steps)
     teller.isOver = true
     return yield* Effect.never
@@ -239,8 +239,8 @@ export const retell = (steps: ReadonlyArray<Step>, listen: (line: Line) => void)
 }
 
 /** The end state of the recorded scenario, without the objects that existed before it. */
-export const endingOf = (lines: ReadonlyArray<Line>, began_ms: number): Ending => {
-  const seen = new Endings()
+export const endStateOf = (lines: ReadonlyArray<Line>, began_ms: number): EndState => {
+  const seen = new EndStateTracker()
   let hasBegun = false
   for (const line of lines) {
     if (!hasBegun && line.at_ms > began_ms) {
@@ -254,5 +254,5 @@ export const endingOf = (lines: ReadonlyArray<Line>, began_ms: number): Ending =
 }
 
 /** The steps between BEGINS and ENDS. */
-export const storyOf = (steps: ReadonlyArray<Step>): ReadonlyArray<Step> =>
+export const scenarioOf = (steps: ReadonlyArray<Step>): ReadonlyArray<Step> =>
   steps.slice(steps.findIndex(({ type }) => type === "BEGINS"), steps.findIndex(({ type }) => type === "ENDS") + 1)

@@ -15,7 +15,7 @@ interface State {
 /** "refused": a chart rejects the step. "cut": the step exceeds a bound. */
 type Outcome = State | "refused" | "cut"
 
-export const plainSearch = (scope: Scope): { states: number; transitions: number; cut: number } => {
+export const xstateSearch = (scope: Scope): { states: number; transitions: number; cut: number } => {
   const first = initial(scope)
   const seen = new Set([keyOfState(first)])
   const queue = [first]

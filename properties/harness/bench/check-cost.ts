@@ -15,7 +15,7 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 const rounds = 5
 const named = 10
 
-const heardBy = (properties: ReadonlyArray<Property>, batches: ReadonlyArray<ReadonlyArray<Line>>) => (): void => {
+const checkedBy = (properties: ReadonlyArray<Property>, batches: ReadonlyArray<ReadonlyArray<Line>>) => (): void => {
   const monitors = new Monitors(properties)
   for (const lines of batches) monitors.hear(lines)
 }
@@ -25,7 +25,7 @@ const judged = (batches: ReadonlyArray<ReadonlyArray<Line>>) => (): void => {
   for (const lines of batches) for (const line of lines) conformance.line(line)
 }
 
-export const shares = (input: RunInput): ReadonlyArray<Measured> => {
+export const checkCosts = (input: RunInput): ReadonlyArray<Measured> => {
   const lines: Array<Line> = []
   run(input, { properties: [], record: (line) => void lines.push(line) })
   const batches = Array.from({ length: Math.ceil(lines.length / batch) }, (_, i) =>
@@ -33,14 +33,14 @@ export const shares = (input: RunInput): ReadonlyArray<Measured> => {
   const listeners = [
     { name: "the charts (conformance)", listen: judged(batches) },
     ...Object.entries(byComponent).map(([component, properties]) =>
-      ({ name: `${properties.length} properties of ${component}`, listen: heardBy(properties, batches) }))
+      ({ name: `${properties.length} properties of ${component}`, listen: checkedBy(properties, batches) }))
   ]
   const cost = (listen: () => void): number => {
     listen()
     return median(Array.from({ length: rounds }, () => cost_ms(listen)))
   }
   /** The cost of iterating over the events, which all components share. */
-  const empty = cost(heardBy([], batches))
+  const empty = cost(checkedBy([], batches))
   const costs = listeners.map(({ name, listen }) => ({ name, cost: Math.max(0, cost(listen) - empty) }))
     .sort((a, b) => b.cost - a.cost)
   const sum = costs.reduce((total, one) => total + one.cost, 0)

@@ -2,9 +2,9 @@
 import { charts } from "#model/cluster.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { properties } from "#properties/all.ts"
-import { drawFaults } from "#properties/harness/generators.ts"
+import { generateFaults } from "#properties/harness/generators.ts"
 import { cost_ms, measured, type Measured } from "#properties/harness/bench/measured.ts"
-import { shares } from "#properties/harness/bench/check-cost.ts"
+import { checkCosts } from "#properties/harness/bench/check-cost.ts"
 import { Conformance } from "#properties/harness/check/conformance.ts"
 import { run, type Options } from "#properties/harness/run.ts"
 import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
@@ -36,7 +36,7 @@ export const standardRun = (seed: number): RunInput => {
   const safety_ms = minutes * 60_000
   return {
     seed, topology, swarm: ["bench"], operations: ops, choices: [], safety_ms, core_ms: 90_000, healed_ms: 1_500_000,
-    faults: drawFaults(seed, topology, ops.map(({ at_ms }) => at_ms), safety_ms, 30)
+    faults: generateFaults(seed, topology, ops.map(({ at_ms }) => at_ms), safety_ms, 30)
   }
 }
 
@@ -61,6 +61,6 @@ export const clusterBench = (): ReadonlyArray<Measured> => {
     { name: "simulated time / time on one core, faults on, all checks", ...all, unit: "times", least: 1000 },
     { name: "the same without checks", ...alone, unit: "times" },
     { name: "cost of checking / cost of running", ...ratio, unit: "ratio", most: 1 },
-    ...shares(inputs[0]!)
+    ...checkCosts(inputs[0]!)
   ]
 }

@@ -1,7 +1,7 @@
 /** Measures the share of a real kube-scheduler's decisions that the simulated scheduler also makes. */
 import type { Measured } from "#properties/harness/bench/measured.ts"
 import {
-  agrees, compare, decisions, promises, scheduler, type Witness
+  agrees, compare, decisions, byProperties, scheduler, type Decider
 } from "#properties/harness/fidelity/scheduler-decisions.ts"
 
 const agreeing_min = 0.99
@@ -9,7 +9,7 @@ const agreeing_min = 0.99
 /** `print` receives each decision that differs. */
 export const decisionsBench = (print: (line: string) => void): ReadonlyArray<Measured> => {
   const all = decisions()
-  const measure = (by: Witness, whose: string): ReadonlyArray<Measured> => {
+  const measure = (by: Decider, whose: string): ReadonlyArray<Measured> => {
     const compared = all.map((one) => compare(one, by)).filter((one) => one !== undefined)
     for (const { n, ours, theirs } of compared.filter((one) => !agrees(one))) {
       print(`${whose}, decision ${n}: ${ours.join(" or ")}; a kube-scheduler: ${theirs}`)
@@ -21,5 +21,5 @@ export const decisionsBench = (print: (line: string) => void): ReadonlyArray<Mea
         least: agreeing_min }
     })
   }
-  return [...measure(scheduler, "scheduler"), ...measure(promises, "its promises")]
+  return [...measure(scheduler, "scheduler"), ...measure(byProperties, "its promises")]
 }

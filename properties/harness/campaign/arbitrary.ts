@@ -10,7 +10,7 @@
  * `plimsoll check` uses the same arbitrary.
  */
 import * as fc from "fast-check"
-import { drawnInput, type Options as DrawOptions } from "#properties/harness/generators.ts"
+import { generatedInput, type Options as DrawOptions } from "#properties/harness/generators.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { keyOf } from "#properties/harness/check/violation.ts"
 import { failureOf, narrowed, pinned } from "#properties/harness/shrink/counterexample.ts"
@@ -29,16 +29,16 @@ const outcomeOf = (input: RunInput): Failing => {
 }
 
 /** The outcomes so far as a linked list: the number of candidates that held since the last failing one. */
-interface Told {
+interface Outcomes {
   readonly held: number
   readonly failed: Failing | undefined
-  readonly before: Told | undefined
+  readonly before: Outcomes | undefined
 }
-const nobody: Told = { held: 0, failed: undefined, before: undefined }
+const noOutcomes: Outcomes = { held: 0, failed: undefined, before: undefined }
 
 /** The state of the shrinker for one input. */
 class Walk {
-  told = nobody
+  told = noOutcomes
   readonly #candidates: Generator<RunInput, void, Outcome>
   #next: IteratorResult<RunInput, void> | undefined
 
@@ -62,7 +62,7 @@ class Walk {
 class Origin {
   readonly root: RunInput
   readonly first: Failing
-  readonly #told: Told
+  readonly #told: Outcomes
   readonly #walk: Walk
 
   constructor(root: RunInput, first: Failing, walk: Walk) {
@@ -74,8 +74,8 @@ class Origin {
   resumed(): Walk {
     if (this.#walk.told === this.#told) return this.#walk
     const walk = new Walk(this.root, this.first)
-    const all: Array<Told> = []
-    for (let told: Told | undefined = this.#told; told !== undefined; told = told.before) all.unshift(told)
+    const all: Array<Outcomes> = []
+    for (let told: Outcomes | undefined = this.#told; told !== undefined; told = told.before) all.unshift(told)
     for (const { failed, held } of all) {
       if (failed !== undefined) walk.tell(failed)
       for (let i = 0; i < held; i++) walk.tell(undefined)
@@ -89,7 +89,7 @@ class RunInputs extends fc.Arbitrary<RunInput> {
 
   constructor(options: DrawOptions) {
     super()
-    this.#drawn = drawnInput(options)
+    this.#drawn = generatedInput(options)
   }
 
   /** Ignores the bias, which would make every second length or time the minimum or the maximum. */

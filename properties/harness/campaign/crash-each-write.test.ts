@@ -1,12 +1,12 @@
 /** A crash after any write leaves the end state unchanged, unless the controller mistakes partial work for done. */
 import { describe, expect, it } from "vitest"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
-import { calm, crashEachWrite, play } from "#properties/harness/campaign/crash-each-write.ts"
+import { faultFree, crashEachWrite, play } from "#properties/harness/campaign/crash-each-write.ts"
 import type { Options } from "#properties/harness/run.ts"
-import { trustsWhatIsBegun } from "#properties/harness/strength/bugs/sieve.ts"
+import { skipsBegunWork } from "#properties/harness/strength/bugs/sieve.ts"
 
 const template = { containers: [{ name: "main", image: "web:1" }] }
-const input = calm(decodeRunInput({
+const input = faultFree(decodeRunInput({
   seed: 1, swarm: [], faults: [], choices: [], safety_ms: 0, core_ms: 0, healed_ms: 0,
   topology: { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1,
     workers: [{ name: "worker-1", zone: "zone-a", capacity: { cpu: "4", memory: "8Gi", pods: "20" } }] },
@@ -29,7 +29,7 @@ describe("a crash after each write", () => {
     expect(all.flatMap(({ parted }) => parted)).toEqual([])
   })
   it("exposes a controller that treats partial work as done", () => {
-    const looks = trustsWhatIsBegun((_, owned) => owned.length > 0)
+    const looks = skipsBegunWork((_, owned) => owned.length > 0)
     const [first] = crashes({ properties: [], parts: { replicaSet: { looks } } })
     expect(first!.parted).toContain("created pods in default of ReplicaSet web-0: 1, not 3")
   })

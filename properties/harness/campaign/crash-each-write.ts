@@ -15,7 +15,7 @@ import { drawRun } from "#properties/harness/generators.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { features } from "#properties/harness/generators/swarm.ts"
 import { run, type Broken, type Options } from "#properties/harness/run.ts"
-import { differences, type Ending, Endings, type Stored } from "#properties/harness/run/end-state.ts"
+import { differences, type EndState, EndStateTracker, type Stored } from "#properties/harness/run/end-state.ts"
 import { Names } from "#traces/names.ts"
 
 /** A write of the controller, in stable names. */
@@ -42,11 +42,11 @@ const operations_max = 8 // ASSUMED: a minute each.
 const alike_max = 2 // ASSUMED: different operations show more than repeated ones.
 
 /** Options that prevent a comparable end state: deliberate races, node losses, and programs that exit by themselves. */
-const restless =
+const incomparable =
   /^(run|fault|scenario|about):|^program:(job|crasher|stubborn)|^spec:(badImages|finalizers)|^operation:(pods|nodes?)\./
 /** All kinds of operations are equally likely, so that every controller gets work. */
 const weights = new Map([...features.keys()].flatMap((feature): ReadonlyArray<[string, number]> =>
-  restless.test(feature) ? [[feature, 0]] : feature.startsWith("operation:") ? [[feature, 0.6]] : []))
+  incomparable.test(feature) ? [[feature, 0]] : feature.startsWith("operation:") ? [[feature, 0.6]] : []))
 /** The weights of the occasional run about volumes, which other operations do not exercise. */
 const ofVolumes = new Map([...weights].map(([feature, weight]): readonly [string, number] =>
   [feature, feature === "run:storage" ? 1 : /^operation:(?!claim|writer)/.test(feature) ? 0.05 : weight]))
@@ -55,19 +55,19 @@ const everyNth = 4 // ASSUMED
 const various = (operations: ReadonlyArray<Operation>): ReadonlyArray<Operation> =>
   operations.filter(({ type }, i) => operations.slice(0, i).filter((other) => other.type === type).length < alike_max)
 
-export const calm = (input: RunInput): RunInput => {
+export const faultFree = (input: RunInput): RunInput => {
   const operations = input.operations.slice(0, operations_max)
     .map(({ upon: _, ...operation }, i) => ({ ...operation, at_ms: first_ms + i * gap_ms }) as typeof operation)
   return { ...input, operations, faults: [], choices: [], core_ms: 0, healed_ms: 0,
     safety_ms: first_ms + (operations.length + 1) * gap_ms }
 }
-export const drawCalm = (seed: number, index: number): RunInput => {
+export const generateFaultFree = (seed: number, index: number): RunInput => {
   const drawn = drawRun(seed, index, { weights: index % everyNth === everyNth - 1 ? ofVolumes : weights })
-  return calm({ ...drawn, operations: various(drawn.operations) })
+  return faultFree({ ...drawn, operations: various(drawn.operations) })
 }
 
 interface Played {
-  readonly ending: Ending
+  readonly ending: EndState
   readonly broken: Broken | undefined
   /** By controller. */
   readonly writes: ReadonlyMap<string, ReadonlyArray<Write>>
@@ -106,7 +106,7 @@ class Commits {
 }
 
 export const play = (input: RunInput, options: Options): Played => {
-  const endings = new Endings()
+  const endings = new EndStateTracker()
   const commits = new Commits()
   const writes = new Map<string, Array<Write>>()
   const record = (line: Line): void => {

@@ -34,7 +34,7 @@ const atLeast = (reached: number, runs: number): number => {
 }
 
 /** The number of generated runs after which the property must have been reached. */
-export const demandedAfter = (id: string, { reached, runs }: Rates = measured): number => {
+export const requiredAfter = (id: string, { reached, runs }: Rates = measured): number => {
   const times = reached[id] ?? 0
   if (times === 0) return runsWithoutRate
   return Math.ceil(Math.log(missedByChance) / Math.log1p(-atLeast(times, runs)))

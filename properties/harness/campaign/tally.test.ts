@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { properties } from "#properties/all.ts"
 import { Memory } from "#properties/harness/campaign/memory.ts"
-import { demandedAfter, runsWithoutRate } from "#properties/harness/campaign/rates.ts"
+import { requiredAfter, runsWithoutRate } from "#properties/harness/campaign/rates.ts"
 import { Tally, type Ran } from "#properties/harness/campaign/tally.ts"
 import { drawRun } from "#properties/harness/generators.ts"
 
@@ -49,18 +49,18 @@ describe("a tally", () => {
 describe("rates", () => {
   const rates = { seed: 1, runs: 200, reached: { often: 150, seldom: 10, hardly: 1 } }
   it("require frequent properties early and rare ones late, with a false alarm rate below 0.1%", () => {
-    const often = demandedAfter("often", rates)
-    const seldom = demandedAfter("seldom", rates)
+    const often = requiredAfter("often", rates)
+    const seldom = requiredAfter("seldom", rates)
     expect(0.25 ** often).toBeLessThan(1e-3)
     expect(0.95 ** seldom).toBeLessThan(1e-3)
     expect(often).toBeLessThan(12)
     expect(seldom).toBeLessThan(400)
-    expect(demandedAfter("hardly", rates)).toBeGreaterThan(5_000)
-    expect(demandedAfter("new", rates)).toBe(runsWithoutRate)
+    expect(requiredAfter("hardly", rates)).toBeGreaterThan(5_000)
+    expect(requiredAfter("new", rates)).toBe(runsWithoutRate)
   })
   it("were measured for most sometimes properties (npm run rates)", () => {
     const sometimes = properties.filter(({ kind }) => kind === "sometimes")
-    const known = sometimes.filter(({ id }) => demandedAfter(id) !== runsWithoutRate)
+    const known = sometimes.filter(({ id }) => requiredAfter(id) !== runsWithoutRate)
     expect(known.length).toBeGreaterThan(0.8 * sometimes.length)
   })
 })

@@ -3,7 +3,7 @@
  * workers and shards wrote (cli/results.ts).
  */
 import { keyOf, type Broken } from "#properties/harness/check/violation.ts"
-import { demandedAfter } from "#properties/harness/campaign/rates.ts"
+import { requiredAfter } from "#properties/harness/campaign/rates.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Verdict } from "#properties/harness/run.ts"
 
@@ -159,7 +159,7 @@ export class Tally {
     const { bug, isGiven, seed } = this.#options
     const failures = [...this.#failures.values()].sort((a, b) => a.run - b.run)
     const never = [...this.#sometimes].filter(([, runs]) => runs === 0).map(([name]) => name)
-    const missed = isGiven === true || bug !== undefined ? [] : never.filter((id) => demandedAfter(id) <= this.runs)
+    const missed = isGiven === true || bug !== undefined ? [] : never.filter((id) => requiredAfter(id) <= this.runs)
     const unfinished = bug === undefined || failures.length > 0 ? this.#unfinished
       : [...this.#unfinished, `no run exposed the planted bug ${bug}; try more --runs or --minutes`]
     const isKnown = this.runs > 0 && this.#lines > 0 && missed.length === 0 && this.#undecidedRuns === 0 &&

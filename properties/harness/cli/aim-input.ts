@@ -4,10 +4,12 @@ import { BadInput, probeFile, writeText } from "#properties/harness/cli/outcome.
 import { readStored, runInputOf, type SavedInput } from "#properties/harness/cli/stored.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { run } from "#properties/harness/run.ts"
-import { aim, type Aimed, type Comes } from "#properties/harness/shrink/to-event-triggers.ts"
+import { aim, type Aimed, type Reproduces } from "#properties/harness/shrink/to-event-triggers.ts"
 import { narrowed } from "#properties/harness/shrink/counterexample.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
-import { encodeRegression, regressionFormat, Sights, type Regression, type Sight } from "#traces/regression.ts"
+import {
+  encodeRegression, regressionFormat, ExpectedEvents, type Regression, type ExpectedEvent
+} from "#traces/regression.ts"
 
 export interface AimFlags {
   readonly file: string
@@ -30,15 +32,15 @@ const savedInputOf = (file: string): SavedInput => {
 }
 
 interface Converted extends Aimed {
-  readonly reaches: ReadonlyArray<Sight>
+  readonly reaches: ReadonlyArray<ExpectedEvent>
 }
 
 const convert = (saved: SavedInput, { file, seconds }: AimFlags): Converted => {
   const { broke, bug, reaches } = saved
   const { options } = judging(bug === undefined ? undefined : partsOf(bug))
-  const violates: Comes = (input) => run(input, narrowed(options, broke)).broken?.id === broke.id
-  const reachesAll: Comes = (input) => {
-    const sights = new Sights(reaches)
+  const violates: Reproduces = (input) => run(input, narrowed(options, broke)).broken?.id === broke.id
+  const reachesAll: Reproduces = (input) => {
+    const sights = new ExpectedEvents(reaches)
     const { broken } = run(input, { ...options, record: (line) => sights.hear(line) })
     return broken === undefined && sights.missing === undefined
   }
@@ -49,7 +51,7 @@ const convert = (saved: SavedInput, { file, seconds }: AimFlags): Converted => {
   const aimed = aim(original, reproduces, options, () => performance.now() >= end_ms)
   if (reaches.length > 0 || bug !== undefined) return { ...aimed, reaches }
   // A first version of `reaches`, for the author to improve: the events that trigger the operations and faults.
-  const triggers: Array<Sight> = []
+  const triggers: Array<ExpectedEvent> = []
   run(aimed.input, { ...narrowed(options, broke), record: ({ event }) => {
     const upon = event.type === "fault.injected" ? event.fault.upon
       : event.type === "operation.invoked" ? event.operation.upon : undefined

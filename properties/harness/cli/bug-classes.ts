@@ -6,8 +6,8 @@ import { saveClassRow } from "#properties/harness/cli/bug-tables.ts"
 import { judging } from "#properties/harness/cli/checks.ts"
 import { BadInput } from "#properties/harness/cli/outcome.ts"
 import { coloured, plural } from "#properties/harness/cli/terminal.ts"
-import { concerning, type Defect, defects } from "#properties/harness/strength/bugs/sieve.ts"
-import { spot } from "#properties/harness/strength/bug-search.ts"
+import { weightsFor, type Defect, defects } from "#properties/harness/strength/bugs/sieve.ts"
+import { firstViolation } from "#properties/harness/strength/bug-search.ts"
 
 export interface ClassOptions {
   /** Names of controllers; undefined selects all. */
@@ -41,7 +41,7 @@ export const searchClasses = ({ findSeconds, json, markdown, only, seed }: Class
   const { options } = judging()
   const results = chosen.map((defect) => {
     const { parts, ...description } = defect
-    const { broken, runs, seconds } = spot(parts, seed, options, findSeconds, concerning(defect.controller))
+    const { broken, runs, seconds } = firstViolation(parts, seed, options, findSeconds, weightsFor(defect.controller))
     if (!json) {
       console.log(`${label(defect)} ${plural(runs, "run")}, ${seconds.toFixed(0)} s: ${broken?.id ?? "not found"}`)
     }

@@ -1,7 +1,7 @@
 /** The flags of `plimsoll check`. */
 import { Flag } from "effect/cli"
 import { defaulted, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
-import { subjectNames } from "#properties/harness/generators/focus-area-names.ts"
+import { focusAreaNames } from "#properties/harness/generators/focus-area-names.ts"
 import { selectionFlags } from "#properties/harness/cli/selection-flags.ts"
 
 /** The flags that `merge` has too. */
@@ -21,7 +21,7 @@ export const flags = {
     "Also run the corpus of some 60 saved inputs, and variations of it (default: on; --no-examples disables)")),
   bug: optional(Flag.String("bug"),
     "Plant this bug, stop at the first violation, and shrink it; `plimsoll bugs --list` names the bugs"),
-  about: optional(Flag.Literals("about", subjectNames), "Generate runs for one focus area only (default: all)"),
+  about: optional(Flag.Literals("about", focusAreaNames), "Generate runs for one focus area only (default: all)"),
   ...selectionFlags,
   jobs: optional(Flag.Int("jobs"), "Number of worker processes (default: one per core)"),
   shard: optional(Flag.String("shard"), "Run shard I/N of the campaign; `plimsoll merge` joins them (default: 1/1)"),

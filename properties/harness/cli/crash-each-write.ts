@@ -4,7 +4,7 @@ import { BadInput, exitCodes, type Verdict } from "#properties/harness/cli/outco
 import { readStored, runInputOf } from "#properties/harness/cli/stored.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import {
-  calm, crashEachWrite as crashes, type Crash, drawCalm, play
+  faultFree, crashEachWrite as crashes, type Crash, generateFaultFree, play
 } from "#properties/harness/campaign/crash-each-write.ts"
 import { row, verdictLine } from "#properties/harness/cli/terminal.ts"
 
@@ -19,13 +19,15 @@ interface Given {
 
 const readInput = (file: string): RunInput => {
   const stored = readStored(file)
-  return calm(runInputOf("header" in stored ? stored.header.input : stored.input, file))
+  return faultFree(runInputOf("header" in stored ? stored.header.input : stored.input, file))
 }
 
 const drawn_max = 40 // ASSUMED: among this many runs, one gives work to each controller.
 function* inputs({ input, seed }: Given): Iterable<{ readonly input: RunInput; readonly name: string }> {
   if (input !== undefined) yield { input: readInput(input), name: input }
-  else for (let i = 0; i < drawn_max; i++) yield { input: drawCalm(seed, i), name: `seed ${seed}, run ${i + 1}` }
+  else for (let i = 0; i < drawn_max; i++) {
+    yield { input: generateFaultFree(seed, i), name: `seed ${seed}, run ${i + 1}` }
+  }
 }
 
 interface Table {

@@ -13,7 +13,7 @@ const flags = {
 const run = async ({ json: isJson, runs, seed }: Values<typeof flags>): Promise<number> => {
   atLeast("runs", runs, 1)
   requireCheckout("rates")
-  const [{ campaign }, { judging }, { demandedAfter, ratesFile }] = await Promise.all([
+  const [{ campaign }, { judging }, { requiredAfter, ratesFile }] = await Promise.all([
     import("#properties/harness/campaign.ts"), import("#properties/harness/cli/checks.ts"),
     import("#properties/harness/campaign/rates.ts")
   ])
@@ -28,7 +28,7 @@ const run = async ({ json: isJson, runs, seed }: Values<typeof flags>): Promise<
   console.log(isJson ? JSON.stringify({ ...rates, never: summary.never }) : [
     `${summary.runs} runs reached ${reached.length} of ${summary.sometimes.size} "sometimes" properties. The rarest:`,
     ...reached.toSorted(([, a], [, b]) => a - b).slice(0, 10)
-      .map(([id, n]) => `${String(n).padStart(5)}  ${id} (required after ${demandedAfter(id, rates)} runs)`),
+      .map(([id, n]) => `${String(n).padStart(5)}  ${id} (required after ${requiredAfter(id, rates)} runs)`),
     ...summary.never.map((id) => `never  ${id}`)
   ].join("\n"))
   return 0

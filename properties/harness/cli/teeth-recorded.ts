@@ -8,7 +8,7 @@ import type { TeethFlags } from "#properties/harness/cli/teeth-flags.ts"
 import { percent } from "#properties/harness/cli/terminal.ts"
 import { recordsIn } from "#properties/harness/read/files/records.ts"
 import { sortOf } from "#properties/harness/read/files/file-kind.ts"
-import { type RecordedTeeth, teethOfRecordings } from "#properties/harness/strength/trace-mutation/recorded.ts"
+import { type RecordedResult, mutationTestRecordings } from "#properties/harness/strength/trace-mutation/recorded.ts"
 import type { Recorded } from "#properties/harness/strength/trace-mutation/recorded-history.ts"
 import releasedReasons from "#properties/harness/strength/trace-mutation/released-reasons.json" with { type: "json" }
 
@@ -26,7 +26,7 @@ export interface Total {
 }
 /** The rate of a kind with fewer mutants is too noisy. */
 const enough = 30 // ASSUMED
-export const totalOf = ({ scores }: RecordedTeeth): Total => {
+export const totalOf = ({ scores }: RecordedResult): Total => {
   const all = Object.values(scores)
   const parts = Object.entries(scores).map(([kind, { equivalent, mutants, rejected }]) =>
     ({ kind, lies: mutants - equivalent, part: rejected / (mutants - equivalent) }))
@@ -46,7 +46,7 @@ export const areRecordings = (files: ReadonlyArray<string>): boolean => {
 export const recordingIn = (file: string): { readonly file: string; readonly lines: Recorded } =>
   ({ file, lines: recordsIn(readText(file), file).map(({ value }) => value) })
 
-const textOfRecorded = (teeth: RecordedTeeth, most: number): string => {
+const textOfRecorded = (teeth: RecordedResult, most: number): string => {
   const { contradicted, reasons, scores, survivors } = teeth
   const { lies, rejected } = totalOf(teeth)
   const rows = Object.entries(scores).map(([kind, { byCharts, equivalent, mutants, rejected: count }]) =>
@@ -70,7 +70,7 @@ const textOfRecorded = (teeth: RecordedTeeth, most: number): string => {
 
 /** Reasons are keys in the JSON output, so there they keep the wording of release 0.1.0. */
 const released = (reason: string): string => (releasedReasons as Readonly<Record<string, string>>)[reason] ?? reason
-const jsonOf = (outcome: RecordedTeeth): string => JSON.stringify({
+const jsonOf = (outcome: RecordedResult): string => JSON.stringify({
   ...outcome,
   reasons: Object.fromEntries(Object.entries(outcome.reasons).map(([why, count]) => [released(why), count])),
   contradicted: outcome.contradicted.map((mutant) => ({ ...mutant, why: released(mutant.why) })),
@@ -80,7 +80,7 @@ const jsonOf = (outcome: RecordedTeeth): string => JSON.stringify({
 /** Returns the exit code. */
 export const mutateRecordings = (files: ReadonlyArray<string>, flags: TeethFlags): number => {
   const chance = new Chance(flags.seed)
-  const outcome = teethOfRecordings(files.map(recordingIn), { charts, properties: [...properties, ...foreign],
+  const outcome = mutationTestRecordings(files.map(recordingIn), { charts, properties: [...properties, ...foreign],
     perKind: flags.perKind, pick: (n) => chance.stream("teeth", "mutant").below(n) })
   const total = totalOf(outcome)
   console.log(flags.json ? jsonOf(outcome) : `${textOfRecorded(outcome, flags.survivors)}\n` +

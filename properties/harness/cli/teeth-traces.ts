@@ -9,7 +9,7 @@ import { readTrace } from "#properties/harness/cli/stored.ts"
 import type { TeethFlags } from "#properties/harness/cli/teeth-flags.ts"
 import { percent } from "#properties/harness/cli/terminal.ts"
 import { drawRun } from "#properties/harness/generators.ts"
-import { teeth, type Teeth } from "#properties/harness/strength/trace-mutation.ts"
+import { mutationTest, type MutationResult } from "#properties/harness/strength/trace-mutation.ts"
 import { decodeTrace } from "#traces/format.ts"
 
 const required = 0.9
@@ -17,7 +17,7 @@ const required = 0.9
 const row = (kind: string, mutants: string, equivalent: string, byCharts: string, all: string): string =>
   [kind.padEnd(10), mutants.padStart(8), equivalent.padStart(11), byCharts.padStart(8), all.padStart(20)].join(" ")
 
-const table = ({ scores, survivors }: Teeth, most: number): string => [
+const table = ({ scores, survivors }: MutationResult, most: number): string => [
   row("mutation", "mutants", "equivalent", "charts", "charts + properties"),
   ...Object.entries(scores).map(([kind, { byCharts, caught, equivalent, mutants }]) => row(kind, String(mutants),
     String(equivalent), percent(byCharts, mutants - equivalent), percent(caught, mutants - equivalent))),
@@ -47,7 +47,7 @@ const generated = ({ runs, seed }: TeethFlags): ReadonlyArray<ReadonlyArray<Line
 /** Returns the exit code. */
 export const mutateTraces = (files: ReadonlyArray<string>, flags: TeethFlags): number => {
   const chance = new Chance(flags.seed)
-  const outcome = teeth(files.length > 0 ? files.map(linesIn) : generated(flags),
+  const outcome = mutationTest(files.length > 0 ? files.map(linesIn) : generated(flags),
     { charts, properties, perKind: flags.perKind, pick: (n) => chance.stream("teeth", "mutant").below(n) })
   const all = Object.values(outcome.scores)
   const counted = all.reduce((sum, { equivalent, mutants }) => sum + mutants - equivalent, 0)

@@ -1,6 +1,6 @@
 /** Runs the workers of a campaign as child processes. Each takes every n-th run and writes its own results file. */
 import { spawn } from "node:child_process"
-import type { Subject } from "#properties/harness/generators/focus-area-names.ts"
+import type { FocusArea } from "#properties/harness/generators/focus-area-names.ts"
 import type { ChoiceFlags } from "#properties/harness/cli/user-properties.ts"
 
 export interface Worker {
@@ -16,7 +16,7 @@ export interface Plan {
   readonly runs: number | undefined
   readonly minutes: number | undefined
   readonly examples: boolean
-  readonly about: Subject | undefined
+  readonly about: FocusArea | undefined
   readonly bug: string | undefined
   readonly selfCheck: boolean
   readonly out: string

@@ -10,7 +10,7 @@ import { mermaid } from "#model/draw.ts"
 import { Fault } from "#model/events/faults.ts"
 import { Line } from "#model/events.ts"
 import { kinds } from "#model/kinds.ts"
-import { subjectNames } from "#properties/harness/generators/focus-areas.ts"
+import { focusAreaNames } from "#properties/harness/generators/focus-areas.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import * as library from "#properties/library.ts"
 import { Header } from "#traces/format.ts"
@@ -51,7 +51,7 @@ describe("links", () => {
 describe("the manual", () => {
   it.each([
     ["fault", "simulator", Fault.members.map(({ fields }) => fields.type.schema.literal)],
-    ["focus area", "simulator", subjectNames],
+    ["focus area", "simulator", focusAreaNames],
     ["scope", "model-checking", scopes.map(({ name }) => name)],
     ["export", "library", Object.keys(library)],
     ["field of a trace", "trace-format", [...Object.keys(Header.fields), ...Object.keys(Line.fields)]]

@@ -69,7 +69,7 @@ const ofList = (items: ReadonlyArray<Json>): unknown =>
 /** This form of response is not simulated, so only the metadata is compared. */
 const metadataOnly = "PartialObjectMetadata"
 
-export const theirAnswer = (code: number, answer: unknown): Answered => {
+export const realResponse = (code: number, answer: unknown): Answered => {
   const json = (isRecord(answer) ? answer : {}) as Json
   if (json["kind"] === "Status") return ofStatus(json, code)
   const object = Array.isArray(json["items"]) ? ofList(json["items"] as ReadonlyArray<Json>)
@@ -78,7 +78,7 @@ export const theirAnswer = (code: number, answer: unknown): Answered => {
 }
 
 type Answer = Extract<ServerFrame, { readonly type: "object" | "list" | "status" }>
-export const ourAnswer = (answer: Answer): Answered => {
+export const simulatedResponse = (answer: Answer): Answered => {
   if (answer.type === "status") return ofStatus(answer.status as unknown as Json, answer.status.code)
   const object = answer.type === "list" ? ofList(answer.items as unknown as ReadonlyArray<Json>) : answer.object
   return { code: answer.type === "list" ? 200 : answer.code, reason: "", causes: [], object, message: "" }

@@ -4,7 +4,7 @@
  */
 import type { Json } from "#properties/harness/fidelity/recorded-requests.ts"
 
-const drawn = /^(.*-)[bcdfghjklmnpqrstvwxz2456789]{5}$/
+const generatedName = /^(.*-)[bcdfghjklmnpqrstvwxz2456789]{5}$/
 const uid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 /** An address in the Service CIDR of both servers. */
 const clusterIP = /^10\.96\.\d+\.\d+$/
@@ -24,9 +24,9 @@ export class Names {
     if (isUnused(theirs) || isUnused(ours)) return false
     const known = this.#ours.get(theirs)
     if (known !== undefined) return known === ours
-    const stem = drawn.exec(theirs)?.[1]
+    const stem = generatedName.exec(theirs)?.[1]
     const isPair = uid.test(theirs) ? uid.test(ours) : clusterIP.test(theirs) ? clusterIP.test(ours)
-      : stem !== undefined && drawn.exec(ours)?.[1] === stem
+      : stem !== undefined && generatedName.exec(ours)?.[1] === stem
     if (isPair) this.#ours.set(theirs, ours)
     return isPair
   }

@@ -11,10 +11,10 @@ import { Network, Process } from "#impl/ports.ts"
 import { World } from "#impl/sim/world.ts"
 import { epoch_ms, requestTimeout_ms } from "#model/limits.ts"
 import { type GivenObject, isResource, type Resource } from "#model/kinds.ts"
-import { compare, ourAnswer, theirAnswer } from "#properties/harness/fidelity/compare.ts"
+import { compare, simulatedResponse, realResponse } from "#properties/harness/fidelity/compare.ts"
 import { Names } from "#properties/harness/fidelity/names.ts"
 import type { Json, Recorded } from "#properties/harness/fidelity/recorded-requests.ts"
-import { askingOf, type Place, placeOf } from "#properties/harness/fidelity/request.ts"
+import { translate, type Place, placeOf } from "#properties/harness/fidelity/request.ts"
 
 export interface Verdict {
   readonly recorded: Recorded
@@ -112,8 +112,8 @@ class Player {
       return
     }
     const own = isOwn(recorded)
-    const theirs = theirAnswer(own ? 200 : recorded.code, recorded.answer)
-    const ours = ourAnswer(answer)
+    const theirs = realResponse(own ? 200 : recorded.code, recorded.answer)
+    const ours = simulatedResponse(answer)
     if (theirs.code < 300 && answer.type === "object") this.#names.learn(recorded.answer, answer.object)
     if (answer.type === "list") learnItems(this.#names, theirs.object, ours.object)
     const differs = compare(theirs, ours, this.#names)
@@ -127,7 +127,7 @@ class Player {
     return Effect.suspend(() => {
       const place = placeOf(recorded.path)
       if (this.#absent.has(keyOf(place))) return this.#later(recorded, place.resource, ofAbsent)
-      const asking = askingOf({
+      const asking = translate({
         ...recorded, path: this.#names.path(recorded.path), body: this.#names.body(recorded.body)
       })
       if (asking.type === "later") return this.#later(recorded, asking.resource, asking.feature)

@@ -18,7 +18,7 @@ export const placeOf = (path: string): Place => {
   return { resource, name, subresource, namespace: isWithin ? own[1]! : "" }
 }
 
-export type Asking =
+export type Translation =
   | { readonly type: "now"; readonly resource: Resource; readonly request: Request }
   /** The request needs a feature that is not simulated. */
   | { readonly type: "later"; readonly resource: string; readonly feature: string }
@@ -63,7 +63,7 @@ const without = <T extends object>(object: T): T =>
 const isTooEarly = ({ answer, by, code }: Recorded): boolean => by === "system:apiserver" && code === 404
   && (answer as { readonly details?: Json }).details?.["kind"] === "namespaces"
 
-export const askingOf = (recorded: Recorded): Asking => {
+export const translate = (recorded: Recorded): Translation => {
   const place = placeOf(recorded.path)
   const feature = isTooEarly(recorded) ? "before the system's namespaces" : missing(recorded, place)
   const { name, namespace, resource, subresource } = place

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { Conformance } from "#properties/harness/check/conformance.ts"
 import { differences } from "#properties/harness/run/end-state.ts"
-import { endingOf, retell, storyOf } from "#properties/testing/rerun-recording.ts"
+import { endStateOf, rerun, scenarioOf } from "#properties/testing/rerun-recording.ts"
 import { recordedLines, recordedSteps } from "#properties/testing/recordings.ts"
 
 interface Story {
@@ -27,16 +27,16 @@ const stories: ReadonlyArray<Story> = [
 describe("the scenario of a real cluster", () => {
   it.each(stories)("reaches the same end state: $name", ({ name, mayPart }) => {
     const file = `${name}.ndjson.gz`
-    const story = storyOf(recordedSteps(file))
+    const story = scenarioOf(recordedSteps(file))
     const judge = new Conformance({ charts })
     const refused: Array<string> = []
-    const told = retell(story, (line) => {
+    const told = rerun(story, (line) => {
       const disagreement = judge.line(line)
       if (disagreement !== undefined) refused.push(disagreement.message)
     })
     expect(told.lacks).toBeUndefined()
     expect([...told.surprises, ...refused]).toEqual([])
-    const parted = differences(endingOf(recordedLines(file), story[0]!.at_ms), told.ending)
+    const parted = differences(endStateOf(recordedLines(file), story[0]!.at_ms), told.ending)
     expect(parted.filter((sentence) => mayPart?.test(sentence) !== true)).toEqual([])
     expect(told.ending.created.size).toBeGreaterThan(0)
   })

@@ -1,8 +1,10 @@
 import { describe, expect, it } from "vitest"
-import { agrees, compare, decisions, promises, scheduler } from "#properties/harness/fidelity/scheduler-decisions.ts"
+import {
+  agrees, compare, decisions, byProperties, scheduler
+} from "#properties/harness/fidelity/scheduler-decisions.ts"
 
 describe("the decisions of a real kube-scheduler", () => {
-  it.each([["our scheduler", scheduler], ["what its promises hold it to", promises]])("are those of %s", (_, by) => {
+  it.each([["the simulated scheduler", scheduler], ["its properties", byProperties]])("are those of %s", (_, by) => {
     const compared = decisions().map((one) => compare(one, by)).filter((one) => one !== undefined)
     expect(compared.length).toBeGreaterThan(500)
     expect(compared.filter((one) => !agrees(one))).toEqual([])

@@ -24,9 +24,9 @@ export interface Decision {
 export const decisions = (): ReadonlyArray<Decision> => realRecords<Decision>("decisions.ndjson.gz")
 
 /** Returns the best nodes, any of which may be chosen, or the message for an unschedulable pod. */
-export type Witness = (decision: Decision) => ReadonlyArray<string>
+export type Decider = (decision: Decision) => ReadonlyArray<string>
 
-export const scheduler: Witness = ({ nodes, pod, pods }) => {
+export const scheduler: Decider = ({ nodes, pod, pods }) => {
   const snapshot = snapshotOf(nodes, pods)
   const info = podInfo(pod)
   const demands = new PodFilters(defaultPlugins, info, snapshot, () => [])
@@ -40,7 +40,7 @@ export const scheduler: Witness = ({ nodes, pod, pods }) => {
     preemption.kind === "chosen" ? undefined : preemption.message)]
 }
 
-export const promises: Witness = ({ nodes, pod, pods }) => {
+export const byProperties: Decider = ({ nodes, pod, pods }) => {
   const { reasons, scores } = ideal(pod, nodes, pods)
   const most = Math.max(...scores.values())
   if (scores.size > 0) return [...scores].filter(([, score]) => score === most).map(([name]) => name)
@@ -57,12 +57,12 @@ export interface Compared {
 export const agrees = ({ ours, theirs }: Compared): boolean => ours.includes(theirs)
 
 /** Returns undefined for a pod that validation rejected. */
-export const compare = (decision: Decision, by: Witness): Compared | undefined => {
+export const compare = (decision: Decision, by: Decider): Compared | undefined => {
   const { n, outcome } = decision
   if ("refused" in outcome) return undefined
   const ours = by(decision)
   if ("node" in outcome) return { n, kind: "placed", theirs: outcome.node, ours }
   // The properties do not compute the part of the message about preemption.
-  const theirs = by === promises ? outcome.message.replace(/ no new claims.*/, "") : outcome.message
+  const theirs = by === byProperties ? outcome.message.replace(/ no new claims.*/, "") : outcome.message
   return { n, kind: "refused", theirs, ours }
 }

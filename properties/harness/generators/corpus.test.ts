@@ -6,8 +6,8 @@ import { variation } from "#properties/harness/generators/variations.ts"
 import { properties } from "#properties/all.ts"
 import { Conformance } from "#properties/harness/check/conformance.ts"
 import { Coverage } from "#properties/harness/check/conformance/coverage.ts"
-import { drawVariation } from "#properties/harness/generators.ts"
-import { legal } from "#properties/harness/generators/fault-constraints.ts"
+import { generateVariation } from "#properties/harness/generators.ts"
+import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import { run } from "#properties/harness/run.ts"
 
 describe("the corpus", () => {
@@ -33,7 +33,7 @@ describe("a variation", () => {
       expect(known.operations.length).toBeGreaterThanOrEqual(operations.length)
       expect(known.faults.length).toBeGreaterThanOrEqual(faults.length)
       expect({ core_ms, healed_ms }).toEqual(phases)
-      expect(legal(faults, topology)).toEqual(faults)
+      expect(validFaults(faults, topology)).toEqual(faults)
       for (const list of [faults, operations]) {
         expect(list.every(({ at_ms }, i) => at_ms <= safety_ms && (i === 0 || list[i - 1]!.at_ms <= at_ms))).toBe(true)
         expect(list.every(({ upon }) => upon === undefined || upon.delay_ms >= 0)).toBe(true)
@@ -42,9 +42,9 @@ describe("a variation", () => {
   })
   it("depends only on the campaign's seed, the entry's name and its number", () => {
     const [first, second] = examples()
-    expect(drawVariation(1, first!, 0)).toEqual(drawVariation(1, { ...first! }, 0))
-    const drawn = [drawVariation(1, first!, 0), drawVariation(1, first!, 1), drawVariation(2, first!, 0),
-      drawVariation(1, { ...second!, input: first!.input }, 0)]
+    expect(generateVariation(1, first!, 0)).toEqual(generateVariation(1, { ...first! }, 0))
+    const drawn = [generateVariation(1, first!, 0), generateVariation(1, first!, 1), generateVariation(2, first!, 0),
+      generateVariation(1, { ...second!, input: first!.input }, 0)]
     expect(new Set(drawn.map((one) => JSON.stringify(one))).size).toBe(drawn.length)
   })
 })

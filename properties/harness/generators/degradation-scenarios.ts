@@ -9,7 +9,7 @@ import { beginningsOf, decisionsOf } from "#properties/harness/generators/trigge
 import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
 import type { Placed } from "#properties/harness/generators/fault-timing.ts"
 import { machineOf } from "#properties/faults.ts"
-import type { HardshipKind } from "#properties/harness/generators/swarm.ts"
+import type { DegradationKind } from "#properties/harness/generators/swarm.ts"
 import { processesOf } from "#properties/harness/generators/run-input.ts"
 
 type Group = fc.Arbitrary<ReadonlyArray<Placed>>
@@ -77,8 +77,9 @@ const impatience = (targets: Targets): Group =>
   })
 
 /** About the node monitor grace period, so that the node returns just as the controller marks it Unknown. */
-const graceful = fc.integer({ min: 40_000, max: 62_000 })
-const spell = fc.oneof({ weight: 2, arbitrary: graceful }, { weight: 1, arbitrary: logUniform(1_000, 90_000) })
+const aboutGracePeriod = fc.integer({ min: 40_000, max: 62_000 })
+const episode = fc.oneof({ weight: 2, arbitrary: aboutGracePeriod }, { weight: 1, arbitrary: logUniform(1_000,
+  90_000) })
 
 const someMinutes_ms = 300_000
 /** One etcd member's disk is slow for some minutes, so requests that wait for it overlap with later changes. */
@@ -93,7 +94,7 @@ const sickNode = (targets: Targets): Group =>
     fc.record({
       how: fc.constantFrom("runtimePause", "runtimeCrash", "runtimeStop", "runtimeSlow", "kubeletPause", "kubeletCrash",
         "nic", "nic", "pressure", "disk"),
-      lasts: spell, nic: fc.constantFrom("down", "down", "rxOnly", "txOnly")
+      lasts: episode, nic: fc.constantFrom("down", "down", "rxOnly", "txOnly")
     }), logUniform(500, 60_000), 2, 8))
     .map(([machine, slow, all]) => [...slow, ...all.map(({ one: { how, lasts, nic }, at }) => body(at,
       how === "runtimePause" ? { type: "process.pause", process: `container-runtime/${machine}`, duration_ms: lasts }
@@ -199,6 +200,6 @@ const upgrade = (targets: Targets): Group => {
   })
 }
 
-export const hardships: Readonly<Record<HardshipKind, (targets: Targets) => Group>> = {
+export const degradationScenarios: Readonly<Record<DegradationKind, (targets: Targets) => Group>> = {
   flickers, comesBackBadly, impatience, sickNode, zoneFades, lameStore, unanswered, upgrade, blinks
 }

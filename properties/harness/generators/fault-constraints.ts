@@ -11,7 +11,7 @@
  */
 import type { Fault } from "#model/events/faults.ts"
 import { lasting, machineOf, machinesOf } from "#properties/faults.ts"
-import { isLawful, isOutage, isPossible, sufferersOf } from "#properties/harness/generators/faults.ts"
+import { isValid, isOutage, isPossible, affectedMachines } from "#properties/harness/generators/faults.ts"
 import { controlPlane, processesOf, type Topology } from "#properties/harness/generators/run-input.ts"
 
 /** Removes the duration of a fault that would outlast the safety phase, so that it lasts until it is healed. */
@@ -51,7 +51,7 @@ export const endsMajority = (fault: Fault, topology: Topology, isOut: (machine: 
 }
 
 /** The valid faults, in order of time. */
-export const legal = (faults: ReadonlyArray<Fault>, topology: Topology): ReadonlyArray<Fault> => {
+export const validFaults = (faults: ReadonlyArray<Fault>, topology: Topology): ReadonlyArray<Fault> => {
   const on = processesOf(topology)
   const machines = new Set(on.keys())
   const processes = new Set([...on.values()].flat())
@@ -64,7 +64,7 @@ export const legal = (faults: ReadonlyArray<Fault>, topology: Topology): Readonl
       if (lost.size >= minority(topology.etcds) && !lost.has(fault.machine)) continue
       lost.add(fault.machine)
     }
-    if (!isLawful(fault) || !isPossible(fault.type, topology)) continue
+    if (!isValid(fault) || !isPossible(fault.type, topology)) continue
     ids.add(fault.id)
     kept.push(fault)
   }
@@ -87,7 +87,7 @@ export const survivable = (faults: ReadonlyArray<Fault>, topology: Topology): Re
     if (!lasting.has(fault.type) || !isOutage(fault)) return fault
     const { duration_ms = Infinity } = fault as { readonly duration_ms?: number }
     if (duration_ms <= longOutage_ms) return fault
-    const hit = sufferersOf(fault).filter((name) => control.includes(name))
+    const hit = affectedMachines(fault).filter((name) => control.includes(name))
     const all = new Set([...given, ...hit])
     if (all.size > tolerated && hit.length > 0) return { ...fault, duration_ms: 1 + fault.id % shortened_ms } as Fault
     for (const name of hit) given.add(name)
@@ -111,7 +111,7 @@ export const survivableCore = (
   gone: ReadonlySet<string> = new Set()
 ): Core => {
   const faults = new Map<string, number>()
-  for (const machine of [...active].flatMap(sufferersOf)) faults.set(machine, (faults.get(machine) ?? 0) + 1)
+  for (const machine of [...active].flatMap(affectedMachines)) faults.set(machine, (faults.get(machine) ?? 0) + 1)
   const fewestFirst = (names: ReadonlyArray<string>) =>
     [...names].sort((a, b) => (faults.get(a) ?? 0) - (faults.get(b) ?? 0))
   const control = controlPlane(topology)

@@ -24,7 +24,7 @@ const mostLines = 40 // ASSUMED: in an ordinary run most actors record fewer eve
 const soon_ms = 50 // ASSUMED: some round trips.
 
 /** Retargets the fault at the triggering actor or its machine, if the fault has such a target. */
-const athome = (body: Placed, actor: string): Placed => {
+const atActor = (body: Placed, actor: string): Placed => {
   if ("process" in body) return { ...body, process: actor }
   return "machine" in body ? { ...body, machine: machineOf(actor) } : body
 }
@@ -83,7 +83,7 @@ export const placed = (
         const key = ids[i % ids.length]! + Math.floor(i / ids.length)
         const atLine = anchor === "line" ? upon : undefined
         const { after_ms, ...body } = atLine !== undefined && isAtHome && group.length === 1
-          ? athome(drawnBody, atLine.actor) : drawnBody
+          ? atActor(drawnBody, atLine.actor) : drawnBody
         const at_ms = Math.max(calm_ms, isWaiting ? 0 : atLine === undefined ? begin + after_ms : begin)
         if (seen.has(key) || at_ms > safety_ms) return
         seen.add(key)

@@ -61,8 +61,8 @@ export const simplerFault = (fault: Fault): ReadonlyArray<Fault> => {
 export const within = (fault: Fault, machines: ReadonlySet<string>): Fault =>
   kindOf(fault).within?.(fault, machines) ?? fault
 
-export const isLawful = (fault: Fault): boolean => kindOf(fault).isLawful?.(fault) ?? true
+export const isValid = (fault: Fault): boolean => kindOf(fault).isLawful?.(fault) ?? true
 /** The machines for which the fault counts as an outage. */
-export const sufferersOf = (fault: Fault): ReadonlyArray<string> =>
+export const affectedMachines = (fault: Fault): ReadonlyArray<string> =>
   kindOf(fault).sufferers?.(fault) ?? machinesOf(fault)
 export const isOutage = (fault: Fault): boolean => kindOf(fault).isOutage ?? true

@@ -1,6 +1,6 @@
 /** The names of the areas in focus-areas.ts. They are separate so that the help can list them without loading it. */
-export const subjectNames = [
+export const focusAreaNames = [
   "services", "jobs", "deployments", "budgets", "quotas", "owners", "namespaces", "room", "probes", "balancers",
   "manifests", "volumes", "nodes", "outages", "evictions", "endings", "elections"
 ] as const
-export type Subject = (typeof subjectNames)[number]
+export type FocusArea = (typeof focusAreaNames)[number]

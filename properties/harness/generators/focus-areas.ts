@@ -5,9 +5,9 @@
  */
 import * as fc from "fast-check"
 import { type Resource, resources } from "#model/kinds.ts"
-import { type Subject, subjectNames } from "#properties/harness/generators/focus-area-names.ts"
+import { type FocusArea, focusAreaNames } from "#properties/harness/generators/focus-area-names.ts"
 
-interface About {
+interface Definition {
   /** The operations that dominate the run. */
   readonly operations: RegExp
   /** Other swarm options that the area needs. */
@@ -19,7 +19,7 @@ interface About {
   /** The share of long runs, for areas whose bugs take time to show. */
   readonly longRuns?: number
 }
-const subjects = {
+const areas = {
   services: {
     operations: /^(service|slice|traffic)\./, features: /^(run:services|operation:replicaSet\.create)$/,
     resources: ["services", "endpointslices", "pods"]
@@ -89,48 +89,48 @@ const subjects = {
     features: /^(scenario:(elections|isolatedMember|splitAndRestart)|run:(halfDone|cutOff))$/,
     resources: ["pods"], seesWell: true
   }
-} as const satisfies Readonly<Record<Subject, About>>
-export { type Subject, subjectNames }
+} as const satisfies Readonly<Record<FocusArea, Definition>>
+export { type FocusArea, focusAreaNames }
 /** The operations that belong to one area only. Those on pods, ReplicaSets and Nodes are shared by all. */
 const kinds = "service|slice|traffic|job|deployment|budget|dependent|namespace|account|quota|range|claim|writer|" +
   "volumes|manifest"
 const particular = new RegExp(`^(run:(services|storage)$|operation:(${kinds})\\.)`)
 
 /** Areas in which more controllers interact are likelier. ASSUMED; two in three runs have a focus area. */
-const likelihoods: Readonly<Partial<Record<Subject, number>>> =
+const likelihoods: Readonly<Partial<Record<FocusArea, number>>> =
   { services: 0.16, jobs: 0.16, room: 0.16, budgets: 0.12 }
-export const likelihoodOf = (subject: Subject): number => likelihoods[subject] ?? 0.05
+export const likelihoodOf = (subject: FocusArea): number => likelihoods[subject] ?? 0.05
 /** The swarm option that selects the area. */
-export const about = (subject: Subject): string => `about:${subject}`
+export const about = (subject: FocusArea): string => `about:${subject}`
 /** Weights that give every run this focus area. */
-export const onlyAbout = (subject: Subject): ReadonlyMap<string, number> =>
-  new Map(subjectNames.map((one) => [about(one), one === subject ? 1 : 0]))
-const subjectOf = (on: ReadonlySet<string>): Subject | undefined =>
-  subjectNames.find((subject) => on.has(about(subject)))
+export const onlyAbout = (subject: FocusArea): ReadonlyMap<string, number> =>
+  new Map(focusAreaNames.map((one) => [about(one), one === subject ? 1 : 0]))
+const focusAreaOf = (on: ReadonlySet<string>): FocusArea | undefined =>
+  focusAreaNames.find((subject) => on.has(about(subject)))
 
 /** The resource of a delayed watch. Without a focus area it favours pods and Nodes, which most components watch. */
 export const watchedIn = (on: ReadonlySet<string>): fc.Arbitrary<Resource> => {
-  const subject = subjectOf(on)
+  const subject = focusAreaOf(on)
   return subject === undefined ? fc.oneof(fc.constantFrom("pods", "pods", "nodes"), fc.constantFrom(...resources))
-    : fc.constantFrom(...subjects[subject].resources)
+    : fc.constantFrom(...areas[subject].resources)
 }
 
-const isOwn = (subject: Subject, kind: string): boolean => subjects[subject].operations.test(kind)
+const isOwn = (subject: FocusArea, kind: string): boolean => areas[subject].operations.test(kind)
 
 const often = 0.95 // ASSUMED: now and then an area runs without one of its features.
 /** Most controller bugs need a stale cache, so these options are likely, and other scenarios are rare. */
-const surprises: ReadonlyMap<string, number> = new Map([
+const staleViewOptions: ReadonlyMap<string, number> = new Map([
   ["scenario:heldBack", 0.8], ["scenario:overlooked", 0.4], ["run:answers", 0.8], ["run:blindSpots", 0.8]
 ])
-const trouble = ({ longRuns, seesWell }: About, feature: string): number | undefined =>
-  (feature === "run:longRun" ? longRuns : seesWell === true ? undefined : surprises.get(feature))
+const faultLikelihood = ({ longRuns, seesWell }: Definition, feature: string): number | undefined =>
+  (feature === "run:longRun" ? longRuns : seesWell === true ? undefined : staleViewOptions.get(feature))
     ?? (feature.startsWith("scenario:") ? 0.15 : undefined) // ASSUMED
 /** Whether the area needs this swarm option besides its operations. */
-export const isFeatureOf = (subject: Subject, feature: string): boolean => subjects[subject].features.test(feature)
+export const isFeatureOf = (subject: FocusArea, feature: string): boolean => areas[subject].features.test(feature)
 /** The option's probability in a run with this focus area; undefined means the default. */
-export const likelihoodIn = (subject: Subject, feature: string): number | undefined =>
+export const likelihoodIn = (subject: FocusArea, feature: string): number | undefined =>
   isFeatureOf(subject, feature) || isOwn(subject, feature.replace("operation:", "")) ? often
-    : particular.test(feature) ? 0 : trouble(subjects[subject], feature)
+    : particular.test(feature) ? 0 : faultLikelihood(areas[subject], feature)
 
 interface Weighted {
   readonly kind: string
@@ -141,7 +141,7 @@ const share = 2 // ASSUMED
 export const inProportion = <K extends Weighted>(
   kinds: ReadonlyArray<K>, on: ReadonlySet<string>
 ): ReadonlyArray<K> => {
-  const subject = subjectOf(on)
+  const subject = focusAreaOf(on)
   if (subject === undefined) return kinds
   const sum = (some: ReadonlyArray<K>): number => some.reduce((all, { weight }) => all + weight, 0)
   const own = sum(kinds.filter(({ kind }) => isOwn(subject, kind)))
@@ -150,6 +150,6 @@ export const inProportion = <K extends Weighted>(
 }
 /** Whether operations of this kind create the initial objects of the run's focus area. */
 export const isBeginning = (kind: string, on: ReadonlySet<string>): boolean => {
-  const subject = subjectOf(on)
+  const subject = focusAreaOf(on)
   return subject !== undefined && isOwn(subject, kind) && /\.(create|fill)$/.test(kind)
 }

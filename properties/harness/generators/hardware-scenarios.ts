@@ -6,7 +6,7 @@ import * as fc from "fast-check"
 import type { Targets } from "#properties/harness/generators/faults/kind.ts"
 import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
 import type { Placed } from "#properties/harness/generators/fault-timing.ts"
-import type { BreakdownKind } from "#properties/harness/generators/swarm.ts"
+import type { HardwareKind } from "#properties/harness/generators/swarm.ts"
 
 type Group = fc.Arbitrary<ReadonlyArray<Placed>>
 const body = (after_ms: number, fault: object): Placed => ({ ...defined(fault), after_ms: Math.round(after_ms) })
@@ -37,11 +37,11 @@ const wornMachine = (targets: Targets): Group =>
     })
   })
 
-const dark_ms = 40_000 // ASSUMED: together with the boots, longer than every lease and timeout.
+const outage_ms = 40_000 // ASSUMED: together with the boots, longer than every lease and timeout.
 /** The whole control plane loses power at once, perhaps with the workers. The machines return one by one. */
 const darkControl = (targets: Targets): Group => fc.record({
-  lasts: fc.array(logUniform(100, dark_ms), { minLength: targets.control.length, maxLength: targets.control.length }),
-  all_ms: fc.option(logUniform(100, dark_ms), { nil: undefined })
+  lasts: fc.array(logUniform(100, outage_ms), { minLength: targets.control.length, maxLength: targets.control.length }),
+  all_ms: fc.option(logUniform(100, outage_ms), { nil: undefined })
 }).map(({ all_ms, lasts }) => [
   ...targets.control.map((machine, i) => body(0, { type: "machine.powerLoss", machine, duration_ms: lasts[i]! })),
   ...all_ms === undefined ? []
@@ -62,5 +62,5 @@ const closedCloud = ({ processes }: Targets): Group => {
   ])
 }
 
-export const breakdowns: Readonly<Record<BreakdownKind, (targets: Targets) => Group>> =
+export const hardwareScenarios: Readonly<Record<HardwareKind, (targets: Targets) => Group>> =
   { wornMachine, darkControl, closedCloud }

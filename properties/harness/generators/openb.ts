@@ -10,7 +10,7 @@ import type { Operation } from "#model/events/operations.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { containerOf } from "#model/objects/programs.ts"
 import { amount } from "#model/objects/quantity.ts"
-import { core_ms, drawFaults, healed_ms } from "#properties/harness/generators.ts"
+import { core_ms, generateFaults, healed_ms } from "#properties/harness/generators.ts"
 import { BadRow, type Layout, readTable, type Row, type Table } from "#properties/harness/generators/openb-table.ts"
 import type { RunInput, Topology, Worker } from "#properties/harness/generators/run-input.ts"
 
@@ -185,7 +185,7 @@ export const openb = (nodes: Table, pods: Table, options: Options): Workload => 
   const safety_ms = operations.at(-1)!.at_ms + tail_ms
   const most = Math.min(faults_max, Math.max(faults_min, Math.round(safety_ms / faultEvery_ms)))
   const faults = options.faults === false ? []
-    : drawFaults(options.seed, topology, operations.map(({ at_ms }) => at_ms), safety_ms, most)
+    : generateFaults(options.seed, topology, operations.map(({ at_ms }) => at_ms), safety_ms, most)
   // A pod that loses its node in the last fault starts again, and needs its whole run time.
   const longest_ms = recorded.reduce((most_ms, { run_ms }) => Math.max(most_ms, run_ms), 0)
   return {

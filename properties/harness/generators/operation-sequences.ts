@@ -17,7 +17,7 @@ import { about } from "#properties/harness/generators/focus-areas.ts"
 import { claimOperation } from "#properties/harness/generators/operations/claims.ts"
 import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
 
-type Story = fc.Arbitrary<ReadonlyArray<Operation>>
+type Sequence = fc.Arbitrary<ReadonlyArray<Operation>>
 
 export const rushNames = Array.from({ length: 10 }, (_, i) => `rush-${i}`)
 const filler = "filler"
@@ -30,16 +30,16 @@ const urgent = 1_000
 /** The CPU of the smallest node, so that one victim makes room for one preemptor. */
 const wholeNode_cpu = 2
 const most = 12 // ASSUMED: large clusters are not filled.
-const hesitation_ms = 15 // ASSUMED: less than the scheduler needs for all pods of a rush.
+const deleteWithin_ms = 15 // ASSUMED: less than the scheduler needs for all pods of a rush.
 /** The time from the creation of the filler pods until they run. */
 const filling_ms = 15_000 // ASSUMED
 
-const rush = ({ workers }: Topology, from_ms: number, to_ms: number): Story => fc.record({
+const rush = ({ workers }: Topology, from_ms: number, to_ms: number): Sequence => fc.record({
   place: fc.nat(10_000), later_ms: fc.integer({ min: 3_000, max: filling_ms }), stop_ms: logUniform(1, 20_000),
   filled: id, isFull: fc.constantFrom(true, true, true, false), isWrong: fc.constantFrom(true, true, false),
   cpu: fc.constantFrom("1", "1", "2"),
   pods: fc.tuple(...rushNames.map((name) =>
-    fc.record({ name: fc.constant(name), made: id, taken: id, delay_ms: fc.nat(hesitation_ms) })))
+    fc.record({ name: fc.constant(name), made: id, taken: id, delay_ms: fc.nat(deleteWithin_ms) })))
 }).map(({ cpu, filled, isFull, isWrong, later_ms, place, pods, stop_ms }) => {
   const cpus = workers.reduce((sum, { capacity }) => sum + Number(capacity["cpu"]), 0)
   const at_ms = from_ms + Math.round((to_ms - from_ms) * (place / 10_000) ** 2)
@@ -56,7 +56,7 @@ const rush = ({ workers }: Topology, from_ms: number, to_ms: number): Story => f
 })
 
 const rushes_max = 2 // ASSUMED: the second rush meets the state that the first left.
-const rushes = (topology: Topology, from_ms: number, to_ms: number): Story =>
+const rushes = (topology: Topology, from_ms: number, to_ms: number): Sequence =>
   fc.array(rush(topology, from_ms, to_ms), { minLength: 1, maxLength: rushes_max, size: "max" })
     .map((all) => all.flat())
 
@@ -73,7 +73,7 @@ const step = (body: fc.Arbitrary<OperationBody>, upon: fc.Arbitrary<Upon>) => fc
 })
 
 /** The pod and its claim both have the tenant's name. */
-const tenancy = (name: string, scene: Scene, from_ms: number, to_ms: number): Story => {
+const tenancy = (name: string, scene: Scene, from_ms: number, to_ms: number): Sequence => {
   const [claimKey, podKey] = [`persistentvolumeclaims/default/${name}#`, `pods/default/${name}#`]
   const placed = (least_ms: number, most_ms: number) =>
     logUniform(least_ms, most_ms).map(after("scheduler", "podBinding.began", podKey))
@@ -100,10 +100,10 @@ const tenancy = (name: string, scene: Scene, from_ms: number, to_ms: number): St
   })
 }
 
-const tenancies = (scene: Scene, from_ms: number, to_ms: number): Story =>
+const tenancies = (scene: Scene, from_ms: number, to_ms: number): Sequence =>
   fc.tuple(...tenants.map((name) => tenancy(name, scene, from_ms, to_ms))).map((all) => all.flat())
 
-export const stories = ({ on, topology }: Scene, safety_ms: number): Story =>
+export const sequences = ({ on, topology }: Scene, safety_ms: number): Sequence =>
   on.has(about("room")) ? rushes(topology, elected_ms, Math.min(safety_ms, rushes_ms))
   : on.has(about("volumes")) && topology.hasStorage === true
     ? tenancies({ on, topology }, elected_ms, Math.min(safety_ms, tenancies_ms)) : fc.constant([])

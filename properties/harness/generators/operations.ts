@@ -4,7 +4,7 @@ import type { Moment } from "#model/events/moment.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { id, logUniform } from "#properties/harness/generators/numbers.ts"
 import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
-import { stories } from "#properties/harness/generators/operation-sequences.ts"
+import { sequences } from "#properties/harness/generators/operation-sequences.ts"
 import { about, inProportion, isBeginning } from "#properties/harness/generators/focus-areas.ts"
 import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
 import { withServices } from "#properties/harness/generators/operations/service-create.ts"
@@ -103,7 +103,7 @@ const beginnings = (scene: Scene): fc.Arbitrary<ReadonlyArray<OperationBody>> =>
 const beginning_ms = 15_000 // ASSUMED: while the cluster elects its leaders and just after.
 
 /** The length of an operation sequence. Runs with a lower bound on operations get none. */
-const story = 20
+const sequenceLength = 20
 export const operations = (
   on: Swarm, topology: Topology, safety_ms: number, maxLength: number
 ): fc.Arbitrary<ReadonlyArray<Operation>> => {
@@ -121,7 +121,7 @@ export const operations = (
   const early = beginnings(scene).chain((first) => fc.tuple(...first.map((body) =>
     fc.record({ ...timing, body: fc.constant(body), burst: fc.constant(false), answers: never }))))
   const later = fc.array(one, { minLength: 1, maxLength, size: "max" })
-  const longer = maxLength < story ? fc.constant([]) : stories(scene, safety_ms)
+  const longer = maxLength < sequenceLength ? fc.constant([]) : sequences(scene, safety_ms)
   return fc.tuple(early, later, longer).map(([first, drawn, told]) => {
     let previous = firstOperation_ms
     const seen = new Set<number>()

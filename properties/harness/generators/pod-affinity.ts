@@ -5,7 +5,7 @@ import { zoneLabel } from "#model/objects/taints.ts"
 import type { Swarm } from "#properties/harness/generators/run-input.ts"
 import { replicaSetNames } from "#properties/harness/generators/operations/operation-kind.ts"
 
-type Company = Pick<GivenPodSpec, "affinity" | "topologySpreadConstraints">
+type Constraints = Pick<GivenPodSpec, "affinity" | "topologySpreadConstraints">
 
 const topologyKey = fc.constantFrom("kubernetes.io/hostname", zoneLabel)
 /** Selects the pods of one ReplicaSet, or of all. */
@@ -16,7 +16,7 @@ const labelSelector = fc.oneof(
 const term = fc.record({ topologyKey, labelSelector })
 const weighted = fc.record({ podAffinityTerm: term, weight: fc.constantFrom(1, 50, 100) })
 /** Favours anti-affinity, which is more common. Required affinity is hard to satisfy. */
-const affinity: fc.Arbitrary<Company> = fc.oneof(
+const affinity: fc.Arbitrary<Constraints> = fc.oneof(
   { weight: 3, arbitrary: term.map((one) =>
     ({ affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [one] } } })) },
   { weight: 1, arbitrary: term.map((one) =>
@@ -25,16 +25,16 @@ const affinity: fc.Arbitrary<Company> = fc.oneof(
     podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [near] },
     podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [away] } } })) })
 
-const spread: fc.Arbitrary<Company> = fc.record({
+const spread: fc.Arbitrary<Constraints> = fc.record({
   maxSkew: fc.constantFrom(1, 1, 2), topologyKey, labelSelector,
   whenUnsatisfiable: fc.constantFrom("DoNotSchedule" as const, "DoNotSchedule" as const, "ScheduleAnyway" as const)
 }).map((one) => ({ topologySpreadConstraints: [one] }))
 
-const none = fc.constant<Company>({})
-const sometimes = (one: fc.Arbitrary<Company>): fc.Arbitrary<Company> =>
+const none = fc.constant<Constraints>({})
+const sometimes = (one: fc.Arbitrary<Constraints>): fc.Arbitrary<Constraints> =>
   fc.oneof({ weight: 1, arbitrary: none }, { weight: 1, arbitrary: one })
 
-export const company = (on: Swarm): fc.Arbitrary<Company> => fc.tuple(
+export const interPodConstraints = (on: Swarm): fc.Arbitrary<Constraints> => fc.tuple(
   on.has("spec:affinities") ? sometimes(affinity) : none, on.has("spec:spreads") ? sometimes(spread) : none
 ).map(([near, even]) => ({ ...near, ...even }))
 
@@ -45,5 +45,5 @@ const named = fc.constantFrom([webPort], [webPort], undefined)
 const hostPorts = fc.constantFrom(undefined, 8080, 8080, 8081).map((hostPort) =>
   hostPort === undefined ? undefined : [{ containerPort: 80, hostPort, protocol: "TCP" as const }])
 /** The container's `ports`. */
-export const portsSaid = (on: Swarm) =>
+export const declaredPorts = (on: Swarm) =>
   on.has("spec:hostPorts") ? hostPorts : on.has("run:services") ? named : fc.constant(undefined)

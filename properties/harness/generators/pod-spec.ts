@@ -3,9 +3,9 @@ import * as fc from "fast-check"
 import type { GivenContainer, GivenPodSpec, Toleration } from "#model/objects/pod.ts"
 import { containerOf, portsOf, type Program } from "#model/objects/programs.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
-import { company, portsSaid } from "#properties/harness/generators/pod-affinity.ts"
+import { interPodConstraints, declaredPorts } from "#properties/harness/generators/pod-affinity.ts"
 import { initContainers } from "#properties/harness/generators/init-containers.ts"
-import { hooks, moods, probes } from "#properties/harness/generators/probes.ts"
+import { hooks, withHealthChanges, probes } from "#properties/harness/generators/probes.ts"
 import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
 import { readinessGate } from "#properties/harness/generators/operations/pod-readiness-gate.ts"
 
@@ -50,7 +50,7 @@ const asked = (on: Swarm, of: Program): fc.Arbitrary<Partial<GivenContainer>> =>
 }
 
 /** Adds the program's initial memory use, and its leak per minute. */
-const hungry = (of: Program): fc.Arbitrary<Program> =>
+const withMemory = (of: Program): fc.Arbitrary<Program> =>
   fc.tuple(fc.constantFrom(undefined, 100, 500, 3_000), fc.constantFrom(undefined, undefined, 100, 2_000))
     .map(([memory_mib, leaks_mib]) => memory_mib === undefined ? of
       : { ...of, memory_mib, ...(leaks_mib === undefined ? {} : { leaks_mib }) })
@@ -68,8 +68,8 @@ const container = (on: Swarm, name: "main" | "side"): fc.Arbitrary<GivenContaine
   fc.record({
     limit: on.has("spec:memory") ? fc.constantFrom(undefined, undefined, "256Mi", "1Gi") : fc.constant(undefined),
     image: (name === "main" ? program : sideProgram)(on)
-      .chain((one) => on.has("spec:memory") ? hungry(one) : fc.constant(one))
-      .chain((one) => on.has("spec:probes") ? moods(one) : fc.constant(one)).chain((one) => asked(on, one)),
+      .chain((one) => on.has("spec:memory") ? withMemory(one) : fc.constant(one))
+      .chain((one) => on.has("spec:probes") ? withHealthChanges(one) : fc.constant(one)).chain((one) => asked(on, one)),
     requests: requests(on),
     imagePullPolicy: fc.constantFrom(undefined, undefined, "Always", "IfNotPresent", "Never")
   }).map((drawn) => ({
@@ -127,7 +127,7 @@ const affinityOf = (place: Partial<GivenPodSpec> | undefined, wishes: Partial<Gi
 
 const gated: Partial<GivenPodSpec> = { schedulingGates: [{ name: "plimsoll.test/gate" }] }
 /** Fields for bare pods only. With them a ReplicaSet would create pods for ever. */
-const ownWishes = (on: Swarm, topology: Topology): fc.Arbitrary<Partial<GivenPodSpec>> => fc.record({
+const barePodFields = (on: Swarm, topology: Topology): fc.Arbitrary<Partial<GivenPodSpec>> => fc.record({
   nodeName: !on.has("spec:nodeNames") ? fc.constant(undefined)
     : fc.option(fc.constantFrom(...topology.workers.map(({ name }) => name)), { freq: 2, nil: undefined }),
   heldBack: !on.has("spec:gates") ? fc.constant(undefined)
@@ -157,7 +157,7 @@ export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any
     terminationGracePeriodSeconds: on.has("spec:graces") ? fc.constantFrom(undefined, 1, 2, 5, 30, 60) : absent,
     tolerations: on.has("spec:tolerations") ? tolerations(restarts === "Always") : absent,
     priority: on.has("spec:priorities") ? fc.constantFrom(undefined, 0, 100, 1000) : absent,
-    wishes: company(on), ports: portsSaid(on)
+    wishes: interPodConstraints(on), ports: declaredPorts(on)
   }).map(({ main, place, ports, side, wishes, ...rest }): GivenPodSpec => ({
     containers: [ports === undefined ? main : { ...main, ports }, ...side === undefined ? [] : [side]],
     ...place, ...wishes, ...affinityOf(place, wishes),
@@ -167,7 +167,7 @@ export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any
 
 /** The spec of a bare pod. */
 export const ownPodSpec = (on: Swarm, topology: Topology): fc.Arbitrary<GivenPodSpec> =>
-  fc.tuple(podSpec(on, topology, "any"), ownWishes(on, topology)).map(([all, own]) => ({ ...all, ...own }))
+  fc.tuple(podSpec(on, topology, "any"), barePodFields(on, topology)).map(([all, own]) => ({ ...all, ...own }))
 
 /** Shrink candidates, the simplest first. */
 export const plainer = (spec: GivenPodSpec): ReadonlyArray<GivenPodSpec> => {

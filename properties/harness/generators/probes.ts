@@ -8,7 +8,7 @@ import type { Swarm } from "#properties/harness/generators/run-input.ts"
 type Probe = NonNullable<GivenContainer["readinessProbe"]>
 
 /** Makes the program ready late, unhealthy for a while, or hung permanently, or leaves it as it is. */
-export const moods = (program: Program): fc.Arbitrary<Program> => fc.oneof(
+export const withHealthChanges = (program: Program): fc.Arbitrary<Program> => fc.oneof(
   { weight: 3, arbitrary: fc.constant({}) },
   { weight: 3, arbitrary: logUniform(100, 120_000).map((ready_ms) => ({ ready_ms })) },
   { weight: 2, arbitrary: fc.tuple(logUniform(500, 120_000), logUniform(500, 30_000))

@@ -4,10 +4,12 @@
  */
 import * as fc from "fast-check"
 import type { Moment } from "#model/events/moment.ts"
-import { breakdowns } from "#properties/harness/generators/hardware-scenarios.ts"
-import { hardships } from "#properties/harness/generators/degradation-scenarios.ts"
-import { sights } from "#properties/harness/generators/stale-view-scenarios.ts"
-import { components, decisionsOf, eventsOf, seldomOf, writesOf } from "#properties/harness/generators/trigger-events.ts"
+import { hardwareScenarios } from "#properties/harness/generators/hardware-scenarios.ts"
+import { degradationScenarios } from "#properties/harness/generators/degradation-scenarios.ts"
+import { staleViewScenarios } from "#properties/harness/generators/stale-view-scenarios.ts"
+import {
+  components, decisionsOf, eventsOf, rareEventsOf, writesOf
+} from "#properties/harness/generators/trigger-events.ts"
 import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
 import type { Placed } from "#properties/harness/generators/fault-timing.ts"
 import { duration, process, type Targets } from "#properties/harness/generators/faults/kind.ts"
@@ -205,20 +207,20 @@ const actors = fc.oneof(...components.map((component) => ({
   weight: component === "controller-manager" ? 5 : component === "scheduler" || component === "kubelet" ? 2 : 1,
   arbitrary: fc.constant(component)
 })))
-const strikes_max = 10 // ASSUMED
+const triggers_max = 10 // ASSUMED
 /** Event triggers: several occurrences of one event, or the first occurrences of some of the component's decisions. */
-const strikes = (component: string): fc.Arbitrary<ReadonlyArray<Pick<Moment, "event" | "nth">>> => {
+const triggers = (component: string): fc.Arbitrary<ReadonlyArray<Pick<Moment, "event" | "nth">>> => {
   const one = fc.record({
     event: fc.oneof({ weight: 2, arbitrary: fc.constantFrom(...writesOf(component)) },
       { weight: 1, arbitrary: fc.constantFrom(...eventsOf(component)) }),
-    every: fc.oneof(fc.constant(1), logUniform(1, 20)), times: fc.integer({ min: 1, max: strikes_max })
+    every: fc.oneof(fc.constant(1), logUniform(1, 20)), times: fc.integer({ min: 1, max: triggers_max })
   }).map(({ event, every, times }) => Array.from({ length: times }, (_, i) => ({ event, nth: every * (i + 1) })))
   const some = fc.array(fc.constantFrom(0, 0, 1, 1, 1, 2), { minLength: most, maxLength: most })
     .map((nths) => decisionsOf(component).map((event, i) => ({ event, nth: nths[i]! })).filter(({ nth }) => nth > 0))
   return fc.oneof({ weight: 1, arbitrary: one }, { weight: 2, arbitrary: some })
 }
 /** The most faults in a group: one per decision of the component with the most, or one per repeated trigger. */
-const most = Math.max(strikes_max, ...components.map((component) => decisionsOf(component).length))
+const most = Math.max(triggers_max, ...components.map((component) => decisionsOf(component).length))
 /**
  * Interrupted work (the "intermediate states" of Sieve, OSDI 2022). When a process records a certain event, usually
  * between two of its writes, it crashes or pauses there, and so may its successors; or the server that it has just
@@ -231,44 +233,44 @@ export const halfDone = (targets: Targets): Group => {
   const itDies = (component: string) => fc.record({ who: fc.constant(component),
     how: fc.constantFrom("crash", "crash", "crash", "crash", "restart", "pause", "power", "panic") })
   return actors.chain((component) => fc.record({
-    component: fc.constant(component), lines: strikes(component),
+    component: fc.constant(component), lines: triggers(component),
     delays: fc.array(fc.oneof(fc.constant(0), logUniform(1, soon_ms)), { minLength: most, maxLength: most }),
     gone_ms: logUniform(10, 60_000),
     blow: fc.oneof({ weight: 2, arbitrary: itDies(component) }, { weight: 1, arbitrary: serversDie })
   })).map(({ component, lines, delays, gone_ms, blow }) => lines.map((line, i) =>
-    body(0, { ...blowOf({ ...blow, gone_ms }), upon: { actor: component, ...line, delay_ms: delays[i] } })))
+    body(0, { ...faultOf({ ...blow, gone_ms }), upon: { actor: component, ...line, delay_ms: delays[i] } })))
 }
 
-interface Blow {
+interface Interruption {
   readonly who: string
   readonly how: string
   readonly gone_ms: number
 }
 /** `who` is a process, or a component; the latter means the instance that recorded the triggering event. */
-const blowOf = ({ who, how, gone_ms }: Blow): object =>
+const faultOf = ({ who, how, gone_ms }: Interruption): object =>
   how === "pause" ? { type: "process.pause", process: who, duration_ms: gone_ms }
   : how === "power" ? { type: "machine.powerLoss", machine: who, duration_ms: gone_ms }
   : how === "panic" ? { type: "machine.kernelPanic", machine: who }
   : how === "disk" ? { type: "disk.fail", machine: who, state: "io", duration_ms: gone_ms }
   : { type: `process.${how}`, process: who, restart_ms: gone_ms }
 
-const seldom = components.flatMap((component) => seldomOf(component).map((event) => ({ component, event })))
+const rareEvents = components.flatMap((component) => rareEventsOf(component).map((event) => ({ component, event })))
 /**
  * Like `halfDone`, for rare events: the process may fail at the first or second occurrence. A run that never reaches
  * the event is unaffected.
  */
-export const cutOffAtSeldom = (): Group => fc.tuple(
+export const interruptedAtRareEvent = (): Group => fc.tuple(
   fc.constantFrom(1, 2, 4),
-  ...seldom.map(({ component, event }) => fc.record({
+  ...rareEvents.map(({ component, event }) => fc.record({
     draw: fc.nat(9), nth: fc.constantFrom(1, 1, 1, 2),
     delay_ms: fc.oneof(fc.constant(0), logUniform(1, soon_ms)), gone_ms: logUniform(10, 60_000),
     how: fc.constantFrom("crash", "crash", "crash", "restart", "pause", "power", "panic", "disk")
   }).map(({ draw, nth, delay_ms, ...blow }) => ({ draw,
-    fault: body(0, { ...blowOf({ ...blow, who: component }), upon: { actor: component, event, nth, delay_ms } }) })))
+    fault: body(0, { ...faultOf({ ...blow, who: component }), upon: { actor: component, event, nth, delay_ms } }) })))
 ).map(([often, ...drawn]) => drawn.filter(({ draw }) => draw < often).map(({ fault }) => fault))
 
 const scenarios: Readonly<Record<ScenarioKind, (targets: Targets) => Group>> = {
-  ...hardships, ...sights, ...breakdowns,
+  ...degradationScenarios, ...staleViewScenarios, ...hardwareScenarios,
   fallsBehind, longPause, crashLoop, zoneOutage, lostNode, isolatedMember, rollingReboot, weather, splitAndRestart,
   elections, flapping
 }

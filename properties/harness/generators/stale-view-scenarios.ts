@@ -13,7 +13,7 @@ import type { Targets } from "#properties/harness/generators/faults/kind.ts"
 import { decisionsOf, writesOf } from "#properties/harness/generators/trigger-events.ts"
 import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
 import type { Placed } from "#properties/harness/generators/fault-timing.ts"
-import type { SightKind } from "#properties/harness/generators/swarm.ts"
+import type { StaleViewKind } from "#properties/harness/generators/swarm.ts"
 
 type Group = fc.Arbitrary<ReadonlyArray<Placed>>
 const body = (after_ms: number, fault: object): Placed => ({ ...defined(fault), after_ms: Math.round(after_ms) })
@@ -79,6 +79,6 @@ const replaced = (targets: Targets): Group => fc.record({
   ...gap, upon: { actor: "etcd", event: "object.deleted", of: `${gap.resource}/`, nth, delay_ms: 0 }
 }))
 
-export const sights: Readonly<Record<SightKind, (targets: Targets) => Group>> = {
+export const staleViewScenarios: Readonly<Record<StaleViewKind, (targets: Targets) => Group>> = {
   heldBack, timeTravel, overlooked: (targets) => fc.oneof(overlooked(targets), replaced(targets))
 }

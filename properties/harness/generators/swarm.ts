@@ -6,21 +6,21 @@ import * as fc from "fast-check"
 import { faultKinds } from "#properties/harness/generators/faults.ts"
 import { programKinds } from "#properties/harness/generators/pod-spec.ts"
 import {
-  about, isFeatureOf, likelihoodIn, likelihoodOf, subjectNames, type Subject
+  about, isFeatureOf, likelihoodIn, likelihoodOf, focusAreaNames, type FocusArea
 } from "#properties/harness/generators/focus-areas.ts"
 import type { Swarm } from "#properties/harness/generators/run-input.ts"
 import { operationKinds } from "#properties/harness/generators/operations/table.ts"
 
-export const hardshipKinds = [
+export const degradationKinds = [
   "flickers", "comesBackBadly", "impatience", "sickNode", "zoneFades", "lameStore", "unanswered", "upgrade", "blinks"
 ] as const
-export type HardshipKind = typeof hardshipKinds[number]
-export const sightKinds = ["heldBack", "timeTravel", "overlooked"] as const
-export type SightKind = typeof sightKinds[number]
-export const breakdownKinds = ["wornMachine", "darkControl", "closedCloud"] as const
-export type BreakdownKind = typeof breakdownKinds[number]
+export type DegradationKind = typeof degradationKinds[number]
+export const staleViewKinds = ["heldBack", "timeTravel", "overlooked"] as const
+export type StaleViewKind = typeof staleViewKinds[number]
+export const hardwareKinds = ["wornMachine", "darkControl", "closedCloud"] as const
+export type HardwareKind = typeof hardwareKinds[number]
 export const scenarioKinds = [
-  ...hardshipKinds, ...sightKinds, ...breakdownKinds,
+  ...degradationKinds, ...staleViewKinds, ...hardwareKinds,
   "fallsBehind", "longPause", "crashLoop", "zoneOutage", "lostNode", "isolatedMember", "rollingReboot", "weather",
   "splitAndRestart", "elections", "flapping"
 ] as const
@@ -31,14 +31,14 @@ const specFeatures = [
   "hostPorts", "memory"
 ] as const
 
-const isCompany = (feature: string): boolean => ["affinities", "spreads", "hostPorts"].includes(feature)
+const isInterPod = (feature: string): boolean => ["affinities", "spreads", "hostPorts"].includes(feature)
 
 /** The scenarios that most cluster-wide properties concern: etcd elections and lost nodes. */
 export const likely: ReadonlyMap<string, number> = new Map([["elections", 0.6], ["lostNode", 0.7]])
 
 /** The scenarios that alone reach certain transitions are slightly likelier. */
-const hardship: ReadonlyMap<string, number> = new Map<string, number>(
-  [...[...hardshipKinds, ...breakdownKinds].map((kind) => [kind, 0.2] as const),
+const rareScenarios: ReadonlyMap<string, number> = new Map<string, number>(
+  [...[...degradationKinds, ...hardwareKinds].map((kind) => [kind, 0.2] as const),
   ["lameStore", 0.35], ["unanswered", 0.35]])
 
 /** Every swarm option, with its probability before coverage feedback. */
@@ -46,9 +46,9 @@ export const features: ReadonlyMap<string, number> = new Map<string, number>([
   ...Object.entries(operationKinds).map(([kind, { likelihood = 0.6 }]) => [`operation:${kind}`, likelihood] as const),
   ...Object.entries(faultKinds).map(([kind, { likelihood = 0.35 }]) => [`fault:${kind}`, likelihood] as const),
   ...programKinds.map((kind) => [`program:${kind}`, kind === "server" ? 0.9 : 0.35] as const),
-  ...scenarioKinds.map((kind) => [`scenario:${kind}`, likely.get(kind) ?? hardship.get(kind) ?? 0.3] as const),
+  ...scenarioKinds.map((kind) => [`scenario:${kind}`, likely.get(kind) ?? rareScenarios.get(kind) ?? 0.3] as const),
   ...specFeatures.map((feature) => [`spec:${feature}`,
-    feature === "hugeRequests" ? 0.1 : isCompany(feature) ? 0.2 : feature === "tolerations" ? 0.6 : 0.35] as const),
+    feature === "hugeRequests" ? 0.1 : isInterPod(feature) ? 0.2 : feature === "tolerations" ? 0.6 : 0.35] as const),
   ["run:faults", 0.9], ["run:choices", 0.5], ["run:collisions", 0.5], ["run:longRun", 0.15], ["run:blackouts", 0.15],
     ["run:manyWorkers", 0.3], ["run:moments", 0.6], ["run:compactions", 0.3], ["run:focused", 0.5],
   ["run:calmStart", 0.6], ["run:persistentUsers", 0.5], ["run:halfDone", 0.6], ["run:cutOff", 0.6],
@@ -56,7 +56,7 @@ export const features: ReadonlyMap<string, number> = new Map<string, number>([
   ["run:blindSpots", 0.25],
   /** Small nodes and large pods, so that few pods fit on a node. */
   ["run:scarcity", 0.1],
-  ...subjectNames.map((subject) => [about(subject), likelihoodOf(subject)] as const)
+  ...focusAreaNames.map((subject) => [about(subject), likelihoodOf(subject)] as const)
 ])
 
 /** Probabilities by option. Absent options have the probability in `features`. */
@@ -71,7 +71,7 @@ const creates = ["operation:replicaSet.create", "operation:pod.create"] as const
  * not mask how the two interact.
  */
 const scenariosInFocus = 2
-const focus = (on: Set<string>, order: ReadonlyArray<string>, subject: Subject | undefined): void => {
+const focus = (on: Set<string>, order: ReadonlyArray<string>, subject: FocusArea | undefined): void => {
   const kept = order.filter((scenario) => on.has(scenario)).slice(0, scenariosInFocus)
   if (kept.length === 0) return
   for (const feature of [...on]) {
@@ -86,7 +86,7 @@ export const swarm = (weights: Weights = new Map()): fc.Arbitrary<Swarm> =>
     fc.tuple(...[...features.keys()].map(() => fc.nat(grain - 1))),
     fc.constantFrom(...creates),
     fc.shuffledSubarray(scenarioKinds.map((kind) => `scenario:${kind}`), { minLength: scenarioKinds.length }),
-    fc.shuffledSubarray([...subjectNames], { minLength: subjectNames.length })
+    fc.shuffledSubarray([...focusAreaNames], { minLength: focusAreaNames.length })
   ).map(([drawn, create, order, subjects]) => {
     const draws = new Map([...features.keys()].map((feature, i) => [feature, drawn[i]!]))
     const isOn = (feature: string, likelihood = weights.get(feature) ?? features.get(feature)!): boolean =>
@@ -104,15 +104,15 @@ export const swarm = (weights: Weights = new Map()): fc.Arbitrary<Swarm> =>
 /** The decay factor of a run's weight with each later run. */
 const memory = 0.995 // ASSUMED: two hundred runs.
 /** The weight of the prior, in runs. An option needs about this many runs to move far from its base probability. */
-const doubt = 20 // ASSUMED
+const prior_runs = 20 // ASSUMED
 /** The largest factor by which feedback changes an option's odds, since bugs need more than coverage. */
-const mostPull = 3 // ASSUMED
+const oddsFactor_max = 3 // ASSUMED
 
 interface Tally {
   runs: number
   sum: number
 }
-const meanOf = (tally: Tally, prior: number): number => (tally.sum + doubt * prior) / (tally.runs + doubt)
+const meanOf = (tally: Tally, prior: number): number => (tally.sum + prior_runs * prior) / (tally.runs + prior_runs)
 
 /**
  * Coverage feedback. A run scores higher the fewer earlier runs took its transitions. An option becomes likelier if the
@@ -135,7 +135,7 @@ export class Feedback {
       this.#add(mine, present.has(feature) ? 1 : 0, worth)
       const others: Tally = { runs: this.#all.runs - mine.runs, sum: this.#all.sum - mine.sum }
       const pull = 2 ** (meanOf(mine, mean) - meanOf(others, mean))
-      const odds = base / (1 - base) * Math.min(mostPull, Math.max(1 / mostPull, pull))
+      const odds = base / (1 - base) * Math.min(oddsFactor_max, Math.max(1 / oddsFactor_max, pull))
       this.#weights.set(feature, odds / (1 + odds))
     }
   }

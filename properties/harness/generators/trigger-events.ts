@@ -65,7 +65,7 @@ const decisions: Readonly<Record<string, ReadonlyArray<string>>> = {
   "csi-driver": ["elector.acquired", "sync.planned", "sync.wrote"]
 }
 /** Events that fewer than half of 250 generated runs recorded, and after which work remains to be done. */
-const seldoms: Readonly<Record<string, ReadonlyArray<string>>> = {
+const rare: Readonly<Record<string, ReadonlyArray<string>>> = {
   etcd: ["wal.truncated", "raft.outvoted", "raft.quorumLost", "history.marked"],
   "api-server": ["finalizers.emptied", "watchCache.reset", "apiServer.draining", "apiServer.becameUnready",
     "write.outcomeUnknown"],
@@ -109,4 +109,4 @@ export const eventsOf = (process: string): ReadonlyArray<string> => events[compo
 export const writesOf = (process: string): ReadonlyArray<string> => writes[componentOf(process)]!
 export const beginningsOf = (process: string): ReadonlyArray<string> => beginnings[componentOf(process)]!
 export const decisionsOf = (process: string): ReadonlyArray<string> => decisions[componentOf(process)]!
-export const seldomOf = (process: string): ReadonlyArray<string> => seldoms[componentOf(process)]!
+export const rareEventsOf = (process: string): ReadonlyArray<string> => rare[componentOf(process)]!

@@ -6,7 +6,7 @@ import * as fc from "fast-check"
 import type { Fault } from "#model/events/faults.ts"
 import type { Moment } from "#model/events/moment.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
-import { legal } from "#properties/harness/generators/fault-constraints.ts"
+import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 
 const nudge_ms = 3_000 // ASSUMED: what happens to an object is mostly decided within seconds.
@@ -56,6 +56,6 @@ export const variation = (
     const { safety_ms, topology } = kept
     const operations = nudged(known.operations, isStill ? [] : ofOperations, safety_ms)
     const old = nudged(known.faults, isStill ? [] : ofFaults, safety_ms)
-    return { ...kept, ...phases, seed, choices: order, operations, faults: legal([...old, ...more], topology) }
+    return { ...kept, ...phases, seed, choices: order, operations, faults: validFaults([...old, ...more], topology) }
   })
 }

@@ -33,12 +33,12 @@ const newcomersOf = (on: Swarm): Newcomers =>
   : { upon: { actor: "scheduler", event: "podBinding.began", delay_ms: 0 }, busy_ms: logUniform(50, 5_000),
     ...on.has(about("volumes")) ? { names: tenants } : {} }
 /** Too short to count as an outage. */
-const spell_ms = logUniform(1_000, 45_000)
+const delay = logUniform(1_000, 45_000)
 const newcomers = (on: Swarm, targets: Targets): Group => {
   const { busy_ms, names, upon } = newcomersOf(on)
   const moments = names?.map((name): Moment => ({ ...upon, of: `pods/default/${name}#`, nth: 1 }))
     ?? any.map((nth): Moment => ({ ...upon, nth }))
-  return fc.tuple(...moments.map((moment) => fc.record({ busy_ms, lasts: spell_ms }).map(({ busy_ms, lasts }) => [
+  return fc.tuple(...moments.map((moment) => fc.record({ busy_ms, lasts: delay }).map(({ busy_ms, lasts }) => [
     ...instancesOf(targets, "scheduler").map((process) => hold(process, "pods", busy_ms, moment)),
     ...instancesOf(targets, "controller-manager").map((process) => hold(process, "pods", lasts, moment))
   ]))).map((drawn) => drawn.flat())
@@ -55,7 +55,7 @@ const heirs = (targets: Targets): Group => fc.tuple(...claims.map((nth) =>
       { actor: "etcd", event: "object.deleted", of: "persistentvolumeclaims/", nth, delay_ms })))
 )).map((drawn) => drawn.flat())
 
-export const blindSpots = (on: Swarm, targets: Targets): Group =>
+export const watchDelays = (on: Swarm, targets: Targets): Group =>
   fc.tuple(newcomers(on, targets), ...targets.topology.hasStorage === true ? [heirs(targets)] : [])
     .map((all) => all.flat())
 

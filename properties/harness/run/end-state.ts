@@ -28,13 +28,13 @@ export interface Stored {
 }
 
 /** Heartbeats and Events, whose number depends on time. */
-const signs: ReadonlySet<string> = new Set(["leases", "events"])
+const heartbeats: ReadonlySet<string> = new Set(["leases", "events"])
 /** True of a non-zero status field that counts objects. */
 const isCount = ([name, value]: readonly [string, unknown]): boolean =>
   typeof value === "number" && value !== 0 && name !== "observedGeneration"
 
 /** The conditions that describe an object's end state. */
-const told: ReadonlySet<string> = new Set(["Ready", "PodScheduled", "Available", "Complete", "Failed"])
+const endConditions: ReadonlySet<string> = new Set(["Ready", "PodScheduled", "Available", "Complete", "Failed"])
 
 /**
  * An object's deletion, phase, conditions and counts: "Running Ready". A Node's phase is omitted, because kwok sets it
@@ -43,13 +43,14 @@ const told: ReadonlySet<string> = new Set(["Ready", "PodScheduled", "Available",
 export const conditionOf = ({ kind, metadata, status = {} }: Stored): string => [
   ...metadata.deletionTimestamp === undefined ? [] : ["terminating"],
   ...status.phase === undefined || kind === "Node" ? [] : [status.phase],
-  ...(status.conditions ?? []).filter((one) => told.has(one.type) && one.status === "True").map(({ type }) => type)
+  ...(status.conditions ?? []).filter((one) => endConditions.has(one.type)
+    && one.status === "True").map(({ type }) => type)
     .toSorted(),
   ...Object.entries(status).filter(isCount).map(([name, value]) => `${name} ${String(value)}`).toSorted()
 ].join(" ")
 
 export type Counts = ReadonlyMap<string, number>
-export interface Ending {
+export interface EndState {
   /** "pods of replicasets default/web: Running Ready". */
   readonly present: Counts
   readonly created: Counts
@@ -58,7 +59,7 @@ export interface Ending {
 
 const add = (counts: Map<string, number>, key: string): void => void counts.set(key, 1 + (counts.get(key) ?? 0))
 
-export class Endings {
+export class EndStateTracker {
   readonly #objects = new Map<string, { readonly resource: string; readonly object: Stored }>()
   /** Includes deleted objects, because an owner may be removed before its dependents. */
   readonly #names = new Map<string, string>()
@@ -71,7 +72,7 @@ export class Endings {
 
   /** Receives committed changes. An object that is first observed counts as present but not as created. */
   readonly hear = ({ at_ms, event }: Line): void => {
-    if (!("object" in event) || !("resource" in event) || signs.has(event.resource)) return
+    if (!("object" in event) || !("resource" in event) || heartbeats.has(event.resource)) return
     const { resource, type } = event
     const object = event.object as Stored
     const { uid } = object.metadata
@@ -99,7 +100,7 @@ export class Endings {
     return [...this.#objects.values()].filter((one) => one.resource === resource).map(({ object }) => object)
   }
 
-  get ending(): Ending {
+  get ending(): EndState {
     const present = new Map<string, number>()
     for (const [uid, { object, resource }] of this.#objects) {
       if (this.#scenery.has(uid)) continue
@@ -128,7 +129,7 @@ export class Endings {
 }
 
 /** The differences, one sentence each: "pods in default of ReplicaSet web: Running Ready: 3, not 2". */
-export const differences = (expected: Ending, found: Ending): ReadonlyArray<string> =>
+export const differences = (expected: EndState, found: EndState): ReadonlyArray<string> =>
   (["present", "created", "removed"] as const).flatMap((what) => {
     const keys = [...new Set([...expected[what].keys(), ...found[what].keys()])].toSorted()
     return keys.flatMap((key) => {

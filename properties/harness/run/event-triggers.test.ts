@@ -2,11 +2,11 @@
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
-import { legal } from "#properties/harness/generators/fault-constraints.ts"
+import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { run } from "#properties/harness/run.ts"
 import { aim } from "#properties/harness/shrink/to-event-triggers.ts"
-import { Moments, struckAt } from "#properties/harness/run/event-triggers.ts"
+import { EventTriggers, triggeredBy } from "#properties/harness/run/event-triggers.ts"
 
 const line = (actor: string, entity: string, type: string, at_ms = 5) =>
   ({ actor, at_ms, entity, chart: "a.b", event: { type } }) as unknown as Line
@@ -15,7 +15,7 @@ const upon = { actor: "kubelet", event: "podWorker.started", nth: 2, delay_ms: 3
 describe("an event trigger", () => {
   const timesOf = (moment: typeof upon & { readonly of?: string }, lines: ReadonlyArray<Line>, from_ms = 0) => {
     const times: Array<number> = []
-    const moments = new Moments()
+    const moments = new EventTriggers()
     moments.wait(moment, from_ms, ({ at_ms }) => times.push(at_ms))
     for (const one of lines) moments.hear(one)
     return times
@@ -40,7 +40,7 @@ describe("an event trigger", () => {
 
 describe("a fault with an event trigger", () => {
   const struck = (fault: object, actor: string) =>
-    struckAt({ id: 1, at_ms: 0, upon, ...fault } as Fault, line(actor, "x", "a"))
+    triggeredBy({ id: 1, at_ms: 0, upon, ...fault } as Fault, line(actor, "x", "a"))
   it("hits the actor, its neighbour or its machine if it names a component", () => {
     const crash = { type: "process.crash", restart_ms: 1 }
     expect(struck({ ...crash, process: "kubelet" }, "kubelet/worker-2"))
@@ -78,7 +78,7 @@ const at = (lines: ReadonlyArray<Line>, type: string, where: (line: Line) => boo
 
 describe("in a run", () => {
   it("operations and faults wait for their events under any seed", () => {
-    expect(legal(input.faults, input.topology)).toEqual(input.faults)
+    expect(validFaults(input.faults, input.topology)).toEqual(input.faults)
     for (const seed of [5, 6, 7]) {
       const lines = linesOf({ ...input, seed })
       const invoked = at(lines, "operation.invoked", ({ entity }) => entity === "2")

@@ -15,7 +15,7 @@ interface Waiting {
 /** Events of requests and watches. Only the first event of each names its subject. */
 const isOfRequest = /^(request|write|read|serverWatch|etcdWatch|kv)\./
 
-export class Moments {
+export class EventTriggers {
   readonly #waiting = new Map<string, Array<Waiting>>()
   /** Created only if a trigger has a subject, because it keeps a name for every object. */
   #names: Names | undefined
@@ -63,7 +63,7 @@ export class Moments {
 }
 
 /** The fault with its time and target resolved by the triggering event. */
-export const struckAt = (fault: Fault, { actor, at_ms }: Line): Fault => {
+export const triggeredBy = (fault: Fault, { actor, at_ms }: Line): Fault => {
   const { delay_ms, actor: meant } = fault.upon!
   const target = "process" in fault && !fault.process.includes("/") ? { process: neighbour(actor, fault.process) }
     : "machine" in fault && fault.machine === meant ? { machine: machineOf(actor) } : {}

@@ -3,7 +3,7 @@ import type { Line } from "#model/events.ts"
 import { machineOf } from "#properties/faults.ts"
 
 /** Receives events in batches together with the monitors, up to the violating one. */
-export class Noted {
+export class RunObservations {
   readonly faults: Record<string, number> = {}
   /** Machines that went down or hung, and have not booted since. */
   readonly dark = new Set<string>()

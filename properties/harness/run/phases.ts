@@ -3,10 +3,10 @@ import type { Cluster } from "#impl/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { machineOf } from "#properties/faults.ts"
 import type { Broken } from "#properties/harness/check/violation.ts"
-import { legal, survivableCore } from "#properties/harness/generators/fault-constraints.ts"
+import { validFaults, survivableCore } from "#properties/harness/generators/fault-constraints.ts"
 import { controlPlane, type RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Checker } from "#properties/harness/run/checker.ts"
-import { Noted } from "#properties/harness/run/observations.ts"
+import { RunObservations } from "#properties/harness/run/observations.ts"
 import type { Workload } from "#properties/harness/run/workload.ts"
 import { retried_ms } from "#properties/history/bounds.ts"
 import type { Obligation } from "#properties/property.ts"
@@ -20,7 +20,7 @@ export class Phases {
   isQuiescent = false
   /** Why the run reached its time limit without becoming quiescent and without a violation. */
   unsettled: string | undefined
-  readonly noted = new Noted()
+  readonly noted = new RunObservations()
   readonly #world: Cluster["world"]
   readonly #input: RunInput
   readonly #checker: Checker
@@ -85,7 +85,7 @@ export class Phases {
     for (const fault of this.#input.coreFaults ?? []) {
       const at_ms = now_ms + fault.at_ms
       this.#lastCoreFault_ms = Math.max(this.#lastCoreFault_ms, at_ms)
-      if (legal([fault], topology).length > 0) {
+      if (validFaults([fault], topology).length > 0) {
         world.at(at_ms, () => this.phase === "core" && world.inject({ ...fault, at_ms }))
       }
     }

@@ -4,7 +4,7 @@ import { judging } from "#properties/harness/cli/checks.ts"
 import { regressions } from "#properties/harness/cli/regressions.ts"
 import { run } from "#properties/harness/run.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
-import { Sights } from "#traces/regression.ts"
+import { ExpectedEvents } from "#traces/regression.ts"
 
 const all = regressions()
 
@@ -18,7 +18,7 @@ describe("regressions", () => {
     const isKnown = broke.kind === "crash" || broke.kind === "conformance" ||
       options.properties.some(({ id }) => id === broke.id)
     expect(isKnown ? undefined : `there is no property ${broke.id}`).toBeUndefined()
-    const sights = new Sights(reaches)
+    const sights = new ExpectedEvents(reaches)
     const { broken } = run(decodeRunInput(input), { ...options, record: (line) => sights.hear(line) })
     expect(broken === undefined ? undefined : `${broken.property}: ${broken.message}`).toBeUndefined()
     expect(sights.missing).toBeUndefined()

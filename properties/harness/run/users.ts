@@ -26,9 +26,9 @@ const outcomeOf = (operation: Operation): Effect.Effect<string, never, Client | 
   Effect.map(Effect.result(perform(operation)), (result) => result._tag === "Success" ? "ok" : reasonOf(result.failure))
 
 /** How long a persistent user waits before it tries again. */
-const patience_ms = 5_000 // ASSUMED
+const retry_ms = 5_000 // ASSUMED
 /** Transient outcomes: the server was unreachable or failing, or its response was lost. */
-const mayPass: ReadonlySet<string> = new Set(["unreachable", "unknown", "InternalError",
+const transient: ReadonlySet<string> = new Set(["unreachable", "unknown", "InternalError",
   "ServiceUnavailable", "Timeout", "TooManyRequests"])
 
 /**
@@ -39,8 +39,8 @@ const persistently = (operation: Operation): Effect.Effect<string, never, Client
   for (let isFirst = true; ; isFirst = false) {
     const outcome = yield* outcomeOf(operation)
     if (!isFirst && outcome === "AlreadyExists") return "ok"
-    if (!mayPass.has(outcome)) return outcome
-    yield* Effect.sleep(patience_ms)
+    if (!transient.has(outcome)) return outcome
+    yield* Effect.sleep(retry_ms)
   }
 })
 

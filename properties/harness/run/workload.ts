@@ -5,10 +5,10 @@ import type { Cluster } from "#impl/cluster.ts"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
-import { endsMajority, frozenAfter, legal } from "#properties/harness/generators/fault-constraints.ts"
+import { endsMajority, frozenAfter, validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import { Shell } from "#properties/harness/generators/operations/shell.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
-import { Moments, struckAt } from "#properties/harness/run/event-triggers.ts"
+import { EventTriggers, triggeredBy } from "#properties/harness/run/event-triggers.ts"
 import { Membership } from "#properties/harness/run/observations.ts"
 import { Shells } from "#properties/harness/run/shells.ts"
 import { type Report, user } from "#properties/harness/run/users.ts"
@@ -24,7 +24,7 @@ export class Workload {
   isActive = true
   readonly #world: Cluster["world"]
   readonly #input: RunInput
-  readonly #triggers = new Moments()
+  readonly #triggers = new EventTriggers()
   readonly #shells: Shells
   readonly #hasTraffic: boolean
   readonly #outcomes: Record<string, number> = {}
@@ -64,9 +64,9 @@ export class Workload {
     }, "started")
     world.wrote("run.phase", "run", { type: "phase.began", phase: "safety", frozen: [] }, "safety")
     for (let i = 0; i < users; i++) this.#addUser(i)
-    const faults = legal(this.#input.faults, this.#input.topology)
+    const faults = validFaults(this.#input.faults, this.#input.topology)
     for (const fault of faults) if (fault.upon === undefined) this.#inject(fault)
-    for (const fault of faults) this.#upon(fault, (line) => this.#inject(struckAt(fault, line)))
+    for (const fault of faults) this.#upon(fault, (line) => this.#inject(triggeredBy(fault, line)))
     world.start()
   }
 

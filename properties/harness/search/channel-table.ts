@@ -11,7 +11,7 @@ export interface Deliverable {
   readonly rest: number
 }
 
-export class Wire {
+export class ChannelTable {
   readonly channel: Channel
   readonly name: string
   readonly messages: Array<EventValue> = []

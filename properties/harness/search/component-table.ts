@@ -13,7 +13,7 @@ export interface Taken {
   readonly cut: boolean
 }
 
-export class LocalTable {
+export class ComponentTable {
   readonly views: Array<View> = []
   readonly urgent: Array<boolean> = []
   readonly #instances: Array<Instance> = []

@@ -4,9 +4,9 @@
  */
 import type { At, CrashBudget, EventValue, Scope } from "#model/cluster/scope.ts"
 import { Recorder } from "#properties/harness/search/decisions.ts"
-import { keyOf, LocalTable, type Taken } from "#properties/harness/search/component-table.ts"
+import { keyOf, ComponentTable, type Taken } from "#properties/harness/search/component-table.ts"
 import { show } from "#properties/harness/search/format-event.ts"
-import { Wire } from "#properties/harness/search/channel-table.ts"
+import { ChannelTable } from "#properties/harness/search/channel-table.ts"
 
 /** The effect of one component's step on itself, on channels, and on the components that step with it. */
 interface Effect {
@@ -19,7 +19,7 @@ interface Effect {
   readonly joint: ReadonlyArray<number>
   readonly condition: ((at: At) => boolean) | undefined
 }
-interface WireLinks {
+interface ChannelLinks {
   readonly from: number
   readonly to: number
   /** By message: the event that the receiver is given. */
@@ -55,8 +55,8 @@ export interface Option {
 
 export class Rules {
   readonly scope: Scope
-  readonly components: ReadonlyArray<LocalTable>
-  readonly wires: ReadonlyArray<Wire>
+  readonly components: ReadonlyArray<ComponentTable>
+  readonly wires: ReadonlyArray<ChannelTable>
   readonly actions: Array<Action> = []
   /** The current state: one field per component, channel and budget. */
   readonly state: Recorder
@@ -66,7 +66,7 @@ export class Rules {
   /** Each function lists the candidate steps of one source. Steps are generated in this order. */
   readonly menus: ReadonlyArray<() => ReadonlyArray<Option>>
   readonly #names: ReadonlyArray<string>
-  readonly #links: ReadonlyArray<WireLinks>
+  readonly #links: ReadonlyArray<ChannelLinks>
   readonly #sendsOf: ReadonlyArray<ReadonlyArray<number>>
   readonly #actionIds = new Map<string, number>()
   readonly #deeds: ReadonlyArray<Array<ReadonlyArray<Effect> | undefined>>
@@ -78,8 +78,8 @@ export class Rules {
   constructor(scope: Scope) {
     this.scope = scope
     this.#names = Object.keys(scope.components)
-    this.components = this.#names.map((name) => new LocalTable(name, scope.components[name]!))
-    this.wires = Object.entries(scope.channels).map(([name, channel]) => new Wire(name, channel))
+    this.components = this.#names.map((name) => new ComponentTable(name, scope.components[name]!))
+    this.wires = Object.entries(scope.channels).map(([name, channel]) => new ChannelTable(name, channel))
     this.#links = this.wires.map(({ name, channel }) => ({ events: [], deliver: [], lose: [], duplicate: [],
       from: this.#componentNamed(channel.from), to: this.#componentNamed(channel.to),
       answers: [], lossy: channel.lossy ?? false,

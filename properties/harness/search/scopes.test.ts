@@ -16,7 +16,7 @@ import type { Component, View } from "#model/cluster/scope.ts"
 import { serviceEndpoints } from "#model/cluster/service-endpoints.ts"
 import { volumeAttachment } from "#model/cluster/volume-attachment.ts"
 import { search } from "#properties/harness/search.ts"
-import { plainSearch } from "#properties/testing/xstate-search.ts"
+import { xstateSearch } from "#properties/testing/xstate-search.ts"
 
 /** If these numbers change, the model allows something else. Find out what before updating them. */
 const counts: Readonly<Record<string, readonly [states: number, transitions: number, cut: number]>> = {
@@ -70,7 +70,7 @@ describe("the tabulated search agrees with XState's on the scopes", () => {
     leaderElection({ candidates: ["a", "b"], leaseDuration_ms: 20_000, revision_max: 1, crashes: 0, losses: 0 })
   ])("$says", (scope) => {
     const { states, transitions, cut } = search(scope)
-    expect({ states, transitions, cut }).toEqual(plainSearch(scope))
+    expect({ states, transitions, cut }).toEqual(xstateSearch(scope))
   }, 60_000)
 })
 

@@ -1,6 +1,6 @@
 /** Every implementation of the state set contains exactly the states that were added. */
 import { describe, expect, it } from "vitest"
-import { Layout, makePool, type Pool, repacked } from "#properties/harness/search/state-set.ts"
+import { Layout, makeStateSet, type StateSet, repacked } from "#properties/harness/search/state-set.ts"
 
 /** Many neighbouring states, some duplicates, and the all-zero state. */
 const states = (layout: Layout): Int32Array => {
@@ -17,7 +17,7 @@ const states = (layout: Layout): Int32Array => {
 }
 const keyAt = (data: Int32Array, layout: Layout, i: number): string =>
   layout.widths.map((_, field) => layout.get(data, i * layout.words, field)).join()
-const fill = (pool: Pool): ReadonlyArray<string> => {
+const fill = (pool: StateSet): ReadonlyArray<string> => {
   const { layout } = pool
   const data = states(layout)
   const known = new Set<string>()
@@ -39,7 +39,7 @@ describe.each([
 ])("%s", (_name, widths) => {
   it.each([false, true])("numbered %s", (numbered) => {
     const layout = new Layout(widths, [2, 1])
-    const pool = makePool(layout, numbered, 16)
+    const pool = makeStateSet(layout, numbered, 16)
     const keys = fill(pool)
     expect(keys.length).toBeLessThan(10_000)
     expect(Array.from({ length: pool.count }, (_, id) => keyAt(pool.data, layout, id))).toEqual(keys)

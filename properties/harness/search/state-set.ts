@@ -47,14 +47,14 @@ export class Layout {
 const bitset_max_bits = 30
 
 /** `numbered`: `add` must also return the number of a known state. */
-export const makePool = (layout: Layout, numbered: boolean, capacity = 1 << 12): Pool =>
-  numbered ? new TablePool(layout, capacity)
-    : layout.words === 1 && layout.bits <= bitset_max_bits ? new BitPool(layout, capacity)
-    : new BlockPool(layout, capacity)
+export const makeStateSet = (layout: Layout, numbered: boolean, capacity = 1 << 12): StateSet =>
+  numbered ? new HashSet(layout, capacity)
+    : layout.words === 1 && layout.bits <= bitset_max_bits ? new BitSet(layout, capacity)
+    : new BlockSet(layout, capacity)
 
 /** Copies the states, with the same numbers, into another layout. */
-export const repacked = (from: Pool, layout: Layout, numbered: boolean): Pool => {
-  const pool = makePool(layout, numbered, from.parent.length)
+export const repacked = (from: StateSet, layout: Layout, numbered: boolean): StateSet => {
+  const pool = makeStateSet(layout, numbered, from.parent.length)
   const state = new Int32Array(layout.words)
   for (let id = 0; id < from.count; id++) {
     state.fill(0)
@@ -66,7 +66,7 @@ export const repacked = (from: Pool, layout: Layout, numbered: boolean): Pool =>
   return pool
 }
 
-export abstract class Pool {
+export abstract class StateSet {
   readonly layout: Layout
   /** The words of each state, in the order of insertion. */
   data: Int32Array
@@ -96,7 +96,7 @@ export abstract class Pool {
   }
 }
 
-class BitPool extends Pool {
+class BitSet extends StateSet {
   readonly #bits: Int32Array
 
   constructor(layout: Layout, capacity: number) {
@@ -133,7 +133,7 @@ const below = 6
  * An open-addressing table of blocks. A slot has the common prefix of its states, then their bits; no used block is
  * empty.
  */
-class BlockPool extends Pool {
+class BlockSet extends StateSet {
   readonly #words: number
   readonly #slot: number
   #blocks = new Int32Array(0)
@@ -217,7 +217,7 @@ class BlockPool extends Pool {
  * A slot holds the state's number plus one and, in its upper bits, part of the hash, so that most probes do not read
  * the state. Slots are small so that the table of a million states fits in the CPU cache.
  */
-class TablePool extends Pool {
+class HashSet extends StateSet {
   readonly #words: number
   #table: Int32Array
   #idMask: number

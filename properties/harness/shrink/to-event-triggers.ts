@@ -14,7 +14,7 @@ import { Names } from "#traces/names.ts"
 
 type Waits = RunInput["faults"][number] | RunInput["operations"][number]
 /** Whether a run of this input reproduces the failure. */
-export type Comes = (input: RunInput) => boolean
+export type Reproduces = (input: RunInput) => boolean
 
 export interface Aimed {
   readonly input: RunInput
@@ -36,7 +36,7 @@ const isNoise = ({ chart, event }: Line): boolean =>
   noise.has(chart) || event.type === "entry.applied" || event.type === "reflector.reported"
 
 /** Candidate triggers for the operation or fault `id`, the most recent first. */
-const momentsBefore = (input: RunInput, id: number, options: Options): ReadonlyArray<Moment> => {
+const triggersBefore = (input: RunInput, id: number, options: Options): ReadonlyArray<Moment> => {
   const names = new Names()
   const counts = new Map<string, number>()
   const last = new Map<string, { readonly moment: Omit<Moment, "delay_ms">; readonly at_ms: number }>()
@@ -65,7 +65,7 @@ const momentsBefore = (input: RunInput, id: number, options: Options): ReadonlyA
     .map((one) => ({ ...one.moment, delay_ms: struck_ms - one.at_ms }))
 }
 
-const aimedAt = (one: Waits, upon: Moment): Waits => {
+const withTrigger = (one: Waits, upon: Moment): Waits => {
   const self = "process" in one && one.process.startsWith(`${upon.actor}/`) ? { process: upon.actor } : {}
   return { ...one, ...self, at_ms: 0, upon } as Waits
 }
@@ -76,7 +76,7 @@ const replaced = (input: RunInput, old: Waits, by: Waits): RunInput => ({
 })
 
 /** `comes` must be true of the input itself. `isOver` ends the search with the best result so far. */
-export const aim = (input: RunInput, comes: Comes, options: Options, isOver: () => boolean): Aimed => {
+export const aim = (input: RunInput, comes: Reproduces, options: Options, isOver: () => boolean): Aimed => {
   const score = (one: RunInput, least: number): number => {
     if (!comes(one)) return -1
     let hits = 0
@@ -92,10 +92,10 @@ export const aim = (input: RunInput, comes: Comes, options: Options, isOver: () 
   for (const one of [...input.operations, ...input.faults]) {
     if (one.upon?.of !== undefined) continue
     const start = best
-    for (const moment of momentsBefore(start, one.id, options)) {
+    for (const moment of triggersBefore(start, one.id, options)) {
       // An input that already works for every seed keeps its fixed time, which depends on nothing else.
       if (isOver() || most === seeds) break
-      const candidate = replaced(start, one, aimedAt(one, moment))
+      const candidate = replaced(start, one, withTrigger(one, moment))
       const hits = score(candidate, most + 1)
       if (hits <= most) continue
       most = hits

@@ -30,10 +30,10 @@ export interface Share {
 const alone: Share = { first: 0, every: 1 }
 
 /** The input of run `index` in a search with this seed. */
-const huntedRun = ({ about }: Bug, seed: number, index: number): RunInput =>
+const searchRun = ({ about }: Bug, seed: number, index: number): RunInput =>
   drawRun(seed, index, about === undefined ? {} : { weights: onlyAbout(about) })
 
-export interface Sighting {
+export interface Detection {
   /** The run's number from 1, as a single process would count it. */
   readonly run: number
   readonly input: RunInput
@@ -42,7 +42,7 @@ export interface Sighting {
   readonly isNamed: boolean
 }
 export interface Search {
-  readonly found: Sighting | undefined
+  readonly found: Detection | undefined
   readonly runs: number
   /** CPU time. */
   readonly seconds: number
@@ -61,9 +61,9 @@ export const search = (bug: Bug, seed: number, options: Options, find_s: number,
   const planted: Options = { ...options, parts: bug.parts }
   const seconds = stopwatch()
   let runs = 0
-  let other: Sighting | undefined
+  let other: Detection | undefined
   for (let index = share.first; seconds() < find_s; index += share.every) {
-    const input = huntedRun(bug, seed, index)
+    const input = searchRun(bug, seed, index)
     runs++
     const { broken } = run(input, planted)
     if (broken === undefined) continue
@@ -100,7 +100,7 @@ const allParts = (bugs: ReadonlyArray<Bug>): Parts => {
 
 const long_s = 10 // ASSUMED: several bugs together may keep a cluster busy for ever.
 /** All violations in the run, or in as much of it as fits in `long_s`. */
-const breaches = (input: RunInput, options: Options): ReadonlyArray<Broken> => {
+const violations = (input: RunInput, options: Options): ReadonlyArray<Broken> => {
   const one = new Run(input, { ...options, collect: true })
   const seconds = stopwatch()
   while (one.step() && seconds() < long_s) { /* goes on */ }
@@ -122,10 +122,10 @@ export const searchTogether = (
   while (left.length > 0 && seconds() - trying_s < find_s) {
     const input = drawRun(seed, runs++)
     const planted = plantable(left)
-    const all = breaches(input, { ...options, parts: allParts(planted) })
+    const all = violations(input, { ...options, parts: allParts(planted) })
     const until_s = seconds()
     for (const bug of planted.filter((one) => all.some((broken) => isNamed(one, broken)))) {
-      const broken = breaches(input, { ...options, parts: bug.parts }).find((one) => isNamed(bug, one))
+      const broken = violations(input, { ...options, parts: bug.parts }).find((one) => isNamed(bug, one))
       if (broken === undefined) continue
       left = left.filter((one) => one !== bug)
       found(bug, { found: { run: runs, input, broken, isNamed: true }, runs, seconds: until_s - trying_s })
@@ -135,7 +135,7 @@ export const searchTogether = (
   return { left, runs, seconds: seconds() - trying_s }
 }
 
-export interface Spotted {
+export interface FirstViolation {
   /** Absent if nothing was found within the budget. */
   readonly broken?: Broken
   readonly runs: number
@@ -143,9 +143,9 @@ export interface Spotted {
   readonly seconds: number
 }
 /** The first violation that occurs with these override points and not without them. */
-export const spot = (
+export const firstViolation = (
   parts: Parts, seed: number, options: Options, find_s: number, weights: Weights
-): Spotted => {
+): FirstViolation => {
   const seconds = stopwatch()
   let runs = 0
   while (seconds() < find_s) {
@@ -156,7 +156,7 @@ export const spot = (
   return { runs, seconds: seconds() }
 }
 
-export const shrunk = (bug: Bug, { broken, input }: Sighting, options: Options, shrink_ms: number): RunInput =>
+export const shrunk = (bug: Bug, { broken, input }: Detection, options: Options, shrink_ms: number): RunInput =>
   reduce(input, broken, { ...options, parts: bug.parts }, shrink_ms).input
 
 export interface Alarm {
@@ -169,7 +169,7 @@ export const alarms = (
 ): ReadonlyArray<Alarm> => {
   const found: Array<Alarm> = []
   for (let index = share.first; index < runs; index += share.every) {
-    const { broken } = run(huntedRun(bug, seed, index), options)
+    const { broken } = run(searchRun(bug, seed, index), options)
     if (broken !== undefined) found.push({ run: index + 1, broke: `${broken.kind} ${broken.property}` })
   }
   return found

@@ -9,7 +9,7 @@ import { Stryker } from "@stryker-mutator/core"
 import { reportName } from "#properties/harness/strength/code-mutation/report-name.ts"
 import { Results } from "#properties/harness/strength/code-mutation/results.ts"
 
-interface Wish {
+interface Arguments {
   readonly component: string
   readonly files: ReadonlyArray<string>
   readonly sample: number
@@ -31,7 +31,7 @@ const refuse = (why: string): never => {
   process.exit(64)
 }
 
-const wished = (words: ReadonlyArray<string>): Wish => {
+const parseArguments = (words: ReadonlyArray<string>): Arguments => {
   const numbers = { "--sample": 1, "--jobs": 2 }
   let component: string | undefined
   let again = false
@@ -51,27 +51,28 @@ const wished = (words: ReadonlyArray<string>): Wish => {
 }
 
 /** Whole files, or every `sample`-th line of them: always the same lines. */
-const rangesOf = ({ files, sample }: Wish): ReadonlyArray<string> => sample === 1 ? files : files.flatMap((file) => {
+const rangesOf = ({ files, sample }: Arguments): ReadonlyArray<string> => sample === 1
+  ? files : files.flatMap((file) => {
   const count = readFileSync(file, "utf8").split("\n").length
   return Array.from({ length: Math.floor(count / sample) }, (_, i) => `${file}:${(i + 1) * sample}-${(i + 1) * sample}`)
 })
 
-const wish = wished(process.argv.slice(2))
-const results = new Results(`reports/mutation-${reportName(wish.component)}.json`, wish.files, wish.sample)
-const noWayOn = wish.again ? results.goOn() : undefined
-if (noWayOn !== undefined) refuse(noWayOn)
-process.env["PLIMSOLL_MUTATE"] = wish.component
+const given = parseArguments(process.argv.slice(2))
+const results = new Results(`reports/mutation-${reportName(given.component)}.json`, given.files, given.sample)
+const cannotResume = given.again ? results.goOn() : undefined
+if (cannotResume !== undefined) refuse(cannotResume)
+process.env["PLIMSOLL_MUTATE"] = given.component
 process.env["PLIMSOLL_MUTATE_DONE"] = [...results.statuses.keys()].join(",")
 const { tally } = await import("#properties/harness/strength/code-mutation/tally.ts")
 const say = (how: string): void => {
   results.save()
-  console.log(`${tally.score(wish.component)}${wish.sample === 1 ? "" : `, every ${wish.sample}th line`}${how}`)
-  console.log(`survivors: reports/survivors-${reportName(wish.component)}.txt`)
+  console.log(`${tally.score(given.component)}${given.sample === 1 ? "" : `, every ${given.sample}th line`}${how}`)
+  console.log(`survivors: reports/survivors-${reportName(given.component)}.txt`)
 }
 tally.keepIn(results)
 process.once("SIGINT", () => say(", interrupted"))
 await new Stryker({
-  mutate: [...rangesOf(wish)],
+  mutate: [...rangesOf(given)],
   plugins: ["runner", "tally"].map((name) => `./properties/harness/strength/code-mutation/${name}.ts`),
   testRunner: "cluster",
   testRunnerNodeArgs: ["--max-semi-space-size=64"],
@@ -79,7 +80,7 @@ await new Stryker({
   tsconfigFile: "no-such-tsconfig.json",
   coverageAnalysis: "perTest",
   ignoreStatic: true,
-  concurrency: wish.jobs,
+  concurrency: given.jobs,
   // code-mutation/runner.ts detects endless loops by counting. This timeout is for a mutant that hangs silently.
   timeoutMS: 8_000,
   timeoutFactor: 2,

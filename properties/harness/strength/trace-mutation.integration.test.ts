@@ -5,7 +5,7 @@ import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
 import { drawRun } from "#properties/harness/generators.ts"
 import { judging, record } from "#properties/harness/cli/checks.ts"
-import { teeth, type Score } from "#properties/harness/strength/trace-mutation.ts"
+import { mutationTest, type Score } from "#properties/harness/strength/trace-mutation.ts"
 import { decodeTrace } from "#traces/format.ts"
 
 /** The trace of the seed's first small run that held. */
@@ -23,7 +23,7 @@ describe("charts and properties", () => {
   it("detect nine of ten mutants of a trace, and four of five of each kind", () => {
     const chance = new Chance(3)
     // A single run may consist mostly of events whose mutants are hard to detect, so this uses four.
-    const { scores, survivors } = teeth([3, 4, 5, 6].map(honestTrace), { charts, properties, perKind: 15,
+    const { scores, survivors } = mutationTest([3, 4, 5, 6].map(honestTrace), { charts, properties, perKind: 15,
       pick: (n) => chance.stream("teeth", "mutant").below(n) })
     const all = Object.values(scores)
     const lies = all.reduce((sum, score) => sum + liesOf(score), 0)
@@ -39,7 +39,7 @@ describe("charts and properties", () => {
     const lines = honestTrace(3)
     const at = lines.findIndex(({ event }) => event.type === "entry.applied")
     const lie = lines.map((line, i) => i === at ? { ...line, state: "down" } : line)
-    const bite = () => teeth([lie], { charts, properties, perKind: 1, pick: () => 0 })
+    const bite = () => mutationTest([lie], { charts, properties, perKind: 1, pick: () => 0 })
     expect(bite).toThrow(/rejected before it is mutated/)
   })
 })

@@ -34,7 +34,7 @@ export interface Survivor {
   readonly what: string
   readonly line: Line
 }
-export interface Teeth {
+export interface MutationResult {
   readonly scores: Readonly<Record<Kind, Score>>
   readonly survivors: ReadonlyArray<Survivor>
 }
@@ -86,7 +86,7 @@ const draw = (
   return undefined
 }
 
-export const teeth = (traces: ReadonlyArray<ReadonlyArray<Line>>, options: Options): Teeth => {
+export const mutationTest = (traces: ReadonlyArray<ReadonlyArray<Line>>, options: Options): MutationResult => {
   const none = { mutants: 0, equivalent: 0, byCharts: 0, caught: 0 }
   const scores = Object.fromEntries(kinds.map((kind) => [kind, { ...none }])) as
     Record<Kind, { mutants: number; equivalent: number; byCharts: number; caught: number }>

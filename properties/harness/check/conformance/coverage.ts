@@ -6,8 +6,8 @@ import type { CompiledChart, Plan } from "#properties/harness/check/conformance/
 import type { Transition } from "#properties/harness/check/conformance/structure.ts"
 
 /** Events that occur only in recordings that start midway. No simulated run has them, so they are not counted. */
-const onlyForeign: ReadonlySet<string> = new Set(["object.seen"])
-const isOwn = ({ descriptor }: { readonly descriptor: string }): boolean => !onlyForeign.has(descriptor)
+const onlyExternal: ReadonlySet<string> = new Set(["object.seen"])
+const isOwn = ({ descriptor }: { readonly descriptor: string }): boolean => !onlyExternal.has(descriptor)
 
 export interface ChartCoverage {
   readonly triples: Uint32Array
@@ -57,7 +57,7 @@ export class Coverage {
   taken(): ReadonlyArray<{ readonly name: string; readonly count: number }> {
     return [...this.#counts].flatMap(([name, { transitions }]) =>
       this.#charts.get(name)!.structure.transitions.flatMap((transition, i) => isOwn(transition)
-        ? [{ name: `${name}  ${drawn(transition)}`, count: transitions[i]! }] : []))
+        ? [{ name: `${name}  ${transitionText(transition)}`, count: transitions[i]! }] : []))
   }
 
   /** The sum of 1 / n over the transitions taken since the last call, where n calls have found the transition taken. */
@@ -101,7 +101,7 @@ export const mark = (counts: ChartCoverage, plan: Plan): void => {
   for (const transition of plan.transitions) counts.transitions[transition.index]!++
 }
 
-const drawn = ({ source, descriptor, target, guard }: Transition): string =>
+const transitionText = ({ source, descriptor, target, guard }: Transition): string =>
   `${source.path || "(root)"} --${descriptor}${guard === undefined ? "" : ` [${String(guard)}]`}--> ` +
     ((target ?? source).path || "(root)")
 

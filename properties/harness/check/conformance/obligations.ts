@@ -23,7 +23,7 @@ export interface Obligation extends Omit<Emitted, "actor"> {
   open: boolean
 }
 
-interface Debtor {
+interface ActorObligations {
   readonly byEntity: Map<string, Array<Obligation>>
   paused_ms: number | undefined
   /** The obligations that came due while the process was paused. */
@@ -31,7 +31,7 @@ interface Debtor {
 }
 
 export class Obligations {
-  readonly #debtors = new Map<string, Debtor>()
+  readonly #debtors = new Map<string, ActorObligations>()
   /** Ordered by due time. A closed obligation stays until it is due. */
   readonly #heap = new Heap<Obligation>((a, b) => a.due_ms < b.due_ms)
 

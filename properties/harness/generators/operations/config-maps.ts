@@ -22,10 +22,10 @@ const write = (name: string, value: string): Act => Effect.flatMap(Client, (clie
 const begin = (name: string): Act => ask((client) =>
   Effect.catchTag(client.create("configmaps", objectOf(name, "0")), "AlreadyExists", () => Effect.void))
 
-const look_ms = 15_000 // ASSUMED: how often a program reads its files and writes to its directory.
+const readEvery_ms = 15_000 // ASSUMED: how often a program reads its files and writes to its directory.
 const specOf = ({ limit, settings }: Pick<OperationOf<"reader.create">, "limit" | "settings">): GivenPodSpec => {
   const reader = (name: string, port: number): GivenContainer => ({
-    name, ...containerOf({ kind: "server", write_ms: look_ms, ports: [port] }),
+    name, ...containerOf({ kind: "server", write_ms: readEvery_ms, ports: [port] }),
     volumeMounts: [{ name: "settings", mountPath: "/settings" }, { name: "shared", mountPath: "/shared" },
       { name: "about", mountPath: "/about" }, { name: "host", mountPath: "/host" }]
   })

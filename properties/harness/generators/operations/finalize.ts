@@ -7,7 +7,7 @@ import {
 } from "#properties/harness/generators/operations/operation-kind.ts"
 
 /** Removes all finalizers with an unconditional patch, like kubectl patch. */
-const letGo = (resource: "pods" | "replicasets", name: string): Act =>
+const removeFinalizers = (resource: "pods" | "replicasets", name: string): Act =>
   ask((client) => client.patch(resource, namespace, name, { metadata: { finalizers: null } }))
 
 export const finalization: OperationKinds<"replicaSet.finalize" | "pod.finalize"> = {
@@ -15,12 +15,12 @@ export const finalization: OperationKinds<"replicaSet.finalize" | "pod.finalize"
     weight: 2, needs: "spec:finalizers",
     draw: () => fields("replicaSet.finalize", { name: setName, present: fc.boolean() }),
     act: ({ name, present }) => present ? change("replicasets", name, (set) => finalized(set, true))
-      : letGo("replicasets", name)
+      : removeFinalizers("replicasets", name)
   },
   "pod.finalize": {
     weight: 6, needs: "spec:finalizers",
     draw: () => fields("pod.finalize", { name: podName, present: fc.boolean() }),
     act: ({ name, present }) => Effect.flatMap(resolve(name), (own) =>
-      present ? change("pods", own, (one) => finalized(one, true)) : letGo("pods", own))
+      present ? change("pods", own, (one) => finalized(one, true)) : removeFinalizers("pods", own))
   }
 }

@@ -9,14 +9,14 @@ import {
   fields, nodeName, type Act, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
 
-const meeting_s = 30 // ASSUMED
-const lookAgain_ms = 200 // ASSUMED
+const watch_s = 30 // ASSUMED
+const relist_ms = 200 // ASSUMED
 
 const isUnbound = ({ metadata, spec }: Pod): boolean => spec.nodeName === undefined
   && metadata.deletionTimestamp === undefined && (spec.schedulingGates ?? []).length === 0
 
 /** Applies `act` to each of the next `count` new pods. If the watch fails, it lists again until the time is up. */
-const meetNext = (
+const interceptNext = (
   count: number, isMeant: (pod: Pod) => boolean, act: (pod: Pod) => Effect.Effect<unknown, ApiError, Client>
 ): Act => {
   let known: Set<string> | undefined
@@ -33,7 +33,7 @@ const meetNext = (
     const { items, resourceVersion } = yield* client.list("pods", { namespace })
     known ??= new Set(items.map(({ metadata }) => metadata.uid))
     for (const pod of items) yield* meet(pod)
-    const stream = yield* client.watch("pods", { namespace, resourceVersion, timeoutSeconds: meeting_s })
+    const stream = yield* client.watch("pods", { namespace, resourceVersion, timeoutSeconds: watch_s })
     while (left > 0) {
       const event = yield* stream.next
       if (event === "closed" || event.type === "ERROR") return
@@ -42,26 +42,26 @@ const meetNext = (
     stream.cancel()
   })
   return Effect.gen(function*() {
-    const until_ms = (yield* Clock.currentTimeMillis) + 1000 * meeting_s
+    const until_ms = (yield* Clock.currentTimeMillis) + 1000 * watch_s
     while (left > 0 && (yield* Clock.currentTimeMillis) < until_ms) {
       yield* Effect.result(follow)
-      yield* Effect.sleep(lookAgain_ms)
+      yield* Effect.sleep(relist_ms)
     }
   })
 }
 
 /** Races the scheduler to bind each new pod. The loser gets a conflict. */
-const bindNext = (name: string, count: number): Act => meetNext(count, isUnbound, ({ metadata }) =>
+const bindNext = (name: string, count: number): Act => interceptNext(count, isUnbound, ({ metadata }) =>
   Effect.flatMap(Client, (client) => client.bind({
     apiVersion: "v1", kind: "Binding", metadata: { name: metadata.name, namespace, uid: metadata.uid },
     target: { kind: "Node", name }
   })))
 
 /** Deletes each new pod at once, usually before the scheduler or a kubelet has observed it. */
-const reapNext = (count: number): Act => meetNext(count, () => true, ({ metadata: { name, uid } }) =>
+const reapNext = (count: number): Act => interceptNext(count, () => true, ({ metadata: { name, uid } }) =>
   Effect.flatMap(Client, (client) => client.delete("pods", namespace, name, { preconditions: { uid } })))
 
-export const podMeeting: OperationKinds<"pods.bind" | "pods.reap"> = {
+export const podInterception: OperationKinds<"pods.bind" | "pods.reap"> = {
   "pods.bind": {
     weight: 1, likelihood: 0.3,
     draw: (scene) => fields("pods.bind", { node: nodeName(scene), count: fc.integer({ min: 1, max: 4 }) }),

@@ -16,7 +16,7 @@ const patch = (name: string, metadata: object): Act => Effect.flatMap(resolve(na
 const tolerating = (pod: Pod): Pod => ({ ...pod, spec: { ...pod.spec,
   tolerations: [...pod.spec.tolerations ?? [], { operator: "Exists" }] } })
 
-export const podMark: OperationKinds<"pod.update" | "pod.price"> = {
+export const podLabelling: OperationKinds<"pod.update" | "pod.price"> = {
   "pod.update": {
     weight: 2,
     draw: () => fields("pod.update", { name: podName, label: fc.constantFrom(...replicaSetNames, "other") }),

@@ -7,7 +7,7 @@ import { fields, ownPodName, type OperationKinds } from "#properties/harness/gen
 /** The condition type of the readiness gate in generated pods. */
 export const readinessGate = "plimsoll.test/in-rotation"
 
-export const podVouching: OperationKinds<"pod.vouch"> = {
+export const readinessGateOperation: OperationKinds<"pod.vouch"> = {
   "pod.vouch": {
     weight: 3, needs: "spec:readinessGates",
     draw: () => fields("pod.vouch", { name: ownPodName, isReady: fc.constantFrom(true, true, false) }),

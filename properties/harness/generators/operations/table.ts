@@ -19,10 +19,10 @@ import type { Act, OperationKind, OperationKinds } from "#properties/harness/gen
 import { podCreation } from "#properties/harness/generators/operations/pod-create.ts"
 import { podDebugging } from "#properties/harness/generators/operations/pod-debug.ts"
 import { podDeletion } from "#properties/harness/generators/operations/pod-delete.ts"
-import { podMark } from "#properties/harness/generators/operations/pod-label.ts"
+import { podLabelling } from "#properties/harness/generators/operations/pod-label.ts"
 import { podUngating } from "#properties/harness/generators/operations/pod-ungate.ts"
-import { podVouching } from "#properties/harness/generators/operations/pod-readiness-gate.ts"
-import { podMeeting } from "#properties/harness/generators/operations/pod-intercept.ts"
+import { readinessGateOperation } from "#properties/harness/generators/operations/pod-readiness-gate.ts"
+import { podInterception } from "#properties/harness/generators/operations/pod-intercept.ts"
 import { quotaOperation } from "#properties/harness/generators/operations/quotas.ts"
 import { reading } from "#properties/harness/generators/operations/read.ts"
 import { replicaSetChange } from "#properties/harness/generators/operations/replica-set-change.ts"
@@ -39,7 +39,8 @@ import { zoneOperation } from "#properties/harness/generators/operations/zone.ts
 
 export const operationKinds: OperationKinds = {
   ...replicaSetCreation, ...replicaSetChange, ...replicaSetDeletion, ...finalization, ...podCreation, ...podDeletion,
-  ...manifestOperation, ...podDebugging, ...podMark, ...podUngating, ...podVouching, ...podMeeting, ...reading,
+  ...manifestOperation, ...podDebugging, ...podLabelling, ...podUngating, ...readinessGateOperation, ...podInterception,
+    ...reading,
   ...cordoning, ...tainting, ...labelling, ...nodeCreation,
   ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,

@@ -16,7 +16,7 @@ type Sending = OperationOf<"traffic.send">
 
 const timeout_ms = 5_000 // ASSUMED: a typical timeout of HTTP clients
 /** The delay before the client retries a request that must eventually succeed. */
-const patience_ms = 5_000 // ASSUMED
+const retry_ms = 5_000 // ASSUMED
 /** The number of attempts to resolve a name that has no address. */
 const unknown_max = 60 // ASSUMED
 
@@ -53,13 +53,13 @@ const send = (sending: Sending): Act => Effect.gen(function*() {
     const target = targetOf(shell, shell.resolve(name), sending)
     if (target === undefined) {
       if (++unknown === unknown_max) return
-      yield* Effect.sleep(patience_ms)
+      yield* Effect.sleep(retry_ms)
       continue
     }
     const response = yield* shell.request({ from, node },
       { ...target, path: "/", timeout_ms, service: name, id: `${id}.${n}` })
     isDone = isServed(response)
-    yield* Effect.sleep(++n < count ? every_ms : patience_ms)
+    yield* Effect.sleep(++n < count ? every_ms : retry_ms)
   }
 })
 

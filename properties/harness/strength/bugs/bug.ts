@@ -1,6 +1,6 @@
 /** The description of a planted bug. */
 import type { Parts } from "#impl/cluster.ts"
-import type { Subject } from "#properties/harness/generators/focus-areas.ts"
+import type { FocusArea } from "#properties/harness/generators/focus-areas.ts"
 
 export interface Bug {
   /** Its id in the catalogue of real bugs. */
@@ -17,5 +17,5 @@ export interface Bug {
   readonly charts?: ReadonlyArray<string>
   readonly parts: Parts
   /** The focus area in which to search for it, if it shows only there. */
-  readonly about?: Subject
+  readonly about?: FocusArea
 }

@@ -5,7 +5,7 @@ import { type Connection, Network } from "#impl/ports.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
 /** A connection without health checks, so that a half-open one is never detected. */
-const deaf = (connection: Connection): Connection => ({
+const withoutHealthCheck = (connection: Connection): Connection => ({
   get peer() {
     return connection.peer
   },
@@ -43,7 +43,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   parts: {
     kubeProxy: {
       client: Effect.updateService(client.make("kube-proxy"), Network, (network) => ({
-        ...network, dial: (address) => Effect.map(network.dial(address), deaf)
+        ...network, dial: (address) => Effect.map(network.dial(address), withoutHealthCheck)
       }))
     }
   }

@@ -17,7 +17,7 @@ import type { Namespace } from "#model/objects/namespace.ts"
 import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { about, type Subject, subjectNames } from "#properties/harness/generators/focus-areas.ts"
+import { about, type FocusArea, focusAreaNames } from "#properties/harness/generators/focus-areas.ts"
 import type { Weights } from "#properties/harness/generators/swarm.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
 
@@ -41,7 +41,7 @@ const remembered = <A>(make: (view: Informers["Service"]) => A): ((view: Informe
 }
 
 /** Skips an object on which a previous leader had begun to work. */
-export const trustsWhatIsBegun = (isBegun: (object: ApiObject, owned: ReadonlyArray<ApiObject>) => boolean) => {
+export const skipsBegunWork = (isBegun: (object: ApiObject, owned: ReadonlyArray<ApiObject>) => boolean) => {
   const known = remembered(() => new Map<string, boolean>())
   return (object: ApiObject, owned: ReadonlyArray<ApiObject>, view: Informers["Service"]): boolean => {
     const { uid } = object.metadata
@@ -72,16 +72,16 @@ const listsFromAnyCache = (...resources: ReadonlyArray<Resource>): Parts => ({
 })
 
 /** The focus area in which to search for each controller's defects, unless pods and ReplicaSets suffice. */
-const subjectsOf: Readonly<Record<string, Subject>> = {
+const focusAreas: Readonly<Record<string, FocusArea>> = {
   namespace: "namespaces", "service-account": "namespaces", job: "jobs", "ttl-after-finished": "jobs",
   deployment: "deployments", "endpoint-slice": "services", disruption: "budgets", "garbage-collector": "owners",
   "pod-gc": "nodes", "node-ipam": "nodes", "resource-quota": "quotas"
 }
 const often = 0.95 // ASSUMED
 /** The swarm weights of that search. They also make crashes in the middle of a sync likely. */
-export const concerning = (controller: string): Weights => new Map([
+export const weightsFor = (controller: string): Weights => new Map([
   ["run:halfDone", often], ["run:cutOff", often],
-  ...subjectNames.map((subject) => [about(subject), subject === subjectsOf[controller] ? 1 : 0] as const)
+  ...focusAreaNames.map((subject) => [about(subject), subject === focusAreas[controller] ? 1 : 0] as const)
 ])
 
 const marks = "DeletionByPodGC"
@@ -104,7 +104,7 @@ const isKnownByName = (): framework.Parts["reconciles"] => {
 export const defects: ReadonlyArray<Defect> = [{
   controller: "replica-set", class: "intermediate",
   mechanism: "a new leader that finds pods of a ReplicaSet treats the ReplicaSet as complete",
-  parts: { replicaSet: { reconciles: trustsWhatIsBegun((_, owned) => owned.length > 0) } }
+  parts: { replicaSet: { reconciles: skipsBegunWork((_, owned) => owned.length > 0) } }
 }, {
   controller: "replica-set", class: "stale",
   mechanism: "the controller counts pods before its own creations are in its cache (CTL-19)",
@@ -116,7 +116,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "namespace", class: "intermediate",
   mechanism: "a new leader skips a namespace that already has conditions about its content",
-  parts: { namespace: { reconciles: trustsWhatIsBegun((object) =>
+  parts: { namespace: { reconciles: skipsBegunWork((object) =>
     ((object as Namespace).status.conditions ?? []).length > 0) } }
 }, {
   controller: "namespace", class: "stale",
@@ -156,7 +156,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "job", class: "intermediate",
   mechanism: "a new leader skips a Job that already has pods",
-  parts: { job: { reconciles: trustsWhatIsBegun((_, owned) => owned.length > 0) } }
+  parts: { job: { reconciles: skipsBegunWork((_, owned) => owned.length > 0) } }
 }, {
   controller: "job", class: "stale",
   mechanism: "the controller counts pods before its own creations are in its cache",
@@ -168,7 +168,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "deployment", class: "intermediate",
   mechanism: "a new leader that finds ReplicaSets of two templates treats the rollout as finished",
-  parts: { deployment: { reconciles: trustsWhatIsBegun((_, owned) => owned.length > 1) } }
+  parts: { deployment: { reconciles: skipsBegunWork((_, owned) => owned.length > 1) } }
 }, {
   controller: "deployment", class: "stale",
   mechanism: "a restarted controller trusts the ReplicaSets of a stale API server",
@@ -218,7 +218,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "endpoint-slice", class: "intermediate",
   mechanism: "a new leader assumes that an existing Service already has its EndpointSlices",
-  parts: { endpointSlice: { reconciles: trustsWhatIsBegun((service) => service.metadata.generation !== 1) } }
+  parts: { endpointSlice: { reconciles: skipsBegunWork((service) => service.metadata.generation !== 1) } }
 }, {
   controller: "endpoint-slice", class: "stale",
   mechanism: "the controller syncs a Service before its own EndpointSlice writes are in its cache",
@@ -230,7 +230,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "disruption", class: "intermediate",
   mechanism: "a new leader skips a PodDisruptionBudget that has disruptedPods entries",
-  parts: { disruption: { reconciles: trustsWhatIsBegun((budget) =>
+  parts: { disruption: { reconciles: skipsBegunWork((budget) =>
     Object.keys((budget as PodDisruptionBudget).status.disruptedPods ?? {}).length > 0) } }
 }, {
   controller: "disruption", class: "stale",
@@ -244,7 +244,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "resource-quota", class: "intermediate",
   mechanism: "a new leader skips a ResourceQuota whose usage is already set",
-  parts: { resourceQuota: { reconciles: trustsWhatIsBegun(isCounted) } }
+  parts: { resourceQuota: { reconciles: skipsBegunWork(isCounted) } }
 }, {
   controller: "resource-quota", class: "stale",
   mechanism: "after a conflict the controller overwrites concurrent charges with its old count",

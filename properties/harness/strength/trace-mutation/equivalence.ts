@@ -59,7 +59,7 @@ const ofWholeProcess: ReadonlySet<string> = new Set([
 ])
 
 /** Charts whose instances are watchers. */
-const tellsReceivers: ReadonlySet<string> = new Set(["etcd.watch", "api-server.watch"])
+const watchCharts: ReadonlySet<string> = new Set(["etcd.watch", "api-server.watch"])
 
 /** Every name in an event: its entity and its strings, whole and in parts. */
 const namesIn = (value: unknown, found: Set<string>): Set<string> => {
@@ -78,7 +78,7 @@ const namesOf = ({ entity, event }: Line): ReadonlySet<string> => {
 const areIndependent = (a: Line, b: Line): boolean => {
   if (a.at_ms !== b.at_ms || a.actor !== b.actor || instanceOf(a) === instanceOf(b)) return false
   if (ofWholeProcess.has(a.chart) || ofWholeProcess.has(b.chart)) return false
-  if (a.chart === b.chart && tellsReceivers.has(a.chart) && equal(a.event, b.event)) return true
+  if (a.chart === b.chart && watchCharts.has(a.chart) && equal(a.event, b.event)) return true
   const names = namesOf(a)
   for (const name of namesOf(b)) if (names.has(name) && !commonNames.has(name)) return false
   return true

@@ -2,10 +2,10 @@
  * Decides which mutants of a recording are equivalent, because a real cluster could have produced them too. Each rule
  * returns its reason for the report. Every other mutant should be detected.
  */
-import { isEvent, type Lie, type RecordedLine, revisionOf, type Story, uidOf } from
+import { isEvent, type Mutant, type RecordedLine, revisionOf, type RecordedHistory, uidOf } from
   "#properties/harness/strength/trace-mutation/recorded-history.ts"
 
-type Rule = (lie: Lie, story: Story, line: RecordedLine) => string | undefined
+type Rule = (mutant: Mutant, history: RecordedHistory, line: RecordedLine) => string | undefined
 
 /** Events are best effort: a component that cannot write one continues. Source: client-go tools/events. */
 const isOfEvent: Rule = (_lie, _story, { resource }) =>
@@ -23,33 +23,33 @@ const isOneWrite = (before: any, after: any): boolean => {
  * Revisions have gaps, so two writes of one writer to one part could have been one. This excludes what the API server
  * counts or orders (generation, deletion, finalizers), and the steps of a pod's lifecycle.
  */
-const isMerged: Rule = (lie, story, { resource, type }) => {
-  if (type !== "MODIFIED" || lie.edits.size !== 1 || lie.repeats !== undefined) return undefined
-  const [before, after] = [story.before(lie.place), story.after(lie.place)]
-  if (before === undefined || lie.edits.get(lie.place) !== undefined) return undefined
-  if (after === undefined) return isLastHeartbeat(before, story.lines[lie.place]!)
+const isMerged: Rule = (mutant, history, { resource, type }) => {
+  if (type !== "MODIFIED" || mutant.edits.size !== 1 || mutant.repeats !== undefined) return undefined
+  const [before, after] = [history.before(mutant.place), history.after(mutant.place)]
+  if (before === undefined || mutant.edits.get(mutant.place) !== undefined) return undefined
+  if (after === undefined) return isLastHeartbeat(before, history.lines[mutant.place]!)
   if (after.type !== "MODIFIED") return undefined
   return isOneWrite(before.object, after.object)
     ? `two writes to one part of ${resource === "leases" ? "a lease" : "an object"} can have been one` : undefined
 }
 const times = /"(lastHeartbeatTime|lastTransitionTime|lastUpdateTime|renewTime)":"[^"]*"/g
 /** The object without its timestamps and resourceVersion. */
-const saidBut = ({ object: { metadata, ...object } }: RecordedLine): string => JSON.stringify({ ...object,
+const withoutTimes = ({ object: { metadata, ...object } }: RecordedLine): string => JSON.stringify({ ...object,
   metadata: { ...metadata, resourceVersion: "", managedFields: [] } }).replace(times, "")
 const isLastHeartbeat = (before: RecordedLine, last: RecordedLine): string | undefined =>
-  last.resource === "nodes" ? saidBut(before) === saidBut(last)
+  last.resource === "nodes" ? withoutTimes(before) === withoutTimes(last)
     ? "a recording may end before the next heartbeat" : undefined
     : last.resource === "leases" && before.object.spec.holderIdentity === last.object.spec.holderIdentity
     ? "the recording ends before the Lease expires" : undefined
 
 /** A missing renewal has no required consequence until the Lease expires. */
-const isNotOver: Rule = (lie, story, line) => {
+const isNotOver: Rule = (mutant, history, line) => {
   if (line.resource !== "leases") return undefined
-  const later = story.from(lie.place)
-  if (!later.every((place) => lie.edits.has(place) && lie.edits.get(place) === undefined)) return undefined
-  const before = story.before(lie.place)
-  if (before === undefined || later.some((place) => story.lines[place]!.type === "DELETED")) return undefined
-  const end_ms = Date.parse(story.lines.findLast(({ at }) => at !== undefined)!.at!)
+  const later = history.from(mutant.place)
+  if (!later.every((place) => mutant.edits.has(place) && mutant.edits.get(place) === undefined)) return undefined
+  const before = history.before(mutant.place)
+  if (before === undefined || later.some((place) => history.lines[place]!.type === "DELETED")) return undefined
+  const end_ms = Date.parse(history.lines.findLast(({ at }) => at !== undefined)!.at!)
   const lasts_ms = 1_000 * Number(before.object.spec.leaseDurationSeconds ?? 0)
   const from_ms = Date.parse(before.object.spec.renewTime)
   const name = before.object.metadata.name
@@ -58,45 +58,47 @@ const isNotOver: Rule = (lie, story, line) => {
   if (end_ms - from_ms < (isNodes ? noticed_ms : lasts_ms)) {
     return "the recording ends before the Lease expires"
   }
-  return !isNodes && !story.events.some((place) => actsFor(story, place, name)
-    && Date.parse(story.lines[place]!.at!) > from_ms + lasts_ms + late_ms)
+  return !isNodes && !history.events.some((place) => actsFor(history, place, name)
+    && Date.parse(history.lines[place]!.at!) > from_ms + lasts_ms + late_ms)
     ? "the leader does not act after its Lease has expired" : undefined
 }
 /** A write that began while the Lease was valid may be committed this much later. */
 const late_ms = 10_000 // The same as in the property.
 /** node-monitor-grace-period (50 s), plus a monitor period with a margin. */
 const noticed_ms = 60_000
-const actsFor = (story: Story, place: number, leader: string): boolean => {
-  const { object, resource, type } = story.lines[place]!
+const actsFor = (history: RecordedHistory, place: number, leader: string): boolean => {
+  const { object, resource, type } = history.lines[place]!
   const isBinding = resource === "pods" && type === "MODIFIED" && object.spec.nodeName !== undefined
-    && story.before(place)?.object.spec.nodeName === undefined
+    && history.before(place)?.object.spec.nodeName === undefined
   if (leader === "kube-scheduler") return isBinding
   if (leader !== "kube-controller-manager") return false
-  if (resource === "pods") return type === "ADDED" && ownerOf(story.lines[place]!)?.kind === "ReplicaSet"
+  if (resource === "pods") return type === "ADDED" && ownerOf(history.lines[place]!)?.kind === "ReplicaSet"
   return resource === "replicasets" && type === "MODIFIED"
-    && story.before(place)?.object.status.replicas !== object.status.replicas
+    && history.before(place)?.object.status.replicas !== object.status.replicas
 }
 
 /** A recording is quiescent if only Leases, Events and heartbeats change for this long before its end. */
 const rest_ms = 1_000 // The default of `judge --rest`.
-const isLeft: Rule = (lie, story) => {
-  if (lie.path !== undefined || ![...lie.edits.values()].every((edit) => edit === undefined)) return undefined
-  const end_ms = Date.parse(story.lines.findLast(({ at }) => at !== undefined)!.at!)
-  const last = story.lines.findLast((line, place) => line.type === "FAULT" || (isEvent(line) && !lie.edits.has(place)
+const isLeft: Rule = (mutant, history) => {
+  if (mutant.path !== undefined || ![...mutant.edits.values()].every((edit) => edit === undefined)) return undefined
+  const end_ms = Date.parse(history.lines.findLast(({ at }) => at !== undefined)!.at!)
+  const last = history.lines.findLast((line, place) => line.type === "FAULT" || (isEvent(line)
+    && !mutant.edits.has(place)
     && line.resource !== "leases" && line.resource !== "events" && line.resource !== "nodes"))
   return last !== undefined && end_ms - Date.parse(last.at!) < rest_ms + 200
-    && story.nextOf([...lie.edits.keys()].at(-1)!) === undefined
+    && history.nextOf([...mutant.edits.keys()].at(-1)!) === undefined
     ? "the recording ends before the cluster is quiescent" : undefined
 }
 /** Two versions that differ only in timestamps, because the writer's clock may be set back. */
-const isOnlyTimes: Rule = ({ other }, story, line) => {
-  if (other === undefined || uidOf(line) !== uidOf(story.lines[other]!)) return undefined
-  return line.type === "MODIFIED" && story.lines[other]!.type === "MODIFIED"
-    && saidBut(line) === saidBut(story.lines[other]!) ? "timestamps come from the writer's clock, which may be set back"
+const isOnlyTimes: Rule = ({ other }, history, line) => {
+  if (other === undefined || uidOf(line) !== uidOf(history.lines[other]!)) return undefined
+  return line.type === "MODIFIED" && history.lines[other]!.type === "MODIFIED"
+    && withoutTimes(line) === withoutTimes(history.lines[other]!)
+      ? "timestamps come from the writer's clock, which may be set back"
     : undefined
 }
 
-const stranger = (a: RecordedLine, b: RecordedLine): boolean => {
+const isUnrelatedTo = (a: RecordedLine, b: RecordedLine): boolean => {
   // The object's own name and namespace are not references to another object of that name.
   const { managedFields: _, name: _name, namespace, ...metadata } = a.object.metadata
   if (b.resource === "namespaces" && b.object.metadata.name === namespace) return false
@@ -109,35 +111,35 @@ const ownerOf = ({ object }: RecordedLine): any =>
 const inParallel: ReadonlySet<string> = new Set(["ReplicaSet", "DaemonSet", "Job"])
 const areApart = (a: RecordedLine, b: RecordedLine): boolean => {
   const [mine, others] = [ownerOf(a), ownerOf(b)]
-  return uidOf(a) !== uidOf(b) && stranger(a, b) && stranger(b, a)
+  return uidOf(a) !== uidOf(b) && isUnrelatedTo(a, b) && isUnrelatedTo(b, a)
     && a.object.metadata.name + a.object.metadata.namespace !== b.object.metadata.name + b.object.metadata.namespace
     && (mine === undefined || mine.uid !== others?.uid || inParallel.has(mine.kind))
 }
-const isOfStatus = (story: Story, place: number): boolean => {
-  const [before, line] = [story.before(place), story.lines[place]!]
+const isOfStatus = (history: RecordedHistory, place: number): boolean => {
+  const [before, line] = [history.before(place), history.lines[place]!]
   return line.type === "MODIFIED" && before !== undefined
     && JSON.stringify({ ...before.object, metadata: before.object.metadata.generation, status: 0 })
       === JSON.stringify({ ...line.object, metadata: line.object.metadata.generation, status: 0 })
 }
 /** Status writes to two ReplicaSets, which the controller's workers make independently. */
-const areTold = (story: Story, place: number, other: number): boolean =>
-  uidOf(story.lines[place]!) !== uidOf(story.lines[other]!) && story.lines[place]!.resource === "replicasets"
-  && isOfStatus(story, place) && isOfStatus(story, other)
-const isOfNoOrder: Rule = (lie, story, line) => {
-  const { other } = lie
+const areStatusWrites = (history: RecordedHistory, place: number, other: number): boolean =>
+  uidOf(history.lines[place]!) !== uidOf(history.lines[other]!) && history.lines[place]!.resource === "replicasets"
+  && isOfStatus(history, place) && isOfStatus(history, other)
+const isOfNoOrder: Rule = (mutant, history, line) => {
+  const { other } = mutant
   // Events that arrive out of revision order are always the watch's fault.
-  if (other === undefined || revisionOf(lie.edits.get(lie.place)!) !== revisionOf(line)) return undefined
-  return areApart(line, story.lines[other]!) || areTold(story, lie.place, other)
+  if (other === undefined || revisionOf(mutant.edits.get(mutant.place)!) !== revisionOf(line)) return undefined
+  return areApart(line, history.lines[other]!) || areStatusWrites(history, mutant.place, other)
     ? "writes to unrelated objects have no required order" : undefined
 }
 /** A changed revision that keeps its order in its watch, is unused, and passes only unrelated events. */
-const isInGap: Rule = (lie, story, line) => {
-  const now = lie.edits.get(lie.place)
-  if (lie.other !== undefined || now === undefined || lie.edits.size !== 1) return undefined
+const isInGap: Rule = (mutant, history, line) => {
+  const now = mutant.edits.get(mutant.place)
+  if (mutant.other !== undefined || now === undefined || mutant.edits.size !== 1) return undefined
   const [was, is] = [revisionOf(line), revisionOf(now)]
-  if (was === is || lie.path !== undefined) return undefined
+  if (was === is || mutant.path !== undefined) return undefined
   const [low, high] = [Math.min(was, is), Math.max(was, is)]
-  const passed = story.events.map((place) => story.lines[place]!).filter((one) => one !== line
+  const passed = history.events.map((place) => history.lines[place]!).filter((one) => one !== line
     && revisionOf(one) >= low && revisionOf(one) <= high)
   return passed.every((one) => revisionOf(one) !== is && one.resource !== line.resource && areApart(one, line))
     ? "unwatched resources leave gaps in the revisions" : undefined
@@ -171,8 +173,8 @@ const isFree: Rule = ({ path }, _story, { resource = "" }) => {
 }
 
 /** An object that appears only once, so that nothing in the recording can contradict it. */
-const isAlone: Rule = ({ path }, story, line) => {
-  if (path === undefined || line.type !== "ADDED" || story.nextOf(story.lines.indexOf(line)) !== undefined) {
+const isAlone: Rule = ({ path }, history, line) => {
+  if (path === undefined || line.type !== "ADDED" || history.nextOf(history.lines.indexOf(line)) !== undefined) {
     return undefined
   }
   const [first, second] = path
@@ -181,8 +183,8 @@ const isAlone: Rule = ({ path }, story, line) => {
     ? "an object that appears once may have any name, uid and time" : undefined
 }
 /** A user-written field that is changed from the object's creation on: the user could have written that value. */
-const isAuthored: Rule = ({ edits, path }, story, line) => {
-  if (path === undefined || line.type !== "ADDED" || edits.size !== story.of(story.lines.indexOf(line)).length) {
+const isAuthored: Rule = ({ edits, path }, history, line) => {
+  if (path === undefined || line.type !== "ADDED" || edits.size !== history.of(history.lines.indexOf(line)).length) {
     return undefined
   }
   const isPlain = typeof path.reduce((value: any, key) => value?.[key], line.object) !== "string"
@@ -199,22 +201,25 @@ const isAuthored: Rule = ({ edits, path }, story, line) => {
 }
 
 /** A field that a user may remove, and that no controller has to restore. */
-const isUsersToTake: Rule = (lie, story, line) => {
-  if (lie.path !== undefined || lie.edits.size === 0) return undefined
-  const edit = lie.edits.get(lie.place)
+const isUsersToTake: Rule = (mutant, history, line) => {
+  if (mutant.path !== undefined || mutant.edits.size === 0) return undefined
+  const edit = mutant.edits.get(mutant.place)
   if (edit === undefined || edit.object.metadata.ownerReferences !== undefined) return undefined
   if (line.object.metadata.ownerReferences === undefined) return undefined
   if (line.resource === "leases") return "a kubelet that cannot read its Node creates an ownerless Lease"
-  const last = story.lines[story.from(lie.place).at(-1)!]!
+  const last = history.lines[history.from(mutant.place).at(-1)!]!
   return last.type === "DELETED" && line.type !== "ADDED"
     ? "an owner may be removed, and a terminating object is not adopted" : undefined
 }
 /** A dropped deletion of an object that nothing refers to and that was not terminating. */
-const isNotMissed: Rule = (lie, story, line) => {
-  if (line.type !== "DELETED" || lie.edits.get(lie.place) !== undefined || lie.edits.size !== 1) return undefined
+const isNotMissed: Rule = (mutant, history, line) => {
+  if (line.type !== "DELETED" || mutant.edits.get(mutant.place) !== undefined || mutant.edits.size !== 1) {
+    return undefined
+  }
   if (line.object.metadata.deletionTimestamp !== undefined || ownerOf(line) !== undefined) return undefined
-  const isNamed = story.events.some((place) => story.lines[place] !== line
-    && uidOf(story.lines[place]!) !== uidOf(line) && JSON.stringify(story.lines[place]!.object).includes(uidOf(line)))
+  const isNamed = history.events.some((place) => history.lines[place] !== line
+    && uidOf(history.lines[place]!) !== uidOf(line)
+      && JSON.stringify(history.lines[place]!.object).includes(uidOf(line)))
   return isNamed ? undefined : "nothing requires the deletion of this object"
 }
 
@@ -228,13 +233,13 @@ const isHeld: Rule = ({ edits, path }, _story, { object: { metadata } }) => path
   && metadata.deletionTimestamp !== undefined ? "a finalizer may stay indefinitely"
   : undefined
 /** A dropped binding, after which the scheduler shows no further activity. */
-const isUnheard: Rule = ({ edits, place }, story, line) => {
+const isSchedulerSilent: Rule = ({ edits, place }, history, line) => {
   if (line.resource !== "pods" || edits.get(place) !== undefined || line.object.spec.nodeName === undefined) {
     return undefined
   }
-  const before = story.before(place)
+  const before = history.before(place)
   if (before === undefined || before.object.spec.nodeName !== undefined) return undefined
-  const heard = story.lines.findLast(({ object, resource }) => resource === "leases"
+  const heard = history.lines.findLast(({ object, resource }) => resource === "leases"
     && object?.metadata.name === "kube-scheduler")
   return Date.parse(heard?.at ?? "") - Date.parse(before.at ?? "") >= 1_000 ? undefined
     : "the scheduler shows no later activity and may be down"
@@ -247,7 +252,7 @@ const selecting: Readonly<Record<string, ReadonlyArray<string>>> = {
   replicasets: ["deployments"]
 }
 /** A changed label that no selector uses, or on an object that is no longer adopted or released. */
-const isNotSelected: Rule = ({ edits, path, place }, story, line) => {
+const isNotSelected: Rule = ({ edits, path, place }, history, line) => {
   const selectors = selecting[line.resource ?? ""]
   if (selectors === undefined || path?.[1] !== "labels") return undefined
   const edit = edits.get(place)
@@ -255,30 +260,31 @@ const isNotSelected: Rule = ({ edits, path, place }, story, line) => {
   if (line.object.metadata.deletionTimestamp !== undefined) {
     return "a terminating object is neither adopted nor released"
   }
-  const isAsked = story.events.some((at) => selectors.includes(story.lines[at]!.resource!)
-    && JSON.stringify(story.lines[at]!.object.spec?.selector ?? {})
+  const isAsked = history.events.some((at) => selectors.includes(history.lines[at]!.resource!)
+    && JSON.stringify(history.lines[at]!.object.spec?.selector ?? {})
       .includes(`"${path[2]}":"${line.object.metadata.labels[path[2]!]}"`))
   return isAsked ? undefined : "no selector uses this label"
 }
 
-const rules: ReadonlyArray<Rule> = [isServersLease, isHeld, isUnheard, isNotSelected, isOnlyTimes, isLeft, isMerged,
+const rules: ReadonlyArray<Rule> = [isServersLease, isHeld, isSchedulerSilent, isNotSelected, isOnlyTimes, isLeft,
+  isMerged,
   isNotOver, isOfNoOrder, isInGap, isFree, isAlone, isAuthored,
   isUsersToTake, isNotMissed]
 
 /** The reason why the mutant is equivalent; undefined if it is not. */
-export const whyEquivalent = (kind: string, lie: Lie, story: Story): string | undefined => {
-  const line = story.lines[lie.place]!
+export const whyEquivalent = (kind: string, mutant: Mutant, history: RecordedHistory): string | undefined => {
+  const line = history.lines[mutant.place]!
   // No server may send an event twice or out of order, whatever its content.
   if (kind === "told twice" || kind === "arrives out of order") return undefined
-  const ofEvent = kind === "revision" ? undefined : isOfEvent(lie, story, line)
+  const ofEvent = kind === "revision" ? undefined : isOfEvent(mutant, history, line)
   if (ofEvent !== undefined && kind !== "creation dropped") return ofEvent
   if (kind === "creation dropped") {
-    return story.nextOf(lie.place) === undefined && ownerOf(line) === undefined
+    return history.nextOf(mutant.place) === undefined && ownerOf(line) === undefined
       && line.resource !== "pods" && line.resource !== "nodes"
       ? "an object that appears once need not have existed" : undefined
   }
   for (const rule of rules) {
-    const why = rule(lie, story, line)
+    const why = rule(mutant, history, line)
     if (why !== undefined) return why
   }
   return undefined

@@ -18,7 +18,7 @@ export const revisionOf = ({ object }: RecordedLine): number => Number(object.me
 export const nameOf = ({ object, resource }: RecordedLine): string =>
   `${resource} ${object.metadata.namespace === undefined ? "" : `${object.metadata.namespace}/`}${object.metadata.name}`
 
-export class Story {
+export class RecordedHistory {
   readonly lines: Recorded
   /** The indexes of all watch events. */
   readonly events: ReadonlyArray<number>
@@ -81,7 +81,7 @@ export class Story {
 }
 
 /** One mutant. Lines that it does not mention are unchanged. */
-export interface Lie {
+export interface Mutant {
   readonly what: string
   /** The first mutated line. */
   readonly place: number
@@ -94,13 +94,13 @@ export interface Lie {
   readonly other?: number
 }
 
-export const told = ({ edits, repeats }: Lie, lines: Recorded): Recorded => lines.flatMap((line, place) => {
+export const applyMutant = ({ edits, repeats }: Mutant, lines: Recorded): Recorded => lines.flatMap((line, place) => {
   const edited = edits.has(place) ? edits.get(place) : line
   return edited === undefined ? [] : repeats?.has(place) === true ? [edited, edited] : [edited]
 })
 
 /** Returns undefined if the mutation does not apply at that place. */
-export type Liar = (story: Story, place: number, pick: Pick) => Lie | undefined
+export type Mutator = (history: RecordedHistory, place: number, pick: Pick) => Mutant | undefined
 
 export const edited = (line: RecordedLine, change: (object: any) => void): RecordedLine => {
   const object = structuredClone(line.object)
@@ -109,7 +109,7 @@ export const edited = (line: RecordedLine, change: (object: any) => void): Recor
 }
 /** Applies the same change at each of these places. */
 export const editedAt = (
-  { lines }: Story, places: ReadonlyArray<number>, change: (object: any) => void
+  { lines }: RecordedHistory, places: ReadonlyArray<number>, change: (object: any) => void
 ): ReadonlyMap<number, RecordedLine> => new Map(places.map((place) => [place, edited(lines[place]!, change)]))
 export const withoutAll = (places: ReadonlyArray<number>): ReadonlyMap<number, undefined> =>
   new Map(places.map((place) => [place, undefined]))

@@ -2,27 +2,27 @@
  * Mutations that apply to any event of a recording: dropping, duplicating or reordering it, and changing a field in
  * that event alone or from then on.
  */
-import { edited, editedAt, type Liar, nameOf, type RecordedLine, revisionOf, type Story, withoutAll }
-  from
-  "#properties/harness/strength/trace-mutation/recorded-history.ts"
+import {
+  edited, editedAt, type Mutator, nameOf, type RecordedHistory, type RecordedLine, revisionOf, withoutAll
+} from "#properties/harness/strength/trace-mutation/recorded-history.ts"
 import type { Pick } from "#properties/harness/strength/trace-mutation/mutate.ts"
 
 const whatOf = (line: RecordedLine): string => `${line.type} ${nameOf(line)} ${revisionOf(line)}`
 
-const dropped = (type: string): Liar => ({ lines }, place) => lines[place]!.type !== type ? undefined
+const dropped = (type: string): Mutator => ({ lines }, place) => lines[place]!.type !== type ? undefined
   : { what: `${whatOf(lines[place]!)} is dropped`, place, edits: withoutAll([place]) }
 
-const repeated: Liar = ({ lines }, place) =>
+const repeated: Mutator = ({ lines }, place) =>
   ({ what: `${whatOf(lines[place]!)} is duplicated`, place, edits: new Map(), repeats: new Set([place]) })
 
 /** Swaps two lines but not their arrival times. */
 const exchanged = (a: RecordedLine, b: RecordedLine): [RecordedLine, RecordedLine] => [
   { ...b, ...(a.at === undefined ? {} : { at: a.at }) }, { ...a, ...(b.at === undefined ? {} : { at: b.at }) }]
 
-const arrivesLate: Liar = (story, place) => {
-  const other = story.neighbour(place)
+const arrivesLate: Mutator = (history, place) => {
+  const other = history.neighbour(place)
   if (other === undefined) return undefined
-  const [first, second] = [story.lines[place]!, story.lines[other]!]
+  const [first, second] = [history.lines[place]!, history.lines[other]!]
   const [now, then] = exchanged(first, second)
   return { what: `${whatOf(second)} arrives before ${whatOf(first)}`, place, other,
     edits: new Map([[place, now], [other, then]]) }
@@ -32,16 +32,17 @@ const withRevision = (line: RecordedLine, revision: number): RecordedLine => edi
   object.metadata.resourceVersion = String(revision)
 })
 /** Swaps two changes but not their revisions, as if the second had been committed first. */
-const reordered = (which: (story: Story, place: number) => number | undefined): Liar => (story, place) => {
-  const other = which(story, place)
+const reordered = (which: (history: RecordedHistory, place: number) => number | undefined): Mutator =>
+  (history, place) => {
+  const other = which(history, place)
   if (other === undefined) return undefined
-  const [first, second] = [story.lines[place]!, story.lines[other]!]
+  const [first, second] = [history.lines[place]!, history.lines[other]!]
   const [now, then] = exchanged(first, second)
   return { what: `${whatOf(second)} comes before ${whatOf(first)}`, place, other, edits: new Map([
     [place, withRevision(now, revisionOf(first))], [other, withRevision(then, revisionOf(second))]]) }
 }
 
-const revised: Liar = ({ lines }, place, pick) => {
+const revised: Mutator = ({ lines }, place, pick) => {
   const line = lines[place]!
   const by = [-40, -3, -1, 1, 3, 40][pick(6)]!
   const revision = revisionOf(line) + by
@@ -75,8 +76,8 @@ const otherThan = (value: unknown): unknown => typeof value === "number" ? value
 const isOfServer = ([first, second]: ReadonlyArray<string>): boolean =>
   first === "metadata" && (second === "managedFields" || second === "resourceVersion")
 
-const changed = (isFromThere: boolean): Liar => (story, place, pick: Pick) => {
-  const line = story.lines[place]!
+const changed = (isFromThere: boolean): Mutator => (history, place, pick: Pick) => {
+  const line = history.lines[place]!
   const paths: Array<ReadonlyArray<string>> = []
   leavesOf(line.object, [], paths)
   const open = paths.filter((one) => !isOfServer(one))
@@ -84,26 +85,27 @@ const changed = (isFromThere: boolean): Liar => (story, place, pick: Pick) => {
   const path = open[pick(open.length)]!
   const was = at(line.object, path)
   const is = otherThan(was)
-  const places = (isFromThere ? story.from(place) : [place]).filter((one) => at(story.lines[one]!.object, path) === was)
+  const places = (isFromThere ? history.from(place) : [place]).filter((one) =>
+    at(history.lines[one]!.object, path) === was)
   if (isFromThere && places.length < 2) return undefined
   return { what: `${whatOf(line)}: ${path.join(".")} ${JSON.stringify(was)} is ${JSON.stringify(is)}`
     + (isFromThere ? ` from there on (${places.length})` : ""), place, path,
-  edits: editedAt(story, places, (object) => put(object, path, is)) }
+  edits: editedAt(history, places, (object) => put(object, path, is)) }
 }
 
-const disowned: Liar = (story, place) => {
-  const line = story.lines[place]!
+const disowned: Mutator = (history, place) => {
+  const line = history.lines[place]!
   if (line.object.metadata.ownerReferences === undefined) return undefined
-  return { what: `${whatOf(line)} and what follows: no owner`, place, edits: editedAt(story, story.from(place),
+  return { what: `${whatOf(line)} and what follows: no owner`, place, edits: editedAt(history, history.from(place),
     ({ metadata }) => { delete metadata.ownerReferences }) }
 }
-const unlabelled: Liar = (story, place, pick) => {
-  const line = story.lines[place]!
+const unlabelled: Mutator = (history, place, pick) => {
+  const line = history.lines[place]!
   const labels = Object.keys(line.object.metadata.labels ?? {})
   if (labels.length === 0) return undefined
   const label = labels[pick(labels.length)]!
   return { what: `${whatOf(line)} and what follows: no label ${label}`, place, path: ["metadata", "labels", label],
-    edits: editedAt(story, story.from(place), ({ metadata }) => { delete metadata.labels?.[label] }) }
+    edits: editedAt(history, history.from(place), ({ metadata }) => { delete metadata.labels?.[label] }) }
 }
 
 export const ofEvents = {
@@ -112,12 +114,12 @@ export const ofEvents = {
   "deletion dropped": dropped("DELETED"),
   "told twice": repeated,
   "arrives out of order": arrivesLate,
-  "swapped with its object's next": reordered((story, place) => story.nextOf(place)),
-  "swapped with its kind's next": reordered((story, place) => story.neighbour(place)),
+  "swapped with its object's next": reordered((history, place) => history.nextOf(place)),
+  "swapped with its kind's next": reordered((history, place) => history.neighbour(place)),
   "revision": revised,
   "field, once": changed(false),
   "field, from there on": changed(true),
   "owner taken away": disowned,
   "label taken away": unlabelled
-} as const satisfies Readonly<Record<string, Liar>>
+} as const satisfies Readonly<Record<string, Mutator>>
 

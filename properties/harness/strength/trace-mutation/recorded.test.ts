@@ -4,9 +4,11 @@ import { Chance } from "#impl/sim/draws.ts"
 import { charts } from "#model/cluster.ts"
 import { properties as all } from "#properties/all.ts"
 import { foreign } from "#properties/foreign.ts"
-import { liars, rejected, teethOfRecordings } from "#properties/harness/strength/trace-mutation/recorded.ts"
+import { mutators, rejected, mutationTestRecordings } from "#properties/harness/strength/trace-mutation/recorded.ts"
 import { whyEquivalent } from "#properties/harness/strength/trace-mutation/recorded-equivalence.ts"
-import { type RecordedLine, Story, told } from "#properties/harness/strength/trace-mutation/recorded-history.ts"
+import {
+  type RecordedLine, RecordedHistory, applyMutant
+} from "#properties/harness/strength/trace-mutation/recorded-history.ts"
 import { realRecords, recordings } from "#traces/fixtures/real.ts"
 
 const judging = { charts, properties: [...all, ...foreign] }
@@ -22,9 +24,9 @@ const small: ReadonlyArray<RecordedLine> = [
   map(2, "a", 1, "ADDED"), map(4, "b", 2, "MODIFIED"), map(6, "c", 3, "MODIFIED"), map(7, "c", 4, "DELETED")
 ]
 const lieAt = (kind: string, place: number) => {
-  const story = new Story(small)
-  const lie = liars[kind]!(story, place, () => 0)!
-  return { why: whyEquivalent(kind, lie, story), found: rejected(told(lie, small), judging) }
+  const history = new RecordedHistory(small)
+  const mutant = mutators[kind]!(history, place, () => 0)!
+  return { why: whyEquivalent(kind, mutant, history), found: rejected(applyMutant(mutant, small), judging) }
 }
 
 describe("mutants of a recording", () => {
@@ -42,7 +44,7 @@ describe("mutants of a recording", () => {
       found: undefined })
   })
   it("cannot be measured on a recording that already has a violation", () => {
-    const bite = () => teethOfRecordings([{ file: "f", lines: [...small, small[3]!] }],
+    const bite = () => mutationTestRecordings([{ file: "f", lines: [...small, small[3]!] }],
       { ...judging, perKind: 1, pick: () => 0 })
     expect(bite).toThrow(/rejected before it is mutated/)
   })
@@ -52,7 +54,7 @@ describe("of the mutants of real recordings", () => {
   it("most are detected", () => {
     const chance = new Chance(2)
     const files = recordings.map((file) => ({ file, lines: realRecords<RecordedLine>(file) }))
-    const { scores } = teethOfRecordings(files, { ...judging, perKind: 8,
+    const { scores } = mutationTestRecordings(files, { ...judging, perKind: 8,
       pick: (n) => chance.stream("teeth", "mutant").below(n) })
     const sums = Object.values(scores)
     const lies = sums.reduce((sum, { equivalent, mutants }) => sum + mutants - equivalent, 0)

@@ -14,14 +14,14 @@ import { RecordingReader } from "#properties/harness/read/formats/recording.ts"
 import type { Need } from "#properties/required-events.ts"
 import type { Property } from "#properties/property.ts"
 import { whyEquivalent } from "#properties/harness/strength/trace-mutation/recorded-equivalence.ts"
-import { withMeaning } from "#properties/harness/strength/trace-mutation/recorded-semantic.ts"
+import { semanticMutators } from "#properties/harness/strength/trace-mutation/recorded-semantic.ts"
 import { ofEvents } from "#properties/harness/strength/trace-mutation/recorded-mutate.ts"
 import {
-  type Liar, type Lie, type Recorded, Story, told
+  type Mutator, type Mutant, type Recorded, RecordedHistory, applyMutant
 } from "#properties/harness/strength/trace-mutation/recorded-history.ts"
 import type { Pick } from "#properties/harness/strength/trace-mutation/mutate.ts"
 
-export const liars: Readonly<Record<string, Liar>> = { ...ofEvents, ...withMeaning }
+export const mutators: Readonly<Record<string, Mutator>> = { ...ofEvents, ...semanticMutators }
 
 export interface Options {
   readonly charts: Readonly<Record<string, AnyStateMachine>>
@@ -42,7 +42,7 @@ export interface RecordedSurvivor {
   readonly file: string
   readonly what: string
 }
-export interface RecordedTeeth {
+export interface RecordedResult {
   readonly scores: Readonly<Record<string, RecordedScore>>
   readonly survivors: ReadonlyArray<RecordedSurvivor>
   /** The number of equivalent mutants, by reason. */
@@ -83,46 +83,46 @@ export const rejected = (
 }
 type Judging = { readonly charts: Options["charts"]; readonly properties: Options["properties"] }
 
-const draw = (liar: Liar, story: Story, pick: Pick): Lie | undefined => {
-  const { events } = story
+const draw = (mutator: Mutator, history: RecordedHistory, pick: Pick): Mutant | undefined => {
+  const { events } = history
   const places = events.length
   const from = pick(places)
   for (let tries = 0; tries < places; tries++) {
-    const lie = liar(story, events[(from + tries) % places]!, pick)
-    if (lie !== undefined) return lie
+    const mutant = mutator(history, events[(from + tries) % places]!, pick)
+    if (mutant !== undefined) return mutant
   }
   return undefined
 }
 
-export const teethOfRecordings = (
+export const mutationTestRecordings = (
   recordings: ReadonlyArray<{ readonly file: string; readonly lines: Recorded }>, options: Options
-): RecordedTeeth => {
+): RecordedResult => {
   const stories = recordings.map(({ file, lines }) => {
     const honest = rejected(lines, options)
     if (honest !== undefined) throw new Error(`${file} is rejected before it is mutated: ${honest.message}`)
-    return { file, story: new Story(lines) }
+    return { file, history: new RecordedHistory(lines) }
   })
   const scores: Record<string, RecordedScore> = {}
   const reasons: Record<string, number> = {}
   const survivors: Array<RecordedSurvivor> = []
-  const contradicted: Array<RecordedTeeth["contradicted"][number]> = []
-  for (const [kind, liar] of Object.entries(liars)) {
+  const contradicted: Array<RecordedResult["contradicted"][number]> = []
+  for (const [kind, mutator] of Object.entries(mutators)) {
     const score = scores[kind] = { mutants: 0, equivalent: 0, byCharts: 0, rejected: 0 }
     // One recording after the other, so that each has its share.
     for (let tries = 0; tries < 10 * options.perKind && score.mutants < options.perKind; tries++) {
-      const { file, story } = stories[(options.pick(stories.length))]!
-      const lie = draw(liar, story, options.pick)
-      if (lie === undefined) continue
+      const { file, history } = stories[(options.pick(stories.length))]!
+      const mutant = draw(mutator, history, options.pick)
+      if (mutant === undefined) continue
       score.mutants++
-      const why = whyEquivalent(kind, lie, story)
-      const found = rejected(told(lie, story.lines), options)
+      const why = whyEquivalent(kind, mutant, history)
+      const found = rejected(applyMutant(mutant, history.lines), options)
       if (why !== undefined && found === undefined) {
         score.equivalent++
         reasons[why] = (reasons[why] ?? 0) + 1
         continue
       }
-      if (why !== undefined) contradicted.push({ kind, file, what: lie.what, why, message: found!.message })
-      if (found === undefined) survivors.push({ kind, file, what: lie.what })
+      if (why !== undefined) contradicted.push({ kind, file, what: mutant.what, why, message: found!.message })
+      if (found === undefined) survivors.push({ kind, file, what: mutant.what })
       else {
         score.rejected++
         if (found.by === "charts") score.byCharts++
