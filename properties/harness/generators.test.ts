@@ -2,6 +2,7 @@ import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { drawRun } from "#properties/harness/generators.ts"
 import { faultKinds } from "#properties/harness/generators/faults.ts"
+import { focusAreaNames, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
 import { Feedback, features } from "#properties/harness/generators/swarm.ts"
 import { machineOf } from "#properties/faults.ts"
 import {
@@ -24,7 +25,9 @@ describe("arbitraries", () => {
   })
 
   it("generates every kind of operation and fault, in order of time, with distinct ids", () => {
-    const operations = new Set(runs.flatMap((run) => run.operations.map(({ type }) => type)))
+    // Some operations belong to one focus area, which 150 runs may hardly visit.
+    const focused = focusAreaNames.flatMap((area) => [0, 1].map((i) => drawRun(7, i, { weights: onlyAbout(area) })))
+    const operations = new Set([...runs, ...focused].flatMap((run) => run.operations.map(({ type }) => type)))
     const faults = new Set(runs.flatMap((run) => run.faults.map(({ type }) => type)))
     expect([...operations].sort()).toEqual(Object.keys(operationKinds).sort())
     expect(Object.keys(faultKinds).filter((kind) => !faults.has(kind as never))).toEqual([])
