@@ -1,10 +1,11 @@
 /** Properties of the controller manager. leader-election.ts checks that only one leads at a time (105). */
 import type { Line } from "#model/events.ts"
 import { controllers } from "#properties/controllers.ts"
+import { elected_ms, reconnected_ms, slack_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
 import { atOnce, said } from "#properties/order.ts"
 import { processOf as processAt, startOf } from "#properties/order/keys.ts"
-import { always, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
+import { always, kept, leadsTo, type Obligation, type Property, type Said, sometimes } from "#properties/property.ts"
 
 /** An identity is the process's name and a random part. */
 const processOf = (holder: string): string => holder.split("_")[0]!
@@ -12,21 +13,21 @@ const processOf = (holder: string): string => holder.split("_")[0]!
 /** Invariant 106: a leader has been the Lease's committed holder at some time since its process started. */
 export const leadsAsHolder = (leaseName: string) => ({ now, processes }: History) => (
   { actor }: Line
-): string | undefined => {
+): Said => {
   // If an external trace has no process events, assume that the process has always been running.
   const started = processes.get(actor)?.started ?? 0
   for (const { object, seq } of now.leases.history(leaseName)) {
     if (seq < started) break
-    if (object !== undefined && processOf(object.spec.holderIdentity ?? "") === actor) return undefined
+    if (object !== undefined && processOf(object.spec.holderIdentity ?? "") === actor) return kept
   }
   return `${actor} became leader but has not held the Lease ${leaseName} since it started`
 }
 
-/** A lease of 15 s, an attempt each 2 to 4.4 s, and the start of a process. */
-const succession_ms = 120_000 // ASSUMED: with the client's connection given up after 45 s first.
+/** A standby may first have to reconnect. */
+const succession_ms = reconnected_ms + elected_ms + slack_ms
 
 /** The counterpart of invariant 12 for controllers: some controller manager eventually becomes leader. */
-const leaderElected = (): { line: (line: Line) => void; open: () => Iterable<Obligation> } => {
+const leaderElected = (): { line: (line: Line) => number | void; open: () => Iterable<Obligation> } => {
   const running = new Set<string>()
   const leading = new Set<string>()
   /** The event since which there has been no leader. */
@@ -41,7 +42,7 @@ const leaderElected = (): { line: (line: Line) => void; open: () => Iterable<Obl
           return
         case "controllerManager.led":
           leading.add(actor)
-          return
+          return 1
         case "process.crashed":
         case "process.stopped":
           running.delete(event.process)
@@ -51,7 +52,8 @@ const leaderElected = (): { line: (line: Line) => void; open: () => Iterable<Obl
     open: function*() {
       if (leading.size === 0 && running.size > 0) {
         const { at_ms: since_ms, seq } = last
-        yield { entity: "kube-controller-manager", since_ms, seq, within_ms: succession_ms }
+        yield { entity: "kube-controller-manager", since_ms, seq, within_ms: succession_ms,
+          detail: `${[...running].join(" and ")} run, and none leads` }
       }
     }
   }

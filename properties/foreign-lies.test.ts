@@ -23,7 +23,7 @@ const broken = (file: string, lie: Lie): ReadonlyArray<string> => {
   const monitors = new Monitors([...foreign,
     ...["deployment", "disruption", "job"].flatMap((name) => controllers[`${name}-controller`]!)])
   const said = [...monitors.hear(lines),
-    ...monitors.atEnd(lines.at(-1)!.at_ms + 120_000, { calmSince_ms: 0, isAtRest: true })]
+    ...monitors.atEnd(lines.at(-1)!.at_ms + 600_000, { calmSince_ms: 0, isAtRest: true })]
   return said.map(({ id }) => id)
 }
 /** Mutates events of that type for objects of a kind with that name prefix: from the n-th on, or only the n-th. */

@@ -1,7 +1,7 @@
 /**
  * The state that all properties share. It answers three questions:
  * - what is true: `now`, `at`, `changes`, `containers`, `processes`, `holders`, `calm`;
- * - what an actor has observed: `view`, `informers`;
+ * - what an actor has observed: `view`, `informers`, `origins`;
  * - when a component was able to work: `able`, `backoffs`.
  *
  * The journal feeds one history. Monitors process events in batches, so the history is ahead of them. The caller of the
@@ -20,6 +20,7 @@ import { Holders } from "#properties/history/holders.ts"
 import { Informers } from "#properties/history/informers.ts"
 import { limits, type Limits } from "#properties/history/limits.ts"
 import type { Moment, Now } from "#properties/history/kept.ts"
+import { Origins } from "#properties/history/origins.ts"
 import { Processes } from "#properties/history/processes.ts"
 import { Store, type Stored } from "#properties/history/store.ts"
 
@@ -78,6 +79,7 @@ export class History {
   readonly holders = new Holders(this.#now)
   readonly informers = new Informers(this.#now, () => this.part(CommittedSets))
   readonly backoffs = new Backoffs(this.#now)
+  readonly origins = new Origins(this.#now)
   readonly able = new Able(this.#now, this)
   #heard = 0
   readonly #parts: Array<Part> = []
@@ -93,6 +95,7 @@ export class History {
   constructor(given: Readonly<Limits> = limits) {
     this.limits = given
     const { able, backoffs, calm, changes, containers, holders, informers, processes } = this
+    this.#add(this.origins)
     for (const part of [this.#store, containers, processes, calm, changes, holders, informers, backoffs, able]) {
       this.#add(part)
     }

@@ -1,15 +1,15 @@
 /** Checks on synthetic events whether a client's rate limit leaves capacity for a whole batch. */
 import { expect, it } from "vitest"
-import { asksAtOnce } from "#properties/controller/batches.ts"
+import { batchIsConcurrent } from "#properties/controller/batches.ts"
 import { broken, type Given } from "#properties/testing/history.ts"
 import { always, type Always } from "#properties/property.ts"
 
-const promise = always("test.at-once", "at once", [], asksAtOnce, ["request.sent", "sync."]) as Always
+const property = always("test.at-once", "at once", [], batchIsConcurrent, ["request.sent", "sync."]) as Always
 const actor = "controller-manager/0"
 const sends = (at_ms: number, number: number): Given => [at_ms, actor, { type: "request.sent" }, `1.${number}`]
 
 it("a batch may be delayed after many requests, even if an older request is sent in the same instant", () => {
-  const halfAfter = (last: number) => broken(promise, [sends(0, 1), sends(9_990, last),
+  const halfAfter = (last: number) => broken(property, [sends(0, 1), sends(9_990, last),
     [10_000, actor, { type: "sync.batchStarted", size: 2 }, "replicaset:default/web"], sends(10_000, 3),
     sends(10_050, last + 2)])
   expect(halfAfter(60)).toBeUndefined()

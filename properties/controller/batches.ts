@@ -8,6 +8,7 @@
 import type { Line } from "#model/events.ts"
 import { controllerBurst, controllerRate_per_s } from "#model/limits/client.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import { clockSkew } from "#properties/exemptions.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
@@ -15,7 +16,7 @@ interface Batch {
   readonly entity: string
   readonly at_ms: number
   readonly size: number
-  asked: number
+  sent: number
 }
 
 /** The number of requests, including reads, that a client had sent at some time. Requests are numbered. */
@@ -25,14 +26,14 @@ interface Spent {
 }
 
 /** Counts a batch's requests until the instant ends or the first response arrives. */
-export const asksAtOnce = ({ calm }: Pick<History, "calm">): (line: Line) => Said => {
+export const batchIsConcurrent = ({ calm }: Pick<History, "calm">): (line: Line) => Said => {
   const batches = new Map<string, Batch>()
   let burst = controllerBurst
   /** The time that the client's rate limiter takes to refill a full burst. */
   let refilled_ms = 1000 * burst / controllerRate_per_s
   const spent = new Map<string, ReadonlyArray<Spent>>()
   /** By actor: the number of retries of requests that the server postponed. */
-  const again = new Map<string, number>()
+  const retries = new Map<string, number>()
   /** Records a request, and returns how many were sent within the refill time. */
   const spend = (actor: string, at_ms: number, number: number): number => {
     const all = spent.get(actor) ?? []
@@ -45,7 +46,7 @@ export const asksAtOnce = ({ calm }: Pick<History, "calm">): (line: Line) => Sai
   return ({ actor, at_ms, entity, event }) => {
     if (event.type === "process.crashed" || event.type === "process.stopped" || event.type === "process.paused") {
       batches.delete(event.process)
-      if (event.type !== "process.paused") for (const all of [spent, again]) all.delete(event.process)
+      if (event.type !== "process.paused") for (const all of [spent, retries]) all.delete(event.process)
       return undefined
     }
     if (event.type === "run.started" && event.controllerRequests_per_s !== undefined) {
@@ -55,26 +56,29 @@ export const asksAtOnce = ({ calm }: Pick<History, "calm">): (line: Line) => Sai
     // Only controller managers plan batches.
     if (!actor.includes("controller-manager/")) return undefined
     const batch = batches.get(actor)
-    const isAnswer = event.type === "sync.wrote" || event.type === "sync.failed"
-    if (event.type === "request.postponed") again.set(actor, (again.get(actor) ?? 0) + 1)
+    const isResponse = event.type === "sync.wrote" || event.type === "sync.failed"
+    if (event.type === "request.postponed") retries.set(actor, (retries.get(actor) ?? 0) + 1)
     if (event.type === "request.sent") {
       const number = Number(entity.slice(entity.indexOf(".") + 1))
-      const lately = spend(actor, at_ms, number + (again.get(actor) ?? 0))
+      const lately = spend(actor, at_ms, number + (retries.get(actor) ?? 0))
       if (batch?.at_ms === at_ms) {
         // The batch's first request reveals how much of the burst was left.
-        if (batch.asked === 0 && lately - 1 + batch.size > burst) return void batches.delete(actor)
-        batch.asked++
+        if (batch.sent === 0 && lately - 1 + batch.size > burst) {
+          batches.delete(actor)
+          return { name: "rate-limited" }
+        }
+        batch.sent++
       }
     }
-    const isOver = batch !== undefined && (at_ms > batch.at_ms || (isAnswer && entity === batch.entity))
+    const isOver = batch !== undefined && (at_ms > batch.at_ms || (isResponse && entity === batch.entity))
     if (isOver) batches.delete(actor)
     const size = event.type === "sync.batchStarted" ? event.size
       : event.type === "sync.planned" && !event.acts ? event.deletes.length : 0
-    if (size > 1) batches.set(actor, { entity, at_ms, size, asked: 0 })
+    if (size > 1) batches.set(actor, { entity, at_ms, size, sent: 0 })
     // No request in that instant means that the client has no connection.
-    if (!isOver || batch.asked === 0) return undefined
-    return batch.asked >= batch.size ? kept : !calm.doClocksAgree ? undefined
-      : `${actor} sent ${batch.asked} concurrent requests for ${batch.entity}, expected the batch of ${batch.size}`
+    if (!isOver || batch.sent === 0) return undefined
+    return batch.sent >= batch.size ? kept : !calm.doClocksAgree ? clockSkew
+      : `${actor} sent ${batch.sent} concurrent requests for ${batch.entity}, expected the batch of ${batch.size}`
   }
 }
 
@@ -82,7 +86,7 @@ export const asksAtOnce = ({ calm }: Pick<History, "calm">): (line: Line) => Sai
 const expecting = /^(replicaset|job):/
 
 /** Expectations are set between planning and writing, unless earlier ones are still unsatisfied. */
-export const expectsFirst = (): (line: Line) => Said => {
+export const expectationsComeFirst = (): (line: Line) => Said => {
   const outstanding = new ByActor<true>()
   /** Whether the planned sync must set expectations. */
   const planned = new ByActor<boolean>()

@@ -1,257 +1,204 @@
 /**
- * Checks eventually stable reconciliation: each owner reaches its desired number of dependents, adopts the orphans that
- * it selects, and has a correct status at quiescence. During and after faults it only has to converge eventually. In a
+ * Eventually stable reconciliation: each owner reaches its desired number of dependents, adopts the orphans that it
+ * selects, and has a correct status at quiescence. During and after faults it only has to converge eventually. In a
  * fault-free cluster it must converge within seconds, which exposes a lost wake-up, an orphan that enqueues no owner,
  * or a delayed status update even if the next event would have repaired it.
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
-import { keyOf, type Objects, type Resource } from "#model/kinds.ts"
-import type { Pod } from "#model/objects/pod.ts"
-import { Census, type Known } from "#properties/controller/dependent-counts.ts"
-import { rejections } from "#properties/controller/rejections.ts"
-import type { Controller } from "#properties/controller/description.ts"
-import { Unseen } from "#properties/controller/unseen.ts"
-import { Waiting } from "#properties/controller/waiting.ts"
-import type { History } from "#properties/history.ts"
+import { type ApiObject, keyOf, kinds } from "#model/kinds.ts"
+import { controllerRate_per_s } from "#model/limits/client.ts"
+import { equal } from "#model/objects/equality.ts"
+import { type Counts, dependentCounts } from "#properties/controller/dependent-counts.ts"
+import { type Controller, identityOf, objectsOf, ownersAffected } from "#properties/controller/description.ts"
+import { noExcessCreations } from "#properties/controller/overshoot.ts"
+import {
+  creationRejected, mayBeRejected, onRestrictions, recovery_ms, restrictingKinds, Restrictions
+} from "#properties/controller/rejections.ts"
+import { unsatisfiedExpectations, Waits } from "#properties/controller/waiting.ts"
+import { type History, isChange } from "#properties/history.ts"
+import { caughtUp_ms, elected_ms, retried_ms, sync_ms } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
-import type { Eventually, LeadsTo, Obligation } from "#properties/property.ts"
+import {
+  always, eventually, kept, leadsTo, needing, type Property, type Said, type Unless
+} from "#properties/property.ts"
 
-/** Allows 17 s for a new leader, 75 s for its informers, and a few seconds for a retry. */
-export const converge_ms = 180_000 // ASSUMED
-const perOwned_ms = 20 // ASSUMED: slow start, and the API server's share.
-/** This long after the last change to a dependent, the status is current and ready pods have become available. */
-const settled_ms = 50_000 // ASSUMED: minReadySeconds of at most 30; less than the quiet time of a cluster at rest.
-/** Allows for detecting a dead connection (45 s), dialling again (30 s) and a reflector's longest backoff (60 s). */
-const well_ms = 150_000 // ASSUMED
-/** A sync needs a few requests, and the requests of a burst queue up. */
-const acts_ms = 10_000 // ASSUMED
+/** For a deadline that counts the time without a leader, and the time that its informers need to catch up. */
+export const converge_ms = elected_ms + caughtUp_ms
+/** The controller's client is rate limited. */
+const perDependent_ms = 1_000 / controllerRate_per_s
 
-/** Tracks orphans. Any controller whose selector matches may adopt one. */
-class Orphans<R extends Resource, W extends Resource> {
-  /** By uid: the event since which the object has been an orphan with its current labels. Oldest first. */
-  readonly since = new Map<string, Line>()
-  readonly #ruled: Controller<R, W>
-  readonly #census: Census<R, W>
-  readonly #labels = new Map<string, object | undefined>()
+type CountsPart = ReturnType<typeof dependentCounts>
 
-  constructor(ruled: Controller<R, W>, census: Census<R, W>) {
-    this.#ruled = ruled
-    this.#census = census
-  }
+/** The non-terminating owner that should adopt the object, if it is an active orphan. */
+const adopterOf = ({ counts, of, selects }: Controller, { now }: History, orphan: ApiObject): ApiObject | undefined =>
+  selects === undefined || controllerOf(orphan) !== undefined || !counts(orphan) ? undefined
+    : objectsOf(now, of).by("namespace", orphan.metadata.namespace ?? "")
+      .find((owner) => !isGoing(owner) && selects(owner, orphan))
 
-  /** Call after the census has processed the event. */
-  line(line: Line, concerned: ReadonlyArray<string>): void {
-    if (this.#ruled.selects === undefined) return
-    const { entity, event } = line
-    const orphan = this.#census.orphans.get(entity)
-    if (orphan === undefined) {
-      this.since.delete(entity)
-      this.#labels.delete(entity)
-    } else if (!this.#labels.has(entity) || this.#labels.get(entity) !== orphan.metadata.labels) {
-      this.#labels.set(entity, orphan.metadata.labels)
-      this.#begin(entity, line)
-    }
-    // A new owner restarts the deadline of each orphan that it selects.
-    if (event.type !== "object.created" || event.resource !== this.#ruled.of) return
-    for (const uid of concerned) {
-      const object = this.#census.known.get(uid)?.object
-      if (object === undefined) continue
-      for (const [orphan, owned] of this.#census.orphans) {
-        if (this.#ruled.selects(object, owned)) this.#begin(orphan, line)
-      }
-    }
-  }
+/** The objects whose adopter may have changed, because this owner was created or deleted. */
+const orphansAffected = ({ owns }: Controller, { now }: History, { event }: Line): ReadonlyArray<ApiObject> =>
+  !isChange(event) || (event.type === "object.updated" && isGoing(event.object) === isGoing(event.previous)) ? []
+    : objectsOf(now, owns).by("namespace", (event.object as ApiObject).metadata.namespace ?? "")
 
-  adopterOf(orphan: string): Objects[R] | undefined {
-    const owned = this.#census.orphans.get(orphan)
-    if (owned === undefined) return undefined
-    for (const { object } of this.#census.known.values()) {
-      if (object !== undefined && !isGoing(object) && this.#ruled.selects?.(object, owned) === true) return object
-    }
-    return undefined
-  }
-
-  nameOf(orphan: string): string {
-    return this.#census.orphans.get(orphan)?.metadata.name ?? orphan
-  }
-
-  #begin(orphan: string, line: Line): void {
-    this.since.delete(orphan)
-    this.since.set(orphan, line)
-  }
+export const orphanAdopted = (controller: Controller): Property => {
+  const { component, name, of, owns, queue } = controller
+  return leadsTo({
+    id: `${component}.orphan-adopted`,
+    says: `a ${kinds[owns].kind} without a controller is eventually adopted if ${name} selects it`,
+    invariants: [81], each: owns, uses: [Restrictions],
+    while: (orphan, { history }) => adopterOf(controller, history, orphan) !== undefined,
+    restarts: (orphan, previous) => !equal(orphan.metadata.labels, previous.metadata.labels),
+    related: { [of]: (_: unknown, { history, line }: { history: History; line: Line }) =>
+      orphansAffected(controller, history, line) },
+    by: "controller-manager", reads: [of, owns],
+    queue, queueKey: (orphan, { history }) => keyOf(adopterOf(controller, history, orphan) ?? orphan),
+    // If the owner's creations were rejected and its first adoption fails, the retry waits for that backoff.
+    within_ms: (orphan, { history }) => caughtUp_ms + recovery_ms(history, orphan, queue),
+    detail: (orphan, { history }) =>
+      `it has no controller, expected ${keyOf(adopterOf(controller, history, orphan) ?? orphan)}`
+  })
 }
 
 /**
- * An orphan is adopted at the next sync of an owner that selects it. If that owner's creations were rejected for a long
- * time and its first adoption fails, the retry waits for the accumulated backoff.
+ * A relist shows no trace of a dependent that was created and deleted while the informer had no watch. A controller
+ * without expectations then does not replace it until another event triggers a sync.
+ * Source: client-go tools/cache/the_real_fifo.go Replace; serviceaccounts_controller.go, v1.36.
  */
-export const adoptsOrphans = <R extends Resource, W extends Resource>(
-  ruled: Controller<R, W>
-): LeadsTo["make"] => (history) => {
-  const census = new Census(ruled)
-  const { longer_ms } = rejections(history, ruled.queue)
-  const orphans = new Orphans(ruled, census)
-  const waiting = new Waiting(ruled.queue)
-  return {
-    line: (line) => {
-      waiting.line(line)
-      const before = orphans.since.size
-      orphans.line(line, census.line(line))
-      return Math.max(0, orphans.since.size - before)
-    },
-    open: function*() {
-      for (const [orphan, { at_ms: since_ms, seq }] of orphans.since) {
-        const adopter = orphans.adopterOf(orphan)
-        if (adopter === undefined) continue
-        yield { entity: `${orphans.nameOf(orphan)} for ${keyOf(adopter)}`, since_ms, seq,
-          within_ms: converge_ms + waiting.backOff_ms(keyOf(adopter)) + longer_ms(adopter) }
-      }
-    }
+const missedByRelist = (controller: Controller): Unless<ApiObject> => ({
+  name: "missed-by-relist",
+  when: (owner, { history: { able, informers }, now }) => {
+    const leader = controller.isStateless && able.actor("controller-manager")
+    if (leader === undefined) return false
+    const owned = objectsOf(now, controller.owns)
+    const last = [...owned.changedBy("namespace", identityOf(controller, owner), 0)].map((uid) => owned.versions(uid))
+      .filter(([first]) => first !== undefined && controller.counts(first.object!))
+      .toSorted((a, b) => a[0]!.revision - b[0]!.revision).at(-1)
+    return last !== undefined && last.at(-1)!.object === undefined
+      && informers.skipped(leader, controller.owns, last[0]!.revision, last.at(-1)!.revision)
   }
+})
+
+const desiredCountReached = (controller: Controller, Counted: CountsPart): Property => {
+  const { component, name, of, owns, queue, wants } = controller
+  const lacking = (owner: ApiObject, history: History): number => wants(owner) - history.part(Counted).of(owner).active
+  const whileLacking = ({ when, ...exemption }: Unless<ApiObject>): Unless<ApiObject> =>
+    ({ ...exemption, when: (owner, context) => lacking(owner, context.history) > 0 && when(owner, context) })
+  /** A pod that tolerates its node's memory or disk pressure is evicted at once, and so is its replacement. */
+  const evictedAgain: Unless<ApiObject> =
+    { name: "pods-evicted", when: (owner, { history }) => history.part(Counted).of(owner).evicted_ms + retried_ms }
+  return leadsTo({
+    id: `${component}.desired-count-reached`, says: `${name} eventually has its desired number of ${kinds[owns].kind}s`,
+    invariants: [79], each: of, uses: [Counted, Restrictions, Waits],
+    optional: restrictingKinds.filter((kind) => kind !== of && kind !== owns),
+    while: (owner, { history }) => !isGoing(owner) && lacking(owner, history) !== 0,
+    related: { ...onRestrictions(of), [owns]: (_: unknown, { history, line }: { history: History; line: Line }) =>
+      ownersAffected(controller, history, line) },
+    by: "controller-manager", reads: [of, owns], queue,
+    within_ms: (owner, { history }) =>
+      caughtUp_ms + recovery_ms(history, owner, queue) + perDependent_ms * Math.abs(lacking(owner, history)),
+    unless: [...[creationRejected, missedByRelist(controller), evictedAgain].map(whileLacking),
+      unsatisfiedExpectations(queue)],
+    detail: (owner, { history }) => `it has ${history.part(Counted).of(owner).active}, expected ${wants(owner)}`
+  })
 }
 
-/** A pod that tolerates its node's memory or disk pressure is evicted at once, and so is its replacement. */
-const ownerOfEvicted = ({ event }: Line): string | undefined =>
-  event.type === "object.updated" && event.resource === "pods" && (event.object as Pod).status.reason === "Evicted"
-    ? controllerOf(event.object)?.uid : undefined
-const eviction_ms = 60_000 // ASSUMED
-
+interface Reported {
+  readonly metadata: { readonly generation?: number }
+  readonly status?: Readonly<Record<string, number | undefined>>
+}
 /**
- * An owner eventually has its desired number of dependents. A controller may first have to wait for its expectations to
- * expire, because its informer never observes an object that was created and deleted before a relist.
+ * Describes how a non-terminating owner differs from its desired state. `isSettled` also checks the status fields that
+ * depend on time. `mayLack` permits too few dependents.
  */
-export const comesToItsNumber = <R extends Resource, W extends Resource>(
-  ruled: Controller<R, W>
-): LeadsTo["make"] => (history) => {
-  const census = new Census(ruled)
-  const since = new Map<string, Line>()
-  const waiting = new Waiting(ruled.queue)
-  const { mayBeRejected, longer_ms } = rejections(history, ruled.queue)
-  const unseen = new Unseen(ruled, history)
-  /** By owner uid: when one of its pods was last evicted. */
-  const evictedAt_ms = new Map<string, number>()
-  /** The owners that were exempt at the last poll. Their deadline restarts when the exemption ends. */
-  const exempt = new Set<string>()
-  let now_ms = 0
-  let last: Line | undefined
-  return {
-    line: (line) => {
-      waiting.line(line)
-      unseen.line(line)
-      now_ms = line.at_ms
-      last = line
-      const owner = ownerOfEvicted(line)
-      if (owner !== undefined) evictedAt_ms.set(owner, now_ms)
-      let opened = 0
-      for (const uid of census.line(line)) {
-        const known = census.known.get(uid)
-        const { active = 0, object } = known ?? {}
-        if (object === undefined || isGoing(object) || ruled.wants(object) === active) since.delete(uid)
-        else if (!since.has(uid)) {
-          since.set(uid, line)
-          opened++
-        }
-      }
-      return opened
-    },
-    open: function*(): Iterable<Obligation> {
-      for (const uid of since.keys()) {
-        const { active, object } = census.known.get(uid)!
-        const wanted = ruled.wants(object!)
-        const isLacking = active < wanted
-        const wasEvicted = now_ms - (evictedAt_ms.get(uid) ?? -Infinity) < eviction_ms
-        if (isLacking && (unseen.has(uid) || mayBeRejected(object!) || wasEvicted)) {
-          exempt.add(uid)
-          continue
-        }
-        if (exempt.delete(uid)) since.set(uid, last!)
-        const { at_ms: since_ms, seq } = since.get(uid)!
-        yield {
-          entity: `${keyOf(object!)} wants ${wanted} and has ${active}`, since_ms, seq,
-          within_ms: converge_ms + waiting.longer_ms(keyOf(object!)) + longer_ms(object!)
-            + perOwned_ms * Math.abs(wanted - active)
-        }
-      }
-    }
+const mismatch = (
+  controller: Controller, owner: ApiObject, counts: Counts, isSettled: boolean, mayLack: () => boolean
+): string | undefined => {
+  const wanted = controller.wants(owner)
+  if (counts.active > wanted || (counts.active < wanted && !mayLack())) {
+    return `has ${counts.active} active dependents, expected ${wanted}`
   }
+  if (counts.unselected > 0) return `controls ${counts.unselected} dependents that do not match its selector`
+  const { metadata: { generation }, status = {} } = owner as Reported
+  if (controller.status.length > 0 && generation !== undefined && status["observedGeneration"] !== generation) {
+    return `has observedGeneration ${status["observedGeneration"] ?? "unset"}, expected ${generation}`
+  }
+  const i = controller.status.findIndex(({ field, isTimed }, place) =>
+    (status[field] ?? 0) !== counts.status[place] && (isSettled || isTimed?.(owner) !== true))
+  const field = controller.status[i]?.field
+  return field && `has status.${field} ${status[field] ?? 0}, expected ${counts.status[i]}`
 }
 
-/** At quiescence an owner has its desired number of dependents and a correct status. */
-export const isTrueAtRest = <R extends Resource, W extends Resource>(
-  ruled: Controller<R, W>
-): Eventually["make"] => (history) => {
-  const census = new Census(ruled)
-  const changed_ms = new Map<string, number>()
-  const { mayBeRejected } = rejections(history)
-  const unseen = new Unseen(ruled, history)
-  let now_ms = 0
-  return {
-    line: (line) => {
-      now_ms = line.at_ms
-      unseen.line(line)
-      for (const uid of census.line(line)) changed_ms.set(uid, line.at_ms)
-    },
-    holds: () => {
-      let count = 0
-      for (const [uid, known] of census.known) {
-        const { object } = known
-        if (object === undefined) continue
-        count++
-        const isSettled = history.calm.doClocksAgree && now_ms - (changed_ms.get(uid) ?? 0) > settled_ms
-          && !awaitsAvailability(history, uid, ruled.minReadySeconds?.(object))
-        const what = census.wrong(known, isSettled, mayBeRejected(object) || unseen.has(uid))
-        if (what !== undefined) return `${keyOf(object)}: ${what}`
-      }
-      return count
-    }
-  }
-}
-
-/** In a fault-free cluster an owner converges within 10 s. Consecutive mismatches share one deadline. */
-export const actsSoon = <R extends Resource, W extends Resource>(ruled: Controller<R, W>) => (history: History) => {
-  const { calm } = history
-  const { mayBeRejected, longer_ms } = rejections(history, ruled.queue)
+/** In a fault-free cluster an owner converges within one sync. Consecutive mismatches share one deadline. */
+const convergesPromptly = (controller: Controller, Counted: CountsPart) => (history: History) => {
+  const { of, owns, queue, wants } = controller
+  const counted = history.part(Counted)
+  history.part(Restrictions)
   /** After a rejected creation the controller may still be in backoff. */
-  const mayWait = (object: Objects[R]): boolean => mayBeRejected(object) || longer_ms(object) > 0
-  const census = new Census(ruled)
-  const orphans = new Orphans(ruled, census)
-  const within_ms = acts_ms + (ruled.delay_ms ?? 0)
-  /** By uid: since when the owner has not been converged. Oldest first. */
-  const wrong = new Map<string, number>()
-  const allowed_ms = ({ active, object }: Known<R, W>): number =>
-    within_ms + perOwned_ms * Math.abs(active - ruled.wants(object!))
-  const overdue = (at_ms: number): string | undefined => {
-    for (const [uid, since_ms] of wrong) {
-      if (at_ms - since_ms <= within_ms) break
-      const known = census.known.get(uid)!
-      if (at_ms - since_ms <= allowed_ms(known) || !calm.wasWellFor(well_ms, since_ms)) continue
-      const what = census.wrong(known, false, mayWait(known.object!))
-      if (what !== undefined) return `${keyOf(known.object!)} ${what} since ${Math.round(since_ms)} ms`
-    }
-    for (const [orphan, { at_ms: since_ms }] of orphans.since) {
-      if (at_ms - since_ms <= within_ms) break
-      orphans.since.delete(orphan)
-      if (!calm.wasWellFor(well_ms, since_ms)) continue
-      const adopter = orphans.adopterOf(orphan)
-      if (adopter === undefined) continue
-      return `${orphans.nameOf(orphan)} was not adopted within ${within_ms} ms, ` +
-        `although ${keyOf(adopter)} has selected it since ${Math.round(since_ms)} ms`
-    }
-    return undefined
+  const mayLack = (owner: ApiObject): boolean => mayBeRejected(history, owner) || recovery_ms(history, owner, queue) > 0
+  /** By the uid of an owner or orphan, oldest first. `find` describes the mismatch as it was at the last change. */
+  const open = new Map<string, { readonly since_ms: number; within_ms: number; find: () => string | undefined }>()
+  const track = (object: ApiObject, at_ms: number, within_ms: number, find: () => string | undefined): void => {
+    const { uid } = object.metadata
+    if (find() === undefined) open.delete(uid)
+    else open.set(uid, { since_ms: open.get(uid)?.since_ms ?? at_ms, within_ms, find })
   }
-  return (line: Line): string | undefined => {
-    const late = overdue(line.at_ms)
-    const concerned = census.line(line)
-    orphans.line(line, concerned)
-    for (const uid of concerned) {
-      const known = census.known.get(uid)
-      const isWrong = known?.object !== undefined
-        && census.wrong(known, false, mayWait(known.object)) !== undefined
-      if (!isWrong) wrong.delete(uid)
-      else if (!wrong.has(uid)) wrong.set(uid, line.at_ms)
+  return (line: Line): Said => {
+    const { at_ms, entity, event } = line
+    for (const [uid, { find, since_ms, within_ms }] of open) {
+      if (at_ms - since_ms <= sync_ms) break
+      if (at_ms - since_ms <= within_ms || !history.calm.wasWellFor(caughtUp_ms, since_ms)) continue
+      const found = find()
+      if (found !== undefined) return `${found}, for ${Math.round(at_ms - since_ms)} ms`
+      open.delete(uid)
     }
-    return late
+    if (!isChange(event) || (event.resource !== of && event.resource !== owns)) return undefined
+    if (event.type === "object.deleted") open.delete(entity)
+    const before = open.size
+    for (const owner of ownersAffected(controller, history, line)) {
+      const counts = counted.of(owner)
+      track(owner, at_ms, sync_ms + perDependent_ms * Math.abs(counts.active - wants(owner)), () => {
+        const found = isGoing(owner) ? undefined : mismatch(controller, owner, counts, false, () => mayLack(owner))
+        return found && `${owner.kind} ${keyOf(owner)} ${found}`
+      })
+    }
+    const orphans = event.resource === of ? orphansAffected(controller, history, line)
+      : event.type === "object.deleted" ? [] : [event.object as ApiObject]
+    for (const orphan of orphans) {
+      const adopter = adopterOf(controller, history, orphan)
+      track(orphan, at_ms, sync_ms, () => adopter && `${keyOf(orphan)} has no controller, expected ${keyOf(adopter)}`)
+    }
+    return open.size < before ? kept : undefined
   }
+}
+
+export const convergence = (controller: Controller): ReadonlyArray<Property> => {
+  const { component, minReadySeconds, name, of, owns, status } = controller
+  const Counted = dependentCounts(controller)
+  const desired = `has its desired number of ${kinds[owns].kind}s${status.length > 0 ? " and a correct status" : ""}`
+  const missed = missedByRelist(controller)
+  return [
+    desiredCountReached(controller, Counted),
+    eventually({
+      id: `${component}.converges`, says: `at quiescence ${name} ${desired}`,
+      invariants: [79], each: of, needs: [owns, "times"], optional: ["pods"], uses: [Counted, Restrictions],
+      while: (owner) => !isGoing(owner),
+      check: (owner, context) => {
+        const { at_ms, history } = context
+        const counts = history.part(Counted).of(owner)
+        const seconds = minReadySeconds?.(owner) ?? 0
+        const settled_ms = 2 * sync_ms + (history.end_ms === undefined ? 1_000 * seconds : 0)
+        const isSettled = history.calm.doClocksAgree && at_ms - counts.at_ms > settled_ms
+          && !awaitsAvailability(history, owner.metadata.uid, seconds)
+        const exemption = counts.active >= controller.wants(owner) ? undefined
+          : [creationRejected, missed].find(({ when }) => when(owner, context))
+        return mismatch(controller, owner, counts, isSettled, () => exemption !== undefined) ?? exemption
+      }
+    }),
+    needing([of, owns, "faults", "times"], always(`${component}.converges-promptly`,
+      `while no fault is active, ${name} ${desired} within 10 s`, [79], convergesPromptly(controller, Counted),
+      ["object."])),
+    noExcessCreations(controller, Counted)
+  ]
 }

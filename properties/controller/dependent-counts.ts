@@ -1,133 +1,118 @@
-/**
- * Tracks a controller's objects and their dependents from committed changes, and reports where they differ from the
- * desired state. Counts are updated incrementally, in O(1) per change to a dependent.
- */
-import { isGoing } from "#model/api-server/life.ts"
+/** Counts the dependents of each of a controller's objects, in O(1) per change to a dependent. */
 import type { Line } from "#model/events.ts"
-import type { Objects, Resource } from "#model/kinds.ts"
-import { changeOf, identityOf, ownerOf, type Controller } from "#properties/controller/description.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { type Controller, identityOf, ownerOf } from "#properties/controller/description.ts"
+import type { Moment } from "#properties/history/kept.ts"
+import { isChange, type Part } from "#properties/history.ts"
 
-export interface Known<R extends Resource, W extends Resource> {
-  /** Undefined if the owner does not exist yet or has been deleted. */
-  object: Objects[R] | undefined
-  readonly owned: Map<string, Objects[W]>
-  /** The number of active dependents. */
-  active: number
+export interface Counts {
+  /** The last event that changed the owner or a dependent. */
+  readonly seq: number
+  readonly at_ms: number
+  readonly active: number
   /** The number of active dependents that do not match the selector. */
-  unselected: number
+  readonly unselected: number
   /** The actual value of each status field, in the order of `Controller.status`. */
-  readonly sums: Array<number>
+  readonly status: ReadonlyArray<number>
+  /** When a kubelet last evicted one of the dependents. */
+  readonly evicted_ms: number
+}
+export interface DependentCounts extends Part {
+  of(owner: ApiObject): Counts
 }
 
-export class Census<R extends Resource, W extends Resource> {
-  /** By owner identity: the uid, or the key if dependents do not refer to a uid. */
-  readonly known = new Map<string, Known<R, W>>()
-  /** Active dependents without a controller, by uid. */
-  readonly orphans = new Map<string, Objects[W]>()
-  readonly #ruled: Controller<R, W>
-  readonly #owners = new Map<string, string>()
+interface Owner {
+  /** Undefined if the owner does not exist yet or has been deleted. */
+  object: ApiObject | undefined
+  readonly owned: Map<string, ApiObject>
+  /** The counts after each event of the current batch, and those before it. */
+  readonly counts: Array<Counts>
+}
+const specOf = (object: object | undefined): unknown => (object as { readonly spec?: unknown } | undefined)?.spec
 
-  constructor(ruled: Controller<R, W>) {
-    this.#ruled = ruled
-  }
-
-  /** Applies the event and returns the identities of the affected owners. */
-  line(line: Line): ReadonlyArray<string> {
-    const change = changeOf(line)
-    if (change === undefined) return []
-    if (change.resource === this.#ruled.of) {
-      return this.#object(identityOf(this.#ruled, (change.object ?? change.previous)!),
-        change.object as Objects[R] | undefined)
-    }
-    return change.resource === this.#ruled.owns
-      ? this.#own(line.entity, change.object as Objects[W] | undefined) : []
-  }
-
-  /**
-   * Describes how a non-terminating owner differs from its desired state, or returns undefined. `isSettled` also checks
-   * the status fields that depend on time. `isEnding` permits too few dependents, because creations are rejected.
-   */
-  wrong({ active, object, unselected, sums }: Known<R, W>, isSettled: boolean, isEnding: boolean): string | undefined {
-    if (object === undefined || isGoing(object)) return undefined
-    const wanted = this.#ruled.wants(object)
-    if (active !== wanted && !(isEnding && active < wanted)) {
-      return `has ${active} active dependents, expected ${wanted}`
-    }
-    if (unselected > 0) return `controls ${unselected} dependents that do not match its selector`
-    const { metadata: { generation }, status = {} } = object as Reported
-    const { observedGeneration } = status
-    if (this.#ruled.status.length > 0 && generation !== undefined && observedGeneration !== generation) {
-      return `has observedGeneration ${observedGeneration ?? "unset"}, expected ${generation}`
-    }
-    for (let i = 0; i < sums.length; i++) {
-      const { isSlow, name, said } = this.#ruled.status[i]!
-      const figure = said(object)
-      if (figure === sums[i] || (!isSettled && isSlow?.(object) === true)) continue
-      return `reports ${figure} ${name}, expected ${sums[i]}`
-    }
-    return undefined
-  }
-
-  #of(uid: string): Known<R, W> {
-    let known = this.known.get(uid)
-    if (known === undefined) {
-      known = { object: undefined, owned: new Map(), active: 0, unselected: 0, sums: this.#ruled.status.map(() => 0) }
-      this.known.set(uid, known)
-    }
-    return known
-  }
-
-  #object(uid: string, object: Objects[R] | undefined): ReadonlyArray<string> {
-    const known = this.#of(uid)
-    const hadSpec = known.object === undefined ? undefined : specOf(known.object)
-    known.object = object
-    if (object === undefined) {
-      if (known.owned.size === 0) this.known.delete(uid)
-    } else if (hadSpec === undefined || hadSpec !== specOf(object)) {
-      known.active = 0
-      known.unselected = 0
-      known.sums.fill(0)
-      for (const owned of known.owned.values()) this.#count(known, owned, 1)
-    }
-    return [uid]
-  }
-
-  #own(uid: string, owned: Objects[W] | undefined): ReadonlyArray<string> {
-    const before = this.#owners.get(uid)
-    const owner = owned === undefined ? undefined : ownerOf(this.#ruled, owned)
-    if (before !== undefined) {
-      const known = this.known.get(before)!
-      this.#count(known, known.owned.get(uid)!, -1)
-      known.owned.delete(uid)
-      if (known.owned.size === 0 && known.object === undefined) this.known.delete(before)
-    }
-    if (owner === undefined) this.#owners.delete(uid)
-    else {
-      const known = this.#of(owner)
-      this.#owners.set(uid, owner)
-      known.owned.set(uid, owned!)
-      this.#count(known, owned!, 1)
-    }
-    if (owned === undefined || owner !== undefined || !this.#ruled.counts(owned)) this.orphans.delete(uid)
-    else this.orphans.set(uid, owned)
-    return before === undefined ? owner === undefined ? [] : [owner]
-      : owner === undefined || owner === before ? [before] : [before, owner]
-  }
-
-  #count(known: Known<R, W>, owned: Objects[W], sign: 1 | -1): void {
-    const { object, sums } = known
-    if (object === undefined) return
-    const { counts, selects, status } = this.#ruled
-    if (counts(owned)) {
-      known.active += sign
-      if (selects?.(object, owned) === false) known.unselected += sign
-    }
-    for (let i = 0; i < sums.length; i++) if (status[i]!.counts(owned, object)) sums[i]! += sign
+const plus = (
+  controller: Controller, counts: Counts, object: ApiObject | undefined, owned: ApiObject, sign: 1 | -1
+): Counts => {
+  if (object === undefined) return counts
+  const active = controller.counts(owned) ? sign : 0
+  return {
+    ...counts, active: counts.active + active,
+    unselected: counts.unselected + (active !== 0 && controller.selects?.(object, owned) === false ? sign : 0),
+    status: controller.status.map((field, i) => counts.status[i]! + (field.counts(owned, object) ? sign : 0))
   }
 }
 
-interface Reported {
-  readonly metadata: { readonly generation?: number }
-  readonly status?: { readonly observedGeneration?: number }
+/** Returns the part of the history that counts for this controller. */
+export const dependentCounts = (controller: Controller): new (moment: Moment) => DependentCounts => {
+  const zero = { active: 0, unselected: 0, status: controller.status.map(() => 0) }
+  const none: Counts = { ...zero, seq: -1, at_ms: 0, evicted_ms: -Infinity }
+
+  return class implements DependentCounts {
+    readonly hears = ["object.seen", "object.created", "object.updated", "object.deleted"] as const
+    readonly #moment: Moment
+    readonly #owners = new Map<string, Owner>()
+    /** By the uid of a dependent. */
+    readonly #identities = new Map<string, string>()
+    readonly #changed = new Set<string>()
+
+    constructor(moment: Moment) {
+      this.#moment = moment
+    }
+
+    of(owner: ApiObject): Counts {
+      return this.#owners.get(identityOf(controller, owner))?.counts.findLast(({ seq }) => seq <= this.#moment.seq)
+        ?? none
+    }
+
+    hear(line: Line): void {
+      const { entity, event } = line
+      if (!isChange(event)) return
+      const object = event.type === "object.deleted" ? undefined : event.object as ApiObject
+      if (event.resource === controller.owns) this.#dependentChanged(line, entity, object)
+      if (event.resource !== controller.of) return
+      this.#update(line, identityOf(controller, event.object as ApiObject), (owner, counts) => {
+        const isSame = owner.object !== undefined && object !== undefined && specOf(owner.object) === specOf(object)
+        owner.object = object
+        return isSame ? counts
+          : [...owner.owned.values()]
+            .reduce<Counts>((sum, one) => plus(controller, sum, object, one, 1), { ...counts, ...zero })
+      })
+    }
+
+    settle(): void {
+      for (const identity of this.#changed) {
+        const { counts, object, owned } = this.#owners.get(identity)!
+        counts.splice(0, counts.length - 1)
+        if (object === undefined && owned.size === 0) this.#owners.delete(identity)
+      }
+      if (this.#changed.size > 0) this.#changed.clear()
+    }
+
+    #dependentChanged(line: Line, uid: string, dependent: ApiObject | undefined): void {
+      const before = this.#identities.get(uid)
+      if (before !== undefined) {
+        this.#update(line, before, ({ object, owned }, counts) => {
+          const was = owned.get(uid)!
+          owned.delete(uid)
+          return plus(controller, counts, object, was, -1)
+        })
+      }
+      const after = dependent && ownerOf(controller, dependent)
+      if (after === undefined) return void this.#identities.delete(uid)
+      this.#identities.set(uid, after)
+      this.#update(line, after, ({ object, owned }, counts) => {
+        owned.set(uid, dependent!)
+        const isEvicted = (dependent as Partial<Pod>).status?.reason === "Evicted"
+        return plus(controller, isEvicted ? { ...counts, evicted_ms: line.at_ms } : counts, object, dependent!, 1)
+      })
+    }
+
+    #update({ at_ms, seq }: Line, identity: string, next: (owner: Owner, counts: Counts) => Counts): void {
+      let owner = this.#owners.get(identity)
+      if (owner === undefined) this.#owners.set(identity, owner = { object: undefined, owned: new Map(), counts: [] })
+      owner.counts.push({ ...next(owner, owner.counts.at(-1) ?? none), seq, at_ms })
+      this.#changed.add(identity)
+    }
+  }
 }
-const specOf = (object: object): unknown => (object as { readonly spec?: unknown }).spec ?? "none"

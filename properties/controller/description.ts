@@ -2,17 +2,18 @@
 import { controllerOf, type Written } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf, type Objects, type Resource } from "#model/kinds.ts"
+import { type History, isChange } from "#properties/history.ts"
+import type { View } from "#properties/history/kept.ts"
 
 /** A numeric status field, and the dependents that it counts. */
-export interface Figure<O, W> {
-  readonly name: string
-  readonly said: (object: O) => number
+export interface StatusCount<O, W> {
+  readonly field: string
   readonly counts: (owned: W, object: O) => boolean
   /** True if the value also depends on elapsed time. It is then checked only at quiescence. */
-  readonly isSlow?: (object: O) => boolean
+  readonly isTimed?: (object: O) => boolean
 }
 
-export interface Controller<R extends Resource, W extends Resource> {
+export interface Controller<R extends Resource = Resource, W extends Resource = Resource> {
   /** The component in the ids of its properties: "replica-set". */
   readonly component: string
   /** In a sentence: "a ReplicaSet". */
@@ -22,8 +23,8 @@ export interface Controller<R extends Resource, W extends Resource> {
   readonly owns: W
   /** Returns the key of a dependent's owner. By default the owner is the uid in the controller reference. */
   readonly ownerOf?: (owned: Objects[W]) => string | undefined
-  /** The controller may sync again before its informers have observed its writes. */
-  readonly isForgetful?: true
+  /** The controller has no expectations, and may sync again before its informers have observed its writes. */
+  readonly isStateless?: true
   readonly counts: (owned: Objects[W]) => boolean
   /** Whether the owner may adopt and keep the dependent. If absent, it neither adopts nor releases. */
   readonly selects?: (object: Objects[R], owned: Objects[W]) => boolean
@@ -31,47 +32,41 @@ export interface Controller<R extends Resource, W extends Resource> {
   readonly wants: (object: Objects[R]) => number
   /** How long a pod must be Ready before the status counts it as available. */
   readonly minReadySeconds?: (object: Objects[R]) => number | undefined
-  readonly status: ReadonlyArray<Figure<Objects[R], Objects[W]>>
+  readonly status: ReadonlyArray<StatusCount<Objects[R], Objects[W]>>
   /** Returns why the latest write is invalid, given the owner and its dependents in the informer caches. */
   readonly lawful: (
     object: Objects[R], owned: ReadonlyArray<Objects[W]>, written: Written<Objects[W]>
   ) => string | undefined
   /** The simulated time at which a dependent requires a sync of its owner even if nothing changes. */
   readonly due_ms?: (object: Objects[R], owned: Objects[W]) => number | undefined
-  /** The delay between an event and the sync that it triggers. */
-  readonly delay_ms?: number
 }
 
-export const ownerOf = <R extends Resource, W extends Resource>(
-  ruled: Controller<R, W>, owned: Objects[W]
-): string | undefined => ruled.ownerOf === undefined ? controllerOf(owned)?.uid : ruled.ownerOf(owned)
+/** The objects of a resource that is known only at run time. */
+export const objectsOf = (stored: History["now"], resource: Resource) =>
+  stored[resource] as View<ApiObject, "owner" | "namespace">
+
+/** The identity of the dependent's owner: its uid, or its key if dependents do not refer to a uid. */
+export const ownerOf = (controller: Controller, owned: ApiObject): string | undefined =>
+  controller.ownerOf === undefined ? controllerOf(owned)?.uid : controller.ownerOf(owned)
 
 /** The value that `ownerOf` returns for this object's dependents. */
-export const identityOf = <R extends Resource, W extends Resource>(
-  ruled: Controller<R, W>, object: ApiObject
-): string => ruled.ownerOf === undefined ? object.metadata.uid : keyOf(object)
+export const identityOf = (controller: Controller, object: ApiObject): string =>
+  controller.ownerOf === undefined ? object.metadata.uid : keyOf(object)
 
-export interface Change {
-  readonly resource: string
-  readonly revision: number
-  /** Undefined for a deletion. */
-  readonly object: ApiObject | undefined
-  readonly previous: ApiObject | undefined
-}
-/** Returns the committed change that the event records, if any. */
-export const changeOf = ({ event }: Line): Change | undefined => {
-  if (event.type === "object.created") {
-    return { resource: event.resource, revision: event.revision, object: event.object, previous: undefined }
-  }
-  if (event.type === "object.updated") {
-    return { resource: event.resource, revision: event.revision, object: event.object, previous: event.previous }
-  }
-  // The object existed before the trace began, so this is neither a creation nor an adoption.
-  if (event.type === "object.seen") {
-    return { resource: event.resource, revision: event.revision, object: event.object, previous: event.object }
-  }
-  if (event.type !== "object.deleted") return undefined
-  return { resource: event.resource, revision: event.revision, object: undefined, previous: event.object }
+/** The owner with that identity. */
+export const ownerIn = (controller: Controller, owners: View<ApiObject>, identity: string): ApiObject | undefined =>
+  controller.ownerOf === undefined ? owners.get(identity) : owners.named(identity)
+
+/** The existing owners that a committed change concerns: the object itself, or its owners before and after. */
+export const ownersAffected = (controller: Controller, { now }: History, { event }: Line): ReadonlyArray<ApiObject> => {
+  if (!isChange(event)) return []
+  const object = event.object as ApiObject
+  if (event.resource === controller.of) return event.type === "object.deleted" ? [] : [object]
+  if (event.resource !== controller.owns) return []
+  const after = ownerOf(controller, object)
+  const before = event.type === "object.updated" ? ownerOf(controller, event.previous as ApiObject) : after
+  return (before === after ? [after] : [before, after]).flatMap((identity) =>
+    identity === undefined ? [] : ownerIn(controller, objectsOf(now, controller.of), identity) ?? [])
 }
 
 /** Returns "default/web" for "replicaset:default/web", or undefined for another queue. */

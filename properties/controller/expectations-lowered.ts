@@ -12,56 +12,53 @@
 import { isGoing } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
-import type { ApiObject, Objects, Resource } from "#model/kinds.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { keyIn, type Controller } from "#properties/controller/description.ts"
+import { type Controller, keyIn, objectsOf } from "#properties/controller/description.ts"
 import type { History } from "#properties/history.ts"
 import type { View } from "#properties/history/kept.ts"
-import type { Served } from "#properties/history/store.ts"
+import { always, type Always, kept, type Said } from "#properties/property.ts"
 
 interface Expected {
   uid: string
   readonly since_ms: number
   isSyncing: boolean
   /** The revision of each creation that the informer has not observed yet. */
-  readonly made: Map<string, number>
+  readonly created: Map<string, number>
   readonly deleted: Set<string>
   /** When the last write was observed or failed. The controller must report satisfied expectations in that instant. */
   due_ms: number
 }
 
-type Expecting<R extends Resource, W extends Resource> = Pick<Controller<R, W>, "of" | "owns" | "queue">
+type Expecting = Pick<Controller, "of" | "owns" | "queue">
 
-class Lowered<R extends Resource, W extends Resource> {
-  readonly #ruled: Expecting<R, W>
+class Lowered {
+  readonly #controller: Expecting
   readonly #history: History
   readonly #open = new ByActor<Expected>()
   readonly #uids = new ByActor<string>()
-  /** By actor: the revision of its informer cache of dependents. */
-  readonly #shownTo = new Map<string, number>()
 
-  constructor(ruled: Expecting<R, W>, history: History) {
-    this.#ruled = ruled
+  constructor(controller: Expecting, history: History) {
+    this.#controller = controller
     this.#history = history
   }
 
-  line(line: Line): string | undefined {
-    const { actor, at_ms, entity, event } = line
+  line(line: Line): Said {
+    const { at_ms, entity, event } = line
     const late = this.#late(at_ms)
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       this.#open.forget(event.process)
       this.#uids.forget(event.process)
-      this.#shownTo.delete(event.process)
     } else if (event.type === "process.paused") {
       // A paused process cannot report within the instant.
       for (const [, expected] of this.#open.of(event.process)) expected.due_ms = Infinity
     } else if (event.type === "reflector.listed" || event.type === "reflector.reported") {
-      if (entity === this.#ruled.owns) this.#shown(actor, event.resourceVersion, at_ms)
-    } else if (keyIn(this.#ruled.queue, entity) !== undefined) this.#told(line)
-    return late
+      if (entity === this.#controller.owns) this.#observed(line, event.resourceVersion)
+    } else if (keyIn(this.#controller.queue, entity) !== undefined) this.#onSync(line)
+    return late ?? (event.type === "expectations.met" && keyIn(this.#controller.queue, entity) ? kept : undefined)
   }
 
-  #told({ actor, at_ms, entity, event }: Line): void {
+  #onSync({ actor, at_ms, entity, event }: Line): void {
     switch (event.type) {
       case "sync.began":
         this.#uids.set(actor, entity, event.uid)
@@ -69,7 +66,7 @@ class Lowered<R extends Resource, W extends Resource> {
       case "expectations.set":
         if (event.creates + event.deletes === 0) return
         this.#open.set(actor, entity, { uid: this.#uids.get(actor, entity) ?? "", since_ms: at_ms, isSyncing: true,
-          made: new Map(), deleted: new Set(), due_ms: Infinity })
+          created: new Map(), deleted: new Set(), due_ms: Infinity })
         return
       case "expectations.met":
       case "expectations.expired":
@@ -83,59 +80,49 @@ class Lowered<R extends Resource, W extends Resource> {
       if (event.reason === "NamespaceTerminating") this.#open.take(actor, entity)
     } else if (event.type === "sync.ended") {
       expected.isSyncing = false
-      if (expected.made.size + expected.deleted.size === 0) expected.due_ms = at_ms
-    } else if (event.type === "sync.wrote" && event.resource === this.#ruled.owns) {
-      if (event.verb === "create") expected.made.set(event.uid, event.revision ?? Infinity)
+      if (expected.created.size + expected.deleted.size === 0) expected.due_ms = at_ms
+    } else if (event.type === "sync.wrote" && event.resource === this.#controller.owns) {
+      if (event.verb === "create") expected.created.set(event.uid, event.revision ?? Infinity)
       else if (event.verb === "delete") expected.deleted.add(event.uid)
     }
   }
 
-  #shown(actor: string, revision: number, at_ms: number): void {
-    const { of, owns } = this.#ruled
-    const then: Served = this.#history.at(revision)
-    const owned = then[owns] as View<Objects[W], "owner" | "node">
-    const before = this.#shownTo.get(actor) ?? 0
-    this.#shownTo.set(actor, revision)
+  #observed({ actor, at_ms, seq }: Line, revision: number): void {
+    const { of, owns } = this.#controller
+    const owned = this.#history.view(actor, owns) as View<ApiObject>
     for (const [entity, expected] of [...this.#open.of(actor)]) {
       if (expected.isSyncing) continue
       // The event handlers ignore the dependents of a deleted owner.
-      if (then[of].get(expected.uid) === undefined || this.#history.now[of].get(expected.uid) === undefined) {
+      if ([this.#history.at(revision), this.#history.now].some((store) => store[of].get(expected.uid) === undefined)) {
         this.#open.take(actor, entity)
         continue
       }
       let isKnown = true
-      for (const [uid, made] of expected.made) {
-        if (made > revision) continue
-        const object = owned.get(uid) as ApiObject | undefined
+      for (const [uid, createdAt] of expected.created) {
+        if (createdAt > revision) continue
+        const object = owned.get(uid)
         // If it was deleted, terminating or reassigned by now, the informer may never have observed its creation.
         if (object === undefined || isGoing(object) || controllerOf(object)?.uid !== expected.uid) isKnown = false
-        else expected.made.delete(uid)
+        else expected.created.delete(uid)
       }
       for (const uid of expected.deleted) {
-        const object = owned.get(uid) as ApiObject | undefined
+        const object = owned.get(uid)
         if (object !== undefined && !isGoing(object)) continue
         expected.deleted.delete(uid)
-        const last = object ?? this.#as(uid, before)
-        this.#history.at(revision)
-        const went = object ?? owned.versions(uid).findLast((version) => version.object !== undefined)?.object
-        const wasItsOwn = [last, went as ApiObject | undefined]
+        const last = object ?? this.#history.view(actor, owns, { seq: seq - 1 }).get(uid)
+        const final = object ?? owned.versions(uid).findLast((version) => version.object !== undefined)?.object
+        const wasItsOwn = [last, final]
           .every((one) => one !== undefined && controllerOf(one)?.uid === expected.uid)
-        if (!wasItsOwn || this.#wentBefore(uid, expected.since_ms)) isKnown = false
+        if (!wasItsOwn || this.#wasDeletedBy(uid, expected.since_ms)) isKnown = false
       }
       if (!isKnown) this.#open.take(actor, entity)
-      else if (expected.made.size + expected.deleted.size === 0) expected.due_ms = Math.min(expected.due_ms, at_ms)
+      else if (expected.created.size + expected.deleted.size === 0) expected.due_ms = Math.min(expected.due_ms, at_ms)
     }
   }
 
-  #as(uid: string, revision: number): ApiObject | undefined {
-    return this.#history.at(revision)[this.#ruled.owns].get(uid) as ApiObject | undefined
-  }
-
-  #wentBefore(uid: string, at_ms: number): boolean {
-    const now: Served = this.#history.now
-    const owned = now[this.#ruled.owns] as View<Objects[W], "owner" | "node">
-    return owned.versions(uid).some((version) => version.at_ms <= at_ms
-      && (version.object === undefined || isGoing(version.object as ApiObject)))
+  #wasDeletedBy(uid: string, at_ms: number): boolean {
+    return objectsOf(this.#history.now, this.#controller.owns).versions(uid).some((version) => version.at_ms <= at_ms
+      && (version.object === undefined || isGoing(version.object)))
   }
 
   #late(at_ms: number): string | undefined {
@@ -148,12 +135,13 @@ class Lowered<R extends Resource, W extends Resource> {
   }
 }
 
-export const heardByLowered = ["sync.began", "sync.wrote", "sync.failed", "sync.ended", "expectations.",
-  "reflector.listed", "reflector.reported", "process.crashed", "process.stopped", "process.paused"]
-
-/** Expectations are lowered by failed writes and by the changes that the informer observes. */
-export const lowersWhatFailed = <R extends Resource, W extends Resource>(ruled: Expecting<R, W>) =>
-  (history: History): ((line: Line) => string | undefined) => {
-    const lowered = new Lowered(ruled, history)
-    return (line) => lowered.line(line)
-  }
+export const expectationsLowered = (
+  { component, name, ...controller }: Expecting & Pick<Controller, "component" | "name">
+): Always =>
+  always(`${component}.expectations-lowered-correctly`,
+    `the expectations of ${name} are lowered by failed writes and by changes that its informer observes`, [80],
+    (history) => {
+      const lowered = new Lowered(controller, history)
+      return (line) => lowered.line(line)
+    }, ["sync.began", "sync.wrote", "sync.failed", "sync.ended", "expectations.", "reflector.listed",
+      "reflector.reported", "process.crashed", "process.stopped", "process.paused"])

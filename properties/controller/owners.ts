@@ -3,185 +3,131 @@
  * writes that controllers report.
  * Source: controller_ref_manager.go AdoptPod and ReleasePod, v1.36: a patch that adds or removes one reference.
  */
+import { isGoing } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
-import type { Line } from "#model/events.ts"
-import { type ApiObject, apiVersionOf, kinds, type Objects, type Resource, resourceOfKind } from "#model/kinds.ts"
+import { type ApiObject, apiVersionOf, kinds, resourceOfKind } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
-import { WriteOrigins } from "#properties/controller/staleness.ts"
-import { changeOf, isCollectors, keyIn, type Controller } from "#properties/controller/description.ts"
+import type { OwnerReference } from "#model/objects/metadata.ts"
+import { isRace } from "#properties/controller/dependents.ts"
+import { type Controller, isCollectors, keyIn, objectsOf } from "#properties/controller/description.ts"
+import { longestPause_ms } from "#properties/controller/staleness.ts"
+import { retried_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
-import { kept, type LeadsTo, type Obligation, type Said } from "#properties/property.ts"
+import { always, type Exemption, type LeadsTo, leadsTo, type Obligation, type Property } from "#properties/property.ts"
 
-/**
- * The live GET precedes the patch. The owner may be deleted between the two, but not long before the patch unless a
- * process was paused.
- */
-const adoptionRace_ms = 130_000 // ASSUMED: two requests of at most 60 s, and what lies between.
+const ownersOf = (object: ApiObject): ReadonlyArray<OwnerReference> => object.metadata.ownerReferences ?? []
 
-type Always = (history: History) => (line: Line) => Said
-type Owners = NonNullable<ApiObject["metadata"]["ownerReferences"]>
-const ownersOf = (object: ApiObject | undefined): Owners => object?.metadata.ownerReferences ?? []
-
-/** An object has at most one controller. */
-export const oneController = (owns: Resource): Always => () => (line) => {
-  const change = changeOf(line)
-  if (change?.object === undefined || change.resource !== owns) return undefined
-  const controllers = ownersOf(change.object).filter(({ controller }) => controller === true)
-  return controllers.length === 0 ? undefined : controllers.length === 1 ? kept
-    : `${change.object.metadata.name} is controlled by ${controllers.map(({ name }) => name).join(" and ")}`
-}
-
-/** The controller reference that the change added, if any. */
-const comesTo = (before: ApiObject | undefined, after: ApiObject): Owners[number] | undefined => {
-  const owner = controllerOf(after)
-  return owner === undefined || (before !== undefined && controllerOf(before)?.uid === owner.uid) ? undefined : owner
-}
-
-/** An inactive object is not adopted, unless it became inactive in a race with the adoption. */
-export const adoptsWhatCounts = <R extends Resource, W extends Resource>(
-  { counts, of, owns }: Controller<R, W>
-): Always => (history) => {
-  const eyes = history.part(WriteOrigins)
-  const endedAt_ms = new Map<string, number>()
-  return (line) => {
-    const change = changeOf(line)
-    if (change === undefined || change.resource !== owns) return undefined
-    const { object, previous } = change
-    const { at_ms, entity } = line
-    if (object === undefined) {
-      endedAt_ms.delete(entity)
-      return undefined
-    }
-    const owner = previous === undefined ? undefined : comesTo(previous, object)
-    const ended_ms = endedAt_ms.get(entity)
-    if (ended_ms === undefined && !counts(object as Objects[W])) endedAt_ms.set(entity, at_ms)
-    if (owner === undefined || owner.kind !== kinds[of].kind) return undefined
-    return ended_ms === undefined || at_ms - ended_ms <= adoptionRace_ms + eyes.stoodStill_ms(ended_ms, at_ms) ? kept
-      : `${object.metadata.name} was adopted by ${owner.name} although inactive since ${Math.round(ended_ms)} ms`
-  }
-}
-
-/**
- * A dependent is created or adopted only for an owner that exists, apart from races with the owner's deletion. No live
- * GET precedes a creation, so a controller that was paused or has a stale cache may create one much later.
- */
-export const livesWithTheLiving = <R extends Resource, W extends Resource>(
-  { of, owns }: Controller<R, W>
-): Always => (history) => {
-  const { calm } = history
-  const eyes = history.part(WriteOrigins)
-  const live = new Set<string>()
-  const goneAt_ms = new Map<string, number>()
-  return (line) => {
-    const change = changeOf(line)
-    if (change === undefined) return undefined
-    const { object, previous, resource } = change
-    const { at_ms, entity } = line
-    if (resource === of) {
-      if (object === undefined) {
-        live.delete(entity)
-        goneAt_ms.set(entity, at_ms)
-      } else live.add(entity)
-      return undefined
-    }
-    const owner = resource !== owns || object === undefined ? undefined : comesTo(previous, object)
-    if (owner === undefined || owner.kind !== kinds[of].kind) return undefined
-    if (live.has(owner.uid)) return kept
-    const gone_ms = goneAt_ms.get(owner.uid)
-    if (gone_ms !== undefined && previous === undefined && !calm.wasWellFor(at_ms - gone_ms, at_ms)) return undefined
-    return gone_ms !== undefined && at_ms - gone_ms <= adoptionRace_ms + eyes.stoodStill_ms(gone_ms, at_ms) ? kept
-      : `${object!.metadata.name} was created for or adopted by ${owner.name} (${owner.uid}), which ` +
-        (gone_ms === undefined ? "never existed" : `was deleted at ${Math.round(gone_ms)} ms`)
-  }
-}
+/** No live GET precedes a creation, so a controller that was paused or has a stale cache may create one much later. */
+const faultSinceDeletion: Exemption = { name: "fault-since-deletion" }
 
 /**
  * A write adds or removes one ownerReference and preserves the others. The garbage collector may, in one write, remove
  * or unblock all references to owners that are deleted or terminating.
  */
-export const changesOneOwner = <R extends Resource, W extends Resource>(
-  { of, owns }: Controller<R, W>
-): Always => ({ now }) => {
-  const names = new Map<string, string>()
-  const isEnding = ({ apiVersion, kind, uid }: Owners[number]): boolean => {
+const wrongOwners = ({ of }: Controller, { now }: History, object: ApiObject, previous: ApiObject) => {
+  const [before, after] = [ownersOf(previous), ownersOf(object)]
+  const added = after.filter((owner) => !before.some((other) => equal(owner, other)))
+  const removed = before.filter((owner) => !after.some((other) => equal(owner, other)))
+  const isDeleted = ({ apiVersion, kind, uid }: OwnerReference): boolean => {
     const resource = resourceOfKind(apiVersion, kind)
-    if (resource === undefined) return true
-    const owner = now[resource].get(uid)
-    return owner === undefined || owner.metadata.deletionTimestamp !== undefined
+    const owner = resource && now[resource].get(uid)
+    return owner === undefined || isGoing(owner)
   }
-  const isWrong = (owner: Owners[number]): boolean => owner.kind === kinds[of].kind && (
+  const areUnblocked = added.every(({ blockOwnerDeletion, uid }) =>
+    blockOwnerDeletion === false && removed.some((owner) => owner.uid === uid))
+  if (areUnblocked && removed.length > 0 && removed.every(isDeleted)) return undefined
+  if (added.length + removed.length > 1 || before.length + added.length !== after.length + removed.length) {
+    return `changed its ownerReferences from ${JSON.stringify(before)} to ${JSON.stringify(after)}, `
+      + "expected one addition or removal"
+  }
+  const wrong = added.find((owner) => owner.kind === kinds[of].kind && (
     owner.apiVersion !== apiVersionOf(kinds[of]) || owner.controller !== true || owner.blockOwnerDeletion !== true
-    || (names.has(owner.uid) && names.get(owner.uid) !== owner.name))
-  return (line) => {
-    const change = changeOf(line)
-    if (change?.object === undefined) return undefined
-    const { object, previous, resource } = change
-    if (resource === of && previous === undefined) names.set(line.entity, object.metadata.name)
-    if (resource !== owns || previous === undefined) return undefined
-    const [before, after] = [ownersOf(previous), ownersOf(object)]
-    if (before === after || (before.length === 0 && after.length === 0)) return undefined
-    const come = after.filter((owner) => !before.some((other) => equal(owner, other)))
-    const gone = before.filter((owner) => !after.some((other) => equal(owner, other)))
-    const areFreed = come.every(({ blockOwnerDeletion, uid }) =>
-      blockOwnerDeletion === false && gone.some((owner) => owner.uid === uid))
-    if (areFreed && gone.length > 0 && gone.every(isEnding)) return kept
-    if (come.length + gone.length > 1 || before.length + come.length !== after.length + gone.length) {
-      return `${object.metadata.name} changed its ownerReferences from ${JSON.stringify(before)} ` +
-        `to ${JSON.stringify(after)}, expected one addition or removal`
-    }
-    const wrong = come.find(isWrong)
-    return wrong === undefined ? come.length + gone.length === 0 ? undefined : kept
-      : `${object.metadata.name} gained the invalid ownerReference ${JSON.stringify(wrong)}`
-  }
+    || (now[of].known(owner.uid)?.metadata.name ?? owner.name) !== owner.name))
+  return wrong && `gained the invalid ownerReference ${JSON.stringify(wrong)}`
 }
-
-/** The time until the patch gets a response or times out. */
-const tell_ms = 75_000 // ASSUMED
 
 /**
  * Every adoption or release is reported by the controller, or by the garbage collector, which removes references to
  * deleted owners. The writer is exempt if it exited or received no response.
  */
-export const movesByItsController = <R extends Resource, W extends Resource>(
-  { of, owns, queue }: Controller<R, W>
-): LeadsTo["make"] => (history) => {
-  const eyes = history.part(WriteOrigins)
+const changeIsReported = ({ of, owns, queue }: Controller): LeadsTo["make"] => (history, _, exempted) => {
   const open = new Map<string, Obligation>()
-  /**
-   * When a controller last abandoned a request. The request may still commit unreported, and a paused server may delay
-   * it indefinitely.
-   */
-  let left_ms = -Infinity
-  const leave = (at_ms: number): void => {
-    left_ms = at_ms
-    open.clear()
-  }
+  /** When a controller last abandoned a request, which may still commit. A paused server may delay it indefinitely. */
+  let abandoned_ms = -Infinity
   return {
     line: (line) => {
       const { actor, at_ms, entity, event, seq } = line
-      switch (event.type) {
-        case "object.updated": {
-          if (event.resource !== owns) return
-          if (eyes.askedAt_ms(line) - left_ms <= tell_ms + eyes.stoodStill_ms(left_ms, at_ms)) return
-          const [before, after] = [controllerOf(event.previous), controllerOf(event.object)]
-          if (before?.uid === after?.uid || (after ?? before)!.kind !== kinds[of].kind) return
-          open.set(`${entity} ${event.revision}`, { entity: event.key, since_ms: at_ms, seq, within_ms: tell_ms })
-          return
-        }
-        case "sync.wrote":
-          if (event.verb !== "patch" || (keyIn(queue, entity) === undefined && !isCollectors(entity))) return
+      if (event.type === "object.updated") {
+        const [before, after] = [controllerOf(event.previous), controllerOf(event.object)]
+        if (event.resource !== owns || before?.uid === after?.uid || (after ?? before)!.kind !== kinds[of].kind) return
+        const mayBeAbandoned = history.origins.requestedAt_ms(line) - abandoned_ms
+          <= retried_ms + longestPause_ms(history, abandoned_ms, at_ms)
+        if (mayBeAbandoned) return exempted?.({ name: "abandoned-request" })
+        open.set(`${entity} ${event.revision}`, { entity: event.key, since_ms: at_ms, seq, within_ms: retried_ms,
+          detail: `its controller changed at revision ${event.revision}, and no sync reported that patch` })
+        return 1
+      }
+      if (event.type === "sync.wrote") {
+        if (event.verb === "patch" && (keyIn(queue, entity) !== undefined || isCollectors(entity))) {
           open.delete(`${event.uid} ${event.revision}`)
-          return
-        case "process.crashed":
-        case "process.stopped":
-          if (event.process.startsWith("controller-manager/")) leave(at_ms)
-          return
-        case "request.outcomeUnknown":
-          if (actor.startsWith("controller-manager/")) leave(at_ms)
-          return
-        default:
+        }
+      } else if (("process" in event ? event.process : actor).startsWith("controller-manager/")) {
+        abandoned_ms = at_ms
+        open.clear()
       }
     },
     open: () => open.values()
   }
+}
+
+export const ownership = (controller: Controller): ReadonlyArray<Property> => {
+  const { component, counts, name, of, owns } = controller
+  const owned = kinds[owns].kind
+  const isGained = (object: ApiObject, { previous }: { readonly previous: ApiObject | undefined }): boolean =>
+    controllerOf(object)?.kind === kinds[of].kind
+    && (previous === undefined || controllerOf(previous)?.uid !== controllerOf(object)!.uid)
+  return [
+    always({
+      id: `${component}.single-controller`, says: `a ${owned} has at most one controller`, invariants: [81], each: owns,
+      while: (object) => controllerOf(object) !== undefined,
+      check: (object) => {
+        const names = ownersOf(object).filter((owner) => owner.controller === true).map((owner) => owner.name)
+        return names.length === 1 || `is controlled by ${names.join(" and ")}, expected one controller`
+      }
+    }),
+    always({
+      id: `${component}.owner-exists`,
+      says: `a ${owned} is created for or adopted by ${name} only if that owner exists`,
+      invariants: [81], each: [`${owns}.created`, `${owns}.updated`], needs: [of, "times"], while: isGained,
+      check: (object, { at_ms, history, now, previous }) => {
+        const { name: owner, uid } = controllerOf(object)!
+        if (now[of].get(uid) !== undefined) return true
+        const gone_ms = now[of].versions(uid).at(-1)?.at_ms
+        if (gone_ms === undefined) return `was created for or adopted by ${owner} (${uid}), which never existed`
+        if (isRace(history, gone_ms, at_ms)) return true
+        return previous === undefined && !history.calm.wasWellFor(at_ms - gone_ms, at_ms) ? faultSinceDeletion
+          : `was created for or adopted by ${owner} (${uid}), which was deleted at ${Math.round(gone_ms)} ms`
+      }
+    }),
+    always({
+      id: `${component}.inactive-not-adopted`, says: `${name} does not adopt an inactive ${owned}`,
+      invariants: [81], each: `${owns}.updated`, needs: ["times"], while: isGained,
+      check: (object, { at_ms, entity, history, now }) => {
+        const since_ms = objectsOf(now, owns).since(entity, (a, b) => counts(a) === counts(b))!.at_ms
+        return counts(object) || isRace(history, since_ms, at_ms)
+          || `was adopted by ${controllerOf(object)!.name} although inactive since ${Math.round(since_ms)} ms`
+      }
+    }),
+    always({
+      id: `${component}.other-owners-preserved`,
+      says: `when ${name} adopts or releases a ${owned}, the ${owned}'s other ownerReferences are unchanged`,
+      invariants: [81], each: `${owns}.updated`, needs: [of],
+      while: (object, { previous }) => !equal(ownersOf(object), ownersOf(previous)),
+      check: (object, { history, previous }) => wrongOwners(controller, history, object, previous)
+    }),
+    leadsTo(`${component}.ownership-changed-by-controller`,
+      `every adoption or release of a ${owned} by ${name} is a write that its controller reports`, [81],
+      changeIsReported(controller),
+      [`${owns}.updated`, "sync.wrote", "request.outcomeUnknown", "process.crashed", "process.stopped"])
+  ]
 }

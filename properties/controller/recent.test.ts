@@ -2,46 +2,47 @@
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { revisionsLately } from "#properties/controller/recent.ts"
-import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { staleSync } from "#properties/controller/staleness.ts"
 import { Commits, type Given, podOf } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
 
 const actor = "controller-manager/0"
-const shown = (at_ms: number, resourceVersion: number): Given => [at_ms, actor,
+const started: ReadonlyArray<Given> =
+  [[0, "world", { type: "run.started" }], [0, "machine/0", { type: "process.started", process: actor }]]
+const reports = (at_ms: number, resourceVersion: number): Given => [at_ms, actor,
   { type: "reflector.reported", resource: "pods", resourceVersion }, "pods"]
-const looks = (at_ms: number): Given => [at_ms, actor, { type: "sync.began", uid: "s" }, "replicaset:default/web"]
+const syncs = (at_ms: number): Given => [at_ms, actor, { type: "sync.began", uid: "s" }, "replicaset:default/web"]
 
 /** A pod is created, by default at 1 s. The controller writes for its ReplicaSet at 30 s. */
-const isClear = (before: ReadonlyArray<Given>, made_ms = 1_000): boolean => {
+const isRecent = (before: ReadonlyArray<Given>, made_ms = 1_000): boolean => {
   const commits = new Commits()
   const made = commits.put(made_ms, "pods", podOf("web-1", "u"))
-  const lines = [made, ...before, commits.put(30_000, "pods", podOf("web-2", "v"))]
+  const lines = [...started, made, ...before, commits.put(30_000, "pods", podOf("web-2", "v"))]
     .map(([at_ms, by, event, entity], seq) => ({ at_ms, actor: by, event, entity, seq }) as unknown as Line)
   const history = new History()
-  const eyes = history.part(WriteOrigins)
   for (const line of lines) history.hear(line)
-  return eyes.areClear(lines.at(-1)!, "s")
+  return staleSync(history, lines.at(-1)!, "s") === undefined
 }
 
 describe("a controller's view", () => {
   it("is assumed to be recent if the trace has no sync events", () => {
-    expect(isClear([])).toBe(true)
+    expect(isRecent([])).toBe(true)
   })
   it("is as old as its informer caches", () => {
-    expect(isClear([shown(29_000, 2), looks(29_000)])).toBe(true)
-    expect(isClear([shown(900, 1), looks(29_000)])).toBe(false)
-    expect(isClear([shown(900, 1), looks(28_000), shown(29_000, 2), looks(29_000)])).toBe(true)
+    expect(isRecent([reports(29_000, 2), syncs(29_000)])).toBe(true)
+    expect(isRecent([reports(900, 1), syncs(29_000)])).toBe(false)
+    expect(isRecent([reports(900, 1), syncs(18_000), reports(19_000, 2), syncs(29_000)])).toBe(true)
   })
   it("is unknown while it has no watch, even if the informer reports its revision", () => {
     const lost: Given = [5_000, actor, { type: "reflector.watchEnded", resourceVersion: 2 }, "pods"]
     const back: Given = [15_000, actor, { type: "reflector.watched", resourceVersion: 2 }, "pods"]
-    expect(isClear([lost, shown(9_000, 2)])).toBe(false)
-    expect(isClear([lost, shown(9_000, 2), back])).toBe(true)
+    expect(isRecent([lost, reports(9_000, 2)])).toBe(false)
+    expect(isRecent([lost, reports(9_000, 2), back])).toBe(true)
   })
   it("is older if its requests are slow", () => {
-    expect(isClear([shown(2_000, 2), looks(2_000)])).toBe(false)
-    expect(isClear([shown(17_000, 1), looks(25_000)], 18_000)).toBe(false)
-    expect(isClear([shown(17_000, 1), looks(25_000)], 22_000)).toBe(true)
+    expect(isRecent([reports(2_000, 2), syncs(2_000)])).toBe(false)
+    expect(isRecent([reports(17_000, 1), syncs(25_000)], 18_000)).toBe(false)
+    expect(isRecent([reports(17_000, 1), syncs(25_000)], 22_000)).toBe(true)
   })
 })
 

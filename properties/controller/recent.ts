@@ -4,11 +4,12 @@
  * exempts the writes that may be based on older state.
  */
 import type { Line } from "#model/events.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
 import type { Version, View } from "#properties/history/kept.ts"
 import type { History } from "#properties/history.ts"
 
-/** Allows for watch latency, a sync, and its sequential requests. */
-export const lag_ms = 10_000 // ASSUMED
+/** How old the state may be on which a write is based. */
+export const lag_ms = sync_ms
 
 /** Yields the object's recent states, newest first. Undefined means that it did not exist. */
 export function* lately<T, By extends string>(
@@ -20,6 +21,14 @@ export function* lately<T, By extends string>(
     if (at_ms - versions[place]!.at_ms > within_ms) return
   }
   yield undefined
+}
+
+/** The versions of the object that a controller may have in its cache, newest first. Never empty. */
+export const recentVersions = <T extends { readonly metadata: { readonly uid: string } }, By extends string>(
+  view: View<T, By>, object: T, at_ms: number
+): ReadonlyArray<T> => {
+  const versions = [...lately(view, object.metadata.uid, at_ms)].filter((one) => one !== undefined)
+  return versions.length > 0 ? versions : [object]
 }
 
 /** Like `lately`, for every object that had the name. */

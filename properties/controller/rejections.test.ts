@@ -1,6 +1,6 @@
 /** Checks where a controller's creations may have been rejected, so that it may be in backoff. */
 import { expect, it } from "vitest"
-import { rejections } from "#properties/controller/rejections.ts"
+import { recovery_ms, Restrictions } from "#properties/controller/rejections.ts"
 import { Commits, type Given, lined } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
 
@@ -8,9 +8,9 @@ const thing = (kind: string, uid: string, metadata: object = {}) =>
   ({ kind, metadata: { name: "shop", uid, ...metadata }, spec: {}, status: {} })
 const takesLonger = (given: ReadonlyArray<Given>): boolean => {
   const history = new History()
-  const { longer_ms } = rejections(history)
+  history.part(Restrictions)
   for (const line of lined(given)) history.hear(line)
-  return longer_ms({ metadata: { namespace: "shop" } }) > 0
+  return recovery_ms(history, { metadata: { namespace: "shop" } }, "replicaset") > 0
 }
 
 it("a quota deleted with its namespace gives no exemption in a recreated one, unless a fault was injected", () => {

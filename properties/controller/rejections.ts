@@ -4,9 +4,12 @@
  *
  * After a rejection the controller retries with backoff. No event notifies it of freed quota, which may not even be
  * visible until the quota's usage is recalculated.
+ *
+ * A property that calls these functions lists `Restrictions` in `uses`.
  */
 import { type Condition, isTrue } from "#model/api-server/status-laws.ts"
 import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { queueBackoff_max_ms, slowestRetry_ms } from "#model/limits/client.ts"
 import { syncPeriod_ms } from "#model/limits/controllers/resource-quota.ts"
 import { defaultAccount } from "#model/limits/controllers/service-account.ts"
@@ -14,14 +17,16 @@ import type { LimitRange } from "#model/objects/limit-range.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import type { ServiceAccount } from "#model/objects/service-account.ts"
+import type { KeptResource } from "#model/observed.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
 import { Calm } from "#properties/history/calm.ts"
 import { namespaceMayBeTerminating } from "#properties/history/deadlines.ts"
 import { latest, type Moment } from "#properties/history/kept.ts"
 import type { History, Part } from "#properties/history.ts"
+import type { Context, Subject, Unless } from "#properties/property.ts"
 
 /** The pod's requests are not examined, so any quota on a pod's resources is assumed to be able to reject it. */
-const mayRefuse = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
+const mayReject = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
   Object.entries(hard).some(([name, bound]) => name === "pods" || name === "count/pods"
     ? quantity(used[name] ?? "0") >= quantity(bound) : !name.startsWith("count/") && !name.startsWith("services"))
 
@@ -38,7 +43,7 @@ const longestWait_ms = (queue = ""): number => syncPeriod_ms + (slowestRetry_ms[
  * controller that missed the deletion keeps its backoff until the cluster has been fault-free for longer than any
  * backoff lasts.
  */
-export class Bounded implements Part {
+export class Restrictions implements Part {
   /** `History.calm` answers as of the monitors' current event, but parts run ahead of it. */
   readonly #calm = new Calm(latest)
   readonly hears = ["object.created", "object.seen", "object.deleted", ...this.#calm.hears] as const
@@ -63,9 +68,9 @@ export class Bounded implements Part {
       this.#renewed_ms.delete(name)
       this.#spans.get(name)!.at(-1)!.until = seq
     }
-    const isBound = event.type === "object.deleted" ? event.resource === "serviceaccounts"
+    const restricts = event.type === "object.deleted" ? event.resource === "serviceaccounts"
       : event.resource === "resourcequotas" || event.resource === "limitranges"
-    if (!isBound) return
+    if (!restricts) return
     const { namespace } = (event.object as ResourceQuota | LimitRange | ServiceAccount).metadata
     this.#renewed_ms.delete(namespace)
     const spans = this.#spans.get(namespace) ?? []
@@ -87,36 +92,50 @@ interface Placed {
 const reportsFailure = ({ status }: Placed): boolean =>
   isTrue((status as { readonly conditions?: ReadonlyArray<Condition> } | undefined)?.conditions, "ReplicaFailure")
 
-export interface Rejections {
-  /** True if creations in the object's namespace may be rejected now. */
-  readonly mayBeRejected: (object: Placed) => boolean
-  /** The extra time allowed until freed quota is visible and the controller retries. */
-  readonly longer_ms: (object: Placed) => number
+/** True if the namespace is terminating or gone. A write that a paused etcd member commits late may outlive it. */
+export const isNamespaceTerminating = (history: History, namespace = ""): boolean => {
+  const [last] = history.now.namespaces.history(namespace)
+  return last === undefined ? namespaceMayBeTerminating(history, namespace)
+    : last.object === undefined || last.object.metadata.deletionTimestamp !== undefined
 }
-/** Call when the monitor is created. `queue` is the work queue of the controller being checked. */
-export const rejections = (history: History, queue = ""): Rejections => {
-  const bounded = history.part(Bounded)
-  const { now } = history
-  const longest_ms = longestWait_ms(queue)
-  /** A write that a paused etcd member commits late may arrive after its namespace is deleted, and remains. */
-  const isGoing = (namespace: string): boolean => {
-    const [last] = now.namespaces.history(namespace)
-    return last === undefined ? namespaceMayBeTerminating(history, namespace)
-      : last.object === undefined || last.object.metadata.deletionTimestamp !== undefined
+
+/** True if creations in the object's namespace may be rejected now. */
+export const mayBeRejected = (history: History, object: Placed): boolean => {
+  const { namespace } = object.metadata
+  if (namespace === undefined) return false
+  if (isNamespaceTerminating(history, namespace) || (history.end_ms !== undefined && reportsFailure(object))) {
+    return true
   }
-  /** A ServiceAccount created and deleted during a watch outage is not recreated (controller/unseen.ts). */
-  const lacksAccount = (namespace: string): boolean => {
-    const [last] = now.serviceaccounts.history(`${namespace}/${defaultAccount}`)
-    return last !== undefined && last.object === undefined
-  }
+  if (!history.part(Restrictions).has(namespace)) return false
+  const { limitranges, resourcequotas, serviceaccounts } = history.now
+  // A ServiceAccount that was created and deleted during a watch outage is not recreated.
+  const [account] = serviceaccounts.history(`${namespace}/${defaultAccount}`)
+  return (account !== undefined && account.object === undefined)
+    || resourcequotas.by("namespace", namespace).some(mayReject)
+    || limitranges.by("namespace", namespace).some(mayForbid)
+}
+
+/** The extra time allowed until freed quota is visible and the controller with that work queue retries. */
+export const recovery_ms = (history: History, { metadata }: Placed, queue: string): number =>
+  history.part(Restrictions).has(metadata.namespace) ? longestWait_ms(queue) : 0
+
+export const creationRejected: Unless<Placed> =
+  { name: "creation-rejected", when: (object, { history }) => mayBeRejected(history, object) }
+
+export const restrictingKinds = ["resourcequotas", "limitranges", "serviceaccounts", "namespaces"] as const
+
+/** The `related` of a `leadsTo` over that resource with the exemption `creationRejected`. */
+export const onRestrictions = <R extends KeptResource>(resource: R) => Object.fromEntries(restrictingKinds.map((kind) =>
+  [kind, ({ metadata: { name, namespace = name } }: ApiObject, { now }: Context) =>
+    now[resource].by("namespace", namespace) as ReadonlyArray<Subject<R>>]))
+
+// Earlier interfaces, until their last users have moved to those above.
+
+/** @deprecated Use `mayBeRejected`, `recovery_ms` and `creationRejected`. */
+export const rejections = (history: History, queue = "") => {
+  history.part(Restrictions)
   return {
-    mayBeRejected: (object) => {
-      const { namespace } = object.metadata
-      return namespace !== undefined && (isGoing(namespace) || (history.end_ms !== undefined && reportsFailure(object))
-        || (bounded.has(namespace) && (lacksAccount(namespace)
-          || now.resourcequotas.by("namespace", namespace).some(mayRefuse)
-          || now.limitranges.by("namespace", namespace).some(mayForbid))))
-    },
-    longer_ms: ({ metadata: { namespace } }) => bounded.has(namespace) ? longest_ms : 0
+    mayBeRejected: (object: Placed) => mayBeRejected(history, object),
+    longer_ms: (object: Placed) => recovery_ms(history, object, queue)
   }
 }

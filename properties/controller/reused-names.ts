@@ -7,6 +7,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { History } from "#properties/history.ts"
+import type { Context, Unless } from "#properties/property.ts"
 
 export const retriedByName = ["replicasets", "statefulsets", "daemonsets"] as const
 
@@ -31,3 +32,6 @@ export const mayBePredecessorsStatus = ({ now }: History, { event }: Line): bool
   }
   return false
 }
+
+export const reusedName: Unless<unknown, Context & { readonly line: Line }> =
+  { name: "reused-name", when: (_, { history, line }) => mayBePredecessorsStatus(history, line) }

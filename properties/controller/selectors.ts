@@ -12,13 +12,14 @@ import { selects } from "#model/controllers/replica-set.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Line } from "#model/events.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
-import { mayBePredecessorsStatus } from "#properties/controller/reused-names.ts"
+import { mayBePredecessorsStatus, reusedName } from "#properties/controller/reused-names.ts"
 import { revisionsLately } from "#properties/controller/recent.ts"
-import { WriteOrigins } from "#properties/controller/staleness.ts"
-import { isForeign } from "#properties/controllers/job/fields.ts"
+import { staleSync } from "#properties/controller/staleness.ts"
+import { isExternallyManaged } from "#properties/controllers/job/fields.ts"
 import { committed, type History } from "#properties/history.ts"
 import { alsoReading, always, eventually, kept, needing, type Property, type Said } from "#properties/property.ts"
 
@@ -31,30 +32,30 @@ const adopters = ["replicasets", "statefulsets", "daemonsets", "jobs"] as const
 
 /** The Job controller does not sync a Job that is finished or has another manager. */
 const isSynced = (owner: Selecting): boolean =>
-  owner.kind !== "Job" || !(isFinished(owner as Job) || isForeign(owner as Job))
+  owner.kind !== "Job" || !(isFinished(owner as Job) || isExternallyManaged(owner as Job))
 /** A StatefulSet adopts only pods that are named after it and an ordinal (isMemberOf). */
 const mayAdopt = (owner: Selecting, { metadata: { name } }: ApiObject): boolean => isSynced(owner)
   && (owner.kind !== "StatefulSet" || name.replace(/-\d+$/, "/") === `${owner.metadata.name}/`)
 
-const claimsAtRest = (history: History) => {
+const ownershipMatches = (history: History) => {
   const wrong = (
-    things: ReadonlyArray<ApiObject>, owners: ReadonlyArray<Selecting>, canBeAdopted: (thing: ApiObject) => boolean
+    objects: ReadonlyArray<ApiObject>, owners: ReadonlyArray<Selecting>, canBeAdopted: (object: ApiObject) => boolean
   ): string | number => {
     let held = 0
     const byUid = new Map(owners.map((owner) => [owner.metadata.uid, owner]))
-    for (const thing of things) {
-      if (!canBeAdopted(thing)) continue
-      const { name, namespace } = thing.metadata
-      const reference = controllerOf(thing)
+    for (const object of objects) {
+      if (!canBeAdopted(object)) continue
+      const { name, namespace } = object.metadata
+      const reference = controllerOf(object)
       const owner = byUid.get(reference?.uid ?? "")
       if (owner !== undefined) {
-        if (!isSelected(owner.spec.selector ?? {}, thing) && isSynced(owner)) {
+        if (!isSelected(owner.spec.selector ?? {}, object) && isSynced(owner)) {
           return `${name} is controlled by ${reference!.name}, whose selector does not match it`
         }
         held++
       } else if (reference === undefined) {
         const [one] = owners.filter((other) => other.metadata.namespace === namespace
-          && isSelected(other.spec.selector ?? {}, thing) && mayAdopt(other, thing))
+          && isSelected(other.spec.selector ?? {}, object) && mayAdopt(other, object))
         if (one !== undefined) return `${name} has no controller, although ${one.metadata.name} selects it`
       }
     }
@@ -75,7 +76,7 @@ const claimsAtRest = (history: History) => {
   }
 }
 
-const isSaid = (set: ReplicaSet, pods: ReadonlyArray<Pod>): boolean => {
+const isReported = (set: ReplicaSet, pods: ReadonlyArray<Pod>): boolean => {
   const active = pods.filter((pod) => isActive(pod))
   const labelled = active.filter((pod) => Object.entries(set.spec.template.metadata.labels ?? {})
     .every(([key, value]) => pod.metadata.labels?.[key] === value))
@@ -89,34 +90,31 @@ const isSaid = (set: ReplicaSet, pods: ReadonlyArray<Pod>): boolean => {
  * no older than the previous one did. The check assumes the earliest revision that explains the status.
  * Source: util/workqueue Get; reflector's relistResourceVersion, v1.36.
  */
-const saysWhatWas = (history: History) => {
-  const eyes = history.part(WriteOrigins)
+const statusMatchesRecentPods = (history: History) => {
   /** By ReplicaSet: the earliest revision that its last status can reflect. */
   const views = new Map<string, number>()
   return (line: Line): Said => {
     const change = committed(line, "replicasets")
     if (change?.type === "object.deleted") views.delete(line.entity)
     if (change?.type !== "object.updated") return undefined
-    if (!eyes.areClear(line, line.entity) || mayBePredecessorsStatus(history, line)) {
-      views.delete(line.entity)
-      return undefined
-    }
     const { object, previous } = change
-    if (JSON.stringify({ ...object.status, conditions: 0 }) === JSON.stringify({ ...previous.status, conditions: 0 })) {
-      return undefined
-    }
+    const { conditions: _, ...counts } = object.status
+    const exemption = staleSync(history, line, line.entity)
+      ?? (mayBePredecessorsStatus(history, line) ? reusedName : undefined)
+    if (exemption !== undefined) views.delete(line.entity)
+    if (equal({ ...counts, conditions: [] }, { ...previous.status, conditions: [] })) return undefined
+    if (exemption !== undefined) return exemption
     const last = views.get(line.entity) ?? 0
     let view = Infinity
     for (const revision of [last, ...revisionsLately(history, "pods", line)]) {
       if (revision < last || revision >= view) continue
       const pods = history.at(revision).pods.by("owner", line.entity).filter((pod) => selects(object, pod))
-      if (isSaid(object, pods)) view = revision
+      if (isReported(object, pods)) view = revision
     }
     if (view < Infinity) views.set(line.entity, view)
-    if (view < Infinity) return kept
-    const { conditions: _, ...figures } = object.status
     const since = last > 0 ? ` since revision ${last}, which its previous status reflected` : ""
-    return `${object.metadata.name} has status ${JSON.stringify(figures)}, matching no recent state of its pods${since}`
+    return view < Infinity ? kept
+      : `${object.metadata.name} has status ${JSON.stringify(counts)}, matching no recent state of its pods${since}`
   }
 }
 
@@ -124,8 +122,8 @@ export const claimProperties: ReadonlyArray<Property> = [
   needing(["pods", "replicasets"], alsoReading(["deployments", ...adopters], eventually(
     "controller.ownership-matches-selector",
     "at quiescence every selected object has a controller, and every controlled object matches its controller's "
-    + "selector", [81], claimsAtRest, ["object."]))),
+    + "selector", [81], ownershipMatches, ["object."]))),
   needing(["pods", "replicasets", "leases", "times"], always("replica-set.status-matches-recent-pods",
     "a ReplicaSet's status matches its pods at some recent revision",
-    [], saysWhatWas, ["replicasets.updated", "replicasets.deleted"]))
+    [], statusMatchesRecentPods, ["replicasets.updated", "replicasets.deleted"]))
 ]

@@ -1,29 +1,43 @@
-/** Checks the extra time allowed before a key's next sync. */
-import { describe, expect, it } from "vitest"
-import type { Line } from "#model/events.ts"
-import { Waiting } from "#properties/controller/waiting.ts"
+/** Checks for how long unsatisfied expectations and rejected creations postpone a ReplicaSet's deadline. */
+import { expect, it } from "vitest"
+import { properties } from "#properties/controllers/replica-set.ts"
+import { History } from "#properties/history.ts"
+import type { LeadsTo } from "#properties/property.ts"
+import { Commits, type Given, lined } from "#properties/testing/history.ts"
 
-const after = (...events: ReadonlyArray<object>): number => {
-  const waiting = new Waiting("replicaset")
-  for (const event of events) {
-    waiting.line({ actor: "controller-manager/0", entity: "replicaset:default/web", at_ms: 0, event } as Line)
+const property = properties.find(({ id }) => id === "replica-set.desired-count-reached") as LeadsTo
+const metadata = { name: "web", namespace: "default", uid: "s" }
+const set = { kind: "ReplicaSet", metadata, spec: { replicas: 1 }, status: {} }
+const emits = (at_ms: number, type: string): Given =>
+  [at_ms, "controller-manager/0", { type, creates: 1, deletes: 0 }, "replicaset:default/web"]
+
+/** Until when the exemption postpones the deadline at 100 s. `polls` also reads the obligations after every event. */
+const postponedUntil = (name: string, given: ReadonlyArray<Given>, polls = false): number | undefined => {
+  const history = new History()
+  const { line: hear, open } = property.make(history)
+  for (const line of lined([...given, emits(100_000, "key.added")])) {
+    history.hear(line)
+    hear!(line)
+    if (polls) Array.from(open())
   }
-  return waiting.backOff_ms("default/web")
+  return [...open()][0]?.exempt?.find(({ exemption }) => exemption.name === name)?.until_ms
 }
-const stale = { type: "sync.stale" }
-const due = { type: "retry.due" }
-const postponed = (failures: number) => ({ type: "retry.postponed", failures })
 
-describe("a controller that synced on a stale cache", () => {
-  it("waits as long as after any other failure", () => {
-    expect(after(stale, postponed(11))).toBe(5_120)
-    expect(after(stale, postponed(20))).toBe(1_000_000)
-  })
-  it("waits even longer when something else fails next", () => {
-    expect(after(stale, postponed(11), due, postponed(12))).toBe(10_240)
-  })
-  it("stops waiting after a successful sync", () => {
-    expect(after(stale, postponed(11), due, { type: "retry.forgotten" })).toBe(0)
-    expect(after(postponed(11))).toBe(0)
-  })
+it("expectations postpone the deadline only if they stay unsatisfied for longer than a sync", () => {
+  const after = (...given: ReadonlyArray<Given>) => postponedUntil("unsatisfied-expectations",
+    [new Commits().put(0, "replicasets", set), emits(1_000, "expectations.set"), ...given])
+  expect(after(emits(2_000, "expectations.met"))).toBe(-Infinity)
+  expect(after(emits(50_000, "expectations.met"))).toBe(50_000)
+  expect(after([60_000, "machine/0", { type: "process.crashed", process: "controller-manager/0" }])).toBe(60_000)
+  expect(after()).toBe(100_000)
+})
+
+it.each([false, true])("the deadline starts again when quota is freed (polled: %s)", (polls) => {
+  const commits = new Commits()
+  const quota = (pods: string) => ({ kind: "ResourceQuota", metadata: { ...metadata, uid: "q" }, spec: {},
+    status: { hard: { pods: "1" }, used: { pods } } })
+  const full = [commits.put(0, "resourcequotas", quota("1")), commits.put(0, "replicasets", set)]
+  expect(postponedUntil("creation-rejected", full, polls)).toBe(Infinity)
+  expect(postponedUntil("creation-rejected", [...full, commits.put(40_000, "resourcequotas", quota("0"))], polls))
+    .toBe(40_000)
 })

@@ -1,85 +1,130 @@
 /** Tracks the keys for which a controller takes no action until its informers have observed its writes. */
 import type { Line } from "#model/events.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { backoff_ms } from "#model/work-queue.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import type { LeadsTo, Obligation } from "#properties/property.ts"
-
-export const heardByWaiting = ["expectations.", "sync.began", "sync.stale", "sync.failed", "retry.", "process.crashed",
-  "process.stopped"]
-
-/** True if the sync found its cache stale, or an adoption or release failed with a conflict. */
-const sawOldCopies = ({ event }: Line): boolean => event.type === "sync.stale"
-  || (event.type === "sync.failed" && event.verb === "patch" && event.reason === "Conflict")
+import { slow, sync_ms } from "#properties/history/bounds.ts"
+import { Course } from "#properties/history/course.ts"
+import { latest, type Moment } from "#properties/history/kept.ts"
+import type { Part } from "#properties/history.ts"
+import type { LeadsTo, Obligation, Unless } from "#properties/property.ts"
 
 /** The controller's timer and the events may read the clock one tick apart. */
-const givenUp_ms = expectationsTimeout_ms + clockGrain_ms
+const expired_ms = expectationsTimeout_ms + clockGrain_ms
 
+interface Wait {
+  /** The event that set the expectations. The controller reports their expiry only when it next sets some. */
+  readonly since: Line
+  /** True once a sync has begun after they expired. */
+  readonly hasExpired: boolean
+}
+interface Key {
+  /** By process. */
+  readonly waits: ReadonlyMap<string, Wait>
+  readonly wasLastSyncBlocked: boolean
+  /** When expectations last ended that had been unsatisfied for longer than a sync. */
+  readonly stalled_ms: number
+}
+const idle: Key = { waits: new Map(), wasLastSyncBlocked: false, stalled_ms: -Infinity }
+
+/** Its queries take the entity of a sync: "<queue>:<key>". */
+export class Waits implements Part {
+  readonly hears = ["expectations.set", "expectations.met", "expectations.expired", "expectations.forgotten",
+    "sync.began", "process.crashed", "process.stopped"] as const
+  readonly #moment: Moment
+  readonly #keys = new Map<string, Course<Key>>()
+
+  constructor(moment: Moment) {
+    this.#moment = moment
+  }
+
+  hear(line: Line): void {
+    const { actor, clock_ms, entity, event, seq } = line
+    if (event.type === "process.crashed" || event.type === "process.stopped") {
+      for (const key of this.#keys.values()) if (key.newest.waits.has(event.process)) end(key, event.process, line)
+      return
+    }
+    if (event.type === "expectations.set" && !this.#keys.has(entity)) this.#keys.set(entity, new Course(idle))
+    const key = this.#keys.get(entity)
+    if (key === undefined) return
+    const { newest } = key
+    const waitsWith = (wait: Wait): Key["waits"] => new Map(newest.waits).set(actor, wait)
+    const wait = newest.waits.get(actor)
+    if (event.type === "expectations.set") {
+      key.set(seq, { ...newest, waits: waitsWith({ since: line, hasExpired: false }) })
+    } else if (event.type !== "sync.began") end(key, actor, line)
+    else if (wait !== undefined && clock_ms - wait.since.clock_ms > expired_ms) {
+      key.set(seq, { ...newest, waits: waitsWith({ ...wait, hasExpired: true }), wasLastSyncBlocked: false })
+    } else if (newest.wasLastSyncBlocked !== (wait !== undefined)) {
+      key.set(seq, { ...newest, wasLastSyncBlocked: wait !== undefined })
+    }
+  }
+
+  #of(entity: string): Key {
+    return this.#keys.get(entity)?.at(this.#moment) ?? idle
+  }
+  /** The event at which the process set the key's expectations, unless it has reported their end. */
+  since(actor: string, entity: string): Line | undefined {
+    return this.#of(entity).waits.get(actor)?.since
+  }
+  /** True if the key has unsatisfied expectations and no sync has begun since they expired. */
+  isWaiting(entity: string): boolean {
+    return [...this.#of(entity).waits.values()].some(({ hasExpired }) => !hasExpired)
+  }
+  /** True if the key's latest sync began with unsatisfied, unexpired expectations. Such a sync takes no action. */
+  wasLastSyncBlocked(entity: string): boolean {
+    return this.#of(entity).wasLastSyncBlocked
+  }
+  /** The latest time, up to `now_ms`, at which the key's expectations had been unsatisfied for longer than a sync. */
+  stalled_ms(entity: string, now_ms: number): number {
+    const { stalled_ms, waits } = this.#of(entity)
+    return [...waits.values()].some(({ since }) => now_ms - since.at_ms > sync_ms) ? now_ms : stalled_ms
+  }
+}
+
+const end = (key: Course<Key>, process: string, { at_ms, seq }: Line): void => {
+  const { newest } = key
+  const waits = new Map(newest.waits)
+  const wasStalled = at_ms - (waits.get(process)?.since.at_ms ?? at_ms) > sync_ms
+  waits.delete(process)
+  key.set(seq, { ...newest, waits, stalled_ms: wasStalled ? at_ms : newest.stalled_ms })
+}
+
+/**
+ * An informer never observes an object that was created and deleted before a relist, so the controller waits until its
+ * expectations expire. A property with this exemption lists `Waits` in `uses`.
+ */
+export const unsatisfiedExpectations = (queue: string): Unless<ApiObject> => ({
+  name: "unsatisfied-expectations", atMost_ms: slow(expectationsTimeout_ms),
+  when: (object, { at_ms, history }) => history.part(Waits).stalled_ms(`${queue}:${keyOf(object)}`, at_ms)
+})
+
+// Earlier interfaces, until their last users have moved to those above.
+
+/** @deprecated Use `Waits`, `unsatisfiedExpectations` and an obligation's `retry`. */
+export const heardByWaiting = ["expectations.", "process.crashed", "process.stopped"]
+/** @deprecated Use `unsatisfiedExpectations` and an obligation's `retry`. */
 export class Waiting {
   readonly #queue: string
-  /** When expectations were set, by the process's clock. It reports their expiry only when it next sets some. */
-  readonly #keys = new ByActor<{ readonly since_ms: number; isGivenUp: boolean }>()
-  /**
-   * The backoff of each key after a sync on a stale cache. Informer events do not shorten it. Those failures count
-   * until a sync succeeds, so the next failure of any kind waits at least as long.
-   */
-  readonly #stale = new ByActor<number>()
-  /** The keys whose latest sync began with unsatisfied expectations. */
-  readonly #looked = new Set<string>()
-
+  readonly #waits = new Waits(latest)
   constructor(queue: string) {
     this.#queue = queue
   }
-
   line(line: Line): void {
-    const { actor, clock_ms, entity, event } = line
-    if (event.type === "process.crashed" || event.type === "process.stopped") {
-      this.#keys.forget(event.process)
-      this.#stale.forget(event.process)
-    }
-    const key = keyIn(this.#queue, entity)
-    if (key === undefined) return
-    if (sawOldCopies(line)) this.#stale.set(actor, key, 0)
-    else if (event.type === "retry.forgotten") this.#stale.take(actor, key)
-    else if (event.type === "retry.postponed") {
-      if (this.#stale.get(actor, key) === undefined) return
-      this.#stale.set(actor, key, backoff_ms(this.#queue, event.failures))
-    } else if (event.type === "sync.began") {
-      const wait = this.#keys.get(actor, key)
-      if (wait !== undefined && clock_ms - wait.since_ms > givenUp_ms) wait.isGivenUp = true
-      if (wait?.isGivenUp === false) this.#looked.add(key)
-      else this.#looked.delete(key)
-    } else if (event.type === "expectations.set") this.#keys.set(actor, key, { since_ms: clock_ms, isGivenUp: false })
-    else if (event.type.startsWith("expectations.")) this.#keys.take(actor, key)
+    if (heardByWaiting.some((type) => line.event.type.startsWith(type))) this.#waits.hear(line)
   }
-
-  /** The extra time allowed: an informer never observes an object that was created and deleted before a relist. */
   longer_ms(key: string): number {
-    // Expired expectations have delayed the controller too.
-    for (const [, name] of this.#keys) if (name === key) return Math.max(expectationsTimeout_ms, this.backOff_ms(key))
-    return this.backOff_ms(key)
-  }
-  /** True if the key has unsatisfied expectations and no sync has begun since they expired. */
-  isWaiting(key: string): boolean {
-    for (const [, name, { isGivenUp }] of this.#keys) if (name === key && !isGivenUp) return true
-    return false
-  }
-  /** The backoff before the key's next sync, regardless of expectations. */
-  backOff_ms(key: string): number {
-    for (const [, name, wait_ms] of this.#stale) if (name === key) return wait_ms
-    return 0
-  }
-  /** True if the key's latest sync began with unsatisfied, unexpired expectations. Such a sync takes no action. */
-  waitedAtLook(key: string): boolean {
-    return this.#looked.has(key)
+    return this.#waits.isWaiting(`${this.#queue}:${key}`) ? expectationsTimeout_ms : 0
   }
 }
 
 export const heardByTrying = ["retry.", "process.crashed", "process.stopped"]
 
 /**
+ * @deprecated Use `queue` in a declaration, or an obligation's `retry`.
  * Extends each obligation by its key's current backoff. Every change to a dependent triggers a sync, so failures on a
  * stale cache can build a backoff that outlasts the fault. The last word of the obligation's `entity` must be the key.
  */

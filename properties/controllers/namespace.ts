@@ -3,109 +3,94 @@
  * only when it is empty. An object created while API servers disagree about the namespace's phase may outlive it.
  */
 import { isGoing } from "#model/api-server/life.ts"
+import { isTrue } from "#model/api-server/status-laws.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
+import { slowestRetry_ms } from "#model/limits/client.ts"
+import { syncDelay_ms } from "#model/limits/controllers/namespace.ts"
+import { contentFinalizer } from "#model/objects/namespace.ts"
 import { keptResources, kindOf } from "#model/observed.ts"
-import { contentFinalizer, type Namespace } from "#model/objects/namespace.ts"
-import { ByActor } from "#properties/by-actor.ts"
 import { keyIn } from "#properties/controller/description.ts"
+import { recentFault } from "#properties/exemptions.ts"
+import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
-import { always, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
-
-const processEnds = ["process.crashed", "process.stopped"]
+import { always, leadsTo, type LeadsTo, needing, type Property, sometimes } from "#properties/property.ts"
 
 const namespaced = keptResources.filter((resource) => kindOf(resource)?.namespaced === true)
-type Inside = Pick<ApiObject, "kind"> & { readonly metadata: ApiObject["metadata"] }
-const contentOf = ({ now }: History, namespace: string): ReadonlyArray<Inside> =>
-  namespaced.flatMap((resource) => now[resource].by("namespace", namespace) as ReadonlyArray<Inside>)
-/** The namespace that a change concerns. */
-const namespaceOf = ({ event }: Line): string | undefined => {
-  if (!isChange(event)) return undefined
-  const { name, namespace } = (event.object as ApiObject).metadata
-  return event.resource === "namespaces" ? name : namespace
-}
+/** The objects in the namespace that were created before the event `seq`. */
+const contentOf = ({ now }: History, namespace: string, seq = Infinity): ReadonlyArray<ApiObject> =>
+  namespaced.flatMap((resource) => (now[resource].by("namespace", namespace) as ReadonlyArray<ApiObject>)
+    .filter(({ metadata }) => now[resource].first(metadata.uid)!.seq < seq))
 
-/** Allows for a new leader and its informers, 5 s before the sync, half the longest grace period and a 60 s retry. */
-const goesOn_ms = 300_000 // ASSUMED
-
-/** The controller waits only for terminating objects that a finalizer or a kubelet still holds. */
-const goesOn = () => (history: History) => {
-  const changed = new Map<string, Line>()
-  const waits = (inside: ReadonlyArray<Inside>): boolean => {
-    const pods = inside.filter(({ kind }) => kind === "Pod")
-    return inside.length > 0 && (pods.length > 0 ? pods : inside).every(isGoing)
-  }
-  return {
-    line: (line: Line) => {
-      const namespace = namespaceOf(line)
-      if (namespace !== undefined) changed.set(namespace, line)
-      const change = committed(line, "namespaces")
-      return change?.type === "object.updated" && isGoing(change.object) && !isGoing(change.previous) ? 1 : 0
-    },
-    open: function*(): Iterable<Obligation> {
-      for (const namespace of history.now.namespaces.all()) {
-        if (!isGoing(namespace) || !isHeldByContent(namespace)) continue
-        const { name } = namespace.metadata
-        const inside = contentOf(history, name)
-        if (waits(inside)) continue
-        const { at_ms: since_ms, seq } = changed.get(name)!
-        yield { entity: `${name}, ${inside.length} objects`, since_ms, seq, within_ms: goesOn_ms }
-      }
-    }
-  }
-}
-const isHeldByContent = ({ spec }: Namespace): boolean => spec.finalizers?.includes(contentFinalizer) === true
-
-/** After this long, no earlier fault can make a request fail. */
-const well_ms = 150_000 // ASSUMED: as in controller/converge.ts
+/** The controller syncs again after half of the pods' longest grace period, or after its backoff. */
+const nextSync_ms = ({ now: { pods } }: History, namespace: string): number => syncDelay_ms + Math.max(
+  slowestRetry_ms["namespace"]!, ...[...pods.changedBy("namespace", namespace, 0)]
+    .map((uid) => 500 * (pods.known(uid)?.spec.terminationGracePeriodSeconds ?? 0)))
 
 /**
- * Pods are deleted first and the namespace last, considering the objects that existed throughout the sync. If listing
- * or deleting pods fails, the controller continues with the other content (deleteAllContent), so pod order is checked
- * only in a fault-free cluster.
+ * The controller waits only for terminating objects that a finalizer or a kubelet still holds. Any change in the
+ * namespace is progress, and starts the deadline again.
  */
-const emptiesInOrder = () => (history: History): (line: Line) => string | undefined => {
-  const seen = new ByActor<ReadonlySet<string>>()
-  return ({ actor, at_ms, entity, event }) => {
-    if (event.type === "process.crashed" || event.type === "process.stopped") seen.forget(event.process)
-    const namespace = keyIn("namespace", entity)
-    if (namespace === undefined) return undefined
-    if (event.type === "sync.began") {
-      seen.set(actor, entity, new Set(contentOf(history, namespace).map(({ metadata }) => metadata.uid)))
-    }
-    if (event.type !== "sync.wrote") return undefined
-    const before = seen.get(actor, entity)
-    const isLast = event.subresource === "finalize"
-    if (!isLast && (event.verb !== "deletecollection" || event.resource === "pods")) return undefined
-    const { calm } = history
-    if (!isLast && !calm.isUntouched && !calm.wasWellFor(well_ms, at_ms)) return undefined
-    const left = contentOf(history, namespace).find(({ kind, metadata }) =>
-      before?.has(metadata.uid) === true && (isLast || kind === "Pod"))
-    return left === undefined ? undefined
-      : `${actor} ${isLast ? `finalized ${namespace}` : `deleted ${event.resource} in ${namespace}`}, although `
-        + `${left.kind} ${keyOf(left)} existed throughout the sync`
+const deletionCompletes: LeadsTo["make"] = (history) => {
+  const changed = new Map<string, Line>()
+  return {
+    line: (line) => {
+      if (!isChange(line.event)) return 0
+      const { name, namespace } = (line.event.object as ApiObject).metadata
+      const change = committed(line, "namespaces")
+      changed.set(change === undefined ? namespace ?? "" : name, line)
+      return change?.type === "object.updated" && isGoing(change.object) && !isGoing(change.previous) ? 1 : 0
+    },
+    open: () => history.now.namespaces.all().flatMap((namespace) => {
+      if (!isGoing(namespace) || namespace.spec.finalizers?.includes(contentFinalizer) !== true) return []
+      const { name } = namespace.metadata
+      const content = contentOf(history, name)
+      const pods = content.filter(({ kind }) => kind === "Pod")
+      if (content.length > 0 && (pods.length > 0 ? pods : content).every(isGoing)) return []
+      const { at_ms: since_ms, seq } = changed.get(name)!
+      return { entity: `Namespace ${name}`, since_ms, seq, by: "controller-manager", reads: ["namespaces"],
+        within_ms: slow(nextSync_ms(history, name)) + caughtUp_ms,
+        detail: `it has ${content.length} objects, and waits for no finalizer or grace period` }
+    })
   }
 }
 
-const said = (type: string, status: string) => () => ({ event }: Line): boolean =>
-  event.type === "object.updated" && event.resource === "namespaces" && (event.object as Namespace).status.conditions
-    ?.some((one) => one.type === type && one.status === status) === true
+const isFinalize = ({ subresource }: { readonly subresource?: string }): boolean => subresource === "finalize"
 
 export const properties: ReadonlyArray<Property> = [
-  needing(["namespaces", "pods", "times"],
-    leadsTo("namespace.deletion-completes", "a terminating namespace is eventually removed",
-      [97], goesOn(), ["object."])),
-  always("namespace.content-deleted-in-order",
-    "a namespace's content is removed before the namespace, and its pods before its other content",
-    [97], emptiesInOrder(), ["sync.began", "sync.wrote", ...processEnds]),
-  sometimes("namespace.waited-for-finalizers", "a terminating namespace waits for finalizers on its content",
-    said("NamespaceFinalizersRemaining", "True"), ["namespaces.updated"]),
-  sometimes("namespace.content-deletion-failed", "deleting the content of a namespace fails",
-    said("NamespaceDeletionContentFailure", "True"), ["namespaces.updated"]),
-  sometimes("namespace.finalized-with-content", "a namespace is finalized after its content is deleted",
-    () => ({ entity, event }) => event.type === "sync.wrote"
-      && event.subresource === "finalize" && keyIn("namespace", entity) !== undefined, ["sync.wrote"]),
-  sometimes("namespace.create-rejected-while-terminating", "a create in a terminating namespace is rejected",
-    () => ({ event }) =>
-      event.type === "sync.failed" && event.reason === "NamespaceTerminating", ["sync.failed"])
+  needing(["namespaces", "pods", "times"], leadsTo("namespace.deletion-completes",
+    "a terminating namespace is eventually removed", [97], deletionCompletes, ["object."])),
+  always({
+    id: "namespace.content-deleted-in-order",
+    says: "a namespace's content is removed before the namespace, and its pods before its other content",
+    invariants: [97], each: "sync.wrote", recalls: ["sync.began"],
+    while: (write, { entity }) => keyIn("namespace", entity) !== undefined
+      && (isFinalize(write) || (write.verb === "deletecollection" && write.resource !== "pods")),
+    check: (write, context) => {
+      const namespace = keyIn("namespace", context.entity)!
+      const left = contentOf(context.history, namespace, context.last("sync.began")?.seq ?? -1)
+        .find(({ kind }) => isFinalize(write) || kind === "Pod")
+      if (left === undefined) return true
+      // If listing or deleting pods fails, the controller continues with the other content (deleteAllContent).
+      if (!isFinalize(write) && recentFault.when(write, context)) return recentFault
+      return `${isFinalize(write) ? `finalized ${namespace}` : `deleted ${write.resource} in ${namespace}`}, although `
+        + `${left.kind} ${keyOf(left)} existed throughout the sync`
+    }
+  }),
+  sometimes({
+    id: "namespace.waited-for-finalizers", says: "a terminating namespace waits for finalizers on its content",
+    each: "namespaces.updated", while: ({ status }) => isTrue(status.conditions, "NamespaceFinalizersRemaining")
+  }),
+  sometimes({
+    id: "namespace.content-deletion-failed", says: "deleting the content of a namespace fails",
+    each: "namespaces.updated", while: ({ status }) => isTrue(status.conditions, "NamespaceDeletionContentFailure")
+  }),
+  sometimes({
+    id: "namespace.finalized-with-content", says: "a namespace is finalized after its content is deleted",
+    each: "sync.wrote", while: isFinalize
+  }),
+  sometimes({
+    id: "namespace.create-rejected-while-terminating", says: "a create in a terminating namespace is rejected",
+    each: "sync.failed", while: ({ reason }) => reason === "NamespaceTerminating"
+  })
 ]

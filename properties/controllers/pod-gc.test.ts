@@ -11,8 +11,15 @@ const chosen: Given = [0, "controller-manager/0", { type: "podGc.chosen", pod: "
 const deletes = (at_ms: number, agent = "kube-controller-manager"): Given => [at_ms, "api-server/0",
   { type: "write.requested", agent, verb: "delete", resource: "pods", key: "/registry/pods/default/web", expected: 0,
     uid: "", grace: 0 }]
-const hold = (at_ms: number, type: string, resource = "pods"): Given =>
-  [at_ms, "world", { type, fault: { type: "watch.hold", id: 1, process: "controller-manager/0", resource } }]
+const collector = "controller-manager/0"
+/** The collector's informer stops receiving changes, and resumes at `to_ms` if that is given. */
+const stall = (resource: string, from_ms: number, to_ms?: number): ReadonlyArray<Given> => [
+  [0, "machine/0", { type: "process.started", process: collector }],
+  [from_ms, "world", { type: "fault.injected", fault: { type: "watch.hold", id: 1 } }],
+  [from_ms, collector, { type: "reflector.watchEnded" }, resource],
+  ...to_ms === undefined ? [] : [[to_ms, collector, { type: "reflector.watched" }, resource] as Given]
+]
+const inOrder = (...given: ReadonlyArray<Given>): ReadonlyArray<Given> => given.toSorted(([a], [b]) => a - b)
 const marked = podOf("web", "u", bound, { phase: "Failed",
   conditions: [{ type: "DisruptionTarget", status: "True", reason: "DeletionByPodGC" }] })
 
@@ -37,24 +44,24 @@ describe("the collector", () => {
   it("may end a quarantine that began before it observed the node, however soon the node was deleted", () => {
     const takenAfter = (made_ms: number, gone_ms: number, resource = "nodes") => {
       const commits = new Commits()
-      return broken(forces, [
+      return broken(forces, inOrder(
         commits.put(made_ms, "nodes", nodeOf("n")), commits.put(made_ms, "pods", podOf("web", "u", bound)),
-        hold(100_000, "fault.injected", resource), hold(110_000, "fault.ended", resource),
+        ...stall(resource, 100_000, 150_000),
         commits.drop(gone_ms, "nodes", nodeOf("n")), deletes(gone_ms + 1_000)
-      ].toSorted(([a], [b]) => a - b))
+      ))
     }
-    expect(takenAfter(105_000, 160_000)).toBeUndefined()
+    expect(takenAfter(105_000, 220_000)).toBeUndefined()
     // Before any quarantine can have ended; after the last; for a known node; and with the pod watch stalled.
     for (const why of [takenAfter(105_000, 120_000), takenAfter(105_000, 280_000), takenAfter(0, 160_000),
-      takenAfter(105_000, 160_000, "pods")]) expect(why).toContain("was deleted only 1000 ms ago")
+      takenAfter(105_000, 220_000, "pods")]) expect(why).toContain("was deleted only 1000 ms ago")
   })
   it("waits for a node that it observed before its watch stalled, however long the stall lasts", () => {
     const takenAfter = (made_ms: number) => {
       const commits = new Commits()
-      return broken(forces, [
+      return broken(forces, inOrder(
         commits.put(made_ms, "nodes", nodeOf("n")), commits.put(made_ms, "pods", podOf("web", "u", bound)),
-        hold(100_000, "fault.injected", "nodes"), commits.drop(600_000, "nodes", nodeOf("n")), deletes(601_000)
-      ].toSorted(([a], [b]) => a - b))
+        ...stall("nodes", 100_000), commits.drop(600_000, "nodes", nodeOf("n")), deletes(601_000)
+      ))
     }
     expect(takenAfter(105_000)).toBeUndefined()
     expect(takenAfter(0)).toContain("was deleted only 1000 ms ago")
@@ -90,11 +97,9 @@ describe("the collector", () => {
     const commits = new Commits()
     const pod = podOf("web", "u", { nodeName: "gone" })
     const [came, went] = [commits.put(0, "pods", pod), commits.drop(60_000, "pods", pod)]
-    const held = hold(1_000, "fault.injected")
-    expect(broken(forces, [came, held, went, deletes(600_000)])).toBeUndefined()
-    for (const lines of [[came, held, went, hold(300_000, "fault.ended")],
-      [came, went, hold(300_000, "fault.injected")], [came, hold(1_000, "fault.injected", "nodes"), went]]) {
-      expect(broken(forces, [...lines, deletes(600_000)])).toContain("no such pod")
+    expect(broken(forces, inOrder(came, went, ...stall("pods", 1_000), deletes(600_000)))).toBeUndefined()
+    for (const lines of [stall("pods", 1_000, 300_000), stall("pods", 300_000), stall("nodes", 1_000)]) {
+      expect(broken(forces, inOrder(came, went, ...lines, deletes(600_000)))).toContain("no such pod")
     }
   })
   it("is the only component besides the kubelet that may force-delete", () => {

@@ -3,29 +3,35 @@
  * A deleted ReplicaSet has no obligations: the garbage collector handles its pods.
  */
 import { isGoing } from "#model/api-server/life.ts"
+import { controllerOf, isSelected } from "#model/controller.ts"
 import { lawful, selects } from "#model/controllers/replica-set.ts"
-import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
+import { readySince_ms, wrongVictim } from "#model/controllers/replica-set/ranking.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import { epoch_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { isActive, isReady } from "#model/pod/phase.ts"
+import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import { controllerProperties } from "#properties/controller.ts"
-import { Census } from "#properties/controller/dependent-counts.ts"
-import { createdForExistingOwner } from "#properties/controller/dependents.ts"
-import { keyIn, type Controller } from "#properties/controller/description.ts"
-import { isMadeAfterTemplate } from "#properties/controllers/replica-set/template.ts"
-import { thinsOutCrowds } from "#properties/controllers/replica-set/crowds.ts"
-import { committed } from "#properties/history.ts"
-import { always, needing, type Property, sometimes } from "#properties/property.ts"
+import { dependentHasOwner } from "#properties/controller/dependents.ts"
+import { type Controller, keyIn } from "#properties/controller/description.ts"
+import { recentVersions } from "#properties/controller/recent.ts"
+import { unlessStale } from "#properties/controller/staleness.ts"
+import { Waits } from "#properties/controller/waiting.ts"
+import { clockSkew } from "#properties/exemptions.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
+import { committed, type History } from "#properties/history.ts"
+import { always, kept, needing, type Property, type Said, sometimes } from "#properties/property.ts"
 
-const hasTemplatesLabels = (pod: Pod, { spec }: ReplicaSet): boolean =>
-  Object.entries(spec.template.metadata.labels ?? {}).every(([key, value]) => pod.metadata.labels?.[key] === value)
-const waits = ({ spec }: ReplicaSet): boolean => (spec.minReadySeconds ?? 0) > 0
+type Strings = Readonly<Record<string, string>>
+const includes = (strings: Strings = {}, wanted: Strings = {}): boolean =>
+  Object.entries(wanted).every(([key, value]) => strings[key] === value)
+const isActiveAndReady = (pod: Pod): boolean => isActive(pod) && isReady(pod)
+const haveSameController = (a: Pod, b: Pod): boolean => controllerOf(a)?.uid === controllerOf(b)?.uid
+const hasMinReady = ({ spec }: ReplicaSet): boolean => (spec.minReadySeconds ?? 0) > 0
 
 /** The simulated time at which a ready pod becomes available. */
-const due_ms = ({ spec }: ReplicaSet, pod: Pod): number =>
+const availableAt_ms = ({ spec }: ReplicaSet, pod: Pod): number =>
   readySince_ms(pod) - epoch_ms + (spec.minReadySeconds ?? 0) * 1_000
 
 const replicaSet: Controller<"replicasets", "pods"> = {
@@ -33,97 +39,115 @@ const replicaSet: Controller<"replicasets", "pods"> = {
   counts: isActive, selects, wants: ({ spec }) => spec.replicas, lawful,
   minReadySeconds: ({ spec }) => spec.minReadySeconds,
   status: [
-    { name: "replicas", said: ({ status }) => status.replicas, counts: isActive },
-    { name: "ready", said: ({ status }) => status.readyReplicas ?? 0, counts: (pod) => isActive(pod) && isReady(pod) },
-    { name: "available", said: ({ status }) => status.availableReplicas ?? 0,
-      counts: (pod) => isActive(pod) && isReady(pod), isSlow: waits },
-    { name: "labelled", said: ({ status }) => status.fullyLabeledReplicas ?? 0,
-      counts: (pod, set) => isActive(pod) && hasTemplatesLabels(pod, set) },
-    { name: "terminating", said: ({ status }) => status.terminatingReplicas ?? 0,
-      counts: (pod, set) => !isActive(pod) && isGoing(pod) && !isEnded(pod) && selects(set, pod) }
+    { field: "replicas", counts: isActive },
+    { field: "readyReplicas", counts: isActiveAndReady },
+    { field: "availableReplicas", counts: isActiveAndReady, isTimed: hasMinReady },
+    { field: "fullyLabeledReplicas",
+      counts: (pod, { spec }) => isActive(pod) && includes(pod.metadata.labels, spec.template.metadata.labels) },
+    { field: "terminatingReplicas", counts: (pod, set) => isGoing(pod) && !isOver(pod) && selects(set, pod) }
   ],
-  due_ms: (set, pod) => waits(set) && isReady(pod) ? due_ms(set, pod) : undefined
+  due_ms: (set, pod) => hasMinReady(set) && isReady(pod) ? availableAt_ms(set, pod) : undefined
 }
 
-function isEnded({ status: { phase } }: Pod): boolean {
-  return phase === "Succeeded" || phase === "Failed"
-}
-
-/** Allows for a sync, its status write, and the work queued ahead of it. */
-const tells_ms = 10_000 // ASSUMED
-
-/** An adopted pod may have been ready earlier, so its deadline counts from the adoption. */
-const availableInTime = (): (line: Line) => string | undefined => {
-  const census = new Census(replicaSet)
-  /** The ReplicaSets that have minReadySeconds. */
-  const slow = new Set<string>()
-  /** By pod: its current controller, and since when. */
-  const since = new Map<string, { readonly owner: string; readonly at_ms: number }>()
-  let isCalm = true
-  const isDue = (pod: Pod, set: ReplicaSet, at_ms: number): boolean => isActive(pod) && isReady(pod) &&
-    at_ms - Math.max(due_ms(set, pod), since.get(pod.metadata.uid)?.at_ms ?? at_ms) > tells_ms
-  return (line) => {
-    const { at_ms, entity, event } = line
-    if (!isCalm) return undefined
-    if (event.type === "fault.injected") isCalm = false
-    for (const uid of census.line(line)) {
-      const { object, owned } = census.known.get(uid) ?? {}
-      if (object !== undefined && !isGoing(object) && waits(object)) slow.add(uid)
-      else slow.delete(uid)
-      const isIts = since.get(entity)?.owner === uid
-      if (owned?.has(entity) !== true && isIts) since.delete(entity)
-      else if (owned?.has(entity) === true && !isIts) since.set(entity, { owner: uid, at_ms })
+/** No event marks the time at which a pod becomes available, so any committed change triggers the check. */
+const becomesAvailable = ({ calm, now }: History) => {
+  const timed = new Map<string, ReplicaSet>()
+  /** An adopted pod may have been ready earlier, so its deadline counts from the adoption. */
+  const isOverdue = (pod: Pod, set: ReplicaSet, at_ms: number): boolean => isActiveAndReady(pod)
+    && at_ms - availableAt_ms(set, pod) > sync_ms
+    && at_ms - now.pods.since(pod.metadata.uid, haveSameController)!.at_ms > sync_ms
+  return (line: Line): Said => {
+    if (!calm.isUntouched) return undefined
+    const change = committed(line, "replicasets")
+    if (change !== undefined) {
+      const { object, type } = change
+      if (type !== "object.deleted" && !isGoing(object) && hasMinReady(object)) timed.set(line.entity, object)
+      else timed.delete(line.entity)
     }
-    for (const uid of slow) {
-      const { object, owned } = census.known.get(uid)!
-      let due = 0
-      for (const pod of owned.values()) if (isDue(pod, object!, at_ms)) due++
-      const said = object!.status.availableReplicas ?? 0
-      if (said < due) return `${keyOf(object!)} has ${said} available pods; ${due} have been ready for long enough`
+    for (const [uid, set] of timed) {
+      const due = now.pods.by("owner", uid).filter((pod) => isOverdue(pod, set, line.at_ms)).length
+      const { availableReplicas = 0 } = set.status
+      if (availableReplicas < due) {
+        return `${keyOf(set)} has ${availableReplicas} available pods; ${due} have been ready for long enough`
+      }
     }
-    return undefined
+    return timed.has(line.entity) ? kept : undefined
   }
 }
 
+/** Source: pkg/controller/replicaset/replica_set.go getPodsRankedByRelatedPodsOnSameNode, v1.36. */
+const prefersCrowdedNodes = always({
+  id: "replica-set.scale-down-prefers-crowded-nodes",
+  says: "a Deployment's ReplicaSet scales down first on the nodes with the most pods of that Deployment",
+  each: "sync.planned", recalls: ["sync.began", "sync.wrote", "sync.failed"], needs: ["informers"],
+  while: ({ deletes }, { actor, entity, history }) => {
+    const set = deletes.length > 0 ? history.view(actor, "replicasets").named(keyIn("replicaset", entity) ?? "")
+      : undefined
+    return set !== undefined && controllerOf(set) !== undefined
+  },
+  // After an adoption or release the caches may have advanced since the sync began.
+  unless: [clockSkew, { name: "adoption", when: (_, { last }) =>
+    Math.max(last("sync.wrote")?.seq ?? -1, last("sync.failed")?.seq ?? -1) > (last("sync.began")?.seq ?? -Infinity) }],
+  check: ({ deletes }, { actor, at_ms, entity, history }) => {
+    const sets = history.view(actor, "replicasets")
+    const set = sets.named(keyIn("replicaset", entity)!)!
+    const siblings = sets.by("owner", controllerOf(set)!.uid)
+    const related = history.view(actor, "pods").by("namespace", set.metadata.namespace)
+      .filter((pod) => isActive(pod) && siblings.some(({ spec }) => isSelected(spec.selector, pod)))
+    const own = related.filter((pod) => controllerOf(pod)?.uid === set.metadata.uid && selects(set, pod))
+    const onSameNode = ({ spec }: Pod): number =>
+      related.filter((other) => (other.spec.nodeName ?? "") === (spec.nodeName ?? "")).length
+    const wrong = wrongVictim(own, new Set(deletes), epoch_ms + at_ms, onSameNode)
+    return wrong && `${wrong}, in a sync of ${entity}`
+  }
+})
+
+/** The part of the template that the pod lacks, if any. Admission may add more (GetPodFromTemplate). */
+const missingFromTemplate = ({ metadata, spec }: Pod, { spec: { template } }: ReplicaSet): string | undefined => {
+  const { annotations, finalizers = [], labels } = template.metadata
+  if (!includes(metadata.labels, labels)) return "labels"
+  if (!includes(metadata.annotations, annotations)) return "annotations"
+  if (!finalizers.every((one) => metadata.finalizers?.includes(one) === true)) return "finalizers"
+  const containers = [...spec.containers, ...spec.initContainers ?? []]
+  const lacking = [...template.spec.containers, ...template.spec.initContainers ?? []]
+    .find(({ image, name }) => !containers.some((one) => one.name === name && one.image === image))
+  return lacking && `container ${lacking.name}`
+}
+
+const hasFailure = (set: ReplicaSet): boolean =>
+  set.status.conditions?.some(({ type }) => type === "ReplicaFailure") === true
+
 export const properties: ReadonlyArray<Property> = [
   ...controllerProperties(replicaSet),
-  always("replica-set.ready-pod-becomes-available",
+  needing(["objects", "faults"], always("replica-set.ready-pod-becomes-available",
     "before any fault, a pod that has been Ready for minReadySeconds is soon counted as available", [79],
-    availableInTime, ["fault.injected", "object."]),
-  always("replica-set.scale-down-prefers-crowded-nodes",
-    "a Deployment's ReplicaSet scales down first on the nodes with the most pods of that Deployment", [],
-    thinsOutCrowds, ["sync.planned"]),
-  needing(["replicasets", "pods", "times"], always(
-    "replica-set.pod-matches-template",
-    "a ReplicaSet's pod is created for an existing ReplicaSet and matches its template", [81],
-    createdForExistingOwner("replicasets", "pods", isMadeAfterTemplate), ["pods.created"])),
-  sometimes("replica-set.terminating-status-updated", "the status of a terminating ReplicaSet is updated", () => {
-    const going = new Set<string>()
-    return ({ entity, event }) => {
-      if (event.type === "object.updated" && event.resource === "replicasets") {
-        if (isGoing(event.object)) going.add(`replicaset:${keyOf(event.object as ReplicaSet)}`)
-      } else return event.type === "sync.wrote" && event.subresource === "status" && going.has(entity)
-      return false
+    becomesAvailable, ["object."])),
+  prefersCrowdedNodes,
+  dependentHasOwner({
+    id: "replica-set.pod-matches-template",
+    says: "a ReplicaSet's pod is created for an existing ReplicaSet and matches its template",
+    invariants: [81], of: "replicasets", owns: "pods",
+    check: (pod, set, context) => {
+      const lacks = missingFromTemplate(pod, set)
+      return lacks === undefined || recentVersions(context.now.replicasets, set, context.at_ms)
+        .some((one) => missingFromTemplate(pod, one) === undefined)
+        || unlessStale(context, set, `lacks ${lacks} of its ReplicaSet's template`)
     }
-  }, ["object.updated", "sync.wrote"]),
-  sometimes("replica-set.replica-failure-cleared", "a ReplicaSet's ReplicaFailure condition is set and later cleared",
-    () => {
-      const failing = new Set<string>()
-      return (line) => {
-        const { object, type } = committed(line, "replicasets")!
-        const isFailing = (object.status.conditions ?? []).some((one) => one.type === "ReplicaFailure")
-        if (isFailing) failing.add(line.entity)
-        return !isFailing && type === "object.updated" && failing.delete(line.entity)
-      }
-    }, ["replicasets."]),
-  sometimes("replica-set.waited-for-own-writes", "a ReplicaSet's sync waits for the controller's earlier writes",
-    () => {
-      const outstanding = new Set<string>()
-      return ({ actor, entity, event }) => {
-        if (event.type === "expectations.set") outstanding.add(`${actor} ${entity}`)
-        else if (event.type !== "sync.ended") outstanding.delete(`${actor} ${entity}`)
-        return event.type === "sync.ended" && outstanding.has(`${actor} ${entity}`)
-          && keyIn(replicaSet.queue, entity) !== undefined
-      }
-    }, ["expectations.", "sync.ended"])
+  }),
+  sometimes({
+    id: "replica-set.terminating-status-updated", says: "the status of a terminating ReplicaSet is updated",
+    each: "sync.wrote",
+    while: ({ resource, subresource, uid }, { now }) => resource === "replicasets" && subresource === "status"
+      && now.replicasets.known(uid)?.metadata.deletionTimestamp !== undefined
+  }),
+  sometimes({
+    id: "replica-set.replica-failure-cleared", says: "a ReplicaSet's ReplicaFailure condition is set and later cleared",
+    each: "replicasets.updated", while: (set, { previous }) => hasFailure(previous) && !hasFailure(set)
+  }),
+  sometimes({
+    id: "replica-set.waited-for-own-writes", says: "a ReplicaSet's sync waits for the controller's earlier writes",
+    each: "sync.ended", uses: [Waits],
+    while: (_, { actor, entity, history }) =>
+      keyIn("replicaset", entity) !== undefined && history.part(Waits).since(actor, entity) !== undefined
+  })
 ]

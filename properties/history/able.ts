@@ -89,6 +89,25 @@ export class Able {
     return since_ms
   }
 
+  /**
+   * Yields the periods in which any process of the component, leading or not, was paused or had an informer outage.
+   * `reads` defaults to all informers. The past of a process that has exited is unknown, and counts as one outage.
+   */
+  *outages(component: string, reads?: ReadonlyArray<string>): Generator<Period> {
+    const { informers, processes } = this.#sources
+    for (const [name, { pauses, since_ms, state }] of processes.of(component)) {
+      if (state === "over") yield { from_ms: -Infinity, to_ms: since_ms }
+      yield* pauses
+      for (const resource of reads ?? informers.of(name)) yield* informers.outages(name, resource)
+    }
+  }
+
+  /** The longest pause of a process of these components between the two times. */
+  longestPause_ms(components: ReadonlyArray<string>, from_ms: number, to_ms: number): number {
+    const pauses = components.flatMap((one) => [...this.#sources.processes.of(one)]).flatMap(([, one]) => one.pauses)
+    return Math.max(0, ...pauses.map((pause) => Math.min(pause.to_ms, to_ms) - Math.max(pause.from_ms, from_ms)))
+  }
+
   #term(component: string, reads: ReadonlyArray<string>, now_ms: number): Term | undefined {
     const { holders, informers, processes } = this.#sources
     const election = elections.get(component)

@@ -14,6 +14,8 @@ export interface Holder {
   readonly duration_ms: number
   /** The number of earlier holders; at least 1 if the Lease existed at the start of the trace. */
   readonly predecessors: number
+  /** True if the trace shows an earlier holder. */
+  readonly isSuccessor: boolean
 }
 
 /** Node and API server Leases are left out: they are renewed constantly and never change holder. */
@@ -48,6 +50,7 @@ export class Holders {
     const isSame = all.at(-1)?.holder?.identity === identity
     const holder: Holder = { identity, since_ms: isSame ? last!.since_ms : at_ms, renewed_ms: at_ms,
       duration_ms: (spec.leaseDurationSeconds ?? 0) * 1_000,
+      isSuccessor: isSame ? last!.isSuccessor : last !== undefined,
       predecessors: isSame ? last!.predecessors : last === undefined ? event.type === "object.seen" ? 1 : 0
         : last.predecessors + 1 }
     this.#last.set(name, holder)

@@ -73,6 +73,13 @@ export class Processes {
     return process?.state === "paused" ? Infinity
       : process?.pauses.findLast(({ to_ms }) => to_ms <= at_ms)?.to_ms ?? -Infinity
   }
+  /** Yields the component's processes that have run: "api-server/0" and "api-server/1" for "api-server". */
+  *of(component: string): Generator<readonly [name: string, process: Process]> {
+    for (const [name, course] of this.#processes) {
+      const process = name.startsWith(`${component}/`) ? course.at(this.#moment) : undefined
+      if (process !== undefined) yield [name, process]
+    }
+  }
   /** The last process to acquire the Lease, unless it has since lost it, stopped its elector or exited. */
   leaderOf(election: string): Leader | undefined {
     return this.#leaders.get(election)?.at(this.#moment)

@@ -152,9 +152,9 @@ export class Contexts {
 
   at<E extends Each>(line: Line): EventContext<E> {
     const history = this.#history
-    const { actor, at_ms, entity, event } = this.#line = line
+    const { actor, entity, event } = this.#line = line
     const previous = (event.type === "object.updated" ? event.previous : undefined) as EventContext<E>["previous"]
-    return { history, now: history.now, at_ms, last: this.#last, line, actor, entity, previous }
+    return { history, now: history.now, at_ms: history.at_ms, last: this.#last, line, actor, entity, previous }
   }
 }
 

@@ -11,49 +11,49 @@ import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { millisOf } from "#model/objects/time.ts"
 import type { View } from "#properties/controllers/deployment/set-writes.ts"
-import { hasMoved, isComplete, unlimited_s } from "#properties/controllers/deployment/progress.ts"
-import { figuresOf, newest, prefix, revisionOf } from "#properties/controllers/deployment/sets.ts"
-import { byAge, isHeld } from "#properties/controllers/deployment/sizes.ts"
+import { hasProgressed, isComplete, unlimited_s } from "#properties/controllers/deployment/progress.ts"
+import { countsOf, newSetOf, prefix, revisionOf } from "#properties/controllers/deployment/sets.ts"
+import { byAge, isOnlyScaled } from "#properties/controllers/deployment/sizes.ts"
 
 type Condition = NonNullable<Deployment["status"]["conditions"]>[number]
 type Conditions = ReadonlyArray<Condition>
-type Told = Pick<Deployment, "metadata" | "status">
+type Update = Pick<Deployment, "metadata" | "status">
 
 const of = (conditions: Conditions = [], type: string): Condition | undefined =>
   conditions.find((one) => one.type === type)
-const saying = (
+const condition = (
   type: string, status: string, reason: string, message: string, time: string
 ): Condition => ({ type, status, reason, message, lastUpdateTime: time, lastTransitionTime: time })
 
-/** Sets a condition. An equal one is kept unless `isNews`. lastTransitionTime changes only with the status. */
-const including = (conditions: Conditions = [], told: Condition, isNews = false): Conditions => {
-  const before = of(conditions, told.type)
-  const isSo = before?.status === told.status
-  if (isSo && before.reason === told.reason && !isNews) return conditions
+/** Sets a condition. An equal one is kept unless `isRefreshed`. lastTransitionTime changes only with the status. */
+const including = (conditions: Conditions = [], update: Condition, isRefreshed = false): Conditions => {
+  const before = of(conditions, update.type)
+  const isSo = before?.status === update.status
+  if (isSo && before.reason === update.reason && !isRefreshed) return conditions
   return [...conditions.filter((one) => one !== before),
-    { ...told, ...isSo ? { lastTransitionTime: before.lastTransitionTime } : {} } as Condition]
+    { ...update, ...isSo ? { lastTransitionTime: before.lastTransitionTime } : {} } as Condition]
 }
-const saidAlso = (deployment: Deployment, told: Condition): Told => ({
+const withCondition = (deployment: Deployment, update: Condition): Update => ({
   metadata: deployment.metadata,
-  status: { ...deployment.status, conditions: including(deployment.status.conditions, told) } as Deployment["status"]
+  status: { ...deployment.status, conditions: including(deployment.status.conditions, update) } as Deployment["status"]
 })
 /** A Deployment without a progress deadline reports no progress. */
-export const measures = ({ spec }: Deployment): boolean => spec.progressDeadlineSeconds !== unlimited_s
+export const hasDeadline = ({ spec }: Deployment): boolean => spec.progressDeadlineSeconds !== unlimited_s
 
 /** Updates the Progressing condition. `isLate` means that the progress deadline has passed. */
 const withProgress = (
-  before: Deployment, after: Deployment, who: string, time: string, isLate: boolean
+  before: Deployment, after: Deployment, subject: string, time: string, isLate: boolean
 ): Conditions => {
   const { conditions = [], replicas = 0, updatedReplicas = 0 } = after.status
   const progress = of(conditions, "Progressing")
-  if (!measures(before)) return conditions.filter((one) => one !== progress)
+  if (!hasDeadline(before)) return conditions.filter((one) => one !== progress)
   const say = (status: string, reason: string, what: string): Condition =>
-    saying("Progressing", status, reason, `${who} ${what}`, time)
+    condition("Progressing", status, reason, `${subject} ${what}`, time)
   if (progress?.reason === "NewReplicaSetAvailable" && replicas === updatedReplicas) return conditions
   if (isComplete(after)) {
     return including(conditions, say("True", "NewReplicaSetAvailable", "has successfully progressed."))
   }
-  if (hasMoved(before, after)) {
+  if (hasProgressed(before, after)) {
     return including(conditions, say("True", "ReplicaSetUpdated", "is progressing."), true)
   }
   const isExpected = progress !== undefined && progress.reason !== "NewReplicaSetAvailable"
@@ -69,24 +69,24 @@ const withFailure = (conditions: Conditions, sets: ReadonlyArray<ReplicaSet>): C
 }
 
 /** The status counts come from the ReplicaSets. Zero counts are omitted, except terminatingReplicas. */
-const report = ({ deployment, sets }: View, time: string, isLate: boolean): Told => {
+const report = ({ deployment, sets }: View, time: string, isLate: boolean): Update => {
   const { metadata, spec, status: { collisionCount, conditions } } = deployment
-  const { terminatingReplicas, ...figures } = figuresOf(deployment, sets)
-  const isAvailable = figures["availableReplicas"]! >= spec.replicas - maxUnavailableOf(deployment)
+  const { terminatingReplicas, ...counts } = countsOf(deployment, sets)
+  const isAvailable = counts["availableReplicas"]! >= spec.replicas - maxUnavailableOf(deployment)
   const status = {
-    ...Object.fromEntries(Object.entries(figures).filter(([, figure]) => figure > 0)),
+    ...Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0)),
     observedGeneration: metadata.generation, terminatingReplicas, collisionCount,
     conditions: including(conditions, isAvailable
-      ? saying("Available", "True", "MinimumReplicasAvailable", "Deployment has minimum availability.", time)
-      : saying("Available", "False", "MinimumReplicasUnavailable", "Deployment does not have minimum availability.",
+      ? condition("Available", "True", "MinimumReplicasAvailable", "Deployment has minimum availability.", time)
+      : condition("Available", "False", "MinimumReplicasUnavailable", "Deployment does not have minimum availability.",
         time))
   } as Deployment["status"]
-  if (isGoing(deployment) || isHeld(deployment, sets)) return { metadata, status }
-  const current = newest(deployment, sets)
-  const who = current === undefined ? `Deployment "${metadata.name}"` : `ReplicaSet "${current.metadata.name}"`
-  const told = withProgress(deployment, { ...deployment, status }, who, time, isLate)
-  const inTurn = [...current === undefined ? [] : [current], ...sets.filter((set) => set !== current).toSorted(byAge)]
-  const all = withFailure(told, inTurn)
+  if (isGoing(deployment) || isOnlyScaled(deployment, sets)) return { metadata, status }
+  const current = newSetOf(deployment, sets)
+  const subject = current === undefined ? `Deployment "${metadata.name}"` : `ReplicaSet "${current.metadata.name}"`
+  const update = withProgress(deployment, { ...deployment, status }, subject, time, isLate)
+  const ordered = [...current === undefined ? [] : [current], ...sets.filter((set) => set !== current).toSorted(byAge)]
+  const all = withFailure(update, ordered)
   return { metadata, status: { ...status, conditions: all } as Deployment["status"] }
 }
 
@@ -95,25 +95,25 @@ export interface Done {
   /** The ReplicaSet that the sync created and has not reported yet. */
   readonly made: ReplicaSet | undefined
   /** True if the sync updated the new ReplicaSet's annotations. The next sync reports that. */
-  readonly hasNoted: boolean
+  readonly hasAnnotated: boolean
 }
 
 /** The writes come in this order: paused or resumed, then the new ReplicaSet, then the counts and conditions. */
-export const nextTold = (view: View, { hasNoted, made }: Done, time: string, isLate: boolean): Told => {
+export const nextStatus = (view: View, { hasAnnotated, made }: Done, time: string, isLate: boolean): Update => {
   const { deployment, sets } = view
   const { metadata, spec: { paused = false }, status } = deployment
   const reason = of(status.conditions, "Progressing")?.reason
-  const say = (state: string, why: string, message: string): Told =>
-    saidAlso(deployment, saying("Progressing", state, why, message, time))
-  const mayBePaused = !isGoing(deployment) && measures(deployment) && reason !== "ProgressDeadlineExceeded"
+  const say = (state: string, why: string, message: string): Update =>
+    withCondition(deployment, condition("Progressing", state, why, message, time))
+  const mayBePaused = !isGoing(deployment) && hasDeadline(deployment) && reason !== "ProgressDeadlineExceeded"
   if (mayBePaused && paused !== (reason === "DeploymentPaused")) {
     return paused ? say("Unknown", "DeploymentPaused", "Deployment is paused")
       : say("Unknown", "DeploymentResumed", "Deployment is resumed")
   }
-  const current = newest(deployment, sets)
-  if (current === undefined || hasNoted) return report(view, time, isLate)
+  const current = newSetOf(deployment, sets)
+  if (current === undefined || hasAnnotated) return report(view, time, isLate)
   const which = `replica set "${current.metadata.name}"`
-  const said = !measures(deployment) || (made === undefined && reason !== undefined) ? deployment
+  const said = !hasDeadline(deployment) || (made === undefined && reason !== undefined) ? deployment
     : made === undefined ? say("True", "FoundNewReplicaSet", `Found new ${which}`)
     : say("True", "NewReplicaSetCreated", `Created new ${which}`)
   const annotations = { ...metadata.annotations, [`${prefix}revision`]: `${revisionOf(current)}` }
@@ -122,14 +122,15 @@ export const nextTold = (view: View, { hasNoted, made }: Done, time: string, isL
 }
 
 /** The status after a failed creation: a higher collisionCount, or a ReplicaSetCreateError condition. */
-export const nextRefused = (deployment: Deployment, reason: string, after: Deployment, time: string): Told => {
+export const statusAfterFailure = (deployment: Deployment, reason: string, after: Deployment, time: string): Update => {
   const { metadata, status } = deployment
   if (reason === "AlreadyExists") {
     return { metadata, status: { ...status, collisionCount: (status.collisionCount ?? 0) + 1 } }
   }
   const { message = "" } = of(after.status.conditions, "Progressing") ?? {}
-  const isTold = message.startsWith(`Failed to create new replica set "${metadata.name}-`) && /": ./.test(message)
-  return saidAlso(deployment, saying("Progressing", "False", "ReplicaSetCreateError", isTold ? message : "", time))
+  const isWritten = message.startsWith(`Failed to create new replica set "${metadata.name}-`) && /": ./.test(message)
+  return withCondition(deployment,
+    condition("Progressing", "False", "ReplicaSetCreateError", isWritten ? message : "", time))
 }
 
 /** The time of the write by the controller's clock, taken from a condition that changed. */

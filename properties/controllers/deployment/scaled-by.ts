@@ -4,11 +4,14 @@
  */
 import type { Line } from "#model/events.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { noteOf } from "#properties/controllers/deployment/sets.ts"
+import { annotationOf } from "#properties/controllers/deployment/sets.ts"
 import type { Moment } from "#properties/history/kept.ts"
 import type { Part } from "#properties/history.ts"
+import type { Exemption } from "#properties/property.ts"
 
 const controllers = "kube-controller-manager"
+
+export const scaledByAnother: Exemption = { name: "scaled-by-another-client" }
 
 export class ScaledBy implements Part {
   readonly hears = ["write.requested", "object.created"] as const
@@ -42,7 +45,7 @@ export class ScaledBy implements Part {
     const since = deletionTimestamp === undefined ? this.#made.get(uid) ?? -1 : -1
     const others = this.#others.get(`/registry/replicasets/${namespace}/${name}`) ?? []
     // The controller annotates an adopted ReplicaSet only when it scales it.
-    return this.#heardSince <= seq && noteOf(set, "desired-replicas") !== undefined
+    return this.#heardSince <= seq && annotationOf(set, "desired-replicas") !== undefined
       && !others.some((one) => since < one && one <= seq)
   }
 }

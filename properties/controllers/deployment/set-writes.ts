@@ -10,37 +10,37 @@ import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isComplete } from "#properties/controllers/deployment/progress.ts"
-import { isRolling, newest, prefix, revisionOf, setName } from "#properties/controllers/deployment/sets.ts"
-import { byAge, isHeld, roomFor, sizesOf, surgeOf } from "#properties/controllers/deployment/sizes.ts"
+import { isRolling, newSetOf, prefix, revisionOf, setName } from "#properties/controllers/deployment/sets.ts"
+import { byAge, isOnlyScaled, scaleUpLimit, sizesOf, surgeOf } from "#properties/controllers/deployment/sizes.ts"
 
 /** The Deployment and its ReplicaSets as the controller has observed them. */
 export interface View {
   readonly deployment: Deployment
   readonly sets: ReadonlyArray<ReplicaSet>
 }
-type Texts = Readonly<Record<string, string>>
+type Strings = Readonly<Record<string, string>>
 
 const hash = "pod-template-hash"
 /** The annotations that are not copied from a Deployment to its ReplicaSet. */
-const ownNotes: ReadonlySet<string> = new Set(["kubectl.kubernetes.io/last-applied-configuration",
+const uncopied: ReadonlySet<string> = new Set(["kubectl.kubernetes.io/last-applied-configuration",
   "deprecated.deployment.rollback.to",
   ...["revision", "revision-history", "desired-replicas", "max-replicas"].map((name) => prefix + name)])
 
-const handedOn = ({ metadata: { annotations = {} } }: Deployment): Texts =>
-  Object.fromEntries(Object.entries(annotations).filter(([name]) => !ownNotes.has(name)))
-const sizeNotes = (deployment: Deployment): Texts => ({
+const copiedAnnotations = ({ metadata: { annotations = {} } }: Deployment): Strings =>
+  Object.fromEntries(Object.entries(annotations).filter(([name]) => !uncopied.has(name)))
+const sizeAnnotations = (deployment: Deployment): Strings => ({
   [`${prefix}desired-replicas`]: `${deployment.spec.replicas}`,
   [`${prefix}max-replicas`]: `${deployment.spec.replicas + surgeOf(deployment)}`
 })
 
 const othersOf = ({ deployment, sets }: View): ReadonlyArray<ReplicaSet> => {
-  const current = newest(deployment, sets)
+  const current = newSetOf(deployment, sets)
   return sets.filter((set) => set !== current)
 }
 const nextRevision = (view: View): number => 1 + Math.max(0, ...othersOf(view).map(revisionOf))
 
 /** A ReplicaSet that gets a new revision records the old one in revision-history. */
-const revisionNotes = (set: ReplicaSet, revision: number): Texts => {
+const revisionAnnotations = (set: ReplicaSet, revision: number): Strings => {
   if (revisionOf(set) >= revision) return {}
   const history = ["revision-history", "revision"].flatMap((name) => set.metadata.annotations?.[prefix + name] ?? [])
   return { [`${prefix}revision`]: `${revision}`,
@@ -54,19 +54,19 @@ const written = ({ metadata, spec }: Pick<ReplicaSet, "metadata" | "spec">): obj
   return { metadata: rest, spec: { ...spec, minReadySeconds: spec.minReadySeconds ?? 0 } }
 }
 
-const madeFor = (view: View, named: string): object => {
+const expectedSet = (view: View, named: string): object => {
   const { metadata: { name, namespace, uid }, spec: { minReadySeconds = 0, selector, template } } = view.deployment
   const labels = { ...template.metadata.labels, [hash]: named }
   return {
     metadata: {
       name: setName(name, named), namespace, labels,
-      annotations: { ...handedOn(view.deployment), ...sizeNotes(view.deployment),
+      annotations: { ...copiedAnnotations(view.deployment), ...sizeAnnotations(view.deployment),
         [`${prefix}revision`]: `${nextRevision(view)}` },
       ownerReferences: [{ apiVersion: "apps/v1", kind: "Deployment", name, uid, controller: true,
         blockOwnerDeletion: true }]
     },
     spec: {
-      replicas: roomFor(view.deployment, view.sets, 0), minReadySeconds,
+      replicas: scaleUpLimit(view.deployment, view.sets, 0), minReadySeconds,
       selector: { ...selector, matchLabels: { ...selector.matchLabels, [hash]: named } },
       template: { ...template, metadata: { ...template.metadata, labels } }
     }
@@ -76,44 +76,44 @@ const madeFor = (view: View, named: string): object => {
 /** Describes what is wrong with a newly created ReplicaSet, if anything. */
 export const wrongCreation = (view: View, set: ReplicaSet): string | undefined => {
   const { deployment, sets } = view
-  const isDue = !isGoing(deployment) && !isHeld(deployment, sets) && newest(deployment, sets) === undefined
+  const isDue = !isGoing(deployment) && !isOnlyScaled(deployment, sets) && newSetOf(deployment, sets) === undefined
     && (isRolling(deployment) || sets.every(({ spec }) => spec.replicas === 0))
   if (!isDue) return "was created although no new ReplicaSet was needed"
   const named = set.metadata.labels?.[hash] ?? ""
-  return equal(written(set), madeFor(view, named)) ? undefined
-    : `was created as ${JSON.stringify(written(set))}, expected ${JSON.stringify(madeFor(view, named))}`
+  return equal(written(set), expectedSet(view, named)) ? undefined
+    : `was created as ${JSON.stringify(written(set))}, expected ${JSON.stringify(expectedSet(view, named))}`
 }
 
 /** The ReplicaSet with the annotations and minReadySeconds that it must have as the new ReplicaSet. */
-const asNewest = (view: View, set: ReplicaSet): object => {
-  const notes = { ...handedOn(view.deployment), ...revisionNotes(set, nextRevision(view)) }
+const asNewSet = (view: View, set: ReplicaSet): object => {
+  const notes = { ...copiedAnnotations(view.deployment), ...revisionAnnotations(set, nextRevision(view)) }
   return written({ metadata: { ...set.metadata, annotations: { ...set.metadata.annotations, ...notes } },
     spec: { ...set.spec, minReadySeconds: view.deployment.spec.minReadySeconds ?? 0 } })
 }
 
-export const isNoted = (view: View): boolean => {
-  const current = newest(view.deployment, view.sets)
-  return current === undefined || equal(written(current), asNewest(view, current))
+export const isAnnotated = (view: View): boolean => {
+  const current = newSetOf(view.deployment, view.sets)
+  return current === undefined || equal(written(current), asNewSet(view, current))
 }
 
 /** An update annotates the new ReplicaSet or scales any of them. A terminating Deployment scales none. */
 export const wrongChange = (view: View, before: ReplicaSet, after: ReplicaSet): string | undefined => {
   const { deployment, sets } = view
   const { metadata: { annotations = {}, uid }, spec } = before
-  const isNewest = newest(deployment, sets)?.metadata.uid === uid
+  const isNew = newSetOf(deployment, sets)?.metadata.uid === uid
   const scaled = (replicas: number) => ({
-    metadata: { ...before.metadata, annotations: { ...annotations, ...sizeNotes(deployment) } },
+    metadata: { ...before.metadata, annotations: { ...annotations, ...sizeAnnotations(deployment) } },
     spec: { ...spec, replicas } })
   const sizes = isGoing(deployment) ? [] : sizesOf(deployment, sets).get(uid) ?? []
-  const lawful = [...isNewest ? [asNewest(view, before)] : [], ...sizes.map(scaled).map(written)]
+  const lawful = [...isNew ? [asNewSet(view, before)] : [], ...sizes.map(scaled).map(written)]
   return lawful.some((one) => equal(written(after), one)) ? undefined
     : `was updated to ${JSON.stringify(written(after))}, expected one of ${JSON.stringify(lawful)}`
 }
 
 /** Returns a ReplicaSet that this sync should have scaled but did not. Recreate may wait for the old pods. */
 export const unscaled = ({ deployment, sets }: View, done: ReadonlyMap<string, number>): ReplicaSet | undefined => {
-  const current = newest(deployment, sets)
-  const isRollingOut = !isHeld(deployment, sets)
+  const current = newSetOf(deployment, sets)
+  const isRollingOut = !isOnlyScaled(deployment, sets)
   if (isGoing(deployment)) return undefined
   const sizes = sizesOf(deployment, sets)
   return sets.find((set) => {
@@ -131,13 +131,13 @@ const surplusOf = (view: View): ReadonlyArray<ReplicaSet> => {
 }
 const isIdle = ({ metadata, spec, status }: ReplicaSet): boolean =>
   spec.replicas === 0 && status.replicas === 0 && (status.observedGeneration ?? 0) >= metadata.generation
-export const forgettable = (view: View): ReplicaSet | undefined => surplusOf(view).find(isIdle)
+export const prunable = (view: View): ReplicaSet | undefined => surplusOf(view).find(isIdle)
 
 /** Old ReplicaSets are cleaned up only when the rollout is complete or paused. */
 export const wrongRemoval = (view: View, uid: string, hasScaled: boolean): string | undefined => {
   const { deployment, sets } = view
   const isDue = deployment.spec.paused === true
-    || (!isHeld(deployment, sets) && isComplete(deployment) && !(isRolling(deployment) && hasScaled))
+    || (!isOnlyScaled(deployment, sets) && isComplete(deployment) && !(isRolling(deployment) && hasScaled))
   const chosen = surplusOf(view).find(({ metadata }) => metadata.uid === uid)
   if (isGoing(deployment) || !isDue || chosen === undefined) return "was deleted but should have been kept"
   return isIdle(chosen) ? undefined : "was deleted but still has pods"

@@ -4,17 +4,18 @@ import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { lately } from "#properties/controller/recent.ts"
-import type { Committed, History } from "#properties/history.ts"
+import type { History } from "#properties/history.ts"
+import type { Exemption } from "#properties/property.ts"
 
 export const isRolling = ({ spec }: Deployment): boolean => spec.strategy?.type === "RollingUpdate"
 
 export const prefix = "deployment.kubernetes.io/"
-export const noteOf = ({ metadata }: ReplicaSet, name: string): number | undefined => {
+export const annotationOf = ({ metadata }: ReplicaSet, name: string): number | undefined => {
   const text = metadata.annotations?.[prefix + name]
   return text === undefined ? undefined : Number(text)
 }
 export const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((total, one) => total + one, 0)
-export const revisionOf = (set: ReplicaSet): number => noteOf(set, "revision") ?? 0
+export const revisionOf = (set: ReplicaSet): number => annotationOf(set, "revision") ?? 0
 
 const name_max = 253 // DNS1123SubdomainMaxLength; sync.go generateReplicaSetName
 /** The name of a Deployment's ReplicaSet with that pod-template-hash. */
@@ -29,7 +30,7 @@ export const isOf = ({ spec: { template } }: Deployment, { spec }: ReplicaSet): 
 }
 
 /** The new ReplicaSet: the oldest of those that have the Deployment's template. */
-export const newest = (deployment: Deployment, sets: ReadonlyArray<ReplicaSet>): ReplicaSet | undefined => {
+export const newSetOf = (deployment: Deployment, sets: ReadonlyArray<ReplicaSet>): ReplicaSet | undefined => {
   const age = ({ metadata }: ReplicaSet): string => `${metadata.creationTimestamp} ${metadata.name}`
   return sets.filter((set) => isOf(deployment, set)).sort((a, b) => age(a) < age(b) ? -1 : 1)[0]
 }
@@ -42,11 +43,11 @@ export const newest = (deployment: Deployment, sets: ReadonlyArray<ReplicaSet>):
  */
 export const isStuckInScaling = (deployment: Deployment, sets: ReadonlyArray<ReplicaSet>): boolean => {
   const wanted = deployment.spec.replicas ?? 1
-  const remembers = (set: ReplicaSet): boolean => noteOf(set, "desired-replicas") === wanted
+  const remembers = (set: ReplicaSet): boolean => annotationOf(set, "desired-replicas") === wanted
   const active = sets.filter(({ spec }) => spec.replicas > 0)
-  if (active.every((set) => remembers(set) || noteOf(set, "desired-replicas") === undefined)) return false
+  if (active.every((set) => remembers(set) || annotationOf(set, "desired-replicas") === undefined)) return false
   if (active.length === 1) return active[0]!.spec.replicas === wanted
-  const current = newest(deployment, sets)
+  const current = newSetOf(deployment, sets)
   const isSaturated = current !== undefined && remembers(current) && current.spec.replicas === wanted
     && current.status.availableReplicas === wanted
   return !isSaturated && !isRolling(deployment)
@@ -58,6 +59,7 @@ export const deploymentOf = ({ now }: History, set: ReplicaSet): Deployment | un
   const deployment = reference?.kind === "Deployment" ? now.deployments.get(reference.uid) : undefined
   return deployment?.metadata.deletionTimestamp === undefined ? deployment : undefined
 }
+export const specChanged: Exemption = { name: "spec-changed" }
 /** True if these spec fields have not changed within the allowed cache lag. */
 export const isSteady = (
   { now }: History, { metadata, spec }: Deployment, at_ms: number, fields: ReadonlyArray<keyof Deployment["spec"]>
@@ -68,12 +70,8 @@ export const isSteady = (
 export const wasPaused = ({ now }: History, { metadata }: Deployment, at_ms: number): boolean =>
   [...lately(now.deployments, metadata.uid, at_ms)].some((one) => one?.spec.paused === true)
 
-export const grows = (change: Committed<"replicasets">): boolean => change.type === "object.created"
-  ? change.object.spec.replicas > 0
-  : change.type === "object.updated" && change.object.spec.replicas > change.previous.spec.replicas
-
 /** The status counts that follow from the ReplicaSets, in the order in which they are checked. */
-export const figuresOf = (
+export const countsOf = (
   deployment: Deployment, sets: ReadonlyArray<ReplicaSet>
 ): Readonly<Record<string, number>> => {
   const of = (count: (set: ReplicaSet) => number | undefined): number => sum(sets.map((set) => count(set) ?? 0))
@@ -82,7 +80,7 @@ export const figuresOf = (
     replicas: of(({ status }) => status.replicas), readyReplicas: of(({ status }) => status.readyReplicas),
     availableReplicas: available,
     unavailableReplicas: Math.max(0, of(({ spec }) => spec.replicas) - available),
-    updatedReplicas: newest(deployment, sets)?.status.replicas ?? 0,
+    updatedReplicas: newSetOf(deployment, sets)?.status.replicas ?? 0,
     terminatingReplicas: of(({ status }) => status.terminatingReplicas)
   }
 }

@@ -8,14 +8,16 @@ import type { Deployment } from "#model/objects/deployment.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { createdAt_ms } from "#model/objects/time.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
-import { WriteOrigins } from "#properties/controller/staleness.ts"
-import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
-import { deploymentOf, isOf, isRolling, isSteady, noteOf, sum } from "#properties/controllers/deployment/sets.ts"
+import { staleSync } from "#properties/controller/staleness.ts"
+import { ScaledBy, scaledByAnother } from "#properties/controllers/deployment/scaled-by.ts"
+import {
+  annotationOf, deploymentOf, isOf, isRolling, isSteady, specChanged, sum
+} from "#properties/controllers/deployment/sets.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
-const sizeOf = (set: ReplicaSet): number | undefined => noteOf(set, "desired-replicas")
-const limitOf = (set: ReplicaSet): number => sizeOf(set) === 0 ? 0 : noteOf(set, "max-replicas") ?? 0
+const sizeOf = (set: ReplicaSet): number | undefined => annotationOf(set, "desired-replicas")
+const limitOf = (set: ReplicaSet): number => sizeOf(set) === 0 ? 0 : annotationOf(set, "max-replicas") ?? 0
 
 interface Share {
   readonly set: ReplicaSet
@@ -23,7 +25,7 @@ interface Share {
   readonly was: ReplicaSet
   /** Since when it had had the spec.replicas in `was`. */
   readonly since_ms: number
-  readonly toldAt_ms: number
+  readonly updatedAt_ms: number
 }
 /** Largest first. Ties go to the newer ReplicaSet when scaling up, and to the older when scaling down. */
 const byTurn = (change: number) => (a: Share, b: Share): number => {
@@ -43,14 +45,14 @@ const wrongShare = (
   const all = sets.flatMap((set): ReadonlyArray<Share> => {
     const versions = now.replicasets.versions(set.metadata.uid)
     const place = versions.findLastIndex(({ object }) => object !== undefined && sizeOf(object) !== sizeOf(set))
-    const [before, told] = [versions[place], versions[place + 1]]
+    const [before, update] = [versions[place], versions[place + 1]]
     const was = before?.object
-    if (was === undefined || told === undefined || told.revision < since) return []
+    if (was === undefined || update === undefined || update.revision < since) return []
     const other = versions.findLastIndex(({ object }, i) => i < place && object?.spec.replicas !== was.spec.replicas)
     return was.spec.replicas === 0 || limitOf(was) === 0 ? []
-      : [{ set, was, since_ms: versions[other + 1]!.at_ms, toldAt_ms: told.at_ms }]
+      : [{ set, was, since_ms: versions[other + 1]!.at_ms, updatedAt_ms: update.at_ms }]
   })
-  const began_ms = Math.min(...all.map(({ toldAt_ms }) => toldAt_ms))
+  const began_ms = Math.min(...all.map(({ updatedAt_ms }) => updatedAt_ms))
   if (all.length < sets.length || all.some(({ since_ms }) => began_ms - since_ms <= lag_ms)) return undefined
   const change = limitOf(sets[0]!) - sum(all.map(({ was }) => was.spec.replicas))
   const turns = all.toSorted(byTurn(change))
@@ -72,7 +74,7 @@ const wrongShare = (
  * The first ReplicaSet absorbs the others' excess, but cannot go below zero. An adopted ReplicaSet has no size
  * annotations and thus no share of its own.
  */
-const hasGivenUpAll = (
+const hasEmptiedOne = (
   { now }: History, { metadata: { uid } }: Deployment, size: number | undefined
 ): boolean => now.replicasets.by("owner", uid).some((set) => set.spec.replicas === 0 && sizeOf(set) === size)
 
@@ -80,11 +82,10 @@ const hasGivenUpAll = (
  * Once the last ReplicaSet is annotated with the new size, together they request replicas plus maxSurge. If the new
  * ReplicaSet is saturated, the others are simply scaled to zero.
  */
-export const sharesItsSize = (history: History) => {
-  const eyes = history.part(WriteOrigins)
+export const scalesProportionally = (history: History) => {
   const scaledBy = history.part(ScaledBy)
   /** The ReplicaSets that were scaled by a controller whose caches may have been too stale. */
-  const vague = new Set<string>()
+  const uncertain = new Set<string>()
   return (line: Line): Said => {
     const change = committed(line, "replicasets")
     if (change?.type !== "object.updated" || change.previous.spec.replicas === 0) return undefined
@@ -92,24 +93,25 @@ export const sharesItsSize = (history: History) => {
     const [size, sizeBefore] = [sizeOf(object), sizeOf(previous)]
     const deployment = deploymentOf(history, object)
     if (size === sizeBefore || deployment === undefined) return undefined
-    const isClear = eyes.areClear(line, deployment.metadata.uid)
-    if (isClear) vague.delete(line.entity)
-    else vague.add(line.entity)
-    const isJudged = isClear && sizeBefore !== undefined && isRolling(deployment) && scaledBy.controllers(object)
-    if (!isJudged) return undefined
+    const stale = staleSync(history, line, deployment.metadata.uid)
+    if (stale === undefined) uncertain.delete(line.entity)
+    else uncertain.add(line.entity)
+    if (sizeBefore === undefined || !isRolling(deployment)) return undefined
     const others = history.now.replicasets.by("owner", deployment.metadata.uid)
       .filter(({ metadata, spec }) => metadata.uid !== line.entity && spec.replicas > 0)
     const isSaturated = others.some((set) =>
       isOf(deployment, set) && sizeOf(set) === size && set.spec.replicas === size)
-    if (others.length === 0 || isSaturated || others.some((set) => sizeOf(set) !== size)
-      || !isSteady(history, deployment, line.at_ms, ["strategy", "template"])) return undefined
+    if (others.length === 0 || isSaturated || others.some((set) => sizeOf(set) !== size)) return undefined
+    if (stale !== undefined) return stale
+    if (!scaledBy.controllers(object)) return scaledByAnother
+    if (!isSteady(history, deployment, line.at_ms, ["strategy", "template"])) return specChanged
     const all = [...others, object]
     const asked = sum(all.map(({ spec }) => spec.replicas))
     const limit = limitOf(object)
-    if (asked > limit && hasGivenUpAll(history, deployment, size)) return undefined
+    if (asked > limit && hasEmptiedOne(history, deployment, size)) return undefined
     if (asked !== limit) {
       return `${deployment.metadata.name} has ${size} replicas; its ReplicaSets request ${asked}, expected ${limit}`
     }
-    return all.some(({ metadata }) => vague.has(metadata.uid)) ? kept : wrongShare(history, deployment, all) ?? kept
+    return all.some(({ metadata }) => uncertain.has(metadata.uid)) ? kept : wrongShare(history, deployment, all) ?? kept
   }
 }

@@ -7,7 +7,7 @@ import { maxUnavailableOf } from "#model/controllers/deployment.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { scaled } from "#model/objects/int-or-string.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { isRolling, newest, noteOf, sum } from "#properties/controllers/deployment/sets.ts"
+import { isRolling, newSetOf, annotationOf, sum } from "#properties/controllers/deployment/sets.ts"
 
 type Sets = ReadonlyArray<ReplicaSet>
 /** By uid. A ReplicaSet without an entry is unchanged. Several sizes are written in order within one sync. */
@@ -22,7 +22,7 @@ const age = ({ metadata }: ReplicaSet): string => `${metadata.creationTimestamp}
 export const byAge = (a: ReplicaSet, b: ReplicaSet): number => age(a) < age(b) ? -1 : 1
 
 /** The size that the new ReplicaSet may grow to from `has` replicas, which is 0 at creation. */
-export const roomFor = (deployment: Deployment, sets: Sets, has: number): number => {
+export const scaleUpLimit = (deployment: Deployment, sets: Sets, has: number): number => {
   const wanted = wantedBy(deployment)
   if (!isRolling(deployment)) return wanted
   const free = wanted + surgeOf(deployment) - asked(sets)
@@ -38,7 +38,7 @@ const shared = (deployment: Deployment, active: Sets): Sizes => {
     b.spec.replicas - a.spec.replicas || (change > 0 ? byAge(b, a) : byAge(a, b)))
   let moved = 0
   const sizes = turns.map((set): number => {
-    const before = noteOf(set, "max-replicas") || (deployment.status.replicas ?? 0)
+    const before = annotationOf(set, "max-replicas") || (deployment.status.replicas ?? 0)
     const part = wanted === 0 ? -set.spec.replicas
       : before === 0 ? 0 : Math.round(set.spec.replicas * most / before) - set.spec.replicas
     const left = change - moved
@@ -58,14 +58,14 @@ const rescaled = (deployment: Deployment, sets: Sets, current: ReplicaSet | unde
     const only = active[0] ?? current ?? sets.toSorted(byAge).at(-1)
     return new Map(only === undefined ? [] : [[only.metadata.uid, [wanted]]])
   }
-  const isWhole = current !== undefined && current.spec.replicas === wanted
-    && noteOf(current, "desired-replicas") === wanted && current.status.availableReplicas === wanted
-  if (isWhole) return new Map(active.filter((set) => set !== current).map(({ metadata }) => [metadata.uid, [0]]))
+  const isSaturated = current !== undefined && current.spec.replicas === wanted
+    && annotationOf(current, "desired-replicas") === wanted && current.status.availableReplicas === wanted
+  if (isSaturated) return new Map(active.filter((set) => set !== current).map(({ metadata }) => [metadata.uid, [0]]))
   return isRolling(deployment) ? shared(deployment, active) : new Map()
 }
 
 /** Scales down oldest first, each by at most `may` and all together by at most `most`. */
-const lessened = (sets: Sets, most: number, may: (set: ReplicaSet) => number): Sets => {
+const reduced = (sets: Sets, most: number, may: (set: ReplicaSet) => number): Sets => {
   let left = Math.max(0, most)
   return sets.toSorted(byAge).map((set) => {
     const less = Math.max(0, Math.min(left, may(set)))
@@ -77,34 +77,34 @@ const lessened = (sets: Sets, most: number, may: (set: ReplicaSet) => number): S
  * Removes unhealthy replicas first, then those that minimum availability does not need. The first step fails, and ends
  * both, if it reaches a ReplicaSet with more available pods than replicas while it may still remove some.
  */
-const givenUp = (deployment: Deployment, old: Sets, current: ReplicaSet): Sizes => {
+const scaledDown = (deployment: Deployment, old: Sets, current: ReplicaSet): Sizes => {
   const least = wantedBy(deployment) - maxUnavailableOf(deployment)
   const missing = current.spec.replicas - (current.status.availableReplicas ?? 0)
   const spare = asked([...old, current]) - least - missing
   if (spare <= 0) return new Map()
   const unhealthy = ({ spec, status }: ReplicaSet): number => spec.replicas - (status.availableReplicas ?? 0)
   const stale = old.toSorted(byAge).find((set) => unhealthy(set) < 0)
-  const well = lessened(old, spare, (set) => stale === undefined || byAge(set, stale) < 0 ? unhealthy(set) : 0)
+  const well = reduced(old, spare, (set) => stale === undefined || byAge(set, stale) < 0 ? unhealthy(set) : 0)
   const hasFailed = stale !== undefined && asked(old) - asked(well) < spare
-  const needed = lessened(well, hasFailed ? 0 : available([...well, current]) - least, ({ spec }) => spec.replicas)
+  const needed = reduced(well, hasFailed ? 0 : available([...well, current]) - least, ({ spec }) => spec.replicas)
   return new Map(well.map(({ metadata: { uid }, spec }, i) => [uid, [spec.replicas, needed[i]!.spec.replicas]]))
 }
 
 /** No rollout proceeds while the Deployment is paused or an active ReplicaSet has a different desired-replicas. */
-export const isHeld = (deployment: Deployment, sets: Sets): boolean => {
+export const isOnlyScaled = (deployment: Deployment, sets: Sets): boolean => {
   const wanted = wantedBy(deployment)
   return deployment.spec.paused === true
-    || sets.some((set) => set.spec.replicas > 0 && (noteOf(set, "desired-replicas") ?? wanted) !== wanted)
+    || sets.some((set) => set.spec.replicas > 0 && (annotationOf(set, "desired-replicas") ?? wanted) !== wanted)
 }
 
 export const sizesOf = (deployment: Deployment, sets: Sets): Sizes => {
   const wanted = wantedBy(deployment)
-  const current = newest(deployment, sets)
-  if (isHeld(deployment, sets)) return rescaled(deployment, sets, current)
+  const current = newSetOf(deployment, sets)
+  if (isOnlyScaled(deployment, sets)) return rescaled(deployment, sets, current)
   const old = sets.filter((set) => set !== current && set.spec.replicas > 0)
   if (!isRolling(deployment) && old.length > 0) return new Map(old.map(({ metadata }) => [metadata.uid, [0]]))
   if (current === undefined) return new Map()
   const { replicas } = current.spec
-  const size = replicas > wanted ? wanted : roomFor(deployment, sets, replicas)
-  return size !== replicas ? new Map([[current.metadata.uid, [size]]]) : givenUp(deployment, old, current)
+  const size = replicas > wanted ? wanted : scaleUpLimit(deployment, sets, replicas)
+  return size !== replicas ? new Map([[current.metadata.uid, [size]]]) : scaledDown(deployment, old, current)
 }

@@ -14,11 +14,13 @@ import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import {
-  isNoted, unscaled, type View, wrongChange, wrongCreation, wrongRemoval
+  isAnnotated, unscaled, type View, wrongChange, wrongCreation, wrongRemoval
 } from "#properties/controllers/deployment/set-writes.ts"
-import { mayBeLate, measures, nextRefused, nextTold, timeOf } from "#properties/controllers/deployment/next-status.ts"
+import {
+  hasDeadline, mayBeLate, nextStatus, statusAfterFailure, timeOf
+} from "#properties/controllers/deployment/next-status.ts"
 import type { History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { always, kept, ours, type Said } from "#properties/property.ts"
 
 interface Open {
   /** The Deployment at the start of the sync. Proportional scaling uses its status. */
@@ -27,36 +29,38 @@ interface Open {
   /** The revision of the ReplicaSet cache. */
   readonly setsAt: number
   made: ReplicaSet | undefined
-  hasNoted: boolean
+  hasAnnotated: boolean
   /** By uid: the spec.replicas that the sync wrote. */
   readonly scaled: Map<string, number>
   /** The reason that creating the ReplicaSet failed. */
-  refusal: string | undefined
+  rejection: string | undefined
 }
 type Wrote = Extract<EventOf<"sync">, { readonly type: "sync.wrote" }>
 type Failed = Extract<EventOf<"sync">, { readonly type: "sync.failed" }>
 
-const opened = (history: History, uid: string, deploymentsAt: number, setsAt: number): Open | undefined => {
-  const deployment = history.at(deploymentsAt).deployments.get(uid)
+const opened = (history: History, actor: string, uid: string): Open | undefined => {
+  const deployment = history.view(actor, "deployments").get(uid)
+  const setsAt = history.informers.revision(actor, "replicasets")
   if (deployment === undefined) return undefined
   const sets = history.at(setsAt).replicasets.by("owner", uid)
     .filter((set) => isSelected(deployment.spec.selector, set))
-  return { seen: deployment, view: { deployment, sets }, setsAt, made: undefined, hasNoted: false, scaled: new Map(),
-    refusal: undefined }
+  return { seen: deployment, view: { deployment, sets }, setsAt, made: undefined, hasAnnotated: false,
+    scaled: new Map(), rejection: undefined }
 }
 
-const isTold = (deployment: Deployment, told: Pick<Deployment, "metadata" | "status">): boolean =>
-  equal(told.status, deployment.status) && equal(told.metadata.annotations ?? {}, deployment.metadata.annotations ?? {})
+const isWritten = (deployment: Deployment, update: Pick<Deployment, "metadata" | "status">): boolean =>
+  equal(update.status, deployment.status)
+    && equal(update.metadata.annotations ?? {}, deployment.metadata.annotations ?? {})
 
 const wrongStatus = (open: Open, after: Deployment): string | undefined => {
-  const { refusal, view: { deployment: before, sets } } = open
+  const { rejection, view: { deployment: before, sets } } = open
   if (after.metadata.resourceVersion === before.metadata.resourceVersion) return "wrote an unchanged status"
   const time = timeOf(before, after)
-  const lawful = refusal !== undefined ? [nextRefused(before, refusal, after, time)]
-    : [false, ...mayBeLate(before, time) ? [true] : []].map((isLate) => nextTold(open.view, open, time, isLate))
+  const lawful = rejection !== undefined ? [statusAfterFailure(before, rejection, after, time)]
+    : [false, ...mayBeLate(before, time) ? [true] : []].map((isLate) => nextStatus(open.view, open, time, isLate))
   open.view = { deployment: after, sets }
   open.made = undefined
-  return lawful.some((one) => isTold(after, one)) ? undefined
+  return lawful.some((one) => isWritten(after, one)) ? undefined
     : `wrote status ${JSON.stringify(after.status)}, expected ${JSON.stringify(lawful.map(({ status }) => status))}`
 }
 
@@ -77,7 +81,7 @@ const wrongSet = (history: History, open: Open, { revision = 0, uid, verb }: Wro
     if (controllerOf(after)?.uid === deployment.metadata.uid) open.view = { deployment, sets: [...sets, before] }
     return undefined
   }
-  if (before.spec.replicas === after.spec.replicas) open.hasNoted = true
+  if (before.spec.replicas === after.spec.replicas) open.hasAnnotated = true
   else open.scaled.set(uid, after.spec.replicas)
   return wrongChange(open.view, before, after)
 }
@@ -94,7 +98,7 @@ const wrote = (history: History, open: Open, event: Wrote): Said => {
 }
 
 /** Before any fault, the controller sends only valid requests for existing objects, and never conflicts with itself. */
-const wrongRefusal = (
+const wrongRejection = (
   history: History, open: Open, { reason, resource, uid = "", verb }: Failed
 ): string | undefined => {
   const { metadata } = open.view.deployment
@@ -109,60 +113,57 @@ const wrongRefusal = (
 }
 
 /** A colliding ReplicaSet belongs to another owner. The Deployment's own collide only once in 2^32 hashes. */
-const isInTheWay = (history: History, { setsAt, view: { deployment: { metadata } } }: Open): boolean =>
+const mayCollide = (history: History, { setsAt, view: { deployment: { metadata } } }: Open): boolean =>
   [history.now, history.at(setsAt)].some(({ replicasets }) => replicasets.by("namespace", metadata.namespace)
     .some((set) => set.metadata.name.startsWith(`${metadata.name}-`) && controllerOf(set)?.uid !== metadata.uid))
 
 /** The controller reports why the creation failed. If the ReplicaSet exists and is its own, it carries on with it. */
-const refused = (history: History, open: Open, event: Wrote): Said => {
+const afterRejection = (history: History, open: Open, event: Wrote): Said => {
   const after = history.now.deployments.written(event.uid, event.revision ?? 0)?.object
   const { metadata: { name }, status: { collisionCount } } = open.view.deployment
-  if (open.refusal !== "AlreadyExists") return wrote(history, open, event)
+  if (open.rejection !== "AlreadyExists") return wrote(history, open, event)
   if (after === undefined || after.status.collisionCount === collisionCount) return undefined
-  return history.calm.isUntouched && !isInTheWay(history, open) ? `${name} counted a collision that did not occur`
+  return history.calm.isUntouched && !mayCollide(history, open) ? `${name} counted a collision that did not occur`
     : wrote(history, open, event)
 }
 
 /** A failed creation must be reported, unless it was a name collision or the namespace is terminating. */
-const silent = ({ refusal, view: { deployment } }: Open): string | undefined => {
+const unreportedFailure = ({ rejection, view: { deployment } }: Open): string | undefined => {
   const reason = deployment.status.conditions?.find(({ type }) => type === "Progressing")?.reason
-  return refusal === undefined || refusal === "AlreadyExists" || refusal === "NamespaceTerminating"
-    || !measures(deployment) || reason === "ReplicaSetCreateError" ? undefined
-    : `failed to create its ReplicaSet (${refusal}) but did not report ReplicaSetCreateError`
+  return rejection === undefined || rejection === "AlreadyExists" || rejection === "NamespaceTerminating"
+    || !hasDeadline(deployment) || reason === "ReplicaSetCreateError" ? undefined
+    : `failed to create its ReplicaSet (${rejection}) but did not report ReplicaSetCreateError`
 }
 
-const unsaid = (open: Open): string | undefined => {
-  const { hasNoted, refusal, scaled, seen, view: { deployment, sets } } = open
-  if (refusal !== undefined) return undefined
-  if (!hasNoted && !isNoted(open.view)) return "did not annotate its new ReplicaSet"
+const omitted = (open: Open): string | undefined => {
+  const { hasAnnotated, rejection, scaled, seen, view: { deployment, sets } } = open
+  if (rejection !== undefined) return undefined
+  if (!hasAnnotated && !isAnnotated(open.view)) return "did not annotate its new ReplicaSet"
   const unlike = unscaled({ deployment: seen, sets }, scaled)
   if (unlike !== undefined) return `should have scaled ${unlike.metadata.name} but did not`
-  const left = nextTold(open.view, open, timeOf(deployment, deployment), false)
-  return isTold(deployment, left) ? undefined
+  const left = nextStatus(open.view, open, timeOf(deployment, deployment), false)
+  return isWritten(deployment, left) ? undefined
     : `ended its sync with status ${JSON.stringify(deployment.status)}, expected ${JSON.stringify(left.status)}`
 }
 
-export const heardBySight = ["sync.", "reflector.listed", "reflector.reported", "process.crashed", "process.stopped"]
-
-export const writesByItsSight = (history: History) => {
-  const shown = new ByActor<number>()
+const monitor = (history: History) => {
   const syncs = new ByActor<Open>()
   const ofSync = ({ actor, entity, event }: Line, open: Open): Said => {
     switch (event.type) {
       case "sync.failed": {
-        if (event.verb === "create") open.refusal = event.reason
+        if (event.verb === "create") open.rejection = event.reason
         else if (event.verb !== "delete" || event.reason !== "NotFound") syncs.take(actor, entity)
-        const wrong = wrongRefusal(history, open, event)
+        const wrong = wrongRejection(history, open, event)
         return wrong === undefined ? undefined : `${open.view.deployment.metadata.name} ${wrong}`
       }
       case "sync.wrote": {
-        if (open.refusal === undefined) return wrote(history, open, event)
+        if (open.rejection === undefined) return wrote(history, open, event)
         syncs.take(actor, entity)
-        return refused(history, open, event)
+        return afterRejection(history, open, event)
       }
       case "sync.ended": {
         syncs.take(actor, entity)
-        const wrong = event.outcome === "failed" ? silent(open) : unsaid(open)
+        const wrong = event.outcome === "failed" ? unreportedFailure(open) : omitted(open)
         return wrong === undefined ? undefined : `${open.view.deployment.metadata.name} ${wrong}`
       }
       default:
@@ -171,21 +172,15 @@ export const writesByItsSight = (history: History) => {
   }
   return (line: Line): Said => {
     const { actor, entity, event } = line
-    switch (event.type) {
-      case "process.crashed":
-      case "process.stopped":
-        for (const all of [shown, syncs]) all.forget(event.process)
-        return undefined
-      case "reflector.listed":
-      case "reflector.reported":
-        if (entity === "deployments" || entity === "replicasets") shown.set(actor, entity, event.resourceVersion)
-        return undefined
-    }
+    if (event.type === "process.crashed" || event.type === "process.stopped") syncs.forget(event.process)
     if (keyIn("deployment", entity) === undefined) return undefined
-    const open = event.type !== "sync.began" ? syncs.get(actor, entity)
-      : opened(history, event.uid, shown.get(actor, "deployments") ?? 0, shown.get(actor, "replicasets") ?? 0)
+    const open = event.type !== "sync.began" ? syncs.get(actor, entity) : opened(history, actor, event.uid)
     if (open === undefined) return undefined
     if (event.type === "sync.began") syncs.set(actor, entity, open)
     return ofSync(line, open)
   }
 }
+
+export const writesMatchCache = ours(always("deployment.writes-match-cache",
+  "every write of the Deployment controller is justified by its informer caches", [82], monitor,
+  ["sync.", "process.crashed", "process.stopped"]))

@@ -14,7 +14,9 @@ import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import { type Dependent, holds, Owned, ownersOf, type Thing } from "#properties/controllers/garbage-collector/graph.ts"
+import {
+  type AnyObject, type Dependent, hasFinalizer, OwnerGraph, ownersOf
+} from "#properties/controllers/garbage-collector/graph.ts"
 import type { Version } from "#properties/history/kept.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
@@ -24,7 +26,7 @@ const orphanings = "garbage_collector_attempt_to_orphan"
 const ends = ["process.crashed", "process.stopped"]
 
 /** The object with that uid, of any kind. */
-const find = ({ now }: History, uid: string): Thing | undefined => {
+const find = ({ now }: History, uid: string): AnyObject | undefined => {
   for (const resource of resources) {
     const object = now[resource].known(uid)
     if (object !== undefined) return object
@@ -33,37 +35,38 @@ const find = ({ now }: History, uid: string): Thing | undefined => {
 }
 
 /** The object at that revision, or undefined if it did not exist. */
-const asOf = (history: History, uid: string, revision: number): Thing | undefined => {
+const asOf = (history: History, uid: string, revision: number): AnyObject | undefined => {
   const resource = resources.find((one) => history.now[one].known(uid) !== undefined)
   return resource === undefined ? undefined : history.at(revision)[resource].get(uid)
 }
-const blocks = (object: Thing): boolean => ownersOf(object).some((owner) => owner.blockOwnerDeletion === true)
-const names = (object: Thing, { uid }: OwnerReference): boolean => ownersOf(object).some((owner) => owner.uid === uid)
+const blocks = (object: AnyObject): boolean => ownersOf(object).some((owner) => owner.blockOwnerDeletion === true)
+const names = (object: AnyObject, { uid }: OwnerReference): boolean =>
+  ownersOf(object).some((owner) => owner.uid === uid)
 
 /** True if the object has or ever had that finalizer. */
-const hasHeld = ({ now }: History, uid: string, finalizer: string): boolean => resources.some((resource) =>
-  (now[resource].versions(uid) as ReadonlyArray<Version<Thing>>).some(({ object }) =>
-    object !== undefined && holds(object, finalizer)))
+const everHadFinalizer = ({ now }: History, uid: string, finalizer: string): boolean => resources.some((resource) =>
+  (now[resource].versions(uid) as ReadonlyArray<Version<AnyObject>>).some(({ object }) =>
+    object !== undefined && hasFinalizer(object, finalizer)))
 
 /**
  * The collector deletes an object only if every owner is deleted or waiting for it. An owner that was once in
  * foreground deletion counts as deleted.
  */
-export const collectsWhatNobodyOwns = (history: History): (line: Line) => Said => {
-  const owned = new Owned(history)
+export const respectsLiveOwners = (history: History): (line: Line) => Said => {
+  const graph = new OwnerGraph(history)
   /** For each sync: its object, and the owners that kept the object when the sync began. */
   const keepers = new ByActor<{
-    readonly object: Thing; readonly owners: ReadonlyArray<OwnerReference>; readonly isInACircle: boolean
+    readonly object: AnyObject; readonly owners: ReadonlyArray<OwnerReference>; readonly isInCycle: boolean
   }>()
   /** True if one of the object's dependents is itself in foreground deletion. */
-  const isInACircle = (uid: string): boolean =>
-    owned.of(uid).some(({ object }) => isGoing(object) && holds(object, foregroundFinalizer))
+  const isInCycle = (uid: string): boolean =>
+    graph.of(uid).some(({ object }) => isGoing(object) && hasFinalizer(object, foregroundFinalizer))
   return (line) => {
     const { actor, entity, event } = line
-    owned.hear(line)
+    graph.hear(line)
     if (event.type === "process.crashed" || event.type === "process.stopped") keepers.forget(event.process)
     if (event.type === "garbage.deleted") {
-      return event.policy !== "Foreground" || hasHeld(history, entity, foregroundFinalizer) ? undefined
+      return event.policy !== "Foreground" || everHadFinalizer(history, entity, foregroundFinalizer) ? undefined
         : `${actor} reported a Foreground deletion of ${find(history, entity)?.metadata.name} that it did not request`
     }
     const uid = keyIn(deletions, entity)
@@ -72,32 +75,33 @@ export const collectsWhatNobodyOwns = (history: History): (line: Line) => Said =
       const object = find(history, uid)
       if (object === undefined) return `${actor} synced ${uid}, which never existed`
       const owners = ownersOf(object).filter((owner) => {
-        const standing = owned.standing(owner, object)
-        return standing === "unknown" || (standing === "staying" && !hasHeld(history, owner.uid, foregroundFinalizer))
+        const state = graph.stateOf(owner, object)
+        return state === "unknown"
+          || (state === "staying" && !everHadFinalizer(history, owner.uid, foregroundFinalizer))
       })
-      keepers.set(actor, entity, { object, owners, isInACircle: isInACircle(uid) })
+      keepers.set(actor, entity, { object, owners, isInCycle: isInCycle(uid) })
       return undefined
     }
-    const kept_ = keepers.get(actor, entity)
-    if (event.type !== "sync.wrote" || kept_ === undefined || event.uid !== uid) return undefined
-    const { metadata: { name } } = kept_.object
+    const sync = keepers.get(actor, entity)
+    if (event.type !== "sync.wrote" || sync === undefined || event.uid !== uid) return undefined
+    const { metadata: { name } } = sync.object
     if (event.verb === "delete") {
-      return kept_.owners.length === 0 ? kept : `${actor} deleted ${name}, which ${kept_.owners[0]!.name} owns`
+      return sync.owners.length === 0 ? kept : `${actor} deleted ${name}, which ${sync.owners[0]!.name} owns`
     }
     // Consider only the collector's own write, not concurrent ones by a user or for an orphaning owner.
     const { revision } = event
-    const before = (revision === undefined ? undefined : asOf(history, uid, revision - 1)) ?? kept_.object
+    const before = (revision === undefined ? undefined : asOf(history, uid, revision - 1)) ?? sync.object
     const after = revision === undefined ? find(history, uid)! : asOf(history, uid, revision) ?? before
-    const isUnblocked = blocks(before) && !blocks(after) && kept_.owners.length === 0
-    if (isUnblocked && history.calm.isUntouched && !kept_.isInACircle && !isInACircle(uid)) {
+    const isUnblocked = blocks(before) && !blocks(after) && sync.owners.length === 0
+    if (isUnblocked && history.calm.isUntouched && !sync.isInCycle && !isInCycle(uid)) {
       return `${actor} cleared blockOwnerDeletion on ${name}, which is not in an ownership cycle`
     }
-    const lost = kept_.owners.find((owner) => names(before, owner) && !names(after, owner)
-      && !hasHeld(history, owner.uid, orphanFinalizer))
+    const lost = sync.owners.find((owner) => names(before, owner) && !names(after, owner)
+      && !everHadFinalizer(history, owner.uid, orphanFinalizer))
     return lost === undefined ? kept : `${actor} removed the live owner ${lost.name} from ${name}`
   }
 }
-export const heardByCollecting = ["run.started", "object.", "sync.began", "sync.wrote", "garbage.deleted", ...ends]
+export const collectionEvents = ["run.started", "object.", "sync.began", "sync.wrote", "garbage.deleted", ...ends]
 
 /** A finalizer removal, with the blocking dependents that the informers had observed when the sync began. */
 interface Release {
@@ -107,47 +111,42 @@ interface Release {
 }
 
 /** Returns another finalizer that the collector's write dropped, thereby removing the object, if there is one. */
-const takenFromOthers = (
+const droppedFinalizer = (
   { now }: History, uid: string, finalizer: string, revision: number | undefined
 ): string | undefined => {
   for (const resource of resources) {
-    const versions = now[resource].versions(uid) as ReadonlyArray<Version<Thing>>
+    const versions = now[resource].versions(uid) as ReadonlyArray<Version<AnyObject>>
     if (versions.at(-1)?.object !== undefined || versions.length === 0) continue
     const written = versions.find((version) => version.revision === revision)?.object
     // The object survived that write, so another client removed it.
-    if (written !== undefined && !holds(written, finalizer)) return undefined
+    if (written !== undefined && !hasFinalizer(written, finalizer)) return undefined
     return versions.at(-2)?.object?.metadata.finalizers?.find((one) => one !== finalizer)
   }
   return undefined
 }
 
 /** The collector removes its finalizer only when no dependent in its caches at the start of the sync blocks it. */
-export const letsGoInTime = (queue: "foreground" | "orphan") => (history: History): (line: Line) => Said => {
+export const releasesLast = (queue: "foreground" | "orphan") => (history: History): (line: Line) => Said => {
   const [name, finalizer] = queue === "foreground" ? [deletions, foregroundFinalizer] : [orphanings, orphanFinalizer]
-  const owned = new Owned(history)
-  const shown = new ByActor<number>()
+  const graph = new OwnerGraph(history)
   const releases = new ByActor<Release>()
-  const isInTheWay = (uid: string) => (owner: OwnerReference): boolean =>
+  const isBlocking = (uid: string) => (owner: OwnerReference): boolean =>
     owner.uid === uid && (queue === "orphan" || owner.blockOwnerDeletion === true)
   return (line) => {
     const { actor, entity, event } = line
-    owned.hear(line)
+    graph.hear(line)
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
-        for (const all of [shown, releases]) all.forget(event.process)
-        return undefined
-      case "reflector.listed":
-      case "reflector.reported":
-        shown.set(actor, entity, event.resourceVersion)
+        releases.forget(event.process)
         return undefined
       case "sync.began": {
         const uid = keyIn(name, entity)
         const owner = uid === undefined ? undefined : find(history, uid)
-        if (owner === undefined || !isGoing(owner) || !holds(owner, finalizer)) return undefined
-        const blocking = owned.of(uid!).filter(({ object, resource }) => {
-          const then = history.at(shown.get(actor, resource) ?? 0)[resource].get(object.metadata.uid)
-          return then !== undefined && ownersOf(then as Thing).some(isInTheWay(uid!))
+        if (owner === undefined || !isGoing(owner) || !hasFinalizer(owner, finalizer)) return undefined
+        const blocking = graph.of(uid!).filter(({ object, resource }) => {
+          const then = history.view(actor, resource).get(object.metadata.uid)
+          return then !== undefined && ownersOf(then as AnyObject).some(isBlocking(uid!))
         })
         releases.set(actor, entity, { finalizer, began_ms: line.at_ms, blocking })
         return undefined
@@ -159,16 +158,18 @@ export const letsGoInTime = (queue: "foreground" | "orphan") => (history: Histor
         const resource = resources.find((one) => history.now[one].get(uid!) !== undefined)
         // In a cycle the patch only unblocks other owners, and the finalizer stays. Without finalizers the object is
         // gone.
-        if (resource !== undefined && holds(history.now[resource].get(uid!) as Thing, finalizer)) return undefined
+        if (resource !== undefined && hasFinalizer(history.now[resource].get(uid!) as AnyObject, finalizer)) {
+          return undefined
+        }
         releases.take(actor, entity)
-        const holder = takenFromOthers(history, uid!, finalizer, event.revision)
+        const holder = droppedFinalizer(history, uid!, finalizer, event.revision)
         if (holder !== undefined) return `${actor} removed an object that still had the finalizer ${holder}`
         // The owner's controller may not have observed the deletion, and may restore a removed reference.
         const left = release.blocking.find(({ object, resource }) => {
-          const versions = history.now[resource].versions(object.metadata.uid) as ReadonlyArray<Version<Thing>>
+          const versions = history.now[resource].versions(object.metadata.uid) as ReadonlyArray<Version<AnyObject>>
           // Include the version at the start of the sync: removing an already removed reference writes nothing.
           return versions.filter((_, i) => (versions[i + 1]?.at_ms ?? Infinity) >= release.began_ms)
-            .every((version) => version.object !== undefined && ownersOf(version.object).some(isInTheWay(uid!)))
+            .every((version) => version.object !== undefined && ownersOf(version.object).some(isBlocking(uid!)))
         })
         return left === undefined ? kept
           : `${actor} finalized ${find(history, uid!)!.metadata.name} before its dependent ${left.object.metadata.name}`
@@ -178,16 +179,15 @@ export const letsGoInTime = (queue: "foreground" | "orphan") => (history: Histor
     }
   }
 }
-export const heardByLettingGo = ["run.started", "object.", "sync.began", "sync.wrote", "reflector.listed",
-  "reflector.reported", ...ends]
+export const releaseEvents = ["run.started", "object.", "sync.began", "sync.wrote", ...ends]
 
 /**
  * A finalizer removal is retried on conflict. It changes only the finalizer, so a concurrent write is no reason to give
  * up.
  * Source: pkg/controller/garbagecollector/operations.go removeFinalizer; client-go util/retry DefaultBackoff, v1.36.
  */
-export const triesAgain = (history: History): (line: Line) => Said => {
-  const releases = new ByActor<{ readonly key: string; tries: number; refusedAt_ms?: number }>()
+export const retriesOnConflict = (history: History): (line: Line) => Said => {
+  const releases = new ByActor<{ readonly key: string; tries: number; conflictAt_ms?: number }>()
   return ({ actor, at_ms, entity, event }) => {
     if (event.type === "process.crashed" || event.type === "process.stopped") releases.forget(event.process)
     else if (event.type === "garbageRelease.began") {
@@ -197,18 +197,18 @@ export const triesAgain = (history: History): (line: Line) => Said => {
       for (const [, release] of releases.of(actor)) if (release.key === event.key) release.tries++
     } else if (event.type === "sync.failed" && event.reason === "Conflict") {
       const release = releases.get(actor, keyIn(deletions, entity) ?? "")
-      if (release !== undefined) release.refusedAt_ms = at_ms
+      if (release !== undefined) release.conflictAt_ms = at_ms
     } else if (event.type === "garbageRelease.ended") {
       const release = releases.take(actor, entity)
       return release !== undefined && release.tries > 1 ? kept : undefined
     } else if (event.type === "garbageRelease.failed") {
       const release = releases.take(actor, entity)
       // Ignore the reported reason here: a retry waits first, so its read cannot fail in the same instant.
-      const isForConflict = event.reason === "Conflict" || release?.refusedAt_ms === at_ms
+      const isForConflict = event.reason === "Conflict" || release?.conflictAt_ms === at_ms
       if (!isForConflict || release === undefined || release.tries >= releaseTries_max) return undefined
       return `${actor} gave up on ${release.key} after ${release.tries} conflicts, expected ${releaseTries_max} tries`
     }
     return undefined
   }
 }
-export const heardByTrying = ["garbageRelease.", "request.sent", "sync.failed", ...ends]
+export const retryEvents = ["garbageRelease.", "request.sent", "sync.failed", ...ends]

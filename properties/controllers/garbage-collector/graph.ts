@@ -11,12 +11,13 @@ import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer } from "#model/objects/metadata-rules.ts"
 import { createdAt_ms, millisOf } from "#model/objects/time.ts"
 import { type AnyResource, anyResourceOf, type KeptResource, keptResources, kindOf } from "#model/observed.ts"
-import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { recentOutage } from "#properties/controller/staleness.ts"
 import { type History, isChange } from "#properties/history.ts"
+import { request_ms } from "#properties/history/bounds.ts"
 import type { Version } from "#properties/history/kept.ts"
 
 /** The fields of an object that ownership depends on. */
-export interface Thing {
+export interface AnyObject {
   readonly metadata: {
     readonly name: string
     readonly namespace?: string
@@ -33,49 +34,47 @@ export interface Thing {
  * staying: it exists. waiting: it is in foreground deletion. gone: it does not exist, or does not match the reference.
  * unknown: its kind is unknown, or the trace never mentions it.
  */
-export type Standing = "staying" | "waiting" | "gone" | "unknown"
+export type OwnerState = "staying" | "waiting" | "gone" | "unknown"
 
-export const holds = ({ metadata }: Thing, finalizer: string): boolean =>
+export const hasFinalizer = ({ metadata }: AnyObject, finalizer: string): boolean =>
   metadata.finalizers?.includes(finalizer) === true
-export const ownersOf = ({ metadata }: Thing): ReadonlyArray<OwnerReference> => metadata.ownerReferences ?? none
+export const ownersOf = ({ metadata }: AnyObject): ReadonlyArray<OwnerReference> => metadata.ownerReferences ?? none
 /** True if the dependent was created after the owner's deletion began, to the second. */
-const isStampedAfter = (dependent: Thing, { metadata }: Thing): boolean =>
+const isStampedAfter = (dependent: AnyObject, { metadata }: AnyObject): boolean =>
   metadata.deletionTimestamp !== undefined && createdAt_ms(dependent.metadata)
     >= millisOf(metadata.deletionTimestamp) - (metadata.deletionGracePeriodSeconds ?? 0) * 1000
 /** The collector may observe a dependent after the owner's deletion if it was created this shortly before. */
-const moment_ms = 1_000 // ASSUMED
+const skew_ms = request_ms
 const none: ReadonlyArray<never> = []
 const isSame = (a: ReadonlyArray<OwnerReference>, b: ReadonlyArray<OwnerReference>): boolean =>
   a.length === b.length && a.every(({ uid }, place) => uid === b[place]!.uid)
-const isKept = (resource: AnyResource | undefined): resource is KeptResource =>
+const isStored = (resource: AnyResource | undefined): resource is KeptResource =>
   resource !== undefined && (keptResources as ReadonlyArray<AnyResource>).includes(resource)
 
 export interface Dependent {
   readonly resource: KeptResource
-  readonly object: Thing
+  readonly object: AnyObject
 }
 
-export class Owned {
+export class OwnerGraph {
   readonly #history: History
-  readonly #eyes: WriteOrigins
   readonly #dependents = new Map<string, Dependent>()
   readonly #byOwner = new Map<string, Set<string>>()
   /** By uid: the last change to the object or to one of its dependents. */
   readonly #changed = new Map<string, Line>()
   /** True if the trace starts with an empty cluster, so that an owner that never appeared does not exist. */
-  #isWhole = false
+  #isComplete = false
 
   constructor(history: History) {
     this.#history = history
-    this.#eyes = history.part(WriteOrigins)
   }
 
   hear(line: Line): void {
     const { entity: uid, event } = line
-    if (event.type === "run.started") this.#isWhole = true
-    if (!isChange(event) || !isKept(event.resource as AnyResource)) return
+    if (event.type === "run.started") this.#isComplete = true
+    if (!isChange(event) || !isStored(event.resource as AnyResource)) return
     const before = this.#dependents.get(uid)
-    const object = event.object as unknown as Thing
+    const object = event.object as unknown as AnyObject
     const owners = event.type === "object.deleted" ? none : ownersOf(object)
     // Nearly all changes are to objects that neither have owners nor are terminating.
     if (before === undefined && owners.length === 0 && event.type === "object.updated" && !isGoing(object)) return
@@ -121,52 +120,52 @@ export class Owned {
    * of a watch outage. The collector processes it only at the owner's next sync, when another blocking dependent is
    * removed. Source: garbagecollector/graph_builder.go processGraphChanges, v1.36.
    */
-  isOverlooked({ apiVersion, kind, uid }: OwnerReference, object: Thing): boolean {
+  isOverlooked({ apiVersion, kind, uid }: OwnerReference, object: AnyObject): boolean {
     const resource = anyResourceOf(apiVersion, kind)
-    const owner = isKept(resource) ? this.#history.now[resource].get(uid) as Thing | undefined : undefined
-    if (!isKept(resource) || owner === undefined) return false
-    const waits = (this.#history.now[resource].versions(uid) as ReadonlyArray<Version<Thing>>)
+    const owner = isStored(resource) ? this.#history.now[resource].get(uid) as AnyObject | undefined : undefined
+    if (!isStored(resource) || owner === undefined) return false
+    const waits = (this.#history.now[resource].versions(uid) as ReadonlyArray<Version<AnyObject>>)
       .find((version) => version.object !== undefined && isGoing(version.object)
-        && holds(version.object, foregroundFinalizer))
-    const wasShownLate = waits !== undefined && !this.#eyes.areOpen(waits.at_ms)
-    if (!wasShownLate && !this.#cameAfter(object, resource, owner)) return false
+        && hasFinalizer(version.object, foregroundFinalizer))
+    const wasObservedLate = waits !== undefined && recentOutage(this.#history, waits.at_ms) !== undefined
+    if (!wasObservedLate && !this.#cameAfter(object, resource, owner)) return false
     return this.of(uid).some(({ object: other }) => other !== object && !this.#cameAfter(other, resource, owner)
       && ownersOf(other).some((one) => one.uid === uid && one.blockOwnerDeletion === true))
   }
 
   /**
-   * How long after that time the object may still be in backoff. Every sync failed while it had an owner of an unknown
+   * Until when the object may still be in backoff. Every sync failed while it had an owner of an unknown
    * kind, and removing that reference triggers no sync. The backoff began before the removal. Source:
    * garbagecollector.go attemptToDeleteWorker, v1.36.
    */
-  backOff_ms({ object, resource }: Dependent, since_ms: number): number {
-    const versions = this.#history.now[resource].versions(object.metadata.uid) as ReadonlyArray<Version<Thing>>
+  backOffUntil_ms({ object, resource }: Dependent, since_ms: number): number {
+    const versions = this.#history.now[resource].versions(object.metadata.uid) as ReadonlyArray<Version<AnyObject>>
     const last = versions.findLastIndex(({ object: was }) =>
-      was !== undefined && ownersOf(was).some((owner) => this.standing(owner, was) === "unknown"))
-    return last < 0 ? 0 : Math.max(0, (versions[last + 1]?.at_ms ?? since_ms) + queueBackoff_max_ms - since_ms)
+      was !== undefined && ownersOf(was).some((owner) => this.stateOf(owner, was) === "unknown"))
+    return last < 0 ? -Infinity : (versions[last + 1]?.at_ms ?? since_ms) + queueBackoff_max_ms
   }
 
   /** Timestamps may come from servers with different clocks, so use event times if the trace is complete. */
-  #cameAfter(object: Thing, resource: KeptResource, owner: Thing): boolean {
+  #cameAfter(object: AnyObject, resource: KeptResource, owner: AnyObject): boolean {
     const { now } = this.#history
     const made = now[this.#dependents.get(object.metadata.uid)?.resource ?? resource].first(object.metadata.uid)
-    const going = (now[resource].versions(owner.metadata.uid) as ReadonlyArray<Version<Thing>>)
+    const going = (now[resource].versions(owner.metadata.uid) as ReadonlyArray<Version<AnyObject>>)
       .find((version) => version.object !== undefined && isGoing(version.object))
-    return !this.#isWhole || made === undefined || going === undefined ? isStampedAfter(object, owner)
-      : made.at_ms >= going.at_ms - moment_ms
+    return !this.#isComplete || made === undefined || going === undefined ? isStampedAfter(object, owner)
+      : made.at_ms >= going.at_ms - skew_ms
   }
 
-  standing({ apiVersion, kind, name, uid }: OwnerReference, { metadata }: Thing): Standing {
+  stateOf({ apiVersion, kind, name, uid }: OwnerReference, { metadata }: AnyObject): OwnerState {
     const resource = anyResourceOf(apiVersion, kind)
-    if (!isKept(resource)) return "unknown"
+    if (!isStored(resource)) return "unknown"
     const isNamespaced = kindOf(resource)!.namespaced
     // The reference has no namespace, so the owner can never be resolved.
     if (isNamespaced && metadata.namespace === undefined) return "unknown"
     const view = this.#history.now[resource]
-    const owner = view.get(uid) as Thing | undefined
-    if (owner === undefined) return this.#isWhole || view.known(uid) !== undefined ? "gone" : "unknown"
+    const owner = view.get(uid) as AnyObject | undefined
+    if (owner === undefined) return this.#isComplete || view.known(uid) !== undefined ? "gone" : "unknown"
     const isMeant = owner.metadata.name === name
       && (!isNamespaced || owner.metadata.namespace === metadata.namespace)
-    return !isMeant ? "gone" : isGoing(owner) && holds(owner, foregroundFinalizer) ? "waiting" : "staying"
+    return !isMeant ? "gone" : isGoing(owner) && hasFinalizer(owner, foregroundFinalizer) ? "waiting" : "staying"
   }
 }

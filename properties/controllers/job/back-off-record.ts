@@ -14,11 +14,11 @@ import { createdAt_ms, millisOf } from "#model/objects/time.ts"
 import { ByActor } from "#properties/by-actor.ts"
 
 /** The terminated pods that have not been listed yet. */
-export interface News {
+export interface NewlyFinished {
   readonly succeeded: ReadonlyArray<Pod>
   readonly failed: ReadonlyArray<Pod>
   /** True if all of them change the Job's status. */
-  readonly areTold: boolean
+  readonly areReported: boolean
 }
 interface Failures {
   readonly count: number
@@ -36,9 +36,9 @@ const lastEnd_ms = (containers: ReadonlyArray<ContainerStatus>): number | undefi
 /** When the pod finished: by its containers (sidecars last), else by when it became unready, else by its deletion. */
 export const endOf_ms = ({ metadata, spec, status }: Pod): number => {
   const { conditions = [], containerStatuses = [], initContainerStatuses = [] } = status
-  const beside = initContainerStatuses.filter(({ name }) =>
+  const sidecars = initContainerStatuses.filter(({ name }) =>
     spec.initContainers?.some((one) => one.name === name && one.restartPolicy === "Always") === true)
-  const end_ms = beside.length === 0 ? lastEnd_ms(containerStatuses) : lastEnd_ms(beside)
+  const end_ms = sidecars.length === 0 ? lastEnd_ms(containerStatuses) : lastEnd_ms(sidecars)
   if (end_ms !== undefined) return Math.max(end_ms, lastEnd_ms(containerStatuses) ?? -Infinity)
   const unready = conditions.find(({ status, type }) => type === "Ready" && status === "False")?.lastTransitionTime
   const { deletionGracePeriodSeconds = 0, deletionTimestamp } = metadata
@@ -50,48 +50,48 @@ export const endOf_ms = ({ metadata, spec, status }: Pod): number => {
 export const backOffAfter_ms = (failures: number): number =>
   failures === 0 ? 0 : Math.min(podBackOff_ms_max, podBackOff_ms * 2 ** (failures - 1))
 
-const after = (before: Memory, { failed, succeeded }: News): Memory => {
-  const good_ms = Math.max(-Infinity, ...succeeded.map(endOf_ms))
-  const bad_ms = failed.map(endOf_ms).filter((at_ms) => at_ms > good_ms)
+const after = (before: Memory, { failed, succeeded }: NewlyFinished): Memory => {
+  const success_ms = Math.max(-Infinity, ...succeeded.map(endOf_ms))
+  const failures_ms = failed.map(endOf_ms).filter((at_ms) => at_ms > success_ms)
   const since = succeeded.length > 0 ? none : before
-  return since === undefined || bad_ms.length === 0 ? since
-    : { count: since.count + bad_ms.length, last_ms: Math.max(...bad_ms) }
+  return since === undefined || failures_ms.length === 0 ? since
+    : { count: since.count + failures_ms.length, last_ms: Math.max(...failures_ms) }
 }
 
-interface Look {
+interface Sync {
   readonly memory: Memory
-  readonly areTold: boolean
+  readonly areReported: boolean
   isPlanned: boolean
 }
 
-export class Remembered {
+export class BackOffRecords {
   /** By actor and Job. */
   readonly #known = new ByActor<{ readonly memory: Memory }>()
   /** By actor and key. */
-  readonly #looks = new ByActor<Look>()
+  readonly #syncs = new ByActor<Sync>()
 
-  began({ actor, entity }: Line, job: string, news: News): void {
+  began({ actor, entity }: Line, job: string, finished: NewlyFinished): void {
     const before = this.#known.get(actor, job)
-    const memory = after(before === undefined ? none : before.memory, news)
-    this.#looks.set(actor, entity, { memory, areTold: news.areTold, isPlanned: false })
+    const memory = after(before === undefined ? none : before.memory, finished)
+    this.#syncs.set(actor, entity, { memory, areReported: finished.areReported, isPlanned: false })
   }
   line({ actor, entity, event }: Line): void {
     if (event.type === "process.crashed" || event.type === "process.stopped") {
-      for (const all of [this.#known, this.#looks]) all.forget(event.process)
+      for (const all of [this.#known, this.#syncs]) all.forget(event.process)
     }
-    if (event.type === "sync.began" || event.type === "sync.ended") this.#looks.take(actor, entity)
-    const look = this.#looks.get(actor, entity)
-    if (event.type === "sync.planned" && look !== undefined) look.isPlanned = true
+    if (event.type === "sync.began" || event.type === "sync.ended") this.#syncs.take(actor, entity)
+    const sync = this.#syncs.get(actor, entity)
+    if (event.type === "sync.planned" && sync !== undefined) sync.isPlanned = true
     if (event.type !== "sync.wrote" || !entity.startsWith("job:")) return
     // A write before the plan is an adoption or a release.
-    if (look?.isPlanned === false) this.#looks.take(actor, entity)
+    if (sync?.isPlanned === false) this.#syncs.take(actor, entity)
     else if (event.resource === "jobs" && event.subresource === "status") {
-      this.#known.set(actor, event.uid, { memory: look?.areTold === true ? look.memory : undefined })
+      this.#known.set(actor, event.uid, { memory: sync?.areReported === true ? sync.memory : undefined })
     }
   }
   /** The backoff that remains at that time in the current sync; undefined if it is unknown. */
   left_ms({ actor, entity }: Line, now_ms: number): number | undefined {
-    const memory = this.#looks.get(actor, entity)?.memory
+    const memory = this.#syncs.get(actor, entity)?.memory
     if (memory === undefined) return undefined
     return memory.last_ms + backOffAfter_ms(memory.count) - now_ms
   }

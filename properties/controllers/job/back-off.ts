@@ -7,18 +7,21 @@
  * Source: kubernetes.io, "Jobs", section "Pod backoff failure policy"; pkg/controller/job/backoff_utils.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
-import { epoch_ms } from "#model/limits.ts"
-import { podBackOff_ms } from "#model/limits/controllers/job.ts"
+import { keyOf } from "#model/kinds.ts"
+import { epoch_ms, requestTimeout_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { staleSync } from "#properties/controller/staleness.ts"
+import { backOffAfter_ms } from "#properties/controllers/job/back-off-record.ts"
 import { jobOf, uncountedOf } from "#properties/controllers/job/fields.ts"
+import { clockSkew } from "#properties/exemptions.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { always, kept, needing, type Said } from "#properties/property.ts"
 
-/** The leader has observed everything within this period, unless the leader changed. */
-const remembered_ms = 50_000
-const stamps_ms = 1_000 // Whole seconds.
+/** The current leader has observed the failures in this period, or `staleSync` reports the leader change. */
+const remembered_ms = requestTimeout_ms - sync_ms
+const timestamps_ms = 1_000 // Whole seconds.
 
 /**
  * When the pod finished, in simulated time; undefined if a container may still be running. A deleted pod counts as
@@ -31,11 +34,10 @@ const endOf_ms = ({ metadata, status: { containerStatuses = [] } }: Pod): number
     : Math.max(...ends.map((end) => millisOf(end!))) - epoch_ms
 }
 
-export const waitsAfterFailures = (history: History) => {
-  const eyes = history.part(WriteOrigins)
+const monitor = (history: History) => {
   /** By Job: the pods that the controller is known to have listed as failed, and the latest batch of them. */
   const listed = new Map<string, { readonly all: Set<string>; last: ReadonlyArray<string> }>()
-  const learn = (job: string, fresh: ReadonlyArray<string>): void => {
+  const record = (job: string, fresh: ReadonlyArray<string>): void => {
     const failures = listed.get(job) ?? { all: new Set(), last: [] }
     for (const uid of fresh) failures.all.add(uid)
     failures.last = fresh
@@ -43,15 +45,15 @@ export const waitsAfterFailures = (history: History) => {
   }
   const known = new Set<string>()
   /** By Job: the pods listed last. The controller counts them for backoff only if that write gets a response. */
-  const unheard = new Map<string, { readonly revision: number; readonly fresh: ReadonlyArray<string> }>()
+  const unconfirmed = new Map<string, { readonly revision: number; readonly fresh: ReadonlyArray<string> }>()
   /** False for recordings, which do not show the responses that controllers receive. */
-  let areHeard = false
+  let hasResponses = false
   return (line: Line): Said => {
     const { at_ms, entity, event } = line
     if (event.type === "sync.wrote") {
-      areHeard = true
-      const last = event.resource === "jobs" ? unheard.get(event.uid) : undefined
-      if (last !== undefined && last.revision === event.revision) learn(event.uid, last.fresh)
+      hasResponses = true
+      const last = event.resource === "jobs" ? unconfirmed.get(event.uid) : undefined
+      if (last !== undefined && last.revision === event.revision) record(event.uid, last.fresh)
       return undefined
     }
     const written = committed(line, "jobs")
@@ -59,15 +61,14 @@ export const waitsAfterFailures = (history: History) => {
       const fresh = uncountedOf(written.object, "failed").filter((uid) => !known.has(uid))
       if (fresh.length === 0) return undefined
       for (const uid of fresh) known.add(uid)
-      if (areHeard) unheard.set(entity, { revision: written.revision, fresh })
-      else learn(entity, fresh)
+      if (hasResponses) unconfirmed.set(entity, { revision: written.revision, fresh })
+      else record(entity, fresh)
       return undefined
     }
     const change = committed(line, "pods")
     const job = change?.type === "object.created" ? jobOf(history, change.object) : undefined
     const failures = job === undefined ? undefined : listed.get(job.metadata.uid)
-    if (job === undefined || failures === undefined || job.spec.backoffLimitPerIndex !== undefined
-      || !history.calm.doClocksAgree || !eyes.areClear(line, job.metadata.uid)) return undefined
+    if (job === undefined || failures === undefined || job.spec.backoffLimitPerIndex !== undefined) return undefined
     const pods = history.now.pods.by("owner", job.metadata.uid)
     const ends = pods.filter(({ metadata, status }) => status.phase === "Failed" && failures.all.has(metadata.uid))
       .map((pod) => endOf_ms(pod) ?? -Infinity).filter((end_ms) => at_ms - end_ms < remembered_ms)
@@ -77,7 +78,12 @@ export const waitsAfterFailures = (history: History) => {
     if (ends.length === 0 || hasSucceeded) return undefined
     const last = pods.filter(({ metadata }) => failures.last.includes(metadata.uid)).map(endOf_ms)
     const waited_ms = at_ms - Math.max(...last.map((end_ms) => end_ms ?? -Infinity))
-    return waited_ms + stamps_ms >= podBackOff_ms * 2 ** (ends.length - 1) ? kept
-      : `${change!.object.metadata.name} was created in backoff, ${waited_ms} ms after failure ${ends.length}`
+    return waited_ms + timestamps_ms >= backOffAfter_ms(ends.length) ? kept : !history.calm.doClocksAgree ? clockSkew
+      : staleSync(history, line, job.metadata.uid) ?? `Pod ${keyOf(change!.object)} was created ${waited_ms} ms after `
+        + `failure ${ends.length} of its Job, expected a backoff of ${backOffAfter_ms(ends.length)} ms`
   }
 }
+
+export const backOffRespected = needing(["jobs", "pods", "leases", "times"], always("job.backoff-respected",
+  "after a pod failure the Job controller waits for the backoff before it creates more pods", [], monitor,
+  ["pods.created", "jobs.", "sync.wrote"]))

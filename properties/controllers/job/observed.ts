@@ -7,37 +7,33 @@ import { isIndexed } from "#model/controllers/job/laws.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isOver } from "#model/pod/phase.ts"
-import type { News } from "#properties/controllers/job/back-off-record.ts"
-import { indexesIn, indexOf, isTracked, uncountedOf } from "#properties/controllers/job/fields.ts"
+import type { NewlyFinished } from "#properties/controllers/job/back-off-record.ts"
+import { indexesIn, indexOf, isInRange, isTracked, uncountedOf } from "#properties/controllers/job/fields.ts"
 import { ruleOf } from "#properties/controllers/job/outcome.ts"
 
 /** True if a pod is replaced only once it has terminated, not when it begins terminating. */
-export const waitsForEnds = ({ spec }: Job): boolean =>
+export const replacesOnlyFailed = ({ spec }: Job): boolean =>
   spec.podReplacementPolicy === "Failed" || spec.podFailurePolicy !== undefined
 export const hasFailed = (job: Job, pod: Pod): boolean =>
-  pod.status.phase === "Failed" || (!waitsForEnds(job) && isGoing(pod) && !isOver(pod))
+  pod.status.phase === "Failed" || (!replacesOnlyFailed(job) && isGoing(pod) && !isOver(pod))
 
-/** An Indexed Job's completions may have been lowered. An index that is out of range no longer counts at all. */
-export const isAskedFor = (job: Job, pod: Pod): boolean =>
-  !isIndexed(job) || (indexOf(pod) ?? Infinity) < (job.spec.completions ?? 0)
-
-export interface Sight {
+export interface Observed {
   readonly job: Job
   readonly pods: ReadonlyArray<Pod>
   readonly active: ReadonlyArray<Pod>
   /** Includes the pods that the status does not count yet. */
   readonly succeeded: number
   readonly failed: number
-  readonly news: News
+  readonly finished: NewlyFinished
 }
-export const sightOf = (job: Job, pods: ReadonlyArray<Pod>): Sight => {
+export const observe = (job: Job, pods: ReadonlyArray<Pod>): Observed => {
   const { status } = job
   const isNew = (pod: Pod, as: "failed" | "succeeded"): boolean =>
     isTracked(pod) && !uncountedOf(job, as).includes(pod.metadata.uid)
   const good = pods.filter((pod) => pod.status.phase === "Succeeded")
-  const failed = pods.filter((pod) => hasFailed(job, pod) && isNew(pod, "failed") && isAskedFor(job, pod))
+  const failed = pods.filter((pod) => hasFailed(job, pod) && isNew(pod, "failed") && isInRange(job, pod))
   const bad = failed.filter((pod) => ruleOf(job, pod)?.action !== "Ignore")
-  const fresh = good.filter((pod) => isNew(pod, "succeeded") && isAskedFor(job, pod))
+  const fresh = good.filter((pod) => isNew(pod, "succeeded") && isInRange(job, pod))
   const completed = new Set([...indexesIn(status.completedIndexes), ...good.filter(isTracked).map(indexOf)]
     .filter((index) => index !== undefined && index < (job.spec.completions ?? 0)))
   return {
@@ -45,8 +41,8 @@ export const sightOf = (job: Job, pods: ReadonlyArray<Pod>): Sight => {
     succeeded: isIndexed(job) ? completed.size : (status.succeeded ?? 0) + uncountedOf(job, "succeeded").length
       + good.filter((pod) => isNew(pod, "succeeded")).length,
     failed: (status.failed ?? 0) + uncountedOf(job, "failed").length + bad.length,
-    news: {
-      succeeded: fresh, failed, areTold: bad.length === failed.length && fresh.every((pod) =>
+    finished: {
+      succeeded: fresh, failed, areReported: bad.length === failed.length && fresh.every((pod) =>
         isNew(pod, "failed") && !indexesIn(status.completedIndexes).includes(indexOf(pod) ?? NaN))
     }
   }

@@ -2,26 +2,27 @@
  * A Job succeeds or fails only for a true reason, and soon after one exists. A status write is conditional on the
  * resourceVersion, so the counts and spec are those that the decision used. No pod loses its finalizer before the
  * decision is written.
- *
- * Exemptions: more pods terminate at once than a status can list, or the Job has another manager.
  * Source: pkg/controller/job/job_controller.go syncJob, pastBackoffLimitOnFailure, pastActiveDeadline;
  * pod_failure_policy.go matchPodFailurePolicy; success_policy.go matchSuccessPolicy, v1.36.
  */
-import { conditionOf, isTrue } from "#model/api-server/status-laws.ts"
+import { isGoing } from "#model/api-server/life.ts"
+import { conditionOf } from "#model/api-server/status-laws.ts"
 import { keyOf } from "#model/kinds.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { uncounted_max } from "#model/limits/controllers/job.ts"
-import type { Line } from "#model/events.ts"
 import type { Job } from "#model/objects/job.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { equal } from "#model/objects/equality.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { latePods } from "#properties/controller/recent.ts"
-import { Waiting } from "#properties/controller/waiting.ts"
-import { indexesIn, indexOf, isForeign, isTracked, uncountedOf } from "#properties/controllers/job/fields.ts"
+import { unsatisfiedExpectations, Waits } from "#properties/controller/waiting.ts"
+import {
+  indexesIn, indexOf, isDecided, isExternallyManaged, isTracked, retriedSync_ms, uncountedOf
+} from "#properties/controllers/job/fields.ts"
+import { clockSkew } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
-import { kept, type LeadsTo, type Obligation, type Said } from "#properties/property.ts"
+import { always, leadsTo, type Property } from "#properties/property.ts"
 
 type Rule = NonNullable<Job["spec"]["podFailurePolicy"]>["rules"][number]
 
@@ -95,7 +96,7 @@ export const deadline_ms = ({ spec, status }: Job): number =>
   spec.activeDeadlineSeconds === undefined || spec.suspend === true || status.startTime === undefined ? Infinity
     : millisOf(status.startTime) + spec.activeDeadlineSeconds * 1_000
 
-const holds: Readonly<Record<string, (job: Job, pods: ReadonlyArray<Pod>, at_ms: number) => boolean>> = {
+const criteria: Readonly<Record<string, (job: Job, pods: ReadonlyArray<Pod>, at_ms: number) => boolean>> = {
   BackoffLimitExceeded: isOverLimit,
   DeadlineExceeded: (job, _, at_ms) => at_ms >= deadline_ms(job),
   PodFailurePolicy: (job, pods) => pods.some((pod) => ruleOf(job, pod)?.action === "FailJob"),
@@ -107,7 +108,7 @@ const holds: Readonly<Record<string, (job: Job, pods: ReadonlyArray<Pod>, at_ms:
 
 const pod = "[-a-z0-9.]+/[-a-z0-9.]+"
 /** Kubernetes' message for each reason. */
-const words: Readonly<Record<string, RegExp>> = {
+const messages: Readonly<Record<string, RegExp>> = {
   BackoffLimitExceeded: /^Job has reached the specified backoff limit$/,
   DeadlineExceeded: /^Job was active longer than specified deadline$/,
   PodFailurePolicy: new RegExp(`^(Container [-a-z0-9]+ for pod ${pod} failed with exit code [1-9]\\d*|`
@@ -118,129 +119,101 @@ const words: Readonly<Record<string, RegExp>> = {
   CompletionsReached: /^Reached expected number of succeeded pods$/
 }
 
-const decisions = ["FailureTarget", "SuccessCriteriaMet"] as const
-/** True once the outcome is known. The controller still has to terminate and count the pods. */
-export const isDecided = ({ status }: Job): boolean => decisions.some((type) => isTrue(status.conditions, type))
+const decisions: ReadonlyArray<string> = ["FailureTarget", "SuccessCriteriaMet"]
 
-export const endsForAReason = (history: History) => (line: Line): Said => {
-  const change = committed(line, "jobs")
-  if (change?.type !== "object.updated" || isForeign(change.object) || isDecided(change.previous)
-    || !isDecided(change.object)) return undefined
-  const { object } = change
-  const listed = uncountedOf(object, "failed").length + uncountedOf(object, "succeeded").length
-  if (listed >= uncounted_max) return undefined
-  const { lastTransitionTime, message = "", reason = "", type } = object.status.conditions!.find((one) =>
-    one.status === "True" && decisions.some((decision) => decision === one.type))!
-  const decided_ms = lastTransitionTime ? millisOf(lastTransitionTime) : line.at_ms + epoch_ms
-  // The deciding pod may have been deleted without the controller having observed that yet.
-  const isTrueNow = [...latePods(history, change.revision, line.at_ms)].some((revision) => ownValue(holds, reason)?.(
-    object, history.at(revision).pods.by("owner", line.entity), decided_ms) === true)
-  return isTrueNow && words[reason]!.test(message) ? kept
-    : `${object.metadata.name} has an unjustified ${type} condition, reason "${reason}" (${message}); `
-      + `${object.status.succeeded ?? 0} have succeeded and ${object.status.failed ?? 0} failed`
-}
+const justified = always({
+  id: "job.outcome-justified", says: "a Job succeeds or fails only for a reason that is true",
+  invariants: [90], each: "jobs.updated", needs: ["pods", "times"],
+  while: (job, { previous }) => isDecided(job) && !isDecided(previous) && !isExternallyManaged(job),
+  unless: [{ name: "uncounted-pods-limit",
+    when: (job) => uncountedOf(job, "failed").length + uncountedOf(job, "succeeded").length >= uncounted_max }],
+  check: (job, { at_ms, entity, history, line }) => {
+    const { conditions, failed = 0, succeeded = 0 } = job.status
+    const { lastTransitionTime, message = "", reason = "", type } =
+      conditions!.find((one) => one.status === "True" && decisions.includes(one.type))!
+    const decided_ms = lastTransitionTime ? millisOf(lastTransitionTime) : at_ms + epoch_ms
+    // The deciding pod may have been deleted without the controller having observed that yet.
+    const wasTrue = [...latePods(history, committed(line, "jobs")!.revision, at_ms)].some((revision) =>
+      ownValue(criteria, reason)?.(job, history.at(revision).pods.by("owner", entity), decided_ms) === true)
+    return (wasTrue && messages[reason]!.test(message)) || `has an unjustified ${type} condition, reason "${reason}" `
+      + `(${message}); ${succeeded} have succeeded and ${failed} failed`
+  }
+})
 
-const pauses: Readonly<Record<string, string>> =
+const suspensions: Readonly<Record<string, string>> =
   { True: "JobSuspended: Job suspended", False: "JobResumed: Job resumed" }
 const types: ReadonlySet<string> = new Set(["Suspended", ...decisions, "Complete", "Failed"])
-/** Conditions use Kubernetes' wording, and the final condition repeats the interim one's reason and message. */
-export const staysWithIt = (line: Line): Said => {
-  const change = committed(line, "jobs")
-  if (change?.type !== "object.updated" || isForeign(change.object)) return undefined
-  const { metadata: { name }, status: { conditions = [] } } = change.object
-  const odd = conditions.find(({ type }) => !types.has(type))
-  if (odd !== undefined) return `${name} has the unknown condition "${odd.type}"`
-  const pause = conditions.find(({ type }) => type === "Suspended")
-  if (pause !== undefined && `${pause.reason}: ${pause.message}` !== ownValue(pauses, pause.status)) {
-    return `${name} has Suspended=${pause.status} with the unexpected reason ${pause.reason} (${pause.message})`
-  }
-  const before = conditionOf(change.previous.status.conditions, "Suspended")?.status
-  if (pause?.status === "False" && before !== "False") {
-    if (before === undefined) return `${name} reports JobResumed but was never suspended`
-    const { startTime } = change.object.status
-    // Allows for two clock readings, each truncated to seconds.
-    if (startTime === undefined
-      || Math.abs(millisOf(startTime) - millisOf(pause.lastTransitionTime ?? startTime)) > 1_000) {
-      return `${name} was resumed at ${pause.lastTransitionTime}, but its startTime is ${startTime}`
-    }
-  }
-  const last = conditions.find(({ status, type }) => status === "True" && (type === "Complete" || type === "Failed"))
-  if (last === undefined || conditionOf(change.previous.status.conditions, last.type) !== undefined) return undefined
-  const decision = last.type === "Failed" ? "FailureTarget" : "SuccessCriteriaMet"
-  const first = conditions.find(({ type }) => type === decision)
-  return first?.reason === last.reason && first?.message === last.message ? kept
-    : `${name} is ${last.type} for ${last.reason} (${last.message}), expected ${first?.reason} (${first?.message})`
-}
 
-/**
- * The status write whose counts decide the outcome also sets the condition, unless some pods could not be deleted or
- * the expectations are unsatisfied.
- */
-export const decidesAtOnce = ({ now }: History) => {
-  const waiting = new Waiting("job")
-  return (line: Line): Said => {
-    waiting.line(line)
-    const change = committed(line, "jobs")
-    if (change?.type !== "object.updated") return undefined
-    const key = keyOf(change.object)
-    return waiting.isWaiting(key) || waiting.waitedAtLook(key) ? undefined : decided(change, now)
-  }
-}
-const decided = (
-  { object, previous }: { readonly object: Job; readonly previous: Job }, now: History["now"]
-): Said => {
-  if (isForeign(object) || isDecided(object) || equal(object.status, previous.status)
-    || (object.status.active ?? 0) > 0) return undefined
-  const { name } = object.metadata
-  if (hasFailedTooOften(object)) return `${name} has exceeded its failure limit but lacks FailureTarget`
-  if (meetsPolicy(object)) return `${name} meets its successPolicy but lacks SuccessCriteriaMet`
-  const before = uncountedOf(previous, "failed")
-  const failed = uncountedOf(object, "failed").filter((uid) => !before.includes(uid))
-  // If the kubelet was unreachable, container statuses may arrive after the pod has failed.
-  const isFinal = (uid: string): boolean => now.pods.versions(uid)
-    .every((one) => one.object?.status.phase !== "Failed" || ruleOf(object, one.object)?.action === "FailJob")
-  const last = failed.find((uid) => now.pods.known(uid)?.status.phase === "Failed" && isFinal(uid))
-  return last === undefined ? failed.length > 0 ? kept : undefined
-    : `${now.pods.known(last)!.metadata.name} matched a FailJob rule, but ${name} lacks FailureTarget`
-}
-
-/** Allows for a sync, its status write and a retry. */
-const decides_ms = 90_000 // ASSUMED: MaxJobApiBackOff, and a new leader
-
-/** The simulated time from which the Job's own status calls for a decision; undefined if it does not. */
-const dueSince_ms = (job: Job, at_ms: number): number | undefined => {
-  const { metadata, spec, status } = job
-  if (metadata.deletionTimestamp !== undefined || isForeign(job) || isDecided(job)) return undefined
-  const isDue = hasFailedTooOften(job) || meetsPolicy(job) || (spec.completions !== undefined
-    && status.startTime !== undefined && (status.succeeded ?? 0) >= spec.completions)
-  const until_ms = deadline_ms(job) - epoch_ms
-  return isDue ? at_ms : until_ms === Infinity ? undefined : until_ms
-}
-/** A Job that meets a success or failure criterion eventually reports it. */
-export const isSoonDecided: LeadsTo["make"] = (history) => {
-  const waiting = new Waiting("job")
-  const open = new Map<string, Obligation>()
-  return {
-    line: (line) => {
-      const { at_ms, entity, seq } = line
-      waiting.line(line)
-      const change = committed(line, "jobs")
-      if (change === undefined) return 0
-      const since_ms = change.type === "object.deleted" ? undefined : dueSince_ms(change.object, at_ms)
-      const before = open.get(entity)
-      if (since_ms === undefined) return void open.delete(entity)
-      if (before !== undefined && before.since_ms <= since_ms) return 0
-      const { name, namespace } = change.object.metadata
-      open.set(entity, { entity: `job ${namespace}/${name}`, since_ms,
-        // No event marks a deadline.
-        ...since_ms === at_ms ? { seq } : {}, within_ms: decides_ms })
-      return before === undefined ? 1 : 0
-    },
-    open: function*() {
-      if (!history.calm.doClocksAgree) return
-      for (const owed of open.values()) {
-        yield { ...owed, within_ms: owed.within_ms + waiting.longer_ms(owed.entity.slice("job ".length)) }
+const conditionsAgree = always({
+  id: "job.final-condition-matches-interim",
+  says: "a Job's conditions have Kubernetes' wording, and its final condition repeats the interim condition's reason",
+  invariants: [90], each: "jobs.updated",
+  while: (job, { previous }) => !isExternallyManaged(job) && !equal(job.status.conditions, previous.status.conditions),
+  check: ({ status: { conditions = [], startTime } }, { previous }) => {
+    const odd = conditions.find(({ type }) => !types.has(type))
+    if (odd !== undefined) return `has the unknown condition "${odd.type}"`
+    const suspended = conditions.find(({ type }) => type === "Suspended")
+    if (suspended !== undefined) {
+      const { lastTransitionTime, message, reason, status } = suspended
+      if (`${reason}: ${message}` !== ownValue(suspensions, status)) {
+        return `has Suspended=${status} with the unexpected reason ${reason} (${message})`
+      }
+      const before = conditionOf(previous.status.conditions, "Suspended")?.status
+      if (status === "False" && before === undefined) return "reports JobResumed but was never suspended"
+      // Allows for two clock readings, each truncated to seconds.
+      if (status === "False" && before !== "False" && (startTime === undefined
+        || Math.abs(millisOf(startTime) - millisOf(lastTransitionTime ?? startTime)) > 1_000)) {
+        return `was resumed at ${lastTransitionTime}, but its startTime is ${startTime}`
       }
     }
+    const last = conditions.find(({ status, type }) => status === "True" && (type === "Complete" || type === "Failed"))
+    if (last === undefined || conditionOf(previous.status.conditions, last.type) !== undefined) return true
+    const first = conditions.find(({ type }) => type === (last.type === "Failed" ? decisions[0] : decisions[1]))
+    return (first?.reason === last.reason && first?.message === last.message)
+      || `is ${last.type} for ${last.reason} (${last.message}), expected ${first?.reason} (${first?.message})`
   }
+})
+
+/** The condition that the counts in an undecided Job's status call for. */
+const missingCondition = (job: Job, previous: Job, { pods }: History["now"]): string | undefined => {
+  if (hasFailedTooOften(job)) return "has exceeded its failure limit but lacks FailureTarget"
+  if (meetsPolicy(job)) return "meets its successPolicy but lacks SuccessCriteriaMet"
+  // If the kubelet was unreachable, container statuses may arrive after the pod has failed.
+  const failsJob = (uid: string): boolean => pods.known(uid)?.status.phase === "Failed" && pods.versions(uid)
+    .every(({ object }) => object?.status.phase !== "Failed" || ruleOf(job, object)?.action === "FailJob")
+  const pod = uncountedOf(job, "failed").find((uid) => !uncountedOf(previous, "failed").includes(uid) && failsJob(uid))
+  return pod && `lacks FailureTarget, although ${pods.known(pod)!.metadata.name} matched a FailJob rule`
 }
+
+/** A Job whose pods could not all be deleted still has active pods, and decides later. */
+const writtenWithCounts = always({
+  id: "job.outcome-written-with-counts",
+  says: "the status write whose counts decide a Job's outcome also sets the outcome's condition",
+  invariants: [90], each: "jobs.updated", needs: ["pods"], uses: [Waits],
+  while: (job, { previous }) => !isExternallyManaged(job) && !isDecided(job) && (job.status.active ?? 0) === 0
+    && !equal(job.status, previous.status),
+  check: (job, { history, now, previous }) => {
+    const [missing, waits, entity] = [missingCondition(job, previous, now), history.part(Waits), `job:${keyOf(job)}`]
+    return missing
+      && (waits.isWaiting(entity) || waits.wasLastSyncBlocked(entity) ? { name: "unsatisfied-expectations" } : missing)
+  }
+})
+
+/** True if the Job's own status calls for a decision now. */
+const isDue = (job: Job): boolean => hasFailedTooOften(job) || meetsPolicy(job)
+  || (job.status.startTime !== undefined && (job.status.succeeded ?? 0) >= (job.spec.completions ?? Infinity))
+
+const reported = leadsTo({
+  id: "job.outcome-reported", says: "a Job that meets a success or failure criterion eventually reports it",
+  invariants: [90], each: "jobs", uses: [Waits],
+  while: (job) => !isGoing(job) && !isExternallyManaged(job) && !isDecided(job)
+    && (isDue(job) || deadline_ms(job) < Infinity),
+  restarts: (job, previous) => isDue(job) !== isDue(previous) || deadline_ms(job) !== deadline_ms(previous),
+  from_ms: (job) => isDue(job) ? -Infinity : deadline_ms(job) - epoch_ms,
+  by: "controller-manager", reads: ["jobs", "pods"], within_ms: retriedSync_ms,
+  unless: [clockSkew, unsatisfiedExpectations("job")],
+  detail: (job) => `${isDue(job) ? "its counts decide its outcome" : "its deadline has passed"}, but it has neither `
+    + "FailureTarget nor SuccessCriteriaMet"
+})
+
+export const outcome: ReadonlyArray<Property> = [justified, conditionsAgree, writtenWithCounts, reported]

@@ -4,57 +4,51 @@
  * Source: pkg/controller/job/job_controller.go activePodsForRemoval, deleteJobPods; controller_utils.go ActivePods,
  * v1.36.
  */
+import { isSelected } from "#model/controller.ts"
 import { isIndexed } from "#model/controllers/job/laws.ts"
 import { alone, wrongVictim } from "#model/controllers/replica-set/ranking.ts"
-import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { lately } from "#properties/controller/recent.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import { Waiting } from "#properties/controller/waiting.ts"
-import { isTracked, jobOf } from "#properties/controllers/job/fields.ts"
-import { isDecided } from "#properties/controllers/job/outcome.ts"
-import type { History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { Waits } from "#properties/controller/waiting.ts"
+import { isDecided, isTracked, jobOf } from "#properties/controllers/job/fields.ts"
+import { clockSkew } from "#properties/exemptions.ts"
+import { always, type Always, kept, type Property } from "#properties/property.ts"
 
-const settles_ms = 1_000 // ASSUMED: the time for an informer to observe a change in a fault-free cluster
-
-export const givesUpTheLeast = ({ calm, now }: History) => ({ at_ms, entity, event }: Line): Said => {
-  if (event.type !== "sync.planned" || !entity.startsWith("job:") || event.deletes.length === 0
-    || !calm.isUntouched) return undefined
-  const job = now.jobs.named(entity.slice("job:".length))
-  if (job === undefined || isIndexed(job)) return undefined
-  const pods = now.pods.by("owner", job.metadata.uid).filter(isActive)
-  const areSteady = pods.every(({ metadata }) => [...lately(now.pods, metadata.uid, at_ms, settles_ms)].length === 1)
-  if (!areSteady || pods.length === event.deletes.length) return undefined
-  const wrong = wrongVictim(pods, new Set(event.deletes), epoch_ms + at_ms, alone)
-  return wrong === undefined ? kept : `${job.metadata.name} ${wrong}`
-}
+const order = always({
+  id: "job.scale-down-order", says: "a Job with too many pods deletes the least advanced pods first",
+  each: "sync.planned", recalls: ["sync.began"], needs: ["informers"],
+  while: ({ deletes }, { entity }) => deletes.length > 0 && keyIn("job", entity) !== undefined,
+  unless: [clockSkew],
+  check: ({ deletes }, { actor, at_ms, entity, history, last }) => {
+    const began = last("sync.began")
+    const job = began && history.view(actor, "jobs", began).get(began.event.uid)
+    if (job === undefined || isIndexed(job)) return { name: "ordered-by-index" }
+    const pods = history.view(actor, "pods", began).by("owner", job.metadata.uid)
+      .filter((pod) => isActive(pod) && isSelected(job.spec.selector ?? {}, pod))
+    const wrong = wrongVictim(pods, new Set(deletes), epoch_ms + at_ms, alone)
+    return wrong && `${wrong}, in a sync of ${entity}`
+  }
+})
 
 /**
  * While a Job is running, the controller removes a pod's finalizer before deleting it, or it would count as failed. A
  * Job that is finishing deletes all its pods, and reports its outcome only after every deletion was accepted and its
  * expectations are satisfied.
  */
-export const countsNoneItGaveUp = (history: History) => {
-  /** By actor and sync: a pod that was deleted with its finalizer. Other processes' syncs are separate. */
-  const held = new ByActor<Pod>()
-  /** The syncs in which a deletion failed. */
+const releasesBeforeDeleting: Always["make"] = (history) => {
+  const waits = history.part(Waits)
+  /** By actor and sync: a pod that was deleted with its finalizer, and whether a deletion failed. */
+  const tracked = new ByActor<Pod>()
   const failing = new ByActor<true>()
-  const waiting = new Waiting("job")
-  return (line: Line): Said => {
-    const { actor, entity, event } = line
-    waiting.line(line)
-    const key = keyIn("job", entity)
+  return ({ actor, entity, event }) => {
     // The garbage collector also deletes pods, when the Job is terminating.
-    if (key === undefined) return undefined
-    if (event.type === "sync.began") {
-      // A controller that stopped between the deletions and the status write may no longer find a reason to finish.
-      held.take(actor, key)
-      failing.take(actor, key)
-    } else if (event.type === "sync.failed" && event.verb === "delete") failing.set(actor, key, true)
+    if (keyIn("job", entity) === undefined) return undefined
+    // A controller that stopped between the deletions and the status write may no longer find a reason to finish.
+    if (event.type === "sync.began") for (const all of [tracked, failing]) all.take(actor, entity)
+    if (event.type === "sync.failed" && event.verb === "delete") failing.set(actor, entity, true)
     if (event.type !== "sync.wrote") return undefined
     const { now } = history
     if (event.verb === "delete" && event.resource === "pods") {
@@ -62,12 +56,20 @@ export const countsNoneItGaveUp = (history: History) => {
       if (pod === undefined || jobOf(history, pod) === undefined) return undefined
       if (!isTracked(pod)) return kept
       // A paused controller may get the response after its successor has counted the pod.
-      return void (now.pods.get(event.uid) === undefined || held.set(actor, key, pod))
+      return void (now.pods.get(event.uid) === undefined || tracked.set(actor, entity, pod))
     }
-    if (event.resource !== "jobs" || event.subresource !== "status") return undefined
-    const pod = held.take(actor, key)
-    const job = pod === undefined ? undefined : now.jobs.written(event.uid, event.revision!)?.object
-    return job === undefined || isDecided(job) || failing.get(actor, key) === true || waiting.waitedAtLook(key)
-      ? undefined : `${job.metadata.name} deleted ${pod!.metadata.name} with its finalizer, so it will count as failed`
+    const pod = event.resource === "jobs" && event.subresource === "status" ? tracked.take(actor, entity) : undefined
+    const job = pod && now.jobs.written(event.uid, event.revision!)?.object
+    if (job === undefined || isDecided(job)) return undefined
+    if (failing.get(actor, entity) === true) return { name: "deletion-failed" }
+    return waits.wasLastSyncBlocked(entity) ? { name: "unsatisfied-expectations" }
+      : `${job.metadata.name} deleted ${pod!.metadata.name} with its finalizer, so it will count as failed`
   }
 }
+
+export const scaleDown: ReadonlyArray<Property> = [
+  order,
+  always("job.deleted-pod-not-counted-failed",
+    "a pod that the controller deletes from a running Job is not counted as failed", [], releasesBeforeDeleting,
+    ["sync.began", "sync.failed", "sync.wrote"])
+]

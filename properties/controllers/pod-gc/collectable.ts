@@ -5,21 +5,22 @@
  */
 import type { Line } from "#model/events.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
-import { slowestClock } from "#model/limits/hardware.ts"
+import { requestTimeout_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
 import { committed, type History } from "#properties/history.ts"
+import { reported_ms, slow } from "#properties/history/bounds.ts"
 import { Course } from "#properties/history/course.ts"
 import type { Moment } from "#properties/history/kept.ts"
 
 /** The 40 s quarantine on a clock that runs a quarter too fast. */
-const absence_ms_min = 30_000 // ASSUMED
-/** A node may return after the live GET. The GET takes at most 60 s, and the pods are then deleted one by one. */
-const comeBack_ms = 180_000 // ASSUMED
+const absence_ms_min = quarantine_ms * 3 / 4 // ASSUMED
+/** A node may return after the live GET. The GET, a status patch and a deletion may each take until their timeout. */
+const race_ms = 3 * requestTimeout_ms
 /** A quarantine is never cancelled. The time from observing the node until the run that ends its last quarantine. */
-const lastQuarantine_ms = lag_ms + (quarantine_ms + podGcPeriod_ms) / slowestClock
+const lastQuarantine_ms = lag_ms + slow(quarantine_ms + podGcPeriod_ms)
 
 const isMarked = ({ status }: Pod): boolean => status.phase === "Failed" &&
   (status.conditions ?? []).some(({ reason, type }) => type === "DisruptionTarget" && reason === "DeletionByPodGC")
@@ -50,7 +51,7 @@ export class Marked {
 }
 
 /** Tracks the absent nodes that pods have referred to, whose quarantine may therefore have begun. */
-class Missed {
+export class MissingNodes {
   readonly hears = ["object.created", "object.updated", "object.deleted"] as const
   readonly #present = new Set<string>()
   /** By node name: the uids of its pods, and until when it was missing (Infinity if it still is). */
@@ -77,63 +78,24 @@ class Missed {
   }
 }
 
-const isUnderWay = /^(api-server|controller-manager|etcd)\//
+/** The length of that period, less the longest pause of a process that may have been handling a request. */
+const unpaused_ms = ({ able }: History, from_ms: number, to_ms: number): number =>
+  to_ms - from_ms - able.longestPause_ms(["api-server", "controller-manager", "etcd"], from_ms, to_ms)
 
-/** Tracks the pauses of the processes that may have been handling a collector's request. */
-class Stood {
-  readonly hears = ["process.paused", "process.resumed"] as const
-  readonly #since = new Map<string, number>()
-  readonly #times: Array<{ readonly from_ms: number; readonly until_ms: number }> = []
-
-  constructor(_moment: Moment) { /* queried only about past times */ }
-  hear({ at_ms, event }: Line): void {
-    if (event.type === "process.paused" && isUnderWay.test(event.process)) this.#since.set(event.process, at_ms)
-    if (event.type !== "process.resumed") return
-    const from_ms = this.#since.get(event.process)
-    if (from_ms !== undefined && this.#since.delete(event.process)) this.#times.push({ from_ms, until_ms: at_ms })
-  }
-  /** The length of that period, less the longest pause within it. */
-  leastBetween(from_ms: number, until_ms: number): number {
-    const stood = this.#times.filter((one) => one.until_ms <= until_ms)
-      .map((one) => one.until_ms - Math.max(from_ms, one.from_ms))
-    return until_ms - from_ms - Math.max(0, ...stood)
-  }
-}
-
-/** Tracks the stalls of the watches that may feed a collector's caches. */
-class Held {
-  readonly hears = ["fault.injected", "fault.ended"] as const
-  readonly #holds = new Map<number, { readonly resource?: string; readonly from_ms: number; until_ms: number }>()
-
-  constructor(_moment: Moment) { /* queried by time */ }
-  hear({ at_ms, event }: Line): void {
-    if ((event.type !== "fault.injected" && event.type !== "fault.ended") || event.fault.type !== "watch.hold") return
-    const { id, process } = event.fault
-    if (event.type === "fault.ended") {
-      const hold = this.#holds.get(id)
-      if (hold !== undefined) hold.until_ms = at_ms
-    } else if (/^(controller-manager|api-server)\//.test(process)) {
-      this.#holds.set(id, { ...event.fault, from_ms: at_ms, until_ms: Infinity })
-    }
-  }
-  /** Until when a change at that time may be hidden from the collector, which picks a deleted pod again in each run. */
-  hidesUntil(held: "nodes" | "pods", changed_ms: number): number {
-    return [...this.#holds.values()].reduce((hidden_ms, { from_ms, resource = held, until_ms }) =>
-      resource === held && from_ms <= hidden_ms + lag_ms ? Math.max(hidden_ms, until_ms) : hidden_ms, changed_ms)
-  }
-}
+/** Until when a change at that time may be hidden from the collector, which picks a deleted pod again in each pass. */
+const hiddenUntil_ms = ({ able }: History, resource: "nodes" | "pods", changed_ms: number): number =>
+  [...able.outages("controller-manager", [resource])].filter(({ from_ms, to_ms }) => to_ms - from_ms > lag_ms)
+    .toSorted((a, b) => a.from_ms - b.from_ms)
+    .reduce((until_ms, { from_ms, to_ms }) => from_ms <= until_ms + lag_ms ? Math.max(until_ms, to_ms) : until_ms,
+      changed_ms)
 
 export class Collectable {
   readonly #history: History
-  readonly #missed: Missed
-  readonly #stood: Stood
-  readonly #held: Held
+  readonly #missed: MissingNodes
 
   constructor(history: History) {
     this.#history = history
-    this.#missed = history.part(Missed)
-    this.#stood = history.part(Stood)
-    this.#held = history.part(Held)
+    this.#missed = history.part(MissingNodes)
   }
 
   /** Returns why the pod may not be collected, or undefined if it may. */
@@ -146,12 +108,12 @@ export class Collectable {
     }
     const present = nodes.named(nodeName)
     const since_ms = present === undefined ? Infinity : nodes.first(present.metadata.uid)?.at_ms ?? 0
-    if (present !== undefined && this.#stood.leastBetween(since_ms, at_ms) > comeBack_ms) {
+    if (present !== undefined && unpaused_ms(this.#history, since_ms, at_ms) > race_ms) {
       return `its node ${nodeName} exists`
     }
     const life = this.#lastLife(nodeName, at_ms)
     if (life === undefined || at_ms - life.gone_ms >= absence_ms_min) return undefined
-    return this.#wasMissedLately(life.made_ms, at_ms) ? undefined
+    return this.#wasMissedLately(life.created_ms, at_ms) ? undefined
       : `its node ${nodeName} was deleted only ${Math.round(at_ms - life.gone_ms)} ms ago`
   }
 
@@ -159,10 +121,12 @@ export class Collectable {
    * True if a quarantine may end now that began while a stalled watch hid the node's creation. Only the live GET finds
    * such a node, so if it is deleted just before the GET its pods are collected at once.
    */
-  #wasMissedLately(made_ms: number, at_ms: number): boolean {
-    const shown_ms = this.#held.hidesUntil("nodes", made_ms)
-    return shown_ms > made_ms && at_ms - made_ms >= absence_ms_min &&
-      this.#stood.leastBetween(Math.min(shown_ms, at_ms), at_ms) <= lastQuarantine_ms
+  #wasMissedLately(created_ms: number, at_ms: number): boolean {
+    const { calm } = this.#history
+    // An informer's reports do not reveal a shorter delay.
+    const observed_ms = Math.max(created_ms + reported_ms, hiddenUntil_ms(this.#history, "nodes", created_ms))
+    return !calm.isUntouched && !calm.wasWellFor(at_ms - created_ms, at_ms) && at_ms - created_ms >= absence_ms_min
+      && unpaused_ms(this.#history, Math.min(observed_ms, at_ms), at_ms) <= lastQuarantine_ms
   }
 
   /** Considers every pod that has or recently had the name, because the collector deletes by name alone. */
@@ -170,8 +134,8 @@ export class Collectable {
     let why = "no such pod existed recently"
     let until_ms = Infinity
     for (const { at_ms: since_ms, object } of this.#history.now.pods.history(name)) {
-      if (object === undefined) until_ms = this.#held.hidesUntil("pods", since_ms)
-      else if (this.#stood.leastBetween(until_ms, at_ms) > comeBack_ms) break
+      if (object === undefined) until_ms = hiddenUntil_ms(this.#history, "pods", since_ms)
+      else if (unpaused_ms(this.#history, until_ms, at_ms) > race_ms) break
       else {
         const reason = this.whyNot(object, at_ms)
         if (reason === undefined) return undefined
@@ -182,16 +146,16 @@ export class Collectable {
   }
 
   /** The creation and deletion times of the last Node with that name that the collector cannot have overlooked. */
-  #lastLife(name: string, now_ms: number): { readonly made_ms: number; readonly gone_ms: number } | undefined {
+  #lastLife(name: string, now_ms: number): { readonly created_ms: number; readonly gone_ms: number } | undefined {
     const { nodes } = this.#history.now
     let gone: { readonly at_ms: number; readonly seq: number } | undefined
     for (const { at_ms, object, seq } of nodes.history(name)) {
       if (object === undefined) gone = { at_ms, seq }
       else if (gone !== undefined) {
-        const made_ms = nodes.first(object.metadata.uid)?.at_ms ?? 0
+        const created_ms = nodes.first(object.metadata.uid)?.at_ms ?? 0
         const missed_ms = this.#missed.until_ms(name, gone.seq)
-        if (gone.at_ms - made_ms >= comeBack_ms || missed_ms === undefined
-          || isLongPast(this.#history, missed_ms, now_ms, lastQuarantine_ms)) return { made_ms, gone_ms: gone.at_ms }
+        if (gone.at_ms - created_ms >= race_ms || missed_ms === undefined
+          || isLongPast(this.#history, missed_ms, now_ms, lastQuarantine_ms)) return { created_ms, gone_ms: gone.at_ms }
         gone = undefined
       }
     }

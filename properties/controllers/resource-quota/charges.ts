@@ -45,7 +45,7 @@ const serverOf = (id: string): string => id.slice(0, id.lastIndexOf("."))
 class Charges {
   readonly #history: History
   /** The quota writes that clients have requested, by server and request. */
-  readonly #asked = new ByActor<string>()
+  readonly #requested = new ByActor<string>()
   /** The quota writes in flight. `isOwn` is true if the server initiated the write. */
   readonly #writes = new Map<string, { readonly key: string; readonly isOwn: boolean }>()
   /** By server and by the quota's uid. */
@@ -61,16 +61,16 @@ class Charges {
       case "kv.invoked": return this.#invoked(actor, event)
       case "kv.returned": return this.#returned(event)
       case "write.requested":
-        if (event.resource === "resourcequotas") this.#asked.set(actor, entity, event.key)
+        if (event.resource === "resourcequotas") this.#requested.set(actor, entity, event.key)
         return undefined
       case "write.done":
       case "write.refused":
       case "write.outcomeUnknown":
-        this.#asked.take(actor, entity)
+        this.#requested.take(actor, entity)
         return undefined
       case "process.crashed":
       case "process.stopped":
-        this.#asked.forget(event.process)
+        this.#requested.forget(event.process)
         return undefined
       default: return this.#changed(line)
     }
@@ -88,8 +88,8 @@ class Charges {
   #invoked(actor: string, { expected, id, key, kind }: Extract<EventOf<"kv">, { readonly type: "kv.invoked" }>): Said {
     if (kind !== "put") return undefined
     if (key.startsWith(quotas)) {
-      const isAsked = [...this.#asked.of(actor)].some(([, asked]) => asked === key)
-      this.#writes.set(id, { key, isOwn: !isAsked })
+      const isRequested = [...this.#requested.of(actor)].some(([, requested]) => requested === key)
+      this.#writes.set(id, { key, isOwn: !isRequested })
       return undefined
     }
     if (expected !== 0 || !key.startsWith(pods)) return undefined
@@ -135,7 +135,7 @@ class Charges {
   }
 }
 
-export const heardOfCharges = ["kv.", "write.", "resourcequotas.", "process.crashed", "process.stopped"]
+export const chargeEvents = ["kv.", "write.", "resourcequotas.", "process.crashed", "process.stopped"]
 /** An API server charges the quotas that it knows before it admits a pod. */
 export const chargesFirst = (history: History): ((line: Line) => Said) => {
   const charges = new Charges(history)

@@ -39,7 +39,7 @@ const countedBy = (name: string): Resource | undefined => {
   return name !== "pods" && isResource(plural) ? plural : undefined
 }
 /** The resource whose objects consume this quota name; undefined if it is not supported. */
-export const takersOf = (name: string): Resource | undefined =>
+export const countedResource = (name: string): Resource | undefined =>
   name === "pods" || ownValue(requested, name) !== undefined ? "pods" : countedBy(name)
 
 type Scopes = NonNullable<ResourceQuota["spec"]["scopes"]>
@@ -69,7 +69,7 @@ const isCharged = ({ metadata, status: { phase } }: Pod, { at_ms, doClocksAgree,
 export const usageIn = (
   store: Stored, { metadata: { namespace }, spec }: ResourceQuota, name: string, when: When
 ): Range | undefined => {
-  const resource = takersOf(name)
+  const resource = countedResource(name)
   if (resource === undefined || !isTold(spec)) return undefined
   const { scopes = [] } = spec
   if (resource !== "pods" || name === "count/pods") {

@@ -8,28 +8,23 @@
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
-import { controllerOf } from "#model/controller.ts"
 import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
 import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { mayBePredecessorsStatus } from "#properties/controller/reused-names.ts"
-import { lag_ms, lately, latelyNamed, revisionsLately } from "#properties/controller/recent.ts"
-import { WriteOrigins } from "#properties/controller/staleness.ts"
+import { lag_ms, lately, latelyNamed, recentVersions, revisionsLately } from "#properties/controller/recent.ts"
+import { staleSync } from "#properties/controller/staleness.ts"
 import {
-  isOrdered, isUp, made, nameOf, ordinalOf, revisionOf, startOf, type StatefulSet
+  isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
 } from "#properties/controllers/stateful-set/pods.ts"
 import { committed, type History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
 const skew_ms = 2_000 // ASSUMED: timestamps are truncated to seconds, and clocks differ by less than another second.
 
-/** The versions of the StatefulSet that its controller may have had in its cache. */
-const recentVersions = ({ now }: History, { metadata }: StatefulSet, at_ms: number): ReadonlyArray<StatefulSet> =>
-  [...lately(now.statefulsets, metadata.uid, at_ms)].filter((one) => one !== undefined)
-
 const minReady_s = (history: History, set: StatefulSet, at_ms: number): number =>
-  Math.min(...recentVersions(history, set, at_ms).map(({ spec }) => spec.minReadySeconds ?? 0))
+  Math.min(...recentVersions(history.now.statefulsets, set, at_ms).map(({ spec }) => spec.minReadySeconds ?? 0))
 
 /** How long the pod has been Ready: by its condition's timestamp or by its commit, whichever is longer. */
 const readyFor_ms = ({ now }: History, pod: Pod, at_ms: number): number => {
@@ -57,7 +52,8 @@ const waited = (
 
 const createsAfterWait = (history: History, line: Line, pod: Pod, set: StatefulSet): Said => {
   const ordinal = ordinalOf(pod, set) ?? 0
-  const isInOrder = recentVersions(history, set, line.at_ms).every((one) => isOrdered(one) && startOf(one) < ordinal)
+  const isInOrder = recentVersions(history.now.statefulsets, set, line.at_ms)
+    .every((one) => isOrdered(one) && startOf(one) < ordinal)
   return !isInOrder ? undefined : waited(history, set, `created ${pod.metadata.name}`,
     latelyNamed(history.now.pods, nameOf(set, ordinal - 1), line.at_ms), line.at_ms)
 }
@@ -75,7 +71,8 @@ const deletesAfterWait = (history: History, { at_ms }: Line, pod: Pod, set: Stat
   const ordinal = ordinalOf(pod, set)
   if (ordinal === undefined || !isUp(pod) || revisionOf(pod) === updateRevision
     || isTrue(pod.status.conditions, "DisruptionTarget")
-    || !recentVersions(history, set, at_ms).every((one) => rollsThrough(one, ordinal))) return undefined
+    || !recentVersions(history.now.statefulsets, set, at_ms).every((one) =>
+      rollsThrough(one, ordinal))) return undefined
   const updated = pods.named(nameOf(set, ordinal + 1))
   if (updated === undefined || isGoing(updated) || revisionOf(updated) !== updateRevision) return undefined
   const said = waited(history, set, `deleted ${pod.metadata.name} for a rolling update`,
@@ -97,27 +94,22 @@ const countsAfterWait = (history: History, line: Line, set: StatefulSet): Said =
     + `had been Ready for minReadySeconds (${seconds})`
 }
 
-export const respectsMinReady = (history: History) => {
-  const eyes = history.part(WriteOrigins)
-  return (line: Line): Said => {
-    const isClear = (set: StatefulSet): boolean => eyes.areClear(line, set.metadata.uid)
-    const report = committed(line, "statefulsets")
-    if (report?.type === "object.updated") {
-      const grew = (report.object.status.availableReplicas ?? 0) > (report.previous.status.availableReplicas ?? 0)
-      return grew && isClear(report.object) ? countsAfterWait(history, line, report.object) : undefined
-    }
-    const created = made(line, history)
-    if (created !== undefined) {
-      return isClear(created.set) ? createsAfterWait(history, line, created.pod, created.set) : undefined
-    }
-    const change = committed(line, "pods")
-    if (change?.type !== "object.updated" || !isGoing(change.object) || isGoing(change.previous)) return undefined
-    const set = history.now.statefulsets.get(controllerOf(change.object)?.uid ?? "")
-    if (set === undefined) return undefined
-    // If the rollout began within the recording, its controller has no version of the set from before the recording.
-    const first = history.now.statefulsets.first(set.metadata.uid)?.object
-    const isKnown = first?.status.updateRevision === set.status.updateRevision ? isClear(set)
-      : eyes.areClear(line, set.metadata.uid, 0)
-    return isKnown ? deletesAfterWait(history, line, change.previous, set) : undefined
+export const respectsMinReady = (history: History) => (line: Line): Said => {
+  const unlessStale = (set: StatefulSet, said: Said, within_ms?: number): Said =>
+    typeof said === "string" ? staleSync(history, line, set.metadata.uid, within_ms) ?? said : said
+  const report = committed(line, "statefulsets")
+  if (report?.type === "object.updated") {
+    const grew = (report.object.status.availableReplicas ?? 0) > (report.previous.status.availableReplicas ?? 0)
+    return grew ? unlessStale(report.object, countsAfterWait(history, line, report.object)) : undefined
   }
+  const change = committed(line, "pods")
+  const set = change && setOf(history, change.object)
+  if (set === undefined) return undefined
+  if (change!.type === "object.created") return unlessStale(set, createsAfterWait(history, line, change!.object, set))
+  const { statefulsets } = history.now
+  if (change?.type !== "object.updated" || !isGoing(change.object) || isGoing(change.previous)
+    || statefulsets.get(set.metadata.uid) === undefined) return undefined
+  // If the rollout began within the recording, its controller has no version of the set from before the recording.
+  const beganEarlier = statefulsets.first(set.metadata.uid)?.object?.status.updateRevision === set.status.updateRevision
+  return unlessStale(set, deletesAfterWait(history, line, change.previous, set), beganEarlier ? lag_ms : 0)
 }

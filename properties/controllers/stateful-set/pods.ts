@@ -1,10 +1,9 @@
 /** The names, ordinals and revisions of a StatefulSet's pods. */
 import { controllerOf } from "#model/controller.ts"
-import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import { isReady } from "#model/pod/phase.ts"
-import { committed, type History } from "#properties/history.ts"
+import type { History } from "#properties/history.ts"
 
 export type StatefulSet = ObservedObjects["statefulsets"]
 export const isOrdered = ({ spec }: StatefulSet): boolean =>
@@ -20,15 +19,10 @@ export const ordinalOf = ({ metadata: { name } }: Pod, set: StatefulSet): number
 export const nameOf = ({ metadata: { name, namespace } }: StatefulSet, ordinal: number): string =>
   `${namespace}/${name}-${ordinal}`
 
-/** The pod that the event creates, with its StatefulSet. */
-export const made = (
-  line: Line, { now }: History
-): { readonly pod: Pod; readonly set: StatefulSet } | undefined => {
-  const change = committed(line, "pods")
-  if (change?.type !== "object.created") return undefined
-  const reference = controllerOf(change.object)
-  const set = reference?.kind === "StatefulSet" ? now.statefulsets.known(reference.uid) : undefined
-  return set === undefined ? undefined : { pod: change.object, set }
+/** The pod's StatefulSet, even if it has been deleted. */
+export const setOf = ({ now }: History, pod: Pod): StatefulSet | undefined => {
+  const reference = controllerOf(pod)
+  return reference?.kind === "StatefulSet" ? now.statefulsets.known(reference.uid) : undefined
 }
 
 export const revisionOf = ({ metadata }: Pod): string | undefined =>

@@ -1,0 +1,159 @@
+/**
+ * Invariants 82 and 83: a rollout stays within maxSurge and maxUnavailable, and Recreate waits for the old pods. If
+ * another client scaled a ReplicaSet, or managedFields are stripped so that this is unknown, the case is exempt.
+ * Source: pkg/controller/deployment/{rolling,recreate,sync}.go, util/deployment_util.go, v1.36.
+ */
+import { maxUnavailableOf } from "#model/controllers/deployment.ts"
+import type { Deployment } from "#model/objects/deployment.ts"
+import type { ReplicaSet } from "#model/objects/replica-set.ts"
+import { isOver } from "#model/pod/phase.ts"
+import { lag_ms, lately, recentVersions, wasLately } from "#properties/controller/recent.ts"
+import { unlessStale } from "#properties/controller/staleness.ts"
+import { ScaledBy, scaledByAnother } from "#properties/controllers/deployment/scaled-by.ts"
+import {
+  annotationOf, deploymentOf, isOf, isRolling, isSteady, newSetOf, specChanged, sum, wasPaused
+} from "#properties/controllers/deployment/sets.ts"
+import { byAge } from "#properties/controllers/deployment/sizes.ts"
+import type { History } from "#properties/history.ts"
+import { always, type Exemption, type Property } from "#properties/property.ts"
+
+const desiredOf = (set: ReplicaSet): number | undefined => annotationOf(set, "desired-replicas")
+const grows = (set: ReplicaSet, previous: ReplicaSet | undefined): boolean =>
+  set.spec.replicas > (previous?.spec.replicas ?? 0)
+const isAnyScaledByAnother = (history: History, sets: ReadonlyArray<ReplicaSet>): boolean =>
+  !sets.every((set) => history.part(ScaledBy).controllers(set))
+
+/** When a Deployment is scaled or paused, its active ReplicaSets are resized at once (sync.go scale). */
+const proportionalScaling: Exemption = { name: "proportional-scaling" }
+
+/**
+ * True if one ReplicaSet missed a scaling event that the others received. Each is scaled in proportion to its own
+ * annotations, so one may grow before another shrinks (sync.go scale, util getReplicaSetFraction).
+ */
+const isUneven = (set: ReplicaSet, previous: ReplicaSet, sets: ReadonlyArray<ReplicaSet>): boolean => {
+  const known = [previous, set].map(desiredOf)
+  return known[0] !== known[1] && sets.some((one) => one.spec.replicas > 0 && !known.includes(desiredOf(one)))
+}
+
+/**
+ * True if an adopted ReplicaSet without size annotations is scaled proportionally. Its share is then based on the
+ * Deployment's status.replicas, which may be far lower, so it can grow when all should shrink (util
+ * getReplicaSetFraction, GetReplicaSetProportion).
+ */
+const isShareGuessed = (history: History, deployment: Deployment, set: ReplicaSet, previous: ReplicaSet): boolean => {
+  const { at_ms, now: { replicasets } } = history
+  const sets = replicasets.by("owner", deployment.metadata.uid)
+  const hasNoSize = (one: ReplicaSet): boolean =>
+    one.spec.replicas > 0 && annotationOf(one, "max-replicas") === undefined
+  if (sets.length < 2) return false
+  if (wasPaused(history, deployment, at_ms)) return [previous, ...sets].some(hasNoSize)
+  return hasNoSize(previous) && sets.some(({ metadata: { uid } }) => wasLately(replicasets, uid, at_ms,
+    (one) => one.spec.replicas > 0 && (desiredOf(one) ?? desiredOf(set)) !== desiredOf(set)))
+}
+
+const common = { needs: ["deployments", "leases", "times"], uses: [ScaledBy] } as const
+
+/** The `max-replicas` annotation is the limit that the controller used when it scaled the ReplicaSet. */
+const maxSurge = always({
+  ...common, id: "deployment.max-surge-respected",
+  says: "a rolling update scales no ReplicaSet up beyond replicas plus maxSurge in total",
+  invariants: [82], each: ["replicasets.created", "replicasets.updated"],
+  while: (set, { history, previous }) => grows(set, previous) && annotationOf(set, "max-replicas") !== undefined
+    && deploymentOf(history, set)?.spec.strategy?.type === "RollingUpdate",
+  check: (set, context) => {
+    const { at_ms, entity, history, now: { replicasets }, previous } = context
+    const [deployment, limit] = [deploymentOf(history, set)!, annotationOf(set, "max-replicas")!]
+    const sets = replicasets.by("owner", deployment.metadata.uid)
+    // The controller may not have observed the scale-up of the other ReplicaSets yet.
+    const total = sum(sets.map(({ metadata: { uid }, spec }) => uid === entity ? spec.replicas
+      : Math.min(...[...lately(replicasets, uid, at_ms)].map((one) => one?.spec.replicas ?? 0))))
+    if (total <= limit) return true
+    if (isAnyScaledByAnother(history, sets)) return scaledByAnother
+    if (previous !== undefined && previous.spec.replicas > 0
+      && (isUneven(set, previous, sets) || isShareGuessed(history, deployment, set, previous))) {
+      return proportionalScaling
+    }
+    return unlessStale(context, deployment, `was scaled up to ${set.spec.replicas}: the ReplicaSets of `
+      + `${deployment.metadata.name} request ${total} pods, expected at most ${limit}`)
+  }
+})
+
+/**
+ * True if an old ReplicaSet recently had more available pods than replicas, and an older one had unavailable replicas.
+ * If those use up the allowance, the controller scales down by the stale count (rolling.go cleanupUnhealthyReplicas).
+ */
+const mayUseStaleCount = (
+  { now }: History, deployment: Deployment, sets: ReadonlyArray<ReplicaSet>, at_ms: number
+): boolean => {
+  const old = sets.filter((set) => !isOf(deployment, set)).toSorted(byAge)
+  const had = (sign: 1 | -1) => ({ metadata: { uid } }: ReplicaSet): boolean => wasLately(now.replicasets, uid, at_ms,
+    ({ spec, status }) => spec.replicas > 0 && Math.sign((status.availableReplicas ?? 0) - spec.replicas) === sign)
+  const unhealthy = old.findIndex(had(-1))
+  return unhealthy >= 0 && old.slice(unhealthy + 1).some(had(1))
+}
+
+/**
+ * The ReplicaSet's highest recent availableReplicas. For an old one this is capped at spec.replicas, because the
+ * controller waits for its surplus pods to go. For the new one all count (rolling.go reconcileOldReplicaSets).
+ */
+const availableOf = ({ at_ms, now }: History, deployment: Deployment, set: ReplicaSet): number => Math.min(
+  recentVersions(now.deployments, deployment, at_ms).some((one) => isOf(one, set)) ? Infinity : set.spec.replicas,
+  Math.max(...recentVersions(now.replicasets, set, at_ms).map(({ status }) => status.availableReplicas ?? 0)))
+
+/** An old ReplicaSet loses only pods that are unavailable or that maxUnavailable permits. */
+const maxUnavailable = always({
+  ...common, id: "deployment.max-unavailable-respected",
+  says: "a rolling update scales no old ReplicaSet down so far that maxUnavailable is exceeded",
+  invariants: [82], each: "replicasets.updated",
+  while: (set, { history, previous }) => set.spec.replicas < previous.spec.replicas
+    && deploymentOf(history, set)?.spec.strategy?.type === "RollingUpdate",
+  check: (set, context) => {
+    const { at_ms, history, now, previous } = context
+    const deployment = deploymentOf(history, set)!
+    const sets = now.replicasets.by("owner", deployment.metadata.uid)
+    const [wanted, { replicas }, isNew] = [deployment.spec.replicas ?? 1, set.spec, isOf(deployment, set)]
+    const needed = wanted - maxUnavailableOf(deployment)
+    const available = sum(sets.map((one) =>
+      Math.min(availableOf(history, deployment, one), one === set ? replicas : Infinity)))
+    // Unavailable pods may always be removed. The update's precondition shows that the controller saw `previous`.
+    if (isNew ? newSetOf(deployment, sets) !== set || replicas >= wanted
+      : replicas >= (previous.status.availableReplicas ?? 0) || available >= needed) return true
+    if (!isSteady(history, deployment, at_ms, isNew ? ["strategy", "replicas", "template"] : ["strategy"])) {
+      return specChanged
+    }
+    if ([previous, ...sets].some((one) => (desiredOf(one) ?? wanted) !== wanted)
+      || wasPaused(history, deployment, at_ms)) return proportionalScaling
+    if (isAnyScaledByAnother(history, isNew ? [set] : sets)) return scaledByAnother
+    if (!isNew && mayUseStaleCount(history, deployment, sets, at_ms)) return { name: "stale-available-count" }
+    return unlessStale(context, deployment, isNew ? `is the new ReplicaSet but was scaled down to ${replicas}`
+      : `was scaled down to ${replicas}: ${available} pods of ${deployment.metadata.name} stay available, `
+        + `expected at least ${needed}`)
+  }
+})
+
+/** Adopting a ReplicaSet may give the Deployment old pods again. */
+const recreateWaits = always({
+  ...common, id: "deployment.recreate-waits-for-old-pods",
+  says: "a Recreate Deployment scales up its new ReplicaSet only after the old pods are gone",
+  invariants: [83], each: ["replicasets.created", "replicasets.updated"], needs: [...common.needs, "pods"],
+  while: (set, { history, now, previous }) => {
+    const deployment = grows(set, previous) ? deploymentOf(history, set) : undefined
+    return deployment !== undefined && !isRolling(deployment) && isOf(deployment, set)
+      && now.replicasets.by("owner", deployment.metadata.uid).length > 1
+  },
+  check: (set, context) => {
+    const { at_ms, entity, history, now: { pods, replicasets }, previous } = context
+    const deployment = deploymentOf(history, set)!
+    const old = replicasets.by("owner", deployment.metadata.uid)
+      .flatMap(({ metadata: { uid } }) => uid === entity ? [] : pods.by("owner", uid))
+      .find((pod) => !isOver(pod) && (history.calm.isUntouched || at_ms - pods.first(pod.metadata.uid)!.at_ms > lag_ms))
+    if (old === undefined) return true
+    if ((previous !== undefined && previous.spec.replicas > 0 && desiredOf(previous) !== desiredOf(set))
+      || wasPaused(history, deployment, at_ms)) return proportionalScaling
+    if (isAnyScaledByAnother(history, [set])) return scaledByAnother
+    return !isSteady(history, deployment, at_ms, ["strategy"]) ? specChanged : unlessStale(context, deployment,
+      `was scaled up to ${set.spec.replicas} pods while the old pod ${old.metadata.name} has not terminated`)
+  }
+})
+
+export const rollout: ReadonlyArray<Property> = [maxSurge, maxUnavailable, recreateWaits]

@@ -1,0 +1,98 @@
+/**
+ * Invariants 88 and 89: a Job counts each terminated pod once. It lists the pod in uncountedTerminatedPods, removes its
+ * finalizer, and then replaces the entry with a counter increment.
+ * Source: pkg/controller/job/job_controller.go trackJobStatusAndRemoveFinalizers, deleteJobPods, v1.36.
+ */
+import { isGoing } from "#model/api-server/life.ts"
+import { isTrue } from "#model/api-server/status-laws.ts"
+import { controllerOf } from "#model/controller.ts"
+import { isFinished, isIndexed } from "#model/controllers/job/laws.ts"
+import { keyOf } from "#model/kinds.ts"
+import type { Job } from "#model/objects/job.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { isOver } from "#model/pod/phase.ts"
+import { recentVersions, wasLately } from "#properties/controller/recent.ts"
+import { unlessStale } from "#properties/controller/staleness.ts"
+import {
+  hasPolicy, indexesIn, indexOf, isExternallyManaged, isFailing, isInRange, isTracked, jobOf, uncountedOf
+} from "#properties/controllers/job/fields.ts"
+import { always, type Property } from "#properties/property.ts"
+
+const outcomes = ["failed", "succeeded"] as const
+/** The pods that `job` lists and `other` does not. */
+const onlyIn = (job: Job, other: Job, as: "failed" | "succeeded"): ReadonlyArray<string> =>
+  uncountedOf(job, as).filter((uid) => !uncountedOf(other, as).includes(uid))
+
+const countedOnce = always({
+  id: "job.pod-counted-once", says: "a pod that leaves a Job's uncountedTerminatedPods is counted exactly once",
+  invariants: [88, 89], each: "jobs.updated",
+  while: (job) => !isExternallyManaged(job),
+  check: (job, { previous }) => {
+    const zero = (["active", ...outcomes] as const).find((field) => job.status[field] === 0)
+    if (zero !== undefined) return `has status.${zero} 0, expected the field to be omitted`
+    for (const as of isIndexed(job) ? ["failed"] as const : outcomes) {
+      const [left, more] = [onlyIn(previous, job, as).length, (job.status[as] ?? 0) - (previous.status[as] ?? 0)]
+      if (left !== more) return `raised status.${as} by ${more}, but ${left} pods left uncountedTerminatedPods`
+    }
+    const { completedIndexes, succeeded = 0 } = job.status
+    return !isIndexed(job) || succeeded === indexesIn(completedIndexes).length
+      || `has status.succeeded ${succeeded}, but completedIndexes is ${completedIndexes}`
+  }
+})
+
+const listedOnlyIfTerminated = always({
+  id: "job.uncounted-pod-terminal",
+  says: "a pod is added to a Job's uncountedTerminatedPods only after it has terminated",
+  invariants: [88], each: "jobs.updated", needs: ["pods"],
+  while: (job, { previous }) =>
+    !isExternallyManaged(job) && outcomes.some((as) => onlyIn(job, previous, as).length > 0),
+  check: (job, { now: { pods }, previous }) => {
+    for (const as of outcomes) {
+      for (const uid of onlyIn(job, previous, as)) {
+        const pod = pods.known(uid)
+        if (pod === undefined) continue
+        const ever = (is: (version: Pod) => boolean): boolean =>
+          pods.versions(uid).some(({ object }) => object !== undefined && is(object))
+        const { metadata: { name }, status: { phase } } = pod
+        // A pod that was observed terminating counts as failed, even if it then succeeds.
+        const hasEnded = as === "succeeded" ? phase === "Succeeded"
+          : phase === "Failed" || isFailing(job) || ever((one) => isGoing(one) && one.status.phase !== "Succeeded")
+        if (!hasEnded) return `lists ${name} in uncountedTerminatedPods.${as}, but its phase is ${phase}`
+        // Deleting the Job with the Orphan policy may have removed the ownerReference since.
+        if (!ever((one) => controllerOf(one)?.uid === job.metadata.uid)) return `lists ${name}, which it never owned`
+      }
+    }
+    return true
+  }
+})
+
+/** Removing the last finalizer may remove the pod in the same write. A deleted pod counts as failed. */
+const listedBeforeRelease = always({
+  id: "job.finalizer-removed-after-recording",
+  says: "a terminated pod loses the job-tracking finalizer only after it was listed in uncountedTerminatedPods",
+  invariants: [88], each: ["pods.updated", "pods.deleted"], needs: ["jobs", "leases", "times"],
+  while: (pod, { history, previous }) => {
+    const before = previous ?? pod
+    if (!isTracked(before) || (previous !== undefined && isTracked(pod))) return false
+    const job = isOver(before) || isGoing(before) ? jobOf(history, before) : undefined
+    // A surplus pod is not counted. Neither is a pod whose index is now out of range, however late it finishes.
+    return job !== undefined && !isFinished(job) && !hasPolicy(job) && !isGoing(job) && job.spec.suspend !== true
+      && isInRange(job, before)
+  },
+  check: (after, context) => {
+    const { at_ms, entity: uid, history, now, previous: pod = after } = context
+    const job = jobOf(history, pod)!
+    const versions = recentVersions(now.jobs, job, at_ms)
+    if (versions.some((one) => outcomes.some((as) => uncountedOf(one, as).includes(uid))
+      || indexesIn(one.status.completedIndexes).includes(indexOf(pod) ?? NaN))) return true
+    if (versions.some(({ spec }) => spec.parallelism !== job.spec.parallelism || spec.suspend !== job.spec.suspend
+      || spec.completions !== job.spec.completions)) return { name: "spec-changed" }
+    // A pod that still runs when the Job succeeds or deletes it is released uncounted, and may finish meanwhile.
+    const isSurplus = isTrue(job.status.conditions, "SuccessCriteriaMet") || history.origins.lastOf(`job:${keyOf(job)}`,
+      (event) => event.type === "sync.planned" && event.deletes.includes(uid)) !== undefined
+    return isSurplus && wasLately(now.pods, uid, at_ms, (one) => !isOver(one)) ? { name: "released-while-running" }
+      : unlessStale(context, job, `(${pod.status.phase}) lost its finalizer, but ${keyOf(job)} never listed it`)
+  }
+})
+
+export const counting: ReadonlyArray<Property> = [countedOnce, listedOnlyIfTerminated, listedBeforeRelease]
