@@ -239,7 +239,7 @@ export const objectProperties: ReadonlyArray<Property> = [
         : equal(statusOf(object), statusOf(before))
       return isSame ? kept : `${at(event)} changed both its spec and its status`
     }),
-  always({ id: "api-server.single-controller-reference", invariants: [81],
+  always({ id: "api-server.single-controller-reference", invariants: [81], aliases: ["replica-set.single-controller"],
     says: "an object has at most one controller reference",
     each: ["object.seen", "object.created", "object.updated"], while: (event) => controllersOf(event).length > 0,
     check: (event) =>

@@ -88,14 +88,6 @@ export const ownership = (controller: Controller): ReadonlyArray<Property> => {
     && (previous === undefined || controllerOf(previous)?.uid !== controllerOf(object)!.uid)
   return [
     always({
-      id: `${component}.single-controller`, says: `a ${owned} has at most one controller`, invariants: [81], each: owns,
-      while: (object) => controllerOf(object) !== undefined,
-      check: (object) => {
-        const names = ownersOf(object).filter((owner) => owner.controller === true).map((owner) => owner.name)
-        return names.length === 1 || `is controlled by ${names.join(" and ")}, expected one controller`
-      }
-    }),
-    always({
       id: `${component}.owner-exists`,
       says: `a ${owned} is created for or adopted by ${name} only if that owner exists`,
       invariants: [81], each: [`${owns}.created`, `${owns}.updated`], needs: [of, "times"], while: isGained,
