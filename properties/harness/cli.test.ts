@@ -181,7 +181,7 @@ describe("check", () => {
   })
 })
 
-describe("the drawn charts", () => {
+describe("the chart diagrams", () => {
   it("say what the charts say", async () => {
     expect(await stale(), "run npm run draw").toEqual([])
   })

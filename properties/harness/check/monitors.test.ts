@@ -33,7 +33,7 @@ const stops = (inCore?: true) => leadsTo("test.starts-stops", "what starts stops
 const hasOpen = (monitors) => [...monitors.pending(0, 0, "healed")].length > 0
 
 describe("monitors", () => {
-  it("says what broke, with the line, once", () => {
+  it("report a violation with its event, once", () => {
     const monitors = new Monitors([once])
     expect(monitors.hear([line(0, 1, "process.started", "a"), line(1, 2, "process.stopped", "a")])).toEqual([])
     expect(monitors.hear([line(2, 3, "process.started", "a"), line(3, 4, "process.started", "a")])).toMatchObject([{
@@ -42,7 +42,7 @@ describe("monitors", () => {
     expect(monitors.hear([line(4, 5, "process.started", "a")])).toEqual([])
   })
 
-  it("says what broke first, then what comes first among the properties", () => {
+  it("report the earliest violation first, then in the order of the properties", () => {
     const never = (name: string, hears?: ReadonlyArray<string>) => always(name, name, [], () => () => "no", hears)
     const monitors = new Monitors([
       never("nothing stops", ["process.stopped"]), never("nothing happens"), never("nothing is", ["process."]),
@@ -73,7 +73,7 @@ describe("monitors", () => {
     expect([hasOpen(monitors), monitors.overdue(900, 400, "healed")]).toEqual([false, undefined])
   })
 
-  it("judges in the core phase only what is promised there", () => {
+  it("check in the core phase only the properties that apply there", () => {
     for (const [property, found] of [[stops(), false], [stops(true), true]] as const) {
       const monitors = new Monitors([property])
       monitors.hear([line(0, 10, "process.started", "a")])
@@ -81,7 +81,7 @@ describe("monitors", () => {
     }
   })
 
-  it("asks at rest, and remembers what was reached", () => {
+  it("check at quiescence, and remember what was reached", () => {
     let text: string | undefined = "not yet"
     const monitors = new Monitors([
       eventually("test.calm", "calm", [112], () => ({ line: () => {}, holds: () => text })),

@@ -90,5 +90,5 @@ const written = (recorder: Recorder, header: Header): string => {
   }
 }
 
-/** A stack is not the same on every machine: only what went wrong stands in a trace. */
+/** A trace stores only the message's first line, because a stack differs between machines. */
 const firstLine = (message: string): string => message.split("\n")[0]!

@@ -47,7 +47,7 @@ describe("a failure", () => {
     expect([header.broke?.property, header.input, lines]).toEqual(
       ["no pod is ever deleted", summary.failures[0]!.input, []])
   })
-  it("stands in JUnit with its first run and where its trace is", () => {
+  it("appears in JUnit with its first run and its trace file", () => {
     const xml = junit(summary, [noDeletion], ["a<b.ndjson"])
     expect(xml).toMatch(/<testsuites tests="2" failures="1" errors="0" skipped="0"/)
     expect(xml).toMatch(/<failure message="[^"]+">[^<]+runs, first in run \d+\nnpx plimsoll show a&lt;b.ndjson/)

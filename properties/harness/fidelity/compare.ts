@@ -20,7 +20,7 @@ const sameText = (theirs: string, ours: string, names: Names): boolean => {
   return names.text(theirs) === ours
 }
 
-/** The differing fields: "spec.x: real … ours …". */
+/** The differing fields: "spec.x: real …, simulated …". */
 const differences = (theirs: unknown, ours: unknown, names: Names, path = ""): ReadonlyArray<string> => {
   if (typeof theirs === "string" && typeof ours === "string") {
     return sameText(theirs, ours, names) ? [] : [`${path}: real ${short(theirs)}, simulated ${short(ours)}`]

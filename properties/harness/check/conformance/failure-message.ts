@@ -58,7 +58,7 @@ const text = (value: unknown): string => typeof value === "string" && /^[\w./:-]
 const childOf = (value: unknown, key: string): Fields =>
   typeof value === "object" && value !== null ? ((value as Fields)[key] ?? {}) as Fields : {}
 
-/** What a committed object has of the fields that charts remember of it, under the names by which they do. */
+/** The fields of a committed object that charts keep in their context, under the charts' names for them. */
 const ofObject = (object: unknown): Fields => {
   const metadata = childOf(object, "metadata")
   const { creationTimestamp, deletionGracePeriodSeconds: grace_s, deletionTimestamp, finalizers, generation,
