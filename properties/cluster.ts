@@ -5,7 +5,7 @@ import { hotLoops } from "#properties/cluster/hot-loops.ts"
 import { properties as knowledge } from "#properties/cluster/knowledge.ts"
 import { ownWrites } from "#properties/cluster/own-writes.ts"
 import { properties as processes } from "#properties/cluster/processes.ts"
-import { properties as seats } from "#properties/cluster/seats.ts"
+import { properties as machineLoss } from "#properties/cluster/machine-loss.ts"
 import { committed } from "#properties/history.ts"
 import { always, kept, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
 import { reflectorBackoff_max_ms } from "#model/limits/client.ts"
@@ -78,7 +78,7 @@ export const properties: ReadonlyArray<Property> = [
     "an etcd majority with an API server, a scheduler, a controller manager and nodes works while the rest is faulty",
     [12],
     coreWorks, ["run.started", "phase.began", "machine.vanished", "nodes.", "leases.created", "leases.updated"], true),
-  ...processes, ...knowledge, ...answers, ...ownWrites, ...hotLoops, ...seats,
+  ...processes, ...knowledge, ...answers, ...ownWrites, ...hotLoops, ...machineLoss,
   sometimes({ id: "cluster.operation-succeeded", says: "a user operation succeeds",
     each: "operation.completed", while: ({ outcome }) => outcome === "ok" }),
   sometimes({ id: "cluster.operation-outcome-unknown", says: "the outcome of a user operation is unknown",

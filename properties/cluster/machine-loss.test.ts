@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import type { Parts } from "#impl/cluster.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { run } from "#properties/harness/run.ts"
-import { properties } from "#properties/cluster/seats.ts"
+import { properties } from "#properties/cluster/machine-loss.ts"
 
 const capacity = { cpu: "2", memory: "8Gi", pods: "20" }
 const zone = "zone-a"
@@ -28,8 +28,9 @@ const broken = (parts: Parts = {}): readonly [string | undefined, string | undef
 describe("a ReplicaSet's pods run although their machine fails in the core phase", () => {
   it("holds", () => expect(broken()).toEqual([undefined, undefined]))
   it.each<[string, Parts, RegExp]>([
-    ["nobody orders machines", { cloud: { nodeGroup: { sizeOf: ({ size }) => size } } }, /waits/],
-    ["the Node of the machine stays", { cloud: { cloudNodeLifecycle: { isGone: () => false } } }, /which is no more/]
+    ["no machine is requested", { cloud: { nodeGroup: { sizeOf: ({ size }) => size } } }, /is pending/],
+    ["the Node of the machine stays", { cloud: { cloudNodeLifecycle: { isGone: () => false } } },
+      /which no longer exists/]
   ])("but not when %s", (_, parts, message) => {
     const [kind, said] = broken(parts)
     expect(kind).toBe("liveness")

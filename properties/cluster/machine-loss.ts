@@ -16,12 +16,14 @@ import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { livesItsOwnLife } from "#properties/cluster/rest.ts"
-import { rejections } from "#properties/controller/rejections.ts"
-import { heardByWaiting, Waiting } from "#properties/controller/waiting.ts"
+import { mayBeRejected, recovery_ms, Restrictions } from "#properties/controller/rejections.ts"
+import { unsatisfiedExpectations, Waits } from "#properties/controller/waiting.ts"
 import { Places } from "#properties/controllers/node-group/orderable.ts"
-import type { History } from "#properties/history.ts"
-import { leadsTo, type Obligation, type Property } from "#properties/property.ts"
+import type { History, Part } from "#properties/history.ts"
+import { type Context, leadsTo, type Obligation, type Property } from "#properties/property.ts"
 import { isReady, nodeOf } from "#properties/scheduler/fit.ts"
+import { clockSkew } from "#properties/exemptions.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
 
 /** Allows for detecting the loss, removing the Node and its pods, a group's backoff, and a new machine's boot. */
 const filled_ms = 600_000 // ASSUMED
@@ -33,19 +35,19 @@ const ownerOf = ({ metadata: { ownerReferences = [] } }: Pod): string =>
 const mayBePlaced = ({ priority = 0, schedulingGates = [] }: PodSpec): boolean =>
   schedulingGates.length === 0 && priority >= priority_min
 
-const seatsAreFilled = (history: History) => {
+const replicasRun = (history: History) => {
   const { now } = history
   const places = new Places(history)
   const machines = history.part(CloudMachines)
-  const { mayBeRejected, longer_ms } = rejections(history, "replicaset")
-  const waiting = new Waiting("replicaset")
+  for (const part of [Restrictions, Waits]) history.part<Part>(part)
+  const expectations = unsatisfiedExpectations("replicaset")
   /** By ReplicaSet uid. */
   const since = new Map<string, Line>()
   let frozen: ReadonlyArray<string> = []
-  let last: Line | undefined
+  let sampled_ms = -Infinity
 
-  const isJudged = ({ metadata, spec: { replicas, template } }: ReplicaSet): boolean =>
-    metadata.deletionTimestamp === undefined && replicas > 0 && !mayBeRejected({ metadata })
+  const isChecked = ({ metadata, spec: { replicas, template } }: ReplicaSet): boolean =>
+    metadata.deletionTimestamp === undefined && replicas > 0 && !mayBeRejected(history, { metadata })
     && !livesItsOwnLife(template.spec) && mayBePlaced(template.spec)
   /** Describes what the pod is waiting for, if some component must provide it. */
   const lacks = (pod: Pod): string | undefined => {
@@ -53,9 +55,10 @@ const seatsAreFilled = (history: History) => {
     const { name } = pod.metadata
     // An adopted pod may differ from the template.
     if (on === "" && !mayBePlaced(pod.spec)) return undefined
-    if (on === "") return places.isOnNode(pod) || places.groupFor(pod) !== undefined ? `${name} waits` : undefined
+    if (on === "") return places.isOnNode(pod) || places.groupFor(pod) !== undefined ? `${name} is pending` : undefined
     const node = now.nodes.named(on)
-    if (node === undefined || machines.goneSince_ms(on) !== undefined) return `${name} is on ${on}, which is no more`
+    if (node === undefined
+      || machines.goneSince_ms(on) !== undefined) return `${name} is on ${on}, which no longer exists`
     return pod.status.phase === "Running" || frozen.includes(on) || !isReady(node) || livesItsOwnLife(pod.spec, pod)
       ? undefined : `${name} does not run on ${on}`
   }
@@ -70,33 +73,47 @@ const seatsAreFilled = (history: History) => {
     return undefined
   }
 
+  const missingOf = (set: ReplicaSet): string | undefined => isChecked(set) ? shortOf(set) : undefined
+
   return {
-    line: (line: Line): void => {
+    line: (line: Line): number => {
+      if (!places.hasCloud) return 0
       places.hear(line)
-      waiting.line(line)
-      last = line
       if (line.event.type === "phase.began") frozen = line.event.frozen
       if (places.givesStrangerBack(line)) since.clear()
       // The deadline restarts for the ReplicaSets that had pods on that machine.
       if (line.event.type === "machine.vanished") {
         for (const pod of now.pods.by("node", line.entity)) since.delete(ownerOf(pod))
       }
+      // Whether a pod fits is costly to decide, so the start of each wait is sampled.
+      if (line.at_ms - sampled_ms < sync_ms) return 0
+      sampled_ms = line.at_ms
+      let opened = 0
+      for (const set of now.replicasets.all()) {
+        const { uid } = set.metadata
+        if (missingOf(set) === undefined) since.delete(uid)
+        else if (!since.has(uid)) {
+          since.set(uid, line)
+          opened++
+        }
+      }
+      return opened
     },
     *open(): Generator<Obligation> {
-      // The autoscaler ignores very new pods, and to a clock that is behind they always look new.
-      if (!places.hasCloud || !history.calm.doClocksAgree) return
+      if (!places.hasCloud) return
+      const { at_ms, calm } = history
       const longest_ms = filled_ms + (places.hasStranger() ? provision_ms_max : 0)
       for (const set of now.replicasets.all()) {
-        const { name, uid } = set.metadata
-        const what = isJudged(set) ? shortOf(set) : undefined
-        if (what === undefined) {
-          since.delete(uid)
-          continue
-        }
-        if (!since.has(uid)) since.set(uid, last!)
-        const { at_ms: since_ms, seq } = since.get(uid)!
-        const within_ms = longest_ms + longer_ms(set) + waiting.longer_ms(keyOf(set))
-        yield { entity: `replica set ${name}: ${what}`, since_ms, seq, within_ms }
+        const detail = missingOf(set)
+        if (detail === undefined) continue
+        const began = since.get(set.metadata.uid)
+        const exempt = [
+          { exemption: expectations, until_ms: Number(expectations.when(set, { history, at_ms } as Context)) },
+          // The autoscaler ignores very new pods, and to a clock that is behind they always look new.
+          ...calm.doClocksAgree ? [] : [{ exemption: clockSkew, until_ms: Infinity }]]
+        yield { entity: `ReplicaSet ${keyOf(set)}`, detail, since_ms: began?.at_ms ?? at_ms, exempt,
+          within_ms: longest_ms + recovery_ms(history, set, "replicaset"), ...began && { seq: began.seq },
+          retry: { queue: "replicaset", key: keyOf(set) } }
       }
     }
   }
@@ -105,6 +122,6 @@ const seatsAreFilled = (history: History) => {
 export const properties: ReadonlyArray<Property> = [
   leadsTo("cluster.replicas-survive-machine-loss",
     "a ReplicaSet's pods eventually run if they fit or a machine can be added, even after machines fail permanently",
-    [68, 76], seatsAreFilled, ["run.started", "phase.began", "machine.vanished", "instance.", "instanceGroup.", "pods.",
-      "nodes.", "replicasets.", ...heardByWaiting], true)
+    [68, 76], replicasRun, ["run.started", "phase.began", "machine.vanished", "instance.", "instanceGroup.", "pods.",
+      "nodes.", "replicasets.", "leases."], true)
 ]
