@@ -29,15 +29,20 @@ const labelsOf = ({ type, zone }: Known): Readonly<Record<string, string>> => ({
   "topology.kubernetes.io/zone": zone, "failure-domain.beta.kubernetes.io/zone": zone
 })
 
-/** Says why the update that removes the taint is invalid. It must add the cloud's metadata and change nothing else. */
-export const lawfulStart = (before: Node, after: Node, known: Known | undefined): string | undefined => {
-  if (known === undefined) return "which the cloud does not have"
+/** Why the update that removes the taint is invalid. It must add the cloud's metadata and change nothing else. */
+export const invalidInitialization = (before: Node, after: Node, known: Known | undefined): string | undefined => {
+  if (known === undefined) return "but the cloud has no such instance"
   const { providerID = "", taints = [], ...spec } = after.spec
-  if (providerID !== `${providerScheme}${known.zone}/${known.id}`) return `as "${providerID}", and is ${known.id}`
-  const { labels } = after.metadata
-  if (!equal(labels, { ...before.metadata.labels, ...labelsOf(known) })) return `with labels ${JSON.stringify(labels)}`
-  const { providerID: _, taints: had = [], ...rest } = before.spec
+  const { providerID: given = "", taints: had = [], ...rest } = before.spec
+  const expected = given !== "" ? given : `${providerScheme}${known.zone}/${known.id}`
+  if (providerID !== expected) return `with providerID "${providerID}", expected "${expected}"`
+  const labels = { ...before.metadata.labels, ...labelsOf(known) }
+  if (!equal(after.metadata.labels, labels)) {
+    return `with labels ${JSON.stringify(after.metadata.labels)}, expected ${JSON.stringify(labels)}`
+  }
   const left = had.filter(({ key }) => key !== uninitializedTaint)
   return equal({ ...spec, taints }, { ...rest, taints: left }) ? undefined
-    : `and ${JSON.stringify(before.spec)} becomes ${JSON.stringify(after.spec)}`
+    : `and its spec changed from ${JSON.stringify(before.spec)} to ${JSON.stringify(after.spec)}`
 }
+/** @deprecated Use `invalidInitialization`. */
+export const lawfulStart = invalidInitialization

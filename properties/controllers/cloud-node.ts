@@ -6,7 +6,7 @@
  * still have observed an earlier, initialized Node with the same name.
  */
 import { Iterable } from "effect"
-import { isUninitialised, lawfulStart } from "#model/controllers/cloud-node.ts"
+import { isUninitialised, invalidInitialization } from "#model/controllers/cloud-node.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import * as limits from "#model/limits/cloud-provider.ts"
 import { retry_ms, tries_max, uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
@@ -99,7 +99,7 @@ export const properties: ReadonlyArray<Property> = [
     says: "a Node loses the uninitialized taint only together with the cloud's data about its machine",
     each: "nodes.updated", needs: ["cloud"], uses: [CloudMachines], while: isInitialization,
     check: (node, { history, previous }) => {
-      const why = lawfulStart(previous, node, history.part(CloudMachines).get(node.metadata.name))
+      const why = invalidInitialization(previous, node, history.part(CloudMachines).get(node.metadata.name))
       return why === undefined || `lost the uninitialized taint, ${why}`
     }
   }),
