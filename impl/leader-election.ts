@@ -37,8 +37,9 @@ interface Services {
   readonly draws: Draws["Service"]
 }
 /** Whether a lease is still valid `since_ms` after its record was last observed to change. */
-export type HasLeft = (record: Election, since_ms: number, process: Process["Service"]) => boolean
-export const runsOn: HasLeft = ({ leaseDurationSeconds = 0 }, since_ms) => since_ms < leaseDurationSeconds * 1_000
+export type IsLeaseValid = (record: Election, since_ms: number, process: Process["Service"]) => boolean
+export const isUnexpired: IsLeaseValid = ({ leaseDurationSeconds = 0 }, since_ms) =>
+  since_ms < leaseDurationSeconds * 1_000
 type How = "created" | "free" | "expired" | "own"
 
 class Elector {
@@ -55,10 +56,10 @@ class Elector {
   #lastRead: Election | undefined
   /** The basis of the last successful attempt. */
   #how: How = "own"
-  readonly #hasLeft: HasLeft
+  readonly #isLeaseValid: IsLeaseValid
 
-  constructor(services: Services, name: string, hasLeft: HasLeft) {
-    this.#hasLeft = hasLeft
+  constructor(services: Services, name: string, isLeaseValid: IsLeaseValid) {
+    this.#isLeaseValid = isLeaseValid
     this.#services = services
     this.#name = name
     const { process, draws } = services
@@ -76,7 +77,7 @@ class Elector {
 
   #isValid(now_ms: number): boolean {
     return this.#observed !== undefined &&
-      this.#hasLeft(this.#observed, now_ms - this.#observedAt_ms, this.#services.process)
+      this.#isLeaseValid(this.#observed, now_ms - this.#observedAt_ms, this.#services.process)
   }
 
   #record(): Election {
@@ -269,12 +270,12 @@ const kept = ({ acquireTime, leaseTransitions }: Election): Election => ({
  * (ControllerManagerReleaseLeaderElectionLockOnExit is alpha). The last argument overrides the lease validity check.
  */
 export const run = <R>(
-  name: string, lead: Effect.Effect<never, never, R>, releasesOnCancel: boolean, hasLeft = runsOn
+  name: string, lead: Effect.Effect<never, never, R>, releasesOnCancel: boolean, isLeaseValid = isUnexpired
 ): Effect.Effect<never, never, R | Client | Process | Journal | Draws> =>
   Effect.gen(function*() {
     const process = yield* Process
     const services = { client: yield* Client, process, journal: yield* Journal, draws: yield* Draws }
-    const elector = new Elector(services, name, hasLeft)
+    const elector = new Elector(services, name, isLeaseValid)
     yield* elector.acquire
     const panic = (defect: unknown): Effect.Effect<never> => {
       process.fork(Effect.die(defect))

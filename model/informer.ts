@@ -22,7 +22,7 @@ interface Context {
   /** The last resourceVersion in an event; 0 before the initial list and after the watch history expired. */
   readonly resourceVersion: number
   /** The store's version in the last list or report. A report must exceed it. */
-  readonly told: number
+  readonly reported: number
   /** The shortest wait after the next failure. */
   readonly backoff_ms: number
   /** When the back-off was last reset, or the reflector started. */
@@ -37,8 +37,8 @@ const hasLostHistory = (event: ReflectorEvent): boolean => event.type === "refle
   && (event.reason === "Expired" || event.reason === "Gone" || (event.step === "list" && event.reason === "Timeout"))
 const versionOf = (event: ReflectorEvent): number => "resourceVersion" in event ? event.resourceVersion : 0
 
-const relists = { guard: "needsCopy", target: "listBackoff", actions: "backOff" } as const
-const resumes = { guard: "canGoOn", target: "watchBackoff", actions: "backOff" } as const
+const relists = { guard: "needsList", target: "listBackoff", actions: "backOff" } as const
+const resumes = { guard: "canResume", target: "watchBackoff", actions: "backOff" } as const
 
 const chart = setup({
   types: {
@@ -47,33 +47,34 @@ const chart = setup({
     events: {} as ReflectorEvent
   },
   guards: {
-    asksForFirstCopy: ({ event }) => event.type === "reflector.listStarted" && event.atLeast === 0,
-    asksAgainInTime: ({ context, event }) => event.type === "reflector.listStarted"
+    isInitialList: ({ event }) => event.type === "reflector.listStarted" && event.atLeast === 0,
+    relistsInTime: ({ context, event }) => event.type === "reflector.listStarted"
       && event.clock_ms + clockGrain_ms >= context.notBefore_ms
       && (event.atLeast === 0 ? context.resourceVersion === 0 : event.atLeast >= context.resourceVersion),
-    isStreamedCopy: ({ context, event }) => event.type === "reflector.listed" && event.isStreamed
+    isStreamedList: ({ context, event }) => event.type === "reflector.listed" && event.isStreamed
       && event.resourceVersion >= context.resourceVersion,
     isNotOlder: ({ context, event }) => versionOf(event) >= context.resourceVersion,
-    isNews: ({ context, event }) => versionOf(event) >= context.resourceVersion && versionOf(event) > context.told,
+    isNewer: ({ context, event }) => versionOf(event) >= context.resourceVersion && versionOf(event) > context.reported,
     watchesAgainInTime: ({ context, event }) => versionOf(event) >= context.resourceVersion
       && event.clock_ms + clockGrain_ms >= context.notBefore_ms,
-    needsCopy: ({ event }) => event.type === "reflector.failed" && event.step === "list",
-    triesAgainInTime: ({ context, event }) => event.type === "reflector.failed" && event.step === "watch"
+    needsList: ({ event }) => event.type === "reflector.failed" && event.step === "list",
+    retriesWatchInTime: ({ context, event }) => event.type === "reflector.failed" && event.step === "watch"
       && event.clock_ms + clockGrain_ms >= context.notBefore_ms,
     givesUpWatchInTime: ({ context, event }) => event.type === "reflector.failed" && event.step === "list"
       && event.clock_ms + clockGrain_ms >= context.notBefore_ms,
     lostHistory: ({ context, event }) =>
       context.listsFromVersion && event.type === "reflector.failed" && event.step === "list" && hasLostHistory(event),
-    canGoOn: ({ event }) => event.type === "reflector.failed" && event.step === "watch"
+    canResume: ({ event }) => event.type === "reflector.failed" && event.step === "watch"
   },
   actions: {
     noteList: assign({ listsFromVersion: ({ event }) => event.type === "reflector.listStarted" && event.atLeast > 0 }),
     start: assign({ resetAt_ms: ({ event }) => event.clock_ms }),
     /** Leaves `resourceVersion` alone: a watch cannot resume from the store's version once its history has expired. */
-    noteReport: assign({ told: ({ event }) => versionOf(event) }),
+    noteReport: assign({ reported: ({ event }) => versionOf(event) }),
     remember: assign(({ context, event }) => ({
       resourceVersion: versionOf(event),
-      told: event.type === "reflector.listed" || event.type === "reflector.reported" ? versionOf(event) : context.told
+      reported: event.type === "reflector.listed" || event.type === "reflector.reported" ? versionOf(event)
+        : context.reported
     })),
     /** client-go retries without touching its back-off. */
     forgetVersion: assign(({ event }) => ({ resourceVersion: 0, notBefore_ms: event.clock_ms })),
@@ -93,38 +94,38 @@ const chart = setup({
   id: "reflector",
   context: ({ input }) => ({
     limits: { ...limits, ...input?.limits },
-    resourceVersion: 0, told: 0, backoff_ms: input?.limits?.reflectorBackoff_ms ?? reflectorBackoff_ms,
+    resourceVersion: 0, reported: 0, backoff_ms: input?.limits?.reflectorBackoff_ms ?? reflectorBackoff_ms,
     resetAt_ms: 0, notBefore_ms: 0, listsFromVersion: false
   }),
   initial: "idle",
   states: {
     idle: {
       description: "The reflector has not started.",
-      on: { "reflector.listStarted": { guard: "asksForFirstCopy", target: "listing", actions: "start" } }
+      on: { "reflector.listStarted": { guard: "isInitialList", target: "listing", actions: "start" } }
     },
     listing: {
       description: "The reflector waits for a complete list.",
       on: {
         "reflector.listed": [
-          { guard: "isStreamedCopy", target: "watching", actions: "remember" },
+          { guard: "isStreamedList", target: "watching", actions: "remember" },
           { guard: "isNotOlder", target: "disconnected", actions: "remember" }
         ],
         "reflector.failed": [{ guard: "lostHistory", target: "listBackoff", actions: "forgetVersion" }, relists],
         // Reading the stale store in the meantime also emits a report.
-        "reflector.reported": { guard: "isNews", actions: "noteReport" }
+        "reflector.reported": { guard: "isNewer", actions: "noteReport" }
       }
     },
     listBackoff: {
       description: "The reflector backs off before it lists again.",
       on: {
-        "reflector.listStarted": { guard: "asksAgainInTime", target: "listing", actions: "noteList" },
-        "reflector.reported": { guard: "isNews", actions: "noteReport" }
+        "reflector.listStarted": { guard: "relistsInTime", target: "listing", actions: "noteList" },
+        "reflector.reported": { guard: "isNewer", actions: "noteReport" }
       }
     },
     watching: {
       description: "The store follows the watch.",
       on: {
-        "reflector.reported": { guard: "isNews", target: "watching", actions: "remember" },
+        "reflector.reported": { guard: "isNewer", target: "watching", actions: "remember" },
         "reflector.watchEnded": { guard: "isNotOlder", target: "disconnected", actions: "remember" },
         "reflector.failed": [relists, resumes]
       }
@@ -133,7 +134,7 @@ const chart = setup({
       description: "The store is filled but has no watch. The reflector requests one from the store's resourceVersion.",
       on: {
         "reflector.watched": { guard: "isNotOlder", target: "watching", actions: "remember" },
-        "reflector.reported": { guard: "isNews", target: "disconnected", actions: "remember" },
+        "reflector.reported": { guard: "isNewer", target: "disconnected", actions: "remember" },
         "reflector.failed": [resumes, relists]
       }
     },
@@ -141,8 +142,8 @@ const chart = setup({
       description: "The reflector backs off before it watches again from the same resourceVersion.",
       on: {
         "reflector.watched": { guard: "watchesAgainInTime", target: "watching", actions: "remember" },
-        "reflector.reported": { guard: "isNews", target: "watchBackoff", actions: "remember" },
-        "reflector.failed": [{ ...resumes, guard: "triesAgainInTime" }, { ...relists, guard: "givesUpWatchInTime" }]
+        "reflector.reported": { guard: "isNewer", target: "watchBackoff", actions: "remember" },
+        "reflector.failed": [{ ...resumes, guard: "retriesWatchInTime" }, { ...relists, guard: "givesUpWatchInTime" }]
       }
     }
   }

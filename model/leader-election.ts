@@ -32,11 +32,11 @@ const elector = setup({
   },
   guards: {
     /** A lease held by another instance must be observed unchanged for the whole leaseDuration. */
-    mayTake: ({ context, event }) => event.type === "elector.acquired" && event.identity === context.identity
+    mayAcquire: ({ context, event }) => event.type === "elector.acquired" && event.identity === context.identity
       && (event.how !== "expired"
         || event.clock_ms + clockGrain_ms >= context.startedAt_ms + context.limits.leaseDuration_ms),
     /** Renewals are sequential: each begins after the last success. */
-    tookItsTime: ({ context, event }) => event.type === "elector.renewed"
+    followsLastSuccess: ({ context, event }) => event.type === "elector.renewed"
       && event.clock_ms - event.took_ms + clockGrain_ms >= context.succeededAt_ms,
     isOverdue: ({ context, event }) => (event.type === "elector.lost" || event.type === "elector.gaveUp")
       && event.identity === context.identity
@@ -61,21 +61,21 @@ const elector = setup({
       description: "The instance reads the Lease every 2 to 4.4 s and waits to acquire it.",
       on: {
         "elector.started": { target: "standby", actions: "begin" },
-        "elector.acquired": { guard: "mayTake", target: "leading", actions: "rememberSuccess" }
+        "elector.acquired": { guard: "mayAcquire", target: "leading", actions: "rememberSuccess" }
       }
     },
     leading: {
       description: "The instance acts as leader and renews the Lease every 2 s.",
       on: {
         "elector.renewFailed": "renewing",
-        "elector.renewed": { guard: "tookItsTime", target: "leading", actions: "rememberSuccess" },
+        "elector.renewed": { guard: "followsLastSuccess", target: "leading", actions: "rememberSuccess" },
         "elector.stopped": { guard: "isOwn", target: "stopped" }
       }
     },
     renewing: {
       description: "The instance still acts as leader, but its last renewal failed.",
       on: {
-        "elector.renewed": { guard: "tookItsTime", target: "leading", actions: "rememberSuccess" },
+        "elector.renewed": { guard: "followsLastSuccess", target: "leading", actions: "rememberSuccess" },
         "elector.gaveUp": { guard: "isOverdue", target: "releasing" },
         "elector.lost": { guard: "isOverdue", target: "lost" },
         "elector.stopped": { guard: "isOwn", target: "stopped" }
@@ -107,7 +107,7 @@ interface LeaseContext {
   readonly changedAt_ms: number
 }
 /** The largest ratio between two clock rates at which the election is safe: leaseDuration / renewDeadline. */
-const legalRate = ({ limits }: LeaseContext): number => limits.leaseDuration_ms / limits.renewDeadline_ms
+const safeRateRatio = ({ limits }: LeaseContext): number => limits.leaseDuration_ms / limits.renewDeadline_ms
 
 const leaseOf = (event: LeaseEvent): Lease => event.object as Lease
 const holderOf = (spec: Lease["spec"]): string => spec.holderIdentity ?? ""
@@ -145,7 +145,7 @@ const lease = setup({
     isTakenOver: ({ context, event }) => isNext(context, event)
       && holderOf(leaseOf(event).spec) !== "" && !isSameHolder(context, event) && raisesCount(context, event)
       && event.clock_ms - context.changedAt_ms + clockGrain_ms
-        >= (context.spec.leaseDurationSeconds ?? 0) * 1000 / legalRate(context),
+        >= (context.spec.leaseDurationSeconds ?? 0) * 1000 / safeRateRatio(context),
     isTakenFree: ({ context, event }) => isNext(context, event)
       && holderOf(leaseOf(event).spec) !== "" && raisesCount(context, event)
   },
@@ -155,7 +155,7 @@ const lease = setup({
       changedAt_ms: event.clock_ms
     })),
     /** The time of the last change is unknown. */
-    rememberSight: assign(({ event }) => ({
+    rememberFirstSeen: assign(({ event }) => ({
       uid: leaseOf(event).metadata.uid, revision: event.revision, spec: leaseOf(event).spec, changedAt_ms: -Infinity
     }))
   }
@@ -174,8 +174,8 @@ const lease = setup({
           { guard: "isCreatedFree", target: "free", actions: "remember" }
         ],
         "object.seen": [
-          { guard: "isSeenHeld", target: "held", actions: "rememberSight" },
-          { guard: "isSeenFree", target: "free", actions: "rememberSight" }
+          { guard: "isSeenHeld", target: "held", actions: "rememberFirstSeen" },
+          { guard: "isSeenFree", target: "free", actions: "rememberFirstSeen" }
         ]
       }
     },

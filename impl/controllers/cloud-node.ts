@@ -9,7 +9,7 @@
 import { Effect, Schedule } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
 import { controller as make, type Seen, type Services } from "#impl/controller.ts"
-import type * as kit from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
 import { NotYet, type Sync } from "#impl/controller/sync.ts"
 import { Cloud, type Instance } from "#impl/ports/cloud.ts"
 import type { CloudController } from "#impl/ports/controllers.ts"
@@ -55,7 +55,7 @@ const initialise = (cloud: Cloud["Service"]) => (
 
 const name = "cloud-node-controller"
 
-export const controller = (replaced: Partial<kit.Parts> = {}): CloudController => ({
+export const controller = (replaced: Partial<framework.Parts> = {}): CloudController => ({
   name,
   run: Effect.flatMap(Cloud, (cloud) => make<"nodes">(name, {
     queue: "cloud_node", of: "nodes", workers: limits.workers, parts: {}, wakes: isNew,

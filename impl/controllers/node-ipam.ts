@@ -12,7 +12,7 @@
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
 import { controller as make, type Seen, type Services } from "#impl/controller.ts"
-import type * as kit from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
 import { NotYet, type Sync } from "#impl/controller/sync.ts"
 import { Ranges } from "#impl/controllers/node-ipam/ranges.ts"
 import { Informers } from "#impl/informer.ts"
@@ -21,14 +21,14 @@ import * as limits from "#model/limits/controllers/node-ipam.ts"
 import type { Node } from "#model/objects/node.ts"
 
 /** Lists the Nodes at startup to find the allocated podCIDRs, retrying until the list succeeds. */
-const rangedAtFirst = (client: Client["Service"]): Effect.Effect<ReadonlyArray<Node>> =>
+const listAllocated = (client: Client["Service"]): Effect.Effect<ReadonlyArray<Node>> =>
   Effect.matchEffect(Effect.suspend(() => client.list("nodes")), {
     onSuccess: ({ items }) => Effect.succeed(items),
-    onFailure: () => Effect.andThen(Effect.sleep(limits.listRetry_ms), Effect.suspend(() => rangedAtFirst(client)))
+    onFailure: () => Effect.andThen(Effect.sleep(limits.listRetry_ms), Effect.suspend(() => listAllocated(client)))
   })
 
-export interface Parts extends kit.Parts {
-  readonly rangedAtFirst: typeof rangedAtFirst
+export interface Parts extends framework.Parts {
+  readonly listAllocated: typeof listAllocated
 }
 
 const rangesOf = ({ spec }: Node): ReadonlyArray<string> => spec.podCIDRs ?? []
@@ -61,7 +61,7 @@ export const controller = (replaced: Partial<Parts> = {}): Controller => ({
     const ranges = new Ranges(limits.clusterCidr, limits.nodeMaskSize)
     const occupy = (node: Node): void => ranges.occupy(node.metadata.uid, rangesOf(node))
     const release = (node: Node): void => ranges.release(node.metadata.uid, rangesOf(node))
-    const nodes = yield* (replaced.rangedAtFirst ?? rangedAtFirst)(yield* Client)
+    const nodes = yield* (replaced.listAllocated ?? listAllocated)(yield* Client)
     nodes.forEach(occupy)
     const informers = yield* Informers
     informers.of("nodes").addHandlers({

@@ -38,11 +38,11 @@ import { isReady } from "#model/objects/pod/phase.ts"
 export interface Parts extends EvictionParts {
   readonly isRenewed: (before: Lease, after: Lease) => boolean
   /**
-   * Whether to mark the node's pods not ready now. `hasJustGivenUp`: this sync set the node to Unknown. Kubernetes once
+   * Whether to mark the node's pods not ready now. `hasJustMarked`: this sync set the node to Unknown. Kubernetes once
    * checked only that, so the successor of a crashed controller skipped the step (k/k#50067).
    */
   readonly mustMarkPods: (input: {
-    readonly ready: Ready; readonly hasJustGivenUp: boolean; readonly failedBefore: boolean
+    readonly ready: Ready; readonly hasJustMarked: boolean; readonly failedBefore: boolean
   }) => boolean
 }
 export const defaultParts: Parts = {
@@ -152,8 +152,8 @@ class NodeLifecycle implements Host {
 
   /** Records a change of Ready. The watch may deliver this controller's write before the response arrives. */
   #noteReady(health: Health): void {
-    const reason = health.givingUp
-    health.givingUp = undefined
+    const reason = health.unknownReason
+    health.unknownReason = undefined
     if (health.ready === "True") {
       health.markingFailed = false
       health.arrivals.clear()
@@ -199,7 +199,7 @@ class NodeLifecycle implements Host {
 
   /** Skips a node while its conditions are being written, as monitorNodeHealth waits for its writes. */
   #noteLateness(health: Health, now_ms: number): void {
-    if (health.givingUp !== undefined) return
+    if (health.unknownReason !== undefined) return
     const isLate = health.isLate(now_ms)
     if (isLate === (health.lateAt_ms < Infinity)) return
     health.lateAt_ms = isLate ? now_ms : Infinity
@@ -207,8 +207,8 @@ class NodeLifecycle implements Host {
       isLate ? { type: "nodeHealth.late", silent_ms: now_ms - health.probeAt_ms } : { type: "nodeHealth.fresh" })
   }
 
-  #mustMark({ markingFailed: failedBefore, name, ready }: Health, hasJustGivenUp: boolean): boolean {
-    return this.#parts.mustMarkPods({ ready, hasJustGivenUp, failedBefore }) && this.#podsOf(name).some(isReady)
+  #mustMark({ markingFailed: failedBefore, name, ready }: Health, hasJustMarked: boolean): boolean {
+    return this.#parts.mustMarkPods({ ready, hasJustMarked, failedBefore }) && this.#podsOf(name).some(isReady)
   }
 
   #needsWork(health: Health, now_ms: number): boolean {
@@ -250,22 +250,22 @@ class NodeLifecycle implements Host {
 
   #reconcile(health: Health) {
     return Effect.gen({ self: this }, function*() {
-      let hasJustGivenUp = false
+      let hasJustMarked = false
       // A heartbeat since the last pass counts (tryUpdateNodeHealth reads the Lease).
       this.#observeLease(health)
       if (health.isExpired(this.#process.monotonic_ms())) {
-        health.givingUp = unknownReason(health.node)
+        health.unknownReason = unknownReason(health.node)
         const marked = Effect.map(this.#writer.markUnknown(health.node), (node) => this.adopt(health, node))
         // After a failed write, an observed Unknown may have been written by another controller instance.
         yield* Effect.ensuring(marked, Effect.sync(() => {
-          health.givingUp = undefined
+          health.unknownReason = undefined
         }))
-        hasJustGivenUp = true
+        hasJustMarked = true
       }
       const noSchedule = noScheduleChange(health.node)
       if (noSchedule !== undefined) this.adopt(health, yield* this.#writer.changeTaints(health.node, noSchedule))
       yield* this.#correctEvictingTaints(health)
-      if (this.#mustMark(health, hasJustGivenUp)) yield* this.#markAllPods(health)
+      if (this.#mustMark(health, hasJustMarked)) yield* this.#markAllPods(health)
       else if (health.arrivals.size > 0) yield* this.#markArrivals(health)
       this.reconsider(health)
     })

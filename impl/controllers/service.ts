@@ -27,16 +27,16 @@ export interface Parts {
   /** Deletes the load balancer and then removes the finalizer. */
   readonly release: (remove: Step<NotYet>, releasing: Step<ApiError>, on: Services) => Step
   /** Whether the Service may have a load balancer. By default, unless it is terminating. */
-  readonly mayHave: (service: Service) => boolean
+  readonly mayHaveBalancer: (service: Service) => boolean
 }
 export const defaultParts: Parts = {
   hold: (holding) => holding,
   release: (remove, releasing) => Effect.andThen(remove, releasing),
-  mayHave: ({ metadata }) => metadata.deletionTimestamp === undefined
+  mayHaveBalancer: ({ metadata }) => metadata.deletionTimestamp === undefined
 }
 
 const isBalanced = ({ spec }: Service): boolean => spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined
-const isHeld = ({ metadata }: Service): boolean => metadata.finalizers?.includes(limits.cleanupFinalizer) === true
+const hasFinalizer = ({ metadata }: Service): boolean => metadata.finalizers?.includes(limits.cleanupFinalizer) === true
 const nameOf = ({ metadata }: Service): string => `a${metadata.uid.split("-").join("")}`.slice(0, limits.name_max)
 const isHost = ({ metadata, spec }: Node): boolean => metadata.deletionTimestamp === undefined
   && /^(0|f|F|false|False|FALSE)$/.test(metadata.labels?.[limits.excludeLabel] ?? "false")
@@ -53,17 +53,17 @@ const syncService = (cloud: Cloud["Service"]) => (
 ): Effect.Effect<undefined, ApiError | NotYet> => Effect.gen(function*() {
   const { name, namespace, resourceVersion, uid } = object.metadata
   const others = (object.metadata.finalizers ?? []).filter((one) => one !== limits.cleanupFinalizer)
-  const held = (finalizers: ReadonlyArray<string>) => sync.write({ verb: "patch", resource: "services", uid },
+  const setFinalizers = (finalizers: ReadonlyArray<string>) => sync.write({ verb: "patch", resource: "services", uid },
     Effect.suspend(() => on.client.patch("services", namespace, name, { metadata: { resourceVersion, finalizers } })))
   const remove = cloudCall(cloud.unbalance(nameOf(object)))
-  if (!isBalanced(object) || !parts.mayHave(object)) {
-    if (!isHeld(object)) return undefined
+  if (!isBalanced(object) || !parts.mayHaveBalancer(object)) {
+    if (!hasFinalizer(object)) return undefined
     sync.plan([], false, true)
     // A terminating Service that other finalizers keep must not advertise the deleted load balancer.
     const clearStatus = (released: Service): Step<ApiError> =>
       others.length === 0 || released.status.loadBalancer.ingress === undefined ? Effect.void
         : sync.put({ ...released.status, loadBalancer: {} }, released)
-    yield* parts.release(remove, Effect.flatMap(held(others), clearStatus), on)
+    yield* parts.release(remove, Effect.flatMap(setFinalizers(others), clearStatus), on)
     memory.delete(uid)
     return undefined
   }
@@ -74,8 +74,8 @@ const syncService = (cloud: Cloud["Service"]) => (
   const desired = JSON.stringify([hosts, ports, check])
   if (memory.get(uid) === desired && object.status.loadBalancer.ingress !== undefined) return undefined
   sync.plan([], false, true)
-  const kept = isHeld(object) ? object
-    : yield* parts.hold(held([...others, limits.cleanupFinalizer]), object, on, remove)
+  const kept = hasFinalizer(object) ? object
+    : yield* parts.hold(setFinalizers([...others, limits.cleanupFinalizer]), object, on, remove)
   const ip = yield* cloudCall(cloud.balance({ name: nameOf(object), ports, hosts, check }))
   if (object.status.loadBalancer.ingress?.[0]?.ip !== ip) {
     yield* sync.put({ ...kept.status, loadBalancer: { ingress: [{ ip, ipMode: "VIP" }] } }, kept)
@@ -91,7 +91,7 @@ export const controller = (replaced: Partial<Parts> = {}): CloudController => ({
   run: Effect.flatMap(Cloud, (cloud) => make<"services", never, Parts, Memory>(name, {
     queue: "service_lb", of: "services", workers: limits.workers, parts: defaultParts, memory: () => new Map(),
     limiter: { first_ms: limits.retry_ms, max_ms: limits.retry_ms_max },
-    wakes: (service) => isBalanced(service) || isHeld(service),
+    wakes: (service) => isBalanced(service) || hasFinalizer(service),
     also: {
       nodes: (node, view, change, before) => change === "updated" && isHost(node) === isHost(before!) ? []
         : [...view.of("services").values()].filter(isBalanced).map(keyOf)

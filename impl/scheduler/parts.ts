@@ -8,7 +8,7 @@ import { type Given, preempt, type Preemption } from "#impl/scheduler/preemption
 import { best, defaultPlugins } from "#impl/scheduler/plugins.ts"
 import { defaultQueueParts, type QueuedPod, type QueueParts, type SchedulingQueue } from "#impl/scheduler/queue.ts"
 import type { Draws } from "#impl/ports.ts"
-import { type HasLeft, runsOn } from "#impl/leader-election.ts"
+import { type IsLeaseValid, isUnexpired } from "#impl/leader-election.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 export interface SchedulerState {
@@ -31,7 +31,7 @@ export interface Parts {
   readonly cache: CacheParts
   /** After a watch gap, an informer reports a re-created pod as an update of the previous one. */
   readonly isSamePod: (before: Pod, pod: Pod) => boolean
-  readonly hasLeaseLeft: HasLeft
+  readonly hasLeaseLeft: IsLeaseValid
   /** The nominated pods, which count on a node in addition to its bound pods. */
   readonly nominated: (nominator: Nominator) => Nominated
   /** Chooses a node and victims for an unschedulable pod. */
@@ -85,7 +85,7 @@ export const defaultParts: Parts = {
   queue: defaultQueueParts,
   cache: defaultCacheParts,
   isSamePod: (before, pod) => before.metadata.uid === pod.metadata.uid,
-  hasLeaseLeft: runsOn,
+  hasLeaseLeft: isUnexpired,
   nominated: ({ on }) => on,
   preempt,
   nominate,

@@ -12,7 +12,7 @@ import type { EventOf, Judged } from "#model/events.ts"
 
 const node = setup({
   types: { events: {} as Judged<EventOf<"cloudNode">> },
-  actions: { takeAway: () => {}, taint: () => {}, untaint: () => {} }
+  actions: { deleteNode: () => {}, taint: () => {}, untaint: () => {} }
 }).createMachine({
   initial: "kept",
   states: {
@@ -23,7 +23,7 @@ const node = setup({
     },
     missed: {
       description: "The Node is not ready and its instance does not exist. Its deletion is in flight.",
-      on: { "cloudNode.deleted": { target: "kept", actions: "takeAway" }, "cloudNode.kept": "kept",
+      on: { "cloudNode.deleted": { target: "kept", actions: "deleteNode" }, "cloudNode.kept": "kept",
         // The process that began the deletion has exited or lost its lease.
         "cloudNode.missed": "missed" }
     }

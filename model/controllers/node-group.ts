@@ -33,7 +33,7 @@ const group = setup({
   actions: {
     fail: assign(({ context, event }) => ({ failures: context.failures + 1, since_ms: event.clock_ms })),
     prolong: assign(({ event }) => ({ since_ms: event.clock_ms })),
-    forgive: assign({ failures: 0 })
+    resetFailures: assign({ failures: 0 })
   }
 }).createMachine({
   id: "group",
@@ -52,7 +52,7 @@ const group = setup({
       description: "Machines are being provisioned. More are requested only for pods that would not fit on these.",
       on: {
         "nodeGroup.asked": { guard: "isNeeded", target: "asking" }, "nodeGroup.failed": failed,
-        "nodeGroup.completed": { target: "steady", actions: "forgive" }
+        "nodeGroup.completed": { target: "steady", actions: "resetFailures" }
       }
     },
     backedOff: {

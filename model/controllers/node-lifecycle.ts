@@ -30,17 +30,17 @@ export interface HealthContext {
   readonly heardAgainAt_ms: number | undefined
 }
 
-const says = (event: HealthEvent, ready: Ready): boolean =>
+const reports = (event: HealthEvent, ready: Ready): boolean =>
   (event.type === "nodeHealth.seen" || event.type === "nodeHealth.observed") && event.ready === ready
 const isOver = (since_ms: number | undefined, { clock_ms }: HealthEvent, grace_ms: number): boolean =>
   since_ms !== undefined && clock_ms - since_ms + clockGrain_ms >= grace_ms
 
-const postedFalse = { guard: "saysFalse", target: "notReady" } as const
+const postedFalse = { guard: "isReadyFalse", target: "notReady" } as const
 /** A delayed write by a previous leader, or a write by another leader. */
-const foundUnknown = { guard: "saysUnknown", target: "unknown" } as const
-const recovered = { guard: "saysTrue", target: "ready", actions: "rememberReturn" } as const
-const seen = (guard: "saysNone" | "saysTrue" | "saysFalse" | "saysUnknown", target: string) =>
-  ({ guard, target, actions: "rememberSeeing" } as const)
+const foundUnknown = { guard: "isReadyUnknown", target: "unknown" } as const
+const recovered = { guard: "isReadyTrue", target: "ready", actions: "rememberRecovery" } as const
+const seen = (guard: "hasNoReady" | "isReadyTrue" | "isReadyFalse" | "isReadyUnknown", target: string) =>
+  ({ guard, target, actions: "rememberFirstSeen" } as const)
 const whileSeen = { "nodeHealth.gone": "unseen", "nodeHealth.writeFailed": { actions: "noteFailure" } } as const
 const marksPods = { guard: "marksSome", actions: "noteMarking" } as const
 
@@ -51,10 +51,10 @@ const nodeHealth = setup({
     events: {} as HealthEvent
   },
   guards: {
-    saysNone: ({ event }) => says(event, "none"),
-    saysTrue: ({ event }) => says(event, "True"),
-    saysFalse: ({ event }) => says(event, "False"),
-    saysUnknown: ({ event }) => says(event, "Unknown"),
+    hasNoReady: ({ event }) => reports(event, "none"),
+    isReadyTrue: ({ event }) => reports(event, "True"),
+    isReadyFalse: ({ event }) => reports(event, "False"),
+    isReadyUnknown: ({ event }) => reports(event, "Unknown"),
     graceIsOver: ({ context, event }) => event.type === "nodeHealth.markedUnknown"
       && event.reason === "NodeStatusUnknown"
       && isOver(context.seenAt_ms, event, context.limits.nodeMonitorGracePeriod_ms)
@@ -73,13 +73,13 @@ const nodeHealth = setup({
       && context.heardAgainAt_ms !== undefined && event.began_ms <= context.heardAgainAt_ms
   },
   actions: {
-    rememberSeeing: assign({ seenAt_ms: ({ event }) => event.clock_ms }),
+    rememberFirstSeen: assign({ seenAt_ms: ({ event }) => event.clock_ms }),
     /** Without `silent_ms`, the heartbeat is found late within one monitor period of becoming late. */
     rememberLate: assign(({ context: { limits }, event }) => event.type !== "nodeHealth.late" ? {}
       : { silentSince_ms:
         event.clock_ms - (event.silent_ms ?? limits.lateHeartbeat_ms + limits.nodeMonitorPeriod_ms) }),
     forgetLate: assign({ silentSince_ms: () => undefined }),
-    rememberReturn: assign({ heardAgainAt_ms: ({ event }) => event.clock_ms }),
+    rememberRecovery: assign({ heardAgainAt_ms: ({ event }) => event.clock_ms }),
     noteMarking: () => {},
     noteFailure: () => {}
   }
@@ -98,8 +98,8 @@ const nodeHealth = setup({
           tags: ["gone"],
           on: {
             "nodeHealth.seen": [
-              seen("saysNone", "neverPosted"), seen("saysTrue", "ready"), seen("saysFalse", "notReady"),
-              seen("saysUnknown", "unknown")
+              seen("hasNoReady", "neverPosted"), seen("isReadyTrue", "ready"), seen("isReadyFalse", "notReady"),
+              seen("isReadyUnknown", "unknown")
             ]
           }
         },
@@ -107,7 +107,7 @@ const nodeHealth = setup({
           description: "Registered, but its kubelet has posted no status.",
           on: {
             ...whileSeen,
-            "nodeHealth.observed": [{ guard: "saysTrue", target: "ready" }, postedFalse, foundUnknown],
+            "nodeHealth.observed": [{ guard: "isReadyTrue", target: "ready" }, postedFalse, foundUnknown],
             "nodeHealth.markedUnknown": { guard: "startupGraceIsOver", target: "unknown" }
           }
         },

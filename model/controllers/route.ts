@@ -11,14 +11,16 @@ import { setup } from "xstate"
 import type { EventOf, Judged } from "#model/events.ts"
 
 /** Every event is valid in both states: no event records a route whose response was lost, or a podCIDR change. */
-const told = { "nodeRoute.created": "routed", "nodeRoute.failed": "unrouted", "nodeRoute.removed": "unrouted" } as const
+const transitions = {
+  "nodeRoute.created": "routed", "nodeRoute.failed": "unrouted", "nodeRoute.removed": "unrouted"
+} as const
 
 const node = setup({ types: { events: {} as Judged<EventOf<"nodeRoute">> } }).createMachine({
   id: "node",
   initial: "unrouted",
   states: {
-    unrouted: { description: "The cloud has not confirmed a route for this Node's podCIDR.", on: told },
-    routed: { description: "The cloud routes this Node's podCIDR to its machine.", on: told }
+    unrouted: { description: "The cloud has not confirmed a route for this Node's podCIDR.", on: transitions },
+    routed: { description: "The cloud routes this Node's podCIDR to its machine.", on: transitions }
   }
 })
 

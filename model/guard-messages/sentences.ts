@@ -149,26 +149,27 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
     "the client timed out before its timeout had passed": ["isTimeForUnknown"]
   },
   "informer.reflector": {
-    "the initial list asks for a minimum resourceVersion": ["asksForFirstCopy"],
+    "the initial list asks for a minimum resourceVersion": ["isInitialList"],
     "the reflector lists before its back-off ended, or asks for an older resourceVersion than it has seen":
-      ["asksAgainInTime"],
-    "the list is not streamed, or is older than the last resourceVersion seen": ["isStreamedCopy"],
+      ["relistsInTime"],
+    "the list is not streamed, or is older than the last resourceVersion seen": ["isStreamedList"],
     "the resourceVersion decreased": ["isNotOlder"],
-    "the resourceVersion decreased, or was already reported": ["isNews"],
+    "the resourceVersion decreased, or was already reported": ["isNewer"],
     "the reflector watches before its back-off ended, or from an older resourceVersion": ["watchesAgainInTime"],
-    "the failed step is not the list": ["needsCopy"],
-    "the failed step is not the watch, or it was tried before the back-off ended": ["triesAgainInTime"],
+    "the failed step is not the list": ["needsList"],
+    "the failed step is not the watch, or it was tried before the back-off ended": ["retriesWatchInTime"],
     "the failed step is not the list, or the watch was tried before the back-off ended": ["givesUpWatchInTime"],
     "the server did not reject the resourceVersion of the list": ["lostHistory"],
-    "the failed step is not the watch": ["canGoOn"]
+    "the failed step is not the watch": ["canResume"]
   },
   "work-queue.rateLimit": {
     "the failure count is not the previous one plus 1": ["isOneMoreFailure"],
     "the key was requeued before its back-off ended, or has no pending delay": ["isDue"]
   },
   "leader-election.elector": {
-    "the identity differs, or the elector took the lease as expired before observing it for leaseDuration": ["mayTake"],
-    "the renewal began before the previous one succeeded": ["tookItsTime"],
+    "the identity differs, or the elector took the lease as expired before observing it for leaseDuration":
+      ["mayAcquire"],
+    "the renewal began before the previous one succeeded": ["followsLastSuccess"],
     "the identity differs, or the elector gave up before renewDeadline had passed": ["isOverdue"],
     "the identity differs from the one that started": ["isOwn"]
   },
@@ -283,7 +284,7 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
   },
   "node-lifecycle.nodeHealth": {
     "the Ready status is not one that can follow the current state":
-      ["saysNone", "saysTrue", "saysFalse", "saysUnknown"],
+      ["hasNoReady", "isReadyTrue", "isReadyFalse", "isReadyUnknown"],
     "the Node was marked Unknown with the wrong reason, or before nodeMonitorGracePeriod had passed": ["graceIsOver"],
     "the Node was marked Unknown with the wrong reason, or before nodeStartupGracePeriod had passed":
       ["startupGraceIsOver"],

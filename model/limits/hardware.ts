@@ -89,4 +89,5 @@ export const pullRefused_ms = 200 // ASSUMED: the registry's 404 or the refused 
  * election tolerates (renewDeadline 10 s against leaseDuration 15 s; "clock skew rate" in leaderelection.go, v1.36).
  */
 export const slowestClock = 0.8
+/** The highest such rate. Two rates strictly between these differ by a factor of less than 1.5. */
 export const fastestClock = 1.2

@@ -18,7 +18,7 @@ import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { livesItsOwnLife } from "#properties/cluster/rest.ts"
 import { mayBeRejected, recovery_ms, Restrictions } from "#properties/controller/rejections.ts"
 import { unsatisfiedExpectations, Waits } from "#properties/controller/waiting.ts"
-import { Places } from "#properties/controllers/node-group/orderable.ts"
+import { Places } from "#properties/controllers/node-group/pending-pods.ts"
 import type { History, Part } from "#properties/history.ts"
 import { type Context, leadsTo, type Obligation, type Property } from "#properties/property.ts"
 import { isReady, nodeOf } from "#properties/scheduler/fit.ts"
@@ -80,7 +80,7 @@ const replicasRun = (history: History) => {
       if (!places.hasCloud) return 0
       places.hear(line)
       if (line.event.type === "phase.began") frozen = line.event.frozen
-      if (places.givesStrangerBack(line)) since.clear()
+      if (places.removesUnregistered(line)) since.clear()
       // The deadline restarts for the ReplicaSets that had pods on that machine.
       if (line.event.type === "machine.vanished") {
         for (const pod of now.pods.by("node", line.entity)) since.delete(ownerOf(pod))
@@ -102,7 +102,7 @@ const replicasRun = (history: History) => {
     *open(): Generator<Obligation> {
       if (!places.hasCloud) return
       const { at_ms, calm } = history
-      const longest_ms = filled_ms + (places.hasStranger() ? provision_ms_max : 0)
+      const longest_ms = filled_ms + (places.hasUnregistered() ? provision_ms_max : 0)
       for (const set of now.replicasets.all()) {
         const detail = missingOf(set)
         if (detail === undefined) continue

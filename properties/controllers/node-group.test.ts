@@ -7,7 +7,7 @@ import { broken, Commits, type Given, named, nodeOf } from "#properties/testing/
 const waits = named(properties, "node-group.unregistered-machine-timeout")
 
 /** The machine runs from time 0, has a Node during each of the spans, and is then removed. */
-const givenBack = (at_ms: number, ...spans: ReadonlyArray<readonly [came_ms: number, went_ms?: number]>) => {
+const removed = (at_ms: number, ...spans: ReadonlyArray<readonly [came_ms: number, went_ms?: number]>) => {
   const commits = new Commits()
   const lives = spans.flatMap(([came_ms, went_ms], life): ReadonlyArray<Given> => {
     const node = { ...nodeOf("n"), metadata: { name: "n", uid: `life-${life}` } }
@@ -25,17 +25,17 @@ const givenBack = (at_ms: number, ...spans: ReadonlyArray<readonly [came_ms: num
 
 describe("a machine that is removed without a drain", () => {
   it("has no Node", () => {
-    expect(givenBack(provision_ms_max, [3_000])).toContain("without draining its Node")
+    expect(removed(provision_ms_max, [3_000])).toContain("without draining its Node")
   })
   it("has had the full wait since it was created or since its Node was deleted", () => {
-    expect(givenBack(provision_ms_max - 1)).toBeDefined()
-    expect(givenBack(provision_ms_max)).toBeUndefined()
-    expect(givenBack(provision_ms_max + 59_999, [3_000, 60_000])).toBeDefined()
-    expect(givenBack(provision_ms_max + 60_000, [3_000, 60_000])).toBeUndefined()
+    expect(removed(provision_ms_max - 1)).toBeDefined()
+    expect(removed(provision_ms_max)).toBeUndefined()
+    expect(removed(provision_ms_max + 59_999, [3_000, 60_000])).toBeDefined()
+    expect(removed(provision_ms_max + 60_000, [3_000, 60_000])).toBeUndefined()
   })
   it("is not given a longer wait by a Node that existed only between two iterations", () => {
-    expect(givenBack(provision_ms_max, [3_000, 8_000])).toBeUndefined()
-    expect(givenBack(provision_ms_max + 30_000, [3_000, 60_000], [90_000, 95_000])).toBeDefined()
-    expect(givenBack(provision_ms_max + 60_000, [3_000, 60_000], [90_000, 95_000])).toBeUndefined()
+    expect(removed(provision_ms_max, [3_000, 8_000])).toBeUndefined()
+    expect(removed(provision_ms_max + 30_000, [3_000, 60_000], [90_000, 95_000])).toBeDefined()
+    expect(removed(provision_ms_max + 60_000, [3_000, 60_000], [90_000, 95_000])).toBeUndefined()
   })
 })

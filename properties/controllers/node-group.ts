@@ -6,7 +6,7 @@
 import { Account } from "#properties/cloud-provider/account.ts"
 import { decisions } from "#properties/controllers/node-group/decisions.ts"
 import { drain } from "#properties/controllers/node-group/drain.ts"
-import { pendingPodGetsMachine } from "#properties/controllers/node-group/orderable.ts"
+import { pendingPodGetsMachine } from "#properties/controllers/node-group/pending-pods.ts"
 import { noPendingWork } from "#properties/controllers/node-group/pending-work.ts"
 import { reportsMatchCloud } from "#properties/controllers/node-group/scale-up-reports.ts"
 import { always, type Property, sometimes } from "#properties/property.ts"

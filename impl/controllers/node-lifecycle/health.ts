@@ -36,7 +36,7 @@ export class Health {
   lateAt_ms = Infinity
   lease: Lease | undefined
   /** Set while the conditions are being written as Unknown. The resulting update is not a heartbeat. */
-  givingUp: "NodeStatusUnknown" | "NodeStatusNeverUpdated" | undefined
+  unknownReason: "NodeStatusUnknown" | "NodeStatusNeverUpdated" | undefined
   /** If set, the reason to remove the node's NoExecute taints regardless of its Ready condition. */
   clear: "seen" | "disruption" | undefined
   /** Whether the taints differ from what the conditions require. */

@@ -40,14 +40,14 @@ interface Eviction {
 /** Override points for planted bugs. */
 export interface EvictionParts {
   /** Whether to cancel a running timer when the pod tolerates all the node's `taints` indefinitely. */
-  readonly letsOff: (taints: ReadonlyArray<Taint>) => boolean
+  readonly cancelsTimer: (taints: ReadonlyArray<Taint>) => boolean
   /** The key of a pod's eviction. By default the UID, since a later pod may reuse the name. */
   readonly keyOf: (pod: Pod) => string
   /** Whether to forget an eviction when its pod is deleted. */
   readonly forgets: (isDone: boolean) => boolean
 }
 export const defaultEvictionParts: EvictionParts = {
-  letsOff: () => true, keyOf: ({ metadata }) => metadata.uid, forgets: () => true
+  cancelsTimer: () => true, keyOf: ({ metadata }) => metadata.uid, forgets: () => true
 }
 
 export class TaintEviction {
@@ -103,7 +103,7 @@ export class TaintEviction {
     const known = this.#evictions.get(key)
     if (pod.metadata.deletionTimestamp !== undefined && known === undefined) return
     const seconds = toleratedSeconds(taints, pod.spec.tolerations)
-    if (seconds === undefined) return this.#parts.letsOff(taints) ? this.#cancel(key) : undefined
+    if (seconds === undefined) return this.#parts.cancelsTimer(taints) ? this.#cancel(key) : undefined
     // A running timer is kept as long as every taint is tolerated, even if only for 0 s (processPodOnNode).
     const isTolerated = (taint: Taint): boolean =>
       pod.spec.tolerations?.some((one) => toleratesTaint(one, taint)) === true
@@ -144,13 +144,13 @@ export class TaintEviction {
 
   #evict(eviction: Eviction): Effect.Effect<void> {
     const { key, uid } = eviction
-    const isCalledOff = (): boolean => this.#evictions.get(key) !== eviction
+    const isCancelled = (): boolean => this.#evictions.get(key) !== eviction
     return Effect.gen({ self: this }, function*() {
-      for (let tries = 1; !isCalledOff(); tries++) {
+      for (let tries = 1; !isCancelled(); tries++) {
         const outcome = yield* Effect.match(this.#markAndDelete(eviction), {
           onFailure: (error) => error, onSuccess: () => "deleted" as const
         })
-        if (isCalledOff()) return
+        if (isCancelled()) return
         if (outcome === "deleted" || outcome._tag === "NotFound") {
           eviction.isDone = true
           const how = outcome === "deleted" ? outcome : "not found"

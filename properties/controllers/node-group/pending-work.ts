@@ -17,7 +17,7 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { Account, type Group } from "#properties/cloud-provider/account.ts"
 import { isToBeDeleted, drain_ms } from "#properties/controllers/node-group/drain.ts"
-import { Places } from "#properties/controllers/node-group/orderable.ts"
+import { Places } from "#properties/controllers/node-group/pending-pods.ts"
 import {
   blocks, isComplete, isPlain, isWaiting, usedOn, utilizationOf
 } from "#properties/controllers/node-group/decisions.ts"

@@ -18,9 +18,9 @@ const requested: Given = [1, "cloud", { type: "instance.requested", name: "n", g
 const ofProcess = (at_ms: number, type: string): Given => [at_ms, actor, { type, process: actor }]
 
 describe("a scale-up request", () => {
-  const promise = named(properties,
+  const property = named(properties,
     "node-group.reported-size-matches-cloud")
-  const play = (...lines: ReadonlyArray<Given>) => broken(promise, [...cloud, ...lines])
+  const play = (...lines: ReadonlyArray<Given>) => broken(property, [...cloud, ...lines])
 
   it("is for the size that the group gets", () => {
     expect(play(asked(2), resized(2), accepted)).toBeUndefined()
@@ -47,16 +47,16 @@ describe("a scale-up request", () => {
     }
   })
   it("fails later only if a machine recently failed to be created", () => {
-    const unmade: ReadonlyArray<Given> = [requested, [1, "cloud", { type: "instance.failed" }, "i-1"]]
-    expect(play(...unmade, failed("no machine came", 10_000))).toBeUndefined()
-    for (const why of [play(failed("no machine came")), play(...unmade, failed("no machine came", 600_000)),
-      play(...unmade, failed("Throttling"))]) expect(why).toContain("no cloud event shows")
+    const notCreated: ReadonlyArray<Given> = [requested, [1, "cloud", { type: "instance.failed" }, "i-1"]]
+    expect(play(...notCreated, failed("no machine came", 10_000))).toBeUndefined()
+    for (const why of [play(failed("no machine came")), play(...notCreated, failed("no machine came", 600_000)),
+      play(...notCreated, failed("Throttling"))]) expect(why).toContain("no cloud event shows")
   })
 })
 
 it("a scale-up times out only while it is pending", () => {
-  const promise = named(properties, "node-group.decisions-justified")
-  const after = (...lines: ReadonlyArray<Given>) => broken(promise, [accepted, ...lines, failed("timeout", 600_000)])
+  const property = named(properties, "node-group.decisions-justified")
+  const after = (...lines: ReadonlyArray<Given>) => broken(property, [accepted, ...lines, failed("timeout", 600_000)])
   expect(after()).toBeUndefined()
   for (const type of ["nodeGroup.completed", "cloudManager.led"]) {
     expect(after([2, actor, { type }, "pool"])).toContain("failed for")
@@ -64,8 +64,8 @@ it("a scale-up times out only while it is pending", () => {
 })
 
 it("a process's pause does not exempt its successor", () => {
-  const promise = named(properties, "node-group.no-duplicate-scale-up")
-  const after = (type: string) => broken(promise,
+  const property = named(properties, "node-group.no-duplicate-scale-up")
+  const after = (type: string) => broken(property,
     [...cloud, requested, ofProcess(2, "process.paused"), ofProcess(100_000, type), asked(3, 101_000)])
   expect(after("process.resumed")).toBeUndefined()
   expect(after("process.started")).toContain("with 1 pending")

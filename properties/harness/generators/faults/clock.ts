@@ -1,12 +1,8 @@
 /** A machine's wall clock jumps, or its clock drifts. */
 import * as fc from "fast-check"
-import { slowestClock } from "#model/limits/hardware.ts"
+import { fastestClock, slowestClock } from "#model/limits/hardware.ts"
 import { duration, fields, machine, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
-
-// Leader election's stated assumption (client-go leaderelection.go: "clock skew rate"): renewDeadline is 10 s and
-// leaseDuration 15 s. Two rates strictly between the slowest and this one differ by a factor of less than 1.5.
-const fastest = 1.2
 
 const mostRate = 1.2 // This rate and its inverse differ by a factor of less than 1.5.
 const rate = fc.oneof(fc.constantFrom(0.99, 1.01, 0.9, 1.1),
@@ -18,7 +14,7 @@ export const clockKinds: FaultKinds<"clock.jump" | "clock.rate"> = {
   "clock.jump": { draw: (targets) => fields("clock.jump", { machine: machine(targets), by_ms: jump }) },
   "clock.rate": {
     draw: (targets) => fields("clock.rate", { duration_ms: duration, machine: machine(targets), rate }),
-    isLawful: (fault) => fault.rate > slowestClock && fault.rate < fastest,
+    isLawful: (fault) => fault.rate > slowestClock && fault.rate < fastestClock,
     isOutage: false
   }
 }

@@ -41,6 +41,6 @@ export const bugs: ReadonlyArray<Bug> = [{
     + "retries forever",
   violates: ["L-NOLOOP"],
   names: [22],
-  parts: { cloud: { service: { mayHave: ({ metadata }) => metadata.deletionTimestamp === undefined
+  parts: { cloud: { service: { mayHaveBalancer: ({ metadata }) => metadata.deletionTimestamp === undefined
     || metadata.finalizers?.every((one) => !one.startsWith("service.kubernetes.io/")) === true } } }
 }]

@@ -21,7 +21,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   charts: ["node-lifecycle."],
   parts: {
     nodeLifecycle: {
-      mustMarkPods: ({ ready, hasJustGivenUp, failedBefore }) => ready === "Unknown" && (hasJustGivenUp || failedBefore)
+      mustMarkPods: ({ ready, hasJustMarked, failedBefore }) => ready === "Unknown" && (hasJustMarked || failedBefore)
     }
   }
 }, {
@@ -32,7 +32,7 @@ export const bugs: ReadonlyArray<Bug> = [{
     + "tolerated",
   violates: ["L-EVICT"],
   names: [75],
-  parts: { nodeLifecycle: { letsOff: (taints) => taints.length === 0 } }
+  parts: { nodeLifecycle: { cancelsTimer: (taints) => taints.length === 0 } }
 }, {
   // The issue describes the symptom. Until v1.35 timed_workers.go kept an evicted pod's name until it observed the
   // deletion, which it missed if a new pod of that name already existed. The planted bug never forgets the name.

@@ -210,7 +210,7 @@ export const defects: ReadonlyArray<Defect> = [{
 }, {
   controller: "node-ipam", class: "stale",
   mechanism: "a restarted controller trusts the podCIDRs of a stale API server",
-  parts: { ...listsFromAnyCache("nodes"), nodeIpam: { rangedAtFirst: () => Effect.succeed([]) } }
+  parts: { ...listsFromAnyCache("nodes"), nodeIpam: { listAllocated: () => Effect.succeed([]) } }
 }, {
   controller: "node-ipam", class: "unobserved",
   mechanism: "the controller mistakes a recreated Node for the earlier one, which had its podCIDR",

@@ -78,12 +78,12 @@ export class Places {
   /**
    * True if a running machine of the group (default: any) has no Node. The autoscaler waits for it as if it were new.
    */
-  hasStranger(group?: Group): boolean {
+  hasUnregistered(group?: Group): boolean {
     return this.#account.machines.some((one) => (group === undefined || one.group === group.name)
       && one.state === "running" && this.#now.nodes.named(one.name) === undefined)
   }
   /** True if the event removes a machine without a Node. Only then is a replacement requested. */
-  givesStrangerBack({ entity, event }: Line): boolean {
+  removesUnregistered({ entity, event }: Line): boolean {
     const name = event.type === "instance.stopping" ? this.#account.machine(entity)?.name : undefined
     return name !== undefined && this.#now.nodes.named(name) === undefined
   }
@@ -122,7 +122,7 @@ const getsMachine = (history: History) => {
       } else if (change !== undefined) {
         waiting.set(line.entity, { pod: change.object, since: waiting.get(line.entity)?.since })
       }
-      if (places.givesStrangerBack(line)) for (const one of waiting.values()) one.since &&= line
+      if (places.removesUnregistered(line)) for (const one of waiting.values()) one.since &&= line
       if (waiting.size === 0 || line.at_ms - sampled_ms < groups.scanInterval_ms) return 0
       sampled_ms = line.at_ms
       let opened = 0
@@ -142,7 +142,7 @@ const getsMachine = (history: History) => {
         yield {
           entity: `Pod ${keyOf(pod)}`, detail: `is pending, but would fit on ${emptyOf(group).metadata.name}`,
           since_ms: since.at_ms, seq: since.seq, exempt,
-          within_ms: scheduled_ms + (places.hasStranger(group) ? groups.provision_ms_max : 0)
+          within_ms: scheduled_ms + (places.hasUnregistered(group) ? groups.provision_ms_max : 0)
         }
       }
     }
