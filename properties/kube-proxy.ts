@@ -40,24 +40,24 @@ const syncsMidway = () => {
   }
 }
 
-const writes = (id: string, says: string, isSo: (rule: ServiceRule) => boolean): Property =>
-  sometimes(id, says, () => ({ event }) =>
-    event.type === "proxier.synced" && event.rules.some(isSo), ["proxier.synced"])
+const writes = (id: string, says: string, type: Verdict["type"]): Property => sometimes({
+  id, says, each: "proxier.synced", while: ({ rules }) => rules.some(({ internal }) => internal.type === type)
+})
 
 export const properties: ReadonlyArray<Property> = [
   ...syncs, converge,
   sometimes("kube-proxy.endpoints-changed-while-down",
     "a restarted kube-proxy finds that endpoints changed while it was down", findsStaleRules,
     ["proxier.synced", "process.started"]),
-  sometimes("kube-proxy.endpoints-changed-during-sync", "endpoints change while kube-proxy writes its rules",
-    () => ({ event, state }) => event.type === "proxier.changed"
-      && typeof state === "object" && state["rules"] === "overtaken", ["proxier.changed"]),
+  sometimes({
+    id: "kube-proxy.endpoints-changed-during-sync", says: "endpoints change while kube-proxy writes its rules",
+    each: "proxier.changed",
+    while: (_, { line: { state } }) => typeof state === "object" && state["rules"] === "overtaken"
+  }),
   sometimes("kube-proxy.rules-changed-under-connection",
     "a node's rules change while a connection that used the old rules is open", syncsMidway,
     ["proxier.synced", "connection.routed", "connection.answered", "connection.refused", "connection.reset",
       "connection.timedOut"]),
-  writes("kube-proxy.forwarding-rule-written", "a node forwards a Service's connections to endpoints",
-    ({ internal }) => internal.type === "backends"),
-  writes("kube-proxy.reject-rule-written", "a node rejects connections to a Service without endpoints",
-    ({ internal }) => internal.type === "reject")
+  writes("kube-proxy.forwarding-rule-written", "a node forwards a Service's connections to endpoints", "backends"),
+  writes("kube-proxy.reject-rule-written", "a node rejects connections to a Service without endpoints", "reject")
 ]

@@ -18,7 +18,5 @@ export const properties: ReadonlyArray<Property> = [
       return event.type === "volume.read" && event.records > 0 && last.get(entity) !== event.node
     }
   }, ["volume.read", "volume.written"]),
-  sometimes("storage.volume-reclaimed", "a volume is deleted with its claim",
-    () => ({ event }) => event.type === "volume.deleted",
-    ["volume.deleted"])
+  sometimes({ id: "storage.volume-reclaimed", says: "a volume is deleted with its claim", each: "volume.deleted" })
 ]

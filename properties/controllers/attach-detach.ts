@@ -4,34 +4,28 @@
  */
 import { isGoing } from "#model/api-server/life.ts"
 import { uniqueNameOf } from "#model/objects/volume-constants.ts"
+import type { History } from "#properties/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
-import { eventually, needing, type Property } from "#properties/property.ts"
+import { eventually, type Property } from "#properties/property.ts"
 
-const volumesAttachedConverges = eventually("attach-detach.volumes-attached-converges",
-  "at quiescence a Node's status.volumesAttached lists the volumes that are attached to it", [], (history) => ({
-    holds: () => {
-      const { end_ms, now } = history
-      const attachments = now.volumeattachments.all()
-      // The Node's status follows an attachment by a poll, and drops a volume before the driver has detached it.
-      const isChanging = (one: (typeof attachments)[number]): boolean => (end_ms !== undefined && isGoing(one))
-        || changedBeforeEnd(history, now.volumeattachments, one.metadata.uid, reaction_ms)
-      for (const { metadata: { name }, status: { volumesAttached = [] } } of now.nodes.all()) {
-        const own = attachments.filter(({ spec, status }) => spec.nodeName === name && status.attached)
-        if (own.some(isChanging)) continue
-        if (own.length !== volumesAttached.length) {
-          return `${name} lists ${volumesAttached.length} volumes in volumesAttached, expected ${own.length}`
-        }
-        for (const { spec: { source: { persistentVolumeName = "" } } } of own) {
-          const volume = now.persistentvolumes.named(persistentVolumeName)
-          const unique = volume === undefined ? undefined : uniqueNameOf(volume)
-          if (unique !== undefined && volumesAttached.every((one) => one.name !== unique)) {
-            return `${name} does not list the attached volume ${unique} in volumesAttached`
-          }
-        }
-      }
-      return attachments.length
+const attachedTo = ({ now }: History, node: string) =>
+  now.volumeattachments.all().filter(({ spec, status }) => spec.nodeName === node && status.attached)
+
+export const properties: ReadonlyArray<Property> = [eventually({
+  id: "attach-detach.volumes-attached-converges",
+  says: "at quiescence a Node's status.volumesAttached lists the volumes that are attached to it",
+  each: "nodes", needs: ["volumeattachments", "persistentvolumes", "times"],
+  // The Node's status follows an attachment by a poll, and drops a volume before the driver has detached it.
+  unless: [{ name: "not-yet-due", when: ({ metadata }, { history, now }) => history.end_ms !== undefined
+    && attachedTo(history, metadata.name).some((one) =>
+      isGoing(one) || changedBeforeEnd(history, now.volumeattachments, one.metadata.uid, reaction_ms)) }],
+  check: ({ metadata, status: { volumesAttached = [] } }, { history, now }) => {
+    const own = attachedTo(history, metadata.name)
+    if (own.length !== volumesAttached.length) {
+      return `lists ${volumesAttached.length} volumes in volumesAttached, expected ${own.length}`
     }
-  }), ["nodes.", "volumeattachments.", "persistentvolumes."])
-
-export const properties: ReadonlyArray<Property> =
-  [needing(["nodes", "volumeattachments", "persistentvolumes", "times"], volumesAttachedConverges)]
+    const missing = own.flatMap(({ spec }) => now.persistentvolumes.named(spec.source.persistentVolumeName ?? "") ?? [])
+      .map(uniqueNameOf).find((name) => name !== undefined && volumesAttached.every((one) => one.name !== name))
+    return missing === undefined || `does not list the attached volume ${missing} in volumesAttached`
+  }
+})]

@@ -18,26 +18,23 @@ import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruptio
 import { isReady } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
-import { isReportedOn } from "#properties/controller/dependents.ts"
-import { heardByTrying, onceTried } from "#properties/controller/waiting.ts"
+import { isEnding } from "#properties/controller/dependents.ts"
 import { lag_ms, latePods, lately } from "#properties/controller/recent.ts"
 import { staleSync, staleWrite, WriteOrigins } from "#properties/controller/staleness.ts"
-import { covers, forgotten, hasFailed, entryIsRemoved } from "#properties/controllers/disruption/disrupted-pods.ts"
+import { covers, entryIsRemoved, hasFailed, removedEntries } from "#properties/controllers/disruption/disrupted-pods.ts"
 import { conditionIsCleared, conditionIsNotClearedEarly } from "#properties/controllers/disruption/stale-condition.ts"
+import { afterFault, clockSkew } from "#properties/exemptions.ts"
+import { request_ms, retried_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { onceShown } from "#properties/history/informed.ts"
 import type { Stored } from "#properties/history/store.ts"
 import {
-  alsoReading, always, eventually, kept, leadsTo, needing, type Property, type Said, sometimes
+  always, type Checked, eventually, kept, leadsTo, needing, type Property, type Said, sometimes
 } from "#properties/property.ts"
 
 const isEvicted = ({ status }: Pod): boolean => {
   const said = status.conditions?.find(({ type }) => type === "DisruptionTarget")
   return said?.status === "True" && said.reason === "EvictionByEvictionAPI"
 }
-
-/** The time from the budget lookup to the deletion, for traces that do not show when the eviction was requested. */
-const evicts_ms = 1_000 // ASSUMED
 
 /**
  * Invariants 103 and 104. The permit is written before the pod. Between the two writes the budget may be created or
@@ -48,7 +45,8 @@ const evictionIsRecorded = (history: History) => {
   /** By request: the evictions without a response. */
   const asked = new ByActor<{ readonly pod: string; readonly at_ms: number }>()
   const within_ms = (pod: string, at_ms: number): number => {
-    let first_ms = at_ms - evicts_ms
+    // Not every trace shows when the eviction was requested.
+    let first_ms = at_ms - request_ms
     for (const [, , one] of asked) {
       if (one.pod === pod && !isLongPast(history, one.at_ms, at_ms)) first_ms = Math.min(first_ms, one.at_ms)
     }
@@ -71,14 +69,14 @@ const evictionIsRecorded = (history: History) => {
     const [budget] = budgets
     if (budget === undefined || budgets.length > 1) return undefined
     // The API server takes the permit based on a read from etcd, not on a controller's cache.
-    if (staleWrite(history, line, budget.metadata.uid) !== undefined) return undefined
+    const stale = staleWrite(history, line, budget.metadata.uid)
+    if (stale !== undefined) return stale
     const { poddisruptionbudgets } = history.now
     const since_ms = poddisruptionbudgets.first(budget.metadata.uid)?.at_ms ?? line.at_ms
     const long_ms = within_ms(`${namespace}/${name}`, line.at_ms)
-    if (line.at_ms - since_ms < long_ms) return undefined
     const wasCovered = [...lately(history.now.pods, line.entity, line.at_ms, long_ms)]
       .every((pod) => pod !== undefined && covers(budget, pod))
-    if (!wasCovered) return undefined
+    if (line.at_ms - since_ms < long_ms || !wasCovered) return { name: "newly-covered" }
     // A controller whose clock is far ahead expires the permit at once, before the pod is written.
     const versions = [...lately(poddisruptionbudgets, budget.metadata.uid, line.at_ms, Math.max(lag_ms, long_ms))]
     return versions.some((one) => ownValue(one?.status.disruptedPods, name) !== undefined) ? kept
@@ -86,65 +84,66 @@ const evictionIsRecorded = (history: History) => {
   }
 }
 
-/** The status matches the pods at one recent revision. */
-const statusMatchesRecentPods = (history: History) => {
-  history.part(WriteOrigins)
-  return (line: Line): Said => {
-    const change = committed(line, "poddisruptionbudgets")
-    if (change?.type !== "object.updated" || staleSync(history, line, line.entity) !== undefined) return undefined
-    const { object, previous } = change
-    const { currentHealthy, expectedPods, observedGeneration } = object.status
-    if (observedGeneration !== object.metadata.generation || (currentHealthy === previous.status.currentHealthy
-      && expectedPods === previous.status.expectedPods)) return undefined
-    const disrupted = previous.status.disruptedPods ?? {}
-    const counts = typeof object.spec.minAvailable === "number"
+const statusMatchesRecentPods = always({
+  id: "disruption.status-matches-recent-pods",
+  says: "a PodDisruptionBudget's currentHealthy matches its pods at some recent revision",
+  invariants: [103], each: "poddisruptionbudgets.updated", needs: ["pods", "leases", "times"], uses: [WriteOrigins],
+  while: ({ metadata, status }, { previous }) => status.observedGeneration === metadata.generation
+    && (status.currentHealthy !== previous.status.currentHealthy
+      || status.expectedPods !== previous.status.expectedPods),
+  check: (object, { at_ms, entity, history, line, previous }) => {
+    const { currentHealthy = 0, expectedPods } = object.status
     // Invariant 104. A controller that removes a permit has observed the pod terminating, so its view is no older.
-    const since = Math.max(0, ...[...forgotten(history, change, line.at_ms)].map(({ goneSince = 0 }) => goneSince))
-    for (const revision of latePods(history, change.revision, line.at_ms)) {
+    const since = Math.max(0, ...[...removedEntries(history, { object, previous }, at_ms)]
+      .map(({ goneSince = 0 }) => goneSince))
+    for (const revision of latePods(history, committed(line, "poddisruptionbudgets")!.revision, at_ms)) {
       if (revision < since) continue
-      const pods = history.at(revision).pods.by("namespace", object.metadata.namespace)
-        .filter((pod) => covers(object, pod))
+      const pods = coveredIn(history.at(revision), object)
       const ready = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined && isReady(pod))
-      const least = ready.filter(({ metadata: { name } }) => ownValue(disrupted, name) === undefined).length
+      const least = ready.filter(({ metadata }) => ownValue(previous.status.disruptedPods, metadata.name) === undefined)
       // An unused permit expires after a while.
-      if ((currentHealthy ?? 0) >= least && (currentHealthy ?? 0) <= ready.length
-        && (!counts || expectedPods === pods.length)) return kept
+      if (currentHealthy >= least.length && currentHealthy <= ready.length
+        && (typeof object.spec.minAvailable !== "number" || expectedPods === pods.length)) return true
     }
-    return `${object.metadata.name} reports ${currentHealthy} of ${expectedPods} pods healthy, matching no recent state`
+    return staleSync(history, line, entity)
+      ?? `reports ${currentHealthy} of ${expectedPods} pods healthy, matching no recent state`
   }
-}
+})
 
-/** Invariant 103: according to the status, each eviction leaves enough healthy pods. */
-const evictionsAreBounded = (): (line: Line) => Said => (line) => {
-  const change = committed(line, "poddisruptionbudgets")
-  if (change?.type !== "object.updated") return undefined
-  const [before, now] = [change.previous.status, change.object.status]
-  const taken = Object.keys(now.disruptedPods ?? {}).filter((pod) => ownValue(before.disruptedPods, pod) === undefined)
-  if (taken.length === 0) return undefined
-  const permits = (before.currentHealthy ?? 0) - (before.desiredHealthy ?? 0)
-  return (before.disruptionsAllowed ?? 0) >= taken.length && permits >= taken.length
-    && before.observedGeneration === change.previous.metadata.generation ? kept
-    : `${change.object.metadata.name} allowed evicting ${taken.join()} with currentHealthy ${before.currentHealthy}, `
-      + `desiredHealthy ${before.desiredHealthy} and disruptionsAllowed ${before.disruptionsAllowed}`
-}
+/** The pods that are in the disruptedPods of `budget` and not in those of `other`. */
+const onlyIn = (budget: Budget, other: Budget): ReadonlyArray<string> => Object.keys(budget.status.disruptedPods ?? {})
+  .filter((pod) => ownValue(other.status.disruptedPods, pod) === undefined)
+
+const evictionsAreBounded = always({
+  id: "disruption.disruptions-allowed-bounded",
+  says: "a PodDisruptionBudget allows an eviction only while currentHealthy exceeds desiredHealthy",
+  invariants: [103, 104], each: "poddisruptionbudgets.updated",
+  while: (budget, { previous }) => onlyIn(budget, previous).length > 0,
+  check: (budget, { previous }) => {
+    const { currentHealthy = 0, desiredHealthy = 0, disruptionsAllowed = 0, observedGeneration } = previous.status
+    const taken = onlyIn(budget, previous)
+    return (Math.min(disruptionsAllowed, currentHealthy - desiredHealthy) >= taken.length
+      && observedGeneration === previous.metadata.generation)
+      || `allowed evicting ${taken.join()} with currentHealthy ${currentHealthy}, desiredHealthy ${desiredHealthy}, `
+        + `disruptionsAllowed ${disruptionsAllowed} and observedGeneration ${observedGeneration}`
+  }
+})
 
 /**
- * Invariant 104. A status computed before a permit was taken must not overwrite it. The controller drops the permit of
- * a pod that is not in its informer cache (buildDisruptedPodMap).
+ * A status computed before a permit was taken must not overwrite it. The controller drops the permit of a pod that is
+ * not in its informer cache (buildDisruptedPodMap).
  */
-const keepsEntries = (history: History) => {
-  history.part(WriteOrigins)
-  return (line: Line): Said => {
-    const change = committed(line, "poddisruptionbudgets")
-    if (change?.type !== "object.updated" || change.previous.status.disruptedPods === undefined) return undefined
-    for (const { goneSince, name } of forgotten(history, change, line.at_ms)) {
-      if (goneSince !== undefined) continue
-      return staleSync(history, line, line.entity) !== undefined ? undefined
-        : `${change.object.metadata.name} removed ${name} from disruptedPods, but that pod is not terminating`
-    }
-    return kept
+const keepsEntries = always({
+  id: "disruption.disrupted-pod-entry-kept",
+  says: "a disruptedPods entry is removed only when its pod is terminating or removed, or the entry has timed out",
+  invariants: [104], each: "poddisruptionbudgets.updated", needs: ["pods", "leases", "times"], uses: [WriteOrigins],
+  while: (budget, { previous }) => onlyIn(previous, budget).length > 0, unless: [clockSkew],
+  check: (object, { at_ms, entity, history, line, previous }) => {
+    const early = [...removedEntries(history, { object, previous }, at_ms)].find((one) => one.goneSince === undefined)
+    return early === undefined || (staleSync(history, line, entity)
+      ?? `removed ${early.name} from disruptedPods, but that pod is not terminating`)
   }
-}
+})
 
 const coveredIn = ({ pods }: Stored, budget: Budget): ReadonlyArray<Pod> =>
   pods.by("namespace", budget.metadata.namespace).filter((pod) => covers(budget, pod))
@@ -178,14 +177,14 @@ const demandOf = (history: History, { spec }: Budget, pods: ReadonlyArray<Pod>) 
   return { expected, desired }
 }
 
-const wrongStatus = (history: History, budget: Budget): string | undefined => {
+const wrongStatus = (history: History, budget: Budget): Checked => {
   const { conditions, currentHealthy = 0, desiredHealthy = 0, disruptedPods = {}, disruptionsAllowed = 0,
     expectedPods = 0, observedGeneration } = budget.status
   const { generation } = budget.metadata
   if (observedGeneration !== generation) return `has observedGeneration ${observedGeneration}, expected ${generation}`
   const pods = coveredIn(history.now, budget)
   const demand = demandOf(history, budget, pods)
-  if (demand === undefined) return undefined
+  if (demand === undefined) return { name: "scale-unknown" }
   const healthy = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined && isReady(pod)
     && ownValue(disruptedPods, pod.metadata.name) === undefined).length
   if (currentHealthy !== healthy) return `has currentHealthy ${currentHealthy}, expected ${healthy}`
@@ -201,93 +200,70 @@ const seen_changes = 30 // ASSUMED: the changes within a few milliseconds
 const isOfJob = (pod: Pod): boolean => controllerOf(pod)?.kind === "Job"
 /** A Job has no scale subresource. */
 const unscalable = "jobs.batch does not implement the scale subresource"
-/** Before any fault, a sync fails only if a pod's controller is missing or has no scale subresource. */
-const failsForAReason = (history: History) => (line: Line): Said => {
-  const change = committed(line, "poddisruptionbudgets")
-  if (change?.type !== "object.updated" || !history.calm.isUntouched || !hasFailed(change.object)
-    || hasFailed(change.previous)) return undefined
-  const { name } = change.object.metadata
-  const { message, reason } = change.object.status.conditions!.find(({ type }) => type === "DisruptionAllowed")!
-  // The cache may be a few changes behind, and a ReplicaSet may have been recreated since.
-  for (let revision = change.revision - 1; revision > change.revision - seen_changes; revision--) {
-    const then = history.at(revision)
-    const pods = coveredIn(then, change.object)
-    if (scaleOf({ now: then }, pods) !== undefined) continue
-    return reason === "SyncFailed" && (!pods.every(isOfJob) || message === unscalable) ? kept
-      : `${name} failed to sync with ${reason}: ${message}; expected SyncFailed: ${unscalable}`
+const failsForAReason = always({
+  id: "disruption.sync-failure-justified",
+  says: "a PodDisruptionBudget's sync fails only if a controller of its pods is missing or has no scale subresource",
+  invariants: [103], each: "poddisruptionbudgets.updated",
+  needs: ["pods", "deployments", "replicasets", "statefulsets", "faults"],
+  while: (budget, { previous }) => hasFailed(budget) && !hasFailed(previous),
+  check: (budget, { history, line }) => {
+    const { revision: written } = committed(line, "poddisruptionbudgets")!
+    const { message } = budget.status.conditions!.find(({ type }) => type === "DisruptionAllowed")!
+    let wrong = "failed to sync, although the controllers of its pods exist"
+    // The cache may be a few changes behind, and a ReplicaSet may have been recreated since.
+    for (let revision = written - 1; revision > written - seen_changes; revision--) {
+      const then = history.at(revision)
+      const pods = coveredIn(then, budget)
+      if (scaleOf({ now: then }, pods) !== undefined) continue
+      if (!pods.every(isOfJob) || message === unscalable) return true
+      wrong = `failed to sync with the message "${message}"; expected "${unscalable}"`
+      break
+    }
+    return history.calm.isUntouched ? wrong : afterFault
   }
-  return `${name} failed to sync, although the controllers of its pods exist`
-}
+})
 
 /** True if the budget needs the scale of a Job, which cannot be read. */
 const cannotBeCounted = ({ now }: History, budget: Budget): boolean =>
   (budget.spec.maxUnavailable !== undefined || typeof budget.spec.minAvailable === "string")
     && now.pods.by("namespace", budget.metadata.namespace).some((pod) => covers(budget, pod) && isOfJob(pod))
 
-const converges = (history: History) => ({
-  holds: (): Said => {
-    let held = 0
-    for (const budget of history.now.poddisruptionbudgets.all()) {
-      if (budget.metadata.deletionTimestamp !== undefined) continue
-      if (!hasFailed(budget) && cannotBeCounted(history, budget)) {
-        return `${budget.metadata.namespace}/${budget.metadata.name} synced successfully, but Jobs have no scale`
-      }
-      if (hasFailed(budget)) continue
-      const wrong = wrongStatus(history, budget)
-      if (wrong !== undefined) return `${budget.metadata.namespace}/${budget.metadata.name} ${wrong}`
-      held++
-    }
-    return held
-  }
+const generationIsObserved = leadsTo({
+  id: "disruption.generation-observed",
+  says: "a PodDisruptionBudget's observedGeneration eventually reaches its generation",
+  each: "poddisruptionbudgets", optional: ["pods"],
+  while: (budget) => budget.status.observedGeneration !== budget.metadata.generation
+    && budget.metadata.deletionTimestamp === undefined && !hasFailed(budget),
+  unless: [{ name: "namespace-terminating", when: (one, { history }) => isEnding(history, one.metadata.namespace) }],
+  by: "controller-manager", queue: "disruption", within_ms: retried_ms
+})
+
+const converges = eventually({
+  id: "disruption.status-converges", says: "at quiescence a PodDisruptionBudget's status matches its pods",
+  invariants: [103], each: "poddisruptionbudgets", needs: ["pods"],
+  optional: ["deployments", "replicasets", "statefulsets"],
+  while: (budget) => budget.metadata.deletionTimestamp === undefined && !hasFailed(budget),
+  check: (budget, { history }) =>
+    cannotBeCounted(history, budget) ? "synced successfully, but Jobs have no scale" : wrongStatus(history, budget)
 })
 
 export const properties: ReadonlyArray<Property> = [
   needing(["poddisruptionbudgets", "pods", "leases", "times"], always("disruption.eviction-consumes-budget",
     "evicting a Ready pod that a PodDisruptionBudget covers records the pod in disruptedPods first",
     [103, 104], evictionIsRecorded, ["pods.updated", "request.sent", "request.answered"])),
-  needing(["poddisruptionbudgets", "pods", "leases", "times"], always("disruption.status-matches-recent-pods",
-    "a PodDisruptionBudget's currentHealthy matches its pods at some recent revision",
-    [103], statusMatchesRecentPods, ["poddisruptionbudgets.updated"])),
-  always("disruption.disruptions-allowed-bounded",
-    "a PodDisruptionBudget allows an eviction only while currentHealthy exceeds desiredHealthy",
-    [103, 104], evictionsAreBounded, ["poddisruptionbudgets.updated"]),
-  needing(["poddisruptionbudgets", "pods", "leases", "times"], always("disruption.disrupted-pod-entry-kept",
-    "a disruptedPods entry is removed only when its pod is terminating or removed, or the entry has timed out",
-    [104], keepsEntries, ["poddisruptionbudgets.updated"])),
-  needing(["poddisruptionbudgets", "pods", "deployments", "replicasets", "statefulsets", "faults"], always(
-    "disruption.sync-failure-justified",
-    "a PodDisruptionBudget's sync fails only if a controller of its pods is missing or has no scale subresource",
-    [103], failsForAReason, ["poddisruptionbudgets.updated"])),
-  needing(["pods", "times"], always("disruption.stale-condition-not-cleared-early",
-    "the disruption controller resets a pod's DisruptionTarget condition only after two minutes", [],
-    conditionIsNotClearedEarly, ["pods.updated"])),
-  needing(["pods", "times"], leadsTo("disruption.stale-condition-cleared",
-    "the DisruptionTarget condition of a pod that is not deleted is eventually reset", [],
-    onceShown(["pods"], conditionIsCleared), ["pods."])),
-  needing(["poddisruptionbudgets", "times"], leadsTo("disruption.disrupted-pod-entry-removed",
-    "a disruptedPods entry is eventually removed once its pod is terminating or two minutes have passed",
-    [104], onceTried("disruption", onceShown(["poddisruptionbudgets", "pods"], entryIsRemoved)),
-    ["poddisruptionbudgets.", ...heardByTrying])),
-  needing(["poddisruptionbudgets"], alsoReading(["pods"], leadsTo("disruption.generation-observed",
-    "a PodDisruptionBudget's observedGeneration eventually reaches its generation", [],
-    onceShown(["poddisruptionbudgets"], isReportedOn("poddisruptionbudgets", hasFailed)),
-    ["poddisruptionbudgets.", "object.seen", "retry.postponed"]))),
-  needing(["poddisruptionbudgets", "pods"], alsoReading(["deployments", "replicasets", "statefulsets"], eventually(
-    "disruption.status-converges",
-    "at quiescence a PodDisruptionBudget's status matches its pods",
-    [103], converges, ["poddisruptionbudgets."])))
+  statusMatchesRecentPods, evictionsAreBounded, keepsEntries, failsForAReason, conditionIsNotClearedEarly,
+  conditionIsCleared, entryIsRemoved, generationIsObserved, converges
 ]
 
 export const situations: ReadonlyArray<Property> = [
-  sometimes("disruption.budget-exhausted", "evictions exhaust a PodDisruptionBudget", () => (line) => {
-    const change = committed(line, "poddisruptionbudgets")
-    return change?.type === "object.updated" && change.object.status.disruptionsAllowed === 0
-      && (change.previous.status.disruptionsAllowed ?? 0) > 0
-      && Object.keys(change.object.status.disruptedPods ?? {}).length > 0
-  }, ["poddisruptionbudgets.updated"]),
-  sometimes("disruption.budget-recovered", "an exhausted PodDisruptionBudget allows evictions again", () => (line) => {
-    const change = committed(line, "poddisruptionbudgets")
-    return change?.type === "object.updated" && change.previous.status.observedGeneration !== undefined
-      && change.previous.status.disruptionsAllowed === 0 && (change.object.status.disruptionsAllowed ?? 0) > 0
-  }, ["poddisruptionbudgets.updated"])
+  sometimes({
+    id: "disruption.budget-exhausted", says: "evictions exhaust a PodDisruptionBudget",
+    each: "poddisruptionbudgets.updated", while: ({ status }, { previous }) => status.disruptionsAllowed === 0
+      && (previous.status.disruptionsAllowed ?? 0) > 0 && Object.keys(status.disruptedPods ?? {}).length > 0
+  }),
+  sometimes({
+    id: "disruption.budget-recovered", says: "an exhausted PodDisruptionBudget allows evictions again",
+    each: "poddisruptionbudgets.updated", while: ({ status }, { previous }) => (status.disruptionsAllowed ?? 0) > 0
+      && previous.status.observedGeneration !== undefined && previous.status.disruptionsAllowed === 0
+  })
 ]

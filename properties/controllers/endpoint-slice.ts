@@ -14,57 +14,61 @@ import {
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { retry_max_ms, retry_ms } from "#model/limits/controllers/endpoint-slice.ts"
-import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
+import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { Service } from "#model/objects/service.ts"
 import { isEnding, createdForExistingOwner } from "#properties/controller/dependents.ts"
-import { lately, latelyNamed, wasLately } from "#properties/controller/recent.ts"
+import { latelyNamed, wasLately } from "#properties/controller/recent.ts"
 import { staleSync, WriteOrigins } from "#properties/controller/staleness.ts"
+import { recentFault } from "#properties/exemptions.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/endpoint-slice/syncs.ts"
 import { isReconciled, wrongSlices } from "#properties/controllers/endpoint-slice/expected.ts"
-import { type Committed, committed, type History, isChange } from "#properties/history.ts"
+import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
+import { type History, isChange } from "#properties/history.ts"
 import {
-  always, eventually, kept, needing, type Property, type Said, sometimes
+  always, type CountExemption, eventually, needing, type Property, type Said, sometimes
 } from "#properties/property.ts"
 
-const endpointsMatchRecentPods = (history: History) => {
-  history.part(WriteOrigins)
-  return (line: Line): Said => {
-    const change = committed(line, "endpointslices")
-    if (change === undefined || change.type === "object.deleted" || !isManaged(change.object)) return undefined
-    const { now } = history
-    const owner = controllerOf(change.object)?.uid ?? ""
-    const services = [...lately(now.services, owner, line.at_ms)].filter((one) => one !== undefined)
-    if (services.length === 0 || staleSync(history, line, owner) !== undefined) return undefined
-    const before = change.type === "object.updated" ? endpointsOf(change.previous) : []
-    let held = 0
-    for (const endpoint of endpointsOf(change.object)) {
+const ownerOf = (slice: EndpointSlice): string => controllerOf(slice)?.uid ?? ""
+/** An unchanged endpoint was checked when it was written. */
+const changedIn = (slice: EndpointSlice, previous: EndpointSlice | undefined): ReadonlyArray<Endpoint> =>
+  endpointsOf(slice).filter((one) => previous === undefined || !endpointsOf(previous).some((was) => equal(was, one)))
+
+const endpointsMatchRecentPods = always({
+  id: "endpoint-slice.endpoint-matches-recent-pod",
+  says: "an endpoint's conditions, address and zone match a recent state of its pod",
+  invariants: [98], each: "endpointslices", needs: ["services", "pods", "nodes", "leases", "times"],
+  uses: [WriteOrigins],
+  while: (slice, { at_ms, now, previous }) => isManaged(slice) && changedIn(slice, previous).length > 0
+    && wasLately(now.services, ownerOf(slice), at_ms, () => true),
+  check: (slice, { at_ms, history, line, now, previous }) => {
+    const stale = staleSync(history, line, ownerOf(slice))
+    if (stale !== undefined) return stale
+    for (const endpoint of changedIn(slice, previous)) {
       const { name, uid = "" } = endpoint.targetRef ?? {}
-      // An unchanged endpoint was checked when it was written.
-      if (before.some((other) => JSON.stringify(other) === JSON.stringify(endpoint))) continue
-      if (now.pods.known(uid) === undefined) return `${change.object.metadata.name} lists ${name}, which never existed`
-      if (!services.some((service) => wasLately(now.pods, uid, line.at_ms, (pod) =>
-        wrongEndpoint(endpoint, service, pod) === undefined))) {
-        return `${change.object.metadata.name} has conditions ${JSON.stringify(endpoint.conditions)} for ${name} at `
+      if (now.pods.known(uid) === undefined) return `lists pod ${name}, which never existed`
+      if (!wasLately(now.services, ownerOf(slice), at_ms, (service) =>
+        wasLately(now.pods, uid, at_ms, (pod) => wrongEndpoint(endpoint, service, pod) === undefined))) {
+        return `has conditions ${JSON.stringify(endpoint.conditions)} for pod ${name} at `
           + `${endpoint.addresses.join()}, matching no recent state of that pod`
       }
-      const nodes = latelyNamed(now.nodes, endpoint.nodeName ?? "", line.at_ms)
-      if (![...nodes].some((node) => isInZone(endpoint, node))) return `${name} is not in the zone ${endpoint.zone}`
-      held++
+      const nodes = [...latelyNamed(now.nodes, endpoint.nodeName ?? "", at_ms)]
+      if (!nodes.some((node) => isInZone(endpoint, node))) return `has the wrong zone ${endpoint.zone} for pod ${name}`
     }
-    return held > 0 ? held : undefined
+    return true
   }
-}
+})
 
 /** Source: apis/discovery/validation maxEndpoints; --max-endpoints-per-slice is at most as much. */
 const endpoints_max = 1_000
-const isSmall = (): (line: Line) => Said => (line) => {
-  const change = committed(line, "endpointslices")
-  if (change === undefined || change.type === "object.deleted" || !isManaged(change.object)) return undefined
-  const count = endpointsOf(change.object).length
-  return count <= endpoints_max ? kept
-    : `${change.object.metadata.name} has ${count} endpoints, expected at most ${endpoints_max}`
-}
+const isSmall = always({
+  id: "endpoint-slice.max-endpoints-respected",
+  says: "an EndpointSlice holds no more than the maximum number of endpoints",
+  invariants: [100], each: "endpointslices", while: isManaged,
+  check: (slice) => endpointsOf(slice).length <= endpoints_max
+    || `has ${endpointsOf(slice).length} endpoints, expected at most ${endpoints_max}`
+})
 
 /** Describes what is wrong with the Service's slices as of the current event. */
 const wrongNow = ({ now }: History, service: Service): string | undefined => {
@@ -82,23 +86,13 @@ const wrongNow = ({ now }: History, service: Service): string | undefined => {
   }) : `has ${foreign.metadata.name}, which was created for another owner`
 }
 
-const converges = (history: History) => ({
-  holds: (): Said => {
-    let held = 0
-    for (const service of history.now.services.all()) {
-      if (!isReconciled(service) || isEnding(history, service.metadata.namespace)) continue
-      const wrong = wrongNow(history, service)
-      if (wrong !== undefined) return `Service ${keyOf(service)} ${wrong}`
-      held++
-    }
-    return held
-  }
+const converges = eventually({
+  id: "endpoint-slice.converges",
+  says: "at quiescence a Service's EndpointSlices list each of its pods once, and no other pod",
+  invariants: [99], each: "services", needs: ["endpointslices", "pods", "nodes"], while: isReconciled,
+  unless: [{ name: "namespace-terminating", when: (one, { history }) => isEnding(history, one.metadata.namespace) }],
+  check: (service, { history }) => wrongNow(history, service)
 })
-
-/** After this long, no earlier fault can make a request fail. */
-const well_ms = 150_000 // ASSUMED: as in controller/converge.ts
-/** A slice that another client changed is synced after 1 s. Also allows for a few requests and a retry or two. */
-const acts_ms = 10_000 // ASSUMED
 
 /**
  * True if a pod's Node was recreated with the same name. Node events trigger no sync, and after enough failures the
@@ -114,30 +108,33 @@ const hasPodOnRecreatedNode = ({ now }: History, { metadata: { namespace } }: Se
  * Each distinct mismatch has its own deadline, since with pod churn some mismatch may always exist. A sync on a stale
  * cache is retried with backoff, and observing the controller's own write triggers no sync (ShouldSync).
  */
-const convergesPromptly = (history: History) => {
+const convergesPromptly = (history: History, _: unknown, exempted?: CountExemption) => {
   const { calm, now } = history
-  const heard: ReadonlySet<string> = new Set(["services", "endpointslices", "pods", "nodes"])
+  const relevant: ReadonlySet<string> = new Set(["services", "endpointslices", "pods", "nodes"])
   /** By uid, oldest first. */
   const wrong = new Map<string, { readonly what: string; readonly since_ms: number }>()
   /** By the Service's key: when its backoff ends. */
   const waits = new Map<string, number>()
-  const look = (service: Service, at_ms: number): void => {
+  /** Returns 1 if a mismatch has ended in time. */
+  const compare = (service: Service, at_ms: number): number => {
     const { namespace, uid } = service.metadata
     const what = !isReconciled(service) || isEnding(history, namespace) ? undefined : wrongNow(history, service)
-    if (what === wrong.get(uid)?.what) return
-    wrong.delete(uid)
+    if (what === wrong.get(uid)?.what) return 0
+    const hasEnded = wrong.delete(uid)
     if (what !== undefined) wrong.set(uid, { what, since_ms: at_ms })
+    return Number(hasEnded)
   }
   const overdue = (at_ms: number): Said => {
     for (const [uid, { since_ms, what }] of wrong) {
-      if (at_ms - since_ms <= acts_ms) return undefined
+      if (at_ms - since_ms <= sync_ms) return undefined
       wrong.delete(uid)
       const service = now.services.get(uid)
-      const isStill = service !== undefined && wrongNow(history, service) === what
-      const isPutOff = isStill && (waits.get(keyOf(service)) ?? 0) >= since_ms
-      if (isStill && !isPutOff && calm.wasWellFor(well_ms, since_ms) && !hasPodOnRecreatedNode(history, service)) {
-        return `Service ${keyOf(service)} ${what} since ${Math.round(since_ms)} ms`
-      }
+      if (service === undefined || wrongNow(history, service) !== what) continue
+      const exemption = !calm.wasWellFor(caughtUp_ms, since_ms) ? recentFault
+        : (waits.get(keyOf(service)) ?? 0) >= since_ms ? { name: "retry-backoff" }
+        : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" } : undefined
+      if (exemption === undefined) return `Service ${keyOf(service)} ${what} since ${Math.round(since_ms)} ms`
+      exempted?.(exemption)
     }
     return undefined
   }
@@ -145,12 +142,13 @@ const convergesPromptly = (history: History) => {
     if (event.type === "retry.postponed" && entity.startsWith(`${queue}:`)) {
       waits.set(entity.slice(queue.length + 1), at_ms + Math.min(retry_max_ms, retry_ms * 2 ** (event.failures - 1)))
     }
-    if (!isChange(event) || !heard.has(event.resource)) return undefined
+    if (!isChange(event) || !relevant.has(event.resource)) return undefined
     const late = overdue(at_ms)
     const { namespace } = (event.object as ApiObject).metadata
-    if (namespace !== undefined) for (const service of now.services.by("namespace", namespace)) look(service, at_ms)
+    let ended = 0
+    for (const service of now.services.by("namespace", namespace ?? "")) ended += compare(service, at_ms)
     if (event.type === "object.deleted" && event.resource === "services") wrong.delete(event.object.metadata.uid)
-    return late
+    return late ?? ended
   }
 }
 
@@ -162,32 +160,28 @@ const wrongSlice = (owner: unknown, made: unknown): string | undefined => {
     : `${slice.metadata.name} is not named after its Service`
 }
 
-/** Builds a `sometimes` property over committed changes to EndpointSlices. */
-const slicesSometimes = (
-  id: string, says: string, isSo: (change: Committed<"endpointslices">, history: History) => boolean
-): Property => sometimes(id, says, (history) => (line) => {
-  const change = committed(line, "endpointslices")
-  return change !== undefined && change.type !== "object.deleted" && isSo(change, history)
-}, ["endpointslices."])
-
 const situations: ReadonlyArray<Property> = [
-  slicesSometimes("endpoint-slice.terminating-endpoint-serving", "an endpoint is terminating and still serving",
-    ({ object }) => endpointsOf(object).some(
-      ({ conditions }) => conditions.terminating === true && conditions.serving === true
-        && conditions.ready === false)),
-  slicesSometimes("endpoint-slice.slice-emptied", "an EndpointSlice loses all its endpoints",
-    (change) => change.type === "object.updated"
-      && endpointsOf(change.object).length === 0 && endpointsOf(change.previous).length > 0),
-  slicesSometimes("endpoint-slice.multiple-slices", "a Service needs more than one EndpointSlice",
-    ({ object }, { now }) => endpointsOf(object).length > 0
-      && now.endpointslices.by("owner", controllerOf(object)?.uid ?? "").some((other) =>
-        other.metadata.uid !== object.metadata.uid && endpointsOf(other).length > 0)),
-  sometimes("endpoint-slice.recreated-service-found-old-slices",
-    "a recreated Service finds EndpointSlices of the earlier Service with its name", ({ now }) => (line) => {
-      const change = committed(line, "services")
-      return change?.type === "object.created" && now.endpointslices.by("namespace", change.object.metadata.namespace)
-        .some((slice) => isManaged(slice) && serviceKeyOf(slice) === keyOf(change.object))
-    }, ["services.created"]),
+  sometimes({
+    id: "endpoint-slice.terminating-endpoint-serving", says: "an endpoint is terminating and still serving",
+    each: "endpointslices", while: (slice) => endpointsOf(slice).some(({ conditions }) =>
+      conditions.terminating === true && conditions.serving === true && conditions.ready === false)
+  }),
+  sometimes({
+    id: "endpoint-slice.slice-emptied", says: "an EndpointSlice loses all its endpoints",
+    each: "endpointslices.updated",
+    while: (slice, { previous }) => endpointsOf(slice).length === 0 && endpointsOf(previous).length > 0
+  }),
+  sometimes({
+    id: "endpoint-slice.multiple-slices", says: "a Service needs more than one EndpointSlice", each: "endpointslices",
+    while: (slice, { now }) =>
+      now.endpointslices.by("owner", ownerOf(slice)).filter((one) => endpointsOf(one).length > 0).length > 1
+  }),
+  sometimes({
+    id: "endpoint-slice.recreated-service-found-old-slices",
+    says: "a recreated Service finds EndpointSlices of the earlier Service with its name", each: "services.created",
+    while: (service, { now }) => now.endpointslices.by("namespace", service.metadata.namespace)
+      .some((slice) => isManaged(slice) && serviceKeyOf(slice) === keyOf(service))
+  }),
   sometimes("endpoint-slice.sync-with-stale-cache",
     "a Service is synced before the informers have observed the controller's earlier writes", () => {
       const waiting = new Set<string>()
@@ -206,15 +200,11 @@ export const properties: ReadonlyArray<Property> = [
   always("endpoint-slice.slices-match-cache",
     "the EndpointSlices that a sync writes match the controller's informer caches and list each pod once",
     [98, 99, 100], slicesMatchCache, syncEvents),
-  needing(["services", "endpointslices", "pods", "nodes"], eventually("endpoint-slice.converges",
-    "at quiescence a Service's EndpointSlices list each of its pods once, and no other pod",
-    [99], converges, ["endpointslices."])),
+  converges,
   needing(["services", "endpointslices", "pods", "nodes", "faults", "times"], always(
     "endpoint-slice.converges-promptly", "while no fault is active, a Service's EndpointSlices are correct within 10 s",
     [98, 99], convergesPromptly, [...changes, "retry.postponed"])),
-  always("endpoint-slice.max-endpoints-respected",
-    "an EndpointSlice holds no more than the maximum number of endpoints", [100], isSmall, ["endpointslices."]),
-  ...situations
+  isSmall, ...situations
 ]
 
 /** Properties that a watch of any cluster can check. In simulated runs the first property above covers them. */
@@ -222,9 +212,6 @@ export const shown: ReadonlyArray<Property> = [
   needing(["services", "endpointslices", "times"], always("endpoint-slice.slice-has-owner",
     "an EndpointSlice is created for an existing Service and is named after it",
     [], createdForExistingOwner("services", "endpointslices", wrongSlice), ["endpointslices.created"])),
-  needing(["services", "endpointslices", "pods", "nodes", "leases", "times"], always(
-    "endpoint-slice.endpoint-matches-recent-pod",
-    "an endpoint's conditions, address and zone match a recent state of its pod",
-    [98], endpointsMatchRecentPods, ["endpointslices."]))
+  endpointsMatchRecentPods
 ]
 

@@ -7,15 +7,12 @@ import { isUsedBy } from "#model/controllers/volume-protection.ts"
 import { claimProtection } from "#model/objects/volume-constants.ts"
 import { eventually, type Property } from "#properties/property.ts"
 
-const unusedClaimIsRemoved = eventually("volume-protection.unused-claim-removed",
-  "at quiescence a terminating claim keeps its protection finalizer only if a pod uses it", [63], ({ now }) => ({
-    holds: () => {
-      const terminating = now.persistentvolumeclaims.all()
-        .filter((claim) => isGoing(claim) && claim.metadata.finalizers?.includes(claimProtection) === true)
-      const left = terminating.find(({ metadata: { name, namespace } }) =>
-        !now.pods.by("namespace", namespace).some((pod) => isUsedBy(namespace, name, pod)))
-      return left === undefined ? terminating.length : `${left.metadata.name} is terminating and unused, but remains`
-    }
-  }), ["persistentvolumeclaims.", "pods."])
-
-export const properties: ReadonlyArray<Property> = [unusedClaimIsRemoved]
+export const properties: ReadonlyArray<Property> = [eventually({
+  id: "volume-protection.unused-claim-removed",
+  says: "at quiescence a terminating claim keeps its protection finalizer only if a pod uses it",
+  invariants: [63], each: "persistentvolumeclaims", needs: ["pods"],
+  while: (claim) => isGoing(claim) && claim.metadata.finalizers?.includes(claimProtection) === true,
+  check: ({ metadata: { name, namespace } }, { now }) =>
+    now.pods.by("namespace", namespace).some((pod) => isUsedBy(namespace, name, pod))
+    || `is terminating and unused, but still has the finalizer ${claimProtection}`
+})]

@@ -12,15 +12,14 @@ import { minSyncPeriod_ms, syncPeriod_ms } from "#model/limits/kube-proxy.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import type { Service } from "#model/objects/service.ts"
 import type { ServiceRule } from "#model/objects/service-rule.ts"
-import { caughtUp_ms } from "#properties/history/bounds.ts"
+import { retried_ms, slow } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
 import { memoryLost } from "#properties/kubelet/facts.ts"
 import { leadsTo, type Obligation } from "#properties/property.ts"
 import { groupBy } from "#properties/group-by.ts"
 
-/** The informers catch up, a sync has just run, and the next sync fails once. */
-const converged_ms = caughtUp_ms + minSyncPeriod_ms + syncPeriod_ms
-
+/** A sync has just run, and the next sync fails once. */
+const converged_ms = retried_ms + slow(minSyncPeriod_ms + syncPeriod_ms)
 
 interface Change {
   readonly at_ms: number
@@ -28,9 +27,6 @@ interface Change {
 }
 /** The Service that a rule is about. */
 const subjectOf = ({ service }: ServiceRule): string => service.slice(0, service.lastIndexOf(":"))
-
-const grouped = <T>(all: Iterable<T>, keyOf: (one: T) => string): ReadonlyMap<string, ReadonlyArray<T>> =>
-  groupBy(all, keyOf)
 
 const converges = ({ now }: History) => {
   /** By node. Undefined if no rules were written since the boot. */
@@ -51,16 +47,17 @@ const converges = ({ now }: History) => {
   }
 
   function* wrong(): Generator<Obligation> {
-    const slices = grouped(now.endpointslices.all(), serviceKeyOf)
-    const services = grouped(now.services.all(), keyOf)
+    const slices = groupBy(now.endpointslices.all(), serviceKeyOf)
+    const services = groupBy(now.services.all(), keyOf)
     for (const [node, table = []] of tables) {
-      const rules = grouped(table, subjectOf)
+      const rules = groupBy(table, subjectOf)
       for (const subject of new Set([...services.keys(), ...rules.keys()])) {
         const what = wrongRules(node, services.get(subject) ?? [], slices.get(subject) ?? [], rules.get(subject) ?? [])
         if (what === undefined) continue
         const [{ at_ms, seq }] = [changes.get(subject), starts.get(node)]
           .filter((one) => one !== undefined).sort((a, b) => b.seq - a.seq) as [Change]
-        yield { entity: `${node}: ${what}`, since_ms: at_ms, within_ms: converged_ms, seq, by: `kube-proxy/${node}` }
+        yield { entity: `Service ${subject} on ${node}`, detail: what, since_ms: at_ms, seq, within_ms: converged_ms,
+          by: `kube-proxy/${node}`, reads: ["services", "endpointslices"] }
       }
     }
   }

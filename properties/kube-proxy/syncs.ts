@@ -6,57 +6,32 @@ import type { Line } from "#model/events.ts"
 import { wrongChecks, wrongRules } from "#model/kube-proxy/valid-rules.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { minSyncPeriod_ms } from "#model/limits/kube-proxy.ts"
-import type { History } from "#properties/history.ts"
 import { after, said } from "#properties/order.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, kept, type Property, type Said } from "#properties/property.ts"
 
 const isProxy = (actor: string): boolean => actor.startsWith("kube-proxy/")
 const nodeOf = (actor: string): string => actor.slice("kube-proxy/".length)
 
-interface Seen {
-  /** By resource: the revision that the informer last reported. */
-  readonly shown: Map<string, number>
-  services: number
-  slices: number
-}
-
-const rulesMatchCache = (history: History) => {
-  const seen = new Map<string, Seen>()
-  return ({ actor, entity, event }: Line): string | number | undefined => {
-    if (event.type === "process.started") {
-      if (isProxy(event.process)) seen.set(event.process, { shown: new Map(), services: 0, slices: 0 })
-      return undefined
-    }
-    const mine = seen.get(actor)
-    if (mine === undefined) return undefined
-    switch (event.type) {
-      case "reflector.listed":
-      case "reflector.reported":
-        mine.shown.set(event.resource, event.resourceVersion)
-        return undefined
-      case "proxier.syncBegan":
-        mine.services = mine.shown.get("services") ?? 0
-        mine.slices = mine.shown.get("endpointslices") ?? 0
-        return undefined
-      case "proxier.synced": {
-        const services = history.at(mine.services).services.all()
-        const slices = history.at(mine.slices).endpointslices.all()
-        const wrong = wrongRules(entity, services, slices, event.rules)
-          ?? wrongChecks(entity, services, slices, event.checks ?? [])
-        return wrong === undefined ? event.rules.length === 0 ? undefined : kept
-          : `${actor} synced Services at revision ${mine.services} and EndpointSlices at ${mine.slices}; ${wrong}`
-      }
-      default:
-        return undefined
-    }
+const rulesMatchCache = always({
+  id: "kube-proxy.rules-match-cache",
+  says: "the rules that kube-proxy writes match the Services and EndpointSlices in its informer caches",
+  invariants: [101], each: "proxier.synced", recalls: ["proxier.syncBegan"], needs: ["informers"],
+  check: ({ checks = [], rules }, { actor, entity, history, last }) => {
+    const began = last("proxier.syncBegan") ?? { seq: -1 }
+    const services = history.view(actor, "services", began).all()
+    const slices = history.view(actor, "endpointslices", began).all()
+    const wrong = wrongRules(entity, services, slices, rules) ?? wrongChecks(entity, services, slices, checks)
+    const revisionOf = (resource: string): number => history.informers.revision(actor, resource, began.seq)
+    return wrong === undefined || `synced Services at revision ${revisionOf("services")} and EndpointSlices at `
+      + `${revisionOf("endpointslices")}; ${wrong}`
   }
-}
+})
 
 /** Measured on the node's clock. The first sync of a process and forced syncs bypass the rate limit. */
 const respectsMinSyncPeriod = () => {
   const last = new Map<string, number>()
   const bypassing = new Set<string>()
-  return ({ actor, clock_ms, event }: Line): string | number | undefined => {
+  return ({ actor, clock_ms, event }: Line): Said => {
     if (event.type === "process.started") {
       last.delete(event.process)
       bypassing.add(event.process)
@@ -80,10 +55,7 @@ const listedFirst = (id: string, resource: string): Property => after({
 })
 
 export const syncs: ReadonlyArray<Property> = [
-  always("kube-proxy.rules-match-cache",
-    "the rules that kube-proxy writes match the Services and EndpointSlices in its informer caches",
-    [101], rulesMatchCache,
-    ["proxier.syncBegan", "proxier.synced", "reflector.listed", "reflector.reported", "process.started"]),
+  rulesMatchCache,
   always("kube-proxy.min-sync-period-respected", "kube-proxy writes a node's rules at most once a second",
     [], respectsMinSyncPeriod, ["proxier.syncBegan", "proxier.synced", "process.started"]),
   listedFirst("kube-proxy.no-rules-before-services-synced", "services"),

@@ -1,62 +1,85 @@
 /** storage/attachments: the nodes that each volume is attached to and the pods that mount it, from storage events. */
 import type { Line } from "#model/events.ts"
 import { isGoing } from "#model/api-server/life.ts"
+import { storageCall_ms_max } from "#model/limits/storage.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import type { History } from "#properties/history.ts"
+import { attachmentNameOf } from "#model/objects/volume-constants.ts"
+import { request_ms } from "#properties/history/bounds.ts"
+import { Course } from "#properties/history/course.ts"
+import type { Moment } from "#properties/history/kept.ts"
+import type { History, Part } from "#properties/history.ts"
+import type { Exemption } from "#properties/property.ts"
 
 export interface Mount {
   readonly node: string
+  /** The uid that the Node had when the volume was mounted. */
+  readonly nodeUid: string | undefined
   readonly podUid: string
   readonly volume: string
 }
-interface Place {
-  readonly nodes: Set<string>
-  readonly mounts: Map<string, Mount>
+interface Usage {
+  readonly nodes: ReadonlyArray<string>
+  /** Those of `nodes` to which it was attached without a VolumeAttachment. See `unfencedAttachment`. */
+  readonly unfenced: ReadonlyArray<string>
+  readonly mounts: ReadonlyArray<Mount>
 }
-const nowhere: Place = { nodes: new Set(), mounts: new Map() }
-const keyOf = ({ node, podUid, volume }: Mount): string => `${node} ${podUid} ${volume}`
+const unused: Usage = { nodes: [], unfenced: [], mounts: [] }
 
-export const placesHear = ["volume.created", "volume.attached", "volume.detached", "volume.mounted",
-  "volume.unmounted"] as const
+/**
+ * A driver that was paused during an attach continues when it resumes, and calls the storage system before it learns
+ * that it lost the leadership and that the VolumeAttachment is gone. No controller ever detaches such a volume.
+ * Source: kubernetes-csi/external-attacher csi_handler.go csiAttach, v4.
+ */
+export const unfencedAttachment: Exemption = { name: "unfenced-attachment" }
 
-export class Places {
-  readonly #byHandle = new Map<string, Place>()
+export class Attachments implements Part {
+  readonly hears = ["volume.attached", "volume.detached", "volume.mounted", "volume.unmounted",
+    "process.resumed"] as const
+  readonly #moment: Moment
+  readonly #history: History
+  readonly #byHandle = new Map<string, Course<Usage>>()
+  #resumed_ms = -Infinity
 
-  /** Call after the property has examined the state that the event changes. */
-  hear({ entity, event }: Line): void {
-    switch (event.type) {
-      case "volume.created":
-        this.#byHandle.set(entity, { nodes: new Set(), mounts: new Map() })
-        return
-      case "volume.attached":
-        this.of(entity).nodes.add(event.node)
-        return
-      case "volume.detached":
-        this.of(entity).nodes.delete(event.node)
-        return
-      case "volume.mounted":
-        this.of(entity).mounts.set(keyOf(event), event)
-        return
-      case "volume.unmounted":
-        this.of(entity).mounts.delete(keyOf(event))
-        return
-      default:
+  constructor(moment: Moment, history: History) {
+    this.#moment = moment
+    this.#history = history
+  }
+
+  hear({ at_ms, entity, event, seq }: Line): void {
+    if (event.type === "process.resumed" && event.process.startsWith("csi-driver/")) this.#resumed_ms = at_ms
+    if (!event.type.startsWith("volume.") || !("node" in event)) return
+    const { now } = this.#history
+    const node = event.node as string
+    const course = this.#byHandle.get(entity) ?? new Course(unused)
+    this.#byHandle.set(entity, course)
+    let { mounts, nodes, unfenced } = course.newest
+    if (event.type === "volume.mounted" || event.type === "volume.unmounted") {
+      const { podUid, volume } = event
+      mounts = mounts.filter((one) => one.node !== node || one.podUid !== podUid || one.volume !== volume)
+      const nodeUid = now.nodes.named(node)?.metadata.uid
+      if (event.type === "volume.mounted") mounts = [...mounts, { node, nodeUid, podUid, volume }]
+    } else if (event.type === "volume.detached") {
+      nodes = nodes.filter((one) => one !== node)
+      unfenced = unfenced.filter((one) => one !== node)
+    } else {
+      if (!nodes.includes(node)) nodes = [...nodes, node]
+      const name = attachmentNameOf(volumeAt(this.#history, entity)?.metadata.name ?? "", node)
+      const hasJustResumed = at_ms - this.#resumed_ms <= storageCall_ms_max + request_ms
+      if (hasJustResumed && now.volumeattachments.named(name) === undefined) unfenced = [...unfenced, node]
     }
+    course.set(seq, { mounts, nodes, unfenced })
   }
-  of(handle: string): Place {
-    return this.#byHandle.get(handle) ?? nowhere
+
+  of(handle: string): Usage {
+    return this.#byHandle.get(handle)?.at(this.#moment) ?? unused
   }
-  all(): Iterable<readonly [handle: string, place: Place]> {
-    return this.#byHandle
-  }
-  isMounted(mount: Mount): boolean {
-    for (const { mounts } of this.#byHandle.values()) if (mounts.has(keyOf(mount))) return true
-    return false
+  handles(): ReadonlyArray<string> {
+    return [...this.#byHandle.keys()]
   }
 }
 

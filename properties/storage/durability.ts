@@ -1,9 +1,9 @@
 /** storage/durability: data that was written for a claim stays available for as long as the claim exists. */
 import { isUsedBy } from "#model/controllers/volume-protection.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
-import { committed, type History } from "#properties/history.ts"
-import { always, kept, needing, type Property } from "#properties/property.ts"
-import { Places, placesHear, volumeAt } from "#properties/storage/attachments.ts"
+import type { History } from "#properties/history.ts"
+import { always, kept, type Property } from "#properties/property.ts"
+import { Attachments, volumeAt } from "#properties/storage/attachments.ts"
 
 /** A terminating volume that is pre-bound to a claim that names it is bound without a check (syncUnboundClaim). */
 const wasPreBoundWhileTerminating = ({ now }: History, volume: PersistentVolume, claim: string): boolean => {
@@ -12,17 +12,20 @@ const wasPreBoundWhileTerminating = ({ now }: History, volume: PersistentVolume,
   return before?.metadata.deletionTimestamp !== undefined && before.spec.claimRef !== undefined
 }
 
-const claimedStays = always("storage.claimed-volume-not-deleted",
-  "a volume is deleted only when no claim is bound to it", [61], (history) =>
-    ({ entity, event }) => {
-      if (event.type !== "volume.deleted") return undefined
-      const volume = volumeAt(history, entity)
-      const claim = history.now.persistentvolumeclaims.get(volume?.spec.claimRef?.uid ?? "")
-      // The claim may be bound to another volume. While it names none, this is the volume provisioned for it.
-      return claim === undefined || (claim.spec.volumeName ?? volume!.metadata.name) !== volume!.metadata.name
-        || wasPreBoundWhileTerminating(history, volume!, claim.metadata.uid) ? kept
-        : `volume ${volume!.metadata.name} was deleted with its data while claim ${claim.metadata.name} had it`
-    }, ["volume.deleted"])
+const claimedStays = always({
+  id: "storage.claimed-volume-not-deleted", says: "a volume is deleted only when no claim is bound to it",
+  invariants: [61], each: "volume.deleted",
+  check: (_, { entity, history, now }) => {
+    const volume = volumeAt(history, entity)
+    const claim = now.persistentvolumeclaims.get(volume?.spec.claimRef?.uid ?? "")
+    if (volume === undefined || claim === undefined) return true
+    const { name } = volume.metadata
+    // The claim may be bound to another volume. While it names none, this is the volume provisioned for it.
+    if ((claim.spec.volumeName ?? name) !== name) return true
+    return wasPreBoundWhileTerminating(history, volume, claim.metadata.uid) ? { name: "bound-while-terminating" }
+      : `deleted volume ${name} with its data while claim ${claim.metadata.name} had it`
+  }
+})
 
 const findsAll = always("storage.data-durable",
   "a pod that mounts a claim finds all data that was written for that claim", [], (history) => {
@@ -48,28 +51,26 @@ const findsAll = always("storage.data-durable",
     }
   }, ["volume.mounted", "volume.read", "volume.written"])
 
-const startsMounted = always("storage.mounted-before-container-start",
-  "a container starts only after its pod's claimed volumes are mounted", [60], ({ now }) => {
-    const places = new Places()
-    return (line) => {
-      const { actor, event } = line
-      places.hear(line)
-      if (event.type !== "container.started") return undefined
-      const volumes = now.pods.known(event.podUid)?.spec.volumes
-      if (volumes === undefined) return undefined
-      const node = actor.slice(actor.indexOf("/") + 1)
-      const missing = volumes.find(({ name, persistentVolumeClaim }) => persistentVolumeClaim !== undefined
-        && !places.isMounted({ node, podUid: event.podUid, volume: name }))
-      return missing === undefined ? undefined
-        : `container ${event.name} of pod ${event.podUid} started before volume ${missing.name} was mounted`
-    }
-  }, [...placesHear, "container.started"])
+const startsMounted = always({
+  id: "storage.mounted-before-container-start",
+  says: "a container starts only after its pod's claimed volumes are mounted",
+  invariants: [60], each: "container.started", needs: ["storage"], uses: [Attachments],
+  while: ({ podUid }, { now }) =>
+    now.pods.known(podUid)?.spec.volumes?.some((one) => one.persistentVolumeClaim) === true,
+  check: ({ name, podUid }, { actor, history, now }) => {
+    const attachments = history.part(Attachments)
+    const mounts = attachments.handles().flatMap((handle) => attachments.of(handle).mounts)
+      .filter((mount) => mount.podUid === podUid && actor.endsWith(`/${mount.node}`))
+    const missing = now.pods.known(podUid)!.spec.volumes!.find((one) =>
+      one.persistentVolumeClaim !== undefined && !mounts.some(({ volume }) => volume === one.name))
+    return missing === undefined || `started container ${name} of pod ${podUid} before ${missing.name} was mounted`
+  }
+})
 
-const usedStays = always("storage.claim-in-use-not-removed", "a claim that a pod uses is not removed",
-  [63], ({ now }) => (line) => {
-    const change = committed(line, "persistentvolumeclaims")
-    if (change?.type !== "object.deleted") return undefined
-    const { name, namespace, uid } = change.object.metadata
+const usedStays = always({
+  id: "storage.claim-in-use-not-removed", says: "a claim that a pod uses is not removed",
+  invariants: [63], each: "persistentvolumeclaims.deleted", needs: ["pods"],
+  check: ({ metadata: { name, namespace, uid } }, { now }) => {
     const marked = now.persistentvolumeclaims.versions(uid)
       .find(({ object }) => object === undefined || object.metadata.deletionTimestamp !== undefined)
     // A pod bound after that was placed by a scheduler with a stale cache, and its kubelet refuses to mount the claim.
@@ -77,23 +78,18 @@ const usedStays = always("storage.claim-in-use-not-removed", "a claim that a pod
       && (pod.spec.nodeName ?? "") !== ""
       && (now.pods.since(pod.metadata.uid, (a, b) => a.spec.nodeName === b.spec.nodeName)?.revision ?? Infinity)
         < (marked?.revision ?? Infinity))
-    return user === undefined ? kept : `claim ${namespace}/${name} was removed while pod ${user.metadata.name} used it`
-  }, ["persistentvolumeclaims.deleted"])
+    return user === undefined || `was removed while pod ${user.metadata.name} used it`
+  }
+})
 
-const onePair = always("storage.volume-bound-exclusively", "a bound claim's volume is bound to no other claim",
-  [61], ({ now }) => (line) => {
-    const change = committed(line, "persistentvolumeclaims")
-    if (change === undefined || change.type === "object.deleted" || change.object.status.phase !== "Bound") {
-      return undefined
-    }
-    const { metadata: { name, uid }, spec: { volumeName = "" } } = change.object
-    const holder = now.persistentvolumes.named(volumeName)?.spec.claimRef?.uid
-    return holder === undefined || holder === uid ? kept
-      : `claim ${name} is bound to volume ${volumeName}, whose claimRef is ${holder}`
-  }, ["persistentvolumeclaims."])
+const onePair = always({
+  id: "storage.volume-bound-exclusively", says: "a bound claim's volume is bound to no other claim",
+  invariants: [61], each: "persistentvolumeclaims", needs: ["persistentvolumes"],
+  while: ({ status }) => status.phase === "Bound",
+  check: ({ metadata: { uid }, spec: { volumeName = "" } }, { now }) => {
+    const holder = now.persistentvolumes.named(volumeName)?.spec.claimRef?.uid ?? uid
+    return holder === uid || `is bound to volume ${volumeName}, whose claimRef has the uid ${holder}; expected ${uid}`
+  }
+})
 
-export const durability: ReadonlyArray<Property> = [
-  claimedStays, findsAll, startsMounted,
-  needing(["persistentvolumeclaims", "pods"], usedStays),
-  needing(["persistentvolumeclaims", "persistentvolumes"], onePair)
-]
+export const durability: ReadonlyArray<Property> = [claimedStays, findsAll, startsMounted, usedStays, onePair]

@@ -6,23 +6,24 @@ import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import { hasClaims, isUsedBy } from "#model/controllers/volume-protection.ts"
 import { isGoing } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
-import { volumesPerNode_max } from "#model/limits/storage.ts"
+import { driverRetry_ms_max, storageTimeout_ms, volumesPerNode_max } from "#model/limits/storage.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
+import { nameOf } from "#properties/property/declaration.ts"
 import { hasDefaultScheduler, isReady, nodeOf } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import {
-  isInZones, namesUnusableVolume, Places, placesHear, volumeAt, zonesOf
+  Attachments, isInZones, namesUnusableVolume, unfencedAttachment, volumeAt, zonesOf
 } from "#properties/storage/attachments.ts"
-import { UnfencedAttachments, unfencedEvents } from "#properties/storage/unfenced.ts"
 
-/** A new leader restarts the timeout, and the storage system may fail several times in a row. */
-const detach_ms = unmountTimeout_ms + 240_000 // ASSUMED
-const run_ms = detach_ms + 300_000 // ASSUMED: attached, mounted, its image pulled, after it was detached elsewhere.
-const delete_ms = 600_000 // ASSUMED: the longest back-off of the driver, twice.
+/** A new leader restarts the timeout, and the storage system may fail to respond several times in a row. */
+const detach_ms = caughtUp_ms + slow(unmountTimeout_ms) + 4 * storageTimeout_ms
+/** The volume is detached elsewhere, then attached after the driver's longest backoff. */
+const run_ms = detach_ms + slow(driverRetry_ms_max)
 
 /** Tracks since when each key has been waiting without interruption. */
 class Since {
@@ -33,8 +34,8 @@ class Since {
     else if (!this.#since.has(key)) return this.#since.set(key, line).size > 0
     return false
   }
-  *open(within_ms: number): Generator<Obligation> {
-    for (const [entity, { at_ms, seq }] of this.#since) yield { entity, since_ms: at_ms, seq, within_ms }
+  *open(bound: (key: string) => Omit<Obligation, "since_ms">): Generator<Obligation> {
+    for (const [key, { at_ms, seq }] of this.#since) yield { ...bound(key), since_ms: at_ms, seq }
   }
 }
 
@@ -114,58 +115,48 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs", "a pod whose claims 
         for (const [uid, pod] of claimers.pods) if (since.set(uid, claimers.shouldRun(pod), line)) begun++
         return begun
       },
-      open: () => since.open(run_ms)
+      open: () => since.open((uid) => ({ entity: nameOf(claimers.pods.get(uid)!), within_ms: run_ms,
+        detail: "it is Pending although its claims are usable and a node can run it" }))
     }
   }, ["pods.", "nodes.", "persistentvolumeclaims."])
 
 const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
   "a volume that no pod on a node needs is eventually detached from that node", [], (history) => {
-    const { now } = history
-    const places = new Places()
+    const attachments = history.part(Attachments)
     const since = new Since()
-    const unfenced = new UnfencedAttachments(history)
     const isWanted = (handle: string, node: string): boolean => {
-      const claimRef = now.persistentvolumes.all().find(({ spec }) => spec.csi?.volumeHandle === handle)?.spec.claimRef
-      return now.pods.by("node", node).some((pod) => needsVolumes(pod)
-        && isUsedBy(claimRef?.namespace ?? "", claimRef?.name ?? "", pod))
+      const { name = "", namespace = "" } = volumeAt(history, handle)?.spec.claimRef ?? {}
+      return history.now.pods.by("node", node).some((pod) => needsVolumes(pod) && isUsedBy(namespace, name, pod))
     }
     return {
       line: (line) => {
-        places.hear(line)
-        unfenced.hear(line)
         let begun = 0
         if (line.event.type === "volume.detached") since.set(`${line.entity} on ${line.event.node}`, false, line)
-        for (const [handle, { nodes }] of places.all()) {
-          for (const node of nodes) {
-            const isLeft = !isWanted(handle, node) && !unfenced.has(handle, node)
-            if (since.set(`${handle} on ${node}`, isLeft, line)) begun++
+        for (const handle of attachments.handles()) {
+          for (const node of attachments.of(handle).nodes) {
+            if (since.set(`${handle} on ${node}`, !isWanted(handle, node), line)) begun++
           }
         }
         return begun
       },
-      open: () => since.open(detach_ms)
+      open: () => since.open((entity) => {
+        const [handle, node] = entity.split(" on ") as [string, string]
+        const until_ms = attachments.of(handle).unfenced.includes(node) ? Infinity : -Infinity
+        return { entity, within_ms: detach_ms, exempt: [{ exemption: unfencedAttachment, until_ms }],
+          detail: "the volume is still attached although no pod there needs it" }
+      })
     }
-  }, [...placesHear, ...unfencedEvents, "pods."])
+  }, ["volume.attached", "volume.detached", "pods."])
 
-const releasedIsDeleted = leadsTo("storage.released-volume-deleted",
-  "a released volume with reclaim policy Delete is eventually deleted", [], (history) => {
-    const since = new Since()
-    const unfenced = new UnfencedAttachments(history)
-    return {
-      line: (line) => {
-        unfenced.hear(line)
-        const stray = unfenced.hold(line.entity) ? volumeAt(history, line.entity) : undefined
-        if (stray !== undefined) since.set(stray.metadata.name, false, line)
-        const volume = committed(line, "persistentvolumes")
-        if (volume === undefined) return 0
-        const { spec, status } = volume.object
-        const mustBeDeleted = volume.type !== "object.deleted" && status.phase === "Released"
-          && spec.persistentVolumeReclaimPolicy === "Delete" && !unfenced.hold(spec.csi?.volumeHandle ?? "")
-        return Number(since.set(volume.object.metadata.name, mustBeDeleted, line))
-      },
-      open: () => since.open(detach_ms + delete_ms)
-    }
-  }, ["persistentvolumes.", ...unfencedEvents])
+const releasedIsDeleted = leadsTo({
+  id: "storage.released-volume-deleted", says: "a released volume with reclaim policy Delete is eventually deleted",
+  each: "persistentvolumes", uses: [Attachments],
+  while: ({ spec, status }) => status.phase === "Released" && spec.persistentVolumeReclaimPolicy === "Delete",
+  unless: [{ ...unfencedAttachment,
+    when: ({ spec }, { history }) => history.part(Attachments).of(spec.csi?.volumeHandle ?? "").unfenced.length > 0 }],
+  related: { "volume.detached": (_, { entity, history }) => [volumeAt(history, entity)] },
+  within_ms: detach_ms + 2 * slow(driverRetry_ms_max), detail: () => "it is still Released"
+})
 
 export const liveness: ReadonlyArray<Property> = [
   needing(["pods", "nodes", "persistentvolumeclaims", "persistentvolumes"], claimersRun), unwantedIsDetached,

@@ -1,5 +1,6 @@
 /** storage/local: the volumes that a pod's containers share, and how soon projected files follow their objects. */
 import { isGoing } from "#model/api-server/life.ts"
+import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containerNamed } from "#model/objects/pod/roles.ts"
 import { contentOf } from "#model/objects/volume-constants.ts"
@@ -32,10 +33,12 @@ const usesItsOwn = always("storage.local-volumes-present-at-start",
     const open = new Map<string, { readonly at_ms: number; readonly left: Set<string> }>()
     return ({ at_ms, entity, event }) => {
       if (!calm.isUntouched) return undefined
+      let checked = 0
       for (const [id, one] of open) {
         if (one.at_ms === at_ms) continue
         open.delete(id)
         if (one.left.size > 0) return `container ${id} started but has not ${[...one.left].join(", ")}`
+        checked++
       }
       if (event.type === "container.created" && event.program.write_ms !== undefined) writers.add(entity)
       else if (event.type === "container.exited") open.delete(entity)
@@ -44,10 +47,10 @@ const usesItsOwn = always("storage.local-volumes-present-at-start",
       else if (event.type === "container.started" && event.portTaken === undefined) {
         const pod = now.pods.known(event.podUid)
         const names = pod === undefined ? [] : directoriesOf(pod, event.name)
-        open.set(entity, { at_ms, left: new Set(names.flatMap((name) =>
+        if (names.length > 0) open.set(entity, { at_ms, left: new Set(names.flatMap((name) =>
           writers.has(entity) ? [`read ${name}`, `written ${name}`] : [`read ${name}`])) })
       }
-      return undefined
+      return checked
     }
   }, ["container.created", "container.started", "container.exited", "directory.", "leases."])
 
@@ -96,7 +99,8 @@ const filesFollow = leadsTo("storage.config-map-update-propagates",
             && isBehind(reader)
           if (!waits) open.delete(uid)
           else if (!open.has(uid)) {
-            open.set(uid, { entity: reader.metadata.name, since_ms: at_ms, seq, within_ms: follow_ms })
+            open.set(uid, { entity: `Pod ${keyOf(reader)}`, since_ms: at_ms, seq, within_ms: follow_ms,
+              detail: "a container still reads the earlier content of a ConfigMap" })
             begun++
           }
         }

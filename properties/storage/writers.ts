@@ -4,106 +4,99 @@
 import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import type { Line } from "#model/events.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
-import type { Node } from "#model/objects/node.ts"
 import { attachmentNameOf } from "#model/objects/volume-constants.ts"
+import { ByActor } from "#properties/by-actor.ts"
+import { request_ms } from "#properties/history/bounds.ts"
+import { backTo } from "#properties/history/kept.ts"
 import { committed, type History } from "#properties/history.ts"
+import { clockSkew } from "#properties/exemptions.ts"
 import { always, kept, type Property } from "#properties/property.ts"
-import { isForOneNode, type Mount, Places, placesHear, volumeAt } from "#properties/storage/attachments.ts"
-import {
-  LateAttachments, lateAttachmentEvents, UnfencedAttachments, unfencedEvents
-} from "#properties/storage/unfenced.ts"
+import { isReady } from "#properties/scheduler/fit.ts"
+import { Attachments, isForOneNode, type Mount, unfencedAttachment, volumeAt } from "#properties/storage/attachments.ts"
 
-const oneNodeWrites = always(
-  "storage.concurrent-writers-need-force-detach",
-  "two nodes write to a volume at once only after it was force-detached from one of them", [58], (history) => {
-    const places = new Places()
-    return (line) => {
-      const { entity, event } = line
-      places.hear(line)
-      if (event.type !== "volume.written") return undefined
-      const { mounts, nodes } = places.of(entity)
-      if (mounts.size < 2) return kept
-      const volume = volumeAt(history, entity)
-      if (volume === undefined || !isForOneNode(volume)) return undefined
-      const other = [...mounts.values()].find(({ node }) => node !== event.node && nodes.has(node))
-      return other === undefined || !nodes.has(event.node) ? kept
-        : `${event.node} wrote to volume ${volume.metadata.name} while ${other.node} had it mounted for pod ` +
-          other.podUid
+const oneNodeWrites = always({
+  id: "storage.concurrent-writers-need-force-detach",
+  says: "two nodes write to a volume at once only after it was force-detached from one of them",
+  invariants: [58], each: "volume.written", uses: [Attachments],
+  check: ({ node }, { entity, history }) => {
+    const { mounts, nodes } = history.part(Attachments).of(entity)
+    const other = mounts.find((mount) => mount.node !== node && nodes.includes(mount.node))
+    const volume = other && nodes.includes(node) ? volumeAt(history, entity) : undefined
+    return volume === undefined || !isForOneNode(volume) || `accepted a write from ${node} to volume `
+      + `${volume.metadata.name} while ${other!.node} had it mounted for pod ${other!.podUid}`
+  }
+})
+
+/**
+ * VolumeAttachments that a deposed leader requested before another one was created. A paused API server still creates
+ * them, and the next leader removes them again.
+ */
+class LateAttachments {
+  readonly #now: History["now"]
+  /** The create requests that have no response yet. */
+  readonly #pending = new ByActor<{ readonly key: string; readonly at_ms: number }>()
+  readonly #late = new Set<string>()
+
+  constructor({ now }: History) {
+    this.#now = now
+  }
+  hear(line: Line): void {
+    const { actor, at_ms, entity, event } = line
+    if (event.type === "request.answered") return void this.#pending.take(actor, entity)
+    if (event.type === "request.sent") {
+      const isMeant = event.verb === "create" && event.resource === "volumeattachments"
+      return isMeant ? this.#pending.set(actor, entity, { key: event.key, at_ms }) : undefined
     }
-  }, [...placesHear, "volume.written"])
+    const made = committed(line, "volumeattachments")?.object
+    if (made === undefined) return
+    const { nodeName, source: { persistentVolumeName: volume } } = made.spec
+    const since_ms = Math.min(at_ms, ...Array.from(this.#pending, ([, , { key, at_ms: asked_ms }]) =>
+      key === made.metadata.name ? asked_ms : at_ms))
+    const isLate = this.#now.volumeattachments.all().some(({ metadata: { uid }, spec }) => uid !== made.metadata.uid
+      && spec.source.persistentVolumeName === volume && this.#now.volumeattachments.first(uid)!.at_ms > since_ms)
+    if (isLate) this.#late.add(`${volume} ${nodeName}`)
+    else this.#late.delete(`${volume} ${nodeName}`)
+  }
+  has(volume: string, node: string): boolean {
+    return this.#late.has(`${volume} ${node}`)
+  }
+}
 
 const attachedOnce = always("storage.single-node-attachment", "a single-node volume is attached to at most one node",
   [58], (history) => {
-    const places = new Places()
-    const unfenced = new UnfencedAttachments(history)
+    const attachments = history.part(Attachments)
     const late = new LateAttachments(history)
     return (line) => {
-      const { entity, event } = line
-      places.hear(line)
-      unfenced.hear(line)
       late.hear(line)
-      if (event.type !== "volume.attached") return undefined
-      const { nodes } = places.of(entity)
-      const volume = volumeAt(history, entity)
-      if (volume === undefined || !isForOneNode(volume) || unfenced.hold(entity)) return undefined
+      const volume = line.event.type === "volume.attached" ? volumeAt(history, line.entity) : undefined
+      if (volume === undefined || !isForOneNode(volume)) return undefined
+      const { nodes, unfenced } = attachments.of(line.entity)
       const { name } = volume.metadata
-      return nodes.size < 2 ? kept : [...nodes].some((node) => late.has(name, node)) ? undefined
-        : `single-node volume ${name} is attached to ${[...nodes].join(" and ")}`
+      if (nodes.length < 2) return kept
+      if (unfenced.length > 0) return unfencedAttachment
+      return nodes.some((node) => late.has(name, node)) ? { name: "late-request" }
+        : `single-node volume ${name} is attached to ${nodes.join(" and ")}`
     }
-  }, [...placesHear, ...unfencedEvents, ...lateAttachmentEvents])
+  }, ["volume.attached", "volumeattachments.created", "request.sent", "request.answered"])
 
 /** A controller may act on the previous state for this long after a change. */
 const stale_ms = 30_000 // ASSUMED: its informer, and the call to the storage.
 
-/** Tracks the nodes that were recently unhealthy, from which volumes may be force-detached. */
-class UnhealthyNodes {
-  readonly #history: History
-  readonly #lately = new Map<string, number>()
-  constructor(history: History) {
-    this.#history = history
-  }
-  hear(line: Line): void {
-    const node = committed(line, "nodes")
-    if (node !== undefined && node.type !== "object.created" && this.#isLost(node.type === "object.updated"
-      ? node.previous : node.object)) this.#lately.set(node.object.metadata.name, line.at_ms)
-  }
-  #isLost({ status }: Node): boolean {
-    return status.conditions?.find(({ type }) => type === "Ready")?.status !== "True"
-  }
-  isOutOfService(name: string): boolean {
-    return this.#history.now.nodes.named(name)?.spec.taints
-      ?.some(({ key }) => key === "node.kubernetes.io/out-of-service") === true
-  }
-  isLost(name: string, at_ms: number): boolean {
-    const node = this.#history.now.nodes.named(name)
-    return node === undefined || this.#isLost(node) || at_ms - (this.#lately.get(name) ?? -Infinity) < stale_ms
-  }
-}
+/** True if the Node has been Ready from a little before that time until now. */
+const wasHealthy = ({ now }: History, node: string, at_ms: number): boolean => now.nodes.named(node) !== undefined
+  && [...backTo(now.nodes.history(node), (version) => at_ms - version.at_ms >= stale_ms)]
+    .every(({ object }) => object !== undefined && isReady(object))
 
 /**
  * A recreated Node has no volumesInUse until its kubelet reports them, so its volumes count as unmounted (nodeAdd,
  * processVolumesInUse in attach_detach_controller.go, v1.36).
  */
-class RecreatedNodes {
-  readonly #now: History["now"]
-  /** By volume and node: the uid of the Node for which it was mounted. */
-  readonly #uids = new Map<string, string | undefined>()
-  constructor({ now }: History) {
-    this.#now = now
+const wasUnreported = ({ now }: History, handle: string, { node, nodeUid }: Mount): boolean => {
+  for (const { object } of now.nodes.history(node)) {
+    if (object?.metadata.uid === nodeUid) return false
+    if (object !== undefined && object.status.volumesInUse?.some((name) => name.endsWith(handle)) !== true) return true
   }
-  hear({ entity, event }: Line): void {
-    if (event.type !== "volume.mounted") return
-    this.#uids.set(`${entity} ${event.node}`, this.#now.nodes.named(event.node)?.metadata.uid)
-  }
-  isOf(handle: string, node: string): boolean {
-    const uid = this.#uids.get(`${handle} ${node}`)
-    for (const { object } of this.#now.nodes.history(node)) {
-      if (object?.metadata.uid === uid) return false
-      const isSaid = object?.status.volumesInUse?.some((name) => name.endsWith(handle))
-      if (object !== undefined && isSaid !== true) return true
-    }
-    return false
-  }
+  return false
 }
 
 /**
@@ -124,53 +117,39 @@ const decidedAt = (history: History, { at_ms, entity }: Line, node: string): num
 const unwantedSince = ({ now }: History, { podUid }: Mount): number | undefined =>
   now.pods.versions(podUid).find(({ object }) => object === undefined || !needsVolumes(object))?.at_ms
 
-const forceDetachIsJustified = always(
-  "storage.force-detach-justified",
-  "a volume in use is detached only from an unhealthy node, six minutes after it was last needed there",
-  [59], (history) => {
-    const places = new Places()
-    const unhealthy = new UnhealthyNodes(history)
-    const recreated = new RecreatedNodes(history)
-    return (line) => {
-      const { at_ms, entity, event } = line
-      unhealthy.hear(line)
-      recreated.hear(line)
-      if (event.type !== "volume.detached") {
-        places.hear(line)
-        return undefined
-      }
-      const { node } = event
-      const users = [...places.of(entity).mounts.values()].filter((mount) => mount.node === node)
-      places.hear(line)
-      if (users.length === 0 || unhealthy.isOutOfService(node)) return kept
-      if (recreated.isOf(entity, node)) return undefined
-      if (!unhealthy.isLost(node, decidedAt(history, line, node))) {
-        return `volume ${entity} was detached from healthy node ${node} while pod ${users[0]!.podUid} had it mounted`
-      }
-      if (!history.calm.doClocksAgree) return undefined
-      const early = users.find((mount) =>
-        at_ms - (unwantedSince(history, mount) ?? Infinity) < unmountTimeout_ms - slack_ms)
-      return early === undefined ? kept
-        : `volume ${entity} was force-detached from ${node} too early: pod ${early.podUid} may still write`
-    }
-  }, [...placesHear, "nodes."])
-/** The leader counts from when it observes the pod's end, which may be just before the history records it. */
-const slack_ms = 1_000 // ASSUMED
+const outOfService = "node.kubernetes.io/out-of-service"
 
-const onePodWrites = always("storage.single-pod-mount", "a ReadWriteOncePod volume is mounted by at most one pod",
-  [62], (history) => {
-    const places = new Places()
-    return (line) => {
-      const { entity, event } = line
-      places.hear(line)
-      if (event.type !== "volume.mounted") return undefined
-      const volume = volumeAt(history, entity)
-      if (volume?.spec.accessModes.includes("ReadWriteOncePod") !== true) return undefined
-      const { mounts, nodes } = places.of(entity)
-      const other = [...mounts.values()].find(({ node, podUid }) => podUid !== event.podUid && nodes.has(node))
-      return other === undefined ? kept
-        : `pod ${event.podUid} mounted ReadWriteOncePod volume ${volume.metadata.name} while pod ${other.podUid} had it`
+const forceDetachIsJustified = always({
+  id: "storage.force-detach-justified",
+  says: "a volume in use is detached only from an unhealthy node, six minutes after it was last needed there",
+  invariants: [59], each: "volume.detached", needs: ["nodes"], uses: [Attachments],
+  check: ({ node }, context) => {
+    const { at_ms, entity, history, line, now } = context
+    const users = history.part(Attachments).of(entity).mounts.filter((mount) => mount.node === node)
+    const isOutOfService = now.nodes.named(node)?.spec.taints?.some(({ key }) => key === outOfService)
+    if (users.length === 0 || isOutOfService === true) return true
+    if (wasUnreported(history, entity, users.at(-1)!)) return { name: "recreated-object" }
+    if (wasHealthy(history, node, decidedAt(history, line, node))) {
+      return `detached volume ${entity} from healthy node ${node} while pod ${users[0]!.podUid} had it mounted`
     }
-  }, placesHear)
+    if (!history.calm.doClocksAgree) return clockSkew
+    const waited_ms = Math.min(...users.map((mount) => at_ms - (unwantedSince(history, mount) ?? at_ms)))
+    // The leader may observe the pod's end just before the history records it.
+    return waited_ms >= unmountTimeout_ms - request_ms || `force-detached volume ${entity} from ${node} `
+      + `${Math.round(waited_ms)} ms after a pod last needed it; expected ${unmountTimeout_ms} ms`
+  }
+})
+
+const onePodWrites = always({
+  id: "storage.single-pod-mount", says: "a ReadWriteOncePod volume is mounted by at most one pod",
+  invariants: [62], each: "volume.mounted", uses: [Attachments],
+  while: (_, { entity, history }) => volumeAt(history, entity)?.spec.accessModes.includes("ReadWriteOncePod") === true,
+  check: ({ podUid }, { entity, history }) => {
+    const { mounts, nodes } = history.part(Attachments).of(entity)
+    const other = mounts.find((mount) => mount.podUid !== podUid && nodes.includes(mount.node))
+    return other === undefined
+      || `mounted ReadWriteOncePod volume ${entity} for pod ${podUid} while pod ${other.podUid} had it`
+  }
+})
 
 export const writers: ReadonlyArray<Property> = [oneNodeWrites, attachedOnce, forceDetachIsJustified, onePodWrites]

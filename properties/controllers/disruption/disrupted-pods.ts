@@ -13,8 +13,10 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruption-budget.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { lag_ms, lately } from "#properties/controller/recent.ts"
+import { clockSkew } from "#properties/exemptions.ts"
+import { retried_ms, slow } from "#properties/history/bounds.ts"
 import type { Committed, History } from "#properties/history.ts"
-import type { LeadsTo, Obligation } from "#properties/property.ts"
+import { leadsTo } from "#properties/property.ts"
 
 /** An absent selector matches no pod, and an empty one matches every pod. */
 export const covers = ({ metadata: { namespace }, spec: { selector } }: Budget, pod: Pod): boolean =>
@@ -23,8 +25,8 @@ export const covers = ({ metadata: { namespace }, spec: { selector } }: Budget, 
     || isSelected(selector, pod))
 
 /** After a failed sync the budget allows no evictions, reports SyncFailed and keeps its old counts. */
-export const hasFailed = (budget: unknown): boolean =>
-  conditionOf((budget as Budget).status.conditions, "DisruptionAllowed")?.reason === "SyncFailed"
+export const hasFailed = ({ status }: Budget): boolean =>
+  conditionOf(status.conditions, "DisruptionAllowed")?.reason === "SyncFailed"
 
 /** DeletionTimeout, less the precision that timestamps lose. */
 const expires_ms = 118_000
@@ -36,7 +38,7 @@ interface RemovedEntry {
   readonly goneSince: number | undefined
 }
 /** Yields the permits that this change removes, except the exempt ones. */
-export function* forgotten(
+export function* removedEntries(
   history: History, { object, previous }: Pick<Updated, "object" | "previous">, at_ms: number
 ): Generator<RemovedEntry> {
   const { poddisruptionbudgets, pods } = history.now
@@ -50,44 +52,34 @@ export function* forgotten(
     let goneSince: number | undefined
     for (const version of pods.history(`${object.metadata.namespace}/${name}`)) {
       // An eviction takes a permit for the pod as it read it. The pod may have begun terminating since.
-      const wasGoing = goneSince !== undefined && version.object?.metadata.deletionTimestamp !== undefined
-      if (version.revision <= taken.revision && !wasGoing) {
+      const wasTerminating = goneSince !== undefined && version.object?.metadata.deletionTimestamp !== undefined
+      if (version.revision <= taken.revision && !wasTerminating) {
         // The controller drops the permit of a pod that it has not observed, whether or not it is terminating.
         const made_ms = version.object === undefined ? at_ms : pods.first(version.object.metadata.uid)?.at_ms ?? at_ms
         if (at_ms - made_ms <= lag_ms) goneSince = undefined
         break
       }
-      const isGoing = version.object === undefined || version.object.metadata.deletionTimestamp !== undefined
-      if (isGoing) goneSince = version.revision
+      const isTerminating = version.object === undefined || version.object.metadata.deletionTimestamp !== undefined
+      if (isTerminating) goneSince = version.revision
     }
     const pod = pods.named(`${object.metadata.namespace}/${name}`)
-    const isTheirs = pod !== undefined && [...lately(pods, pod.metadata.uid, at_ms)].every((one) =>
+    const isCovered = pod !== undefined && [...lately(pods, pod.metadata.uid, at_ms)].every((one) =>
       one !== undefined && one.metadata.deletionTimestamp === undefined && covers(object, one))
-    if (goneSince !== undefined || isTheirs) yield { name, goneSince }
+    if (goneSince !== undefined || isCovered) yield { name, goneSince }
   }
 }
 
-/** Allows 21 s for a new leader, plus time for its informers. */
-const counts_ms = 60_000 // ASSUMED
+/** The oldest permit sets the deadline. */
+const oldest_ms = ({ status }: Budget): number =>
+  Math.min(...Object.values(status.disruptedPods ?? {}).map(millisOf)) - epoch_ms
 
-/** A permit is eventually removed: its pod terminates within two minutes, or counts as healthy again. */
-export const entryIsRemoved: LeadsTo["make"] = ({ calm }) => {
-  const open = new Map<string, Obligation>()
-  return {
-    line: ({ at_ms, entity, event }) => {
-      const { object } = event as Updated
-      const { metadata: { name, namespace }, status } = object
-      const isJudged = event.type !== "object.deleted" && !hasFailed(object)
-      const stamps = isJudged ? Object.values(status.disruptedPods ?? {}) : []
-      if (stamps.length === 0) return void open.delete(entity)
-      // The oldest permit sets the deadline.
-      const since_ms = Math.min(...stamps.map(millisOf)) - epoch_ms
-      const before = open.get(entity)
-      if (before?.since_ms === since_ms) return 0
-      open.set(entity, { entity: `budget ${namespace}/${name}`, since_ms: Math.min(since_ms, at_ms),
-        within_ms: deletion_ms + counts_ms })
-      return 1
-    },
-    open: () => calm.doClocksAgree ? open.values() : []
-  }
-}
+export const entryIsRemoved = leadsTo({
+  id: "disruption.disrupted-pod-entry-removed",
+  says: "a disruptedPods entry is eventually removed once its pod is terminating or two minutes have passed",
+  invariants: [104], each: "poddisruptionbudgets", unless: [clockSkew],
+  while: (budget) => !hasFailed(budget) && oldest_ms(budget) < Infinity,
+  restarts: (budget, previous) => oldest_ms(budget) !== oldest_ms(previous),
+  by: "controller-manager", reads: ["poddisruptionbudgets", "pods"], queue: "disruption",
+  within_ms: slow(deletion_ms) + retried_ms,
+  detail: ({ status }) => `it still has the disruptedPods ${JSON.stringify(status.disruptedPods)}`
+})

@@ -22,14 +22,14 @@ export interface Surroundings {
 export const wrongSlices = (service: Service, { hasNode, pods, slices }: Surroundings): string | undefined => {
   if (slices.length === 0) return "has no EndpointSlice"
   const byUid = new Map(pods.map((pod) => [pod.metadata.uid, pod]))
-  const told = new Set<string>()
+  const listed = new Set<string>()
   for (const slice of slices) {
     if (!isManaged(slice)) return `owns ${slice.metadata.name}, which lacks the managed-by label`
     for (const endpoint of endpointsOf(slice)) {
       const { name, uid = "" } = endpoint.targetRef ?? {}
       const pod = byUid.get(uid)
-      if (told.has(`${slice.addressType} ${uid}`)) return `lists pod ${name} twice`
-      told.add(`${slice.addressType} ${uid}`)
+      if (listed.has(`${slice.addressType} ${uid}`)) return `lists pod ${name} twice`
+      listed.add(`${slice.addressType} ${uid}`)
       if (pod === undefined) return `lists pod ${name}, which does not exist`
       if (isOver(pod) && endpoint.conditions.serving === false) continue
       const wrong = wrongEndpoint(endpoint, service, pod)
@@ -40,7 +40,7 @@ export const wrongSlices = (service: Service, { hasNode, pods, slices }: Surroun
     }
   }
   const left = pods.find((pod) => isWanted(service, pod) && hasNode(pod.spec.nodeName ?? "")
-    && !slices.some(({ addressType }) => told.has(`${addressType} ${pod.metadata.uid}`)))
+    && !slices.some(({ addressType }) => listed.has(`${addressType} ${pod.metadata.uid}`)))
   return left === undefined ? undefined : `does not list pod ${left.metadata.name}`
 }
 

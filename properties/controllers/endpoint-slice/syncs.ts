@@ -12,7 +12,7 @@ import {
   endpointsOf, isInZone, isManaged, needsSlices, labelsWanted, selects, serviceKeyOf, wrongEndpoint
 } from "#model/controllers/endpoint-slice/endpoints.ts"
 import type { EventOf, Line } from "#model/events.ts"
-import { keyOf, type Resource } from "#model/kinds.ts"
+import { keyOf } from "#model/kinds.ts"
 import { endpoints_max } from "#model/limits/controllers/endpoint-slice.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -28,7 +28,6 @@ import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 
 export const queue = "endpoint_slice"
-const cachedResources: ReadonlySet<string> = new Set(["services", "pods", "nodes", "endpointslices"])
 
 type Answer = Extract<EventOf<"sync">, { readonly type: "sync.wrote" }>
 
@@ -46,7 +45,7 @@ interface Sync {
   /** By uid: the slices after the sync's writes. */
   readonly slices: Map<string, EndpointSlice>
   /** The revision of the EndpointSlice cache. */
-  readonly shown: number
+  readonly cached: number
   /** True if the sync made every write that it intended. */
   isComplete: boolean
   /** The revision of the sync's last write. */
@@ -55,9 +54,7 @@ interface Sync {
 
 class Syncs {
   readonly #history: History
-  /** The revision of each informer cache, by resource. */
-  readonly #shown = new ByActor<number>()
-  readonly #looks = new ByActor<Sync>()
+  readonly #running = new ByActor<Sync>()
   /** By Service uid: the revision of the process's last slice write before this sync. */
   readonly #own = new ByActor<number>()
   /** By Service uid: the pod timestamps that the last sync observed, and the slices that it left. */
@@ -75,14 +72,7 @@ class Syncs {
         return undefined
       case "process.crashed":
       case "process.stopped":
-        this.#shown.forget(event.process)
-        this.#looks.forget(event.process)
-        this.#own.forget(event.process)
-        this.#last.forget(event.process)
-        return undefined
-      case "reflector.listed":
-      case "reflector.reported":
-        if (cachedResources.has(entity)) this.#shown.set(actor, entity, event.resourceVersion)
+        for (const known of [this.#running, this.#own, this.#last]) known.forget(event.process)
         return undefined
     }
     const key = keyIn(queue, entity)
@@ -91,36 +81,33 @@ class Syncs {
       case "sync.began":
         return this.#began(actor, entity, key, event.uid)
       case "sync.wrote":
-        return this.#early(actor, entity) ?? this.#wrote(this.#looks.get(actor, entity)!, event)
+        return this.#early(actor, entity) ?? this.#wrote(this.#running.get(actor, entity)!, event)
       case "sync.failed":
-        if (event.reason === "NamespaceTerminating") this.#looks.get(actor, entity)!.isComplete = false
+        if (event.reason === "NamespaceTerminating") this.#running.get(actor, entity)!.isComplete = false
         return this.#early(actor, entity)
       case "sync.ended":
-        return this.#ended(actor, this.#looks.take(actor, entity)!, event.outcome)
+        return this.#ended(actor, this.#running.take(actor, entity)!, event.outcome)
       default:
         return undefined
     }
   }
 
-  #at(actor: string, resource: Resource) {
-    return this.#history.at(this.#shown.get(actor, resource) ?? 0)
-  }
-
   #began(actor: string, entity: string, key: string, uid: string): Said {
-    const service = this.#at(actor, "services").services.get(uid)
+    const history = this.#history
+    const service = history.view(actor, "services").get(uid)
     if (service === undefined || keyOf(service) !== key) return `${actor} synced ${key}, which is not in its cache`
     const { namespace } = service.metadata
-    const slices = this.#at(actor, "endpointslices").endpointslices.by("namespace", namespace).filter((slice) =>
+    const slices = history.view(actor, "endpointslices").by("namespace", namespace).filter((slice) =>
       isManaged(slice) && serviceKeyOf(slice) === key && slice.metadata.deletionTimestamp === undefined)
-    const pods = this.#at(actor, "pods").pods.by("namespace", namespace)
-    const { nodes } = this.#at(actor, "nodes")
+    const pods = history.view(actor, "pods").by("namespace", namespace)
+    const nodes = history.view(actor, "nodes")
     const before = new Map(slices.map((slice) => [slice.metadata.uid, slice]))
     const last = this.#last.take(actor, uid)
     // If another client deleted a slice, a sync without writes may have run since, so the last sync is unknown.
     const isKnown = last !== undefined && [...last.slices].every((slice) => before.has(slice))
-    this.#looks.set(actor, entity, {
+    this.#running.set(actor, entity, {
       service, before, last: isKnown ? last.stamps : undefined, selected: pods.filter((pod) => selects(service, pod)),
-      shown: this.#shown.get(actor, "endpointslices") ?? 0, wrote: 0,
+      cached: history.informers.revision(actor, "endpointslices"), wrote: 0,
       isComplete: service.metadata.deletionTimestamp === undefined,
       pods, nodes: new Map(pods.map(({ spec: { nodeName = "" } }) => [nodeName, nodes.named(nodeName)])),
       slices: new Map(before)
@@ -129,23 +116,23 @@ class Syncs {
   }
 
   #early(actor: string, entity: string): Said {
-    const { service, shown } = this.#looks.get(actor, entity)!
+    const { service, cached } = this.#running.get(actor, entity)!
     const own = this.#own.get(actor, service.metadata.uid) ?? 0
-    return own <= shown ? undefined
-      : `${actor} wrote for ${keyOf(service)} from a cache at revision ${shown}, before its own write at ${own}`
+    return own <= cached ? undefined
+      : `${actor} wrote for ${keyOf(service)} from a cache at revision ${cached}, before its own write at ${own}`
   }
 
-  #wrote(look: Sync, { resource, revision, uid, verb }: Answer): Said {
-    const { last, nodes, pods, selected, service, slices } = look
+  #wrote(sync: Sync, { resource, revision, uid, verb }: Answer): Said {
+    const { last, nodes, pods, selected, service, slices } = sync
     const key = keyOf(service)
     if (resource !== "endpointslices") return `the sync of ${key} wrote ${resource}, expected endpointslices`
     if (!needsSlices(service)) return `the sync of ${key} wrote, but the controller does not manage its slices`
     const end = this.#history.now.endpointslices.versions(uid).at(-1)
     // The write that removes a terminating slice's last finalizer deletes it, so its content is never stored.
     const isLost = verb !== "delete" && end?.object === undefined && end?.revision === revision
-    if (isLost) look.isComplete = false
+    if (isLost) sync.isComplete = false
     if (verb === "delete" || isLost) {
-      if (end !== undefined && end.object === undefined) look.wrote = Math.max(look.wrote, end.revision)
+      if (end !== undefined && end.object === undefined) sync.wrote = Math.max(sync.wrote, end.revision)
       slices.delete(uid)
       return undefined
     }
@@ -158,7 +145,7 @@ class Syncs {
     const { generation } = slice.metadata
     const made = this.#history.now.endpointslices.versions(uid)
       .find(({ object }) => object?.metadata.generation === generation)
-    if (before?.metadata.generation !== generation) look.wrote = Math.max(look.wrote, made?.revision ?? revision!)
+    if (before?.metadata.generation !== generation) sync.wrote = Math.max(sync.wrote, made?.revision ?? revision!)
     slices.set(uid, slice)
     const { name } = slice.metadata
     if (controllerOf(slice)?.uid !== service.metadata.uid) return `${name} is not owned by its Service ${key}`
@@ -166,9 +153,9 @@ class Syncs {
       return `${name} has the labels ${JSON.stringify(slice.metadata.labels)}, ` +
         `expected ${JSON.stringify(labelsWanted(service))}`
     }
-    if (isIdle(look.before.get(uid), slice)) return `${name} was rewritten without a change`
+    if (isIdle(sync.before.get(uid), slice)) return `${name} was rewritten without a change`
     const mistimed = !this.#history.calm.isUntouched ? undefined
-      : wrongTrigger(this.#history, slice, service, selected, last, look.before.values())
+      : wrongTrigger(this.#history, slice, service, selected, last, sync.before.values())
     if (mistimed !== undefined) return `${name} ${mistimed}`
     const count = endpointsOf(slice).length
     if (count > Math.max(this.#endpoints_max, before === undefined ? 0 : endpointsOf(before).length)) {
@@ -184,8 +171,8 @@ class Syncs {
     return kept
   }
 
-  #ended(actor: string, look: Sync, outcome: "done" | "failed"): Said {
-    const { before, isComplete, nodes, pods, selected, service, slices, wrote } = look
+  #ended(actor: string, sync: Sync, outcome: "done" | "failed"): Said {
+    const { before, isComplete, nodes, pods, selected, service, slices, wrote } = sync
     if (wrote > 0) this.#own.set(actor, service.metadata.uid, wrote)
     if (outcome === "failed" || !isComplete) return undefined
     this.#last.set(actor, service.metadata.uid, { stamps: readyTimesOf(selected), slices: [...slices.keys()] })
@@ -200,10 +187,9 @@ class Syncs {
   }
 }
 
-export const syncEvents = ["run.started", "sync.", "reflector.listed", "reflector.reported", "process.crashed",
-  "process.stopped"]
+export const syncEvents = ["run.started", "sync.", "process.crashed", "process.stopped"]
 
 export const slicesMatchCache = (history: History): ((line: Line) => Said) => {
-  const looks = new Syncs(history)
-  return (line) => looks.line(line)
+  const syncs = new Syncs(history)
+  return (line) => syncs.line(line)
 }

@@ -32,10 +32,10 @@ const isNew = ({ now }: History, pod: Pod): boolean => {
     && (object.metadata.uid !== pod.metadata.uid || isReady(object) !== isReady(pod)) && readyTimeOf(object) >= stamp)
 }
 
-/** `last` is from the same process's previous sync. `told` has the slices before this sync. */
+/** `last` is from the same process's previous sync. `slices` are those before this sync. */
 export const wrongTrigger = (
   history: History, slice: EndpointSlice, service: Service, pods: ReadonlyArray<Pod>, last: ReadyTimes | undefined,
-  told: Iterable<EndpointSlice>
+  slices: Iterable<EndpointSlice>
 ): string | undefined => {
   const since = slice.metadata.annotations?.[annotation]
   if (since !== undefined) {
@@ -44,7 +44,7 @@ export const wrongTrigger = (
       : `has trigger time ${since}, which matches no new change to a pod or the Service`
   }
   if (last === undefined) return undefined
-  const before = [...told].flatMap(endpointsOf)
+  const before = [...slices].flatMap(endpointsOf)
   const unreported = pods.find((pod) => isReady(pod) && readyTimeOf(pod) > (last.get(pod.metadata.name) ?? "")
     && isNew(history, pod)
     && endpointsOf(slice).some(({ targetRef }) => targetRef?.uid === pod.metadata.uid)
