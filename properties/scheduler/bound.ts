@@ -16,6 +16,7 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { lag_ms, latelyNamed } from "#properties/controller/recent.ts"
 import { committed, type History } from "#properties/history.ts"
+import { request_ms } from "#properties/history/bounds.ts"
 import { always, eventually, kept, needing, type Property, type Said } from "#properties/property.ts"
 import {
   add, allocatableOf, hasDefaultScheduler, isAllowedOn, lacks, nodeOf, type Sums
@@ -62,46 +63,32 @@ const bindsToFeasibleNode = (history: History) => {
     if (name === "" || nodeOf(change.previous) !== "") return undefined
     if (!hasDefaultScheduler(pod)) return undefined
     // A new leader may not know the old leader's bindings yet, but it knows the node.
-    const used = bypassed.has(name) || line.at_ms < unclearUntil_ms ? new Map() as Sums : usedOn(history, name, pod)
-    let why: string | undefined
-    for (const node of latelyNamed(history.now.nodes, name, line.at_ms, lag_ms)) {
-      why = whyNot(pod, node, used)
-      if (why === undefined) return kept
-    }
-    return `pod ${pod.metadata.name} was bound to ${name}: ${why ?? "the node never existed"}`
+    const exemption = line.at_ms < unclearUntil_ms ? { name: "leader-changed" }
+      : bypassed.has(name) ? { name: "scheduler-bypassed" } : undefined
+    const nodes = [...latelyNamed(history.now.nodes, name, line.at_ms, lag_ms)]
+    const fitsBeside = (used: Sums): boolean => nodes.some((node) => whyNot(pod, node, used) === undefined)
+    const used = usedOn(history, name, pod)
+    if (fitsBeside(used)) return kept
+    return exemption !== undefined && fitsBeside(new Map()) ? exemption
+      : `pod ${pod.metadata.name} was bound to ${name}: ${whyNot(pod, nodes.at(-1), used)}`
   }
 }
 
-/** Time to pop the pod, run a cycle and write the result. */
-const attempt_ms = 1_000 // ASSUMED: milliseconds for an idle scheduler, as at quiescence.
-
-/** At quiescence the scheduler has attempted every pending pod: it is bound, or reports why not. */
-const attemptsEveryPod = ({ now }: History) => {
-  /** When the scheduler last renewed its Lease. */
-  let renewed_ms = -Infinity
-  return {
-    line: (line: Line): void => {
-      if (committed(line, "leases")?.key.endsWith("/kube-scheduler") === true) renewed_ms = line.at_ms
-    },
-    holds: (): Said => {
-      let held = 0
-      for (const pod of now.pods.all()) {
-        const { deletionTimestamp, name, uid } = pod.metadata
-        const { schedulingGates = [] } = pod.spec
-        if (nodeOf(pod) !== "" || deletionTimestamp !== undefined || isOver(pod)) continue
-        if (!hasDefaultScheduler(pod) || schedulingGates.length > 0) continue
-        const since_ms = now.pods.versions(uid).at(-1)?.at_ms ?? Infinity
-        if (renewed_ms - since_ms < attempt_ms) continue
-        const isRefused = pod.status.conditions
-          ?.some(({ reason, status, type }) => type === "PodScheduled" && status === "False"
-            && reason !== "SchedulingGated")
-        if (isRefused !== true) return `${name} is pending, but no scheduler has set PodScheduled=False with a reason`
-        held++
-      }
-      return held
-    }
-  }
-}
+const attemptsEveryPod = eventually({
+  id: "scheduler.pending-pod-reported",
+  says: "at quiescence every pod that waits for the scheduler is bound or reports why not",
+  invariants: [68], each: "pods", needs: ["leases", "times"],
+  while: (pod) => nodeOf(pod) === "" && pod.metadata.deletionTimestamp === undefined && !isOver(pod)
+    && hasDefaultScheduler(pod) && (pod.spec.schedulingGates ?? []).length === 0,
+  // A renewal of the Lease shows that a scheduler has had the time for a cycle and its write.
+  unless: [{ name: "not-yet-due", when: ({ metadata }, { history, now }) => {
+    const changed_ms = now.pods.versions(metadata.uid).at(-1)!.at_ms
+    return (history.holders.of("kube-scheduler", changed_ms)?.renewed_ms ?? -Infinity) - changed_ms < request_ms
+  } }],
+  check: ({ status: { conditions = [] } }) => conditions.some(({ reason, status, type }) =>
+    type === "PodScheduled" && status === "False" && reason !== "SchedulingGated")
+    || "is pending, but no scheduler has set PodScheduled=False with a reason"
+})
 
 /** How late a write that began under the Lease may arrive, since its requests are retried. */
 const late_ms = 10_000 // ASSUMED
@@ -151,9 +138,7 @@ export const boundProperties: ReadonlyArray<Property> = [
   needing(["pods", "nodes", "leases", "times"], always("scheduler.bound-node-feasible",
     "a pod is bound only to a node that recently existed, matched the pod and had capacity for it",
     [53, 65], bindsToFeasibleNode, ["pods.", "leases.updated"])),
-  needing(["pods", "leases", "times"], eventually("scheduler.pending-pod-reported",
-    "at quiescence every pod that waits for the scheduler is bound or reports why not",
-    [68], attemptsEveryPod, ["leases."])),
+  attemptsEveryPod,
   needing(["pods", "replicasets", "leases", "times"], always("leader-election.writer-holds-lease",
     "the scheduler and the controller manager stop writing soon after their Lease expires",
     [], actsWhileItLeads, ["pods.", "replicasets.updated", "leases."]))

@@ -1,6 +1,6 @@
 /**
  * A pod that waits for its claims is requeued as soon as they are usable on a feasible node. Invariant 70 for pods with
- * claims, before any fault.
+ * claims, whenever the scheduler's informers for volumes are up to date.
  *
  * Source: EventsToRegister of plugins/{volumerestrictions,nodevolumelimits,volumebinding,volumezone}, v1.36.
  */
@@ -8,7 +8,6 @@ import { isGoing } from "#model/api-server/life.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { afterFault } from "#properties/exemptions.ts"
 import type { History } from "#properties/history.ts"
 import { kept, type Said } from "#properties/property.ts"
 import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
@@ -55,10 +54,6 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Sai
   }
   return (line) => {
     const { actor, at_ms, entity, event, state } = line
-    if (!history.calm.isUntouched) {
-      const pod = state === "unschedulable" ? history.now.pods.get(entity) : undefined
-      return pod !== undefined && hasClaims(pod) ? afterFault : undefined
-    }
     let said: Said
     for (const [by, uid, { since_ms }] of unschedulable) {
       if (since_ms >= at_ms) continue
@@ -81,8 +76,8 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Sai
     else if (event.type === "preemption.ended") preempting.take(actor, entity)
     else if (event.type.startsWith("schedulingQueue.")) {
       const pod = state === "unschedulable" && !unnotified.has(actor) ? history.now.pods.get(entity) : undefined
-      if (pod !== undefined && hasClaims(pod)) unschedulable.set(actor, entity, { since_ms: at_ms })
-      else unschedulable.take(actor, entity)
+      if (pod === undefined || !hasClaims(pod)) unschedulable.take(actor, entity)
+      else unschedulable.set(actor, entity, { since_ms: at_ms })
     }
     const isChange = event.type.startsWith("object.")
     if (isChange || changesCache(line)) {
