@@ -1,6 +1,9 @@
 /**
  * The scheduler's cache: nodes with incremental totals, and the pods that count on them. Spec: model/scheduler.ts,
  * charts cachePod and cacheNode.
+ *
+ * Deviates: a Node update that changes only the timeAdded of a taint requeues no pod. Kubernetes compares whole taints
+ * (extractNodeTaintsChange).
  */
 import {
   addPod, emptyNodeInfo, type NodeInfo, type PodInfo, readNode, removePod, sameRecord

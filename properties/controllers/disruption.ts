@@ -18,17 +18,17 @@ import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruptio
 import { isReady } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
-import { isEnding } from "#properties/controller/dependents.ts"
+import { generationObserved } from "#properties/controller/dependents.ts"
 import { lag_ms, latePods, lately } from "#properties/controller/recent.ts"
 import { staleSync, staleWrite, WriteOrigins } from "#properties/controller/staleness.ts"
 import { covers, entryIsRemoved, hasFailed, removedEntries } from "#properties/controllers/disruption/disrupted-pods.ts"
 import { conditionIsCleared, conditionIsNotClearedEarly } from "#properties/controllers/disruption/stale-condition.ts"
 import { afterFault, clockSkew } from "#properties/exemptions.ts"
-import { request_ms, retried_ms } from "#properties/history/bounds.ts"
+import { request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 import {
-  always, type Checked, eventually, kept, leadsTo, needing, type Property, type Said, sometimes
+  always, type Checked, eventually, kept, needing, type Property, type Said, sometimes
 } from "#properties/property.ts"
 
 const isEvicted = ({ status }: Pod): boolean => {
@@ -228,16 +228,6 @@ const cannotBeCounted = ({ now }: History, budget: Budget): boolean =>
   (budget.spec.maxUnavailable !== undefined || typeof budget.spec.minAvailable === "string")
     && now.pods.by("namespace", budget.metadata.namespace).some((pod) => covers(budget, pod) && isOfJob(pod))
 
-const generationIsObserved = leadsTo({
-  id: "disruption.generation-observed",
-  says: "a PodDisruptionBudget's observedGeneration eventually reaches its generation",
-  each: "poddisruptionbudgets", optional: ["pods"],
-  while: (budget) => budget.status.observedGeneration !== budget.metadata.generation
-    && budget.metadata.deletionTimestamp === undefined && !hasFailed(budget),
-  unless: [{ name: "namespace-terminating", when: (one, { history }) => isEnding(history, one.metadata.namespace) }],
-  by: "controller-manager", queue: "disruption", within_ms: retried_ms
-})
-
 const converges = eventually({
   id: "disruption.status-converges", says: "at quiescence a PodDisruptionBudget's status matches its pods",
   invariants: [103], each: "poddisruptionbudgets", needs: ["pods"],
@@ -252,7 +242,8 @@ export const properties: ReadonlyArray<Property> = [
     "evicting a Ready pod that a PodDisruptionBudget covers records the pod in disruptedPods first",
     [103, 104], evictionIsRecorded, ["pods.updated", "request.sent", "request.answered"])),
   statusMatchesRecentPods, evictionsAreBounded, keepsEntries, failsForAReason, conditionIsNotClearedEarly,
-  conditionIsCleared, entryIsRemoved, generationIsObserved, converges
+  conditionIsCleared, entryIsRemoved,
+  generationObserved("disruption", "poddisruptionbudgets", "disruption", (budget) => !hasFailed(budget)), converges
 ]
 
 export const situations: ReadonlyArray<Property> = [

@@ -17,7 +17,7 @@ import { retry_max_ms, retry_ms } from "#model/limits/controllers/endpoint-slice
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Service } from "#model/objects/service.ts"
-import { isEnding, createdForExistingOwner } from "#properties/controller/dependents.ts"
+import { isEnding, namespaceTerminating, createdForExistingOwner } from "#properties/controller/dependents.ts"
 import { latelyNamed, wasLately } from "#properties/controller/recent.ts"
 import { staleSync, WriteOrigins } from "#properties/controller/staleness.ts"
 import { recentFault } from "#properties/exemptions.ts"
@@ -90,7 +90,7 @@ const converges = eventually({
   id: "endpoint-slice.converges",
   says: "at quiescence a Service's EndpointSlices list each of its pods once, and no other pod",
   invariants: [99], each: "services", needs: ["endpointslices", "pods", "nodes"], while: isReconciled,
-  unless: [{ name: "namespace-terminating", when: (one, { history }) => isEnding(history, one.metadata.namespace) }],
+  unless: [namespaceTerminating],
   check: (service, { history }) => wrongNow(history, service)
 })
 
