@@ -103,17 +103,3 @@ export const generationNeverDecreases = (component: string, of: Generational): A
     return is > was || unlessStale(context, object, `lowered its observedGeneration from ${was} to ${is}`)
   }
 })
-
-// Earlier interfaces, until their last users have moved to those above.
-
-/** @deprecated Use `dependentHasOwner`. */
-export const createdForExistingOwner = (
-  of: KeptResource, owns: KeptResource,
-  wrong?: (owner: unknown, made: unknown, line: EventContext<Each>["line"], history: History) => string | undefined
-): Always["make"] => dependentHasOwner({ id: "", says: "", of, owns,
-  check: (dependent, owner, { history, line }) => wrong?.(owner, dependent, line, history) }).make
-/** @deprecated Use `generationObserved`. */
-export const isReportedOn = (of: "poddisruptionbudgets", isExcused: (object: unknown) => boolean): LeadsTo["make"] =>
-  generationObserved("", of, "disruption", (object) => !isExcused(object)).make
-/** @deprecated Use `isNamespaceTerminating` of rejections.ts. */
-export const isEnding = isNamespaceTerminating

@@ -3,14 +3,11 @@ import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
-import { backoff_ms } from "#model/work-queue.ts"
-import { ByActor } from "#properties/by-actor.ts"
-import { keyIn } from "#properties/controller/description.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
 import { Course } from "#properties/history/course.ts"
 import { latest, type Moment } from "#properties/history/kept.ts"
 import type { Part } from "#properties/history.ts"
-import type { LeadsTo, Obligation, Unless } from "#properties/property.ts"
+import type { Unless } from "#properties/property.ts"
 
 /** The controller's timer and the events may read the clock one tick apart. */
 const expired_ms = expectationsTimeout_ms + clockGrain_ms
@@ -118,35 +115,5 @@ export class Waiting {
   }
   longer_ms(key: string): number {
     return this.#waits.isWaiting(`${this.#queue}:${key}`) ? expectationsTimeout_ms : 0
-  }
-}
-
-export const heardByTrying = ["retry.", "process.crashed", "process.stopped"]
-
-/**
- * @deprecated Use `queue` in a declaration, or an obligation's `retry`.
- * Extends each obligation by its key's current backoff. Every change to a dependent triggers a sync, so failures on a
- * stale cache can build a backoff that outlasts the fault. The last word of the obligation's `entity` must be the key.
- */
-export const onceTried = (queue: string, make: LeadsTo["make"]): LeadsTo["make"] => (history, giveUp) => {
-  const waits = new ByActor<number>()
-  const made = make(history, giveUp)
-  return {
-    line: (line) => {
-      const { actor, entity, event } = line
-      if (event.type === "process.crashed" || event.type === "process.stopped") return waits.forget(event.process)
-      if (!event.type.startsWith("retry.")) return made.line?.(line)
-      const key = keyIn(queue, entity)
-      if (key === undefined) return
-      if (event.type === "retry.postponed") waits.set(actor, key, backoff_ms(queue, event.failures))
-      else if (event.type === "retry.forgotten") waits.take(actor, key)
-    },
-    open: function*(): Iterable<Obligation> {
-      for (const one of made.open()) {
-        const own = one.entity.slice(one.entity.lastIndexOf(" ") + 1)
-        const longer_ms = Math.max(0, ...Array.from(waits, ([, key, wait_ms]) => key === own ? wait_ms : 0))
-        yield { ...one, within_ms: one.within_ms + longer_ms }
-      }
-    }
   }
 }

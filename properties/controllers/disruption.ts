@@ -20,7 +20,7 @@ import { ByActor } from "#properties/by-actor.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
 import { generationObserved } from "#properties/controller/dependents.ts"
 import { lag_ms, latePods, lately } from "#properties/controller/recent.ts"
-import { staleSync, staleWrite, WriteOrigins } from "#properties/controller/staleness.ts"
+import { staleSync, staleWrite } from "#properties/controller/staleness.ts"
 import { covers, entryIsRemoved, hasFailed, removedEntries } from "#properties/controllers/disruption/disrupted-pods.ts"
 import { conditionIsCleared, conditionIsNotClearedEarly } from "#properties/controllers/disruption/stale-condition.ts"
 import { afterFault, clockSkew } from "#properties/exemptions.ts"
@@ -41,7 +41,6 @@ const isEvicted = ({ status }: Pod): boolean => {
  * start to cover the pod. That window lasts as long as the eviction, during which etcd or the server may be paused.
  */
 const evictionIsRecorded = (history: History) => {
-  history.part(WriteOrigins)
   /** By request: the evictions without a response. */
   const asked = new ByActor<{ readonly pod: string; readonly at_ms: number }>()
   const within_ms = (pod: string, at_ms: number): number => {
@@ -87,7 +86,7 @@ const evictionIsRecorded = (history: History) => {
 const statusMatchesRecentPods = always({
   id: "disruption.status-matches-recent-pods",
   says: "a PodDisruptionBudget's currentHealthy matches its pods at some recent revision",
-  invariants: [103], each: "poddisruptionbudgets.updated", needs: ["pods", "leases", "times"], uses: [WriteOrigins],
+  invariants: [103], each: "poddisruptionbudgets.updated", needs: ["pods", "leases", "times"],
   while: ({ metadata, status }, { previous }) => status.observedGeneration === metadata.generation
     && (status.currentHealthy !== previous.status.currentHealthy
       || status.expectedPods !== previous.status.expectedPods),
@@ -136,7 +135,7 @@ const evictionsAreBounded = always({
 const keepsEntries = always({
   id: "disruption.disrupted-pod-entry-kept",
   says: "a disruptedPods entry is removed only when its pod is terminating or removed, or the entry has timed out",
-  invariants: [104], each: "poddisruptionbudgets.updated", needs: ["pods", "leases", "times"], uses: [WriteOrigins],
+  invariants: [104], each: "poddisruptionbudgets.updated", needs: ["pods", "leases", "times"],
   while: (budget, { previous }) => onlyIn(previous, budget).length > 0, unless: [clockSkew],
   check: (object, { at_ms, entity, history, line, previous }) => {
     const early = [...removedEntries(history, { object, previous }, at_ms)].find((one) => one.goneSince === undefined)

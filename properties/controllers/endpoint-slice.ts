@@ -17,9 +17,10 @@ import { retry_max_ms, retry_ms } from "#model/limits/controllers/endpoint-slice
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Service } from "#model/objects/service.ts"
-import { isEnding, namespaceTerminating, createdForExistingOwner } from "#properties/controller/dependents.ts"
+import { dependentHasOwner, namespaceTerminating } from "#properties/controller/dependents.ts"
 import { latelyNamed, wasLately } from "#properties/controller/recent.ts"
-import { staleSync, WriteOrigins } from "#properties/controller/staleness.ts"
+import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
+import { staleSync } from "#properties/controller/staleness.ts"
 import { recentFault } from "#properties/exemptions.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/endpoint-slice/syncs.ts"
@@ -39,7 +40,6 @@ const endpointsMatchRecentPods = always({
   id: "endpoint-slice.endpoint-matches-recent-pod",
   says: "an endpoint's conditions, address and zone match a recent state of its pod",
   invariants: [98], each: "endpointslices", needs: ["services", "pods", "nodes", "leases", "times"],
-  uses: [WriteOrigins],
   while: (slice, { at_ms, now, previous }) => isManaged(slice) && changedIn(slice, previous).length > 0
     && wasLately(now.services, ownerOf(slice), at_ms, () => true),
   check: (slice, { at_ms, history, line, now, previous }) => {
@@ -118,7 +118,8 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
   /** Returns 1 if a mismatch has ended in time. */
   const compare = (service: Service, at_ms: number): number => {
     const { namespace, uid } = service.metadata
-    const what = !isReconciled(service) || isEnding(history, namespace) ? undefined : wrongNow(history, service)
+    const what = !isReconciled(service) || isNamespaceTerminating(history, namespace) ? undefined
+      : wrongNow(history, service)
     if (what === wrong.get(uid)?.what) return 0
     const hasEnded = wrong.delete(uid)
     if (what !== undefined) wrong.set(uid, { what, since_ms: at_ms })
@@ -152,13 +153,14 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
   }
 }
 
-const wrongSlice = (owner: unknown, made: unknown): string | undefined => {
-  const [{ metadata: { name } }, slice] = [owner as Service, made as EndpointSlice]
-  if (!isManaged(slice)) return undefined
-  if (!serviceKeyOf(slice).endsWith(`/${name}`)) return `${slice.metadata.name} is labelled as another Service's`
-  return slice.metadata.name.startsWith(`${name}-`) ? undefined
-    : `${slice.metadata.name} is not named after its Service`
-}
+const sliceHasOwner = dependentHasOwner({
+  id: "endpoint-slice.slice-has-owner",
+  says: "an EndpointSlice is created for an existing Service and is named after it",
+  of: "services", owns: "endpointslices",
+  check: (slice, service) => !isManaged(slice)
+    || (serviceKeyOf(slice) === keyOf(service) && slice.metadata.name.startsWith(`${service.metadata.name}-`))
+    || `is labelled for ${serviceKeyOf(slice)}; expected the label and name prefix of its owner ${keyOf(service)}`
+})
 
 const situations: ReadonlyArray<Property> = [
   sometimes({
@@ -208,10 +210,4 @@ export const properties: ReadonlyArray<Property> = [
 ]
 
 /** Properties that a watch of any cluster can check. In simulated runs the first property above covers them. */
-export const shown: ReadonlyArray<Property> = [
-  needing(["services", "endpointslices", "times"], always("endpoint-slice.slice-has-owner",
-    "an EndpointSlice is created for an existing Service and is named after it",
-    [], createdForExistingOwner("services", "endpointslices", wrongSlice), ["endpointslices.created"])),
-  endpointsMatchRecentPods
-]
-
+export const shown: ReadonlyArray<Property> = [sliceHasOwner, endpointsMatchRecentPods]
