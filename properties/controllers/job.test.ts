@@ -90,3 +90,20 @@ it("a Job may report no active pods only while a back-off may delay a missing on
   expect(reporting({ failed: 1 })).toBeUndefined()
   expect(reporting({})).toContain("matching no recent state")
 })
+
+it("a Job deletes its least advanced pod first, whatever the deletion cost", () => {
+  const deleting = (uid: string) => {
+    const commits = new Commits()
+    const labels = { job: "work" }
+    const pod = (name: string, restartCount: number, cost: string) => podOf(name, name, {},
+      { containerStatuses: [{ restartCount }] },
+      { ownerReferences, labels, annotations: { "controller.kubernetes.io/pod-deletion-cost": cost } })
+    return broken(named(properties, "job.scale-down-order"), [
+      commits.put(0, "jobs", jobOf({ selector: { matchLabels: labels } })),
+      commits.put(0, "pods", pod("cheap", 0, "-5")), commits.put(0, "pods", pod("restarted", 3, "5")),
+      [1, actor, { type: "reflector.reported", resource: "jobs", resourceVersion: 4 }, "jobs"], shown(1, 4), looks(1),
+      says(1, { type: "sync.planned", creates: 0, deletes: [uid] })])
+  }
+  expect(deleting("restarted")).toBeUndefined()
+  expect(deleting("cheap")).toContain("spares restarted, which restarted more often")
+})

@@ -28,6 +28,8 @@ const order = always({
     if (job === undefined || isIndexed(job)) return { name: "ordered-by-index" }
     const pods = history.view(actor, "pods", began).by("owner", job.metadata.uid)
       .filter((pod) => isActive(pod) && isSelected(job.spec.selector ?? {}, pod))
+      // Unlike a ReplicaSet, a Job ignores the pod-deletion-cost annotation.
+      .map((pod) => ({ ...pod, metadata: { ...pod.metadata, annotations: {} } }))
     const wrong = wrongVictim(pods, new Set(deletes), epoch_ms + at_ms, alone)
     return wrong && `${wrong}, in a sync of ${entity}`
   }
