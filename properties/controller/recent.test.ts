@@ -14,10 +14,10 @@ const reports = (at_ms: number, resourceVersion: number): Given => [at_ms, actor
 const syncs = (at_ms: number): Given => [at_ms, actor, { type: "sync.began", uid: "s" }, "replicaset:default/web"]
 
 /** A pod is created, by default at 1 s. The controller writes for its ReplicaSet at 30 s. */
-const isRecent = (before: ReadonlyArray<Given>, made_ms = 1_000): boolean => {
+const isRecent = (before: ReadonlyArray<Given>, created_ms = 1_000): boolean => {
   const commits = new Commits()
-  const made = commits.put(made_ms, "pods", podOf("web-1", "u"))
-  const lines = [...started, made, ...before, commits.put(30_000, "pods", podOf("web-2", "v"))]
+  const created = commits.put(created_ms, "pods", podOf("web-1", "u"))
+  const lines = [...started, created, ...before, commits.put(30_000, "pods", podOf("web-2", "v"))]
     .map(([at_ms, by, event, entity], seq) => ({ at_ms, actor: by, event, entity, seq }) as unknown as Line)
   const history = new History()
   for (const line of lines) history.hear(line)

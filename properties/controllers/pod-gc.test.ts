@@ -24,10 +24,10 @@ const marked = podOf("web", "u", bound, { phase: "Failed",
   conditions: [{ type: "DisruptionTarget", status: "True", reason: "DeletionByPodGC" }] })
 
 /** The pod is bound at time 0. Its node either stays or is deleted at the given time. */
-const history = (goes_ms: number | undefined, ...then: ReadonlyArray<(commits: Commits) => Given>) => {
+const history = (deleted_ms: number | undefined, ...then: ReadonlyArray<(commits: Commits) => Given>) => {
   const commits = new Commits()
   const lines = [commits.put(0, "nodes", nodeOf("n")), commits.put(0, "pods", podOf("web", "u", bound))]
-  if (goes_ms !== undefined) lines.push(commits.drop(goes_ms, "nodes", nodeOf("n")))
+  if (deleted_ms !== undefined) lines.push(commits.drop(deleted_ms, "nodes", nodeOf("n")))
   return [...lines, ...then.map((one) => one(commits))]
 }
 
@@ -42,32 +42,32 @@ describe("the collector", () => {
     expect(broken(marks, history(300_000, (commits) => commits.put(341_000, "pods", marked)))).toBeUndefined()
   })
   it("may end a quarantine that began before it observed the node, however soon the node was deleted", () => {
-    const takenAfter = (made_ms: number, gone_ms: number, resource = "nodes") => {
+    const collectedAfter = (created_ms: number, gone_ms: number, resource = "nodes") => {
       const commits = new Commits()
       return broken(forces, inOrder(
-        commits.put(made_ms, "nodes", nodeOf("n")), commits.put(made_ms, "pods", podOf("web", "u", bound)),
+        commits.put(created_ms, "nodes", nodeOf("n")), commits.put(created_ms, "pods", podOf("web", "u", bound)),
         ...stall(resource, 100_000, 150_000),
         commits.drop(gone_ms, "nodes", nodeOf("n")), deletes(gone_ms + 1_000)
       ))
     }
-    expect(takenAfter(105_000, 220_000)).toBeUndefined()
+    expect(collectedAfter(105_000, 220_000)).toBeUndefined()
     // Before any quarantine can have ended; after the last; for a known node; and with the pod watch stalled.
-    for (const why of [takenAfter(105_000, 120_000), takenAfter(105_000, 280_000), takenAfter(0, 160_000),
-      takenAfter(105_000, 220_000, "pods")]) expect(why).toContain("was deleted only 1000 ms ago")
+    for (const why of [collectedAfter(105_000, 120_000), collectedAfter(105_000, 280_000), collectedAfter(0, 160_000),
+      collectedAfter(105_000, 220_000, "pods")]) expect(why).toContain("was deleted only 1000 ms ago")
   })
   it("waits for a node that it observed before its watch stalled, however long the stall lasts", () => {
-    const takenAfter = (made_ms: number) => {
+    const collectedAfter = (created_ms: number) => {
       const commits = new Commits()
       return broken(forces, inOrder(
-        commits.put(made_ms, "nodes", nodeOf("n")), commits.put(made_ms, "pods", podOf("web", "u", bound)),
+        commits.put(created_ms, "nodes", nodeOf("n")), commits.put(created_ms, "pods", podOf("web", "u", bound)),
         ...stall("nodes", 100_000), commits.drop(600_000, "nodes", nodeOf("n")), deletes(601_000)
       ))
     }
-    expect(takenAfter(105_000)).toBeUndefined()
-    expect(takenAfter(0)).toContain("was deleted only 1000 ms ago")
+    expect(collectedAfter(105_000)).toBeUndefined()
+    expect(collectedAfter(0)).toContain("was deleted only 1000 ms ago")
   })
   it("ends a quarantine within a short-lived node's life only if pods recently referred to it", () => {
-    const takenAfter = (orphanGoes_ms: number) => {
+    const collectedAfter = (orphanGoes_ms: number) => {
       const commits = new Commits()
       const orphan = podOf("orphan", "o", bound)
       return broken(forces, [[0, "world", { type: "run.started" }], commits.put(0, "pods", orphan),
@@ -75,8 +75,8 @@ describe("the collector", () => {
         commits.put(900_000, "pods", podOf("web", "u", bound)), commits.drop(910_000, "nodes", nodeOf("n")),
         deletes(911_000)])
     }
-    expect(takenAfter(890_000)).toBeUndefined()
-    expect(takenAfter(1_000)).toContain("was deleted only 1000 ms ago")
+    expect(collectedAfter(890_000)).toBeUndefined()
+    expect(collectedAfter(1_000)).toContain("was deleted only 1000 ms ago")
   })
   it("collects an unscheduled pod only while it is terminating", () => {
     const commits = new Commits()

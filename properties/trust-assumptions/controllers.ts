@@ -118,7 +118,7 @@ export const words: Words = {
     "replica-set.scale-down-prefers-crowded-nodes":
       "which pods it plans to delete: its chart allows no other deletion unless it reports custom actions, which no "
       + "other event shows",
-    // job-controller: each of these also gets the time of the last sync from `WriteOrigins`
+    // job-controller: each of these also gets the time of the last sync from `history.origins`
     "job.no-excess-active-pods":
       "an unknown outcome, which its client must confirm; that its sync is over 10 s old: no other event shows a "
       + "sync",

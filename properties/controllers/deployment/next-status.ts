@@ -47,18 +47,19 @@ const withProgress = (
   const { conditions = [], replicas = 0, updatedReplicas = 0 } = after.status
   const progress = of(conditions, "Progressing")
   if (!hasDeadline(before)) return conditions.filter((one) => one !== progress)
-  const say = (status: string, reason: string, what: string): Condition =>
+  const withProgressing = (status: string, reason: string, what: string): Condition =>
     condition("Progressing", status, reason, `${subject} ${what}`, time)
   if (progress?.reason === "NewReplicaSetAvailable" && replicas === updatedReplicas) return conditions
   if (isComplete(after)) {
-    return including(conditions, say("True", "NewReplicaSetAvailable", "has successfully progressed."))
+    return including(conditions, withProgressing("True", "NewReplicaSetAvailable", "has successfully progressed."))
   }
   if (hasProgressed(before, after)) {
-    return including(conditions, say("True", "ReplicaSetUpdated", "is progressing."), true)
+    return including(conditions, withProgressing("True", "ReplicaSetUpdated", "is progressing."), true)
   }
   const isExpected = progress !== undefined && progress.reason !== "NewReplicaSetAvailable"
   return isExpected && isLate
-    ? including(conditions, say("False", "ProgressDeadlineExceeded", "has timed out progressing.")) : conditions
+    ? including(conditions, withProgressing("False", "ProgressDeadlineExceeded", "has timed out progressing."))
+    : conditions
 }
 
 /** Copies the first ReplicaFailure condition. The new ReplicaSet comes first in `sets`. */
@@ -93,32 +94,32 @@ const report = ({ deployment, sets }: View, time: string, isLate: boolean): Upda
 /** The actions of the sync so far that affect the next status. */
 export interface Done {
   /** The ReplicaSet that the sync created and has not reported yet. */
-  readonly made: ReplicaSet | undefined
+  readonly created: ReplicaSet | undefined
   /** True if the sync updated the new ReplicaSet's annotations. The next sync reports that. */
   readonly hasAnnotated: boolean
 }
 
 /** The writes come in this order: paused or resumed, then the new ReplicaSet, then the counts and conditions. */
-export const nextStatus = (view: View, { hasAnnotated, made }: Done, time: string, isLate: boolean): Update => {
+export const nextStatus = (view: View, { hasAnnotated, created }: Done, time: string, isLate: boolean): Update => {
   const { deployment, sets } = view
   const { metadata, spec: { paused = false }, status } = deployment
   const reason = of(status.conditions, "Progressing")?.reason
-  const say = (state: string, why: string, message: string): Update =>
+  const withProgressing = (state: string, why: string, message: string): Update =>
     withCondition(deployment, condition("Progressing", state, why, message, time))
   const mayBePaused = !isGoing(deployment) && hasDeadline(deployment) && reason !== "ProgressDeadlineExceeded"
   if (mayBePaused && paused !== (reason === "DeploymentPaused")) {
-    return paused ? say("Unknown", "DeploymentPaused", "Deployment is paused")
-      : say("Unknown", "DeploymentResumed", "Deployment is resumed")
+    return paused ? withProgressing("Unknown", "DeploymentPaused", "Deployment is paused")
+      : withProgressing("Unknown", "DeploymentResumed", "Deployment is resumed")
   }
   const current = newSetOf(deployment, sets)
   if (current === undefined || hasAnnotated) return report(view, time, isLate)
   const which = `replica set "${current.metadata.name}"`
-  const said = !hasDeadline(deployment) || (made === undefined && reason !== undefined) ? deployment
-    : made === undefined ? say("True", "FoundNewReplicaSet", `Found new ${which}`)
-    : say("True", "NewReplicaSetCreated", `Created new ${which}`)
+  const updated = !hasDeadline(deployment) || (created === undefined && reason !== undefined) ? deployment
+    : created === undefined ? withProgressing("True", "FoundNewReplicaSet", `Found new ${which}`)
+    : withProgressing("True", "NewReplicaSetCreated", `Created new ${which}`)
   const annotations = { ...metadata.annotations, [`${prefix}revision`]: `${revisionOf(current)}` }
-  return equal(said.status, status) && equal(annotations, metadata.annotations) ? report(view, time, isLate)
-    : { metadata: { ...metadata, annotations }, status: said.status }
+  return equal(updated.status, status) && equal(annotations, metadata.annotations) ? report(view, time, isLate)
+    : { metadata: { ...metadata, annotations }, status: updated.status }
 }
 
 /** The status after a failed creation: a higher collisionCount, or a ReplicaSetCreateError condition. */

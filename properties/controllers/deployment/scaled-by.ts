@@ -20,14 +20,16 @@ export class ScaledBy implements Part {
   /** By key: the events at which another client requested a write. A name recurs when its template does. */
   readonly #others = new Map<string, Array<number>>()
   /** By uid: the event that created it. */
-  readonly #made = new Map<string, number>()
+  readonly #created = new Map<string, number>()
 
   constructor(moment: Moment) {
     this.#moment = moment
   }
 
   hear({ entity, event, seq }: Line): void {
-    if (event.type === "object.created") return void (event.resource === "replicasets" && this.#made.set(entity, seq))
+    if (event.type === "object.created") {
+      return void (event.resource === "replicasets" && this.#created.set(entity, seq))
+    }
     this.#heardSince = Math.min(this.#heardSince, seq)
     if (event.type !== "write.requested" || event.resource !== "replicasets" || event.agent === controllers) return
     this.#others.set(event.key, [...this.#others.get(event.key) ?? [], seq])
@@ -42,7 +44,7 @@ export class ScaledBy implements Part {
     }
     const { seq } = this.#moment
     // An update names a resourceVersion, but a deletion requested before the creation may have hit this object.
-    const since = deletionTimestamp === undefined ? this.#made.get(uid) ?? -1 : -1
+    const since = deletionTimestamp === undefined ? this.#created.get(uid) ?? -1 : -1
     const others = this.#others.get(`/registry/replicasets/${namespace}/${name}`) ?? []
     // The controller annotates an adopted ReplicaSet only when it scales it.
     return this.#heardSince <= seq && annotationOf(set, "desired-replicas") !== undefined

@@ -105,9 +105,9 @@ export const wrongChange = (view: View, before: ReplicaSet, after: ReplicaSet): 
     metadata: { ...before.metadata, annotations: { ...annotations, ...sizeAnnotations(deployment) } },
     spec: { ...spec, replicas } })
   const sizes = isGoing(deployment) ? [] : sizesOf(deployment, sets).get(uid) ?? []
-  const lawful = [...isNew ? [asNewSet(view, before)] : [], ...sizes.map(scaled).map(written)]
-  return lawful.some((one) => equal(written(after), one)) ? undefined
-    : `was updated to ${JSON.stringify(written(after))}, expected one of ${JSON.stringify(lawful)}`
+  const valid = [...isNew ? [asNewSet(view, before)] : [], ...sizes.map(scaled).map(written)]
+  return valid.some((one) => equal(written(after), one)) ? undefined
+    : `was updated to ${JSON.stringify(written(after))}, expected one of ${JSON.stringify(valid)}`
 }
 
 /** Returns a ReplicaSet that this sync should have scaled but did not. Recreate may wait for the old pods. */

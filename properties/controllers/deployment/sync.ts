@@ -28,7 +28,7 @@ interface Open {
   view: View
   /** The revision of the ReplicaSet cache. */
   readonly setsAt: number
-  made: ReplicaSet | undefined
+  created: ReplicaSet | undefined
   hasAnnotated: boolean
   /** By uid: the spec.replicas that the sync wrote. */
   readonly scaled: Map<string, number>
@@ -44,7 +44,7 @@ const opened = (history: History, actor: string, uid: string): Open | undefined 
   if (deployment === undefined) return undefined
   const sets = history.at(setsAt).replicasets.by("owner", uid)
     .filter((set) => isSelected(deployment.spec.selector, set))
-  return { seen: deployment, view: { deployment, sets }, setsAt, made: undefined, hasAnnotated: false,
+  return { seen: deployment, view: { deployment, sets }, setsAt, created: undefined, hasAnnotated: false,
     scaled: new Map(), rejection: undefined }
 }
 
@@ -56,12 +56,12 @@ const wrongStatus = (open: Open, after: Deployment): string | undefined => {
   const { rejection, view: { deployment: before, sets } } = open
   if (after.metadata.resourceVersion === before.metadata.resourceVersion) return "wrote an unchanged status"
   const time = timeOf(before, after)
-  const lawful = rejection !== undefined ? [statusAfterFailure(before, rejection, after, time)]
+  const valid = rejection !== undefined ? [statusAfterFailure(before, rejection, after, time)]
     : [false, ...mayBeLate(before, time) ? [true] : []].map((isLate) => nextStatus(open.view, open, time, isLate))
   open.view = { deployment: after, sets }
-  open.made = undefined
-  return lawful.some((one) => isWritten(after, one)) ? undefined
-    : `wrote status ${JSON.stringify(after.status)}, expected ${JSON.stringify(lawful.map(({ status }) => status))}`
+  open.created = undefined
+  return valid.some((one) => isWritten(after, one)) ? undefined
+    : `wrote status ${JSON.stringify(after.status)}, expected ${JSON.stringify(valid.map(({ status }) => status))}`
 }
 
 /** The controller continues with the cached state of a ReplicaSet that it adopts. */
@@ -72,7 +72,7 @@ const wrongSet = (history: History, open: Open, { revision = 0, uid, verb }: Wro
   const before = history.at(verb === "patch" ? open.setsAt : revision - 1).replicasets.get(uid)
   if (after === undefined) return undefined
   if (verb === "create") {
-    open.made = after
+    open.created = after
     open.view = { deployment, sets: [...sets, after] }
     return wrongCreation({ deployment, sets }, after)
   }

@@ -38,9 +38,9 @@ it("unblocking an owner is attributed to that write, not to the collector's conc
 })
 
 it("abandoning a finalizer removal at a conflict counts as a conflict, whatever reason is reported", () => {
-  const promise = named(properties, "garbage-collector.finalizer-removal-retried")
+  const property = named(properties, "garbage-collector.finalizer-removal-retried")
   const actor = "controller-manager/0"
-  const givesUpAt = (at_ms: number) => broken(promise, [new Commits().put(0, "pods", podOf("web", "u")),
+  const givesUpAt = (at_ms: number) => broken(property, [new Commits().put(0, "pods", podOf("web", "u")),
     [1, actor, { type: "garbageRelease.began", dependents: 0 }, "u"],
     [1, actor, { type: "request.sent", verb: "patch", resource: "pods", key: "default/web" }, "1.1"],
     [2, actor, { type: "sync.failed", verb: "patch", resource: "pods", uid: "u", reason: "Conflict" },

@@ -148,11 +148,11 @@ export class OwnerGraph {
   /** Timestamps may come from servers with different clocks, so use event times if the trace is complete. */
   #cameAfter(object: AnyObject, resource: KeptResource, owner: AnyObject): boolean {
     const { now } = this.#history
-    const made = now[this.#dependents.get(object.metadata.uid)?.resource ?? resource].first(object.metadata.uid)
-    const going = (now[resource].versions(owner.metadata.uid) as ReadonlyArray<Version<AnyObject>>)
+    const created = now[this.#dependents.get(object.metadata.uid)?.resource ?? resource].first(object.metadata.uid)
+    const deleted = (now[resource].versions(owner.metadata.uid) as ReadonlyArray<Version<AnyObject>>)
       .find((version) => version.object !== undefined && isGoing(version.object))
-    return !this.#isComplete || made === undefined || going === undefined ? isStampedAfter(object, owner)
-      : made.at_ms >= going.at_ms - skew_ms
+    return !this.#isComplete || created === undefined || deleted === undefined ? isStampedAfter(object, owner)
+      : created.at_ms >= deleted.at_ms - skew_ms
   }
 
   stateOf({ apiVersion, kind, name, uid }: OwnerReference, { metadata }: AnyObject): OwnerState {

@@ -39,9 +39,10 @@ const podHasOwner = dependentHasOwner({
       return `is labelled for the Job ${name} (${uid}), expected ${job.metadata.name} (${job.metadata.uid})`
     }
     // A suspended Job's template may change.
-    const lacks = recentVersions(context.now.jobs, job, context.at_ms).map((one) => missingFromTemplate(pod, one))
-    return wrongIndex(job, pod) ?? (lacks.includes(undefined)
-      || unlessStale(context, job, `lacks ${lacks[0]} of its Job's template`))
+    const lacks = missingFromTemplate(pod, job)
+    return wrongIndex(job, pod) ?? (lacks === undefined
+      || recentVersions(context.now.jobs, job, context.at_ms).some((one) => missingFromTemplate(pod, one) === undefined)
+      || unlessStale(context, job, `lacks ${lacks} of its Job's template`))
   }
 })
 

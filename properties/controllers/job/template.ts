@@ -10,13 +10,14 @@ import { indexAnnotation } from "#properties/controllers/job/fields.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** True if `made` contains every field and list item of `given`. Empty values may be omitted. */
-const contains = (made: unknown, given: unknown): boolean => {
-  if (typeof given !== "object" || given === null) return made === given || given === null
+/** True if `actual` contains every field and list item of `given`. Empty values may be omitted. */
+const contains = (actual: unknown, given: unknown): boolean => {
+  if (typeof given !== "object" || given === null) return actual === given || given === null
   if (Object.keys(given).length === 0) return true
-  if (typeof made !== "object" || made === null) return false
-  return Array.isArray(given) ? Array.isArray(made) && given.every((one) => made.some((other) => contains(other, one)))
-    : Object.entries(given).every(([field, value]) => contains((made as Fields)[field], value))
+  if (typeof actual !== "object" || actual === null) return false
+  return Array.isArray(given)
+    ? Array.isArray(actual) && given.every((one) => actual.some((other) => contains(other, one)))
+    : Object.entries(given).every(([field, value]) => contains((actual as Fields)[field], value))
 }
 
 /** A variable of that name in the template takes precedence. */

@@ -49,9 +49,9 @@ const isWithin = ({ spec, status }: Pod, scope: Scopes[number]): boolean => {
   return scope === "Terminating" ? hasDeadline : scope === "NotTerminating" ? !hasDeadline
     : scope === "BestEffort" ? isBestEffort : !isBestEffort
 }
-const told: ReadonlyArray<string> = ["Terminating", "NotTerminating", "BestEffort", "NotBestEffort"]
+const supported: ReadonlyArray<string> = ["Terminating", "NotTerminating", "BestEffort", "NotBestEffort"]
 export const isTold = ({ scopeSelector, scopes = [] }: ResourceQuota["spec"]): boolean =>
-  scopeSelector === undefined && scopes.every((scope) => told.includes(scope))
+  scopeSelector === undefined && scopes.every((scope) => supported.includes(scope))
 
 const clocksApart_ms = 2_000 // Timestamps are truncated by up to a second. ASSUMED
 /** Returns undefined if both results are valid. */

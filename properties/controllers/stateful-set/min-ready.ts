@@ -77,7 +77,8 @@ const deletesAfterWait = (history: History, { at_ms }: Line, pod: Pod, set: Stat
   if (updated === undefined || isGoing(updated) || revisionOf(updated) !== updateRevision) return undefined
   const said = waited(history, set, `deleted ${pod.metadata.name} for a rolling update`,
     lately(pods, updated.metadata.uid, at_ms), at_ms)
-  return typeof said === "string" && readyFor_ms(history, updated, at_ms) > lag_ms ? undefined : said
+  const mayBeAnothers = typeof said === "string" && readyFor_ms(history, updated, at_ms) > lag_ms
+  return mayBeAnothers ? { name: "deleted-by-another-client" } : said
 }
 
 const countsAfterWait = (history: History, line: Line, set: StatefulSet): Said => {
