@@ -1,6 +1,6 @@
 /**
- * Spec: model/api-server.ts. api-server: the only way to the objects. Any number of instances run on one etcd; each
- * has a watch cache per resource and answers as soon as all of them are filled.
+ * The API server, through which all objects are read and written. Any number of instances run on one etcd. Each has a
+ * watch cache per resource, and serves as soon as all of them are initialized. Spec: model/api-server.ts.
  *
  * Deviates: There is no authentication, authorization, audit logging, API Priority and Fairness, server-side apply or
  * `managedFields`.
@@ -81,8 +81,8 @@ export const program = (
   open()
 
   /**
-   * SIGTERM: what was begun is finished; who asks for more meanwhile is told to come back. Then clients are told that
-   * their watches have ended, and go to another server.
+   * On SIGTERM, finishes in-flight requests and rejects new ones with Retry-After. Then it closes the watches and
+   * connections, so that clients move to another server.
    */
   const stop = Effect.gen(function* () {
     network.unlisten()

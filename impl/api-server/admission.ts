@@ -1,10 +1,9 @@
 /**
- * api-server/admission: what plugins add to an object that a client sent, or hold against it, between decoding and
- * validation. Spec: model/api-server.ts.
+ * Admission: the plugins that mutate or reject an object between decoding and storage. Spec: model/api-server.ts.
  *
- * Here: NamespaceLifecycle, LimitRanger, ServiceAccount, TaintNodesByCondition, PodTopologyLabels, Priority,
- * DefaultTolerationSeconds, DefaultStorageClass, StorageObjectInUseProtection, ResourceQuota, all on by default as in
- * kube-apiserver.
+ * The plugins are NamespaceLifecycle, LimitRanger, ServiceAccount, TaintNodesByCondition, PodTopologyLabels, Priority,
+ * DefaultTolerationSeconds, DefaultStorageClass, StorageObjectInUseProtection and ResourceQuota. All are on by default,
+ * as in kube-apiserver.
  * Deviates: Only a subset of the admission plugins exists, and there are no webhooks. ServiceAccounts have no tokens,
  * although pods still get the token volume. The two system PriorityClasses are built in rather than stored.
  * Source: kubernetes pkg/kubeapiserver/options/plugins.go for their order, v1.36.
@@ -31,7 +30,9 @@ export type Plugin = "NamespaceLifecycle" | "ServiceAccount" | "TaintNodesByCond
 export type Admitted = Effect.Effect<ApiObject, ApiFailed>
 
 const notReady: Taint = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" }
-/** Nothing is scheduled on a node before a controller has seen it ready. */
+/**
+ * Taints a new Node as not ready, so that no pod is scheduled there before the node lifecycle controller has synced it.
+ */
 const tainted = (node: Node): Node => {
   const { taints = [] } = node.spec
   return taints.some(({ effect, key }) => key === notReady.key && effect === notReady.effect) ? node
@@ -55,7 +56,7 @@ export class Admission {
     return !this.#disabled.has(plugin)
   }
 
-  /** A new object, defaulted and with its namespace. */
+  /** Mutating admission for a new object, which is already defaulted and has its namespace. */
   create(resource: Resource, object: ApiObject, deadline_ms: number): Admitted {
     const { namespace } = object.metadata
     const lawful = namespace !== undefined && this.#has("NamespaceLifecycle")
@@ -67,7 +68,7 @@ export class Admission {
       : Effect.flatMap(lawful, () => this.#createPod(object, deadline_ms))
   }
 
-  /** What claims and volumes get; others stay as they are. */
+  /** The plugins for claims and volumes. Other objects are returned unchanged. */
   #stored(object: ApiObject): ApiObject {
     const classed = object.kind !== "PersistentVolumeClaim" || !this.#has("DefaultStorageClass") ? object
       : withDefaultClass(object, this.#around.cachers)
@@ -86,7 +87,7 @@ export class Admission {
       Effect.map((one) => this.#labelled(one, one.spec.nodeName ?? "")))
   }
 
-  /** With what the labels of the node say of its place. */
+  /** Copies the node's topology labels to the pod or Binding. */
   #labelled<O extends Pod | Binding>(object: O, node: string): O {
     const labels = node === "" || !this.#has("PodTopologyLabels") ? undefined : ofNode(this.#around, node)
     return labels === undefined ? object
@@ -97,7 +98,7 @@ export class Admission {
     return this.#labelled(binding, binding.target.name ?? "")
   }
 
-  /** An object that shall replace another: synchronous, for it is asked in the midst of an attempt. */
+  /** Mutating admission for an update. It is synchronous, because it runs inside a storage attempt. */
   update(object: ApiObject, existing: ApiObject): ApiObject {
     if (object.kind !== "Pod" || object.spec === (existing as Pod).spec) return object
     const prioritised = this.#has("Priority") ? keepPriority(object, existing as Pod) : object
@@ -110,14 +111,14 @@ export class Admission {
       ? secondDefault(object, existing === undefined, this.#around.cachers) : undefined
   }
 
-  /** Whether a quota may have something to say of what comes into the namespace. */
+  /** Whether the namespace has a ResourceQuota that admission must charge. */
   isCounted(namespace: string): boolean {
     return this.#has("ResourceQuota") && this.#quotas.of(namespace).length > 0
   }
 
   /**
-   * The last word, when the object is as it will be stored: it is within what its namespace allows, and charged.
-   * Undefined: nobody has anything to ask.
+   * Validating admission on the object as it will be stored: checks LimitRanges and charges quotas. Returns undefined
+   * if there is nothing to wait for.
    */
   validate(entry: Entry): Effect.Effect<void, ApiFailed> | undefined {
     const { object, resource } = entry
@@ -132,7 +133,7 @@ export class Admission {
     return this.#has("ResourceQuota") ? this.#quotas.admit(entry) : undefined
   }
 
-  /** Before a deletion. */
+  /** Admission for a deletion. */
   remove(resource: Resource, name: string): Effect.Effect<void, ApiFailed> {
     return resource === "namespaces" && this.#has("NamespaceLifecycle") ? this.#lifecycle.remove(name) : Effect.void
   }

@@ -1,8 +1,7 @@
 /**
- * api-server/binding: the pods/binding subresource. Spec: model/pod.ts.
+ * The pods/binding subresource. It does not check that the node exists or has capacity. Spec: model/pod.ts.
  *
- * Source: kubernetes registry/core/pod/storage/storage.go setPodNodeAndMetadata. It does not ask whether the node
- * exists or has room.
+ * Source: kubernetes registry/core/pod/storage/storage.go setPodNodeAndMetadata.
  */
 import { conflict } from "#impl/api-server/status.ts"
 import { withCondition } from "#model/objects/conditions.ts"
@@ -25,8 +24,8 @@ export const checkBinding = (pod: Pod, _binding: Binding): Status | undefined =>
 }
 
 /**
- * The pod as assigned to the node, with the binding's labels and annotations, written past the strategy: its generation
- * does not count this. Whether it may be is `checkBinding`'s to say.
+ * The pod with its node and the Binding's labels and annotations. This bypasses the strategy, so the generation does
+ * not change. The caller must have called `checkBinding`.
  */
 export const bound = (pod: Pod, { metadata = {}, target }: Binding, now_ms: number): Pod => {
   const { nominatedNodeName: _nominated, ...status } = pod.status

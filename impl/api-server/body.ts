@@ -1,6 +1,5 @@
 /**
- * api-server/body: takes a body for an object of the kind that is asked for, or says why it is none.
- * Spec: model/api-server.ts.
+ * Decodes a request body as an object of the requested kind, or rejects it. Spec: model/api-server.ts.
  *
  * Source: apiserver endpoints/handlers/{create,update}.go (transformDecodeError), runtime/serializer/json, v1.36.
  */
@@ -10,7 +9,7 @@ import type { FieldValidation } from "#impl/ports/api.ts"
 import { apiVersionOf, type ApiObject, type Kind, resourceOfKind } from "#model/kinds.ts"
 import type { Status } from "#model/objects/status.ts"
 
-/** What a body is read as. */
+/** The kind and schema as which a body is decoded. */
 export type Form = Pick<Kind, "group" | "version" | "kind" | "schema">
 export type Body<O> =
   | { readonly type: "body"; readonly object: O; readonly warnings: ReadonlyArray<string> }
@@ -18,7 +17,7 @@ export type Body<O> =
 
 const refused = (status: Status): Body<never> => ({ type: "refused", status })
 
-/** Why the decoder cannot even choose a type; undefined when it can. */
+/** The error for a wrong apiVersion or kind, if any. */
 const wrongType = (form: Form, given: object): string | undefined => {
   const { group, kind } = form
   const apiVersion = apiVersionOf(form)
@@ -37,7 +36,7 @@ const wrongType = (form: Form, given: object): string | undefined => {
 
 const unknownField = (path: string): string => `unknown field "${path}"`
 
-/** As the kind's type holds it; what a client did not know to be unknown it is told, or refused for. */
+/** Decodes the body. Unknown fields are ignored, warned about or rejected, according to fieldValidation. */
 export const bodyOf = <O = ApiObject>(
   form: Form, given: unknown, validation: FieldValidation = "Warn"
 ): Body<O> => {

@@ -1,5 +1,5 @@
 /**
- * api-server/cacher: feeds one watch cache from etcd and its watchers from the cache. Spec: model/api-server.ts, chart
+ * The cacher fills one watch cache from etcd, and serves its watchers from the cache. Spec: model/api-server.ts, chart
  * api-server.watchCache.
  *
  * Source: apiserver storage/cacher/{cacher,watch_cache}.go, progress/watch_progress.go.
@@ -39,7 +39,7 @@ export class Cacher {
   #waiters: Array<Waiter> = []
   #progressTimer: Timer | undefined
   readonly #watches = new Set<ServerWatch>()
-  /** Of those, the ones that no index entry confines. */
+  /** The watches whose selector has no index entry. */
   readonly #unconfined = new Set<ServerWatch>()
   readonly #confined = new Map<string, Set<ServerWatch>>()
   /** Watches whose initial events have not ended. */
@@ -55,7 +55,7 @@ export class Cacher {
     this.#parts = parts
   }
 
-  /** Lists from etcd until that succeeds, then follows. Returns when the cache is filled. */
+  /** Lists from etcd until that succeeds, then watches. Returns when the cache is initialized. */
   get initialise(): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const prefix = prefixOf(this.resource)
@@ -73,14 +73,14 @@ export class Cacher {
     })
   }
 
-  /** etcd's revision now: what a consistent read must not be older than. */
+  /** etcd's current revision, which a consistent read must reach. */
   currentRevision(deadline_ms: number): Effect.Effect<number, EtcdFailed> {
     const key = prefixOf(this.resource)
     return this.#client.request({ type: "range", key, limit: 1 }, spaced("range", key), deadline_ms)
       .pipe(Effect.map((answer) => answer.revision))
   }
 
-  /** True once the cache is at least as new; false when that takes too long. */
+  /** Waits until the cache has reached the revision. Returns false on a timeout. */
   waitUntil(revision: number): Effect.Effect<boolean> {
     return Effect.suspend(() => {
       if (this.#parts.isFresh(this.cache, revision)) return Effect.succeed(true)
@@ -94,12 +94,12 @@ export class Cacher {
       }
       this.#waiters.push(waiter)
       this.#askForProgress()
-      // After a pause the time is up, and what was waited for stands behind that in the run queue.
+      // After a process pause the timer fires first, although the awaited event is already in the run queue.
       return Effect.map(cell.await, (isFresh) => isFresh || this.#parts.isFresh(this.cache, revision))
     })
   }
 
-  /** Begins to serve a watch that has been opened with everything up to the cache's revision. */
+  /** Starts serving a watch that has already received everything up to the cache's revision. */
   add(watch: ServerWatch): void {
     this.#watches.add(watch)
     const { index } = watch.options.selector
@@ -174,7 +174,7 @@ export class Cacher {
     }
   }
 
-  /** The cache's revision has moved on: whoever waited for it goes on. */
+  /** Resumes the requests that waited for the cache's new revision. */
   #advanced(): void {
     const { revision } = this.cache
     if (this.#waiters.length > 0) {

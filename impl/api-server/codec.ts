@@ -1,26 +1,28 @@
 /**
- * api-server/codec: between what etcd stores and what clients see. Spec: model/api-server.ts.
+ * Converts between etcd's keys and values and API objects. Spec: model/api-server.ts.
  *
- * Stored values carry no resourceVersion; the revision that wrote them is it. A value is written once, so its decoded
- * form is remembered with it: every server, cache and line shares one object. That is a pure memo, not shared state.
+ * A stored value has no resourceVersion; that is the revision that wrote it. Values are immutable, so each is decoded
+ * once, and all servers, caches and events share the result. This is a pure memo, not shared state.
  */
 import type { KeyValue } from "#impl/ports/etcd.ts"
 import { type ApiObject, type Resource, resources } from "#model/kinds.ts"
 import { interned, slashed } from "#model/objects/string-interning.ts"
 
-/** What has objects under its name: the kinds that are served, and the ports that Services have. */
+/** The resources with keys in etcd: the served kinds, and the RangeAllocation of node ports. */
 export type Stored = Resource | "ranges"
 const under = interned((resource, rest) => `/registry/${resource}/${rest}`)
 export const prefixOf = (resource: Resource): string => under(resource, "")
 export const keyFor = (resource: Stored, namespace: string | undefined, name: string): string =>
   under(resource, namespace === undefined || namespace === "" ? name : slashed(namespace, name))
 const registry = "/registry/"
-/** The key by which API servers agree on who compacts etcd; compact.go, v1.36. */
+/** The key through which API servers agree on which of them compacts etcd; compact.go, v1.36. */
 export const compactionKey = "compact_rev_key"
-/** Whether an object stands under it. */
+/** Whether the key holds an API object. */
 export const isObjectKey = (key: string): boolean => key.startsWith(registry)
 const registryLength = registry.length
-/** A hundred listeners compare the name with theirs: a constant by its address, a piece of a key letter by letter. */
+/**
+ * Returns an interned name, because about a hundred monitors compare it, and V8 compares interned strings by address.
+ */
 const constants = new Map<string, Resource>(resources.map((resource) => [resource, resource]))
 export const resourceOf = (key: string): Resource => {
   const name = key.slice(registryLength, key.indexOf("/", registryLength))
@@ -32,7 +34,7 @@ export const withVersion = <O extends ApiObject>(object: O, revision: number): O
 
 const decodedForms = new WeakMap<object, ApiObject>()
 
-/** What was stored at `revision`, as clients see it. */
+/** Decodes a value that was written at `revision`. */
 export const decodeValue = (value: object, revision: number): ApiObject => {
   const known = decodedForms.get(value)
   if (known !== undefined) return known
@@ -42,7 +44,7 @@ export const decodeValue = (value: object, revision: number): ApiObject => {
 }
 export const decode = (kv: KeyValue): ApiObject => decodeValue(kv.value, kv.modRevision)
 
-/** What is written to etcd. */
+/** The value to store, without a resourceVersion. */
 export const encode = (object: ApiObject): ApiObject => withVersion(object, 0)
 
 export const revisionOf = (object: ApiObject): number => Number(object.metadata.resourceVersion)

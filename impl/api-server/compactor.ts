@@ -1,8 +1,8 @@
 /**
- * api-server/compactor: has etcd forget what is older than one to two intervals. Spec: model/api-server.ts.
+ * Compacts etcd's history that is older than one to two intervals. Spec: model/api-server.ts.
  *
- * Every server tries at each interval; a conditional write of one key decides who compacts, and the others take its
- * version from there. What is compacted is the revision at which this key was last written or read.
+ * Every server tries at each interval. A conditional write of one key decides which one compacts, and the others adopt
+ * the key's version. The compaction goes up to the revision at which the server last wrote or read that key.
  * Source: apiserver storage/etcd3/compact.go, v1.36.
  */
 import { Effect } from "effect"
@@ -34,7 +34,7 @@ export const compactor = (
       const theirs = found?.type === "range" ? found.kvs[0]?.version : undefined
       return { version: theirs ?? 0, revision: answer.revision }
     }
-    // The first of all has nothing behind it.
+    // The first round has no earlier revision to compact.
     if (revision > 0) yield* etcd.request({ type: "compact", revision }, "compact", deadline())
     return { version: version + 1, revision: answer.revision }
   })

@@ -1,4 +1,4 @@
-/** api-server/context: what every handler of one server process shares. Spec: model/api-server.ts. */
+/** The state that all request handlers of one API server process share. Spec: model/api-server.ts. */
 import type { Admission } from "#impl/api-server/admission.ts"
 import type { Base } from "#impl/api-server/base.ts"
 import type { Gate } from "#impl/api-server/gate.ts"

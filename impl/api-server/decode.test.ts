@@ -8,13 +8,13 @@ const pod = (spec: object): unknown => ({ apiVersion: "v1", kind: "Pod", metadat
 const decodePod = (spec: object) => decodeBody(kinds.pods.schema, pod(spec))
 
 describe("a body", () => {
-  it("of the wrong type is refused, with its path", () => {
+  it("of the wrong type is rejected, with its path", () => {
     expect(decodePod({ containers: [{ name: 1 }] }).wrong).toMatch(/number .* spec.containers\[0\].name of type string/)
     expect(decodePod({ priority: 1.5 }).wrong).toMatch(/spec.priority of type int32/)
     const asking = { name: "c", resources: { requests: { cpu: "abc" } } }
     expect(decodePod({ containers: [asking] }).wrong).toMatch(/Quantity/)
   })
-  it("loses what nobody knows, and says so", () => {
+  it("loses unknown fields, and reports them", () => {
     const { object, unknown, wrong } = decodePod({ colour: 1, containers: [{ name: "c", size: 2 }] })
     expect({ unknown, wrong }).toEqual({ unknown: ["spec.colour", "spec.containers[0].size"], wrong: undefined })
     expect(JSON.stringify(object)).not.toMatch(/colour|size/)
@@ -24,7 +24,7 @@ describe("a body", () => {
     expect(object).toEqual({ apiVersion: "v1", kind: "Pod", metadata: { name: "p" }, status: {},
       spec: { containers: [{ name: "c", resources: {} }] } })
   })
-  it("that is clean already is returned as it is, parts and all", () => {
+  it("that is already canonical keeps its identity", () => {
     const { object } = decodePod({ containers: [{ name: "c", image: "web:1" }] })
     expect(decodeBody(kinds.pods.schema, object).object).toBe(object)
     const { spec } = object as { spec: object }
@@ -36,10 +36,10 @@ describe("a body", () => {
 
 const resourceOf = new Map(resources.map((one) => [`${apiVersionOf(kinds[one])}/${kinds[one].kind}`, one]))
 
-describe("every recorded object comes out as it went in", () => {
+describe("every recorded object is unchanged by decoding", () => {
   const parted = new Map<string, string>()
   const count = new Map<string, number>()
-  // What nobody watched stands in the answers to its writes.
+  // Kinds that no recording watched appear in the responses to their writes.
   for (const file of [...recordings, "answers.ndjson.gz", "namespace.full.audit.log.gz"]) {
     type Stored = { apiVersion?: string; kind?: string }
     type Line = { type?: string; object?: Stored; responseObject?: Stored; answer?: Stored }
@@ -53,7 +53,7 @@ describe("every recorded object comes out as it went in", () => {
       parted.set(resource, wrong ?? (unknown.join() || `${JSON.stringify(stored)}\n${JSON.stringify(object)}`))
     }
   }
-  // No node of a recorded cluster had a driver of storage.
+  // No node of a recorded cluster had a CSI driver.
   it.each(resources.filter((one) => one !== "csinodes"))("%s", (resource) => {
     expect(count.get(resource) ?? 0).toBeGreaterThan(0)
     expect(parted.get(resource)).toBeUndefined()

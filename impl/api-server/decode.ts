@@ -1,11 +1,10 @@
 /**
- * api-server/decode: from a body as a client sent it to the object as Go holds it and writes it again, by the published
- * schemas. Spec: model/api-server.ts.
+ * Decodes a request body by the published schemas, to the JSON that Go would write after reading it. Spec:
+ * model/api-server.ts.
  *
- * A wrong type is refused, an unknown field is dropped and told, null counts as absent; what is no pointer in Go
- * stands there with its zero value, what is empty and may be left out is left out, quantities come out in their
- * canonical form. What is clean already is returned as it is, and remembered, so that pods of one template go on
- * sharing its parts.
+ * A wrong type is rejected, an unknown field is dropped and reported, and null counts as absent. A field that is not a
+ * pointer in Go gets its zero value, an empty omitempty field is dropped, and quantities become canonical. A value that
+ * is already canonical keeps its identity and is cached, so that the pods of one template keep sharing their parts.
  * Source: encoding/json as sigs.k8s.io/json has it; k8s.io/api types.go at v1.36 (omitempty, pointers).
  */
 import schemas from "#model/objects/schemas.json" with { type: "json" }
@@ -15,14 +14,14 @@ import { microTimeOf, millisOf, timeOf } from "#model/objects/time.ts"
 export interface Problems {
   /** "unknown field \"spec.colour\"" */
   readonly unknown: Array<string>
-  /** The first wrong type, in words; the body is refused. */
+  /** The message for the first wrong type, which rejects the body. */
   wrong: string | undefined
-  /** Paths are made: only for a body that has a problem, which is then looked through once more. */
+  /** Whether to build paths. That is done only in a second pass over a body that has a problem. */
   readonly areTold: boolean
 }
 const below = (path: string, key: string, { areTold }: Problems): string =>
   !areTold ? "" : path === "" ? key : `${path}.${key}`
-/** `base`: what is clean and stands in the same place of an older version. Whatever is still that is not looked at. */
+/** `base`: the canonical value at the same place in an older version. A value identical to it is skipped. */
 type Clean = (value: unknown, path: string, problems: Problems, base?: unknown) => unknown
 interface Schema {
   readonly type?: string
@@ -45,7 +44,7 @@ const byName = new Map<string, Clean>()
 const quantityName = "io.k8s.apimachinery.pkg.api.resource.Quantity"
 const timeName = "io.k8s.apimachinery.pkg.apis.meta.v1.Time"
 const microTimeName = "io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime"
-/** Stamps that are no pointers, and lists, that are not left out when they are zero: null stands for none. */
+/** Non-pointer timestamps and lists without omitempty, whose zero value is written as null. */
 const nulls: Readonly<Record<string, ReadonlyArray<string>>> = {
   "io.k8s.api.core.v1.PodCondition": ["lastProbeTime", "lastTransitionTime"],
   "io.k8s.api.core.v1.PersistentVolumeClaimCondition": ["lastProbeTime", "lastTransitionTime"],
@@ -56,7 +55,7 @@ const nulls: Readonly<Record<string, ReadonlyArray<string>>> = {
   "io.k8s.api.core.v1.ContainerStateTerminated": ["startedAt", "finishedAt"],
   "io.k8s.api.discovery.v1.EndpointSlice": ["endpoints", "ports"]
 }
-/** Texts that are pointers: "" says something. With its schema where the same name is none elsewhere. */
+/** String fields that are pointers, so that "" is kept. A name is qualified if it is not a pointer in other schemas. */
 const pointers: ReadonlySet<string> = new Set(["holderIdentity", "volumeName", "storageClassName", "runtimeClassName",
   "failedIndexes", "io.k8s.api.discovery.v1.EndpointPort.name", "io.k8s.api.core.v1.HostPathVolumeSource.type"])
 
@@ -74,7 +73,7 @@ const whole = scalar((value) => Number.isSafeInteger(value), "int64")
 const whole32 = scalar((value) => Number.isInteger(value) && Math.abs(value as number) <= 2 ** 31 - 1, "int32")
 const number = scalar((value) => typeof value === "number", "float64")
 const flag = scalar((value) => typeof value === "boolean", "bool")
-/** Bytes in base 64. Source: encoding/base64 decodeQuantum. */
+/** Base64-encoded bytes. Source: encoding/base64 decodeQuantum. */
 const bytes: Clean = (value, path, problems) => {
   if (typeof value !== "string") return wrong(problems, path, value, "[]uint8")
   const stranger = value.search(/[^A-Za-z0-9+/=]/)
@@ -84,7 +83,7 @@ const bytes: Clean = (value, path, problems) => {
 }
 const wholeOrText = scalar((value) => typeof value === "string" || Number.isInteger(value), "intstr.IntOrString")
 const anything: Clean = (value) => value
-/** In UTC and cut off at the resolution, as Go writes it again. */
+/** Converts a timestamp to UTC and truncates it to its resolution, as Go writes it. */
 const stamp = (pattern: RegExp, isCanonical: (value: string) => boolean, write: (wall_ms: number) => string): Clean =>
   (value, path, problems) => {
     if (typeof value !== "string" || !pattern.test(value) || !isDayAndTime(value)) {
@@ -94,7 +93,7 @@ const stamp = (pattern: RegExp, isCanonical: (value: string) => boolean, write: 
   }
 
 const two = (value: string, at: number): number => (value.charCodeAt(at) - 48) * 10 + value.charCodeAt(at + 1) - 48
-/** Whether a text of that form is a day and time that exist: months of 1 to 12, days that the month may have. */
+/** Whether the month, day, hour, minute and second of a well-formed timestamp are in range. */
 const isDayAndTime = (value: string): boolean => {
   const [month, day] = [two(value, 5), two(value, 8)]
   return month >= 1 && month <= 12 && day >= 1 && day <= 31 && two(value, 11) < 24 && two(value, 14) < 60
@@ -116,9 +115,9 @@ const isEmpty = (value: unknown, { isPointer, schema }: Field): boolean => Array
   : schema.additionalProperties !== undefined ? isRecord(value) && Object.keys(value).length === 0
   : value === "" && !isPointer
 
-/** The same in all pods of a template. To remember anything smaller costs more than to look at it again. */
+/** The schemas whose values are worth caching. For smaller ones the cache costs more than decoding again. */
 const isLarge = (schemaName: string): boolean => /\.Pod(Template)?Spec$/.test(schemaName)
-/** Remembers what came out as it went in. */
+/** Caches the values that decoding leaves unchanged. */
 const remembering = (inner: Clean): Clean => {
   const known = new WeakSet<object>()
   return (value, path, problems, base) => {
@@ -171,14 +170,14 @@ interface Field {
   readonly clean: Clean
   readonly isKept: boolean
   readonly isPointer: boolean
-  /** Go's zero value, where it is written; made anew when it is a struct of its own. */
+  /** Creates Go's zero value, for a field that is always written. */
   readonly zero: (() => unknown) | undefined
 }
 type Kept = Field & { readonly zero: () => unknown }
 
 const struct = (schema: Schema, schemaName: string): Clean => {
   let fields: ReadonlyMap<string, Field> | undefined
-  /** Those that are written even when they are zero. */
+  /** The fields that are written even if they are zero. */
   let kept: ReadonlyArray<Kept> = []
   const nullable = nulls[schemaName] ?? []
   const make = (): ReadonlyMap<string, Field> => new Map(Object.entries(schema.properties ?? {}).map(([name, one]) => {
@@ -263,7 +262,7 @@ export interface Decoded {
   readonly wrong: string | undefined
 }
 
-/** The body as an object of the schema of that name; `wrong` says why it is none. `stored`: of which it was made. */
+/** Decodes the body by the named schema. `stored`: the object that it was derived from, if any. */
 export const decodeBody = (schema: string, body: unknown, stored?: object): Decoded => {
   const cleaner = named(schema)
   let problems: Problems = { unknown: [], wrong: undefined, areTold: false }

@@ -18,21 +18,21 @@ const lease = (meta: object): ApiObject => ({
 const ending = (in_s: number, grace_s: number, meta: object = {}): object =>
   ({ deletionTimestamp: timeOf(now_ms + in_s * 1000), deletionGracePeriodSeconds: grace_s, ...meta })
 
-describe("a grace", () => {
+describe("a grace period", () => {
   const marked = (asked_s: number, in_s: number): unknown => {
     const decision = decideDeletion(pod(ending(in_s, 30)), asked_s, now_ms)
     return decision.type === "mark" ? decision.object.metadata : decision.type
   }
-  it("that is shortened moves the end back", () => expect(marked(10, 25)).toMatchObject(ending(5, 10)))
-  it("but not before now, and then a second is left for who has to end it", () => {
+  it("that is shortened moves the deletionTimestamp back", () => expect(marked(10, 25)).toMatchObject(ending(5, 10)))
+  it("but not into the past, and then one second remains for the kubelet", () => {
     expect(marked(2, 10)).toMatchObject(ending(0, 1))
     expect(marked(0, 10)).toMatchObject(ending(0, 0))
   })
   it("is never lengthened", () => expect(marked(31, 10)).toBe("pending"))
 })
 
-describe("who has to be gone first", () => {
-  it("is said by a finalizer, whatever the kind", () => {
+describe("the propagation policy", () => {
+  it("is recorded as a finalizer, whatever the kind", () => {
     expect(decideDeletion(lease({}), undefined, now_ms, "Foreground"))
       .toMatchObject({ type: "mark", thenRemove: false, object: { metadata: { finalizers: ["foregroundDeletion"] } } })
     expect(decideDeletion(lease({ finalizers: ["a/b", "orphan"] }), undefined, now_ms, "Background"))
@@ -45,7 +45,7 @@ describe("who has to be gone first", () => {
 })
 
 describe("a namespace", () => {
-  it("ends, without a grace, and stays until its content is gone", () => {
+  it("terminates without a grace period, and stays until its content is gone", () => {
     const decision = decideDeletion(namespace({}, ["kubernetes"]), undefined, now_ms)
     expect(decision).toMatchObject({ type: "mark", thenRemove: false,
       object: { metadata: { deletionTimestamp: timeOf(now_ms) }, status: { phase: "Terminating" } } })

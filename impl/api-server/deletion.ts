@@ -1,5 +1,5 @@
 /**
- * api-server/deletion: what a DELETE does to an object now. Spec: model/api-server.ts, chart api-server.object.
+ * Decides what a DELETE does to an object. Spec: model/api-server.ts, chart api-server.object.
  *
  * Source: apiserver registry/rest/delete.go BeforeDelete; registry/generic/registry/store.go Delete,
  * updateForGracefulDeletionAndFinalizers, deletionFinalizersForGarbageCollection; kubernetes registry/core/pod
@@ -14,15 +14,15 @@ import type { Namespace } from "#model/objects/namespace.ts"
 import { millisOf, timeOf } from "#model/objects/time.ts"
 
 export type DeletionDecision =
-  /** Already being deleted, and this request does not hurry it. */
+  /** The object is already terminating, and this request does not shorten its grace period. */
   | { readonly type: "pending" }
-  /** Write the object marked as being deleted; then remove it too when `thenRemove`. */
+  /** Write the object with its deletionTimestamp, and then remove it if `thenRemove` is set. */
   | { readonly type: "mark"; readonly object: ApiObject; readonly thenRemove: boolean }
   | { readonly type: "remove" }
 
 type Marks = Pick<ObjectMeta, "deletionTimestamp" | "deletionGracePeriodSeconds" | "generation">
 
-/** The object with these marks and finalizers. */
+/** The object with these deletion fields and finalizers. */
 const withMarks = (object: ApiObject, marks: Marks, finalizers: ReadonlyArray<string>): ApiObject => {
   const { finalizers: _before, ...metadata } = object.metadata
   const own = finalizers.length === 0 ? {} : { finalizers }
@@ -30,10 +30,10 @@ const withMarks = (object: ApiObject, marks: Marks, finalizers: ReadonlyArray<st
 }
 
 const dependents = [orphanFinalizer, foregroundFinalizer]
-/** Whoever deletes a Job and does not say otherwise keeps its pods. Source: DefaultGarbageCollectionPolicy of batch. */
+/** A Job's default propagation policy is Orphan. Source: DefaultGarbageCollectionPolicy of batch. */
 const isOrphaningKind = ({ kind }: ApiObject): boolean => kind === "Job"
 
-/** What the garbage collector has to do before the object may go, is said in its finalizers. */
+/** Translates the propagation policy to a finalizer for the garbage collector. */
 const finalizersFor = (object: ApiObject, policy: PropagationPolicy | undefined): ReadonlyArray<string> => {
   const { finalizers = [] } = object.metadata
   const wanted = policy === "Orphan" ? orphanFinalizer : policy === "Foreground" ? foregroundFinalizer
@@ -44,7 +44,7 @@ const finalizersFor = (object: ApiObject, policy: PropagationPolicy | undefined)
   return isSame ? finalizers : wanted === undefined ? others : [...others, wanted]
 }
 
-/** Seconds that a graceful deletion grants; undefined for kinds that are deleted at once. */
+/** The grace period in seconds; undefined for kinds without graceful deletion. */
 const gracePeriod_s = (object: ApiObject, asked_s: number | undefined): number | undefined => {
   if (object.kind !== "Pod") return undefined
   const isUnscheduled = (object.spec.nodeName ?? "") === ""
@@ -56,7 +56,7 @@ const gracePeriod_s = (object: ApiObject, asked_s: number | undefined): number |
 const bumped = (generation: number | undefined): { readonly generation?: number } =>
   generation === undefined || generation === 0 ? {} : { generation: generation + 1 }
 
-/** A deletion is never granted more time later: the end moves back by what the grace loses, but not before now. */
+/** A grace period can only shrink. The deletionTimestamp moves back by the difference, but not into the past. */
 const hurried = (
   object: ApiObject, asked_s: number, now_ms: number, finalizers: ReadonlyArray<string>
 ): DeletionDecision => {
@@ -74,7 +74,7 @@ const hurried = (
   }
 }
 
-/** A namespace is marked and told so in its phase, without a grace; it is removed when nothing holds it any more. */
+/** A namespace gets a deletionTimestamp and the phase Terminating. It is removed when its finalizers are gone. */
 const endNamespace = (namespace: Namespace, now_ms: number, finalizers: ReadonlyArray<string>): DeletionDecision => {
   const marked = withMarks(namespace, { deletionTimestamp: timeOf(now_ms) }, finalizers) as Namespace
   return { type: "mark", thenRemove: false, object: { ...marked, status: { ...marked.status, phase: "Terminating" } } }
@@ -95,7 +95,7 @@ export const decideDeletion = (
       : hurried(object, gracePeriodSeconds, now_ms, finalizers)
   }
   if (deletionTimestamp !== undefined) {
-    // A server that died between marking and removing left grace 0 behind: the next DELETE finishes its work.
+    // A server that crashed between marking and removing left grace period 0, and this DELETE finishes its work.
     return isHeld ? { type: "mark", thenRemove: false,
       object: withMarks(object, { deletionTimestamp, deletionGracePeriodSeconds: 0 }, finalizers) } : { type: "remove" }
   }

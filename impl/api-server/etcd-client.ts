@@ -1,8 +1,8 @@
 /**
- * api-server/etcd-client: connections to every etcd member, requests spread over them. Spec: model/etcd.ts.
+ * The etcd client. It connects to every member and spreads requests over them. Spec: model/etcd.ts.
  *
- * A request that left on a connection which then broke may have taken effect. A write is never sent twice; a read is,
- * on another member. Plain state and callbacks: the only fibers are those that dial.
+ * A request whose connection breaks may have taken effect. A write is never resent; a read is, to another member. The
+ * client uses plain state and callbacks, and fibers only to dial.
  */
 import { Effect, Schema } from "effect"
 import { exponentialBackoff_ms } from "#impl/backoff.ts"
@@ -13,13 +13,13 @@ import {
 } from "#model/limits/api-server.ts"
 import { SmallMap } from "#model/objects/small-map.ts"
 
-/** etcd did not do as asked. effect "unknown": it may have, or may yet. */
+/** An etcd request failed. With effect "unknown" it may have taken effect, or may do so later. */
 export class EtcdFailed extends Schema.TaggedError<EtcdFailed>()("EtcdFailed", {
   effect: Schema.Literals(["none", "unknown"]),
   code: Schema.String
 }) {}
 
-/** One for each, since to make an Error costs as much as the rest of the request; while nobody leads there are many. */
+/** Cached, because creating an Error costs as much as the rest of a request, and many fail while etcd has no leader. */
 const failures = { none: new Map<string, EtcdFailed>(), unknown: new Map<string, EtcdFailed>() }
 const failure = (effect: EtcdFailed["effect"], code: string): EtcdFailed => {
   const known = failures[effect].get(code)
@@ -44,9 +44,9 @@ export interface WatchHandler {
   readonly events: (events: ReadonlyArray<WatchEvent>) => void
   /** Everything up to the revision has been delivered. */
   readonly progress: (revision: number) => void
-  /** The stream broke and goes on after `revision`. */
+  /** The stream broke and resumes after `revision`. */
   readonly resumed: (revision: number) => void
-  /** It cannot go on: etcd has forgotten what comes next. */
+  /** The watch cannot resume, because etcd has compacted its next revision. */
   readonly compacted: (compactRevision: number) => void
 }
 export interface EtcdWatch {
@@ -60,9 +60,9 @@ interface Stream {
   /** Everything up to this revision has been delivered. */
   revision: number
   link: Link | undefined
-  /** On that link. */
+  /** The watch's id on that link. */
   id: number
-  /** Breaks since something last came through. */
+  /** The number of breaks since the last delivery. */
   breaks: number
   isBroken: boolean
   isCancelled: boolean
@@ -126,7 +126,7 @@ export class EtcdClient {
     }
   }
 
-  /** Any member that is connected; strict turns could send every retried write to the same lame one. */
+  /** Picks a random connected member. Round robin could send every retry of a write to the same faulty one. */
   #pick(kind: string): Link | undefined {
     const open = this.#links.filter((link) => link.connection?.isOpen === true)
     return open.length < 2 ? open[0] : open[this.#draws.below("etcd-client/member", kind, open.length)]

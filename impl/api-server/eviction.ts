@@ -1,9 +1,9 @@
 /**
- * api-server/eviction: the pods/eviction subresource: a deletion that asks the pod's budget first. Spec:
+ * The pods/eviction subresource: a deletion that must be allowed by the pod's PodDisruptionBudget. Spec:
  * model/controllers/disruption.ts.
  *
- * A permit is taken by a conditional write to the budget's status, so two evictions never share one. Whatever fails
- * after that leaves it spent, until the disruption controller forgets the pod.
+ * An eviction decrements disruptionsAllowed by a conditional write, so two evictions never share one disruption. If it
+ * fails afterwards, the disruption stays used until the disruption controller expires the pod's entry.
  * Source: kubernetes registry/core/pod/storage/eviction.go, v1.36.
  */
 import { Effect, Result } from "effect"
@@ -28,13 +28,13 @@ interface Eviction {
   readonly request: Asking
   readonly deadline_ms: number
   readonly dryRun: boolean
-  /** What the client demands of the pod. */
+  /** The client's preconditions on the pod. */
   readonly preconditions: Preconditions
 }
 
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
 
-/** Again after a conflict, for a while; then that is the answer. */
+/** Retries on conflict, up to `attempts_max` attempts. */
 const persistently = <A>(
   { context: { draws }, request: { name, namespace } }: Eviction,
   attempt: (number: number) => Effect.Effect<A, ApiFailed>, attempts_max = limits.evictionAttempts_max
@@ -63,7 +63,7 @@ const whyNobody = ({ metadata: { name }, status }: Budget): string => {
   return message === "" ? refusal : `${refusal} (${said?.reason}): ${message}`
 }
 
-/** The budget with one permit less, or why it gives none. */
+/** The budget with one allowed disruption fewer, or the rejection. */
 const charged = (budget: Budget, pod: string, now_ms: number): Budget | Status => {
   const { metadata: { generation, name }, status } = budget
   const { disruptedPods = {}, disruptionsAllowed, observedGeneration = 0 } = status
@@ -78,7 +78,7 @@ const charged = (budget: Budget, pod: string, now_ms: number): Budget | Status =
   return { ...budget, status: left > 0 ? after : withDisruptionAllowed(after, now_ms) }
 }
 
-/** Takes a permit of the budget, as it is then. */
+/** Charges the eviction to the budget's current version. */
 const take = (eviction: Eviction, found: Budget, pod: string): Effect.Effect<void, ApiFailed> =>
   persistently(eviction, (number) => Effect.gen(function* () {
     const { context, deadline_ms, dryRun } = eviction
@@ -92,7 +92,9 @@ const take = (eviction: Eviction, found: Budget, pod: string): Effect.Effect<voi
       object: after }, deadline_ms)
   }))
 
-/** The budget that lets it go because it is not ready, if there is one. Who is ready needs a permit. */
+/**
+ * Charges the pod's budget, unless the pod is not ready and the budget allows that; then it returns the budget's name.
+ */
 const permitted = (eviction: Eviction, pod: Pod): Effect.Effect<string | undefined, ApiFailed> =>
   Effect.gen(function* () {
     const { context, deadline_ms } = eviction
@@ -119,7 +121,7 @@ const disrupted = (pod: Pod, now_ms: number): Pod => {
   return { ...pod, status: { ...pod.status, conditions: withCondition(pod.status.conditions ?? [], condition) } }
 }
 
-/** Says in the pod why it goes, and deletes it; `as`: only the pod as it was seen. */
+/** Adds the DisruptionTarget condition and deletes the pod. With `as`, only that version is deleted. */
 const end = (eviction: Eviction, as?: Pod): Effect.Effect<void, ApiFailed> => Effect.gen(function* () {
   const { context, deadline_ms, dryRun, request: { name, namespace, object: { deleteOptions = {} } } } = eviction
   const { gracePeriodSeconds, propagationPolicy } = deleteOptions as Pick<
@@ -147,11 +149,11 @@ export const evict = (
   const eviction: Eviction = { context, request, deadline_ms, preconditions,
     dryRun: request.dryRun === true || (deleteOptions.dryRun ?? []).length > 0 }
   const isVersioned = preconditions.resourceVersion !== undefined
-  /** Undefined: it did not have to ask. */
+  /** Undefined if the pod was deleted without consulting a budget. */
   const pod = yield* persistently(eviction, () => Effect.gen(function* () {
     const found = (yield* context.storage.get("pods", namespace, name, deadline_ms)) as Pod
     if (isActive(found) && found.status.phase !== "Pending") return found
-    // One that has not begun may have become ready meanwhile.
+    // A Pending pod may have become ready meanwhile, hence the precondition.
     yield* end(eviction, isActive(found) ? found : undefined)
     return undefined
   }), isVersioned ? 1 : limits.evictionAttempts_max)

@@ -1,8 +1,8 @@
 /**
- * api-server/gate: lets requests in until the server is told to stop, then waits for those that are in.
- * Spec: model/api-server/instance.ts.
+ * Admits requests until the server begins to shut down, then waits for the in-flight ones. Spec:
+ * model/api-server/instance.ts.
  *
- * Watches do not count: they end with their connections.
+ * Watches are not counted, because they end with their connections.
  * Source: apiserver server/genericapiserver.go RunWithContext with --shutdown-send-retry-after, v1.36.
  */
 import { Effect } from "effect"
@@ -29,7 +29,7 @@ export class Gate {
     if (this.#inside === 0) this.#empty?.succeed(undefined)
   }
 
-  /** Nobody else gets in; returns when all are out. Each has a time-out of its own. */
+  /** Rejects new requests and waits for the in-flight ones, each of which has its own timeout. */
   readonly close: Effect.Effect<void> = Effect.suspend(() => {
     this.#empty = this.#process.cell<void>()
     return this.#inside === 0 ? Effect.void : this.#empty.await

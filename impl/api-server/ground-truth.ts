@@ -1,8 +1,8 @@
 /**
- * api-server/ground-truth: the lines that tell what etcd committed, in the charts' words. Spec: model/pod.ts,
- * model/api-server.ts, model/leader-election.ts.
+ * Converts etcd's committed changes to ground truth events. Spec: model/pod.ts, model/api-server.ts,
+ * model/leader-election.ts.
  *
- * Pure: a line depends on the change alone. The world calls it once per change, when the first member applies it.
+ * An event depends only on its change. The simulator calls this once per change, when the first member applies it.
  */
 import { compactionKey, decodeValue, isObjectKey, resourceOf, withVersion } from "#impl/api-server/codec.ts"
 import { type ChartState, stateOf } from "#impl/api-server/ground-truth/states.ts"
@@ -24,14 +24,14 @@ const marked = (revision: number, value: { readonly revision: number }): TruthLi
   return { chart: "etcd.history", entity: compactionKey, event, state }
 }
 
-/** The line of one change of a revision; none for what is no object. */
+/** The event for one change; undefined for a key that is neither an object nor the compaction key. */
 export const groundTruth = (revision: number, change: StoreChange): TruthLine | undefined => {
   const { key, previous, value } = change
   if (key === compactionKey) return marked(revision, value as unknown as { readonly revision: number })
   if (!isObjectKey(key)) return undefined
   const resource = resourceOf(key)
   const object = value === undefined ? withVersion(previous!, revision) : decodeValue(value, revision)
-  // The revision of `previous` was told by its own change, and its decoded form remembers it.
+  // `previous` was decoded with its revision when it was written, and that result is cached.
   const before = previous === undefined ? undefined : decodeValue(previous, 0)
   const event: EventOf<"object"> = value === undefined ? { type: "object.deleted", revision, resource, key, object }
     : before === undefined ? { type: "object.created", revision, resource, key, object }

@@ -1,9 +1,9 @@
 /**
- * api-server/health: the etcd check behind /readyz and /livez, and what a load balancer and a supervisor make of it.
- * Spec: model/api-server/instance.ts.
+ * The etcd check behind /readyz and /livez, and the reactions of the load balancer and the supervisor. Spec:
+ * model/api-server/instance.ts.
  *
- * A server that cannot read from etcd stops accepting connections, so that the load balancer sends clients elsewhere;
- * those that it has stay with it until it is restarted.
+ * A server that cannot read from etcd stops accepting connections, so that the load balancer sends new clients
+ * elsewhere. Its existing connections stay until it is restarted.
  * Deviates: The etcd health check runs rarely while it succeeds, and at the readiness probe's period only after a
  * failure.
  * Source: apiserver storage/storagebackend/factory/etcd3.go newETCD3Check; kubeadm's probes of static pods.
@@ -20,7 +20,7 @@ export interface HealthHandler {
   readonly ready: () => void
 }
 
-/** Probes until the process ends, or ends it. */
+/** Probes etcd for ever, and exits the process when the liveness check fails. */
 export const watchHealth = (
   process: Process["Service"], etcd: EtcdClient, handler: HealthHandler
 ): Effect.Effect<never> => Effect.gen(function* () {

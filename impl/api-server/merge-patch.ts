@@ -1,4 +1,4 @@
-/** api-server/merge-patch: JSON merge patch, RFC 7386, on immutable values. Spec: model/api-server.ts. */
+/** JSON merge patch (RFC 7386) on immutable values. Spec: model/api-server.ts. */
 import { ownValue, setOwn } from "#model/objects/own.ts"
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>

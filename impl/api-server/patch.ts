@@ -1,5 +1,5 @@
 /**
- * api-server/patch: an object with a client's patch applied. Spec: model/api-server.ts.
+ * Applies a client's patch to an object. Spec: model/api-server.ts.
  *
  * Source: apiserver endpoints/handlers/patch.go applyJSPatch, strategicPatchObject, v1.36.
  */
@@ -21,7 +21,7 @@ export type Patched<O> =
 const refused = (status: Status): Patched<never> => ({ type: "refused", status })
 const rejected = "the server rejected our request due to an error in our request"
 
-/** The library changes what it is given: it gets a copy. */
+/** The library mutates its arguments, so it gets copies. */
 const applyJson = (target: object, operations: ReadonlyArray<Operation>): object | undefined => {
   const copy = structuredClone(target)
   return applyPatch(copy, structuredClone([...operations])).every((error) => error === null) ? copy : undefined

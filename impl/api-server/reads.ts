@@ -31,10 +31,10 @@ type State = StateOf<(typeof charts)["api-server.read"]>
 
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
 
-/** A client's resourceVersion as a number; undefined when it is none. */
+/** Parses a client's resourceVersion; undefined if it is not a number. */
 export const parseRevision = (text: string): number | undefined => (/^\d+$/.test(text) ? Number(text) : undefined)
 
-/** "" reads etcd, "0" any cache, N a cache that is at least as new. */
+/** resourceVersion "" reads etcd, "0" the cache at any revision, and N the cache once it has reached N. */
 export const get = (
   context: ServerContext, { deadline_ms, request }: Asked<Get>
 ): Effect.Effect<ApiObject, ApiFailed> => {
@@ -79,7 +79,7 @@ const problemWith = ({ resourceVersion = "", resourceVersionMatch }: List): Stat
     : invalidKind("ListOptions", "meta.k8s.io", "", [forbidden("resourceVersionMatch", problem)])
 }
 
-/** Straight from etcd, at `revision` or, when that is 0, at its latest. */
+/** Lists from etcd, at `revision` or, if that is 0, at the latest one. */
 const listFromEtcd = (
   context: ServerContext, cacher: Cacher, selector: Selector, revision: number, deadline_ms: number
 ): Effect.Effect<Listed, ApiFailed> => {
@@ -103,7 +103,7 @@ const listFromEtcd = (
 const fromCache = ({ cache }: Cacher, selector: Selector): Listed =>
   ({ items: cache.list(selector), revision: cache.revision, source: "cache" })
 
-/** The revision that a consistent read needs, asked of etcd. */
+/** Asks etcd for the revision that a consistent read must reach. */
 export const requiredRevision = (cacher: Cacher, deadline_ms: number): Effect.Effect<number, ApiFailed> =>
   cacher.currentRevision(deadline_ms).pipe(Effect.mapError((failure) => new ApiFailed({
     status: failure.effect === "none" ? internalError(`etcdserver: ${failure.code}`)

@@ -48,7 +48,7 @@ const storedPod = (changed: Partial<Pod["metadata"]> = {}, spec: Partial<Pod["sp
 }
 
 describe("creation", () => {
-  it("gives what the server owns and takes no status", () => {
+  it("sets the server's fields and drops the status", () => {
     const made = ready<Pod>(create("pods", { ...pod, status: { phase: "Running" },
       metadata: { ...metadata, uid: "mine", deletionTimestamp: at(5_000), generation: 9 } }))
     expect(made.metadata).toEqual({ ...metadata, uid: "uid of pods/default/a", resourceVersion: "", generation: 1,
@@ -68,7 +68,7 @@ describe("creation", () => {
     const made = ready(create("pods", { ...pod, metadata: { namespace: "default", generateName: base } }))
     expect(made.metadata.name).toBe(`${"x".repeat(58)}bbbbb`)
   })
-  it("refuses what is invalid, with its causes", () => {
+  it("rejects an invalid object, with its causes", () => {
     expect(fieldsOf(create("pods", { ...pod, metadata: { ...metadata, name: "A_b" } }))).toEqual(["metadata.name"])
     expect(fieldsOf(create("pods", { ...pod, spec: { containers: [] } }))).toEqual(["spec.containers"])
     expect(fieldsOf(create("pods", { ...pod, spec: { containers: [container, container] } })))
@@ -93,7 +93,7 @@ describe("update", () => {
     const decoded = decodeBody(kinds[resource].schema, given).object as GivenObject
     return prepareForUpdate(resource, existing, defaulted(resource, decoded), subresource, 0)
   }
-  it("keeps what the server owns", () => {
+  it("keeps the server's fields", () => {
     const existing = storedPod({ deletionTimestamp: at(9_000), deletionGracePeriodSeconds: 3 })
     const { metadata: now } = ready<Pod>(
       update(existing, { ...existing, metadata: { ...metadata, labels: { x: "y" } } }))
@@ -109,7 +109,7 @@ describe("update", () => {
     const reported = ready<ReplicaSet>(update(existing, given, "status"))
     expect([reported.metadata.generation, reported.status, reported.spec.replicas]).toEqual([1, { replicas: 9 }, 2])
   })
-  it("fills in at an update what it fills in at a creation", () => {
+  it("applies the same defaults as a creation", () => {
     const existing = stored(ready<ReplicaSet>(create("replicasets", set)))
     expect(ready<ReplicaSet>(update(existing, { ...existing, spec: set.spec })).spec).toBe(existing.spec)
   })
@@ -128,7 +128,7 @@ describe("update", () => {
     expect(fieldsOf(given({ nodeName: "n" }))).toEqual(["spec"])
     expect(fieldsOf(given({ containers: [] }))).toContain("spec.containers")
   })
-  it("adds no finalizer to what is being deleted", () => {
+  it("adds no finalizer to a terminating object", () => {
     const existing = storedPod({ deletionTimestamp: at(9_000), deletionGracePeriodSeconds: 0, finalizers: ["e.com/a"] })
     const given = (finalizers: ReadonlyArray<string>): Prepared =>
       update(existing, { ...existing, metadata: { ...existing.metadata, finalizers } })
@@ -143,7 +143,7 @@ const storedNode = (finalizers?: ReadonlyArray<string>): Node =>
 describe("deletion", () => {
   const decide = (object: ApiObject, grace_s?: number) => decideDeletion(object, grace_s, 10_000)
   const scheduled = storedPod({}, { nodeName: "n" })
-  it("grants a scheduled pod its grace", () => {
+  it("grants a scheduled pod its grace period", () => {
     expect(decide(scheduled)).toMatchObject({ type: "mark", thenRemove: false,
       object: { metadata: { deletionTimestamp: at(40_000), deletionGracePeriodSeconds: 30, generation: 2 } } })
     expect(decide(scheduled, 5)).toMatchObject({ object: { metadata: { deletionTimestamp: at(15_000) } } })
@@ -156,7 +156,7 @@ describe("deletion", () => {
     expect(decide({ ...scheduled, status: { ...scheduled.status, phase: "Succeeded" } }))
       .toMatchObject({ thenRemove: true })
   })
-  it("may only be hurried", () => {
+  it("can only shorten the grace period", () => {
     const marked = storedPod({ deletionTimestamp: at(40_000), deletionGracePeriodSeconds: 30 }, { nodeName: "n" })
     expect([decide(marked), decide(marked, 30), decide(marked, 99)].map(({ type }) => type))
       .toEqual(["pending", "pending", "pending"])
@@ -164,7 +164,7 @@ describe("deletion", () => {
       object: { metadata: { deletionTimestamp: at(20_000), deletionGracePeriodSeconds: 10, generation: 1 } } })
     expect(decide(marked, 0)).toMatchObject({ type: "mark", thenRemove: true })
   })
-  it("finishes what a dead server began, and waits for finalizers", () => {
+  it("finishes what a crashed server began, and waits for finalizers", () => {
     const zero = { deletionTimestamp: at(9_000), deletionGracePeriodSeconds: 0 }
     expect(decide(storedPod(zero))).toEqual({ type: "remove" })
     expect(decide(storedPod({ ...zero, finalizers: ["f"] }), 0)).toMatchObject({ thenRemove: false })
@@ -178,13 +178,13 @@ describe("deletion", () => {
 describe("binding", () => {
   const binding: Binding = { apiVersion: "v1", kind: "Binding", metadata: { name: "a", namespace: "default" },
     target: { kind: "Node", name: "n1" } }
-  it("is refused to pods that are bound, gated or being deleted", () => {
+  it("is rejected for pods that are bound, gated or terminating", () => {
     expect(checkBinding(storedPod(), binding)).toBeUndefined()
     const refused = [storedPod({}, { nodeName: "n1" }), storedPod({}, { schedulingGates: [gate("g")] }),
       storedPod({ deletionTimestamp: at(1_000), deletionGracePeriodSeconds: 0 })]
     expect(refused.map((one) => checkBinding(one, binding)?.code)).toEqual([409, 409, 409])
   })
-  it("sets the node and says so", () => {
+  it("sets the node and the PodScheduled condition", () => {
     expect(bound(storedPod(), binding, 5_000)).toMatchObject({ metadata: { generation: 1 }, spec: { nodeName: "n1" },
       status: { conditions: [{ type: "PodScheduled", status: "True", lastTransitionTime: at(5_000) }] } })
   })
@@ -203,12 +203,12 @@ describe("selectors", () => {
     expect(matches("", "other!=x", labelled)).toBe(true)
     expect(matches("spec.nodeName=", "", storedPod())).toBe(true)
   })
-  it("ask whether a label is there", () => {
+  it("test whether a label exists", () => {
     expect(["app", "!other", "!app", "other"].map((text) => matches("", text, labelled)))
       .toEqual([true, true, false, false])
     expect(["!", "app!", "a b"].map((text) => matches("", text, labelled))).toEqual([undefined, undefined, undefined])
   })
-  it("refuse fields that the kind does not offer", () => {
+  it("reject fields that the kind does not support", () => {
     expect(matches("spec.unschedulable=true", "", labelled)).toBeUndefined()
     expect(parseSelector({ resource: "nodes", fieldSelector: "spec.unschedulable=true" })).not.toHaveProperty("error")
   })

@@ -1,6 +1,6 @@
 /**
- * api-server/registry: from what a client sent to what is stored, by the rules of all kinds and of the one.
- * Spec: model/api-server.ts, chart api-server.object.
+ * Prepares a client's object for storage, by the common rules and by its kind's strategy. Spec: model/api-server.ts,
+ * chart api-server.object.
  *
  * Source: apiserver registry/rest/{create,update}.go BeforeCreate, BeforeUpdate, v1.36.
  */
@@ -48,7 +48,7 @@ const strategies: { readonly [R in Resource]: Strategy<Objects[R]> } = {
 export const strategyOf = (resource: Resource): Strategy<ApiObject> =>
   strategies[resource] as unknown as Strategy<ApiObject>
 
-/** With what clients may leave out. */
+/** Applies the kind's defaults. */
 export const defaulted = (resource: Resource, object: GivenObject): ApiObject => {
   const { defaulted: fill } = strategyOf(resource)
   return fill === undefined ? object as ApiObject : fill(object as ApiObject)
@@ -64,7 +64,7 @@ const ready = (resource: Resource, object: ApiObject, causes: Causes): Prepared 
 
 const strangeNamespace = "the namespace of the provided object does not match the namespace sent on the request"
 
-/** Why the object does not belong where it was sent. */
+/** The error if the object's namespace differs from the request's. */
 export const wrongNamespace = (
   resource: Resource, namespace: string, given: Pick<GivenObject, "metadata">
 ): Status | undefined => {
@@ -72,7 +72,7 @@ export const wrongNamespace = (
   return own === "" || own === namespace || !kinds[resource].namespaced ? undefined : badRequest(strangeNamespace)
 }
 
-/** With what the server says of a new object: its name, when it shall draw one, its uid and its beginning. */
+/** Sets a new object's uid and creationTimestamp, and generates its name if necessary. */
 export const named = (
   resource: Resource, namespace: string, given: GivenObject, now_ms: number, draws: Draws["Service"]
 ): ApiObject => {
@@ -91,7 +91,7 @@ export const named = (
   return { ...given, metadata } as ApiObject
 }
 
-/** A new object, named and admitted, as it will be stored. */
+/** Prepares and validates a new object that has been named and admitted. */
 export const prepareForCreate = (resource: Resource, object: ApiObject, now_ms: number): Prepared => {
   const strategy = strategyOf(resource)
   const prepared = strategy.prepareForCreate(object, now_ms)
@@ -104,7 +104,7 @@ export const prepareForCreate = (resource: Resource, object: ApiObject, now_ms: 
 
 export type Part = "status" | "finalize" | "ephemeralcontainers" | undefined
 
-/** What the subresource, or the object itself, may not write is as it was. */
+/** Resets everything that a write to this subresource, or to the main resource, may not change. */
 const partOf = (existing: ApiObject, given: ApiObject, part: Part): ApiObject => {
   const [spec, status] = [specOf(existing), statusOf(existing)]
   const keepsSpec = part === "status"
@@ -117,13 +117,13 @@ const partOf = (existing: ApiObject, given: ApiObject, part: Part): ApiObject =>
   } as ApiObject
 }
 
-/** The object after a write to itself (status stays) or to its status (the rest stays). `given`: defaulted. */
+/** Prepares and validates an update of the main resource or of a subresource. `given` must be defaulted. */
 export const prepareForUpdate = (
   resource: Resource, existing: ApiObject, given: ApiObject, part: Part, now_ms: number
 ): Prepared => {
   const strategy = strategyOf(resource)
   const next = partOf(existing, given, part)
-  // Asked of all kinds, and then by each of them once more: clients see such causes twice.
+  // Kubernetes validates metadata generically and again per kind, so clients see these causes twice.
   const common = validateMetaUpdate(next.metadata, existing.metadata)
   if (part === "status") {
     const { prepare, validate } = strategy.status!

@@ -1,6 +1,5 @@
 /**
- * api-server/removals: deletions, of one object and of all that match. Spec: model/api-server.ts, charts
- * api-server.write and api-server.object.
+ * Handles delete and deletecollection. Spec: model/api-server.ts, charts api-server.write and api-server.object.
  *
  * Source: apiserver registry/generic/registry/store.go Delete, DeleteCollection; registry/rest/delete.go.
  * Deviates: DeleteCollection deletes each listed object with a UID precondition. Kubernetes deletes by name, so it can
@@ -26,7 +25,7 @@ const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(ne
 
 const policies = ["Background", "Foreground", "Orphan"]
 
-/** What the client demands of the object that it deletes, in the words of that place. */
+/** Checks a deletion's preconditions, with the messages that Kubernetes uses for deletions. */
 export const unmet = (
   context: ServerContext, resource: Resource, existing: ApiObject, demanded: Preconditions
 ): Status | undefined => {
@@ -49,8 +48,8 @@ export const unmet = (
 }
 
 /**
- * Marks, removes, or both, one after the other. A server that dies in between leaves an object with grace 0; the next
- * DELETE removes it.
+ * Marks the object, removes it, or does both in two writes. A server that crashes between them leaves an object with
+ * grace period 0, which the next DELETE removes.
  */
 export const remove = (context: ServerContext, request: Delete, deadline_ms: number): Result => {
   const { dryRun = false, gracePeriodSeconds, name, namespace, preconditions = {}, propagationPolicy, resource } =
@@ -77,7 +76,7 @@ export const remove = (context: ServerContext, request: Delete, deadline_ms: num
     const marked = yield* context.storage.change(resource, namespace, name, suggestion, decide, deadline_ms, dryRun)
     if (marked.outcome !== "written" || !removeNext || dryRun) return marked
     uid = marked.object.metadata.uid
-    // Somebody else may have been quicker: then it is gone all the same.
+    // If another request removed the object first, the deletion still succeeds.
     return yield* context.storage.change(resource, namespace, name, marked.object, decide, deadline_ms).pipe(
       Effect.catchTag("ApiFailed", (failure) =>
         failure.status.code === 404 || failure.status.code === 409
@@ -85,7 +84,7 @@ export const remove = (context: ServerContext, request: Delete, deadline_ms: num
   }).pipe(freeing(context, deadline_ms, dryRun))
 }
 
-/** Answers with those that it found. One that somebody else was quicker with is passed over. */
+/** Returns the listed objects. It skips an object that another request deleted first. */
 export const removeCollection = (
   context: ServerContext, { agent, deadline_ms, entity, id, request }: Asked<DeleteCollection>
 ): Effect.Effect<{ readonly items: ReadonlyArray<ApiObject>; readonly revision: number }, ApiFailed> => {

@@ -1,8 +1,8 @@
 /**
- * api-server/scale: the subresource scale of Deployments and ReplicaSets. Spec: model/api-server.ts, api-server.write.
+ * The scale subresource of Deployments and ReplicaSets. Spec: model/api-server.ts, chart api-server.write.
  *
- * What a client says of the scale is written to the object, by the rules of the object: a patch is made on the scale
- * as it is then, again and again until it holds.
+ * A write to the Scale becomes an update of the object, under the object's rules. A patch is applied to the current
+ * Scale, and retried on conflict.
  * Source: registry/apps/deployment/storage/storage.go ScaleREST and scaleUpdatedObjectInfo, v1.36.
  */
 import { Effect } from "effect"
@@ -38,7 +38,7 @@ const wrong = (resource: Resource, existing: ApiObject, scale: GivenScale): Stat
     `Precondition failed: UID in precondition: ${demanded}, UID in object meta: ${uid}`)
 }
 
-/** Answers with the scale as it is after the write. */
+/** Returns the Scale after the write. */
 export const rescale = (
   context: ServerContext, request: Rescaling, deadline_ms: number
 ): Effect.Effect<Written<Scale>, ApiFailed> => {

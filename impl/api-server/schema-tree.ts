@@ -1,4 +1,4 @@
-/** api-server/schema-tree: the published schemas as a patch walks through them. Spec: model/api-server.ts. */
+/** The published schemas in the form that a strategic merge patch traverses. Spec: model/api-server.ts. */
 import { ownValue } from "#model/objects/own.ts"
 import schemas from "#model/objects/schemas.json" with { type: "json" }
 
@@ -14,15 +14,15 @@ interface Schema {
 const published = schemas as unknown as Readonly<Record<string, Schema>>
 const prefix = "#/components/schemas/"
 
-/** A place in a schema. What is not published takes patches as plain JSON does. */
+/** A position in a schema. A field without a schema is patched as plain JSON. */
 export interface SchemaNode {
   readonly field: (name: string) => SchemaNode
   readonly items: SchemaNode
-  /** A list that a patch adds to instead of replacing it. */
+  /** Whether a patch merges into this list instead of replacing it. */
   readonly mergesList: boolean
-  /** By which its elements, when they are objects, are told apart. */
+  /** The field that identifies the elements of a list of objects. */
   readonly mergeKey: string | undefined
-  /** A struct that a patch replaces as a whole. */
+  /** Whether a patch replaces this struct as a whole. */
   readonly replaces: boolean
 }
 

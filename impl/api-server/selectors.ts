@@ -1,7 +1,7 @@
 /**
- * api-server/selectors: which objects a list or watch asks for. Spec: model/api-server.ts.
+ * The field and label selectors of lists and watches. Spec: model/api-server.ts.
  *
- * A selector that demands a node or a name is found through an index, so an event costs only its interested watchers.
+ * A selector that requires a node or a name is indexed, so an event costs time only for the watchers that may match.
  */
 import { keyFor } from "#impl/api-server/codec.ts"
 import { badRequest } from "#impl/api-server/status.ts"
@@ -20,9 +20,9 @@ export interface Selection {
 }
 export interface Selector {
   readonly matches: (object: ApiObject) => boolean
-  /** The index entry that holds every object that can match; undefined: look at all. */
+  /** The index entry that contains every object that can match; undefined if all must be scanned. */
   readonly index: string | undefined
-  /** The key of the only object that can match; undefined: there may be others. */
+  /** The key of the only object that can match, if there is one. */
   readonly key?: string
 }
 
@@ -42,7 +42,7 @@ const fields: Readonly<Record<string, Field>> = {
 const mayAsk = (resource: Resource, field: string): boolean => field === "metadata.name" ||
   (field === "metadata.namespace" && kinds[resource].namespaced) || kinds[resource].selectableFields.includes(field)
 
-/** The index entries under which an object is found: its name, and of a bound pod its node. */
+/** An object's index entries are its name and, for a pod, its node. */
 export const nameIndex = (object: ApiObject): string => `name/${object.metadata.name}`
 export const nodeIndex = (object: ApiObject): string | undefined => {
   if (object.kind !== "Pod") return undefined
@@ -64,7 +64,10 @@ const requirement = (term: Term, read: (object: ApiObject) => string | undefined
 
 type Labels = Readonly<Record<string, string>>
 const labelTerm = /^(!?)\s*([\w./-]+)\s*(?:(==?|!=)\s*([\w.-]*)|\s(in|notin)\s*\(([^()]*)\))?$/
-/** "a=b", "a!=b", "a", "!a", "a in (b,c)", "a notin (b)"; undefined: it is none. Source: labels/selector.go. */
+/**
+ * Parses "a=b", "a!=b", "a", "!a", "a in (b,c)" or "a notin (b)"; undefined if it is invalid. Source:
+ * labels/selector.go.
+ */
 const labelRequirement = (text: string): ((labels: Labels) => boolean) | undefined => {
   const [found, isAbsent, key = "", operator, value, set, values = ""] = labelTerm.exec(text.trim()) ?? []
   if (found === undefined || (isAbsent === "!" && (operator ?? set) !== undefined)) return undefined
@@ -73,11 +76,11 @@ const labelRequirement = (text: string): ((labels: Labels) => boolean) | undefin
   const listed = new Set(values.split(",").map((one) => one.trim()))
   return (labels) => (Object.hasOwn(labels, key) && listed.has(labels[key]!)) === (set === "in")
 }
-/** Commas in brackets part values. */
+/** Splits at the commas outside parentheses. */
 const labelTerms = (text: string): ReadonlyArray<string> => text === "" ? [] : text.split(/,(?![^(]*\))/)
 const noLabels: Labels = {}
 
-/** Parses a selection; a Status when it names a field that the kind does not offer. */
+/** Parses a selection. Returns an error if it is invalid or names a field that the kind does not support. */
 export const parseSelector = (selection: Selection): Selector | { readonly error: Status } => {
   const { resource, namespace } = selection
   const requirements: Array<(object: ApiObject) => boolean> = []

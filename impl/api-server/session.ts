@@ -1,7 +1,4 @@
-/**
- * api-server/session: one client's connection: its requests, each in a fiber of its own, and its watches.
- * Spec: model/api-server.ts.
- */
+/** One client's connection: its requests, each in its own fiber, and its watches. Spec: model/api-server.ts. */
 import { Effect } from "effect"
 import { keyFor } from "#impl/api-server/codec.ts"
 import { type Asked, type ServerContext, statusFrame } from "#impl/api-server/context.ts"
@@ -33,7 +30,7 @@ export class Session implements Client {
   readonly #context: ServerContext
   readonly #name: string
   readonly #watches = new Map<number, ServerWatch>()
-  /** Watches that are being opened and whose client has not lost interest. */
+  /** The watches that are being opened and have not been cancelled. */
   readonly #wanted = new Set<number>()
   readonly #closed: (session: Session) => void
 
@@ -153,7 +150,7 @@ export class Session implements Client {
       : remove(context, request, deadline_ms)
   }
 
-  /** A write with the client's condition, or a deletion, in the journal; a Lease's renewals are left to kv.* lines. */
+  /** Records a deletion, or a write with a precondition, in the journal. Lease updates appear only as kv.* events. */
   #told(asked: Asked<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
     const { agent, entity, request } = asked
     const { expected, uid } = conditionsOf(request)
@@ -182,7 +179,7 @@ const objectFrame = (id: number, { object, outcome, warnings }: Written<ApiObjec
   type: "object", id, code: outcome === "created" ? 201 : 200, object, ...(warnings === undefined ? {} : { warnings })
 })
 
-/** What is gone is answered with a Status, but in kinds that give it back. */
+/** A removal returns a Status, except for kinds whose strategy returns the object. */
 const removalFrame = (id: number, resource: Resource, written: Written<ApiObject | Scale>): ServerFrame => {
   const { name, uid } = written.object.metadata
   return written.outcome !== "removed" || strategyOf(resource).returnsDeleted ? objectFrame(id, written)

@@ -1,4 +1,4 @@
-/** api-server/status: metav1.Status for every failure, with code, reason and details. Spec: model/api-server.ts. */
+/** The metav1.Status of every failure, with code, reason and details. Spec: model/api-server.ts. */
 import { Schema } from "effect"
 import type { Status, StatusReason } from "#model/objects/status.ts"
 import { notReadyRetry_s, shutdownRetry_s, tooLargeRetry_s } from "#model/limits/api-server.ts"
@@ -8,7 +8,7 @@ import type { Cause, Causes } from "#model/objects/causes.ts"
 
 export type { Cause }
 
-/** A request failed as the API knows failures; the status says how. */
+/** A request failed with this Status. */
 export class ApiFailed extends Schema.TaggedError<ApiFailed>()("ApiFailed", { status: json<Status>() }) {}
 
 type Details = NonNullable<Status["details"]>
@@ -18,7 +18,7 @@ const failure = (code: number, reason: StatusReason | undefined, message: string
   ...(reason === undefined ? {} : { reason }), ...(details === undefined ? {} : { details })
 })
 
-/** Also of "deployments/scale". */
+/** Also accepts a subresource such as "deployments/scale". */
 const groupOf = (subject: string): string => {
   const [resource = ""] = subject.split("/")
   return isResource(resource) ? kinds[resource].group : ""
@@ -34,7 +34,7 @@ export const success = (code: number, details?: Details): Status => ({
   kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code, message: "",
   ...(details === undefined ? {} : { details })
 })
-/** What a deletion answers, of kinds that do not give the object back. */
+/** The response to a deletion, for kinds that do not return the object. */
 export const deleted = (resource: string, name: string, uid: string): Status =>
   success(200, { ...ofResource(resource, name), uid })
 export const badRequest = (message: string): Status => failure(400, "BadRequest", message)
@@ -58,7 +58,7 @@ export const modified = (resource: string, name: string): Status => conflict(res
 export const expired = (requested: number, oldest: number): Status =>
   failure(410, "Expired", `too old resource version: ${requested} (${oldest})`)
 
-/** Two causes and more stand in brackets, each once. */
+/** Several causes are deduplicated and put in brackets. */
 const listed = (causes: Causes): string => {
   const texts = [...new Set(causes.map(({ field, message }) => `${field}: ${message}`))]
   return texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`
@@ -68,12 +68,12 @@ export const invalidKind = (kind: string, group: string, name: string, causes: C
     { ...about(kind, group, name), causes })
 export const invalid = (resource: string, name: string, causes: Causes): Status =>
   invalidKind(isResource(resource) ? kinds[resource].kind : resource, groupOf(resource), name, causes)
-/** A patch that is one, but not of this object. */
+/** A well-formed patch that does not apply to this object. */
 export const unprocessable = (message: string): Status => failure(422, "Invalid", message, {})
 export const notReady = (resource: string): Status =>
   failure(429, "TooManyRequests", `storage is (re)initializing: ${resource}`,
     { kind: resource, retryAfterSeconds: notReadyRetry_s })
-/** Its budget does not let a pod go. */
+/** The pod's PodDisruptionBudget does not allow the eviction. */
 export const disruptive = (why: string, retryAfterSeconds?: number): Status => failure(429, "TooManyRequests",
   "Cannot evict pod as it would violate the pod's disruption budget.", {
     causes: [{ reason: "DisruptionBudget", message: why }],
@@ -81,15 +81,15 @@ export const disruptive = (why: string, retryAfterSeconds?: number): Status => f
   })
 export const shuttingDown: Status = failure(429, "TooManyRequests",
   "The apiserver is shutting down, please try again later.", { retryAfterSeconds: shutdownRetry_s })
-/** A plain error of the code, as far as the API is concerned. */
+/** A Go error without a Status, which becomes a 500 without a reason. */
 export const plainError = (message: string): Status => failure(500, undefined, message)
 /**
- * etcd refused: the request had no effect, and the server cannot say more.
+ * etcd rejected the request, which had no effect.
  * Deviates: An etcd timeout, whose outcome is unknown, is answered with 504. Kubernetes answers every etcd failure with
  * a 500 that has no reason.
  */
 export const internalError = (message: string): Status => failure(500, "InternalError", `Internal error: ${message}`)
-/** Nobody here knows whether the request took effect. */
+/** The request may have taken effect. */
 export const outcomeUnknown = (message: string): Status => failure(504, "Timeout", message)
 export const tooLargeVersion = (requested: number, current: number): Status =>
   failure(504, "Timeout", `Timeout: Too large resource version: ${requested}, current: ${current}`, {

@@ -1,6 +1,6 @@
 /**
- * api-server/storage: Kubernetes objects on etcd's keys, every write conditional on what was read.
- * Spec: model/api-server.ts, chart api-server.object.
+ * Stores objects under etcd's keys. Every write is conditional on the revision that was read. Spec:
+ * model/api-server.ts, chart api-server.object.
  *
  * Source: apiserver storage/etcd3/store.go Create, GuaranteedUpdate, conditionalDelete.
  */
@@ -17,10 +17,10 @@ import type { ApiObject, Resource } from "#model/kinds.ts"
 import { spaced } from "#model/objects/string-interning.ts"
 import type { Status } from "#model/objects/status.ts"
 
-/** What to do with an object as it is now. Plain code: it runs once per attempt. */
+/** What to do with the current object. It is decided synchronously, once per attempt. */
 export type Decision =
   | { readonly type: "write"; readonly object: ApiObject }
-  /** `last` is its state at the end, when that was never written. */
+  /** `last` is the object's final state, if that was never written. */
   | { readonly type: "remove"; readonly last?: ApiObject }
   | { readonly type: "keep" }
   | { readonly type: "refuse"; readonly status: Status }
@@ -28,7 +28,7 @@ export type Decision =
 export type Decide = (existing: ApiObject | undefined) => Decision
 
 export interface Written<O = ApiObject> {
-  /** The object as it is now; of a removal the last state with the removal's revision. */
+  /** The resulting object. For a removal it is the last state, with the removal's revision. */
   readonly object: O
   readonly revision: number
   readonly outcome: "created" | "written" | "removed" | "kept"
@@ -64,7 +64,7 @@ export class Storage {
       kv === undefined ? Effect.fail(new ApiFailed({ status: notFound(resource, name) })) : Effect.succeed(decode(kv))))
   }
 
-  /** The same, undefined when there is none. */
+  /** The same, but returns undefined if the object does not exist. */
   find(
     resource: Stored, namespace: string, name: string, deadline_ms: number
   ): Effect.Effect<ApiObject | undefined, ApiFailed> {
@@ -72,14 +72,14 @@ export class Storage {
       (kv) => kv === undefined ? undefined : decode(kv))
   }
 
-  /** All of a kind at etcd's latest revision. */
+  /** All objects of a resource at etcd's latest revision. */
   list(resource: Resource, deadline_ms: number): Effect.Effect<ReadonlyArray<ApiObject>, ApiFailed> {
     const key = prefixOf(resource)
     return this.#client.request({ type: "range", key, prefix: true }, spaced("range", key), deadline_ms).pipe(
       Effect.mapError(failed), Effect.map((answer) => answer.type === "range" ? answer.kvs.map(decode) : []))
   }
 
-  /** A dry run only asks whether the name is free. */
+  /** A dry run only checks that the name is free. */
   create(
     resource: Resource, object: ApiObject, deadline_ms: number, dryRun = false
   ): Effect.Effect<Written, ApiFailed> {
@@ -96,8 +96,8 @@ export class Storage {
   }
 
   /**
-   * Reads, decides, writes if nobody else did in between, else again. `suggestion` saves the read when the caller has
-   * a copy; a refusal or a no-op decided on a copy is decided again on etcd's own.
+   * Reads, decides and writes conditionally, and retries on conflict (GuaranteedUpdate). `suggestion` is a cached
+   * version that saves the read. A rejection or a no-op that was decided on it is decided again on etcd's version.
    */
   change(
     resource: Stored, namespace: string, name: string, suggestion: ApiObject | undefined, decide: Decide,
@@ -105,7 +105,7 @@ export class Storage {
   ): Effect.Effect<Written, ApiFailed> {
     return Storage.#change(this, keyFor(resource, namespace, name), suggestion, decide, deadline_ms, dryRun)
   }
-  /** One generator function for all, as in client.ts. */
+  /** One shared generator function, as in client.ts. */
   static readonly #change = Effect.fnUntraced(function*(
     self: Storage, key: string, suggestion: ApiObject | undefined, decide: Decide, deadline_ms: number, dryRun: boolean
   ) {
@@ -187,7 +187,7 @@ export class Storage {
     return Effect.matchEffect(this.#client.request(request, kind, deadline_ms), {
       onSuccess: (answer) => Effect.succeed(answered(answer)),
       onFailure: (failure) => {
-        // A request that had no effect counts as unknown too: nothing was learnt of the key.
+        // A request without effect is recorded as unknown too, because it reveals nothing about the key.
         this.#wrote(id, { type: "kv.returned", id, outcome: "unknown", revision: 0 }, "unknown")
         return Effect.fail(failed(failure))
       }
@@ -216,7 +216,7 @@ export class Storage {
   }
 }
 
-/** The answer to a change that is not made. */
+/** The response for a change that is not written. */
 const wouldBe = (existing: ApiObject | undefined, decision: Decision): Written => {
   const isWrite = decision.type === "write"
   return {
@@ -227,5 +227,5 @@ const wouldBe = (existing: ApiObject | undefined, decision: Decision): Written =
 
 type Attempt =
   | { readonly type: "done"; readonly written: Written }
-  /** Somebody else wrote in between; `current` is what is there now. */
+  /** Another request wrote in between. `current` is the object now. */
   | { readonly type: "changed"; readonly current: ApiObject | undefined }

@@ -14,7 +14,7 @@ describe("a strategic merge", () => {
     expect(merge(target, { spec: { containers: [{ name: "a", args: ["2"] }] } })).toEqual(
       { spec: { containers: [{ name: "a", image: "x", args: ["2"] }, { name: "b", image: "y" }] } })
   })
-  it("takes elements, fields and values away", () => {
+  it("removes elements, fields and values", () => {
     expect(merge({ spec: { containers: [{ name: "a" }, { name: "b" }] } },
       { spec: { containers: [{ name: "a", $patch: "delete" }] } })).toEqual({ spec: { containers: [{ name: "b" }] } })
     expect(merge({ metadata: { labels: { a: "1", b: "2" }, finalizers: ["x/a", "x/b"] } },
@@ -26,18 +26,18 @@ describe("a strategic merge", () => {
       { spec: { containers: [{ $patch: "replace" }, { name: "c" }] } }))
       .toEqual({ spec: { containers: [{ name: "c" }] } })
   })
-  it("puts what is new before what was there, unless an order is given", () => {
+  it("puts new elements before the existing ones, unless an order is given", () => {
     expect(merge(conditions("PodScheduled"), conditions("Initialized", "Ready")))
       .toEqual(conditions("Initialized", "Ready", "PodScheduled"))
     const order = { "$setElementOrder/conditions": [{ type: "B" }, { type: "A" }] }
     expect(merge(conditions("A", "B", "C"), { status: order })).toEqual(conditions("B", "A", "C"))
     expect(merge(conditions("A", "B", "C"), conditions("C", "A"))).toEqual(conditions("B", "C", "A"))
   })
-  it("refuses what is no patch", () => {
+  it("rejects a malformed patch", () => {
     expect(() => merge({ spec: {} }, { spec: { containers: [{ image: "x" }] } })).toThrow(BadPatch)
     expect(() => merge({ spec: {} }, { spec: { $patch: "sideways" } })).toThrow(BadPatch)
   })
-  it("changes neither of the two", () => {
+  it("mutates neither argument", () => {
     const target = Object.freeze({ metadata: Object.freeze({ finalizers: Object.freeze(["a"]) }) })
     expect(merge(target, Object.freeze({ metadata: { finalizers: ["b"] } })))
       .toEqual({ metadata: { finalizers: ["b", "a"] } })
@@ -52,7 +52,7 @@ describe("a patch", () => {
     const made = patched(kinds.leases, lease, patch, type, strict ? "Strict" : "Warn")
     return made.type === "patched" ? 200 : made.status.code
   }
-  it("by operations is done as a whole or not at all", () => {
+  it("of JSON patch operations is applied completely or not at all", () => {
     const made = patched(kinds.leases, lease, [{ op: "add", path: "/metadata/labels/y", value: "2" }], "json")
     expect(made).toMatchObject({ type: "patched", object: { metadata: { labels: { x: "1", y: "2" } } } })
     expect(codeOf([{ op: "test", path: "/metadata/name", value: "b" }], "json")).toBe(422)
@@ -60,7 +60,7 @@ describe("a patch", () => {
     expect(codeOf({}, "json")).toBe(400)
     expect(lease.metadata.labels).toEqual({ x: "1" })
   })
-  it("is held to the schema afterwards", () => {
+  it("is validated against the schema afterwards", () => {
     expect(codeOf({ spec: { leaseDurationSeconds: "long" } }, "merge")).toBe(422)
     expect(codeOf({ spec: { colour: "red" } }, "merge", true)).toBe(422)
     expect(patched(kinds.leases, lease, { spec: { colour: "red" } })).toMatchObject(

@@ -1,6 +1,5 @@
 /**
- * api-server/strategic-merge: a patch that merges lists by the keys that the published schemas name.
- * Spec: model/api-server.ts.
+ * Strategic merge patch, which merges lists by the keys that the published schemas name. Spec: model/api-server.ts.
  *
  * Source: apimachinery util/strategicpatch/patch.go mergeMap, mergeSliceHandler (directives $patch, $retainKeys,
  * $deleteFromPrimitiveList, $setElementOrder), v1.36.
@@ -11,7 +10,7 @@ import { ownValue, setOwn } from "#model/objects/own.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** The patch itself is none: a directive is not known, or a list's element lacks its key. */
+/** The patch is malformed: it has an unknown directive, or a list element without its merge key. */
 export class BadPatch extends Error {}
 
 const isRecord = (value: unknown): value is Fields =>
@@ -28,8 +27,8 @@ type List = ReadonlyArray<unknown>
 type KeyOf = (item: unknown) => unknown
 
 /**
- * A merged list in its order: what the patch names keeps the patch's, the rest keeps the server's. Of two heads the
- * rest's goes first when both stood in the server's list, and it before the other.
+ * Orders a merged list. The elements that the patch names keep the patch's order, and the others the server's. When the
+ * two sequences are merged, a server-only element goes first if it preceded the other in the server's list.
  */
 const inOrder = (merged: List, named: List, original: List, keyOf: KeyOf): List => {
   const placeIn = (list: List, item: unknown): number => list.findIndex((one) => equal(keyOf(one), keyOf(item)))
@@ -90,7 +89,7 @@ const merged = (target: unknown, value: unknown, schema: SchemaNode): unknown =>
     : mergeMaps(isRecord(target) ? target : {}, value, schema)
 }
 
-/** What the directives beside a list say of it. */
+/** Applies the directives that accompany a list. */
 const applyDirectives = (
   result: Record<string, unknown>, target: Fields, patch: Fields, schema: SchemaNode
 ): void => {

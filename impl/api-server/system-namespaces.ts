@@ -1,6 +1,5 @@
 /**
- * api-server/system-namespaces: the namespaces that each cluster has are made by its API servers, and made again.
- * Spec: model/controllers/namespace.ts.
+ * Creates the system namespaces, and recreates them if they are deleted. Spec: model/controllers/namespace.ts.
  *
  * Deviates: The system namespaces exist before the API server accepts requests. Kubernetes creates them concurrently,
  * so a new cluster briefly has none.
@@ -15,7 +14,7 @@ import { requestTimeout_ms } from "#model/limits.ts"
 
 const systemNamespaces = ["kube-system", "kube-public", "kube-node-lease", "default"] as const
 
-/** Those that the cache lacks. True when all of them are there now. */
+/** Creates those that the cache lacks. Returns true if all exist now. */
 const makeMissing = (context: ServerContext): Effect.Effect<boolean> => Effect.gen(function* () {
   let isComplete = true
   for (const name of systemNamespaces) {
@@ -35,7 +34,7 @@ export const makeSystemNamespaces = (context: ServerContext): Effect.Effect<void
   while (!(yield* makeMissing(context))) yield* Effect.sleep(etcdDialBackoff_ms)
 })
 
-/** Whoever deletes one that may be deleted sees it come back. */
+/** Periodically recreates a deleted system namespace. */
 export const keepSystemNamespaces = (context: ServerContext): Effect.Effect<never> => Effect.gen(function* () {
   while (true) {
     yield* Effect.sleep(systemNamespaces_ms)

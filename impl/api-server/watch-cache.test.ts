@@ -1,4 +1,4 @@
-/** The watch cache against a list of everything that ever happened. */
+/** Compares the watch cache with a complete list of events. */
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { parseSelector, type Selection } from "#impl/api-server/selectors.ts"
@@ -60,7 +60,7 @@ const names = (objects: Iterable<ApiObject>): ReadonlyArray<string> =>
   [...objects].map(({ metadata }) => `${metadata.name}@${metadata.resourceVersion}`).toSorted()
 
 describe("the watch cache", () => {
-  it("lists what is there", () => {
+  it("lists the current objects", () => {
     fc.assert(fc.property(steps, selection, (script, selected) => {
       const { cache, states } = play(script)
       const selector = selectorOf(selected)
@@ -68,7 +68,7 @@ describe("the watch cache", () => {
     }))
   })
 
-  it("keeps the recent history whole, and knows where it begins", () => {
+  it("keeps the recent history without gaps, and knows where it begins", () => {
     fc.assert(fc.property(steps, fc.nat(), (script, number) => {
       const { at_ms, cache, events } = play(script)
       for (const event of events.slice(-historyEvents_min)) expect(cache.oldest).toBeLessThan(event.revision)
@@ -80,7 +80,7 @@ describe("the watch cache", () => {
     }))
   })
 
-  it("shows a watcher with a selector exactly the way from one selected state to the other", () => {
+  it("gives a watcher with a selector exactly the events between two selected states", () => {
     fc.assert(fc.property(steps, selection, fc.nat(), (script, selected, number) => {
       const { cache, events, states } = play(script)
       const selector = selectorOf(selected)

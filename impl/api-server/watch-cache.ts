@@ -1,7 +1,7 @@
 /**
- * api-server/watch-cache: one resource as of one revision, and the changes that led there. Spec: model/api-server.ts.
+ * The watch cache: one resource at one revision, and its recent changes. Spec: model/api-server.ts.
  *
- * Plain state without time or I/O of its own: whoever owns it feeds it etcd's events and asks it questions.
+ * It has no timers or I/O of its own; the cacher feeds it etcd's events.
  * Deviates: The watch cache drops an event when it is older than the retained history and enough others remain; the
  * real ring buffer doubles and halves. Lists are ordered by each key's first appearance.
  */
@@ -9,7 +9,7 @@ import { nameIndex, nodeIndex, type Selector } from "#impl/api-server/selectors.
 import type { ApiObject } from "#model/kinds.ts"
 import { historyEvents_max, historyEvents_min, historyKept_ms } from "#model/limits/api-server.ts"
 
-/** One change, as every watcher shares it. */
+/** One change, shared by all watchers. */
 export interface CacheEvent {
   readonly revision: number
   readonly at_ms: number
@@ -21,7 +21,7 @@ export interface CacheEvent {
 }
 
 export class WatchCache {
-  /** The revision that the content stands for; 0 until it is filled. */
+  /** The revision of the content; 0 until the cache is initialized. */
   revision = 0
   /** Watches can begin after any revision from here on. */
   oldest = 0
@@ -49,8 +49,8 @@ export class WatchCache {
   }
 
   /**
-   * It serves nothing until it is filled again. Admission goes on with what it was last shown: upstream its plugins
-   * have informers of their own.
+   * Serves nothing until it is initialized again. Admission keeps using the last content, because upstream's plugins
+   * have their own informers.
    */
   expire(): void {
     this.#history = []
@@ -59,7 +59,7 @@ export class WatchCache {
     this.oldest = 0
   }
 
-  /** Takes one change in. Changes come in the order of their revisions. */
+  /** Applies one change. Changes must come in revision order. */
   apply(event: CacheEvent): void {
     this.#put(event.key, event.previous, event.object)
     this.#history.push(event)
@@ -67,7 +67,7 @@ export class WatchCache {
     this.#forget(event.at_ms)
   }
 
-  /** Nothing else happened up to this revision. */
+  /** Advances to a revision up to which nothing else has changed. */
   progress(revision: number): void {
     if (revision > this.revision) this.revision = revision
   }
@@ -136,7 +136,7 @@ export class WatchCache {
   }
 }
 
-/** How an event looks through a selector: objects that begin or cease to match appear as added or deleted. */
+/** The event's type through a selector: an object that begins or ceases to match appears as added or deleted. */
 export const seenThrough = (
   matches: (object: ApiObject) => boolean, event: CacheEvent
 ): "ADDED" | "MODIFIED" | "DELETED" | undefined => {

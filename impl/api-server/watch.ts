@@ -1,6 +1,5 @@
 /**
- * api-server/watch: one watch of one client, from its opening to its end. Spec: model/api-server.ts, chart
- * api-server.watch.
+ * One watch of one client. Spec: model/api-server.ts, chart api-server.watch.
  *
  * Deviates: A slow watcher is not closed when its buffer fills. The transport keeps everything sent, and a client that
  * does not read loses its connection to the keep-alive.
@@ -29,15 +28,15 @@ export interface WatchOptions {
   readonly selector: Selector
   readonly timeout_ms: number
   readonly bookmarks: boolean
-  /** The end of the initial events is told when this revision is reached; 0: it is not told. */
+  /** The revision at which the end of the initial events is signalled; 0 for no such bookmark. */
   readonly required: number
-  /** It is time to tell the client how far the cache has come. */
+  /** Called when a periodic bookmark is due. */
   readonly bookmarkDue: (watch: ServerWatch) => void
   readonly timedOut: (watch: ServerWatch) => void
   readonly ended: (watch: ServerWatch) => void
 }
 
-/** The frames of one event, made once for all who watch it. */
+/** The frames of one event, built once for all its watchers. */
 export class SharedFrames {
   readonly event: CacheEvent
   #changed: WatchFrameEvent | undefined
@@ -112,7 +111,7 @@ export class ServerWatch {
     this.#send(frames.as(type))
   }
 
-  /** The cache stands at this revision, and what it brought has been delivered here. */
+  /** Called when everything up to this revision has been delivered to the watch. */
   reached(revision: number): void {
     if (this.#isSynced || revision < this.options.required) return
     this.#isSynced = true
@@ -166,7 +165,7 @@ export class ServerWatch {
   }
 }
 
-/** The selection as a line tells it. */
+/** The selection as it is recorded in events. */
 export const scopeOf = (selection: Selection): Selection => {
   const { fieldSelector = "", labelSelector = "", namespace = "", resource } = selection
   return {

@@ -1,5 +1,5 @@
 /**
- * api-server/watches: opens watches. Spec: model/api-server.ts, chart api-server.watch.
+ * Opens watches. Spec: model/api-server.ts, chart api-server.watch.
  *
  * Source: apiserver storage/cacher/cacher.go Watch; endpoints/handlers/get.go.
  * Deviates: A streaming list starts at once with what the cache has and ends when the cache reaches the required
@@ -33,7 +33,7 @@ export interface Client {
 
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
 
-/** Says no to a watch: before its stream began, or as the first and only event of it. */
+/** Records the rejection of a watch, whether it comes before the stream or as its only event. */
 const refused = (
   context: ServerContext, asked: Asked<Watch>, cacher: Cacher, reason: Refusal["reason"], requested: number
 ): void => {
@@ -44,7 +44,7 @@ const refused = (
   }, "refused")
 }
 
-/** HTTP 200 and then a single ERROR event: the form in which a stream is refused. */
+/** Rejects a watch inside its stream: HTTP 200, then a single ERROR event. */
 const endWithError = (client: Client, id: number, status: Status): void => {
   const event: WatchFrameEvent = { type: "ERROR", status }
   const frames: ReadonlyArray<ServerFrame> =
@@ -72,7 +72,7 @@ const opened = (
   }
 })
 
-/** Everything that is there, as ADDED, then what follows. */
+/** Sends all current objects as ADDED, then later events. */
 const openWithState = (
   context: ServerContext, client: Client, asked: Asked<Watch>, cacher: Cacher, selector: Selector, required: number
 ): void => {
@@ -82,7 +82,7 @@ const openWithState = (
   cacher.add(watch)
 }
 
-/** What came after `revision`, then what follows. */
+/** Replays the events after `revision`, then sends later ones. */
 const openAfter = (
   context: ServerContext, client: Client, asked: Asked<Watch>, cacher: Cacher, selector: Selector, revision: number
 ): void => {
@@ -98,7 +98,7 @@ const openAfter = (
   cacher.add(watch)
 }
 
-/** Whether the watch may begin now: it is still wanted, and the cache was not emptied while it waited. */
+/** Whether the watch may begin now: it has not been cancelled, and the cache was not reset while it waited. */
 const mayBegin = (
   context: ServerContext, client: Client, asked: Asked<Watch>, cacher: Cacher, requested: number
 ): Effect.Effect<boolean, ApiFailed> => Effect.suspend(() => {
@@ -108,7 +108,7 @@ const mayBegin = (
   return fail(notReady(asked.request.resource))
 })
 
-/** True when the cache is there and new enough; else the refusal has been told. */
+/** Returns true once the cache has reached the revision. Otherwise the rejection has been sent. */
 const awaitRevision = (
   context: ServerContext, client: Client, asked: Asked<Watch>, cacher: Cacher, revision: number
 ): Effect.Effect<boolean, ApiFailed> => cacher.waitUntil(revision).pipe(Effect.flatMap((isFresh) => {
@@ -143,7 +143,7 @@ export const watch = (context: ServerContext, client: Client, asked: Asked<Watch
       : revision === undefined ? requiredRevision(cacher, asked.deadline_ms) : Effect.succeed(revision)
     return Effect.flatMap(required, (needed) => Effect.map(begins, (mayOpen) => {
       if (!mayOpen) return
-      // Asked for any age: the end of the initial events is told at whatever revision they have.
+      // For resourceVersion 0 the initial events end at whatever revision the cache has.
       const atLeast = needed === 0 ? cacher.cache.revision : needed
       openWithState(context, client, asked, cacher, selector, request.allowWatchBookmarks === true ? atLeast : 0)
     }))

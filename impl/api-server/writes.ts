@@ -1,6 +1,6 @@
 /**
- * api-server/writes: create, bind, update, patch. Spec: model/api-server.ts, charts api-server.write and
- * api-server.object. Deletions: removals.ts.
+ * Handles create, bind, update and patch; deletions are in removals.ts. Spec: model/api-server.ts, charts
+ * api-server.write and api-server.object.
  *
  * Source: apiserver registry/generic/registry/store.go; endpoints/handlers/{create,update,patch}.go.
  */
@@ -24,7 +24,7 @@ import { invalidValue } from "#model/objects/causes.ts"
 import type { Binding, Pod } from "#model/objects/pod.ts"
 import { isStatus, type Status } from "#model/objects/status.ts"
 
-/** The scale has a file of its own. */
+/** scale.ts handles the scale subresource. */
 type Ask<V extends Request["verb"]> = Exclude<Extract<Request, { readonly verb: V }>, { readonly subresource: "scale" }>
 type Create = Extract<Request, { readonly verb: "create" }>
 type CreateBinding = Extract<Create, { readonly subresource: "binding" }>
@@ -33,11 +33,11 @@ export type Result = Effect.Effect<Written, ApiFailed>
 
 const refuse = (status: Status): Decision => ({ type: "refuse", status })
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
-/** After a Service is gone, what it had is free. */
+/** Releases a Service's allocations after it is removed. */
 export const freeing = (context: ServerContext, deadline_ms: number, dryRun: boolean) => (result: Result): Result =>
   Effect.tap(result, (written) => written.outcome === "removed" && written.object.kind === "Service" && !dryRun
     ? context.services.removed(written, deadline_ms) : Effect.void)
-/** What the client is told beside the answer. */
+/** Adds warnings to the response. */
 const warned = (result: Result, warnings: ReadonlyArray<string>): Result =>
   warnings.length === 0 ? result : Effect.map(result, (written) => ({ ...written, warnings }))
 
@@ -58,7 +58,7 @@ export const create = (context: ServerContext, request: CreateObject, deadline_m
     const store = (whole: ApiObject): Result => {
       const prepared = prepareForCreate(resource, whole, now_ms)
       if (prepared.type === "refused") return fail(prepared.status)
-      // Storage refuses it, after all others had their say.
+      // Upstream's storage layer rejects this, so every other error comes first.
       if (isVersioned) return fail(plainError("resourceVersion should not be set on objects to be created"))
       const { object: made } = prepared
       const admitted = context.admission.validate({ resource, object: made, existing: undefined, deadline_ms, dryRun })
@@ -94,7 +94,7 @@ export const bind = (context: ServerContext, request: CreateBinding, deadline_ms
   return context.storage.change("pods", namespace, name, cached, decide, deadline_ms, dryRun)
 }
 
-/** Nothing holds the object any more: its finalizers, those of its spec, or its grace. */
+/** True if a terminating object has grace period 0 and no finalizers left, in its metadata or its spec. */
 const isReleased = (existing: ApiObject, next: ApiObject): boolean => {
   const { deletionGracePeriodSeconds = 0, deletionTimestamp } = existing.metadata
   if (deletionTimestamp === undefined || deletionGracePeriodSeconds !== 0) return false
@@ -102,7 +102,7 @@ const isReleased = (existing: ApiObject, next: ApiObject): boolean => {
   return next.kind !== "Namespace" || (next.spec.finalizers ?? []).length === 0
 }
 
-/** A terminating object without grace that loses its last finalizer is removed instead of written. */
+/** A terminating object with grace period 0 that loses its last finalizer is removed instead of written. */
 const writeOrRemove = (context: ServerContext, existing: ApiObject, next: ApiObject): Decision => {
   if (!isReleased(existing, next)) return { type: "write", object: next }
   const hadFinalizers = (existing.metadata.finalizers ?? []).length > 0
@@ -124,10 +124,10 @@ interface Target {
   readonly dryRun: boolean
   readonly deadline_ms: number
 }
-/** The object that shall stand in the place of what is there, or why none may. */
+/** Returns the object that should replace the existing one, or a rejection. */
 type Make = (existing: ApiObject | undefined) => ApiObject | Status
 
-/** What follows when `given`, a whole object, shall stand in the place of `existing`. */
+/** Decides the replacement of `existing` by the complete object `given`. */
 const replaced = (
   context: ServerContext, { name, part, resource }: Target, existing: ApiObject | undefined, given: ApiObject
 ): Decision => {
@@ -148,13 +148,13 @@ const replaced = (
   return rejection === undefined ? writeOrRemove(context, existing, prepared.object) : refuse(rejection)
 }
 
-/** Writes over what is there; a Service takes what it needs before that. */
+/** Updates an object. A Service's allocations are made first. */
 export const change = (context: ServerContext, target: Target, make: Make): Result => {
   const { deadline_ms, dryRun, name, namespace, part, resource } = target
   const replace = (existing: ApiObject | undefined, given: ApiObject): Decision =>
     replaced(context, target, existing, given)
   if (resource === "services" && part === undefined) {
-    // A Service of another type may take more of a quota.
+    // A change of a Service's type may increase its quota usage.
     return context.services.changing(target, make, replace, (decide, existing) => {
       const next = context.admission.isCounted(namespace) ? decide() : undefined
       return next?.type !== "write" ? undefined
@@ -170,7 +170,7 @@ export const change = (context: ServerContext, target: Target, make: Make): Resu
     freeing(context, deadline_ms, dryRun))
 }
 
-/** Whether the kind has what the request asks to write. */
+/** Whether the kind has the requested subresource. */
 const hasPart = (resource: Resource, part: Part): boolean => {
   const { ephemeral, status, validateFinalize } = strategyOf(resource)
   return part === undefined
@@ -201,7 +201,7 @@ export const update = (context: ServerContext, request: Ask<"update">, deadline_
   return warned(change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make), body.warnings)
 }
 
-/** Without resourceVersion the patch is applied to whatever is there, again and again until it holds. */
+/** Without a resourceVersion the patch is applied to the current object, and retried on conflict. */
 export const patch = (context: ServerContext, request: Ask<"patch">, deadline_ms: number): Result => {
   const { dryRun = false, fieldValidation, name, namespace, resource, subresource: part, type } = request
   if (!hasPart(resource, part)) return fail(noSuchPath)

@@ -1,6 +1,6 @@
 /**
- * api-server/admission/limit-ranger: what a container does not ask for it gets from the namespace's LimitRanges, and a
- * pod is held to them. Spec: model/pod.ts.
+ * The LimitRanger plugin: defaults a container's resources from the namespace's LimitRanges, and rejects a pod that
+ * violates them. Spec: model/pod.ts.
  *
  * Source: kubernetes plugin/pkg/admission/limitranger/admission.go, v1.36.
  * Deviates: A LimitRange applies only once the API server's cache has it; Kubernetes also falls back to a live list
@@ -23,10 +23,10 @@ export const rangesOf = ({ limitranges: { cache } }: Cachers, namespace: string)
 
 interface Bounded {
   readonly spec: Pod["spec"]
-  /** What was added, in words; "": nothing. */
+  /** The annotation's text on what was defaulted; "" if nothing was. */
   readonly said: string
 }
-/** Pods of one template stay alike. */
+/** Cached, so that the pods of one template keep sharing their spec. */
 const known = new WeakMap<LimitRange, WeakMap<object, Bounded>>()
 
 const fill = (range: LimitRange, spec: Pod["spec"]): Bounded => {
@@ -54,7 +54,7 @@ const fill = (range: LimitRange, spec: Pod["spec"]): Bounded => {
     spec: { ...spec, containers, ...(initContainers === undefined ? {} : { initContainers }) } }
 }
 
-/** With what its containers leave out. */
+/** Adds the default requests and limits that the pod's containers omit. */
 export const withDefaultLimits = (pod: Pod, ranges: ReadonlyArray<LimitRange>): Pod =>
   ranges.reduce((before: Pod, range): Pod => {
     let bySpec = known.get(range)
@@ -67,7 +67,7 @@ export const withDefaultLimits = (pod: Pod, ranges: ReadonlyArray<LimitRange>): 
     return { ...before, spec, metadata: { ...before.metadata, annotations } }
   }, pod)
 
-/** Who asks for what, and gets how much. */
+/** The requests and limits of a container or a pod. */
 interface Asked {
   readonly requests: Quantities
   readonly limits: Quantities
@@ -106,7 +106,7 @@ const most = (a: string, b: string): string => compareQuantities(a, b) < 0 ? b :
 const together = (spec: PodSpec, which: "limits" | "requests"): Quantities =>
   totalOf(spec, ({ resources }) => resources?.[which] ?? none, addQuantities, most)
 
-/** Why it may not come; undefined: it may. */
+/** The reason for rejecting the pod, or undefined if it is within all limits. */
 export const beyondLimits = ({ spec }: Pod, ranges: ReadonlyArray<LimitRange>): string | undefined => {
   for (const range of ranges) {
     const said = range.spec.limits.flatMap((item) => item.type === "Pod"

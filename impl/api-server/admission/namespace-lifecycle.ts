@@ -1,6 +1,6 @@
 /**
- * api-server/admission/namespace-lifecycle: nothing is created in a namespace that is not there, or that is ending;
- * some namespaces are never deleted. Spec: model/controllers/namespace.ts.
+ * The NamespaceLifecycle plugin: rejects creations in a missing or terminating namespace, and the deletion of system
+ * namespaces. Spec: model/controllers/namespace.ts.
  *
  * Source: apiserver pkg/admission/plugin/namespace/lifecycle/admission.go, v1.36.
  */
@@ -19,7 +19,7 @@ const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(ne
 
 export class NamespaceLifecycle {
   readonly #around: Base
-  /** Namespaces whose deletion was asked for here, until when the cache is not believed, on the monotonic clock. */
+  /** For namespaces whose deletion this server was asked for: the monotonic time until which the cache is bypassed. */
   readonly #doubted = new Map<string, number>()
 
   constructor(around: Base) {

@@ -1,7 +1,7 @@
 /**
- * api-server/admission/pods: what the plugins Priority and DefaultTolerationSeconds say to a pod. Spec: model/pod.ts.
+ * The Priority and DefaultTolerationSeconds plugins. Spec: model/pod.ts.
  *
- * What was added to a spec is remembered with it: pods of one template share it.
+ * Results are cached by spec, so that the pods of one template keep sharing it.
  * Source: kubernetes plugin/pkg/admission/{priority,defaulttolerationseconds}/admission.go; scheduling
  * SystemPriorityClasses in pkg/apis/scheduling/v1/helpers.go, v1.36.
  */
@@ -47,7 +47,7 @@ const classOf = (name: string, cachers: Cachers): Class | undefined => {
 
 const prioritised = new WeakMap<object, Pod["spec"]>()
 
-/** A client says a class; the number follows from it. */
+/** Resolves the pod's priorityClassName to its priority and preemptionPolicy. */
 export const withPriority = (pod: Pod, cachers: Cachers): Effect.Effect<Pod, ApiFailed> => {
   const { preemptionPolicy, priority: said, priorityClassName = "" } = pod.spec
   const refuse = (why: string): Effect.Effect<never, ApiFailed> =>
@@ -73,7 +73,7 @@ export const withPriority = (pod: Pod, cachers: Cachers): Effect.Effect<Pod, Api
   return Effect.succeed({ ...pod, spec })
 }
 
-/** Who leaves it out does not mean to change it. */
+/** An update that omits priority or preemptionPolicy keeps the old values. */
 export const keepPriority = (pod: Pod, existing: Pod): Pod => {
   const { preemptionPolicy = existing.spec.preemptionPolicy, priority = existing.spec.priority } = pod.spec
   return {
@@ -89,7 +89,7 @@ const toleratesNoExecute = ({ effect, key, operator }: Toleration, taint: string
 
 const tolerant = new WeakMap<object, Pod["spec"]>()
 
-/** A pod that says nothing of a sick node stays on it for five minutes. */
+/** Adds 300 s tolerations for not-ready and unreachable, unless the pod already tolerates them. */
 export const withDefaultTolerations = (pod: Pod): Pod => {
   const before = tolerant.get(pod.spec)
   if (before !== undefined) return before === pod.spec ? pod : { ...pod, spec: before }

@@ -1,10 +1,9 @@
 /**
- * api-server/admission/resource-quota: who comes into a namespace with quotas is charged to them before it is written.
- * Spec: model/controllers/resource-quota.ts.
+ * The ResourceQuota plugin: charges an object to its namespace's quotas before it is stored. Spec:
+ * model/controllers/resource-quota.ts.
  *
- * A charge is a write to the quota's status on the condition of what it was counted on, so however many API servers let
- * objects in at once, they never let in more than `hard` together. Whatever fails after the charge leaves it standing,
- * until the quota's controller counts anew.
+ * A charge is a conditional write to the quota's status, so concurrent API servers never admit more than `hard`
+ * together. If the request fails afterwards, the charge remains until the quota controller's next sync.
  * Source: apiserver pkg/admission/plugin/resourcequota/{controller,resource_access}.go, v1.36.
  * Deviates: Each request is charged to its quota in a write of its own; Kubernetes batches the waiting requests.
  * Updates are charged only for Services, so a change of a pod's deadline is counted later by the controller.
@@ -24,7 +23,7 @@ import { isInScope, only, sum, takenFrom, unsaid, usageOf } from "#model/objects
 export interface Entry {
   readonly resource: Resource
   readonly object: ApiObject
-  /** What it shall replace. */
+  /** The object that it replaces. */
   readonly existing: ApiObject | undefined
   readonly deadline_ms: number
   readonly dryRun: boolean
@@ -34,7 +33,7 @@ type Charged = ReadonlyArray<{ readonly quota: ResourceQuota; readonly used: Qua
 const told = (amounts: Quantities): string =>
   Object.keys(amounts).toSorted().map((name) => `${name}=${amounts[name]}`).join(",")
 
-/** What comes in addition, as far as it is something. */
+/** The non-zero increase in usage. */
 const addition = ({ existing, object, resource }: Entry, now_ms: number): Quantities => {
   const now = usageOf(resource, object, now_ms)
   const before = existing === undefined ? {} : usageOf(resource, existing, now_ms)
@@ -43,7 +42,7 @@ const addition = ({ existing, object, resource }: Entry, now_ms: number): Quanti
     .filter(([, amount]) => compareQuantities(amount, "0") > 0))
 }
 
-/** What each quota that is concerned will say then, or why there is no room. */
+/** The new usage of each matching quota, or the reason for rejecting the object. */
 const charge = (quotas: ReadonlyArray<ResourceQuota>, entry: Entry, now_ms: number): Charged | string => {
   const { object, resource } = entry
   const charged: Array<Charged[number]> = []
@@ -75,16 +74,16 @@ const charge = (quotas: ReadonlyArray<ResourceQuota>, entry: Entry, now_ms: numb
 
 export class Quotas {
   readonly #around: Base
-  /** As this server wrote them last: the cache may not show it yet. */
+  /** The quotas as this server last wrote them, which its cache may not have yet. */
   readonly #written = new Map<string, ResourceQuota>()
-  /** One after the other in each namespace. */
+  /** Serializes the requests of each namespace. */
   readonly #turns = new Map<string, Semaphore.Semaphore>()
 
   constructor(around: Base) {
     this.#around = around
   }
 
-  /** Those of the namespace, as far as this server knows them. */
+  /** The namespace's quotas, as far as this server knows them. */
   of(namespace: string): ReadonlyArray<ResourceQuota> {
     const { cache } = this.#around.cachers.resourcequotas
     if (cache.size === 0) return []
@@ -99,7 +98,7 @@ export class Quotas {
     })
   }
 
-  /** Undefined: no quota in its namespace, so nothing is asked. */
+  /** Returns undefined if the namespace has no quota. */
   admit(entry: Entry): Effect.Effect<void, ApiFailed> | undefined {
     const { namespace } = entry.object.metadata
     if (namespace === undefined || this.of(namespace).length === 0) return undefined
@@ -131,7 +130,7 @@ export class Quotas {
         return yield* new ApiFailed({ status: internalError("resource quota evaluation timed out") })
       }
       if (attempt === quotaAttempts_max) return yield* last
-      // The others are charged.
+      // Retries only the quotas whose write failed; the others are already charged.
       const again = this.of(namespace).filter(({ metadata }) => failed.has(metadata.name))
       yield* this.#admitted(entry, again, until_ms, attempt + 1)
     })

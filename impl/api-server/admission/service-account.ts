@@ -1,6 +1,6 @@
 /**
- * api-server/admission/service-account: a pod runs as an account that exists, and gets a volume for its token.
- * Spec: model/controllers/service-account.ts.
+ * The ServiceAccount plugin: requires a pod's ServiceAccount to exist, and adds a volume for its token. Spec:
+ * model/controllers/service-account.ts.
  *
  * Deviates: The suffix of the token volume's name is derived from the ServiceAccount instead of being random per pod,
  * so that pods of one template can share their container objects. The ServiceAccount plugin has no rules for mirror
@@ -19,7 +19,7 @@ import type { ServiceAccount } from "#model/objects/service-account.ts"
 const defaultAccount = "default"
 const tokenVolume = "kube-api-access"
 const tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount"
-/** A second more than an hour and 6: tokens of old clients are watched at that age. */
+/** WarnOnlyBoundTokenExpirationSeconds: an hour and 7 seconds. */
 const tokenLifetime_s = 3_607
 
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
@@ -32,7 +32,7 @@ const tokenSource: NonNullable<Volume["projected"]> = {
   ]
 }
 
-/** As if drawn, but always the same of the same text. FNV-1a. */
+/** A random-looking suffix that depends only on the text (FNV-1a). */
 const lettersOf = (text: string): string => {
   let hash = 0x811c9dc5
   for (let i = 0; i < text.length; i += 1) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193) >>> 0
@@ -52,7 +52,7 @@ const mounted = (containers: Containers, name: string): Containers => {
     : { ...one, volumeMounts: [...(one.volumeMounts ?? []), { name, readOnly: true, mountPath: tokenPath }] })
 }
 
-/** The spec with the token's volume, mounted where nothing else is. */
+/** Adds the token's volume, and mounts it in each container that has nothing at its path. */
 const withToken = (spec: Pod["spec"], account: string): Pod["spec"] => {
   const { containers, initContainers, volumes = [] } = spec
   const given = volumes.find((one) => one.name.startsWith(`${tokenVolume}-`))
@@ -66,7 +66,7 @@ const withToken = (spec: Pod["spec"], account: string): Pod["spec"] => {
   }
 }
 
-/** By account: what became of a spec. */
+/** The admitted specs, by original spec and ServiceAccount. */
 const accounted = new WeakMap<object, Map<string, Pod["spec"]>>()
 
 const asAccount = (spec: Pod["spec"], account: ServiceAccount): Pod["spec"] => {
@@ -85,7 +85,9 @@ const asAccount = (spec: Pod["spec"], account: ServiceAccount): Pod["spec"] => {
   return made
 }
 
-/** From the cache, else from etcd; the one that is made for each namespace is waited for. */
+/**
+ * Reads the ServiceAccount from the cache, or else from etcd. For "default" it retries, since a controller creates it.
+ */
 const find = (
   { cachers, draws, storage }: Base, namespace: string, name: string, deadline_ms: number
 ): Effect.Effect<ServiceAccount, ApiFailed> => Effect.suspend(() => {

@@ -1,6 +1,6 @@
 /**
- * api-server/admission/storage: what the plugins DefaultStorageClass and StorageObjectInUseProtection add to a new
- * claim or volume. Spec: model/controllers/persistent-volume.ts, model/controllers/volume-protection.ts.
+ * The DefaultStorageClass and StorageObjectInUseProtection plugins, for new claims and volumes. Spec:
+ * model/controllers/persistent-volume.ts, model/controllers/volume-protection.ts.
  *
  * Source: kubernetes plugin/pkg/admission/storage/{storageclass/setdefault,storageobjectinuseprotection}/admission.go;
  * pkg/volume/util/storageclass.go GetDefaultClass, v1.36.
@@ -10,7 +10,7 @@ import type { ApiObject } from "#model/kinds.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import { defaultClassAmong, type StorageClass } from "#model/objects/storage-class.ts"
 
-/** By kind: whoever uses the object keeps it. */
+/** The finalizer that protects an object in use, by kind. */
 const protections: Readonly<Record<string, string>> =
   { PersistentVolumeClaim: "kubernetes.io/pvc-protection", PersistentVolume: "kubernetes.io/pv-protection" }
 

@@ -1,6 +1,6 @@
 /**
- * api-server/admission/topology-labels: a pod that gets its node also gets the labels that say where the node stands.
- * Spec: model/pod.ts. A node that the cache does not know says nothing.
+ * The PodTopologyLabels plugin: copies a node's zone and region labels to a pod that is bound to it. A node that is not
+ * in the cache has no effect. Spec: model/pod.ts.
  *
  * Source: kubernetes plugin/pkg/admission/podtopologylabels/admission.go, v1.36.
  */

@@ -1,7 +1,4 @@
-/**
- * api-server/ground-truth/states: in which state of its chart a committed object is. Who has no chart of its own has
- * that of any object: live, terminating, removed.
- */
+/** The chart state of a committed object. A kind without a chart of its own has live, terminating and removed. */
 import type { StateOf } from "#impl/journal.ts"
 import type { charts as apiServerCharts } from "#model/api-server.ts"
 import type { charts as attachmentCharts } from "#model/controllers/attach-detach.ts"
@@ -42,14 +39,14 @@ interface Told<K extends ApiObject["kind"]> {
 const told = <K extends ApiObject["kind"], C extends keyof Charts>(
   _kind: K, chart: C, state: (object: Named<K>, life: Life) => StateOf<Charts[C]>
 ): Told<K> => ({ chart, state: state as Told<K>["state"] })
-/** Its own states are those of a live one. */
+/** For a chart whose own states apply only to an object that is not terminating. */
 const whileLive = <K extends ApiObject["kind"], C extends keyof Charts>(
   kind: K, chart: C, state: (object: Named<K>) => StateOf<Charts[C]>
 ): Told<K> => told(kind, chart, (object, life) => life === "live" ? state(object) : life as StateOf<Charts[C]>)
 
 const phases: { readonly [P in PodPhase]: PodState["phase"] } =
   { Pending: "pending", Running: "running", Succeeded: "succeeded", Failed: "failed" }
-/** Failed: nobody here writes it, as drivers try again for ever. */
+/** No simulated component writes the phase Failed, because the CSI driver retries for ever. */
 const volumePhases = { Pending: "pending", Available: "available", Bound: "bound", Released: "released",
   Failed: "released" } as const
 const claimPhases = { Pending: "pending", Bound: "bound", Lost: "lost" } as const

@@ -1,6 +1,5 @@
 /**
- * api-server/registry/metadata: what of an object's metadata the server writes itself.
- * Spec: model/api-server.ts, chart api-server.object.
+ * The metadata that the server sets itself. Spec: model/api-server.ts, chart api-server.object.
  *
  * Deviates: `metadata.managedFields` is dropped.
  * Source: apiserver registry/rest/{meta,create,update}.go.
@@ -27,25 +26,25 @@ export const generatedName = (draws: Draws["Service"], identity: string, generat
 export const specOf = (object: object): unknown => (object as { readonly spec?: unknown }).spec
 export const statusOf = (object: object): unknown => (object as { readonly status?: unknown }).status
 
-/** The old value when the new one says the same, so that whoever compares next sees it at once. */
+/** Returns the old value if the new one is equal, so that later comparisons succeed by identity. */
 export const kept = <A>(before: A, after: A): A => (equal(before, after) ? before : after)
 
 type Owned = Pick<GivenMeta, "namespace" | "generation"> & Pick<ObjectMeta, "name" | "uid" | "creationTimestamp">
 
-/** Of a new object. */
+/** The metadata of a new object. */
 export const metaForCreate = (given: GivenMeta, owned: Owned): ObjectMeta => {
   const { deletionGracePeriodSeconds: _grace, deletionTimestamp: _deletion, managedFields: _managed, selfLink: _self,
     ...rest } = given
   return { ...rest, ...owned, resourceVersion: "" }
 }
 
-/** Of a later write: what the server owns stays, and what is left out of it comes back. */
+/** The metadata of an update. The server's fields keep their values, also if the client omits them. */
 export const metaForUpdate = (existing: ObjectMeta, given: GivenMeta): ObjectMeta => {
   const { deletionGracePeriodSeconds = existing.deletionGracePeriodSeconds, deletionTimestamp, generation: _generation,
     managedFields: _managed, namespace: _namespace, selfLink: _self, uid = existing.uid, ...rest } = given
   const { creationTimestamp, generation, name, resourceVersion } = existing
   const end = existing.deletionTimestamp ?? deletionTimestamp
-  // `rest` is a copy already, and each write comes this way.
+  // `rest` is already a copy, and this is on the path of every write.
   const next: Types.Mutable<ObjectMeta> = Object.assign(rest, { name, creationTimestamp, uid, resourceVersion })
   if (existing.namespace !== undefined) next.namespace = existing.namespace
   if (generation !== undefined) next.generation = generation
@@ -54,7 +53,7 @@ export const metaForUpdate = (existing: ObjectMeta, given: GivenMeta): ObjectMet
   return kept(existing, next)
 }
 
-/** Without metadata but for the labels. */
+/** The object without its metadata, except for the labels. */
 const contentOf = (object: ApiObject): object => ({ ...object, metadata: object.metadata.labels ?? {} })
 const isCounted: Readonly<Record<Generations, (existing: ApiObject, next: ApiObject) => boolean>> = {
   given: () => false,
@@ -65,7 +64,7 @@ const isCounted: Readonly<Record<Generations, (existing: ApiObject, next: ApiObj
   content: (existing, next) => !equal(contentOf(existing), contentOf(next))
 }
 
-/** Raised by a write of the object itself, if it changes what its kind counts. */
+/** Increments the generation if an update of the main resource changes what the kind counts. */
 export const withGeneration = <O extends ApiObject>(resource: Resource, existing: O, next: O): O =>
   isCounted[kinds[resource].generations](existing, next)
     ? { ...next, metadata: { ...next.metadata, generation: (existing.metadata.generation ?? 0) + 1 } } : next

@@ -1,6 +1,6 @@
 /**
- * api-server/registry/namespaces: content is held by finalizers of the spec, which the subresource finalize alone
- * changes. Spec: model/controllers/namespace.ts. Source: kubernetes registry/core/namespace/strategy.go.
+ * The strategy for namespaces. Only the finalize subresource changes spec.finalizers. Spec:
+ * model/controllers/namespace.ts. Source: kubernetes registry/core/namespace/strategy.go.
  */
 import type { Strategy } from "#impl/api-server/registry/strategy.ts"
 import {

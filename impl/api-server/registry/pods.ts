@@ -30,7 +30,7 @@ const validateNew = ({ metadata, spec }: Pod): Causes => [
     ? [forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared")] : [])
 ]
 
-/** The first of its addresses is also in the old field. Source: conversion.go in apis/core/v1. */
+/** Keeps podIP equal to the first of podIPs. Source: conversion.go in apis/core/v1. */
 const withAddresses = (status: PodStatus): PodStatus => {
   const { podIP, podIPs } = status
   if (podIPs !== undefined && podIPs.length > 0) {
@@ -48,7 +48,7 @@ export const pods: Strategy<Pod> = {
   validate: validateNew,
   validateUpdate: validatePodUpdate,
   status: {
-    /** Owners do not change with a status; old kubelets corrupted them. */
+    /** A status write cannot change ownerReferences, because old kubelets corrupted them. */
     prepare: (pod, existing) => {
       const { ownerReferences: _given, ...metadata } = pod.metadata
       const { ownerReferences } = existing.metadata

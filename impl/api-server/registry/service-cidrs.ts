@@ -12,7 +12,7 @@ export const servicecidrs: Strategy<ServiceCIDR> = {
   validate: validateServiceCIDR,
   validateUpdate: validateServiceCIDRUpdate,
   status: {
-    /** Metadata are not written with a status. */
+    /** A status write cannot change the metadata. */
     prepare: (range, existing) => ({ ...range, metadata: existing.metadata }),
     validate: validateServiceCIDRStatusUpdate
   }

@@ -1,5 +1,5 @@
 /**
- * api-server/registry/services: what they take is taken before this, services/allocation.ts.
+ * The strategy for services. services/allocation.ts allocates their IPs and ports beforehand.
  * Source: kubernetes registry/core/service/strategy.go.
  */
 import type { Strategy } from "#impl/api-server/registry/strategy.ts"

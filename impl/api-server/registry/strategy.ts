@@ -1,5 +1,5 @@
 /**
- * api-server/registry/strategy: what a kind may decide about its own objects. Spec: model/api-server.ts.
+ * A kind's own rules for creating and updating its objects. Spec: model/api-server.ts.
  *
  * Source: apiserver registry/rest/{create,update,delete}.go RESTCreateStrategy, RESTUpdateStrategy.
  */
@@ -11,26 +11,26 @@ export interface Strategy<O extends ApiObject> {
   readonly allowsCreateOnUpdate: boolean
   /** PUT without resourceVersion overwrites. */
   readonly allowsUnconditionalUpdate: boolean
-  /** A deletion answers with the object that is gone; else with a Status. */
+  /** Whether a deletion returns the removed object instead of a Status. */
   readonly returnsDeleted: boolean
-  /** What stands for a field that a client leaves out, whenever it writes. Absent: the kind has no defaults. */
+  /** Applies the defaults, on every write. Absent if the kind has none. */
   readonly defaulted?: (object: O) => O
-  /** What a client may not choose at creation. Metadata, defaults and admission are done. */
+  /** Resets the fields that a client may not set at creation. It runs after defaulting and admission. */
   readonly prepareForCreate: (object: O, now_ms: number) => O
   readonly validate: (object: O) => Causes
-  /** What a client may not choose in a later write; the status is the old one already. */
+  /** Resets the fields that a client may not change. The status has already been reset. */
   readonly prepareForUpdate?: (object: O, existing: O) => O
   readonly validateUpdate: (object: O, existing: O) => Causes
-  /** Absent: the kind has no status. Spec is the old one already. */
+  /** The status subresource, if the kind has one. The spec has already been reset. */
   readonly status?: {
     readonly prepare?: (object: O, existing: O, now_ms: number) => O
     readonly validate: (object: O, existing: O) => Causes
   }
-  /** Of the subresource ephemeralcontainers. */
+  /** The ephemeralcontainers subresource. */
   readonly ephemeral?: {
     readonly prepare: (object: O, existing: O) => O
     readonly validate: (object: O, existing: O) => Causes
   }
-  /** Of the subresource finalize. */
+  /** The finalize subresource. */
   readonly validateFinalize?: (object: O, existing: O) => Causes
 }

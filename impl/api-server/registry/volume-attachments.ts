@@ -13,7 +13,7 @@ export const volumeattachments: Strategy<VolumeAttachment> = {
   validate: validateVolumeAttachment,
   validateUpdate: validateVolumeAttachmentUpdate,
   status: {
-    // Who reports what came of it changes nothing else.
+    // A status write cannot change the metadata.
     prepare: (next, { metadata }) => ({ ...next, metadata }),
     validate: validateVolumeAttachmentUpdate
   }

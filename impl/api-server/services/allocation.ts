@@ -1,9 +1,8 @@
 /**
- * api-server/services/allocation: what a Service takes before it is written, and gives back afterwards.
- * Spec: model/api-server.ts.
+ * Allocates a Service's cluster IP and node ports before it is written, and releases them afterwards. Spec:
+ * model/api-server.ts.
  *
- * A server that dies in between leaves what it took behind, for the repair; so does one that never learns whether its
- * write was made: what may have been written keeps its address.
+ * If the server crashes in between, or the write's outcome is unknown, the allocations remain for the repair loop.
  * Deviates: A Service keeps its cluster IP and node ports when its write has an unknown outcome, and an update releases
  * the old values after the write. Kubernetes releases them in the first case, and before the write in the second;
  * either can give one address to two Services.
@@ -28,18 +27,18 @@ interface Request {
   readonly deadline_ms: number
   readonly dryRun: boolean
 }
-/** Never told: the request begins anew. */
+/** An internal error that restarts the request. Clients never see it. */
 const changedMeanwhile = modified("services", "")
 type Store = (service: Service) => Effect.Effect<Written, ApiFailed>
 
-/** The ports of the nodes that it has. */
+/** The Service's node ports, including the health check's. */
 export const portsOf = (spec: ServiceSpec): ReadonlyArray<number> => {
   const { healthCheckNodePort = 0 } = spec
   return [...new Set([...nodePortsOf(spec), ...(healthCheckNodePort === 0 ? [] : [healthCheckNodePort])])]
 }
 const addressesOf = (spec: ServiceSpec): ReadonlyArray<string> => hasClusterIP(spec) ? spec.clusterIPs ?? [] : []
 
-/** What one attempt has taken so far. */
+/** The allocations of one attempt. */
 class Taking {
   readonly #context: Base
   readonly #ports: NodePorts
@@ -70,7 +69,7 @@ class Taking {
     return Effect.tap(taken, (port) => Effect.sync(() => this.#taken.push(port)))
   }
 
-  /** Ports with one number, of two protocols, share one port of the nodes. `known`: what the Service has already. */
+  /** Two ports with the same number and different protocols share a node port. `known`: those already allocated. */
   nodePorts(service: Service, known: ReadonlyArray<number>): Effect.Effect<Service, ApiFailed> {
     return Effect.gen({ self: this }, function* () {
       const { ports = [], type } = service.spec
@@ -121,7 +120,7 @@ export class Allocation {
     this.ports = new NodePorts(context)
   }
 
-  /** Takes what the Service needs, has it stored, and gives back what nobody uses after that. */
+  /** Allocates what the Service needs, stores it, and releases what it no longer uses. */
   writing(
     given: Service, existing: Service | undefined, request: Request, store: Store
   ): Effect.Effect<Written, ApiFailed> {
@@ -137,12 +136,12 @@ export class Allocation {
     })
   }
 
-  /** The same for a Service that may be there: as long as nobody else writes it in between, else again. */
+  /** The same for an update. It retries if another request writes the Service in between. */
   changing(
     target: Request & { readonly name: string; readonly namespace: string },
     make: (existing: ApiObject | undefined) => ApiObject | Status,
     replace: (existing: ApiObject | undefined, given: ApiObject) => Decision,
-    /** What else must be asked before that; undefined: nothing. */
+    /** Admission to run before the write; undefined if there is none. */
     admit: (next: () => Decision, existing: ApiObject | undefined) => Effect.Effect<void, ApiFailed> | undefined
   ): Effect.Effect<Written, ApiFailed> {
     const { deadline_ms, dryRun, name, namespace } = target
@@ -184,7 +183,7 @@ export class Allocation {
     })
   }
 
-  /** What the Service had and has no more. */
+  /** Releases the addresses and ports that the Service no longer has. */
   #giveBack(before: Service, { object, revision }: Written, deadline_ms: number): Effect.Effect<void> {
     const { spec } = object as Service
     const [addresses, ports] = [addressesOf(spec), portsOf(spec)]
@@ -194,7 +193,7 @@ export class Allocation {
       this.ports.free(portsOf(before.spec).filter((port) => !ports.includes(port)), deadline_ms))
   }
 
-  /** After the Service itself is gone. */
+  /** Releases everything of a removed Service. */
   removed({ object, revision }: Written, deadline_ms: number): Effect.Effect<void> {
     const { spec } = object as Service
     return Effect.andThen(

@@ -1,6 +1,6 @@
 /**
- * api-server/services/cluster-ips: who creates the IPAddress of that name has the address. The name is the lock, so any
- * number of API servers may try. Spec: model/api-server.ts, chart api-server.object.
+ * Allocates a cluster IP by creating the IPAddress object of that name. The name acts as a lock among all API servers.
+ * Spec: model/api-server.ts, chart api-server.object.
  *
  * Deviates: Cluster IPs are IPv4 only. Releasing one deletes only the IPAddress object that existed when the Service
  * gave it up; Kubernetes deletes by name.
@@ -22,13 +22,16 @@ export const managedBy = "ipallocator.k8s.io"
 export const managedByLabel = "ipaddress.kubernetes.io/managed-by"
 const familyLabel = "ipaddress.kubernetes.io/ip-family"
 
-/** An address that a request has taken, as it was stored. */
+/** An allocated address, with the revision of its IPAddress. */
 export interface TakenAddress {
   readonly ip: string
   readonly revision: number
 }
 
-/** Addresses below are left to those who choose their own. Source: calculateRangeOffset in ipallocator.go. */
+/**
+ * The size of the lower band, which is preferably left for requested addresses. Source: calculateRangeOffset in
+ * ipallocator.go.
+ */
 const staticBand = (size: number): number => size <= 16 ? 0 : Math.min(256, Math.max(16, Math.floor(size / 16)))
 
 const isReady = ({ metadata, status }: ServiceCIDR): boolean =>
@@ -52,7 +55,7 @@ const refused = ({ metadata, spec }: Service, why: string): ApiFailed => new Api
 
 type Outcome = TakenAddress | "taken"
 
-/** Creates the object that stands for the address, unless somebody has. */
+/** Creates the IPAddress, unless it exists. */
 export const createAddress = (
   context: Base, ip: string, service: Service, deadline_ms: number
 ): Effect.Effect<Outcome, ApiFailed> => Effect.suspend(() => {
@@ -68,7 +71,7 @@ export const createAddress = (
 
 const describe = ({ message }: Status): string => `failed to allocate IP: ${message}`
 
-/** The address that the client asks for. */
+/** Allocates the address that the client requested. */
 export const takeAddress = (
   context: Base, ip: string, service: Service, deadline_ms: number, dryRun: boolean
 ): Effect.Effect<TakenAddress, ApiFailed> => {
@@ -85,9 +88,9 @@ export const takeAddress = (
     outcome === "taken" ? fail("provided IP is already allocated") : Effect.succeed(outcome)))
 }
 
-/** All addresses of the range, in the order in which they are tried: from a drawn one on, those of choosers last. */
+/** All addresses of the CIDR in the order of allocation: from a random one on, and the lower band last. */
 const candidates = function* (context: Base, range: Range, identity: string): Generator<string> {
-  // Neither the network's address nor the last one.
+  // Excludes the network and the broadcast address.
   const count = Number(sizeOf(range)) - 2
   if (count <= 0) return
   const below = staticBand(count)
@@ -100,7 +103,7 @@ const candidates = function* (context: Base, range: Range, identity: string): Ge
   }
 }
 
-/** Any address that is free. */
+/** Allocates any free address. */
 export const takeAnyAddress = (
   context: Base, service: Service, deadline_ms: number, dryRun: boolean
 ): Effect.Effect<TakenAddress, ApiFailed> => Effect.gen(function* () {
@@ -120,9 +123,7 @@ export const takeAnyAddress = (
   })
 })
 
-/**
- * Whoever had the address up to `revision` needs it no longer. A failure is left to the repair.
- */
+/** Releases an address that was allocated by `revision`. A failure is left to the repair loop. */
 export const freeAddress = (
   context: Base, ip: string, revision: number, deadline_ms: number
 ): Effect.Effect<void> => {

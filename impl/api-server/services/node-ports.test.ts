@@ -24,7 +24,7 @@ const store = (data: ReadonlyArray<number>) => {
   return { ports: new NodePorts(context as unknown as Base), state }
 }
 
-it("the range is looked at again as long as it is not known to be empty", () => {
+it("the allocation is read again until it is known to be empty", () => {
   const { ports, state } = store([30_000])
   Effect.runSync(ports.read(0))
   state.isLosing = true

@@ -1,6 +1,6 @@
 /**
- * api-server/services/node-ports: the ports of the nodes that Services have, all in one object that is written only as
- * it was read. Spec: model/api-server.ts, chart api-server.object.
+ * Allocates node ports in a single RangeAllocation object, with conditional writes. Spec: model/api-server.ts, chart
+ * api-server.object.
  *
  * Deviates: The RangeAllocation for node ports stores a list instead of a bitmap, has ordinary metadata, and is created
  * on the first allocation.
@@ -18,7 +18,9 @@ import { timeOf } from "#model/objects/time.ts"
 /** --service-node-port-range. */
 const nodePort_min = 30_000
 const nodePort_max = 32_767
-/** Ports below are left to those who choose their own. Source: calculateRangeOffset: 2,768 / 32. */
+/**
+ * The size of the lower band, which is preferably left for requested ports. Source: calculateRangeOffset: 2,768 / 32.
+ */
 const staticBand = 86
 
 export interface RangeAllocation {
@@ -26,7 +28,7 @@ export interface RangeAllocation {
   readonly kind: "RangeAllocation"
   readonly metadata: ObjectMeta
   readonly range: string
-  /** In rising order. */
+  /** In ascending order. */
   readonly data: ReadonlyArray<number>
 }
 
@@ -41,7 +43,7 @@ type Change = (taken: ReadonlySet<number>) => ReadonlySet<number> | ApiFailed
 
 export class NodePorts {
   readonly #context: Base
-  /** As this server last wrote or read them. */
+  /** The ports as this server last wrote or read them. */
   #remembered: ReadonlyArray<number> = []
   #hasRead = false
   #mayHaveSome = true
@@ -50,12 +52,12 @@ export class NodePorts {
     this.#context = context
   }
 
-  /** False: nothing was allocated when this server last looked, nor has it written since, whatever became of that. */
+  /** False if no port was allocated at this server's last read, and it has attempted no write since. */
   get mayHaveSome(): boolean {
     return this.#mayHaveSome
   }
 
-  /** What is allocated, as etcd has it; undefined when nothing ever was. */
+  /** Reads the allocation from etcd; undefined if it was never created. */
   read(deadline_ms: number): Effect.Effect<RangeAllocation | undefined, ApiFailed> {
     return Effect.map(this.#context.storage.find("ranges", "", name, deadline_ms), (found) => {
       const stored = found as unknown as RangeAllocation | undefined
@@ -66,7 +68,7 @@ export class NodePorts {
     })
   }
 
-  /** `expected`: the revision that it must still have. */
+  /** `expected`: the revision that the allocation must still have. */
   change(change: Change, { deadline_ms, dryRun = false, expected }: Request): Effect.Effect<void, ApiFailed> {
     const { draws, parts, process, storage } = this.#context
     const decide = (existing: ApiObject | undefined): Decision => {
@@ -90,7 +92,7 @@ export class NodePorts {
     return storage.change("ranges", "", name, undefined, decide, deadline_ms, dryRun).pipe(Effect.asVoid)
   }
 
-  /** The port that a client asks for; `field` is where it did. */
+  /** Allocates the port that a client requested in `field`. */
   take(service: string, field: string, port: number, request: Request): Effect.Effect<void, ApiFailed> {
     const refused = (why: string): ApiFailed =>
       new ApiFailed({ status: invalid("services", service, [invalidValue(field, port, why)]) })
@@ -101,7 +103,7 @@ export class NodePorts {
       : new Set([...taken, port]), request)
   }
 
-  /** Any port that is free. `identity`: for whom. */
+  /** Allocates any free port. `identity` keys the random choice. */
   takeAny(identity: string, request: Request): Effect.Effect<number, ApiFailed> {
     return Effect.suspend(() => {
       const { draws } = this.#context
@@ -118,7 +120,7 @@ export class NodePorts {
     })
   }
 
-  /** A failure is left to the repair. */
+  /** Releases ports. A failure is left to the repair loop. */
   free(ports: ReadonlyArray<number>, deadline_ms: number): Effect.Effect<void> {
     return ports.length === 0 ? Effect.void
       : this.change((taken) => new Set([...taken].filter((port) => !ports.includes(port))), { deadline_ms })

@@ -1,9 +1,9 @@
 /**
- * api-server/services/repair: what servers that died, or never learnt of an outcome, left behind: Services whose
- * address nobody has taken, addresses and ports that no Service has. Spec: model/api-server.ts.
+ * The repair loop for what crashed servers and unknown outcomes leave behind: Services whose address is not allocated,
+ * and allocated addresses and ports without a Service. Spec: model/api-server.ts.
  *
- * A creation is under way for as long as a request may last, so what has no Service is left alone for that time, as
- * counted on this server's own clock from when it was first seen so.
+ * A creation may be in flight for a whole request timeout. So an allocation without a Service is kept for that long,
+ * counted on this server's clock from when it was first observed.
  * Deviates: The repair of cluster IPs and node ports scans the caches every minute and confirms in etcd before it acts.
  * Kubernetes relies on its caches and timestamps, runs after each event and every three minutes, and frees a port after
  * three rounds. No Events are written.
@@ -28,14 +28,14 @@ const has = (service: Service | undefined, ip: string): boolean =>
 
 export class Repair {
   readonly #context: ServerContext
-  /** Addresses, by uid, and ports that have no Service, since when on this server's clock. */
+  /** The addresses (by uid) and ports without a Service, with the time at which each was first observed. */
   #suspects = new Map<string, number>()
 
   constructor(context: ServerContext) {
     this.#context = context
   }
 
-  /** One look at everything. What fails is tried again the next time. */
+  /** One pass over all allocations. Failures are retried in the next. */
   get round(): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const { ipaddresses, services } = this.#context.cachers
@@ -60,7 +60,7 @@ export class Repair {
     return this.#context.process.monotonic_ms() + requestTimeout_ms
   }
 
-  /** Whether it has had no Service for so long that nobody can still be making one for it. */
+  /** Whether the allocation has had no Service for longer than a creation can take. */
   #isOld(what: string, before: ReadonlyMap<string, number>): boolean {
     const now_ms = this.#context.process.monotonic_ms()
     const since_ms = before.get(what) ?? now_ms
@@ -76,7 +76,7 @@ export class Repair {
       Effect.Effect<Service | undefined, ApiFailed>
   }
 
-  /** The address belongs to whoever is stored with it. */
+  /** Recreates the IPAddress, if the stored Service still has that address. */
   #restore({ metadata: { name, namespace } }: Service, ip: string): Effect.Effect<void, ApiFailed> {
     return Effect.flatMap(this.#stored(namespace, name), (service) => has(service, ip)
       ? Effect.asVoid(createAddress(this.#context, ip, service!, this.#deadline_ms)) : Effect.void)
@@ -97,7 +97,7 @@ export class Repair {
       const lacking = [...used].filter((port) => stored?.data.includes(port) !== true)
       const leaked = (stored?.data ?? []).filter((port) => !used.has(port) && this.#isOld(`port ${port}`, before))
       if (lacking.length === 0 && leaked.length === 0) return
-      // As of now, and only if nobody takes or frees one in between.
+      // Lists the Services from etcd, and writes only if the allocation has not changed meanwhile.
       const services = yield* this.#context.storage.list("services", this.#deadline_ms)
       const now = new Set(services.flatMap((one) => portsOf((one as Service).spec)))
       yield* ports.change((taken) =>

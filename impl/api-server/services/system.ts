@@ -1,9 +1,8 @@
 /**
- * api-server/services/system: what each cluster has of Services from its beginning: the range `kubernetes`, from which
- * Services get their cluster IPs, and the Service `default/kubernetes`, which is the API servers themselves.
- * Spec: model/api-server.ts.
+ * Creates the ServiceCIDR `kubernetes`, from which cluster IPs are allocated, and the Service `default/kubernetes`,
+ * which stands for the API servers. Spec: model/api-server.ts.
  *
- * That Service has the first address of the range, no selector, and a port `https` 443 -> 6443.
+ * That Service has the first address of the CIDR, no selector, and a port `https` 443 -> 6443.
  * Deviates: The `kubernetes` Service has no endpoints, as with `--endpoint-reconciler-type=none`, so proxies reject
  * traffic to it. It is reconciled every minute instead of every 10 s.
  * Source: kubernetes pkg/controlplane/controller/{defaultservicecidr,kubernetesservice}, v1.36.
@@ -50,7 +49,7 @@ const isThere = <E extends ApiFailed>(made: Effect.Effect<unknown, E>): Effect.E
 
 const deadline = (context: ServerContext): number => context.process.monotonic_ms() + requestTimeout_ms
 
-/** Ready as long as nobody says otherwise. */
+/** Sets the Ready condition, unless it exists. */
 const markReady = (context: ServerContext, { status, ...found }: ServiceCIDR): Effect.Effect<boolean> => {
   if ((status.conditions ?? []).some(({ type }) => type === "Ready")) return Effect.succeed(true)
   const conditions = [{ type: "Ready", status: "True", reason: "", message: "Kubernetes default Service CIDR is ready",
@@ -59,7 +58,7 @@ const markReady = (context: ServerContext, { status, ...found }: ServiceCIDR): E
     object: { ...found, status: { conditions } } }, deadline(context)))
 }
 
-/** Makes what the caches lack. True when all of it is there. */
+/** Creates the objects that the caches lack. Returns true if all exist. */
 const makeMissing = (context: ServerContext, flags: Flags): Effect.Effect<boolean> => Effect.gen(function* () {
   const { servicecidrs, services } = context.cachers
   const found = servicecidrs.cache.get(keyFor("servicecidrs", "", name)) as ServiceCIDR | undefined
@@ -74,7 +73,7 @@ const makeMissing = (context: ServerContext, flags: Flags): Effect.Effect<boolea
   return yield* isThere(create(context, request, deadline(context)))
 })
 
-/** Whoever deletes them sees them come back; and what others left behind is put in order. */
+/** Recreates both objects if they are deleted, and runs the repair loop. */
 export const keepSystemServices = (
   context: ServerContext, flags: Flags
 ): Effect.Effect<never> => Effect.gen(function* () {
@@ -83,7 +82,7 @@ export const keepSystemServices = (
   while (true) {
     const isComplete = yield* makeMissing(context, flags)
     wait_ms = isComplete ? systemNamespaces_ms : nextBackoff_ms(wait_ms, systemNamespaces_ms)
-    // An address that was taken for the Service, which then was not made, is in its way too.
+    // An address that leaked in a failed creation of the Service blocks the next attempt until it is repaired.
     if (wait_ms === systemNamespaces_ms) yield* repair.round
     yield* Effect.sleep(wait_ms)
   }
