@@ -13,7 +13,7 @@ import type { Container, Pod, PodCondition, PodSpec } from "#model/objects/pod.t
 import { quantity } from "#model/objects/quantity.ts"
 import { memoryPressureKey } from "#model/objects/taints.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { rejections } from "#properties/controller/rejections.ts"
+import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type Committed, type History, isChange } from "#properties/history.ts"
 import { mayStillTerminate } from "#properties/history/deadlines.ts"
@@ -168,7 +168,7 @@ const whatOf = ({ event }: Line): string => {
 /** Every ReplicaSet has its desired active pods, and no pod that should be removed is still terminating. */
 const desiredIsActual = (history: History) => {
   const { now } = history
-  const { mayBeRejected } = rejections(history)
+  history.part(Restrictions)
   /** True if the removal may still be pending: the kubelet may be dead, or the Node's quarantine may not be over. */
   const isHeld = (nodeName = ""): boolean => {
     const node = now.nodes.named(nodeName)
@@ -190,7 +190,7 @@ const desiredIsActual = (history: History) => {
         const actual = now.pods.by("owner", metadata.uid)
           .filter((pod) => pod.metadata.deletionTimestamp === undefined && !isOver(pod)).length
         const name = `replica set ${metadata.name}`
-        const isShort = actual < spec.replicas && mayBeRejected({ metadata, status })
+        const isShort = actual < spec.replicas && mayBeRejected(history, { metadata, status })
         if (actual !== spec.replicas && !isShort) return `${name} has ${actual} pods, expected ${spec.replicas}`
         if (status.replicas !== actual) return `${name} has status.replicas ${status.replicas}, expected ${actual}`
       }

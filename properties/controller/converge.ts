@@ -18,14 +18,12 @@ import {
 } from "#properties/controller/rejections.ts"
 import { unsatisfiedExpectations, Waits } from "#properties/controller/waiting.ts"
 import { type History, isChange } from "#properties/history.ts"
-import { caughtUp_ms, elected_ms, retried_ms, sync_ms } from "#properties/history/bounds.ts"
+import { caughtUp_ms, retried_ms, sync_ms } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import {
   always, eventually, kept, leadsTo, needing, type Property, type Said, type Unless
 } from "#properties/property.ts"
 
-/** For a deadline that counts the time without a leader, and the time that its informers need to catch up. */
-export const converge_ms = elected_ms + caughtUp_ms
 /** The controller's client is rate limited. */
 const perDependent_ms = 1_000 / controllerRate_per_s
 

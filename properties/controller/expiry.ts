@@ -10,7 +10,7 @@ import { backTo, type Version } from "#properties/history/kept.ts"
 import type { History } from "#properties/history.ts"
 
 /** The time until every informer is up to date and all work based on stale caches has finished or timed out. */
-export const longPast_ms = caughtUp_ms + settled_ms
+const longPast_ms = caughtUp_ms + settled_ms
 
 /** True if no component can still act on a state that ended at `over_ms`. `longer_ms` extends the bound. */
 export const isLongPast = ({ calm }: Pick<History, "calm">, over_ms: number, at_ms: number, longer_ms = 0): boolean =>

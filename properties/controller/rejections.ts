@@ -128,14 +128,3 @@ export const restrictingKinds = ["resourcequotas", "limitranges", "serviceaccoun
 export const onRestrictions = <R extends KeptResource>(resource: R) => Object.fromEntries(restrictingKinds.map((kind) =>
   [kind, ({ metadata: { name, namespace = name } }: ApiObject, { now }: Context) =>
     now[resource].by("namespace", namespace) as ReadonlyArray<Subject<R>>]))
-
-// Earlier interfaces, until their last users have moved to those above.
-
-/** @deprecated Use `mayBeRejected`, `recovery_ms` and `creationRejected`. */
-export const rejections = (history: History, queue = "") => {
-  history.part(Restrictions)
-  return {
-    mayBeRejected: (object: Placed) => mayBeRejected(history, object),
-    longer_ms: (object: Placed) => recovery_ms(history, object, queue)
-  }
-}

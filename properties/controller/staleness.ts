@@ -66,11 +66,3 @@ export const unlessStale = (
   { history, line }: { readonly history: History; readonly line: Line }, owner: { readonly metadata: { uid: string } },
   violation: string | undefined
 ): string | Exemption | undefined => violation && (staleSync(history, line, owner.metadata.uid) ?? violation)
-
-// Earlier interfaces, until their last users have moved to those above.
-
-/** @deprecated The functions above need no part any more. */
-export class WriteOrigins {
-  readonly hears = []
-  hear(): void {}
-}

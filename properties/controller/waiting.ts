@@ -5,7 +5,7 @@ import { clockGrain_ms } from "#model/limits/client.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
 import { Course } from "#properties/history/course.ts"
-import { latest, type Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/kept.ts"
 import type { Part } from "#properties/history.ts"
 import type { Unless } from "#properties/property.ts"
 
@@ -98,22 +98,3 @@ export const unsatisfiedExpectations = (queue: string): Unless<ApiObject> => ({
   name: "unsatisfied-expectations", atMost_ms: slow(expectationsTimeout_ms),
   when: (object, { at_ms, history }) => history.part(Waits).stalled_ms(`${queue}:${keyOf(object)}`, at_ms)
 })
-
-// Earlier interfaces, until their last users have moved to those above.
-
-/** @deprecated Use `Waits`, `unsatisfiedExpectations` and an obligation's `retry`. */
-export const heardByWaiting = ["expectations.", "process.crashed", "process.stopped"]
-/** @deprecated Use `unsatisfiedExpectations` and an obligation's `retry`. */
-export class Waiting {
-  readonly #queue: string
-  readonly #waits = new Waits(latest)
-  constructor(queue: string) {
-    this.#queue = queue
-  }
-  line(line: Line): void {
-    if (heardByWaiting.some((type) => line.event.type.startsWith(type))) this.#waits.hear(line)
-  }
-  longer_ms(key: string): number {
-    return this.#waits.isWaiting(`${this.#queue}:${key}`) ? expectationsTimeout_ms : 0
-  }
-}

@@ -9,7 +9,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { noExecuteTaints, toleratedSeconds } from "#model/objects/taints.ts"
 import { unexpired } from "#properties/controller/expiry.ts"
-import { recentOutage, WriteOrigins } from "#properties/controller/staleness.ts"
+import { recentOutage } from "#properties/controller/staleness.ts"
 import {
   episodeOf, hasDisruptionTarget, inFlight_ms
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
@@ -69,7 +69,7 @@ export const evictions: ReadonlyArray<Property> = [
   always({
     id: "node-lifecycle.no-eviction-before-toleration-expires", invariants: [75],
     says: "no pod is evicted for a taint before its tolerationSeconds have passed",
-    each: "pods.updated", needs: ["nodes", "leases", "times"], uses: [WriteOrigins],
+    each: "pods.updated", needs: ["nodes", "leases", "times"],
     while: (pod, { now, previous }) => hasDisruptionTarget(pod) && !hasDisruptionTarget(previous)
       && now.nodes.named(pod.spec.nodeName ?? "") !== undefined,
     unless: [{ ...nameReused, atMost_ms: inFlight_ms, when: (pod, { at_ms, now: { pods } }) =>
