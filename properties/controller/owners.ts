@@ -46,11 +46,14 @@ const wrongOwners = ({ of }: Controller, { now }: History, object: ApiObject, pr
   return wrong && `gained the invalid ownerReference ${JSON.stringify(wrong)}`
 }
 
+const abandoned: Pick<Obligation, "exempt"> =
+  { exempt: [{ exemption: { name: "abandoned-request" }, until_ms: Infinity }] }
+
 /**
  * Every adoption or release is reported by the controller, or by the garbage collector, which removes references to
  * deleted owners. The writer is exempt if it exited or received no response.
  */
-const changeIsReported = ({ of, owns, queue }: Controller): LeadsTo["make"] => (history, _, exempted) => {
+const changeIsReported = ({ of, owns, queue }: Controller): LeadsTo["make"] => (history) => {
   const open = new Map<string, Obligation>()
   /** When a controller last abandoned a request, which may still commit. A paused server may delay it indefinitely. */
   let abandoned_ms = -Infinity
@@ -62,9 +65,9 @@ const changeIsReported = ({ of, owns, queue }: Controller): LeadsTo["make"] => (
         if (event.resource !== owns || before?.uid === after?.uid || (after ?? before)!.kind !== kinds[of].kind) return
         const mayBeAbandoned = history.origins.requestedAt_ms(line) - abandoned_ms
           <= retried_ms + longestPause_ms(history, abandoned_ms, at_ms)
-        if (mayBeAbandoned) return exempted?.({ name: "abandoned-request" })
         open.set(`${entity} ${event.revision}`, { entity: event.key, since_ms: at_ms, seq, within_ms: retried_ms,
-          detail: `its controller changed at revision ${event.revision}, and no sync reported that patch` })
+          detail: `its controller changed at revision ${event.revision}, and no sync reported that patch`,
+          ...mayBeAbandoned ? abandoned : {} })
         return 1
       }
       if (event.type === "sync.wrote") {
@@ -73,7 +76,7 @@ const changeIsReported = ({ of, owns, queue }: Controller): LeadsTo["make"] => (
         }
       } else if (("process" in event ? event.process : actor).startsWith("controller-manager/")) {
         abandoned_ms = at_ms
-        open.clear()
+        for (const [key, obligation] of open) open.set(key, { ...obligation, ...abandoned })
       }
     },
     open: () => open.values()
