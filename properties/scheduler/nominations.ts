@@ -63,6 +63,10 @@ export const nominatesWithVictims = (history: History): (line: Line) => Said => 
     else if (event.type === "podNomination.began") nominated.set(actor, entity, event.node)
     else if (event.type === "podNomination.ended") {
       nominated.take(actor, entity)
+      // The preemptor may be deleted or bound at the instant of its nomination.
+      const pod = now.pods.get(entity)
+      const isOver = pod === undefined || nodeOf(pod) !== ""
+      if (isOver && failed.get(actor)?.attempt.began.event.uid === entity) failed.delete(actor)
       return droppedEarly(line) ?? result
     } else if (event.type === "process.crashed" || event.type === "process.stopped") {
       nominated.forget(event.process)
