@@ -16,6 +16,10 @@ export class Course<T> {
     const { length } = this.#changes
     return length === 0 ? this.#first : this.#changes[length - 1]!.value
   }
+  /** Every value that was set up to that moment, oldest first. */
+  until({ seq }: Moment): ReadonlyArray<T> {
+    return this.#changes.filter((change) => change.seq <= seq).map(({ value }) => value)
+  }
   at({ seq }: Moment): T {
     let place = this.#changes.length - 1
     while (place >= 0 && this.#changes[place]!.seq > seq) place--

@@ -80,6 +80,12 @@ export class Processes {
       if (process !== undefined) yield [name, process]
     }
   }
+  /** The periods in which any incarnation of the process was paused or over, up to the current event. */
+  periods(name: string, state: "paused" | "over"): ReadonlyArray<Period> {
+    const all = this.#processes.get(name)?.until(this.#moment) ?? []
+    return all.flatMap((one, i) =>
+      one!.state === state ? { from_ms: one!.since_ms, to_ms: all[i + 1]?.since_ms ?? Infinity } : [])
+  }
   /** The last process to acquire the Lease, unless it has since lost it, stopped its elector or exited. */
   leaderOf(election: string): Leader | undefined {
     return this.#leaders.get(election)?.at(this.#moment)
