@@ -6,6 +6,7 @@ import { survival } from "#properties/hardware/survival.ts"
 import { atOnce, said } from "#properties/order.ts"
 import { anywhere } from "#properties/order/keys.ts"
 import { always, kept, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import { slack_ms, slow } from "#properties/history/bounds.ts"
 
 const machineOf = (line: Line): string | undefined =>
   line.actor.startsWith("machine/") ? line.actor.slice("machine/".length) : undefined
@@ -18,7 +19,6 @@ const powerAfter = (line: Line): string | undefined =>
 const carries = (power: string | undefined): boolean => power === "serving" || power === "shuttingDown"
 
 const boot_ms_max = limits.post_ms_max + limits.bootLoader_ms_max + limits.kernel_ms_max + limits.units_ms_max
-const clockRate_min = 0.5 // A drifting machine boots by its own clock; no fault makes it slower than this. ASSUMED
 
 const nothingRunsWithoutPower = always("hardware.no-process-on-down-machine",
   "no process runs on a machine that is not up", [113], () => {
@@ -36,7 +36,7 @@ const nothingRunsWithoutPower = always("hardware.no-process-on-down-machine",
       if (power !== undefined) powers.set(machine, power)
       if (line.event.type !== "process.started") return undefined
       homes.set(line.event.process, machine)
-      return powers.get(machine) === "serving" ? undefined
+      return powers.get(machine) === "serving" ? kept
         : `${line.event.process} started while ${machine} was ${powers.get(machine) ?? "never up"}`
     }
   })
@@ -52,8 +52,8 @@ const memoryDoesNotSurvive = always("hardware.reset-ends-processes", "no process
       const { event } = line
       if (event.type === "process.started") here.add(event.process)
       if (event.type === "process.crashed" || event.type === "process.stopped") here.delete(event.process)
-      if (powerAfter(line) !== "post" || here.size === 0) return undefined
-      return `${machine} began its power-on self-test while ${[...here].join(", ")} still ran`
+      if (powerAfter(line) !== "post") return undefined
+      return here.size === 0 ? kept : `${machine} began its power-on self-test while ${[...here].join(", ")} still ran`
     }
   }, ["machine.", "process."])
 
@@ -61,7 +61,7 @@ const destroyedStayDown = always("hardware.destroyed-machine-stays-down",
   "a permanently destroyed machine never runs again", [113], () => {
     const gone = new Set<string>()
     return ({ actor, event }) => {
-      if (event.type === "machine.vanished") gone.add(actor)
+      if (event.type === "machine.vanished") return gone.add(actor) && kept
       return gone.has(actor) && ["machine.poweredOn", "machine.bmcStarted", "process.started"].includes(event.type)
         ? `${actor} emitted ${event.type} after it was destroyed` : undefined
     }
@@ -101,8 +101,8 @@ const hasPowerWhileFed = always("hardware.power-follows-supplies",
       if (event.type === "machine.powerLost" && event.by === undefined && !isCut(cuts.get(entity))) {
         unexplained.set(entity, at_ms)
       }
-      return event.type === "machine.poweredOn" && isCut(cuts.get(entity))
-        ? `${entity} was switched on while nothing delivered power` : undefined
+      if (event.type !== "machine.poweredOn") return undefined
+      return isCut(cuts.get(entity)) ? `${entity} was switched on while no power supply delivered` : kept
     }
   }, ["fault.injected", "fault.ended", "machine."])
 
@@ -113,7 +113,7 @@ const bootIdsAreNew = always("hardware.boot-id-unique", "every boot of every mac
       if (event.type !== "machine.kernelLoaded" && event.type !== "machine.joined") return undefined
       const owner = seen.get(event.bootId)
       seen.set(event.bootId, actor)
-      return owner === undefined ? undefined
+      return owner === undefined ? kept
         : `${actor} booted with boot ID ${event.bootId}, which ${owner} had already used`
     }
   }, ["machine.kernelLoaded", "machine.joined"])
@@ -129,7 +129,7 @@ const incarnationsFollow = always("hardware.incarnations-sequential",
       last.set(event.process, event.incarnation)
       if (running.has(event.process)) return `${event.process} started while incarnation ${previous} ran`
       running.add(event.process)
-      return event.incarnation === previous + 1 ? undefined
+      return event.incarnation === previous + 1 ? kept
         : `${event.process} started as incarnation ${event.incarnation}; expected ${previous + 1}`
     }
   }, ["process."])
@@ -139,7 +139,7 @@ const endedAreSilent = always("hardware.ended-process-silent",
     const dead = new Map<string, number>()
     return ({ event, actor, at_ms }) => {
       if (event.type === "process.crashed" || event.type === "process.stopped") dead.set(event.process, at_ms)
-      else if (event.type === "process.started") dead.delete(event.process)
+      else if (event.type === "process.started") return Number(dead.delete(event.process))
       else if (dead.size > 0) {
         const since_ms = dead.get(actor)
         if (since_ms !== undefined) {
@@ -155,8 +155,9 @@ const pausedAreSilent = always("hardware.paused-process-silent",
     const paused = new Set<string>()
     return ({ event, actor }) => {
       if (event.type === "process.paused") paused.add(event.process)
-      else if (event.type === "process.resumed" || event.type === "process.crashed") paused.delete(event.process)
-      else if (paused.size > 0 && paused.has(actor)) return `${actor} emitted ${event.type} while it was paused`
+      else if (event.type === "process.resumed" || event.type === "process.crashed") {
+        return Number(paused.delete(event.process))
+      } else if (paused.size > 0 && paused.has(actor)) return `${actor} emitted ${event.type} while it was paused`
       return undefined
     }
   })
@@ -166,7 +167,7 @@ const clocksGoForward = always("hardware.clock-monotonic", "no actor's monotonic
   return ({ actor, clock_ms }) => {
     const before = clocks.get(actor)
     clocks.set(actor, clock_ms)
-    return before === undefined || clock_ms >= before ? undefined
+    return before === undefined || clock_ms >= before ? kept
       : `${actor}'s clock went from ${before} back to ${clock_ms} ms`
   }
 })
@@ -179,16 +180,19 @@ const bootsComplete = leadsTo("hardware.boot-completes", "a machine that begins 
     return {
       line: (line) => {
         const machine = machineOf(line)
-        if (machine === undefined || line.chart !== "hardware.machine") return
+        if (machine === undefined || line.chart !== "hardware.machine") return 0
         const power = powerAfter(line)
         if (line.event.type === "machine.powerLost" || stableStates.has(power)) starting.delete(machine)
         else if (power === "post" || power === "panicked") {
           if (!starting.has(machine) || line.event.type !== "machine.diskReplaced") starting.set(machine, line)
         }
+        return Number(line.event.type === "machine.postPassed")
       },
       open: function* (): Iterable<Obligation> {
-        const within_ms = (limits.panicTimeout_ms + boot_ms_max) / clockRate_min
-        for (const [entity, { at_ms: since_ms, seq }] of starting) yield { entity, since_ms, seq, within_ms }
+        const within_ms = slow(limits.panicTimeout_ms + boot_ms_max) + slack_ms
+        for (const [entity, { at_ms: since_ms, seq }] of starting) {
+          yield { entity, since_ms, seq, within_ms, detail: "its boot has not started its units" }
+        }
       }
     }
   }, ["machine."])
@@ -221,17 +225,16 @@ const selfTestsFindLostMemory = always("hardware.self-test-detects-memory-loss",
   }, ["machine.dimmsChanged", "machine.postPassed", "machine.postFailed"])
 
 /** Builds a `sometimes` property that holds if the event occurs. */
-const happens = (id: string, says: string, type: Line["event"]["type"]): Property =>
-  sometimes(id, says, () => ({ event }) => event.type === type, [type])
+const happens = (id: string, says: string, each: Line["event"]["type"]): Property => sometimes({ id, says, each })
 
 export const properties: ReadonlyArray<Property> = [
   nothingRunsWithoutPower, memoryDoesNotSurvive, destroyedStayDown, hasPowerWhileFed, bootIdsAreNew,
   incarnationsFollow, endedAreSilent, pausedAreSilent, clocksGoForward, bootsComplete, changesAreFaults,
   selfTestsFindLostMemory, ...survival,
-  sometimes("hardware.power-lost-under-load", "a machine loses power while processes run on it", () =>
-    ({ event }) => event.type === "process.crashed" && event.reason === "power lost", ["process.crashed"]),
-  sometimes("hardware.kernel-panic-under-load", "a kernel panics while processes run on it", () =>
-    ({ event }) => event.type === "process.crashed" && event.reason === "kernel panic", ["process.crashed"]),
+  sometimes({ id: "hardware.power-lost-under-load", says: "a machine loses power while processes run on it",
+    each: "process.crashed", while: ({ reason }) => reason === "power lost" }),
+  sometimes({ id: "hardware.kernel-panic-under-load", says: "a kernel panics while processes run on it",
+    each: "process.crashed", while: ({ reason }) => reason === "kernel panic" }),
   sometimes("hardware.process-killed-and-restarted", "a process is killed and restarted", () => {
     const killed = new Set<string>()
     return ({ event }) => {
@@ -242,8 +245,9 @@ export const properties: ReadonlyArray<Property> = [
   happens("hardware.machine-rebooted", "a machine reboots and comes up again", "machine.unitsStarted"),
   happens("hardware.power-supply-lost", "a machine keeps running on one power supply", "machine.supplyChanged"),
   happens("hardware.graceful-power-off", "a machine powers off gracefully on request", "machine.poweredOff"),
-  sometimes("hardware.forced-power-off", "a machine that ignores a shutdown request is powered off by force", () =>
-    ({ event }) => event.type === "machine.powerLost" && event.by === "bmc", ["machine.powerLost"]),
+  sometimes({ id: "hardware.forced-power-off",
+    says: "a machine that ignores a shutdown request is powered off by force",
+    each: "machine.powerLost", while: ({ by }) => by === "bmc" }),
   sometimes("hardware.bmc-reset-needed", "a machine stays off until its management controller is reset", () => {
     const off = new Set<string>()
     return ({ entity, event }) => {
@@ -253,10 +257,10 @@ export const properties: ReadonlyArray<Property> = [
     }
   }, ["machine."]),
   happens("hardware.self-test-failed", "a machine with faulty memory fails to boot", "machine.postFailed"),
-  sometimes("hardware.watchdog-reset", "a watchdog resets a machine whose kernel hangs", () =>
-    ({ event }) => event.type === "machine.reset" && event.by === "watchdog", ["machine.reset"]),
-  sometimes("hardware.thermal-shutdown", "a machine overheats and powers off", () =>
-    ({ event }) => event.type === "machine.powerLost" && event.by === "heat", ["machine.powerLost"]),
+  sometimes({ id: "hardware.watchdog-reset", says: "a watchdog resets a machine whose kernel hangs",
+    each: "machine.reset", while: ({ by }) => by === "watchdog" }),
+  sometimes({ id: "hardware.thermal-shutdown", says: "a machine overheats and powers off",
+    each: "machine.powerLost", while: ({ by }) => by === "heat" }),
   sometimes("hardware.control-plane-survives-outage",
     "the whole control plane loses power and later commits writes again", () => {
       const machines = new Map<string, boolean>()

@@ -3,13 +3,13 @@
  * loses requests. Checked on the network's events, which show where packets actually went.
  */
 import { addresses } from "#properties/node-network/addresses.ts"
-import { answered } from "#properties/node-network/answered.ts"
+import { responses } from "#properties/node-network/responses.ts"
 import { policies, staysLocal } from "#properties/node-network/policies.ts"
 import { reach } from "#properties/node-network/reach.ts"
-import { pauses, stops } from "#properties/node-network/stops.ts"
+import { pauses, deletions } from "#properties/node-network/deletions.ts"
 import type { Property } from "#properties/property.ts"
 
 /** Too rare to require in a campaign; the tests trigger them. */
 export const rarePremises: ReadonlyArray<Property> = [staysLocal, pauses]
 
-export const properties: ReadonlyArray<Property> = [addresses, ...reach, ...policies, ...stops, ...answered]
+export const properties: ReadonlyArray<Property> = [addresses, ...reach, ...policies, ...deletions, ...responses]

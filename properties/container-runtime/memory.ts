@@ -1,118 +1,113 @@
 /**
- * OOM kills: the kernel kills a container as soon as it exceeds its memory limit, and some container when a machine
- * runs out of memory. Memory usage is computed from the programs' definitions.
+ * OOM kills: the kernel kills a container as soon as it exceeds its memory limit, and the container with the highest
+ * OOM score when a machine runs out of memory. The score rises with memory usage and falls with the memory request.
+ * Memory usage is computed from the programs' definitions.
+ * Source: linux mm/oom_kill.c oom_badness; pkg/kubelet/qos/policy.go GetContainerOOMScoreAdjust, v1.36.
  */
-import type { Line } from "#model/events.ts"
-import type { Program } from "#model/objects/programs.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { containerNamed } from "#model/objects/pod/roles.ts"
 import { quantity } from "#model/objects/quantity.ts"
-import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
-import { always, kept, type Property, sometimes } from "#properties/property.ts"
+import { clockSkew } from "#properties/exemptions.ts"
+import { request_ms } from "#properties/history/bounds.ts"
+import { memoryCapacity, rounding_ms } from "#properties/kubelet/facts.ts"
+import { Runs, type StartedRun, usedBytes } from "#properties/kubelet/runs.ts"
+import { always, kept, type LineOf, type Property, type Said, sometimes } from "#properties/property.ts"
 
-/** Two readings of one clock may differ by the rounding of a fraction. */
-const rounding_ms = 2
-const mib_bytes = 1_048_576
-
-export interface Holder {
-  readonly machine: string
-  readonly podUid: string
-  readonly name: string
-  readonly program: Program
-  readonly limit_bytes: number
-  started_ms: number
-  finished_ms: number
-}
-export const heldAt = ({ finished_ms, program: { leaks_mib = 0, memory_mib = 0 }, started_ms }: Holder, at_ms: number
-): number => at_ms < started_ms || at_ms > finished_ms ? 0
-  : (memory_mib + leaks_mib * (at_ms - started_ms) / 60_000) * mib_bytes
-
-/** The containers whose programs use memory, in the current boot of their machine. */
-export class Holders {
-  readonly #byId = new Map<string, Holder>()
-  readonly #created = new Map<string, Omit<Holder, "started_ms" | "finished_ms">>()
-
-  hear({ actor, clock_ms, entity, event }: Line): Holder | undefined {
-    const machine = machineOf(actor)
-    if (memoryLost.includes(event.type)) {
-      this.forget(machine)
-    } else if (event.type === "container.created" && event.program.memory_mib !== undefined) {
-      this.#created.set(entity, { machine, podUid: event.podUid, name: event.name, program: event.program,
-        limit_bytes: event.memoryLimit ?? Infinity })
-    } else if (event.type === "container.started" && event.portTaken === undefined && this.#created.has(entity)) {
-      this.#byId.set(entity, { ...this.#created.get(entity)!, started_ms: clock_ms, finished_ms: Infinity })
-    } else if (event.type === "container.exited") {
-      const holder = this.#byId.get(entity)
-      if (holder !== undefined) holder.finished_ms = event.finished_ms
-      return holder
-    } else if (event.type === "container.removed") {
-      this.#created.delete(entity)
-      this.#byId.delete(entity)
+const killsForMemory = always({
+  id: "container-runtime.oom-kill-justified", uses: [Runs], needs: ["nodes", "machines"],
+  says: "a container is OOM-killed exactly when it exceeds its limit or its machine is out of memory",
+  each: "container.exited",
+  while: ({ reason }, { entity, history }) => reason === "oomKilled"
+    || (reason !== "unknown" && history.part(Runs).executed(entity)?.program.memory_mib !== undefined),
+  check: ({ byNode, finished_ms, pod, reason }, { entity, history }) => {
+    const runs = history.part(Runs)
+    const run = runs.executed(entity)
+    if (run?.program.memory_mib === undefined) return `OOM-killed pod ${pod}, which uses no memory`
+    const [used, limit] = [usedBytes([run], finished_ms), run.created.event.memoryLimit ?? Infinity]
+    if (reason !== "oomKilled") {
+      return usedBytes([run], finished_ms - 2 * rounding_ms) <= limit
+        || `did not OOM-kill pod ${pod} at ${used} bytes, above its limit of ${limit}`
     }
-    return undefined
+    if (byNode === undefined) return used >= limit || `OOM-killed pod ${pod} at ${used} bytes; its limit is ${limit}`
+    const [sum, capacity = 0] =
+      [usedBytes(runs.memoryUsers(run.machine), finished_ms), memoryCapacity(history, run.machine)]
+    return sum >= capacity || `OOM-killed pod ${pod} for its machine, which used only ${sum} of ${capacity} bytes`
   }
-  /** The total usage on a machine at that time. Containers removed since then are not counted. */
-  together(machine: string, at_ms: number): number {
-    let sum = 0
-    for (const one of this.#byId.values()) if (one.machine === machine) sum += heldAt(one, at_ms)
-    return sum
-  }
-  /** The containers that used memory at that time, except programs that exit on their own and may have done so. */
-  alive(machine: string, at_ms: number): ReadonlyArray<Holder> {
-    return [...this.#byId.values()].filter((one) => one.machine === machine && heldAt(one, at_ms) > 0
-      && one.finished_ms > at_ms && /^(server|stubborn)$/.test(one.program.kind))
-  }
-  /** By machine: the usage at that time of the containers that still run. */
-  lasting(at_ms: number): ReadonlyMap<string, number> {
-    const held = new Map<string, number>()
-    for (const one of this.#byId.values()) {
-      if (one.finished_ms === Infinity) held.set(one.machine, (held.get(one.machine) ?? 0) + heldAt(one, at_ms))
-    }
-    return held
-  }
-  forget(machine: string): void {
-    for (const [id, one] of this.#byId) if (one.machine === machine) this.#byId.delete(id)
-  }
-  ofPod(uid: string, at_ms: number): number {
-    let sum = 0
-    for (const one of this.#byId.values()) if (one.podUid === uid) sum += heldAt(one, at_ms)
-    return sum
-  }
-}
-const hears = ["container.created", "container.started", "container.exited", "container.removed", ...memoryLost]
+})
 
-const killsForMemory = always("container-runtime.oom-kill-justified",
-  "a container is OOM-killed exactly when it exceeds its limit or its machine is out of memory", [], ({ now }) => {
-    const holders = new Holders()
+/** Only containers that started since the runtime last started or resumed count: it reports their exits at once. */
+const killsPromptly = always({
+  id: "container-runtime.node-oom-kill-prompt", uses: [Runs], needs: ["nodes", "machines", "processes", "times"],
+  says: "a container is OOM-killed as soon as a machine's containers use more memory than it has",
+  each: ["container.started", "container.exited", "leases"],
+  while: (_, { history }) => history.part(Runs).memoryUsers().length > 0,
+  unless: [clockSkew],
+  check: (_, { at_ms, history }) => {
+    const users = history.part(Runs).memoryUsers().filter(({ exits, started }) => {
+      const runtime = history.processes.get(started.actor)
+      return exits.length === 0 && runtime?.state === "running" && started.at_ms >= runtime.since_ms
+    })
+    for (const machine of new Set(users.map((run) => run.machine))) {
+      const used = usedBytes(users.filter((run) => run.machine === machine), at_ms - request_ms)
+      const capacity = memoryCapacity(history, machine) ?? Infinity
+      if (used > capacity) return `finds ${used} of ${capacity} bytes in use on ${machine}; expected an OOM kill`
+    }
+    return true
+  }
+})
+
+/** Scores are integers, and the kernel counts in pages. */
+const near = 1 // ASSUMED
+
+/** The container's oom_score_adj, from -997 to 1000. Higher values are killed first. */
+const adjustment = ({ spec, status: { qosClass } }: Pod, name: string, capacity_bytes: number): number => {
+  if (qosClass === "Guaranteed" || spec.priorityClassName === "system-node-critical") return -997
+  if (qosClass === "BestEffort") return 1000
+  const { memory = "0" } = containerNamed(spec, name)?.resources.requests ?? {}
+  return Math.min(999, Math.max(3, 1000 - Math.floor(1000 * quantity(memory) / capacity_bytes)))
+}
+
+/** Checked a moment after the kill, when the exits that happened at the same time have been reported. */
+const killsHighestScore = always("container-runtime.oom-victim-has-highest-score",
+  "a machine that is out of memory kills the container with the highest OOM score", [], (history) => {
+    const { now } = history
+    const runs = history.part(Runs)
+    const kills: Array<LineOf<"container.exited">> = []
+    const check = (victim: StartedRun, at_ms: number): Said => {
+      // A Node that a user created has no capacity at first, and a static pod's requests are only in its manifest.
+      const sizes = [...now.nodes.history(victim.machine)]
+        .flatMap(({ object }) => object === undefined ? [] : [object.status.capacity?.["memory"]])
+      if (sizes[0] === undefined || sizes.includes(undefined) || now.pods.known(victim.podUid) === undefined) {
+        return { name: "score-unknown" }
+      }
+      const capacity_bytes = quantity(sizes[0])
+      const scoreOf = (run: StartedRun): number => {
+        const pod = now.pods.known(run.podUid)
+        return pod === undefined ? -Infinity
+          : adjustment(pod, run.name, capacity_bytes) + 1000 * usedBytes([run], at_ms) / capacity_bytes
+      }
+      // A program that exits on its own may have done so, and one that started at that instant may have come later.
+      const worse = runs.memoryUsers(victim.machine).find((run) => /^(server|stubborn)$/.test(run.program.kind)
+        && run.started.clock_ms < at_ms && (run.exits.at(-1)?.event.finished_ms ?? Infinity) > at_ms
+        && usedBytes([run], at_ms) > 0 && scoreOf(run) > scoreOf(victim) + near)
+      return worse === undefined ? kept : `${victim.name} of pod ${victim.podUid} was OOM-killed with score ${
+        scoreOf(victim)}, but ${worse.name} of pod ${worse.podUid} has ${scoreOf(worse)}`
+    }
     return (line) => {
-      const holder = holders.hear(line)
-      const { actor, event } = line
-      if (event.type !== "container.exited" || event.reason === "unknown") return undefined
-      const { finished_ms, pod } = event
-      if (holder === undefined) {
-        return event.reason === "oomKilled" ? `pod ${pod} was OOM-killed but uses no memory` : undefined
-      }
-      const held = heldAt(holder, finished_ms)
-      if (event.reason !== "oomKilled") {
-        return heldAt(holder, finished_ms - rounding_ms) <= holder.limit_bytes ? kept
-          : `pod ${pod} used ${held} bytes, above its limit of ${holder.limit_bytes}, and was not OOM-killed`
-      }
-      if (event.byNode === undefined) {
-        return heldAt(holder, finished_ms) >= holder.limit_bytes ? kept
-          : `pod ${pod} was OOM-killed at ${held} bytes, below its limit of ${holder.limit_bytes}`
-      }
-      const { memory } = now.nodes.named(machineOf(actor))?.status.capacity ?? {}
-      const sum = holders.together(machineOf(actor), finished_ms)
-      return memory === undefined || sum >= quantity(memory) ? kept
-        : `pod ${pod} was OOM-killed for its machine, which used only ${sum} bytes of ${memory}`
+      const { at_ms, event } = line
+      if (event.type === "container.exited" && event.byNode === true) kills.push({ ...line, event })
+      const kill = kills[0] !== undefined && kills[0].at_ms + request_ms < at_ms ? kills.shift() : undefined
+      const victim = kill && runs.executed(kill.entity)
+      return victim && check(victim, kill!.event.finished_ms)
     }
-  }, hears)
+  }, ["container.", "leases."])
 
 export const memory: ReadonlyArray<Property> = [
-  killsForMemory,
-  sometimes("container-runtime.container-oom-killed", "a container is OOM-killed for exceeding its memory limit",
-    () => ({ event }) =>
-      event.type === "container.exited" && event.reason === "oomKilled" && event.byNode === undefined,
-    ["container.exited"]),
-  sometimes("container-runtime.node-oom-killed", "a container is OOM-killed because its machine is out of memory",
-    () => ({ event }) =>
-      event.type === "container.exited" && event.byNode === true, ["container.exited"])
+  killsForMemory, killsPromptly, killsHighestScore,
+  sometimes({ id: "container-runtime.container-oom-killed",
+    says: "a container is OOM-killed for exceeding its memory limit",
+    each: "container.exited", while: ({ byNode, reason }) => reason === "oomKilled" && byNode === undefined }),
+  sometimes({ id: "container-runtime.node-oom-killed",
+    says: "a container is OOM-killed because its machine is out of memory",
+    each: "container.exited", while: ({ byNode }) => byNode === true })
 ]

@@ -1,9 +1,9 @@
 /** The order of events on a machine: pod admission, sandbox creation, image pulls and container runs. */
 import type { Line } from "#model/events.ts"
+import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { after, said } from "#properties/order.ts"
 import { nodeOf } from "#properties/order/keys.ts"
-import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
-import { always, type Property } from "#properties/property.ts"
+import { always, kept, type Property } from "#properties/property.ts"
 
 interface Attempts {
   last: number
@@ -73,7 +73,7 @@ const attemptsRise = always("container-runtime.attempts-increase",
           }
           if (event.attempt <= least) return `${of} created attempt ${event.attempt} after attempt ${least}`
           return isSandbox && event.attempt > last + 1
-            ? `${of} created sandbox attempt ${event.attempt}; expected at most ${last + 1}` : undefined
+            ? `${of} created sandbox attempt ${event.attempt}; expected at most ${last + 1}` : kept
         }
         // With no record left, an evicted pod starts over if a restarted kubelet does not know of the eviction.
         case "container.removed": {
@@ -85,7 +85,7 @@ const attemptsRise = always("container-runtime.attempts-increase",
           if (entity.endsWith("/disk")) shortOfDisk.add(machineOf(actor))
           return undefined
         case "shortage.over":
-          shortOfDisk.delete(entity.slice(0, -"/disk".length))
+          if (entity.endsWith("/disk")) shortOfDisk.delete(machineOf(actor))
           return undefined
         default:
           return undefined
@@ -141,7 +141,7 @@ const sandboxIsEmpty = always("container-runtime.sandbox-removed-after-container
           return undefined
         case "sandbox.removed": {
           const [left] = inside.get(entity) ?? []
-          return left === undefined ? undefined : `sandbox ${entity} was removed before its container ${left}`
+          return left === undefined ? kept : `sandbox ${entity} was removed before its container ${left}`
         }
         default:
           return undefined
@@ -177,8 +177,9 @@ const imagesArePulled = always("container-runtime.image-pulled-before-create",
       else if (event.type === "image.pulled") {
         mine.inFlight.delete(entity)
         mine.done.add(entity)
-      } else if (event.type === "container.created" && !mine.done.has(event.image)) {
-        return `${actor} created container ${entity} from image ${event.image}, which it has not pulled`
+      } else if (event.type === "container.created") {
+        return mine.done.has(event.image) ? kept
+          : `${actor} created container ${entity} from image ${event.image}, which it has not pulled`
       }
       return undefined
     }

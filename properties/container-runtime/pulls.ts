@@ -1,46 +1,25 @@
 /** An image is pulled only if a pod needs it and its imagePullPolicy requires the pull. */
 import type { Line } from "#model/events.ts"
-import * as limits from "#model/limits/kubelet.ts"
+import { runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import type { History } from "#properties/history.ts"
+import { slow } from "#properties/history/bounds.ts"
 import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
-import { Manifests } from "#properties/kubelet/manifests.ts"
-import { Slowness } from "#properties/kubelet/slowness.ts"
-import { always } from "#properties/property.ts"
 import { pullRace_ms } from "#properties/kubelet/images.ts"
+import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
+import { NodeFaults } from "#properties/kubelet/node-faults.ts"
+import { always, kept } from "#properties/property.ts"
 
 /**
- * The delay between finding an image absent and pulling it: the latency of a slow runtime, or the time that the kubelet
- * was paused (EnsureImageExists, image_manager.go v1.36, checks once). An earlier kubelet's pull may complete in
- * between.
+ * The earliest time at which the kubelet may have decided what its runtime does now: a slow runtime or a pause of the
+ * kubelet comes in between. EnsureImageExists (image_manager.go v1.36) checks only once whether an image is present.
  */
-export class Hesitations {
-  readonly #slowness = new Slowness()
-  readonly #frozen = new Map<string, { readonly since_ms: number; until_ms: number }>()
-
-  hear(line: Line): void {
-    const { clock_ms, event } = line
-    this.#slowness.hear(line)
-    switch (event.type) {
-      case "process.paused":
-        this.#frozen.set(event.process, { since_ms: clock_ms, until_ms: Infinity })
-        break
-      case "process.resumed": {
-        const frozen = this.#frozen.get(event.process)
-        if (frozen !== undefined) frozen.until_ms = clock_ms
-        break
-      }
-      case "process.started":
-        this.#frozen.delete(event.process)
-    }
-  }
-  /** The earliest time, by the node's clock, at which what its runtime does now may have been decided. */
-  decided_ms(node: string, { at_ms, clock_ms }: Line): number {
-    const decided_ms = clock_ms - this.#slowness.latency_ms(node, at_ms)
-    const frozen = this.#frozen.get(`kubelet/${node}`)
-    return frozen !== undefined && decided_ms - frozen.until_ms <= pullRace_ms ? Math.min(decided_ms, frozen.since_ms)
-      : decided_ms
-  }
+export const decidedAt_ms = (history: History, node: string): number => {
+  const decided_ms = history.at_ms - history.part(NodeFaults).latency_ms(node, history.at_ms)
+  const pause = history.processes.periods(`kubelet/${node}`, "paused").at(-1)
+  return pause !== undefined && decided_ms - pause.to_ms <= pullRace_ms
+    ? Math.min(decided_ms, pause.from_ms) : decided_ms
 }
 
 /**
@@ -78,22 +57,23 @@ class UnreportedRemovals {
  * kubelet may be gone, and a paused runtime receives the request only when it resumes.
  */
 class Reasons {
-  /** By machine and uid: until when, by that machine's clock. */
+  readonly #history: History
+  /** By machine and uid: until when. */
   readonly #until_ms = new ByActor<number>()
-  /** By process. */
-  readonly #frozenSince_ms = new Map<string, number>()
 
-  hear({ actor, clock_ms, entity, event }: Line): void {
+  constructor(history: History) {
+    this.#history = history
+  }
+  hear({ actor, at_ms, entity, event }: Line): void {
     const machine = machineOf(actor)
-    const lastCall_ms = clock_ms + limits.runtimeRequestTimeout_ms
+    const lastCall_ms = at_ms + slow(runtimeRequestTimeout_ms)
     if (event.type === "podWorker.started") this.#until_ms.set(machine, entity, Infinity)
     else if (event.type === "podWorker.forgotten") this.#until_ms.set(machine, entity, lastCall_ms)
     else if (memoryLost.includes(event.type)) this.#until_ms.forget(machine)
-    else if (event.type === "process.paused") this.#frozenSince_ms.set(event.process, clock_ms)
     else if (event.type === "process.started" && event.process.startsWith("kubelet/")) {
       this.#change(machine, (until_ms) => Math.min(until_ms, lastCall_ms))
     } else if (event.type === "process.resumed" && event.process.startsWith("container-runtime/")) {
-      const since_ms = this.#frozenSince_ms.get(event.process) ?? clock_ms
+      const since_ms = this.#history.processes.periods(event.process, "paused").at(-1)?.from_ms ?? at_ms
       this.#change(machine, (until_ms) => until_ms < since_ms ? until_ms : Math.max(until_ms, lastCall_ms))
     }
   }
@@ -108,20 +88,17 @@ class Reasons {
 
 export const pullsByPolicy = always("container-runtime.pull-policy-respected",
   "an image is pulled only when a pod's imagePullPolicy requires it", [56], (history) => {
-    const { now } = history
-    const manifests = new Manifests()
+    history.part(Manifests)
+    history.part(NodeFaults)
     const present = new Map<string, number>()
-    const reasons = new Reasons()
+    const reasons = new Reasons(history)
     /** By node: when the current sequence of pulls began, when the last pull ended, and the image in progress. */
     const chains = new Map<string, { readonly began_ms: number; readonly ended_ms: number; readonly image?: string }>()
-    const hesitations = new Hesitations()
     const unreported = new UnreportedRemovals()
     return (line) => {
-      hesitations.hear(line)
       unreported.hear(line)
-      manifests.hear(line)
       reasons.hear(line)
-      const { actor, clock_ms, entity, event } = line
+      const { actor, at_ms, entity, event } = line
       const node = machineOf(actor)
       const key = `${node} ${entity}`
       switch (event.type) {
@@ -131,16 +108,16 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
           const chain = chains.get(machine)
           if (event.process.startsWith("kubelet/")) chains.delete(machine)
           else if (event.process.startsWith("container-runtime/") && chain?.ended_ms === Infinity) {
-            chains.set(machine, { began_ms: chain.began_ms, ended_ms: clock_ms })
+            chains.set(machine, { began_ms: chain.began_ms, ended_ms: at_ms })
           }
           return undefined
         }
         case "image.pulled":
         case "image.pullFailed":
-          if (event.type === "image.pulled") present.set(key, clock_ms)
+          if (event.type === "image.pulled") present.set(key, at_ms)
           // An earlier kubelet's pull completes outside the queue, whose own pull is still in progress.
           if ((chains.get(node)?.image ?? entity) !== entity) return undefined
-          chains.set(node, { began_ms: chains.get(node)?.began_ms ?? clock_ms, ended_ms: clock_ms })
+          chains.set(node, { began_ms: chains.get(node)?.began_ms ?? at_ms, ended_ms: at_ms })
           return undefined
         case "image.removed":
           present.delete(key)
@@ -151,23 +128,23 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
         case "image.pullBegan": {
           const since_ms = present.get(key)
           const chain = chains.get(node)
-          const decided_ms = hesitations.decided_ms(node, line)
+          const decided_ms = decidedAt_ms(history, node)
           const began_ms = chain !== undefined && decided_ms - chain.ended_ms <= pullRace_ms
             ? Math.min(chain.began_ms, decided_ms) : decided_ms
           chains.set(node, { began_ms, ended_ms: Infinity, image: entity })
           const isPresent = since_ms !== undefined && began_ms - since_ms > pullRace_ms
           for (const uid of reasons.of(node, decided_ms)) {
-            const pod = now.pods.known(uid) ?? manifests.get(uid)
+            const pod = podOrStatic(history, uid)
             for (const { image, imagePullPolicy = "IfNotPresent" } of pod ? containersOf(pod.spec) : []) {
               if (image !== entity || imagePullPolicy === "Never") continue
-              if (imagePullPolicy === "Always" || !isPresent) return undefined
+              if (imagePullPolicy === "Always" || !isPresent) return kept
             }
           }
-          if (isPresent && unreported.take(node)) return undefined
+          if (isPresent && unreported.take(node)) return { name: "unreported-removal" }
           return `${node} pulled image ${entity} although ${isPresent ? "it is already present" : "no pod needs it"}`
         }
         default: return undefined
       }
     }
-  }, ["podWorker.started", "podWorker.forgotten", "image.", "machine.diskChanged", ...Manifests.hears, "process.",
-    "fault.", "shortage.observed", "shortage.over", ...memoryLost])
+  }, ["podWorker.started", "podWorker.forgotten", "image.", "machine.diskChanged", "machine.diskReplaced", "process.",
+    "shortage.observed", "shortage.over", ...memoryLost])

@@ -73,7 +73,7 @@ const migrationKeepsProcesses = always("hardware.migration-preserves-processes",
           const { hasOtherFault, left } = migrations.get(entity)!
           migrations.delete(entity)
           const lost = [...left].filter((process) => running.get(entity)?.has(process) !== true)
-          return hasOtherFault ? undefined : lost.length === 0 ? kept
+          return lost.length === 0 ? kept : hasOtherFault ? { name: "other-fault" }
             : `${entity} migrated to ${event.host} and lost the processes ${lost.join()}`
         }
         default:
@@ -92,6 +92,7 @@ const nodesReportIds = eventually("hardware.node-reports-boot-id",
         else if (event.type === "machine.vanished") machines.delete(entity)
       },
       holds: () => {
+        let count = 0
         for (const { metadata: { name }, status: { nodeInfo } } of now.nodes.all()) {
           const machine = machines.get(name)
           if (machine === undefined || nodeInfo === undefined || nodeInfo.bootID === "") continue
@@ -99,18 +100,19 @@ const nodesReportIds = eventually("hardware.node-reports-boot-id",
             return `${name} reports machine ID ${nodeInfo.machineID}, boot ID ${nodeInfo.bootID}; `
               + `expected ${machine.machineId} and ${machine.bootId}`
           }
+          count++
         }
-        return undefined
+        return count
       }
     }
   }, ["machine.joined", "machine.kernelLoaded", "machine.vanished", "nodes."])
 
 export const survival: ReadonlyArray<Property> = [
   machineIdFollowsDisk, migrationKeepsProcesses, nodesReportIds,
-  sometimes("hardware.vm-live-migrated", "a virtual machine is live-migrated while processes run on it", () =>
-    ({ event }) => event.type === "vm.resumed", ["vm.resumed"]),
-  sometimes("hardware.vm-restarted-on-other-host", "a virtual machine restarts on another host", () =>
-    ({ event }) => event.type === "vm.restarted", ["vm.restarted"]),
-  sometimes("hardware.vm-reclaimed", "a virtual machine is reclaimed after a preemption notice", () =>
-    ({ event }) => event.type === "vm.reclaimed", ["vm.reclaimed"])
+  sometimes({ id: "hardware.vm-live-migrated", each: "vm.resumed",
+    says: "a virtual machine is live-migrated while processes run on it" }),
+  sometimes({ id: "hardware.vm-restarted-on-other-host", each: "vm.restarted",
+    says: "a virtual machine restarts on another host" }),
+  sometimes({ id: "hardware.vm-reclaimed", each: "vm.reclaimed",
+    says: "a virtual machine is reclaimed after a preemption notice" })
 ]

@@ -1,196 +1,186 @@
 /**
- * kubelet/evictions: a kubelet under resource pressure evicts pods one at a time and only when necessary, starting with
- * pods that exceed their requests and have the lowest priority. Memory usage is computed from the programs'
- * definitions.
- * Source: pkg/kubelet/eviction/eviction_manager.go, helpers.go, v1.36.
+ * Which pods a kubelet evicts, and how. Under resource pressure it evicts one pod at a time, starting with pods that
+ * exceed their requests and have the lowest priority. A pod that exceeds the sizeLimit of an emptyDir volume is evicted
+ * regardless of pressure. Memory usage is computed from the programs' definitions.
+ * Source: pkg/kubelet/eviction/eviction_manager.go synchronize, emptyDirLimitEviction; helpers.go rankMemoryPressure,
+ * rankPIDPressure, rankDiskPressureFunc, v1.36.
  */
-import type { Line } from "#model/events.ts"
-import { evictionCleanup_ms_max, evictionSoft_bytes, pressureTransitionPeriod_ms } from "#model/limits/kubelet.ts"
-import type { Node } from "#model/objects/node.ts"
+import {
+  evictionCleanup_ms_max, evictionPeriod_ms, podGrace_min_s, softEvictionPodGrace_max_s, stopGrace_min_s
+} from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isCritical } from "#model/objects/pod/static.ts"
-import { memoryPressureKey, toleratesTaint } from "#model/objects/taints.ts"
-import { quantity } from "#model/objects/quantity.ts"
 import { requestsOf } from "#model/objects/requests.ts"
-import { ByActor } from "#properties/by-actor.ts"
-import { Holders } from "#properties/container-runtime/memory.ts"
-import { committed, type History } from "#properties/history.ts"
-import { haveSucceeded, machineOf, postedPod, memoryLost } from "#properties/kubelet/facts.ts"
-import { Working } from "#properties/kubelet/shutdown.ts"
-import { Statics } from "#properties/kubelet/static-pods.ts"
-import { always, kept, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
-import { isOver } from "#model/pod/phase.ts"
+import { isActive, isOver } from "#model/pod/phase.ts"
+import type { History, Part } from "#properties/history.ts"
+import { request_ms, slow } from "#properties/history/bounds.ts"
+import { Directories } from "#properties/kubelet/directories.ts"
+import {
+  haveSucceeded, isProbed, isRunning, machineOf, ofPostedPods, stops_ms, using
+} from "#properties/kubelet/facts.ts"
+import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelets.ts"
+import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
+import { Runs, usedBytes } from "#properties/kubelet/runs.ts"
+import {
+  always, kept, leadsTo, type LineOf, needing, type Property, type Said, sometimes
+} from "#properties/property.ts"
 
-/** The resource pressure on each machine, from machine events. */
-class Pressures {
-  readonly hears = ["machine.pressureChanged"]
-  readonly #all = new Set<string>()
-  hear({ entity, event }: Line): void {
-    if (event.type !== "machine.pressureChanged") return
-    if (event.present) this.#all.add(`${entity}/${event.resource}`)
-    else this.#all.delete(`${entity}/${event.resource}`)
+/** The pods that the kubelet may evict. Static pods, which are not in the API, and critical pods never are. */
+export const evictable = (history: History, kubelet: string): ReadonlyArray<Pod> =>
+  history.part(Kubelets).syncing(kubelet).flatMap((uid) => history.now.pods.known(uid) ?? [])
+    .filter((pod) => !isCritical(pod))
+
+/** The bytes by which the pod's usage of memory or disk space exceeds its request. */
+const excessOf = (history: History, pod: Pod, resource: Resource, clock_ms: number): number => resource === "memory"
+  ? usedBytes(history.part(Runs).memoryUsers().filter(({ podUid }) => podUid === pod.metadata.uid), clock_ms)
+    - (requestsOf(pod.spec)["memory"] ?? 0)
+  : history.part(Directories).ofPod(pod) - (requestsOf(pod.spec)["ephemeral-storage"] ?? 0)
+
+/** Builds the property for the first two ranking criteria, which can be checked under any faults. */
+const evictsInOrder = (id: string, says: string, resource: Resource): Property => always({
+  id, says, invariants: [57], ...using(Kubelets, Runs, Directories),
+  each: "shortage.evicted",
+  while: ({ volume }, { entity }) => volume === undefined && resourceOf(entity) === resource,
+  check: ({ pod: name, podUid }, { actor, history, line, now }) => {
+    const victim = now.pods.known(podUid)
+    if (victim === undefined) return `evicted pod ${name} although it was never committed to the API`
+    const rank = (pod: Pod, doesExceed = excessOf(history, pod, resource, line.clock_ms) > 0): number =>
+      (doesExceed ? 0 : 1e10) + (pod.spec.priority ?? 0)
+    const before = evictable(history, actor).filter((other) => rank(other) < rank(victim))
+    // While the runtime is paused or down, a container may have exited and freed its memory without an event.
+    const isUncertain = resource === "memory" && !isRunning(history, `container-runtime/${machineOf(actor)}`)
+    const first = before.find((other) => !isUncertain || rank(other, false) < rank(victim))
+    return first === undefined ? before.length === 0 || { name: "runtime-down" }
+      : `evicted pod ${name} for ${resource} pressure; expected ${first.metadata.name} first`
   }
-  /** "worker-1/memory" */
-  has(what: string): boolean {
-    return this.#all.has(what)
-  }
+})
+
+/** How much memory a program may allocate between two clock readings. */
+const near_bytes = 2 ** 24 // ASSUMED
+
+/** Lower ranks are evicted first. Undefined if the kubelet may not have observed the pod's usage yet. */
+const rankOf = (history: History, pod: Pod, resource: Resource): ReadonlyArray<number> | undefined => {
+  const { metadata: { uid }, spec: { priority = 0 } } = pod
+  if (history.at_ms - history.part(Runs).changed_ms(uid) < request_ms) return undefined
+  if (resource === "pid") return [priority, -history.containers.ofUid(uid).length]
+  const excess = excessOf(history, pod, resource, history.at_ms)
+  if (resource === "memory" && excess !== 0 && Math.abs(excess) < near_bytes) return undefined
+  return [excess > 0 ? 0 : 1, priority, resource === "memory" ? -Math.round(excess / near_bytes) : -excess]
+}
+const isBefore = (a: ReadonlyArray<number>, b: ReadonlyArray<number>): boolean => {
+  const differs = a.findIndex((value, i) => value !== b[i])
+  // The memory criterion is rounded, so it may be off by one.
+  return differs >= 0 && a[differs]! < b[differs]! - (differs === 2 ? 1 : 0)
 }
 
-const heldMemory = ["container.created", "container.started", "container.exited", "container.removed", ...memoryLost]
-
-const onlyUnderPressure = always("kubelet.eviction-needs-pressure",
-  "a kubelet reports resource pressure, and evicts pods for it, only while the resource is low", [57], ({ now }) => {
-    const pressures = new Pressures()
-    const holders = new Holders()
-    return (line) => {
-      pressures.hear(line)
-      holders.hear(line)
-      const { actor, clock_ms, entity, event } = line
-      if (event.type !== "shortage.evicted" && event.type !== "shortage.observed") return undefined
-      if (event.type === "shortage.evicted" && event.volume !== undefined) return undefined
-      if (pressures.has(entity)) return kept
-      const { memory } = now.nodes.named(machineOf(actor))?.status.capacity ?? {}
-      const held_bytes = holders.together(machineOf(actor), clock_ms)
-      if (entity.endsWith("/memory") && (memory === undefined || held_bytes > quantity(memory) - evictionSoft_bytes)) {
-        return kept
-      }
-      return `${actor} emitted ${event.type} for ${entity} although that resource is not low`
-    }
-  }, ["shortage.evicted", "shortage.observed", "machine.pressureChanged", ...heldMemory])
-
-/** The resources for which each kubelet reports pressure, including the transition period after it. */
-export class Shortages {
-  readonly #byKubelet = new ByActor<true>()
-  hear({ actor, entity, event, state }: Line): void {
-    if (event.type === "process.started") this.#byKubelet.forget(event.process)
-    else if (!event.type.startsWith("shortage.")) return
-    else if (state === "enough") this.#byKubelet.take(actor, resourceOf(entity))
-    else this.#byKubelet.set(actor, resourceOf(entity), true)
+const checkRank = (history: History, { actor, at_ms, entity, event }: LineOf<"shortage.evicted">): Said => {
+  const victim = history.now.pods.known(event.podUid)
+  if (victim === undefined || isCritical(victim)) {
+    return `${actor} evicted pod ${event.pod} although it is static, critical or unknown to the API`
   }
-  /**
-   * True if admission must reject the pod. Critical pods are always admitted. Under memory pressure alone, so are pods
-   * that are not BestEffort or that tolerate the taint.
-   */
-  refuses(kubelet: string, { spec, status }: Pod): boolean {
-    const all = Array.from(this.#byKubelet.of(kubelet), ([resource]) => resource)
-    if (all.length === 0 || (spec.priority ?? 0) >= 2_000_000_000) return false
-    return all.some((resource) => resource !== "memory") || (status.qosClass === "BestEffort"
-      && spec.tolerations?.some((toleration) => toleratesTaint(toleration, shortOfMemory)) !== true)
+  if (event.volume !== undefined) return kept
+  const isSamePass = history.part(Kubelets).workers(actor).some(({ evictions }) =>
+    evictions.some((one) => "volume" in one.event && one.at_ms === at_ms))
+  if (isSamePass) return `${actor} evicted pod ${event.pod} for node pressure in the same pass as an emptyDir eviction`
+  const rank = rankOf(history, victim, resourceOf(entity))
+  if (rank === undefined) return { name: "usage-uncertain" }
+  for (const other of evictable(history, actor)) {
+    const before = rankOf(history, other, resourceOf(entity))
+    if (before === undefined || !isBefore(before, rank)) continue
+    return `${actor} evicted pod ${event.pod} (rank ${rank.join()}) for ${entity} pressure; ` +
+      `expected ${other.metadata.name} (rank ${before.join()}) first`
   }
+  return kept
 }
-const shortOfMemory = { key: memoryPressureKey, effect: "NoSchedule" } as const
-const resourceOf = (entity: string): string => entity.slice(entity.indexOf("/") + 1)
 
-const inOrder = always("kubelet.memory-eviction-order",
-  "memory eviction takes pods that exceed their requests first, then pods with the lowest priority", [57],
+/** Checked only in runs whose only faults are resource pressure. */
+const evictsByRank = always("kubelet.eviction-rank-and-grace-period",
+  "a pod evicted for resource pressure is the first in the ranking and gets the eviction's grace period", [57],
   (history) => {
-    const holders = new Holders()
-    const statics = history.part(Statics)
-    const pods = new Working()
-    const isAbove = ({ metadata: { uid }, spec }: Pod, clock_ms: number): boolean =>
-      holders.ofPod(uid, clock_ms) > (requestsOf(spec)["memory"] ?? 0)
+    const faults = history.part(NodeFaults)
+    for (const part of [Kubelets, Runs, Directories]) history.part<Part>(part)
+    /** By evicted pod: the kind of threshold, unless that was about to change. */
+    const levels = new Map<string, Level>()
     return (line) => {
-      holders.hear(line)
-      pods.hear(line)
-      const { actor, clock_ms, entity, event } = line
-      if (event.type !== "shortage.evicted" || !entity.endsWith("/memory")) return undefined
-      const victim = history.now.pods.known(event.podUid)
-      if (victim === undefined) return `${actor} evicted pod ${event.pod} although it was never committed to the API`
-      const rank = (pod: Pod, doesExceed = isAbove(pod, clock_ms)): number =>
-        (doesExceed ? 0 : 1e10) + (pod.spec.priority ?? 0)
-      // While the runtime is paused or down, a container may have exited and freed its memory without an event.
-      const doEndsShow = history.processes.get(`container-runtime/${machineOf(actor)}`)?.state === "running"
-      for (const uid of pods.of(actor)) {
-        const other = history.now.pods.known(uid)
-        if (other === undefined || isSpared(statics, other) || rank(other) >= rank(victim)) continue
-        if (!doEndsShow && rank(other, false) >= rank(victim)) continue
-        return `${actor} evicted pod ${event.pod} for ${entity} pressure; expected ${other.metadata.name} first`
-      }
-      return kept
-    }
-  }, ["shortage.evicted", "podWorker.", "process.started", ...heldMemory])
-
-/** Static and critical pods are never evicted. */
-export const isSpared = (statics: Statics, pod: Pod): boolean => statics.has(pod.metadata.uid) || isCritical(pod)
-
-const oneByOne = always("kubelet.one-eviction-at-a-time", "a kubelet under resource pressure evicts one pod at a time",
-  [57], () => {
-    /** By kubelet: the last evicted pod and the time of its eviction. */
-    const last = new Map<string, { readonly uid: string; readonly at_ms: number }>()
-    return ({ actor, clock_ms, entity, event }) => {
-      if (event.type === "process.started") last.delete(event.process)
-      else if (event.type === "podWorker.finished" && last.get(actor)?.uid === entity) last.delete(actor)
-      else if (event.type === "shortage.evicted" && event.volume === undefined) {
-        const before = last.get(actor)
-        last.set(actor, { uid: event.podUid, at_ms: clock_ms })
-        return before === undefined || clock_ms >= before.at_ms + evictionCleanup_ms_max ? kept
-          : `${actor} evicted pod ${event.pod} while evicted pod ${before.uid} was still terminating`
-      }
-      return undefined
-    }
-  }, ["shortage.evicted", "podWorker.finished", "process.started"])
-
-const evictedPodFails = always("kubelet.evicted-pod-failed",
-  "a pod evicted for resource pressure fails with a reason, unless all of its containers exit with 0", [],
-  (history) => {
-    const gone = new Set<string>()
-    return (line) => {
-      const { actor, entity, event } = line
-      if (event.type === "process.started") {
-        for (const key of gone) if (key.startsWith(`${event.process} `)) gone.delete(key)
-      } else if (event.type === "shortage.evicted") gone.add(`${actor} ${event.podUid}`)
-      else if (event.type === "podStatus.posted" && gone.has(`${actor} ${entity}`) && event.shown === undefined) {
-        const pod = postedPod(history, line)
-        if (pod === undefined || !isOver(pod)) return undefined
-        const { phase, reason } = pod.status
-        return (phase === "Succeeded" ? haveSucceeded(pod) : reason !== undefined) ? kept
-          : `${actor} posted phase ${phase} without a reason for evicted pod ${entity}; expected Failed with a reason`
-      }
-      return undefined
-    }
-  }, ["shortage.evicted", "podStatus.posted", "process.started"])
-
-const conditions = { memory: "MemoryPressure", disk: "DiskPressure", pid: "PIDPressure" } as const
-/** The transition period, plus one eviction pass, one node status update and one request. */
-const reported_ms = pressureTransitionPeriod_ms + 150_000 // ASSUMED
-
-const conditionClears = leadsTo("kubelet.pressure-condition-cleared",
-  "a Node's pressure condition is eventually cleared once the pressure has ended", [], ({ now }: History) => {
-    const pressures = new Pressures()
-    const open = new Map<string, Obligation>()
-    const isWrong = (node: Node, resource: keyof typeof conditions): boolean =>
-      !pressures.has(`${node.metadata.name}/${resource}`) && node.status.conditions?.some(({ status, type }) =>
-        type === conditions[resource] && status === "True") === true
-    return {
-      line: (line) => {
-        pressures.hear(line)
-        const name = line.event.type === "machine.pressureChanged" ? line.entity
-          : committed(line, "nodes")?.object.metadata.name
-        const node = name === undefined ? undefined : now.nodes.named(name)
-        if (name === undefined) return 0
-        let begun = 0
-        for (const resource of ["disk", "pid"] as const) {
-          const key = `${name}/${resource}`
-          if (node === undefined || !isWrong(node, resource)) open.delete(key)
-          else if (!open.has(key)) {
-            open.set(key, { entity: name, since_ms: line.at_ms, seq: line.seq, within_ms: reported_ms })
-            begun++
-          }
+      const { actor, at_ms, entity, event } = line
+      if (!faults.areOnly("machine.pressure")) return undefined
+      if (event.type === "shortage.evicted") {
+        const [level, ...others] = [at_ms, at_ms - request_ms, at_ms + request_ms].map((time_ms) =>
+          event.volume === undefined ? levelOf(history, machineOf(actor), resourceOf(entity), time_ms) : "hard")
+        if (level !== undefined && others.every((other) => other === level) && !levels.has(event.podUid)) {
+          levels.set(event.podUid, level)
         }
-        return begun
-      },
-      open: () => open.values()
+        return checkRank(history, { ...line, event })
+      }
+      if (event.type !== "container.stopping" || !levels.has(event.podUid)) return undefined
+      const { metadata, spec } = history.now.pods.get(event.podUid) ?? {}
+      // A hook uses up part of the grace period, and a deletion or a simultaneous probe failure may shorten it.
+      if (spec === undefined || metadata?.deletionTimestamp !== undefined || spec.initContainers !== undefined
+        || spec.containers.some((one) => one.lifecycle !== undefined || isProbed(one))) return undefined
+      const grace_s = levels.get(event.podUid) === "hard" ? podGrace_min_s
+        : Math.min(softEvictionPodGrace_max_s, spec.terminationGracePeriodSeconds)
+      const grace_ms = Math.max(stopGrace_min_s, grace_s) * 1_000
+      return event.grace_ms === grace_ms ? kept
+        : `evicted pod ${event.pod} got a grace period of ${event.grace_ms} ms; expected ${grace_ms} ms`
     }
-  }, ["nodes.", "machine.pressureChanged"])
+  }, ["shortage.evicted", "container.stopping"])
+
+const oneAtATime = always({
+  id: "kubelet.one-eviction-at-a-time", invariants: [57], ...using(Kubelets),
+  says: "a kubelet under resource pressure evicts one pod at a time",
+  each: "shortage.evicted", while: ({ volume }) => volume === undefined,
+  check: ({ pod }, { actor, history, line }) => {
+    const other = history.part(Kubelets).workers(actor).find(({ evictions, state }) => state !== "finished"
+      && evictions.some(({ clock_ms, event, seq }) => event.type === "shortage.evicted" && event.volume === undefined
+        && seq < line.seq && line.clock_ms < clock_ms + evictionCleanup_ms_max))
+    return other === undefined || `evicted pod ${pod} while evicted pod ${other.uid} was still terminating`
+  }
+})
+
+const evictedPodFails = ofPostedPods({
+  id: "kubelet.evicted-pod-failed", ...using(Kubelets),
+  says: "a pod evicted for resource pressure fails with a reason, unless all of its containers exit with 0",
+  while: (pod, { actor, entity, event, history }) => isOver(pod) && event.shown === undefined
+    && history.part(Kubelets).worker(actor, entity)?.evictions[0]?.event.type === "shortage.evicted",
+  check: (pod) => (pod.status.phase === "Succeeded" ? haveSucceeded(pod) : pod.status.reason !== undefined)
+    || `with phase ${pod.status.phase} and no reason after its eviction; expected Failed with a reason`
+})
+
+const onlyOverLimit = always({
+  id: "kubelet.storage-eviction-justified", invariants: [57], ...using(Directories),
+  says: "a pod is evicted for an emptyDir volume only if the volume exceeds its sizeLimit",
+  each: "shortage.evicted", while: ({ volume }) => volume !== undefined,
+  check: ({ pod: name, podUid, volume }, { history, now }) => {
+    const pod = now.pods.known(podUid)
+    return (pod !== undefined && history.part(Directories).overLimit(pod) === volume)
+      || `evicted pod ${name} for volume ${volume}, which does not exceed its sizeLimit`
+  }
+})
+
+const overLimitIsEvicted = leadsTo({
+  id: "kubelet.storage-limit-enforced", invariants: [57], ...using(Directories),
+  says: "a pod whose emptyDir volume exceeds its sizeLimit is eventually evicted",
+  each: "pods",
+  while: (pod, { history }) =>
+    isActive(pod) && !isCritical(pod) && history.part(Directories).overLimit(pod) !== undefined,
+  related: { "directory.written": ({ podUid }, { now }) => [now.pods.get(podUid)] },
+  by: ({ spec }) => `kubelet/${spec.nodeName}`,
+  // The pass may wait for a pod that was evicted earlier.
+  within_ms: slow(evictionPeriod_ms + evictionCleanup_ms_max) + stops_ms,
+  detail: (pod, { history }) => `its volume ${history.part(Directories).overLimit(pod)} exceeds its sizeLimit`
+})
 
 export const evictions: ReadonlyArray<Property> = [
-  onlyUnderPressure, inOrder, oneByOne, evictedPodFails, conditionClears,
-  ...(["memory", "disk", "pid"] as const).map((resource) =>
-    sometimes(`kubelet.evicted-for-${resource}-pressure`, `a kubelet evicts a pod under ${resource} pressure`,
-      () => ({ entity, event }) =>
-        event.type === "shortage.evicted" && event.volume === undefined && entity.endsWith(`/${resource}`),
-      ["shortage.evicted"])),
-  sometimes("kubelet.soft-threshold-exceeded", "a soft eviction threshold is exceeded for longer than its grace period",
-    () => ({ event }) =>
-      event.type === "shortage.lasted", ["shortage.lasted"])
+  evictsInOrder("kubelet.memory-eviction-order",
+    "memory eviction takes pods that exceed their requests first, then pods with the lowest priority", "memory"),
+  evictsInOrder("kubelet.disk-eviction-order",
+    "disk eviction takes pods that use local storage first, then pods with the lowest priority", "disk"),
+  needing(using(Kubelets, Runs, Directories, NodeFaults).needs!, evictsByRank),
+  oneAtATime, evictedPodFails, onlyOverLimit, overLimitIsEvicted,
+  ...["memory", "disk", "pid"].map((resource) => sometimes({
+    id: `kubelet.evicted-for-${resource}-pressure`, says: `a kubelet evicts a pod under ${resource} pressure`,
+    each: "shortage.evicted", while: ({ volume }, { entity }) => volume === undefined && resourceOf(entity) === resource
+  })),
+  sometimes({ id: "kubelet.evicted-for-storage-limit", says: "a pod is evicted for exceeding a local storage limit",
+    each: "shortage.evicted", while: ({ volume }) => volume !== undefined })
 ]

@@ -11,7 +11,7 @@ const starts = (id: string, podUid: string, name = "c", at_ms = 0): Given =>
   ofRuntime("container.started", id, { podUid, name, namespace: "default", pod: podUid }, at_ms)
 
 describe("a replaced disk", () => {
-  const promise = named(properties, "kubelet.restart-count-monotonic")
+  const property = named(properties, "kubelet.restart-count-monotonic")
   const replaced = ofMachine("machine.diskReplaced")
   const counting = () => {
     const commits = new Commits()
@@ -21,13 +21,14 @@ describe("a replaced disk", () => {
   }
   it("lets an existing pod's restartCount decrease until a run on the new disk is reported", () => {
     const count = counting()
-    const lines = [count(5, "old"), replaced, count(2), starts("new", "u"), count(1, "new")]
-    expect(broken(promise, lines)).toBeUndefined()
-    expect(broken(promise, [...lines, count(0, "new")])).toContain("from 1 to 0")
+    const created = ofRuntime("container.created", "new", { podUid: "u", program: {} })
+    const lines = [count(5, "old"), replaced, count(2), created, starts("new", "u"), count(1, "new")]
+    expect(broken(property, lines)).toBeUndefined()
+    expect(broken(property, [...lines, count(0, "new")])).toContain("from 1 to 0")
   })
   it("does not exempt a pod created later", () => {
     const count = counting()
-    expect(broken(promise, [replaced, count(5), count(2)])).toContain("from 5 to 2")
+    expect(broken(property, [replaced, count(5), count(2)])).toContain("from 5 to 2")
   })
 })
 
@@ -36,49 +37,46 @@ describe("a rejection", () => {
     const name = "kubelet.static-pods-converge"
     const atRest = (...given: ReadonlyArray<Given>) => {
       const history = new History()
-      const { holds, line } = (properties.find((one) => one.id === name) as Eventually).make(history)
-      for (const one of lined([new Commits().put(0, "nodes", nodeOf("n")), ...given])) {
-        history.hear(one)
-        line!(one)
-      }
+      const { holds } = (properties.find((one) => one.id === name) as Eventually).make(history)
+      for (const one of lined([new Commits().put(0, "nodes", nodeOf("n")), ...given])) history.hear(one)
       return holds()
     }
     const { refused, written } = manifestOf()
     const lines = [...written, refused("OutOfcpu")]
-    expect(atRest(...lines)).toBeUndefined()
+    expect(atRest(...lines)).toBe(0)
     expect(atRest(...lines, kubeletStarts())).toContain("does not run static pod agent-n")
     expect(atRest(...lines, ...manifestOf({ image: "agent:2" }).written)).toContain("does not run static pod agent-n")
   })
   it("excludes a pod from the node's usage until a kubelet admits it", () => {
-    const promise = named(properties, "kubelet.running-pods-fit")
+    const property = named(properties, "kubelet.running-pods-fit")
     const commits = new Commits()
     const lines = [commits.put(0, "nodes", nodeOf("n", "True", {}, { allocatable: { cpu: "1", pods: "9" } })),
       commits.put(0, "pods", podOf("p", "u", { containers: [{ name: "c", resources: { requests: { cpu: "2" } } }] })),
       ofKubelet("podWorker.rejected", "u")]
-    expect(broken(promise, [...lines, starts("a", "u")])).toBeUndefined()
-    expect(broken(promise, [...lines, ofKubelet("podWorker.started", "u"), starts("a", "u")])).toContain("of cpu")
+    expect(broken(property, [...lines, starts("a", "u")])).toBeUndefined()
+    expect(broken(property, [...lines, ofKubelet("podWorker.started", "u"), starts("a", "u")])).toContain("of cpu")
   })
 })
 
 describe("a pod's initialization", () => {
   it("survives a kubelet restart, but not a reboot", () => {
-    const promise = named(properties, "kubelet.initialized-before-main-containers")
+    const property = named(properties, "kubelet.initialized-before-main-containers")
     const pod = podOf("p", "u", { initContainers: [{ name: "init" }], containers: [{ name: "c" }] })
     const lines = [new Commits().put(0, "pods", pod), ofKubelet("initialisation.advanced", "u", {}, 0, "initialised")]
-    expect(broken(promise, [...lines, kubeletStarts(), starts("a", "u")])).toBeUndefined()
-    expect(broken(promise, [...lines, ofMachine("machine.reset"), starts("a", "u")]))
+    expect(broken(property, [...lines, kubeletStarts(), starts("a", "u")])).toBeUndefined()
+    expect(broken(property, [...lines, ofMachine("machine.reset"), starts("a", "u")]))
       .toContain("before the kubelet finished initializing")
   })
 })
 
 describe("a container may be stopped without a failed probe", () => {
-  const promise = named(properties,
+  const property = named(properties,
     "kubelet.probe-kill-justified")
   const program = { kind: "server", stop_ms: 1, sickAfter_ms: 20_000 } as const
 
   it("by an earlier kubelet that terminated its pod, if that kubelet knew the container", () => {
     const pod = new Commits().put(0, "pods", podOf("p", "u", { containers: [{ name: "c", ...containerOf(program) }] }))
-    const stopped = (...lines: ReadonlyArray<Given>) => broken(promise, [pod, ...lines,
+    const stopped = (...lines: ReadonlyArray<Given>) => broken(property, [pod, ...lines,
       ofRuntime("container.stopping", "a", { podUid: "u" }),
       ofRuntime("container.exited", "a", { podUid: "u", finished_ms: 1 }, 1)])
     const run = [ofRuntime("container.created", "a", { podUid: "u", name: "c", program }), starts("a", "u")]
@@ -92,7 +90,7 @@ describe("a container may be stopped without a failed probe", () => {
     const lifecycle = { postStart: { exec: { command: ["get", "/"] } } }
     const container = { name: "c", ...containerOf(program), lifecycle }
     const fault = { id: 1, type: "runtime.slow", machine: "n", latency_ms: 15_000 }
-    const stoppedAfter = (at_ms: number) => broken(promise, [
+    const stoppedAfter = (at_ms: number) => broken(property, [
       new Commits().put(0, "pods", podOf("p", "u", { containers: [container] })),
       [0, "world", { type: "fault.injected", fault }], [1_000, "world", { type: "fault.ended", fault }],
       ofRuntime("container.created", "a", { podUid: "u", name: "c", program }, at_ms), starts("a", "u", "c", at_ms),
@@ -105,7 +103,7 @@ describe("a container may be stopped without a failed probe", () => {
   it("for a postStart hook that a runtime crash interrupted, however many crashes follow", () => {
     const lifecycle = { postStart: { exec: { command: ["sleep", "3"] } } }
     const container = { name: "c", ...containerOf(program), lifecycle }
-    const stoppedAfter = (...crashes_ms: ReadonlyArray<number>) => broken(promise, [
+    const stoppedAfter = (...crashes_ms: ReadonlyArray<number>) => broken(property, [
       new Commits().put(0, "pods", podOf("p", "u", { containers: [container] })),
       ofRuntime("container.created", "a", { podUid: "u", name: "c", program }), starts("a", "u"),
       ...crashes_ms.map((at_ms): Given =>
@@ -120,12 +118,12 @@ describe("a container may be stopped without a failed probe", () => {
 
 describe("a pod evicted for resource pressure", () => {
   it("is terminated promptly", () => {
-    const promise = named(properties,
+    const property = named(properties,
       "kubelet.pressure-relieved")
-    const lines = [ofKubelet("kubelet.synced", "n"),
+    const lines = [ofKubelet("kubelet.synced", "n"), ofKubelet("podWorker.started", "u"),
       ofKubelet("shortage.evicted", "n/pid", { podUid: "u" }, 0, "short")]
     const later = ofKubelet("podWorker.started", "v", {}, 9_000)
-    expect(broken(promise, [...lines, ofKubelet("podWorker.terminating", "u"), later])).toBeUndefined()
-    expect(broken(promise, [...lines, later])).toContain("has not begun terminating")
+    expect(broken(property, [...lines, ofKubelet("podWorker.terminating", "u"), later])).toBeUndefined()
+    expect(broken(property, [...lines, later])).toContain("has not begun terminating")
   })
 })

@@ -1,14 +1,36 @@
 /** Queries on the history that several kubelet properties share. */
 import type { Line } from "#model/events.ts"
-import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
+import {
+  runtimeRequestTimeout_ms, statusFullSync_ms, syncErrorBackOff_ms, syncErrorJitter
+} from "#model/limits/kubelet.ts"
+import type { Container, ContainerStatus, Pod, PodSpec } from "#model/objects/pod.ts"
+import { initsOf, isSidecar } from "#model/objects/pod/roles.ts"
+import { quantity } from "#model/objects/quantity.ts"
+import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
 import type { History } from "#properties/history.ts"
-import { caughtUp_ms } from "#properties/history/bounds.ts"
+import { caughtUp_ms, retried_ms, sync_ms } from "#properties/history/bounds.ts"
 import { Forced } from "#properties/kubelet/forced.ts"
+import {
+  always, type Always, type Checked, type EventContext, type Exemption, type LineOf
+} from "#properties/property.ts"
+import type { Declaration } from "#properties/property/declaration.ts"
 
 export const podKey = (namespace: string, name: string): string => `${namespace}/${name}`
 /** "worker-1" of "kubelet/worker-1". */
 export const machineOf = (actor: string): string => actor.slice(actor.indexOf("/") + 1)
+export const kubeletOf = (actor: string): string => actor.startsWith("kubelet/") ? actor : `kubelet/${machineOf(actor)}`
+/** "<uid>" of the entity "<uid>/<container>". */
+export const podUidOf = (entity: string): string => entity.split("/")[0]!
+
+/** Two readings of one clock may differ by the rounding of a fraction. */
+export const rounding_ms = 1
+/** A few sequential requests and as many disk syncs. Shorter than any backoff. */
+export const prompt_ms = sync_ms / 2
+/** The longest wait before a kubelet retries a failed sync or status update. */
+export const syncRetry_ms = syncErrorBackOff_ms * (1 + syncErrorJitter)
+/** A runtime call that a fault left without a response, and a status update that fails twice. */
+export const stops_ms = runtimeRequestTimeout_ms + 2 * statusFullSync_ms + retried_ms
 
 /** The statuses of the regular containers, then those of the init containers. */
 export const statusesOf = (pod: Pod | undefined): ReadonlyArray<ContainerStatus> => {
@@ -39,12 +61,75 @@ export const memoryLost: ReadonlyArray<string> = ["machine.powerLost", "machine.
   "machine.poweredOff"]
 
 /**
- * Returns a test, by uid, for pods that may be removed before their kubelet confirms that they have stopped: pods that
- * another client force-deleted (grace period 0), and pods that pod GC marked Failed, which any deletion then removes at
- * once. Other properties check that those actions were valid.
+ * A pod may be removed before its kubelet confirms that it has stopped if another client force-deleted it (grace period
+ * 0), or if pod GC marked it Failed, after which any deletion removes it at once. Other properties check those actions.
  */
-export const excuses = (history: History): (uid: string) => boolean => {
-  const forced = history.part(Forced)
-  const marked = history.part(Marked)
-  return (uid) => forced.has(uid) || marked.has(uid)
+export const removalExemption = (history: History, uid: string): Exemption | undefined =>
+  history.part(Forced).has(uid) ? forceDeleted : history.part(Marked).has(uid) ? failedByPodGc : undefined
+const forceDeleted: Exemption = { name: "force-deleted" }
+export const failedByPodGc: Exemption = { name: "failed-by-pod-gc" }
+
+/** The runtime completes a call that was in progress when it was paused before it learns of a cancellation. */
+export const runtimePaused: Exemption = { name: "runtime-paused" }
+/** True if the process was paused at any time in that interval. */
+export const wasPaused = ({ processes }: History, process: string, since_ms: number, until_ms = Infinity): boolean =>
+  processes.periods(process, "paused").some(({ from_ms, to_ms }) => from_ms <= until_ms && to_ms >= since_ms)
+
+export const isRunning = ({ processes }: History, process: string): boolean =>
+  processes.get(process)?.state === "running"
+export const isNodeReady = ({ now }: Pick<History, "now">, name = ""): boolean => {
+  const node = now.nodes.named(name)
+  return node !== undefined && readyOf(node) === "True"
 }
+/** The Node's memory capacity, if it has reported one. */
+export const memoryCapacity = ({ now }: History, node: string): number | undefined => {
+  const memory = now.nodes.named(node)?.status.capacity?.["memory"]
+  return memory === undefined ? undefined : quantity(memory)
+}
+
+/** A sidecar always restarts, another init container until it succeeds, and an ephemeral container never. */
+export const policyOf = (spec: PodSpec, name: string): string => {
+  const { ephemeralContainers = [], initContainers = [], restartPolicy = "Always" } = spec
+  if (ephemeralContainers.some((one) => one.name === name)) return "Never"
+  const init = initContainers.find((one) => one.name === name)
+  if (init === undefined) return restartPolicy
+  return isSidecar(init) ? "Always" : restartPolicy === "Never" ? "Never" : "OnFailure"
+}
+export const isEphemeral = (pod: Pod | undefined, name: string): boolean =>
+  pod?.spec.ephemeralContainers?.some((one) => one.name === name) === true
+/** True if a probe can kill the container. */
+export const isProbed = ({ livenessProbe, startupProbe }: Container): boolean =>
+  livenessProbe !== undefined || startupProbe !== undefined
+/** True if only the pod's programs take time. An ephemeral container that waits for its image blocks the others. */
+export const isPlain = ({ spec: { containers, ephemeralContainers = [], initContainers = [], volumes = [] } }: Pod
+): boolean => initContainers.length === 0 && ephemeralContainers.length === 0
+  && containers.every(({ lifecycle }) => lifecycle === undefined)
+  && volumes.every(({ projected }) => projected !== undefined)
+/** The same, apart from init containers without hooks. */
+export const isPlainExceptInits = (pod: Pod): boolean =>
+  initsOf(pod.spec).every(({ lifecycle }) => lifecycle === undefined)
+  && isPlain({ ...pod, spec: { ...pod.spec, initContainers: [] } })
+
+type NodePart = NonNullable<Declaration["uses"]>[number] & { readonly needs: NonNullable<Declaration["needs"]> }
+/** The fields of a declaration whose callbacks read these parts of the history, the pods and the Nodes. */
+export const using = (...parts: ReadonlyArray<NodePart>): Pick<Declaration, "needs" | "uses"> =>
+  ({ uses: parts, needs: ["pods", "nodes", ...parts.flatMap(({ needs }) => needs)] })
+
+/** Declares a property of every pod version that a kubelet reports as written. */
+export const ofPostedPods = ({ check, while: premise, ...declaration }: Declaration & {
+  readonly while?: (pod: Pod, context: Posted) => boolean
+  readonly check: (pod: Pod, context: Posted) => Checked
+}): Always => always({
+  needs: ["pods"], ...declaration, each: "podStatus.posted",
+  while: (event, context) => {
+    const pod = postedPod(context.history, context.line)
+    return pod !== undefined && premise?.(pod, { ...context, event }) !== false
+  },
+  check: (event, context) => {
+    const pod = postedPod(context.history, context.line)!
+    const checked = check(pod, { ...context, event })
+    const { name, resourceVersion } = pod.metadata
+    return typeof checked === "string" ? `wrote pod ${name} at revision ${resourceVersion} ${checked}` : checked
+  }
+})
+export type Posted = EventContext<"podStatus.posted"> & { readonly event: LineOf<"podStatus.posted">["event"] }

@@ -1,11 +1,10 @@
 /**
- * kubelet/forced: the uids of pods that a client other than the kubelet force-deleted (grace period 0), from API server
+ * The uids of pods that a client other than the kubelet force-deleted (grace period 0), from API server
  * events. The client is a user or the garbage collector, whose deletions other properties check.
  */
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { Moment } from "#properties/history/kept.ts"
-
 
 export class Forced {
   readonly hears = ["write.requested", "write.done", "write.refused", "write.outcomeUnknown", "object.created",

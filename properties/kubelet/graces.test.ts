@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { graces } from "#properties/kubelet/graces.ts"
 
-const promise = named(graces, "kubelet.grace-period-enforced")
+const property = named(graces, "kubelet.grace-period-enforced")
 const terminating = (seconds: number) => podOf("web", "u", { nodeName: "n" }, {},
   { deletionTimestamp: "2026-01-01T00:01:00Z", deletionGracePeriodSeconds: seconds })
 const machine = (at_ms: number, type: string, process: string): Given => [at_ms, "machine/n", { type, process }]
@@ -17,33 +17,33 @@ const history = (...then: ReadonlyArray<Given>) => {
   return [machine(0, "process.started", "kubelet/n"), commits.put(0, "pods", podOf("web", "u", { nodeName: "n" })),
     runtime(1, "started"), commits.put(1_000, "pods", terminating(30)), shown(5_000, 3), ...then]
 }
-const tick = (at_ms: number): Given => [at_ms, "machine/n", { type: "machine.nicChanged", nic: "up" }]
+const tick = (at_ms: number): Given => new Commits().put(at_ms, "leases", podOf("l", "l"))
 
 describe("a pod's grace period", () => {
   it("expires", () => {
-    expect(broken(promise, history(tick(44_000)))).toBeUndefined()
-    expect(broken(promise, history(tick(46_000)))).toContain("u still runs on n")
-    expect(broken(promise, history(runtime(36_000, "exited"), tick(46_000)))).toBeUndefined()
+    expect(broken(property, history(tick(44_000)))).toBeUndefined()
+    expect(broken(property, history(tick(46_000)))).toContain("u still runs on n")
+    expect(broken(property, history(runtime(36_000, "exited"), tick(46_000)))).toBeUndefined()
   })
   it("expires sooner when it is shortened", () => {
     const commits = new Commits()
     const lines = [machine(0, "process.started", "kubelet/n"), commits.put(0, "pods", podOf("web", "u",
       { nodeName: "n" })), runtime(1, "started"), commits.put(1_000, "pods", terminating(30)), shown(5_000, 3),
     commits.put(6_000, "pods", terminating(1)), shown(10_000, 4)]
-    expect(broken(promise, [...lines, tick(21_000)])).toBeUndefined()
-    expect(broken(promise, [...lines, tick(23_000)])).toContain("grace period of 2000 ms")
+    expect(broken(property, [...lines, tick(21_000)])).toBeUndefined()
+    expect(broken(property, [...lines, tick(23_000)])).toContain("grace period of 2000 ms")
   })
   it("starts again after a kubelet restart, and still expires", () => {
     const again = [machine(20_000, "process.crashed", "kubelet/n"), machine(25_000, "process.started", "kubelet/n"),
       shown(26_000, 3)]
-    expect(broken(promise, history(...again, tick(60_000)))).toBeUndefined()
-    expect(broken(promise, history(...again, tick(67_000)))).toContain("began at 26000 ms")
+    expect(broken(property, history(...again, tick(60_000)))).toBeUndefined()
+    expect(broken(property, history(...again, tick(67_000)))).toContain("began at 26000 ms")
   })
   it("is suspended while the runtime is paused, and then starts again", () => {
     const frozen = [machine(20_000, "process.paused", "container-runtime/n"), tick(300_000)]
-    expect(broken(promise, history(...frozen))).toBeUndefined()
+    expect(broken(property, history(...frozen))).toBeUndefined()
     const resumed = machine(300_000, "process.resumed", "container-runtime/n")
-    expect(broken(promise, history(...frozen, resumed, tick(400_000)))).toBeUndefined()
-    expect(broken(promise, history(...frozen, resumed, tick(500_000)))).toContain("still runs")
+    expect(broken(property, history(...frozen, resumed, tick(400_000)))).toBeUndefined()
+    expect(broken(property, history(...frozen, resumed, tick(520_000)))).toContain("still runs")
   })
 })

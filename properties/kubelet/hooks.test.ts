@@ -1,15 +1,16 @@
 /** Which process crashes end a postStart hook and let the next container start. Uses synthetic traces. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/all.ts"
-import { broken, Commits, named, podOf } from "#properties/testing/history.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
 const containers = [{ name: "main", lifecycle: { postStart: { sleep: { seconds: 10 } } } }, { name: "side" }]
-const started = (name: string) => ({ type: "container.started", podUid: "u", pod: "p", name })
+const starts = (at_ms: number, name: string) => ["created", "started"].map((what): Given =>
+  [at_ms, "container-runtime/n", { type: `container.${what}`, podUid: "u", pod: "p", name, program: {} }, name])
 const afterCrashOf = (process: string) =>
   broken(named(properties, "kubelet.post-start-blocks-starts"), [
     new Commits().put(0, "pods", podOf("p", "u", { nodeName: "n", containers })),
-    [0, "container-runtime/n", started("main"), "c1"], [1_000, "machine/n", { type: "process.crashed", process }],
-    [2_000, "container-runtime/n", started("side"), "c2"]
+    ...starts(0, "main"), [1_000, "machine/n", { type: "process.crashed", process }],
+    ...starts(2_000, "side")
   ])
 
 it.each(["kubelet/n", "container-runtime/n"])("a hook ends with a crash of %s", (process) =>

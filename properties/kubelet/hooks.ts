@@ -1,94 +1,105 @@
 /**
- * kubelet/hooks: a postStart hook blocks the kubelet's other work on the pod, and a preStop hook delays SIGTERM.
- * Source: pkg/kubelet/kuberuntime/kuberuntime_container.go startContainer, killContainer, v1.36.
+ * A postStart hook is part of the sync that starts its container, so it blocks the kubelet's other work on the pod. A
+ * preStop hook delays SIGTERM.
+ * Source: SyncPod in pkg/kubelet/kubelet.go; startContainer and killContainer in kuberuntime/kuberuntime_container.go,
+ * v1.36.
  */
-import type { Container } from "#model/objects/pod.ts"
-import { LateStops, lateStopEvents } from "#properties/kubelet/late-container-stops.ts"
-import { Ends, ends } from "#properties/kubelet/ends.ts"
-import { machineOf } from "#properties/kubelet/facts.ts"
-import { containerOf, failsItsHook, Programs } from "#properties/kubelet/programs.ts"
-import { always, kept, type Property, sometimes } from "#properties/property.ts"
+import { stopGrace_min_s } from "#model/limits/kubelet.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
+import { isActive } from "#model/pod/phase.ts"
+import type { History } from "#properties/history.ts"
+import {
+  kubeletOf, podUidOf, postedPod, rounding_ms, runtimePaused, statusesOf, using, wasPaused
+} from "#properties/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts"
+import { NodeFaults } from "#properties/kubelet/node-faults.ts"
+import { failsItsHook, pauseOf } from "#properties/kubelet/programs.ts"
+import { Runs, specOf, type StartedRun } from "#properties/kubelet/runs.ts"
+import { always, type EventContext, kept, needing, type Property, sometimes } from "#properties/property.ts"
 
-/** Two readings of one clock may differ by the rounding of a fraction. */
-const rounding_ms = 1
+/** When the run's postStart hook ends at the earliest, on the machine's clock. */
+const hookEnd_ms = (history: History, run: StartedRun): number =>
+  run.started.clock_ms + pauseOf(specOf(history, run)?.lifecycle?.postStart)
 
-type Hook = NonNullable<Container["lifecycle"]>["preStop"]
-/** The duration in ms of a sleep hook or an exec hook that runs `sleep`; 0 for other hooks. */
-export const pauseOf = (hook: Hook): number => {
-  const [name, seconds] = hook?.exec?.command ?? []
-  return (hook?.sleep?.seconds ?? (name === "sleep" ? Number(seconds) : 0)) * 1000
+/** The pod's last earlier run with a sleeping hook, unless a container has exited since, which fails a hook at once. */
+const hookedBefore = (uid: string, { entity, history }: EventContext<"container.started">): StartedRun | undefined => {
+  const all = history.part(Runs).started(uid)
+  const hooked = all.findLast((run) => run.id !== entity && hookEnd_ms(history, run) > run.started.clock_ms)
+  return all.some(({ exits }) => exits.some(({ seq }) => seq > (hooked?.started.seq ?? 0))) ? undefined : hooked
 }
 
-/**
- * A restarted kubelet does not know its predecessor's hooks, and a kubelet that lost its runtime starts the sync again.
- * If the runtime was paused during a start that the kubelet then abandoned, the hook never runs.
- */
-const startsAfterHook = always("kubelet.post-start-blocks-starts",
-  "no container of a pod starts while another container's postStart hook runs", [], ({ now }) => {
-    const until_ms = new Map<string, number>()
-    /** Containers created but not yet started, with their runtimes; and those whose runtime was paused in between. */
-    const made = new Map<string, string>()
-    const frozen = new Set<string>()
-    return ({ actor, clock_ms, entity, event }) => {
-      if (event.type === "container.created") made.set(entity, actor)
-      else if (event.type === "process.paused") {
-        for (const [id, runtime] of made) if (runtime === event.process) frozen.add(id)
-      }
-      // A hook in a container that has exited fails at once.
-      if (event.type === "container.exited") until_ms.delete(`${machineOf(actor)} ${event.podUid}`)
-      if (event.type === "process.started" || event.type === "process.crashed" || event.type === "process.stopped") {
-        const machine = machineOf(event.process)
-        if (event.process !== `kubelet/${machine}` && event.process !== `container-runtime/${machine}`) return undefined
-        for (const key of until_ms.keys()) if (key.startsWith(`${machine} `)) until_ms.delete(key)
-      }
-      if (event.type !== "container.started") return undefined
-      const key = `${machineOf(actor)} ${event.podUid}`
-      const before_ms = until_ms.get(key)
-      made.delete(entity)
-      const pause_ms = frozen.delete(entity) ? 0
-        : pauseOf(containerOf(now.pods.known(event.podUid), event.name)?.lifecycle?.postStart)
-      if (pause_ms > 0) until_ms.set(key, clock_ms + pause_ms)
-      if (before_ms === undefined) return undefined
-      return clock_ms >= before_ms - rounding_ms ? kept
-        : `container ${event.pod}/${event.name} started ${Math.round(before_ms - clock_ms)} ms before another ` +
-          "container's postStart hook finished"
-    }
-  }, ["process.started", "process.crashed", "process.stopped", "process.paused", "container.created",
-    "container.started",
-    "container.exited"])
+const startsAfterHook = always({
+  id: "kubelet.post-start-blocks-starts", uses: [Runs], needs: ["pods", "processes"],
+  says: "no container of a pod starts while another container's postStart hook runs",
+  each: "container.started",
+  while: ({ podUid }, context) => hookedBefore(podUid, context) !== undefined,
+  check: ({ name, pod, podUid }, context) => {
+    const { actor, history, line } = context
+    const hooked = hookedBefore(podUid, context)!
+    const early_ms = hookEnd_ms(history, hooked) - line.clock_ms
+    if (early_ms <= rounding_ms) return true
+    // If the runtime was paused during a start that the kubelet then abandoned, the hook never runs.
+    if (wasPaused(history, actor, hooked.created.at_ms, hooked.started.at_ms)) return runtimePaused
+    // A restarted kubelet does not know its predecessor's hooks, and a kubelet that lost its runtime syncs again.
+    const hasExited = [actor, kubeletOf(actor)].some((process) =>
+      history.processes.periods(process, "over").some(({ to_ms }) => to_ms >= hooked.started.at_ms))
+    return hasExited ? { name: "process-restart" }
+      : `started ${pod}/${name} ${Math.round(early_ms)} ms before another container's postStart hook finished`
+  }
+})
+
+/** A restarted kubelet does not know about the hook, so this holds only before any fault. */
+const waitsForPostStart = always({
+  id: "kubelet.no-status-before-post-start", ...using(Kubelets, Runs, NodeFaults),
+  says: "before any fault, a container is not reported as started or ready until its postStart hook has finished",
+  each: ["podStatus.posted", "probe.began"],
+  // A termination cancels the hook.
+  while: (_, { actor, entity, history, now }) => {
+    const pod = now.pods.get(podUidOf(entity))
+    return history.calm.isUntouched && pod !== undefined && isActive(pod)
+      && containersOf(pod.spec).some(({ lifecycle }) => pauseOf(lifecycle?.postStart) > 0)
+      && history.part(Kubelets).worker(actor, pod.metadata.uid)?.evictions.length === 0
+  },
+  check: (event, { history, line }) => {
+    const ids = event.type === "probe.began" ? [event.id] : statusesOf(postedPod(history, line))
+      .flatMap(({ containerID, state }) => state.running === undefined ? [] : containerID ?? [])
+    const early = ids.flatMap((id) => history.part(Runs).executed(id) ?? [])
+      .find((run) => line.clock_ms < hookEnd_ms(history, run) - rounding_ms)
+    return early === undefined || `emitted ${event.type} for ${early.started.event.pod}/${early.name} ${
+      Math.round(line.clock_ms - early.started.clock_ms)} ms after its start, during its postStart hook`
+  }
+})
 
 const pausesFirst = always("kubelet.pre-stop-before-sigterm",
   "a container with a preStop sleep receives SIGTERM only after the sleep", [46], (history) => {
-    const programs = history.part(Programs)
-    const ending = new Ends()
-    const late = new LateStops()
+    const [kubelets, runs] = [history.part(Kubelets), history.part(Runs)]
+    const late = new LateStops(history)
     return (line) => {
       const { actor, clock_ms, entity, event } = line
-      late.hear(line)
-      if (event.type !== "container.stopping") return ending.hear(line)
-      const since_ms = ending.sinceFirst_ms(actor, event.podUid)
-      if (since_ms === undefined) late.take(line)
-      const run = programs.of(entity)
-      const container = run && containerOf(history.now.pods.known(event.podUid), run.name)
-      const least_s = event.grace_ms <= 2_000 ? 0 : container?.lifecycle?.preStop?.sleep?.seconds ?? 0
-      if (since_ms === undefined || least_s === 0) return undefined
-      const paused_ms = clock_ms - since_ms + rounding_ms
-      return paused_ms >= least_s * 1000 || late.take(line, failsItsHook(run!.program, container!)) ? kept
+      if (event.type !== "container.stopping") return undefined
+      const [first] = kubelets.terminations(actor, event.podUid)
+      if (first === undefined) return void late.take(line)
+      const sleep_s = specOf(history, runs.executed(entity))?.lifecycle?.preStop?.sleep?.seconds ?? 0
+      // The minimum grace period remains after a hook that was cut short.
+      if (sleep_s === 0 || event.grace_ms <= stopGrace_min_s * 1000) return undefined
+      const paused_ms = clock_ms - first.clock_ms + rounding_ms
+      return paused_ms >= sleep_s * 1000 ? kept : late.take(line) ? lateStop
         : `a container of pod ${event.pod} got SIGTERM after ${Math.round(paused_ms)} ms; ` +
-          `expected a preStop sleep of ${least_s} s first`
-    }
-  }, ["container.stopping", ...ends, ...lateStopEvents])
-
-export const hooks: ReadonlyArray<Property> = [
-  startsAfterHook, pausesFirst,
-  sometimes("kubelet.post-start-failed", "a container is stopped because its postStart hook failed", (history) => {
-    const programs = history.part(Programs)
-    return ({ entity, event }) => {
-      if (event.type !== "container.stopping") return false
-      const run = programs.of(entity)
-      const container = run && containerOf(history.now.pods.known(event.podUid), run.name)
-      return container !== undefined && history.now.pods.get(event.podUid)?.metadata.deletionTimestamp === undefined
-        && failsItsHook(run!.program, container)
+          `expected a preStop sleep of ${sleep_s} s first`
     }
   }, ["container.stopping"])
+
+export const hooks: ReadonlyArray<Property> = [
+  startsAfterHook, waitsForPostStart, needing(["pods", "runtimes", "kubelets"], pausesFirst),
+  sometimes({
+    id: "kubelet.post-start-failed", says: "a container is stopped because its postStart hook failed",
+    each: "container.stopping", uses: [Runs],
+    while: ({ podUid }, { entity, history, now }) => {
+      const run = history.part(Runs).executed(entity)
+      const container = specOf(history, run)
+      return container !== undefined && now.pods.get(podUid)?.metadata.deletionTimestamp === undefined
+        && failsItsHook(run!.program, container)
+    }
+  })
 ]

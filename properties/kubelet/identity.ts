@@ -1,136 +1,105 @@
 /** Pod identity: where and when a pod's containers may run, and when the pod may be removed from the API. */
-import type { Line } from "#model/events.ts"
+import { runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
-import { isTerminal } from "#model/pod/phase.ts"
-import { committed } from "#properties/history.ts"
-import { excuses, machineOf, podKey } from "#properties/kubelet/facts.ts"
-import { noStartAfterNews } from "#properties/kubelet/news.ts"
-import { Statics } from "#properties/kubelet/static-pods.ts"
-import { always, needing, type Property } from "#properties/property.ts"
+import { isActive, isTerminal } from "#model/pod/phase.ts"
+import { ByActor } from "#properties/by-actor.ts"
+import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
+import { kubeletOf, machineOf, podKey, removalExemption, runtimePaused, wasPaused } from "#properties/kubelet/facts.ts"
+import { Forced } from "#properties/kubelet/forced.ts"
+import { Kubelets, type Termination } from "#properties/kubelet/kubelets.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
+import { always, kept, needing, type Property } from "#properties/property.ts"
 
-const runsWhereBound = always("kubelet.runs-only-bound-pods",
-  "a pod's containers run only on the node to which the pod is bound", [38], (history) => {
-    const statics = history.part(Statics)
-    return ({ actor, event }) => {
-      if (event.type !== "container.started" || statics.has(event.podUid)) return undefined
-      const node = history.now.pods.known(event.podUid)?.spec.nodeName
-      return node === machineOf(actor) ? undefined
-        : `pod ${event.namespace}/${event.pod} (${event.podUid}) started on ${machineOf(actor)}, but is bound to ` +
-          (node ?? "no node")
-    }
-  }, ["container.started"])
+const runsWhereBound = always({
+  id: "kubelet.runs-only-bound-pods", invariants: [38], uses: [Kubelets],
+  says: "a pod's containers run only on the node to which the pod is bound",
+  each: "container.started",
+  while: ({ podUid }, { history }) => !history.part(Kubelets).isStatic(podUid),
+  check: ({ pod, podUid }, { actor, now }) => {
+    const node = now.pods.known(podUid)?.spec.nodeName
+    return node === machineOf(actor) || `started pod ${pod} (${podUid}), which is bound to ${node ?? "no node"}`
+  }
+})
 
-const oneRunsByName = always("kubelet.no-namesake-running", "while a pod exists, no other pod with its name runs",
-  [39], (history) => {
-    const { containers, now } = history
-    const isExempt = excuses(history)
-    return (line) => {
-      const { event } = line
-      const created = committed(line, "pods")?.object
-      const key = event.type === "container.started" ? podKey(event.namespace, event.pod)
-        : created === undefined ? "" : podKey(created.metadata.namespace, created.metadata.name)
-      const present = now.pods.named(key)
-      if (present === undefined) return undefined
-      for (const { node, uid } of containers.ofPod(key)) {
-        // A mirror pod's uid differs from that of the static pod that runs.
-        if (uid === present.metadata.uid || isMirror(present)) continue
-        if (!isExempt(uid)) return `${key}: ${uid} runs on ${node} while ${present.metadata.uid} exists`
-      }
-      return undefined
-    }
-  }, ["container.started", "pods.created"])
+const oneRunsByName = always({
+  id: "kubelet.no-namesake-running", invariants: [39], uses: [Forced, Marked],
+  says: "while a pod exists, no other pod with its name runs",
+  each: ["container.started", "pods.created"],
+  check: (subject, { history, now }) => {
+    const key = "podUid" in subject ? podKey(subject.namespace, subject.pod)
+      : podKey(subject.metadata.namespace, subject.metadata.name)
+    const present = now.pods.named(key)
+    // A mirror pod's uid differs from that of the static pod that runs.
+    if (present === undefined || isMirror(present)) return true
+    const others = history.containers.ofPod(key).filter(({ uid }) => uid !== present.metadata.uid)
+    const other = others.find(({ uid }) => removalExemption(history, uid) === undefined)
+    return other === undefined ? others[0] && removalExemption(history, others[0].uid)
+      : `finds two pods named ${key}: ${other.uid} runs on ${other.node} while ${present.metadata.uid} exists`
+  }
+})
 
-const goneAfterStop = needing(["pods", "requests", "runtimes"], always(
-  "kubelet.removal-after-terminal-status",
-  "a bound pod is removed from the API only after its kubelet has stopped it and reported a terminal phase", [40],
-  (history) => {
-    const isExempt = excuses(history)
-    return (line) => {
-      const pod = committed(line, "pods")?.object
-      if (pod?.spec.nodeName === undefined || isExempt(pod.metadata.uid) || isMirror(pod)) return undefined
-      const { metadata: { name, uid }, spec: { nodeName }, status: { phase } } = pod
-      if (history.containers.ofUid(uid).length > 0) {
-        return `pod ${name} (${uid}) was removed but still runs on ${nodeName}`
-      }
-      return isTerminal(phase) ? undefined
-        : `pod ${name} (${uid}) was removed in phase ${phase}; expected Succeeded or Failed`
-    }
-  }, ["pods.deleted"]))
-
-const deletesByUid = always("kubelet.deletes-by-uid", "a kubelet deletes a pod only with a UID precondition",
-  [41], () => ({ entity, event }) => {
-    if (event.type === "podStatus.deleted" && event.uid !== entity) {
-      return `pod ${entity} was deleted with the UID precondition "${event.uid}"; expected its own UID`
-    }
-    const isDelete = event.type === "write.requested" && event.verb === "delete" && event.resource === "pods"
-    return isDelete && event.agent === "kubelet" && event.uid === ""
-      ? `a kubelet deleted ${event.key} without a UID precondition` : undefined
-  }, ["podStatus.deleted", "write.requested"])
+const removedAfterStop = always({
+  id: "kubelet.removal-after-terminal-status", invariants: [40], uses: [Forced, Marked],
+  says: "a bound pod is removed from the API only after its kubelet has stopped it and reported a terminal phase",
+  each: "pods.deleted", needs: ["requests", "runtimes"],
+  while: (pod) => pod.spec.nodeName !== undefined && !isMirror(pod),
+  check: ({ metadata: { uid }, spec: { nodeName }, status: { phase } }, { history }) => {
+    const doesRun = history.containers.ofUid(uid).length > 0
+    const found = doesRun ? `but still runs on ${nodeName}` : `in phase ${phase}; expected Succeeded or Failed`
+    return (isTerminal(phase) && !doesRun) || (removalExemption(history, uid) ?? `(${uid}) was removed ${found}`)
+  }
+})
 
 /**
- * Container starts that were in progress when the runtime was paused (SIGSTOP). On resuming, the runtime completes them
- * before it can learn that the kubelet abandoned the call, and the kubelet may have begun to terminate the pod
- * meanwhile. The kubelet then stops whatever it finds running (SyncTerminatingPod, kubelet.go v1.36).
+ * The kubelet may begin to terminate the pod while its runtime is paused during a start. It then stops whatever it
+ * finds running (SyncTerminatingPod, kubelet.go v1.36).
  */
-class FrozenStarts {
-  readonly #frozen = new Set<string>()
-  /** Created and not yet started, by machine and pod. */
-  readonly #created = new Map<string, Set<string>>()
-  readonly #begun = new Set<string>()
-
-  hear({ actor, entity, event }: Line): void {
-    switch (event.type) {
-      case "process.paused":
-        this.#frozen.add(event.process)
-        break
-      case "process.resumed":
-      case "process.crashed":
-        this.#frozen.delete(event.process)
-        break
-      case "container.created": {
-        const key = `${machineOf(actor)}/${event.podUid}`
-        this.#created.set(key, (this.#created.get(key) ?? new Set()).add(entity))
-        break
-      }
-      case "podWorker.terminating":
-        if (!this.#frozen.has(`container-runtime/${machineOf(actor)}`)) break
-        for (const id of this.#created.get(`${machineOf(actor)}/${entity}`) ?? []) this.#begun.add(id)
-    }
-  }
-  /** Call for each start. True if the start began before the runtime was paused. */
-  hadBegun(key: string, id: string): boolean {
-    this.#created.get(key)?.delete(id)
-    return this.#begun.delete(id)
-  }
-}
-
-const noStartAfterEnd = always("kubelet.no-start-after-termination",
-  "no container of a pod starts after its kubelet has begun terminating the pod", [43], () => {
-    /** By node and uid. Reasons such as "deleted" survive a kubelet restart; "finished" and "evicted" do not. */
-    const ending = new Map<string, "lasting" | "kubelet">()
-    const starts = new FrozenStarts()
+const noStartAfterTermination = always("kubelet.no-start-after-termination",
+  "no container of a pod starts after its kubelet has begun terminating the pod", [43], (history) => {
+    const runs = history.part(Runs)
+    /** By kubelet and uid. Unlike those in the history, they outlast the pod's worker. */
+    const terminations = new ByActor<ReadonlyArray<Termination>>()
     return (line) => {
-      starts.hear(line)
       const { actor, entity, event } = line
       if (event.type === "podWorker.terminating") {
-        const isItsOwn = event.reason === "finished" || event.reason === "evicted"
-        ending.set(`${machineOf(actor)}/${entity}`, isItsOwn ? "kubelet" : "lasting")
-      } else if (event.type === "podWorker.started" && event.isStatic === true) {
-        // The static pod's manifest is back.
-        ending.delete(`${machineOf(actor)}/${entity}`)
-      } else if (event.type === "process.started" && event.process.startsWith("kubelet/")) {
-        const prefix = `${machineOf(event.process)}/`
-        for (const [key, how] of ending) if (how === "kubelet" && key.startsWith(prefix)) ending.delete(key)
-      } else if (event.type === "container.started") {
-        const key = `${machineOf(actor)}/${event.podUid}`
-        const hadBegun = starts.hadBegun(key, entity)
-        return !ending.has(key) || hadBegun ? undefined
-          : `pod ${event.namespace}/${event.pod} (${event.podUid}) started ${event.name} on ${machineOf(actor)} `
-            + "after its kubelet began terminating it"
+        terminations.set(actor, entity, [...terminations.get(actor, entity) ?? [], { ...line, event }])
       }
-      return undefined
+      // The static pod's manifest is back.
+      if (event.type === "podWorker.started" && event.isStatic === true) terminations.take(actor, entity)
+      if (event.type !== "container.started") return undefined
+      const all = terminations.get(kubeletOf(actor), event.podUid) ?? []
+      const last = all.at(-1)
+      // A restarted kubelet does not know that its predecessor evicted the pod or considered it finished.
+      if (last === undefined || (["finished", "evicted"].includes(last.event.reason)
+        && last.seq < (history.processes.get(last.actor)?.started ?? 0))) return kept
+      const created = runs.get(entity)?.created.seq ?? Infinity
+      return all.some(({ at_ms, seq }) => created < seq && wasPaused(history, actor, at_ms, at_ms)) ? runtimePaused
+        : `${actor} started ${event.name} of pod ${event.pod} (${event.podUid}), which its kubelet began to ` +
+          `terminate at ${last.at_ms} ms`
     }
-  }, ["podWorker.terminating", "podWorker.started", "process.", "container.created", "container.started"])
+  }, ["podWorker.terminating", "podWorker.started", "container.started"])
 
-export const identity: ReadonlyArray<Property> =
-  [runsWhereBound, oneRunsByName, goneAfterStop, deletesByUid, noStartAfterEnd, noStartAfterNews]
+/**
+ * Applies even if an exemption covers the running containers. A runtime call may have been in flight when the kubelet
+ * observed the change, unless that was in its initial list.
+ */
+const noStartOnceObserved = always({
+  id: "kubelet.no-start-in-terminal-pod", invariants: [43, 44], uses: [Runs], needs: ["pods", "informers", "processes"],
+  says: "no container starts after its kubelet has observed that the pod is terminal",
+  each: "container.started",
+  check: ({ name, pod, podUid }, { actor, at_ms, entity, history, now }) => {
+    const end = now.pods.versions(podUid).find(({ object }) => object === undefined || !isActive(object))
+    const report = end && history.informers.observed(kubeletOf(actor), "pods", end.revision)
+    if (report === undefined) return true
+    if (wasPaused(history, actor, report.at_ms)) return runtimePaused
+    const created_ms = history.part(Runs).get(entity)?.created.at_ms ?? at_ms
+    return created_ms <= report.at_ms + (report.by === "initial" ? 0 : runtimeRequestTimeout_ms)
+      || `started ${name} of pod ${pod} (${podUid}); its kubelet observed at ${report.at_ms} ms that the pod was ` +
+        `terminal, terminating or removed at revision ${end!.revision}`
+  }
+})
+
+export const identity: ReadonlyArray<Property> = [
+  runsWhereBound, oneRunsByName, removedAfterStop, noStartOnceObserved,
+  needing(["runtimes", ...Kubelets.needs], noStartAfterTermination)
+]

@@ -1,10 +1,13 @@
 /** The images on each machine, and the state of its kubelet's serial pull queue, from runtime events. */
 import type { Line } from "#model/events.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import { request_ms } from "#properties/history/bounds.ts"
 import { machineOf } from "#properties/kubelet/facts.ts"
 
 /** The longest gap between two pulls that were queued together. */
-export const pullRace_ms = 1_000 // ASSUMED
+export const pullRace_ms = request_ms
 
 /** A sequence of pulls without a gap. */
 interface Queue {
@@ -39,6 +42,11 @@ export class Images {
   /** True if the image is present and no request from before its arrival can still be queued. */
   has(machine: string, image: string, at_ms: number): boolean {
     return this.#present.get(machine, image) === true && this.#busy(machine, at_ms)?.arrived.has(image) !== true
+  }
+  /** True if the pod needs no pull. */
+  areReadyFor({ spec }: Pod, at_ms: number): boolean {
+    return containersOf(spec).every(({ image, imagePullPolicy }) =>
+      imagePullPolicy !== "Always" && this.has(spec.nodeName ?? "", image, at_ms))
   }
   /** The image that the machine is pulling, if any. */
   pulledOn(machine: string): string | undefined {

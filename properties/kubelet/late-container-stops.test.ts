@@ -1,13 +1,11 @@
 /** A slow runtime's late stop is exempt once; every other stop must give the pod its grace period. */
 import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
-import type { Line } from "#model/events.ts"
 import { properties } from "#properties/container-runtime.ts"
-import { LateStops } from "#properties/kubelet/late-container-stops.ts"
 
-const promise = named(properties, "container-runtime.full-grace-period-given")
+const property = named(properties, "container-runtime.full-grace-period-given")
 const machine = (at_ms: number, type: string): Given => [at_ms, "machine/n", { type, process: "kubelet/n" }]
-const going = podOf("web", "u", { nodeName: "n", terminationGracePeriodSeconds: 30 }, {},
+const deletedPod = podOf("web", "u", { nodeName: "n", terminationGracePeriodSeconds: 30 }, {},
   { deletionTimestamp: "2026-01-01T00:01:00Z", deletionGracePeriodSeconds: 30 })
 const terminating = (at_ms: number, grace_s: number, reason: string): Given =>
   [at_ms, "kubelet/n", { type: "podWorker.terminating", grace_s, reason }, "u"]
@@ -16,25 +14,26 @@ const stopping = (at_ms: number, grace_ms: number): Given => [at_ms, "container-
 const evicted = (at_ms: number): Given => [at_ms, "kubelet/n",
   { type: "shortage.evicted", podUid: "u", namespace: "default", pod: "web" }, "n/memory"]
 const deleted = (...then: ReadonlyArray<Given>) => [machine(0, "process.started"), ...then,
-  new Commits().put(2_000, "pods", going)]
+  new Commits().put(2_000, "pods", deletedPod)]
 
 describe("a late container stop", () => {
   it("may have been requested by an earlier kubelet that evicted the pod", () => {
     const again = [...deleted(evicted(1_000), terminating(1_000, 1, "evicted")), machine(3_000, "process.crashed"),
       machine(4_000, "process.started"), terminating(4_000, 30, "deleted")]
-    expect(broken(promise, [...again, stopping(9_000, 2_000), stopping(10_000, 30_000)])).toBeUndefined()
-    expect(broken(promise, [...again, stopping(9_000, 2_000), stopping(10_000, 2_000)]))
+    expect(broken(property, [...again, stopping(9_000, 2_000), stopping(10_000, 30_000)])).toBeUndefined()
+    expect(broken(property, [...again, stopping(9_000, 2_000), stopping(10_000, 2_000)]))
       .toContain("its grace period is 30 s")
   })
   it("is not exempt if the pod was not evicted", () => {
     const lines = deleted(terminating(3_000, 30, "deleted"))
-    expect(broken(promise, [...lines, stopping(9_000, 30_000)])).toBeUndefined()
-    expect(broken(promise, [...lines, stopping(9_000, 2_000)])).toContain("its grace period is 30 s")
+    expect(broken(property, [...lines, stopping(9_000, 30_000)])).toBeUndefined()
+    expect(broken(property, [...lines, stopping(9_000, 2_000)])).toContain("its grace period is 30 s")
   })
   it("may have been requested repeatedly from a paused runtime, which runs all requests at once", () => {
-    const late = new LateStops()
-    late.hear({ event: { type: "probe.failed", id: "c1" }, state: "condemned" } as Line)
-    const stop = (clock_ms: number) => ({ clock_ms, entity: "c1" }) as Line
-    expect([5_000, 5_000, 5_001].map((clock_ms) => late.take(stop(clock_ms)))).toEqual([true, true, false])
+    const created: Given = [0, "container-runtime/n", { type: "container.created", podUid: "u", name: "c" }, "c1"]
+    const failed: Given = [1_000, "kubelet/n", { type: "probe.failed", id: "c1" }, "u/c/liveness", "condemned"]
+    const lines = [...deleted(created, failed), terminating(3_000, 30, "deleted"), stopping(5_000, 2_000)]
+    expect(broken(property, [...lines, stopping(5_000, 2_000)])).toBeUndefined()
+    expect(broken(property, [...lines, stopping(5_001, 2_000)])).toContain("its grace period is 30 s")
   })
 })

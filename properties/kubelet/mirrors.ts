@@ -1,103 +1,117 @@
 /**
- * kubelet/mirrors: a mirror pod matches its static pod's manifest and is owned by the Node.
+ * A mirror pod matches its static pod's manifest and is owned by the Node.
  * Source: pkg/kubelet/pod/mirror_client.go CreateMirrorPod, config/common.go applyDefaults, v1.36.
  */
-import type { Line } from "#model/events.ts"
+import { statusFullSync_ms } from "#model/limits/kubelet.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isMirror, mirrorKey, staticNamespace, staticPod } from "#model/objects/pod/static.ts"
+import { isMirror, mirrorKey, staticNamespace } from "#model/objects/pod/static.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { committed, type History } from "#properties/history.ts"
-import { wasInformed } from "#properties/kubelet/facts.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import type { History } from "#properties/history.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
+import { podKey, using, wasInformed } from "#properties/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
+import { always, kept, type Property, sometimes } from "#properties/property.ts"
 
 /** Omits volumeMounts, because the API server adds one for the service account token. */
 const plain = ({ containers, restartPolicy, terminationGracePeriodSeconds }: Pod["spec"]): object =>
   ({ containers: containers.map(({ volumeMounts: _added, ...one }) => one), restartPolicy,
     terminationGracePeriodSeconds })
 
-const matchesManifest = ({ now }: History) => {
-  /** Every manifest ever written, by uid. */
-  const manifests = new Map<string, Pod>()
-  return (line: Line): string | number | undefined => {
-    const { event } = line
-    if (event.type === "operation.invoked" && event.operation.type === "manifest.write") {
-      const { name, node, spec } = event.operation
-      const pod = staticPod({ name, spec }, node)
-      manifests.set(pod.metadata.uid, pod)
-    }
-    const change = committed(line, "pods")
-    if (change?.type !== "object.created" || !isMirror(change.object)) return undefined
-    const { metadata: { annotations = {}, name, namespace, ownerReferences = [] }, spec } = change.object
-    const pod = manifests.get(annotations[mirrorKey] ?? "")
-    if (pod === undefined) return `mirror pod ${name} refers to a static pod for which no manifest was written`
+const matchesManifest = always({
+  id: "kubelet.mirror-pod-matches-manifest", ...using(Manifests),
+  says: "a mirror pod matches its static pod's manifest and is owned by its Node",
+  each: "pods.created", while: isMirror,
+  check: ({ metadata: { annotations = {}, name, namespace, ownerReferences = [] }, spec }, { history, now }) => {
+    const pod = history.part(Manifests).get(annotations[mirrorKey] ?? "")
+    if (pod === undefined) return "mirrors a static pod for which no manifest was written"
     const [owner] = ownerReferences
     const isOwned = ownerReferences.length === 1 && owner?.kind === "Node" && owner.apiVersion === "v1"
       && owner.controller === true && owner.name === spec.nodeName
       && now.nodes.known(owner.uid)?.metadata.name === spec.nodeName
-    const isRight = name === pod.metadata.name && namespace === staticNamespace && spec.nodeName === pod.spec.nodeName
+    if (!isOwned) return `has the owners ${JSON.stringify(ownerReferences)}; expected its Node ${spec.nodeName}`
+    return (name === pod.metadata.name && namespace === staticNamespace && spec.nodeName === pod.spec.nodeName
       && equal(plain(spec), plain(pod.spec))
-      && Object.entries(pod.metadata.annotations ?? {}).every(([key, value]) => annotations[key] === value)
-    return isOwned && isRight ? kept
-      : `mirror pod ${name} differs from its manifest or is not owned by its Node: ${JSON.stringify(change.object)}`
+      && Object.entries(pod.metadata.annotations ?? {}).every(([key, value]) => annotations[key] === value))
+      || `is ${JSON.stringify({ annotations, spec })}; expected it to match ${JSON.stringify(pod)}`
   }
-}
+})
 
-/** A few requests; a rejected one is retried after about 10 s. */
-const reported_ms = 30_000 // ASSUMED
-
-/** True if the static pod's regular containers run and no postStart hook can delay the status. */
-const doesRun = ({ containers }: History, { metadata: { annotations = {} }, spec }: Pod): boolean => {
-  const running = containers.ofUid(annotations[mirrorKey] ?? "").map(({ name }) => name)
-  return spec.containers.every(({ lifecycle, name }) => lifecycle?.postStart === undefined && running.includes(name))
-}
-
-const isSoonRunning = (history: History) => {
-  const { now } = history
-  /** By uid of the mirror. */
-  const since_ms = new Map<string, number>()
-  return (line: Line): string | number | undefined => {
-    const { at_ms, entity } = line
-    const change = committed(line, "pods")
-    if (change !== undefined && isMirror(change.object) && !since_ms.has(entity)) since_ms.set(entity, at_ms)
-    for (const [uid, one_ms] of since_ms) {
-      const mirror = now.pods.get(uid)
-      if (mirror === undefined) since_ms.delete(uid)
-      else if (mirror.status.phase === "Running" || mirror.metadata.deletionTimestamp !== undefined
-        || !doesRun(history, mirror) || !wasInformed(history, one_ms)) since_ms.set(uid, at_ms)
-      else if (at_ms - one_ms > reported_ms) {
-        return `static pod ${mirror.metadata.name} runs, but its mirror pod is ${mirror.status.phase}; expected Running`
+/**
+ * Builds a property: while no fault is active, no static pod stays in a state that `wrong` describes for longer than
+ * `within_ms`. It is checked for the admitted static pods, each with the mirror pod of its name, if any.
+ */
+const mirroredWithin = (
+  id: string, says: string, within_ms: number,
+  wrong: (history: History, pod: Pod, mirror: Pod | undefined) => string | undefined
+): Property => always(id, says, [], (history) => {
+  const [kubelets, manifests] = [history.part(Kubelets), history.part(Manifests)]
+  /** By uid: the last time at which the kubelet had nothing to do, or could not do it. */
+  const idle_ms = new Map<string, number>()
+  return ({ at_ms, entity, event }) => {
+    const isStarted = event.type === "podWorker.started" && event.isStatic === true
+    if (isStarted) idle_ms.set(entity, at_ms)
+    for (const [uid, since_ms] of idle_ms) {
+      const pod = manifests.get(uid)
+      if (pod === undefined || kubelets.worker(pod.spec.nodeName!, uid)?.state !== "syncing") idle_ms.delete(uid)
+      else {
+        const mirror = history.now.pods.named(podKey(staticNamespace, pod.metadata.name))
+        const found = wrong(history, pod, mirror?.metadata.annotations?.[mirrorKey] === uid ? mirror : undefined)
+        if (found === undefined || !wasInformed(history, since_ms)) idle_ms.set(uid, at_ms)
+        else if (at_ms - since_ms > within_ms) return `static pod ${pod.metadata.name} ${found} since ${since_ms} ms`
       }
     }
-    return change?.type === "object.created" && isMirror(change.object) ? kept : undefined
+    return isStarted ? kept : undefined
   }
-}
+}, ["podWorker.started", "container.started", "pods.", "nodes.", "leases."])
+
+/**
+ * The mirror pod is created as soon as a Node exists to own it (fastStaticPodsRegistration). Until then the scheduler
+ * counts the static pod's resources as free.
+ */
+const isCreatedPromptly = mirroredWithin("kubelet.mirror-pod-created-promptly",
+  "while no fault is active, a running static pod has a mirror pod within 10 s", sync_ms,
+  ({ now }, { spec: { nodeName = "" } }, mirror) => {
+    const node = now.nodes.named(nodeName)
+    return mirror !== undefined || node === undefined || node.metadata.deletionTimestamp !== undefined ? undefined
+      : `has run on ${nodeName} without a mirror pod`
+  })
+
+/** A postStart hook can delay the status. */
+const isRunningPromptly = mirroredWithin("kubelet.mirror-pod-running-promptly",
+  "while no fault is active, the mirror pod of a running static pod soon has phase Running",
+  2 * statusFullSync_ms + sync_ms, ({ containers }, { metadata: { uid }, spec }, mirror) => {
+    if (mirror === undefined || mirror.status.phase === "Running" || mirror.metadata.deletionTimestamp) return undefined
+    const doesRun = spec.containers.every(({ lifecycle, name }) =>
+      lifecycle?.postStart === undefined && containers.ofUid(uid).some((one) => one.name === name))
+    return doesRun ? `runs, but its mirror pod has been ${mirror.status.phase} instead of Running` : undefined
+  })
 
 /** The kubelet knows the existing mirror pods, and creates one at a time. */
-const isCreatedOnce = ({ calm, now }: History) => {
-  /** By request: the mirror's key. */
-  const asked = new ByActor<string>()
-  return ({ actor, entity, event }: Line): string | number | undefined => {
-    if (!actor.startsWith("kubelet/") || !calm.isUntouched) return undefined
-    if (event.type === "request.sent" && event.verb === "create" && event.resource === "pods") {
-      asked.set(actor, entity, event.key)
+const isCreatedOnce = always("kubelet.no-duplicate-mirror-pod",
+  "before any fault, a kubelet does not create a mirror pod that already exists", [], ({ calm, now }) => {
+    /** By request: the mirror's key. */
+    const creations = new ByActor<string>()
+    return ({ actor, entity, event }) => {
+      if (!actor.startsWith("kubelet/") || !calm.isUntouched) return undefined
+      if (event.type === "request.sent" && event.verb === "create" && event.resource === "pods") {
+        creations.set(actor, entity, event.key)
+      }
+      const key = event.type === "request.answered" ? creations.take(actor, entity) : undefined
+      if (event.type !== "request.answered" || key === undefined) return undefined
+      // A terminating mirror pod may be blocked from removal.
+      return event.reason === "AlreadyExists" && now.pods.named(key)?.metadata.deletionTimestamp === undefined
+        ? `${actor} tried to create mirror pod ${key}, which already exists` : kept
     }
-    const key = event.type === "request.answered" ? asked.take(actor, entity) : undefined
-    if (event.type !== "request.answered" || key === undefined) return undefined
-    // A terminating mirror pod may be blocked from removal.
-    const isThere = event.reason === "AlreadyExists" && now.pods.named(key)?.metadata.deletionTimestamp === undefined
-    return isThere ? `${actor} tried to create mirror pod ${key}, which already exists` : kept
-  }
-}
+  }, ["request.sent", "request.answered"])
 
 export const mirrors: ReadonlyArray<Property> = [
-  always("kubelet.mirror-pod-matches-manifest",
-    "a mirror pod matches its static pod's manifest and is owned by its Node", [], matchesManifest,
-    ["operation.invoked", "pods.created"]),
-  always("kubelet.mirror-pod-running-promptly",
-    "while no fault is active, the mirror pod of a running static pod soon has phase Running", [], isSoonRunning,
-    ["pods.", "leases.", "container.started"]),
-  always("kubelet.no-duplicate-mirror-pod",
-    "before any fault, a kubelet does not create a mirror pod that already exists", [], isCreatedOnce,
-    ["request.sent", "request.answered"])
+  matchesManifest, isCreatedPromptly, isRunningPromptly, isCreatedOnce,
+  sometimes({
+    id: "kubelet.mirror-pod-deleted", says: "a mirror pod is deleted and its static pod keeps running",
+    each: "pods.deleted",
+    while: (pod, { history }) =>
+      isMirror(pod) && history.containers.ofPod(podKey(pod.metadata.namespace, pod.metadata.name)).length > 0
+  })
 ]

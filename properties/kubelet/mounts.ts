@@ -1,5 +1,5 @@
 /**
- * kubelet/mounts: before any fault, a container has every volume that it mounts, and runs only when the volumes'
+ * Before any fault, a container has every volume that it mounts, and runs only when the volumes'
  * sources exist: ConfigMaps with the required keys, and claims that are bound and not terminating.
  * Source: pkg/kubelet/volumemanager/volume_manager.go WaitForAttachAndMount; populator/
  * desired_state_of_world_populator.go getPVCExtractPV; pkg/volume/{configmap,projected}, v1.36.
@@ -10,7 +10,7 @@ import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-v
 import type { Pod } from "#model/objects/pod.ts"
 import { containerNamed } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, type Context, kept, type LineOf, type Property } from "#properties/property.ts"
 
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
 
@@ -90,28 +90,31 @@ const findsAll = (history: History) => {
   }
 }
 
-const mountsBoundClaim = ({ calm, now }: History) => ({ event }: Line): string | number | undefined => {
-  if (event.type !== "volume.mounted" || !calm.isUntouched) return undefined
-  const pod = now.pods.get(event.podUid)
-  const wanted = pod?.spec.volumes?.find(({ name }) => name === event.volume)?.persistentVolumeClaim
-  const claim: Claim | undefined = wanted && now.persistentvolumeclaims.named(
-    `${pod!.metadata.namespace}/${wanted.claimName}`)
-  if (claim === undefined) return undefined
-  const { name, uid } = claim.metadata
-  if (claim.status.phase !== "Bound") {
-    return `pod ${pod!.metadata.name} mounted claim ${name} in phase ${claim.status.phase}; expected Bound`
-  }
-  const terminating = now.persistentvolumeclaims.versions(uid)
-    .find(({ object }) => object?.metadata.deletionTimestamp !== undefined)
-  return terminating === undefined || terminating.at_ms >= now.pods.first(pod!.metadata.uid)!.at_ms ? kept
-    : `pod ${pod!.metadata.name} mounted claim ${name}, which was terminating before the pod was created`
+const claimOf = ({ podUid, volume }: LineOf<"volume.mounted">["event"], { now }: Context): Claim | undefined => {
+  const pod = now.pods.get(podUid)
+  const wanted = pod?.spec.volumes?.find(({ name }) => name === volume)?.persistentVolumeClaim
+  return wanted && now.persistentvolumeclaims.named(`${pod!.metadata.namespace}/${wanted.claimName}`)
 }
+
+const mountsBoundClaim = always({
+  id: "kubelet.mounts-only-bound-claims", invariants: [60], needs: ["pods", "persistentvolumeclaims", "faults"],
+  says: "before any fault, a pod mounts a claim only if it is bound and was not terminating when the pod was created",
+  each: "volume.mounted",
+  while: (event, context) => context.history.calm.isUntouched && claimOf(event, context) !== undefined,
+  check: (event, context) => {
+    const { metadata: { name, uid }, status: { phase } } = claimOf(event, context)!
+    const { persistentvolumeclaims, pods } = context.now
+    const mounted = `mounted claim ${name} for pod ${event.podUid}`
+    if (phase !== "Bound") return `${mounted} in phase ${phase}; expected Bound`
+    const terminating = persistentvolumeclaims.versions(uid).find(({ object }) => object?.metadata.deletionTimestamp)
+    return terminating === undefined || terminating.at_ms >= pods.first(event.podUid)!.at_ms
+      || `${mounted}, although it was terminating before the pod was created`
+  }
+})
 
 export const mounts: ReadonlyArray<Property> = [
   always("kubelet.container-mounts-complete",
     "before any fault, a running container has each of its volume mounts, with the expected content", [],
     findsAll, ["container.", "directory.", "files.read", "volume.read", "leases."]),
-  always("kubelet.mounts-only-bound-claims",
-    "before any fault, a pod mounts a claim only if it is bound and was not terminating when the pod was created", [60],
-    mountsBoundClaim, ["volume.mounted"])
+  mountsBoundClaim
 ]

@@ -1,22 +1,18 @@
 /**
- * kubelet/node-images: a Node's status.images lists the images on its machine, largest first. The scheduler uses the
+ * A Node's status.images lists the images on its machine, largest first. The scheduler uses the
  * list to prefer nodes on which a pod starts sooner.
  * Source: Images in pkg/kubelet/nodestatus/setters.go; imageCache in pkg/kubelet/images/image_gc_manager.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
 import { imageListPeriod_ms, nodeStatusUpdateFrequency_ms } from "#model/limits/kubelet.ts"
-import type { Node } from "#model/objects/node.ts"
 import { withTag } from "#model/objects/programs.ts"
 import { committed, type History } from "#properties/history.ts"
-import { machineOf } from "#properties/kubelet/facts.ts"
+import { machineOf, prompt_ms } from "#properties/kubelet/facts.ts"
+import { heartbeatOf } from "#properties/kubelet/node-status.ts"
 import { always, kept, type Property, type Said } from "#properties/property.ts"
 
 /** The kubelet's next image list, its next status update, and the request. */
-const reported_ms = imageListPeriod_ms + nodeStatusUpdateFrequency_ms + 5_000 // ASSUMED: the 5 s
-
-/** The time of the kubelet's last status report. */
-const heartbeatOf = ({ status }: Node): string | null | undefined =>
-  status.conditions?.find(({ type }) => type === "Ready")?.lastHeartbeatTime
+const reported_ms = imageListPeriod_ms + nodeStatusUpdateFrequency_ms + prompt_ms
 
 const listsItsImages = ({ calm, now }: History) => {
   /**

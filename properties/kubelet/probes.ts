@@ -1,33 +1,29 @@
 /**
- * kubelet/probes: the effects of probes and hooks. Probe results are computed from the programs' definitions, readiness
+ * The effects of probes and hooks. Probe results are computed from the programs' definitions, readiness
  * comes from the committed pods, and container stops from runtime events. The kubelet is trusted only for when it began
  * to terminate a pod.
  * Source: pkg/kubelet/prober/worker.go, kuberuntime_container.go killContainer, v1.36.
  */
-import type { Line } from "#model/events.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { slowestClock } from "#model/limits/hardware.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
-import { machineOf } from "#properties/faults.ts"
-import { committed, type History } from "#properties/history.ts"
-import { caughtUp_ms, noticed_ms, settled_ms } from "#properties/history/bounds.ts"
-import { Ends, ends, LaterRuns } from "#properties/kubelet/ends.ts"
-import { pauseOf } from "#properties/kubelet/hooks.ts"
-import { statusesOf } from "#properties/kubelet/facts.ts"
+import type { History } from "#properties/history.ts"
+import { noticed_ms, slow } from "#properties/history/bounds.ts"
+import { rounding_ms, statusesOf, stops_ms, using, wasPaused } from "#properties/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import {
-  containerOf, failsItsHook, isHookedForEver, isJudged, longestUnwell, type ProbeSpec, Programs, type Run, unwell,
-  wellFrom
+  blockedByHook, containerOf, failingAges, failsItsHook, isHookedForEver, isPredictable, longestFailure, passesFrom,
+  pauseOf, type ProbeSpec
 } from "#properties/kubelet/programs.ts"
-import { Slowness } from "#properties/kubelet/slowness.ts"
-import { clockEvents, Clocks } from "#properties/leader-election/clocks.ts"
-import { always, kept, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import { type Run, Runs, specOf, type StartedRun } from "#properties/kubelet/runs.ts"
+import {
+  always, type EventContext, kept, leadsTo, needing, type Obligation, type Property, sometimes
+} from "#properties/property.ts"
 
-/** Two readings of one clock may differ by rounding; a start time has a resolution of one second. */
-const rounding_ms = 1
+/** A start time has a resolution of one second. */
 const stamp_ms = 1_000
-/** Time for a probe result to reach the API server, on a slow clock. */
-const reported_ms = caughtUp_ms + settled_ms
 
 const delayOf = ({ initialDelaySeconds = 0 }: ProbeSpec): number => initialDelaySeconds * 1000
 const periodOf = ({ periodSeconds = 10 }: ProbeSpec): number => periodSeconds * 1000
@@ -38,7 +34,7 @@ const couldFail = (
   stalled: { readonly kubelet: boolean; readonly runtime: boolean }
 ): boolean => {
   if (spec === undefined) return false
-  if (!isJudged(run.program, container, spec)) return true
+  if (!isPredictable(run.program, container, spec)) return true
   const { failureThreshold = 3, timeoutSeconds = 1 } = spec
   const late_ms = Math.max(0, timeoutSeconds * 1000 - periodOf(spec))
   // The first probe after a pause was due up to a period earlier. An exec probe may also have waited for the runtime,
@@ -46,126 +42,111 @@ const couldFail = (
   const isShort = stalled.kubelet || (stalled.runtime && spec.exec !== undefined)
   const least_ms = (failureThreshold - (isShort ? 2 : 1)) * periodOf(spec) - late_ms - rounding_ms
   const since_ms = Math.max(from_ms, delayOf(spec) - stamp_ms)
-  const longest_ms = longestUnwell(run.program, spec, since_ms, age_ms + rounding_ms)
+  const longest_ms = longestFailure(run.program, spec, since_ms, age_ms + rounding_ms)
   return longest_ms > 0 && longest_ms >= least_ms
 }
-/** An exec postStart hook fails if the runtime goes down while it runs. The stop may come much later. */
-const mayLoseItsHook = ({ startedAt_ms }: Run, { lifecycle }: Container, late_ms: number, lostAt_ms: number): boolean =>
-  lifecycle?.postStart?.exec !== undefined && lostAt_ms >= startedAt_ms
-  && lostAt_ms <= startedAt_ms + (late_ms + pauseOf(lifecycle.postStart) + stamp_ms) / slowestClock
 /** The container age at which the startup probe succeeds and the other probes begin. */
 const startsFrom = ({ program }: Run, container: Container): number => {
   const spec = container.startupProbe
-  return spec === undefined || !isJudged(program, container, spec) ? 0
-    : wellFrom(program, spec, Math.max(0, delayOf(spec) - stamp_ms))
+  return spec === undefined || !isPredictable(program, container, spec) ? 0
+    : passesFrom(program, spec, Math.max(0, delayOf(spec) - stamp_ms))
 }
 
-const stops = ["container.stopping", "container.exited", "probe.failed", "process.crashed", "process.stopped",
-  "process.resumed", ...Slowness.hears, ...LaterRuns.hears, ...ends] as const
+/** True if the run can have failed a probe that its kubelet reported, or its postStart hook. */
+const mayHaveFailed = (history: History, run: StartedRun, container: Container, age_ms: number): boolean => {
+  const { machine, probeFailure, program, started: { at_ms } } = run
+  const [kubelet, runtime] = [`kubelet/${machine}`, `container-runtime/${machine}`]
+  const latency_ms = history.part(NodeFaults).latency_ms(machine, at_ms)
+  const stalled =
+    { kubelet: wasPaused(history, kubelet, at_ms), runtime: latency_ms > 0 || wasPaused(history, runtime, at_ms) }
+  const { lifecycle: { postStart } = {}, livenessProbe, startupProbe } = container
+  if (probeFailure !== undefined && (couldFail(run, container, startupProbe, 0, age_ms, stalled)
+    || couldFail(run, container, livenessProbe, startsFrom(run, container), age_ms, stalled))) return true
+  // A slow runtime, or a paused runtime or kubelet, delays the hook.
+  const late_ms = Math.max(latency_ms, ...[kubelet, runtime].flatMap((one) => history.processes.periods(one, "paused"))
+    .map(({ to_ms }) => slow(Math.min(to_ms, history.at_ms) - at_ms)))
+  // An exec hook fails if the runtime goes down while it runs. The stop may come much later.
+  return failsItsHook(program, container, late_ms) || (postStart?.exec !== undefined
+    && history.processes.periods(runtime, "over").some(({ from_ms }) =>
+      from_ms >= at_ms && from_ms <= at_ms + slow(late_ms + pauseOf(postStart) + stamp_ms)))
+}
 
-const stopsForProbes = always(
-  "kubelet.probe-kill-justified",
+/**
+ * True if a termination of the pod can explain the run's stop. An earlier kubelet's requests cannot refer to a
+ * container that started after the current kubelet admitted the pod.
+ */
+const isPodTerminating = (kubelets: Kubelets, { machine, podUid, started }: StartedRun): boolean => {
+  const { admitted, terminations = [] } = kubelets.worker(machine, podUid) ?? {}
+  return terminations.length > 0
+    || (kubelets.terminations(machine, podUid).length > 0 && started.seq < (admitted?.seq ?? Infinity))
+}
+
+const stopsForProbes = always("kubelet.probe-kill-justified",
   "a container of a non-terminating pod is stopped only after its own probe failed failureThreshold times in a row",
   [51], (history) => {
-    const programs = history.part(Programs)
-    const ending = new Ends()
-    const later = new LaterRuns()
-    const lost = new Map<string, ReadonlyArray<number>>()
-    const resumed = new Map<string, number>()
+    const [kubelets, runs] = [history.part(Kubelets), history.part(Runs)]
+    history.part(NodeFaults)
     /** Containers stopped without a reason. No violation if one had already exited, since its probes then fail. */
-    const unexplained = new Map<string, { readonly clock_ms: number; readonly message: string }>()
-    const condemned = new Set<string>()
-    const slowness = new Slowness()
-    /** The runtime's highest added latency during that run. */
-    const slow_ms = (machine: string, { startedAt_ms }: Run): number =>
-      slowness.latency_ms(machine, startedAt_ms) / slowestClock
-    /** How long a slow runtime, or a paused runtime or kubelet, may have delayed the run's postStart hook. */
-    const hookedLate_ms = (machine: string, run: Run): number => Math.max(slow_ms(machine, run),
-      ...["container-runtime", "kubelet"].map((one) => (resumed.get(`${one}/${machine}`) ?? -Infinity)
-        - run.started_ms))
-    return (line) => {
-      const { actor, at_ms, clock_ms, entity, event } = line
-      slowness.hear(line)
-      later.hear(line)
-      if (event.type === "probe.failed" && line.state === "condemned") condemned.add(event.id)
-      if (event.type === "process.resumed") resumed.set(event.process, clock_ms)
-      if (event.type === "process.crashed" || event.type === "process.stopped") {
-        lost.set(event.process, [...lost.get(event.process) ?? [], at_ms])
-      }
-      if (event.type === "container.exited") {
-        const one = unexplained.get(entity)
-        unexplained.delete(entity)
-        return one === undefined ? undefined : event.finished_ms <= one.clock_ms ? kept : one.message
-      }
-      if (event.type !== "container.stopping") return ending.hear(line)
-      const isEnding = ending.since_ms(actor, event.podUid) !== undefined && !later.has(actor, event.podUid, entity)
-      if (isEnding) return undefined
-      const run = programs.of(entity)
-      const container = run && containerOf(history.now.pods.known(event.podUid), run.name)
+    const unexplained = new Map<string, number>()
+    return ({ clock_ms, entity, event }) => {
+      const run = runs.executed(entity)
+      const container = specOf(history, run)
       if (run === undefined || container === undefined) return undefined
-      const age_ms = clock_ms - run.started_ms
-      const late_ms = hookedLate_ms(machineOf(actor), run)
-      const wasResumed = (one: string): boolean =>
-        (resumed.get(`${one}/${machineOf(actor)}`) ?? -Infinity) > run.started_ms
-      const stalled = { kubelet: wasResumed("kubelet"),
-        runtime: slow_ms(machineOf(actor), run) > 0 || wasResumed("container-runtime") }
-      const { livenessProbe, startupProbe } = container
-      const hasFailed = couldFail(run, container, startupProbe, 0, age_ms, stalled)
-        || couldFail(run, container, livenessProbe, startsFrom(run, container), age_ms, stalled)
-      // A probe failure counts only if the kubelet also emitted it.
-      const isDue = (hasFailed && condemned.has(entity)) || failsItsHook(run.program, container, late_ms)
-        || lost.get(actor)?.some((lostAt_ms) => mayLoseItsHook(run, container, late_ms, lostAt_ms)) === true
-      if (isDue) return kept
-      const message = `container ${event.pod}/${run.name} was stopped at an age of ${Math.round(age_ms)} ms; ` +
-        "no probe had failed failureThreshold times in a row"
-      return void unexplained.set(entity, { clock_ms, message })
+      if (event.type === "container.exited") {
+        const stopped_ms = unexplained.get(entity)
+        return stopped_ms === undefined ? undefined : event.finished_ms <= stopped_ms ? kept
+          : `container ${event.pod}/${run.name} was stopped at an age of ${
+            Math.round(stopped_ms - run.started.clock_ms)} ms; no probe had failed failureThreshold times in a row`
+      }
+      if (isPodTerminating(kubelets, run)) return undefined
+      return mayHaveFailed(history, run, container, clock_ms - run.started.clock_ms) ? kept
+        : void unexplained.set(entity, clock_ms)
     }
-  }, stops)
+  }, ["container.stopping", "container.exited"])
 
 /** A status that was sent before a probe succeeded may be committed after it. */
 const sent_ms = noticed_ms + requestTimeout_ms
 
-const readyAfterSuccess = always("kubelet.ready-needs-probe-success",
-  "a container becomes ready only after its probes could have succeeded", [51], (history) => {
-    const programs = history.part(Programs)
-    const clocks = new Clocks()
-    /** When each ready container became unready, in simulated time. */
-    const unreadySince = new Map<string, number>()
-    return (line) => {
-      const change = committed(line, "pods")
-      if (change === undefined) return void clocks.hear(line)
-      if (change.type !== "object.updated") return undefined
-      const { object: pod, previous } = change
-      const before = statusesOf(previous)
-      for (const { containerID = "", name, ready } of statusesOf(pod)) {
-        const wasReady = before.some((one) => one.ready && one.containerID === containerID)
-        if (wasReady && !ready) unreadySince.set(containerID, line.at_ms)
-        if (wasReady || !ready) continue
-        const run = programs.of(containerID)
-        const container = containerOf(pod, name)
-        if (run === undefined || container === undefined) continue
-        const { readinessProbe: spec, startupProbe } = container
-        if (spec === undefined && startupProbe === undefined) continue
-        const { max, min } = clocks.ratesSince(`kubelet/${pod.spec.nodeName}`, run.startedAt_ms)
-        const age_ms = (line.at_ms - run.startedAt_ms) * max + rounding_ms
-        const since_ms = (unreadySince.get(containerID) ?? 0) - sent_ms - run.startedAt_ms
-        const from_ms = Math.max(startsFrom(run, container), since_ms * min)
-        const least_ms = spec !== undefined && isJudged(run.program, container, spec)
-          ? wellFrom(run.program, spec, Math.max(from_ms, delayOf(spec) - stamp_ms)) : from_ms
-        if (age_ms >= least_ms) return kept
-        return `container ${pod.metadata.name}/${name} became ready at an age of ${Math.round(age_ms)} ms; ` +
-          `its probes cannot succeed before ${Math.round(least_ms)} ms`
-      }
-      return undefined
+const isReadyIn = (pod: Pod | undefined, id: string): boolean =>
+  statusesOf(pod).some(({ containerID, ready }) => ready && containerID === id)
+/** The runs that have a readiness or startup probe and become ready in this update. */
+const newlyReady = (pod: Pod, { history, previous }: EventContext<"pods.updated">): ReadonlyArray<StartedRun> =>
+  statusesOf(pod).flatMap(({ containerID = "", name, ready }) => {
+    const { readinessProbe, startupProbe } = ready && !isReadyIn(previous, containerID) && containerOf(pod, name) || {}
+    return (readinessProbe ?? startupProbe) === undefined ? [] : history.part(Runs).executed(containerID) ?? []
+  })
+
+const readyAfterSuccess = always({
+  id: "kubelet.ready-needs-probe-success", invariants: [51], uses: [Runs], needs: ["runtimes", "machines", "times"],
+  says: "a container becomes ready only after its probes could have succeeded",
+  each: "pods.updated", while: (pod, context) => newlyReady(pod, context).length > 0,
+  check: (pod, context) => {
+    const { at_ms, history, now } = context
+    const rate = history.calm.doClocksAgree ? 1 : slowestClock
+    const versions = now.pods.versions(pod.metadata.uid).slice(0, -1)
+    for (const run of newlyReady(pod, context)) {
+      const container = containerOf(pod, run.name)!
+      const spec = container.readinessProbe
+      const wasReady = versions.findLastIndex(({ object }) => isReadyIn(object, run.id))
+      const unready_ms = wasReady < 0 ? 0 : versions[wasReady + 1]!.at_ms
+      const age_ms = (at_ms - run.started.at_ms) / rate + rounding_ms
+      const from_ms = Math.max(startsFrom(run, container), (unready_ms - sent_ms - run.started.at_ms) * rate)
+      const least_ms = spec !== undefined && isPredictable(run.program, container, spec)
+        ? passesFrom(run.program, spec, Math.max(from_ms, delayOf(spec) - stamp_ms)) : from_ms
+      if (age_ms >= least_ms) continue
+      return `has container ${run.name} ready at an age of ${Math.round(age_ms)} ms; ` +
+        `its probes cannot succeed before ${Math.round(least_ms)} ms`
     }
-  }, ["pods.updated", ...clockEvents])
+    return true
+  }
+})
 
 /** The age from which the probe's result no longer changes, and that result. */
-const finalResult = (run: Run, spec: ProbeSpec): { readonly from_ms: number; readonly isWell: boolean } => {
-  const failures = unwell(run.program, spec)
+const finalResult = (run: Run, spec: ProbeSpec): { readonly from_ms: number; readonly passes: boolean } => {
+  const failures = failingAges(run.program, spec)
   const forever = failures.find(([, to]) => to === Infinity)
-  return forever === undefined ? { from_ms: Math.max(0, ...failures.map(([, to]) => to)), isWell: true }
-    : { from_ms: forever[0], isWell: false }
+  return forever === undefined ? { from_ms: Math.max(0, ...failures.map(([, to]) => to)), passes: true }
+    : { from_ms: forever[0], passes: false }
 }
 
 /** The time that the probes need to reach their thresholds, including their initial delays. */
@@ -183,68 +164,52 @@ const isHeldUp = ({ containers }: History, pod: Pod): boolean => isHookedForEver
 /** Builds a property: each running container of an active pod eventually reflects the final result of its probe. */
 const followsProbe = (
   id: string, says: string, probe: "livenessProbe" | "readinessProbe",
-  isWrong: (isWell: boolean, isReady: boolean) => boolean
-): Property => leadsTo(id, says, [], (history) => {
-  const programs = history.part(Programs)
-  const probed = new Map<string, { readonly uid: string; readonly seq: number }>()
+  isWrong: (passes: boolean, isReady: boolean) => boolean
+): Property => needing(["pods", "runtimes"], leadsTo(id, says, [], (history) => {
+  const runs = history.part(Runs)
   return {
-    line: ({ entity, event, seq }) => {
-      if (event.type !== "container.started") return 0
-      if (containerOf(history.now.pods.known(event.podUid), event.name)?.[probe] === undefined) return 0
-      probed.set(entity, { uid: event.podUid, seq })
-      return 1
-    },
+    line: ({ entity }) => Number(specOf(history, runs.get(entity))?.[probe] !== undefined),
     open: function*(): Generator<Obligation> {
-      for (const [id, { seq, uid }] of probed) {
-        const pod = history.now.pods.get(uid)
-        const run = programs.of(id)
-        if (pod === undefined || run === undefined || !history.containers.ofUid(uid).some((one) => one.id === id)) {
-          probed.delete(id)
-          continue
-        }
-        const container = containerOf(pod, run.name)!
-        const { [probe]: spec, startupProbe } = container
-        if (!isActive(pod) || !isJudged(run.program, container, spec!) || isHeldUp(history, pod)) continue
+      for (const { id, uid } of history.containers.all()) {
+        const [pod, run] = [history.now.pods.get(uid), runs.executed(id)]
+        const container = specOf(history, run)
+        const { [probe]: spec, startupProbe } = container ?? {}
+        if (pod === undefined || run === undefined || spec === undefined) continue
+        if (!isActive(pod) || !isPredictable(run.program, container!, spec)) continue
         // A container that never passes its startup probe is stopped for that reason.
-        if (startupProbe !== undefined && !finalResult(run, startupProbe).isWell) continue
-        const { from_ms, isWell } = finalResult(run, spec!)
-        const status = statusesOf(pod).find((one) => one.name === run.name)
-        if (!isWrong(isWell, status?.ready === true && status.containerID === id)) continue
-        const { terminationGracePeriodSeconds: grace_s } = pod.spec
-        const grace_ms = 1000 * Math.max(grace_s, spec!.terminationGracePeriodSeconds ?? 0)
+        if (startupProbe !== undefined && !finalResult(run, startupProbe).passes) continue
+        const { from_ms, passes } = finalResult(run, spec)
+        if (!isWrong(passes, isReadyIn(pod, id))) continue
+        const grace_ms =
+          1000 * Math.max(pod.spec.terminationGracePeriodSeconds, spec.terminationGracePeriodSeconds ?? 0)
         yield {
           entity: `${pod.metadata.name}/${run.name} (${id}) on ${pod.spec.nodeName}`,
+          detail: `its ${probe} ${passes ? "passes" : "fails"}, and it runs with ready=${isReadyIn(pod, id)}`,
           // A later change in the program's health has no event to point to.
-          ...from_ms === 0 ? { seq } : {},
-          since_ms: run.startedAt_ms + from_ms / slowestClock, by: `kubelet/${pod.spec.nodeName}`,
-          within_ms: (roundsOf([spec, startupProbe]) + grace_ms) / slowestClock + reported_ms
+          ...from_ms === 0 ? { seq: run.started.seq } : {},
+          since_ms: run.started.at_ms + slow(from_ms), by: `kubelet/${pod.spec.nodeName}`, reads: ["pods"],
+          within_ms: slow(roundsOf([spec, startupProbe]) + grace_ms) + stops_ms,
+          ...isHeldUp(history, pod) ? { exempt: [{ exemption: blockedByHook, until_ms: Infinity }] } : {}
         }
       }
     }
   }
-}, ["container.started"])
+}, ["container.started"]))
 
-/** For the `sometimes` properties, which show that the properties above are not vacuous. */
-const isResult = (kind: string, state: string, type: "probe.failed" | "probe.succeeded") =>
-  (line: Line): boolean => line.event.type === type && line.state === state && line.entity.endsWith(kind)
-const reached: ReadonlyArray<Property> = [
-  sometimes("kubelet.liveness-probe-failed", "a container fails its liveness probe", () =>
-    isResult("/liveness", "condemned", "probe.failed"), ["probe.failed"]),
-  sometimes("kubelet.startup-probe-failed", "a container fails its startup probe", () =>
-    isResult("/startup", "condemned", "probe.failed"), ["probe.failed"]),
-  sometimes("kubelet.readiness-lost", "a ready container becomes unready because its readiness probe fails", () =>
-    isResult("/readiness", "failure", "probe.failed"), ["probe.failed"]),
-  sometimes("kubelet.readiness-kept-across-restart", "a container stays ready across a kubelet restart",
-    () => ({ event }) =>
-      event.type === "probe.began" && event.kind === "readiness" && event.stays === true, ["probe.began"])
-]
+const failed = (id: string, says: string, kind: string, state: string): Property => sometimes({ id, says,
+  each: "probe.failed", while: (_, { entity, line }) => line.state === state && entity.endsWith(`/${kind}`) })
 
 export const probes: ReadonlyArray<Property> = [
-  stopsForProbes, readyAfterSuccess,
+  needing(using(Kubelets, Runs, NodeFaults).needs!, stopsForProbes), readyAfterSuccess,
   followsProbe("kubelet.readiness-follows-probe",
     "a container is eventually ready exactly if its program passes its readiness probe", "readinessProbe",
-    (isWell, isReady) => isWell !== isReady),
+    (passes, isReady) => passes !== isReady),
   followsProbe("kubelet.liveness-failure-kills", "a container whose liveness probe keeps failing is eventually stopped",
-    "livenessProbe", (isWell) => !isWell),
-  ...reached
+    "livenessProbe", (passes) => !passes),
+  failed("kubelet.liveness-probe-failed", "a container fails its liveness probe", "liveness", "condemned"),
+  failed("kubelet.startup-probe-failed", "a container fails its startup probe", "startup", "condemned"),
+  failed("kubelet.readiness-lost", "a ready container becomes unready because its readiness probe fails", "readiness",
+    "failure"),
+  sometimes({ id: "kubelet.readiness-kept-across-restart", says: "a container stays ready across a kubelet restart",
+    each: "probe.began", while: ({ kind, stays }) => kind === "readiness" && stays === true })
 ]

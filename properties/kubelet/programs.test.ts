@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { endOfCommand, type Program } from "#model/objects/programs.ts"
-import { longestUnwell, type ProbeSpec, unwell, wellFrom } from "#properties/kubelet/programs.ts"
+import { longestFailure, type ProbeSpec, failingAges, passesFrom } from "#properties/kubelet/programs.ts"
 
 const some_ms = fc.integer({ min: 0, max: 50 })
 const program: fc.Arbitrary<Program> = fc.record({
@@ -20,15 +20,15 @@ it("both agree on the result at each age, the first success and the longest fail
   fc.assert(fc.property(program, fc.constantFrom("/", "/livez"), some_ms, (of, path, from_ms) => {
     const spec = specOf(path)
     const wellAt = Array.from({ length: 101 }, (_, age_ms) => isWell(of, path, age_ms))
-    const failures = unwell(of, spec)
+    const failures = failingAges(of, spec)
     expect(wellAt.map((_, age_ms) => !failures.some(([from, to]) => age_ms >= from && age_ms < to))).toEqual(wellAt)
     const first = wellAt.findIndex((well, age_ms) => well && age_ms >= from_ms)
-    expect(wellFrom(of, spec, from_ms)).toBe(first < 0 ? Infinity : first)
+    expect(passesFrom(of, spec, from_ms)).toBe(first < 0 ? Infinity : first)
     let longest = 0
     for (let age_ms = from_ms, row = 0; age_ms < 100; age_ms++) {
       row = wellAt[age_ms]! ? 0 : row + 1
       longest = Math.max(longest, row)
     }
-    expect(longestUnwell(of, spec, from_ms, 100)).toBe(longest)
+    expect(longestFailure(of, spec, from_ms, 100)).toBe(longest)
   }), { seed: 1, numRuns: 2_000 })
 })

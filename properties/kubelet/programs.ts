@@ -1,28 +1,20 @@
 /**
- * kubelet/programs: computes each container's probe results from its program's definition and its age, as the oracle
+ * Computes each container's probe results from its program's definition and its age, as the oracle
  * for the kubelet's probe events. Independent of the code that simulated containers run.
  */
-import type { Line } from "#model/events.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { containerNamed, containersOf } from "#model/objects/pod/roles.ts"
 import { type Program, programOf } from "#model/objects/programs.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
+import type { Exemption } from "#properties/property.ts"
 
 export type ProbeSpec = NonNullable<Container["readinessProbe"]>
-
-export interface Run {
-  readonly id: string
-  readonly name: string
-  readonly program: Program
-  /** On the machine's monotonic clock, and in simulated time. */
-  readonly started_ms: number
-  readonly startedAt_ms: number
-}
 
 /** The path that the probe requests. Undefined for a TCP probe. */
 const pathOf = ({ exec, httpGet }: ProbeSpec): string | undefined => httpGet?.path ?? exec?.command?.[1]
 
 /** True if the probe targets the container's own program, with a command or port that the program serves. */
-export const isJudged = (program: Program, { ports = [] }: Container, { exec, httpGet, tcpSocket }: ProbeSpec
+export const isPredictable = (program: Program, { ports = [] }: Container, { exec, httpGet, tcpSocket }: ProbeSpec
 ): boolean => {
   const listens = program.ports ?? (program.kind === "server" || program.kind === "stubborn" ? [8080] : [])
   if (exec !== undefined) return exec.command?.[0] === "get"
@@ -32,7 +24,7 @@ export const isJudged = (program: Program, { ports = [] }: Container, { exec, ht
 }
 
 /** The age intervals in which the probe fails, in order. Only the last may overlap the others. */
-export const unwell = (program: Program, probe: ProbeSpec): ReadonlyArray<readonly [from: number, to: number]> => {
+export const failingAges = (program: Program, probe: ProbeSpec): ReadonlyArray<readonly [from: number, to: number]> => {
   if (probe.tcpSocket !== undefined) return []
   if ((program.answer_ms ?? 0) >= (probe.timeoutSeconds ?? 1) * 1000) return [[0, Infinity]]
   const { hangAfter_ms, ready_ms = 0, sickAfter_ms, sickFor_ms = Infinity } = program
@@ -54,30 +46,32 @@ const postStartAsProbe = ({ lifecycle: { postStart } = {} }: Container): ProbeSp
 export const failsItsHook = (program: Program, container: Container, late_ms = 0): boolean => {
   const hook = postStartAsProbe(container)
   if (hook === undefined) return false
-  return !isJudged(program, container, hook) || unwell(program, hook).some(([from]) => from < hookDelay_ms + late_ms)
+  return !isPredictable(program, container, hook)
+    || failingAges(program, hook).some(([from]) => from < hookDelay_ms + late_ms)
 }
 /** A hook runs at once, unless the runtime is slightly slow. */
-const hookDelay_ms = 10_000 // ASSUMED
+const hookDelay_ms = sync_ms
 
+export const blockedByHook: Exemption = { name: "blocked-by-post-start-hook" }
 /** True if a postStart hook may block forever on a program that hangs, which also blocks the pod's status. */
 export const isHookedForEver = ({ spec }: Pod): boolean => containersOf(spec).some((container) =>
   postStartAsProbe(container) !== undefined && programOf(container)?.hangAfter_ms !== undefined)
 
 /** The least age, from `from_ms` on, at which the probe succeeds. */
-export const wellFrom = (program: Program, probe: ProbeSpec, from_ms: number): number => {
+export const passesFrom = (program: Program, probe: ProbeSpec, from_ms: number): number => {
   let age_ms = from_ms
-  for (const [from, to] of [...unwell(program, probe)].sort(([a], [b]) => a - b)) {
+  for (const [from, to] of [...failingAges(program, probe)].sort(([a], [b]) => a - b)) {
     if (age_ms >= from && age_ms < to) age_ms = to
   }
   return age_ms
 }
 
 /** The longest interval between two ages in which the probe fails continuously. */
-export const longestUnwell = (program: Program, probe: ProbeSpec, from_ms: number, to_ms: number): number => {
+export const longestFailure = (program: Program, probe: ProbeSpec, from_ms: number, to_ms: number): number => {
   let longest_ms = 0
   let since_ms = -1
   let until_ms = -1
-  for (const [from, to] of [...unwell(program, probe)].sort(([a], [b]) => a - b)) {
+  for (const [from, to] of [...failingAges(program, probe)].sort(([a], [b]) => a - b)) {
     if (from > until_ms) since_ms = from
     until_ms = Math.max(until_ms, to)
     longest_ms = Math.max(longest_ms, Math.min(until_ms, to_ms) - Math.max(since_ms, from_ms))
@@ -88,22 +82,8 @@ export const longestUnwell = (program: Program, probe: ProbeSpec, from_ms: numbe
 export const containerOf = (pod: Pod | undefined, name: string): Container | undefined =>
   pod && containerNamed(pod.spec, name)
 
-/** Which program each container runs, since when. */
-export class Programs {
-  readonly hears = ["container.created", "container.started", "container.removed"] as const
-  readonly #created = new Map<string, Program>()
-  readonly #runs = new Map<string, Run>()
-
-  hear({ at_ms, clock_ms, entity, event }: Line): void {
-    if (event.type === "container.created") this.#created.set(entity, event.program)
-    else if (event.type === "container.started") {
-      const program = this.#created.get(entity)
-      this.#created.delete(entity)
-      if (program === undefined || event.portTaken !== undefined) return
-      this.#runs.set(entity, { id: entity, name: event.name, program, started_ms: clock_ms, startedAt_ms: at_ms })
-    }
-  }
-  of(id: string): Run | undefined {
-    return this.#runs.get(id)
-  }
+/** The duration in ms of a sleep hook or an exec hook that runs `sleep`; 0 for other hooks. */
+export const pauseOf = (hook: NonNullable<Container["lifecycle"]>["preStop"]): number => {
+  const [name, seconds] = hook?.exec?.command ?? []
+  return (hook?.sleep?.seconds ?? (name === "sleep" ? Number(seconds) : 0)) * 1000
 }

@@ -1,202 +1,182 @@
 /**
- * kubelet/promptness: before any fault, a kubelet acts without delay. An action that needs a retry, or is noticed only
- * by a periodic sync, comes about 10 s later and misses the deadline.
- *
- * Checks only pods with nothing to wait for: no init containers, hooks or volumes of their own, and images that are
- * present. container-runtime.ts checks their backoffs.
- * Source: syncLoop, SyncPod, SyncTerminatingPod in pkg/kubelet/kubelet.go; status/status_manager.go, v1.36.
+ * Before any fault, a kubelet starts, stops and reports pods and their containers without delay. Only pods with nothing
+ * else to wait for are checked: no hooks or volumes of their own, and images that are present. Other properties check
+ * the backoffs.
+ * Source: syncLoop, SyncPod, SyncTerminatingPod in pkg/kubelet/kubelet.go; status/status_manager.go; computePodActions
+ * and doBackOff in kuberuntime/kuberuntime_manager.go; kuberuntime_termination_order.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
-import { syncErrorBackOff_ms, syncErrorJitter } from "#model/limits/kubelet.ts"
-import type { Container, Pod } from "#model/objects/pod.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { containersOf, initsOf, isSidecar, sidecarsOf } from "#model/objects/pod/roles.ts"
 import { isCritical } from "#model/objects/pod/static.ts"
 import { isActive, isOver } from "#model/pod/phase.ts"
-import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
-import { machineOf } from "#properties/kubelet/facts.ts"
-import { isJudged, Programs, unwell } from "#properties/kubelet/programs.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { beforeAnyFault, type Deadlines, isServing } from "#properties/kubelet/deadlines.ts"
+import { isPlain, isPlainExceptInits, isProbed, statusesOf } from "#properties/kubelet/facts.ts"
 import { Images } from "#properties/kubelet/images.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { failingAges, isPredictable } from "#properties/kubelet/programs.ts"
+import { type Run, Runs } from "#properties/kubelet/runs.ts"
+import { kept, type Property, type Said } from "#properties/property.ts"
 
-/** A few sequential requests and as many disk syncs. Shorter than any backoff. */
-export const prompt_ms = 5_000 // ASSUMED
-/** The longest back-off of a kubelet's sync, and of its status manager. */
-const retried_ms = syncErrorBackOff_ms * (1 + syncErrorJitter)
-
-/** True if only the pod's programs take time. An ephemeral container that waits for its image blocks the others. */
-export const isPlain = ({ spec: { containers, ephemeralContainers = [], initContainers = [], volumes = [] } }: Pod
-): boolean => initContainers.length === 0 && ephemeralContainers.length === 0
-  && containers.every(({ lifecycle }) => lifecycle === undefined)
-  && volumes.every(({ projected }) => projected !== undefined)
-const isProbed = ({ livenessProbe, startupProbe }: Container): boolean =>
-  livenessProbe !== undefined || startupProbe !== undefined
-
-/** The images on each machine, and the kubelets that have synced. */
-class Ready {
-  readonly #images = new Images()
-  readonly #synced = new Set<string>()
-
-  hear(line: Line): void {
-    const { actor, event } = line
-    this.#images.hear(line)
-    if (event.type === "kubelet.synced") this.#synced.add(machineOf(actor))
-  }
-  isFor({ spec: { containers, nodeName = "" } }: Pod, at_ms: number): boolean {
-    return this.#synced.has(nodeName) && containers.every(({ image, imagePullPolicy }) =>
-      imagePullPolicy !== "Always" && this.#images.has(nodeName, image, at_ms))
-  }
-}
-
-interface Due {
-  readonly uid: string
-  readonly kubelet: string
-  readonly what: string
-  readonly since_ms: number
-  readonly allowed_ms: number
-}
-/** A kubelet sends the requests for its pods one at a time. */
-const request_ms = 150 // ASSUMED
-/** Repeated failures in a fault-free run are the kubelet's own error, so the extension is bounded. */
-const extension_ms_max = 8 * retried_ms // ASSUMED
-const kinds = ["start", "stop", "go", "ready", "end"] as const
-/**
- * Deadlines for kubelet actions, by pod and kind. A rejected request, such as a write conflict, is retried later and
- * extends that kubelet's deadlines, up to a limit.
- */
-export class Dues {
-  static readonly hears = ["request.answered", "request.postponed", "request.outcomeUnknown", "request.unreached",
-    "reflector.failed", "reflector.expired", "reflector.watchEnded"] as const
-  readonly #open = new Map<string, Due>()
-  /** By kubelet: until when it may be waiting to retry. */
-  readonly #retry_ms = new Map<string, number>()
-
-  owe({ metadata: { uid }, spec: { nodeName } }: Pod, kind: string, what: string, since_ms: number): void {
-    const key = `${kind} ${uid}`
-    const allowed_ms = prompt_ms + request_ms * this.#open.size
-    if (!this.#open.has(key)) this.#open.set(key, { uid, kubelet: `kubelet/${nodeName}`, what, since_ms, allowed_ms })
-  }
-  pay(uid: string, ...kinds: ReadonlyArray<string>): void {
-    for (const kind of kinds) this.#open.delete(`${kind} ${uid}`)
-  }
-  /** Call first for each event. Returns the message for a missed deadline, if any. */
-  late({ actor, at_ms, event }: Line): string | undefined {
-    const isRejected = event.type === "request.answered" ? event.code >= 400 && event.code !== 404
-      : (Dues.hears as ReadonlyArray<string>).includes(event.type)
-    if (isRejected && actor.startsWith("kubelet/")) this.#retry_ms.set(actor, at_ms + retried_ms)
-    for (const { allowed_ms, kubelet, since_ms, uid, what } of this.#open.values()) {
-      const retry_ms = Math.min(this.#retry_ms.get(kubelet) ?? 0, since_ms + extension_ms_max)
-      if (at_ms - Math.max(since_ms, retry_ms) > allowed_ms) {
-        return `pod ${uid} ${what} at ${at_ms} ms (since ${since_ms} ms; ${kubelet} is allowed ${allowed_ms} ms)`
-      }
+const handlesPods = (history: History, deadlines: Deadlines) => {
+  const { containers, now } = history
+  const runs = history.part(Runs)
+  const images = new Images()
+  const changed = (pod: Pod, isGone: boolean): void => {
+    const { metadata: { deletionTimestamp, finalizers = [], uid }, spec, status: { containerStatuses } } = pod
+    if (!isPlain(pod)) return deadlines.close(uid, "start", "stop", "remove", "ready", "end")
+    const isDeleted = isGone || deletionTimestamp !== undefined
+    // A second deletion can add a finalizer.
+    if (isGone || finalizers.length > 0) deadlines.close(uid, "remove")
+    if (isDeleted || isOver(pod)) deadlines.close(uid, "start", "ready", "end")
+    if (containerStatuses?.some(({ ready }) => ready) === true) deadlines.close(uid, "ready")
+    if (isDeleted && containers.ofUid(uid).length > 0 && !spec.containers.some(isProbed)
+      && runs.ofPod(uid).every(({ stops }) => stops.length === 0)) {
+      deadlines.open(pod, "stop", "is terminating but has not got SIGTERM")
     }
-    return undefined
-  }
-}
-
-class Promptness {
-  readonly #history: History
-  readonly #programs: Programs
-  readonly #ready = new Ready()
-  readonly #dues = new Dues()
-  /** Pods with a started container. The API may receive that status after other components' writes. */
-  readonly #begun = new Set<string>()
-  /** Pods with a container that got SIGTERM. */
-  readonly #signalled = new Set<string>()
-  /** By pod: the exit code of each container. */
-  readonly #ends = new Map<string, Map<string, number>>()
-
-  constructor(history: History) {
-    this.#history = history
-    this.#programs = history.part(Programs)
-  }
-
-  hear(line: Line): string | undefined {
-    const { at_ms, entity, event } = line
-    const late = this.#dues.late(line)
-    if (late !== undefined) return late
-    this.#ready.hear(line)
-    const change = committed(line, "pods")
-    if (change !== undefined) this.#changed(change.object, entity, change.type === "object.deleted", at_ms)
-    else if (event.type === "podWorker.rejected") this.#dues.pay(entity, "start")
-    else if (event.type === "container.started") {
-      this.#begun.add(event.podUid)
-      // A container of a terminating pod may have restarted at the same moment.
-      this.#dues.pay(event.podUid, "start", "go", "end")
-      this.#started(line, event.podUid, event.name)
-    } else if (event.type === "container.stopping") {
-      this.#signalled.add(event.podUid)
-      // A stopping container accepts no new connections.
-      this.#dues.pay(event.podUid, "stop", "ready")
-    } else if (event.type === "container.exited") this.#exited(entity, event, at_ms)
-    return undefined
-  }
-
-  #changed(pod: Pod, uid: string, isGone: boolean, at_ms: number): void {
-    const { containers, now } = this.#history
-    if (!isPlain(pod)) return this.#dues.pay(uid, ...kinds)
-    const isGoing = isGone || pod.metadata.deletionTimestamp !== undefined
-    const node = now.nodes.named(pod.spec.nodeName ?? "")
-    // Also one that is deleted once more, and now waits for what it owns.
-    if (isGone || (pod.metadata.finalizers ?? []).length > 0) this.#dues.pay(uid, "go")
-    if (isGoing || isOver(pod)) this.#dues.pay(uid, "start", "ready", "end")
-    if (pod.status.containerStatuses?.some(({ ready }) => ready) === true) this.#dues.pay(uid, "ready")
-    const mustStop = isGoing && containers.ofUid(uid).length > 0 && !this.#signalled.has(uid)
-    if (mustStop && !pod.spec.containers.some(isProbed)) {
-      this.#dues.owe(pod, "stop", "is terminating but has not got SIGTERM", at_ms)
-    }
-    const isNew = !this.#begun.has(uid) && pod.status.containerStatuses === undefined && !isOver(pod) && !isGoing
-    if (isNew && !isCritical(pod) && node !== undefined && readyOf(node) === "True" && this.#ready.isFor(pod, at_ms)) {
-      this.#dues.owe(pod, "start", "can start but has not started", at_ms)
+    // The API may receive the status of a started container after other components' writes.
+    const isNew = containerStatuses === undefined && !isOver(pod) && !isDeleted && runs.started(uid).length === 0
+    if (isNew && !isCritical(pod) && isServing(history, spec.nodeName) && images.areReadyFor(pod, history.at_ms)) {
+      deadlines.open(pod, "start", "can start but has not started")
     }
   }
-
   /** The first readiness probe runs at once. */
-  #started({ at_ms, entity }: Line, uid: string, name: string): void {
-    const pod = this.#history.now.pods.get(uid)
-    const run = this.#programs.of(entity)
-    const [only, ...others] = pod?.spec.containers ?? []
-    if (pod === undefined || run === undefined || only?.name !== name || others.length > 0 || !isActive(pod)) return
-    const { readinessProbe: spec } = only
-    if (!isPlain(pod) || isProbed(only) || spec === undefined || !isJudged(run.program, only, spec)) return
-    const isWell = unwell(run.program, spec).length === 0 && (run.program.answer_ms ?? 0) < 1_000
-    if (isWell && (spec.successThreshold ?? 1) === 1 && (spec.initialDelaySeconds ?? 0) === 0) {
-      this.#dues.owe(pod, "ready", "passes its readiness probe but is not ready", at_ms)
+  const started = (pod: Pod, { program }: Run): void => {
+    const [only, ...others] = pod.spec.containers
+    const spec = only?.readinessProbe
+    if (spec === undefined || others.length > 0 || isProbed(only!) || !isPredictable(program, only!, spec)) return
+    const passes = failingAges(program, spec).length === 0 && (program.answer_ms ?? 0) < 1_000
+    if (passes && (spec.successThreshold ?? 1) === 1 && (spec.initialDelaySeconds ?? 0) === 0) {
+      deadlines.open(pod, "ready", "passes its readiness probe but is not ready")
     }
   }
-
-  #exited(id: string, { exitCode, podUid: uid }: { readonly exitCode: number; readonly podUid: string }, at_ms: number
-  ): void {
-    const { containers, now } = this.#history
-    const ends = this.#ends.get(uid) ?? new Map<string, number>()
-    this.#ends.set(uid, ends.set(this.#programs.of(id)?.name ?? "", exitCode))
-    if (containers.ofUid(uid).length > 0) return
-    this.#dues.pay(uid, "stop", "ready")
-    const pod = now.pods.get(uid)
-    if (pod === undefined || !isPlain(pod)) return
-    if (pod.metadata.deletionTimestamp !== undefined) {
-      const isHeld = (pod.metadata.finalizers ?? []).length > 0
-      if (!isHeld) this.#dues.owe(pod, "go", "has stopped but is not removed", at_ms)
-      return
+  const allExited = (pod: Pod): void => {
+    const { metadata: { deletionTimestamp, finalizers = [], uid }, spec: { containers: all, restartPolicy } } = pod
+    if (deletionTimestamp !== undefined) {
+      return finalizers.length > 0 ? undefined : deadlines.open(pod, "remove", "has stopped but is not removed")
     }
-    const { containers: all, restartPolicy } = pod.spec
     // A container that was stopped for a failed probe restarts regardless of its exit code.
-    const isDone = all.every(({ name }) => ends.has(name) && (restartPolicy === "Never"
-      || (restartPolicy === "OnFailure" && ends.get(name) === 0 && !all.some(isProbed))))
-    if (isDone && !isOver(pod)) this.#dues.owe(pod, "end", "has finished but has no terminal phase", at_ms)
+    const isDone = all.every(({ name }) => {
+      const exit = runs.started(uid, name).at(-1)?.exits.at(-1)?.event
+      return exit !== undefined
+        && (restartPolicy === "Never" || (restartPolicy === "OnFailure" && exit.exitCode === 0 && !all.some(isProbed)))
+    })
+    if (isDone && !isOver(pod)) deadlines.open(pod, "end", "has finished but has no terminal phase")
+  }
+  return (line: Line): Said => {
+    const { entity, event } = line
+    images.hear(line)
+    const change = committed(line, "pods")
+    if (change !== undefined) return void changed(change.object, change.type === "object.deleted")
+    if (event.type === "podWorker.rejected") return void deadlines.close(entity, "start")
+    if (!("podUid" in event)) return undefined
+    const pod = now.pods.get(event.podUid)
+    if (event.type === "container.started") {
+      // A container of a terminating pod may have restarted at the same moment.
+      deadlines.close(event.podUid, "start", "remove", "end")
+      const run = runs.executed(entity)
+      if (pod !== undefined && run !== undefined && isPlain(pod) && isActive(pod)) started(pod, run)
+      return kept
+    }
+    if (event.type === "container.exited" && containers.ofUid(event.podUid).length > 0) return undefined
+    // A stopping container accepts no new connections.
+    deadlines.close(event.podUid, "stop", "ready")
+    return event.type === "container.exited" && pod !== undefined && isPlain(pod) ? void allExited(pod) : undefined
   }
 }
 
+/** The kinds of deadline, by container name. */
+const restart = (name: string): string => `restart ${name}`
+const next = (name: string): string => `next ${name}`
+const restartOrWait = (name: string): string => `restart or wait ${name}`
+
+/** Stopping a container for a probe blocks the rest of its pod, so probed pods count only with a single container. */
+const startsContainers = (history: History, deadlines: Deadlines) => {
+  const runs = history.part(Runs)
+  const images = new Images()
+  /** The pod, if it is active and only its programs take time. */
+  const checked = ({ machine, podUid }: Run): Pod | undefined => {
+    const pod = history.now.pods.get(podUid)
+    return pod !== undefined && isActive(pod) && history.part(Kubelets).terminations(machine, podUid).length === 0
+      && isPlainExceptInits(pod) && images.areReadyFor(pod, history.at_ms) ? pod : undefined
+  }
+  /** If the container is an init container of that kind, the next container is now due to start. */
+  const advance = (pod: Pod, name: string, asSidecar: boolean): void => {
+    const inits = initsOf(pod.spec)
+    const at = inits.findIndex((one) => one.name === name && isSidecar(one) === asSidecar)
+    const following = [...inits, ...pod.spec.containers][at + 1]!.name
+    if (at < 0 || containersOf(pod.spec).some(isProbed) || runs.started(pod.metadata.uid, following).length > 0) return
+    deadlines.open(pod, next(following), `has not started its next container ${following}`)
+  }
+  const exited = (pod: Pod, { attempt, name, probeFailure, stops }: Run, exitCode: number): void => {
+    if (exitCode === 0) advance(pod, name, false)
+    const { containers, restartPolicy } = pod.spec
+    if (!isPlain(pod) || (containers.length > 1 && containers.some(isProbed))) return
+    if (restartPolicy === "Always" || (restartPolicy === "OnFailure" && exitCode !== 0)) {
+      deadlines.open(pod, restartOrWait(name), `has neither restarted ${name} nor reported a wait`)
+    }
+    // The first restart has no backoff.
+    if (restartPolicy !== "Never" && attempt === 0 && probeFailure !== undefined && stops.length > 0) {
+      deadlines.open(pod, restart(name), `has not restarted ${name} after its failed probe`)
+    }
+  }
+  const podChanged = (pod: Pod, { event }: Line): void => {
+    const { metadata: { deletionTimestamp, uid }, spec } = pod
+    const isEnding = !isActive(pod) || event.type === "object.deleted" || event.type === "podWorker.terminating"
+    // If the kubelet alone considers the pod finished, it should have restarted the container.
+    const mayEnd = deletionTimestamp !== undefined || (event.type === "podWorker.terminating"
+      && (event.reason !== "finished" || !isActive(pod) || spec.activeDeadlineSeconds !== undefined))
+    for (const { name } of containersOf(spec)) {
+      const doesWait = statusesOf(pod).some((one) => one.name === name && one.state.waiting !== undefined)
+      if (isEnding) deadlines.close(uid, next(name))
+      if (isEnding || doesWait) deadlines.close(uid, restartOrWait(name))
+      if (mayEnd) deadlines.close(uid, restart(name))
+    }
+  }
+  return (line: Line): Said => {
+    const { entity, event } = line
+    images.hear(line)
+    const run = runs.get(entity)
+    const pod = run === undefined ? history.now.pods.known(entity) : checked(run)
+    if (run === undefined) return pod && void podChanged(pod, line)
+    if (event.type === "container.exited") return pod && void exited(pod, run, event.exitCode)
+    deadlines.close(run.podUid, restart(run.name), next(run.name), restartOrWait(run.name))
+    if (pod !== undefined) advance(pod, run.name, true)
+    return kept
+  }
+}
+
+/** initialisation.ts checks that a sidecar does not get SIGTERM earlier. */
+const stopsSidecars = (history: History, deadlines: Deadlines) => {
+  const { containers, now } = history
+  const runs = history.part(Runs)
+  return ({ entity, event }: Line): Said => {
+    const pod = now.pods.known("podUid" in event ? event.podUid : entity)
+    if (pod?.metadata.deletionTimestamp === undefined || sidecarsOf(pod.spec).length === 0) return undefined
+    const { metadata: { uid }, spec } = pod
+    const isChecked = containersOf(spec).every((one) => one.lifecycle === undefined && !isProbed(one))
+    const running = now.pods.get(uid) !== undefined && isChecked ? containers.ofUid(uid) : []
+    const dependents = new Set(spec.containers.map(({ name }) => name))
+    for (const { name } of sidecarsOf(spec).toReversed()) {
+      const run = runs.get(running.find((one) => one.name === name)?.id)
+      if (run?.stops.length === 0 && !running.some((one) => dependents.has(one.name))) {
+        deadlines.open(pod, name, `has not stopped unneeded sidecar ${name}`)
+      } else deadlines.close(uid, name)
+      dependents.add(name)
+    }
+    return event.type === "container.stopping" && isChecked ? kept : undefined
+  }
+}
+
+const runEvents = ["container.started", "container.stopping", "container.exited"]
 export const promptness: ReadonlyArray<Property> = [
-  always("kubelet.pod-handled-promptly", "before any fault, a kubelet starts, stops and reports a pod promptly",
-    [], (history) => {
-      const prompt = new Promptness(history)
-      /** False in runs with a cloud provider, which can delete machines along with their pods. */
-      let isLasting = true
-      return (line) => {
-        if (line.event.type === "run.started") isLasting = line.event.cloud === undefined
-        if (!isLasting || !history.calm.isUntouched) return undefined
-        return prompt.hear(line) ?? (line.event.type === "container.started" ? kept : undefined)
-      }
-    }, ["run.started", "pods.", "container.", "podWorker.rejected", "kubelet.synced", "image.", "leases.",
-      ...Dues.hears])
+  beforeAnyFault("kubelet.pod-handled-promptly", "before any fault, a kubelet starts, stops and reports a pod promptly",
+    [], handlesPods, ["pods.", "podWorker.rejected", ...runEvents, ...Images.hears]),
+  beforeAnyFault("kubelet.container-started-promptly",
+    "before any fault, a container starts as soon as it is due, or is reported as waiting", [], startsContainers,
+    ["pods.", "podWorker.terminating", "container.started", "container.exited", ...Images.hears]),
+  beforeAnyFault("kubelet.sidecar-stopped-promptly",
+    "before any fault, a sidecar is stopped as soon as no other container depends on it", [], stopsSidecars,
+    ["pods.", ...runEvents])
 ]

@@ -1,22 +1,40 @@
 /**
- * kubelet/quiescence: at quiescence the API has each container's state and the reason for any wait, and nothing remains
- * of removed pods.
+ * At quiescence the API has each container's state and the reason for any wait.
+ * Source: computeInitContainerActions and computePodActions in pkg/kubelet/kuberuntime, v1.36.
  */
+import { statusFullSync_ms } from "#model/limits/kubelet.ts"
+import { hasCondition } from "#model/objects/conditions.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
-import { containersOf } from "#model/objects/pod/roles.ts"
+import { containersOf, initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
-import { isOver } from "#model/pod/phase.ts"
-import { boundSince_ms, readyOf, readySince_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import { isActive, isReady } from "#model/pod/phase.ts"
+import { boundSince_ms, readySince_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import type { History } from "#properties/history.ts"
-import { allOf, type Run, Runs } from "#properties/kubelet/container-statuses.ts"
-import { machineOf } from "#properties/kubelet/facts.ts"
-import { pauseOf } from "#properties/kubelet/hooks.ts"
-import { isPlain } from "#properties/kubelet/promptness.ts"
-import { Statics } from "#properties/kubelet/static-pods.ts"
-import { eventually, type Property } from "#properties/property.ts"
+import { allOf } from "#properties/kubelet/container-statuses.ts"
+import {
+  failedByPodGc, isNodeReady, isPlain, isPlainExceptInits, isRunning, statusesOf, syncRetry_ms
+} from "#properties/kubelet/facts.ts"
+import { blockedByHook, isHookedForEver, pauseOf } from "#properties/kubelet/programs.ts"
+import { type Run, Runs } from "#properties/kubelet/runs.ts"
+import { type Context, eventually, type Property, type Unless } from "#properties/property.ts"
+import { canMountAgain } from "#properties/storage/attachments.ts"
 
-/** Time for a recent change to be reported; a kubelet also retries about every 10 s. */
-const reported_ms = 60_000 // ASSUMED
+/** A failed sync and a failed status update are each retried twice. */
+const converges_ms = 2 * (syncRetry_ms + statusFullSync_ms)
+
+/** The pod's containers, binding, node or kubelet changed too recently for the status to show it. */
+const recentChange: Unless<Pod> = {
+  name: "recent-change", atMost_ms: converges_ms,
+  when: (pod, { history, now }) => converges_ms + Math.max(
+    history.part(Runs).changed_ms(pod.metadata.uid), boundSince_ms(now, pod),
+    readySince_ms(now, now.nodes.named(pod.spec.nodeName!)!),
+    history.processes.get(`kubelet/${pod.spec.nodeName}`)?.since_ms ?? -Infinity)
+}
+/** True for an active pod on a Ready node. */
+const isServed = (pod: Pod, context: Context): boolean => isActive(pod) && isNodeReady(context, pod.spec.nodeName)
+/** False for a mirror pod, whose containers run under another uid. */
+const isKubeletRunning = (pod: Pod, { history }: Context): boolean =>
+  !isMirror(pod) && isRunning(history, `kubelet/${pod.spec.nodeName}`)
 
 const noImage = /^(ErrImagePull|ImagePullBackOff|ErrImageNeverPull)$/
 /** True if only a backoff or a missing image can keep the container from running. */
@@ -24,7 +42,7 @@ const isDueToRun = (pod: Pod, { name }: ContainerStatus, run: Run | undefined): 
   const { containers, restartPolicy } = pod.spec
   if (!isPlain(pod) || !containers.some((one) => one.name === name)) return false
   return run === undefined || restartPolicy === "Always"
-    || (restartPolicy === "OnFailure" && run.ends.at(-1)?.exitCode !== 0)
+    || (restartPolicy === "OnFailure" && run.exits.at(-1)?.event.exitCode !== 0)
 }
 
 /** A postStart hook blocks the pod's status, and the program may never respond to the hook. */
@@ -32,90 +50,125 @@ const mayBeHeldUp = ({ spec }: Pod): boolean => containersOf(spec).some(({ lifec
   postStart !== undefined && pauseOf(postStart) === 0)
 
 /** Describes how the container differs from its status, if it does. */
-const wrongWith = (pod: Pod, one: ContainerStatus, known: readonly [string, Run] | undefined, isRunning: boolean
-): string | undefined => {
-  const [id, run] = known ?? []
+const wrongWith = (pod: Pod, one: ContainerStatus, history: History): string | undefined => {
+  const run = history.part(Runs).latest(pod.metadata.uid, one.name)
   const { waiting } = one.state
   if (run === undefined) {
     return !isDueToRun(pod, one, run) || noImage.test(waiting?.reason ?? "") ? undefined
       : "has never run and has no image error as its waiting reason"
   }
   // A container that was created but never started has no exit either.
-  if (run.isGone || (run.startedAt === undefined && run.ends.length === 0)) return undefined
-  if (one.containerID !== id) return `now has id ${id}`
-  if ((one.state.running !== undefined) !== isRunning) return isRunning ? "is running" : "has exited"
-  return !isRunning && isDueToRun(pod, one, run) && waiting === undefined ? "is waiting to restart" : undefined
+  if (run.gone !== undefined || (run.started === undefined && run.exits.length === 0)) return undefined
+  if (one.containerID !== run.id) return `now has id ${run.id}`
+  const doesRun = history.containers.ofUid(run.podUid).some(({ id }) => id === run.id)
+  if ((one.state.running !== undefined) !== doesRun) return doesRun ? "is running" : "has exited"
+  return !doesRun && isDueToRun(pod, one, run) && waiting === undefined ? "is waiting to restart" : undefined
 }
 
-const statusesConverge = eventually("kubelet.container-statuses-converge",
-  "at quiescence a pod's status gives the state of each container and the reason for any wait", [],
-  (history: History) => {
-    const runs = new Runs()
-    const changed_ms = new Map<string, number>()
-    let now_ms = 0
-    const isSettled = (pod: Pod): boolean => {
-      const { now, processes } = history
-      const { metadata: { deletionTimestamp, uid }, spec: { nodeName = "" } } = pod
-      const node = now.nodes.named(nodeName)
-      const kubelet = processes.get(`kubelet/${nodeName}`)
-      // A mirror pod's containers run under another uid, and a terminal pod may have no kubelet left to report it.
-      if (isMirror(pod) || isOver(pod) || mayBeHeldUp(pod) || deletionTimestamp !== undefined) return false
-      if (node === undefined || readyOf(node) !== "True") return false
-      const since_ms = Math.max(changed_ms.get(uid) ?? 0, boundSince_ms(now, pod), readySince_ms(now, node),
-        kubelet?.since_ms ?? now_ms)
-      return kubelet?.state === "running" && now_ms - since_ms >= reported_ms
-    }
-    return {
-      line: (line) => {
-        runs.hear(line)
-        now_ms = line.at_ms
-        if ("podUid" in line.event) changed_ms.set(line.event.podUid, now_ms)
-      },
-      holds: () => {
-        for (const pod of history.now.pods.all()) {
-          const { name, uid } = pod.metadata
-          for (const one of isSettled(pod) ? allOf(pod) : []) {
-            const known = runs.latest(uid, one.name)
-            const isRunning = history.containers.ofUid(uid).some(({ id }) => id === known?.[0])
-            const wrong = wrongWith(pod, one, known, isRunning)
-            if (wrong !== undefined) {
-              return `container ${name}/${one.name} ${wrong}; its status is ${JSON.stringify(one)}`
-            }
-          }
-        }
-        return undefined
-      }
-    }
-  }, ["pods.", "nodes.", "leases.", ...Runs.hears])
+const ofRuns = { uses: [Runs], needs: ["nodes", "runtimes", "processes", "times"] } as const
 
-/** Checked only in fault-free runs, since a fault may lose the records. */
-const nothingIsLeft = eventually("kubelet.removed-pods-cleaned-up",
-  "at quiescence in a fault-free run, no sandbox or container of a removed pod remains", [], (history: History) => {
-    const statics = history.part(Statics)
-    /** Sandboxes, containers and directories, with their pod and location. */
-    const left = new Map<string, readonly [uid: string, where: string]>()
-    let isLasting = true
-    return {
-      line: ({ actor, entity, event }) => {
-        if (event.type === "run.started") isLasting = event.cloud === undefined
-        else if (event.type === "sandbox.created" || event.type === "container.created") {
-          left.set(entity, [event.podUid, machineOf(actor)])
-        } else if (event.type === "directory.written" && entity.includes(`/${event.podUid}/`)) {
-          left.set(entity, [event.podUid, entity])
-        } else if (event.type === "sandbox.removed" || event.type === "container.removed"
-          || event.type === "directory.lost") left.delete(entity)
-      },
-      holds: () => {
-        if (!isLasting || !history.calm.isUntouched) return undefined
-        for (const [what, [uid, where]] of left) {
-          if (history.now.pods.get(uid) === undefined && !statics.has(uid)) {
-            return `${what} remains on ${where} after pod ${uid} was removed`
-          }
-        }
-        return undefined
-      }
-    }
-  }, ["run.started", "sandbox.created", "sandbox.removed", "container.created", "container.removed",
-    "directory.written", "directory.lost"])
+const statusesConverge = eventually({
+  id: "kubelet.container-statuses-converge", ...ofRuns,
+  says: "at quiescence a pod's status gives the state of each container and the reason for any wait",
+  each: "pods", while: (pod, context) => isServed(pod, context) && isKubeletRunning(pod, context),
+  unless: [recentChange, { ...blockedByHook, when: mayBeHeldUp }],
+  check: (pod, { history }) => allOf(pod).flatMap((one) => {
+    const wrong = wrongWith(pod, one, history)
+    return wrong === undefined ? [] : `has container ${one.name}, which ${wrong}; its status is ${JSON.stringify(one)}`
+  })[0]
+})
 
-export const quiescence: ReadonlyArray<Property> = [statusesConverge, nothingIsLeft]
+const isDueAgain = ({ spec: { restartPolicy } }: Pod, { lastState, state }: ContainerStatus): boolean => {
+  if (state.waiting !== undefined) return state.waiting.reason === "PodInitializing" && !lastState.terminated
+  return state.terminated !== undefined && (restartPolicy === "Always"
+    || (restartPolicy === "OnFailure" && state.terminated.exitCode !== 0))
+}
+
+const stalledContainer = (pod: Pod): string | undefined => {
+  const statusOf = (name: string): ContainerStatus | undefined => statusesOf(pod).find((one) => one.name === name)
+  const [sidecars, others] = [initsOf(pod.spec).filter(isSidecar), initsOf(pod.spec).filter((one) => !isSidecar(one))]
+  const doesRun = pod.spec.containers.some(({ name }) => statusOf(name)?.state.running !== undefined)
+  const sidecar = doesRun ? sidecars.find(({ name }) => statusOf(name)?.state.terminated !== undefined) : undefined
+  if (sidecar !== undefined) return sidecar.name
+  const isPrepared = others.every(({ name }) => statusOf(name)?.state.terminated?.exitCode === 0)
+    && sidecars.every(({ name }) => statusOf(name)?.state.running !== undefined && statusOf(name)?.started === true)
+  return isPrepared ? pod.spec.containers.find(({ name }) => isDueAgain(pod, statusOf(name)!))?.name : undefined
+}
+
+/** In a pod with init containers: a sidecar while regular containers run, a regular one once the pod is initialized. */
+const sidecarsRunOrWait = eventually({
+  id: "kubelet.sidecars-running-or-waiting", ...ofRuns,
+  says: "at quiescence each sidecar and regular container that is due to run is running or reports why it waits",
+  each: "pods",
+  while: (pod, context) => isServed(pod, context) && isKubeletRunning(pod, context) && initsOf(pod.spec).length > 0
+    && isPlainExceptInits(pod) && pod.status.containerStatuses !== undefined,
+  unless: [recentChange],
+  check: (pod) => stalledContainer(pod) === undefined || `has container ${stalledContainer(pod)} due to run, but ` +
+    `neither running nor waiting with a reason: ${JSON.stringify(pod.status)}`
+})
+
+const runsOrWaits = eventually({
+  id: "kubelet.running-pod-runs-or-waits", ...ofRuns,
+  says: "at quiescence a pod in phase Running has a running container or reports why its containers wait",
+  each: "pods", while: (pod, context) => isServed(pod, context) && pod.status.phase === "Running" && !isMirror(pod),
+  check: (pod, { at_ms, history }) => {
+    const { metadata: { uid }, spec } = pod
+    if (history.containers.ofUid(uid).length > 0 || statusesOf(pod).some(({ state }) => state.waiting)) return true
+    const runs = history.part(Runs)
+    // A machine that lost its memory has reported no exit yet.
+    if (runs.ofPod(uid).every(({ exits }) => exits.length === 0) || at_ms - runs.changed_ms(uid) < converges_ms) {
+      return recentChange
+    }
+    return canMountAgain(history, pod) ? `is Running on ${spec.nodeName} but has no running or waiting container`
+      : { name: "claim-unusable" }
+  }
+})
+
+const phaseConverges = eventually({
+  id: "kubelet.running-status-converges", needs: ["runtimes"],
+  says: "at quiescence a running pod has phase Running, and a Ready pod's containers are running",
+  each: "pods",
+  while: (pod) => pod.spec.nodeName !== undefined && pod.metadata.deletionTimestamp === undefined && !isMirror(pod),
+  check: (pod, { history }) => {
+    const { metadata: { uid }, spec: { containers, nodeName }, status: { phase } } = pod
+    const { length } = history.containers.ofUid(uid).filter((run) => containers.some(({ name }) => name === run.name))
+    if (length === containers.length && phase !== "Running") {
+      return isHookedForEver(pod) ? blockedByHook : `runs on ${nodeName} but has phase ${phase}; expected Running`
+    }
+    // A pod that pod GC marked Failed keeps stale conditions if no kubelet that knew it is left.
+    return !isReady(pod) || length >= containers.length
+      || (phase === "Failed" ? failedByPodGc
+        : `is Ready, but only ${length} of its ${containers.length} containers run`)
+  }
+})
+
+/** Other components influence readiness only through the pod's conditions. */
+const readyConverges = eventually({
+  id: "kubelet.ready-condition-converges", needs: ["nodes", "kubelets"],
+  says: "at quiescence a pod is Ready if its containers are ready and its readiness gates are True",
+  each: "pods",
+  while: (pod, context) => isServed(pod, context) && pod.status.phase === "Running"
+    && lastingOf(pod.spec).every(({ name }) => statusesOf(pod).some((one) => one.name === name && one.ready))
+    && (pod.spec.readinessGates ?? []).every(({ conditionType }) => hasCondition(pod.status, conditionType)),
+  check: (pod) => isReady(pod) || "is not Ready, though its containers and readiness gates are"
+})
+
+/** An ephemeral container that was created but failed to start is not retried (EphemeralContainersToStart, v1.36). */
+const ephemeralContainersStart = eventually({
+  id: "kubelet.ephemeral-container-started", ...ofRuns,
+  says: "at quiescence every ephemeral container of a running pod has started or reports why not",
+  each: "pods",
+  while: (pod, context) =>
+    pod.spec.ephemeralContainers !== undefined && isServed(pod, context) && pod.status.phase === "Running",
+  check: ({ metadata: { uid }, spec, status }, { history }) => {
+    const left = spec.ephemeralContainers!.find(({ name }) => {
+      const state = status.ephemeralContainerStatuses?.find((one) => one.name === name)?.state
+      return history.part(Runs).ofPod(uid, name).length === 0
+        && (state === undefined || /^(ContainerCreating|PodInitializing)$/.test(state.waiting?.reason ?? ""))
+    })
+    return left === undefined || `never started ephemeral container ${left.name}`
+  }
+})
+
+export const quiescence: ReadonlyArray<Property> =
+  [runsOrWaits, statusesConverge, sidecarsRunOrWait, phaseConverges, readyConverges, ephemeralContainersStart]

@@ -1,28 +1,26 @@
 /**
- * kubelet/reasons: a pod that the kubelet fails, regardless of its exit codes, has Kubernetes' reason and message, with
+ * A pod that the kubelet fails, regardless of its exit codes, has Kubernetes' reason and message, with
  * numbers that justify the failure.
  * Source: rejectPod in pkg/kubelet/kubelet.go, lifecycle/predicate.go, eviction/helpers.go, preemption/preemption.go,
  * nodeshutdown/nodeshutdown_manager.go, v1.36.
  */
-import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
-import type { History } from "#properties/history.ts"
-import { postedPod } from "#properties/kubelet/facts.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { ofPostedPods } from "#properties/kubelet/facts.ts"
+import type { Property } from "#properties/property.ts"
 
 const shutdown = "Pod was terminated in response to imminent node shutdown."
 const preempted = "Pod was preempted by Kubelet to accommodate a critical pod."
-const refused = "Pod was rejected: "
-const noRoom = /^Node didn't have enough resource: (\S+), requested: (\d+), used: (\d+), capacity: (\d+)$/
-const pressed = /^The node had condition: \[((Memory|Disk|PID)Pressure ?)+(?<! )\]\. $/
-const scarce = /^The node was low on resource: (memory|ephemeral-storage|pids)\. $/
+const rejected = "Pod was rejected: "
+const shortfall = /^Node didn't have enough resource: (\S+), requested: (\d+), used: (\d+), capacity: (\d+)$/
+const underPressure = /^The node had condition: \[((Memory|Disk|PID)Pressure ?)+(?<! )\]\. $/
+const lowOnResource = /^The node was low on resource: (memory|ephemeral-storage|pids)\. $/
 
-/** True if the message fits the reason. `isRun`: the pod had been admitted. */
-const isExplained = (pod: Pod, reason: string, message: string, isRun: boolean): boolean => {
-  const why = message.startsWith(refused) ? message.slice(refused.length) : ""
+/** True if the message fits the reason. `wasAdmitted`: the pod had been admitted. */
+const isExplained = (pod: Pod, reason: string, message: string, wasAdmitted: boolean): boolean => {
+  const why = message.startsWith(rejected) ? message.slice(rejected.length) : ""
   if (reason.startsWith("OutOf")) {
-    const [, resource = "", ...numbers] = noRoom.exec(why) ?? []
+    const [, resource = "", ...numbers] = shortfall.exec(why) ?? []
     const [requested = 0, used = 0, capacity = 0] = numbers.map(Number)
     return reason === `OutOf${resource}` && requested === requestsOf(pod.spec)[resource] && requested + used > capacity
   }
@@ -36,7 +34,8 @@ const isExplained = (pod: Pod, reason: string, message: string, isRun: boolean):
     case "Terminated": return message === shutdown
     case "Preempting": return message === "Preempted in order to admit critical pod"
     case "Evicted":
-      return pressed.test(why) || (isRun && (scarce.test(message) || pod.spec.volumes?.some(({ emptyDir, name }) =>
+      return underPressure.test(why)
+        || (wasAdmitted && (lowOnResource.test(message) || pod.spec.volumes?.some(({ emptyDir, name }) =>
         message === `Usage of EmptyDir volume "${name}" exceeds the limit "${emptyDir?.sizeLimit}". `) === true))
     default: return false
   }
@@ -45,26 +44,22 @@ const isExplained = (pod: Pod, reason: string, message: string, isRun: boolean):
 const disruptionOf = (reason: string, message: string): string | undefined => reason === "Preempting" ? preempted
   : reason === "Terminated" || message.startsWith("The node was low") ? message : undefined
 
-const explains = (history: History) => (line: Line): string | number | undefined => {
-  const pod = postedPod(history, line)
-  if (pod === undefined || line.event.type !== "podStatus.posted" || line.event.shown !== undefined) return undefined
-  const { metadata: { name }, status: { conditions = [], containerStatuses, message = "", phase, reason } } = pod
-  const isRun = containerStatuses !== undefined
-  if (reason === undefined) return isRun ? undefined
-    : `pod ${name} is ${phase} with neither container statuses nor a reason`
-  if (phase !== "Failed" || !isExplained(pod, reason, message, isRun)) {
-    return `pod ${name} is ${phase} with reason ${reason} and message "${message}"; ` +
-      "expected phase Failed and Kubernetes' message for that reason"
+const explains = ofPostedPods({
+  id: "kubelet.failure-reason-correct", invariants: [53, 57],
+  says: "a pod that a kubelet rejects, evicts or preempts has Kubernetes' reason and message for that cause",
+  while: ({ status }, { event }) =>
+    event.shown === undefined && (status.reason !== undefined || status.containerStatuses === undefined),
+  check: (pod) => {
+    const { conditions = [], containerStatuses, message = "", phase, reason = "" } = pod.status
+    if (phase !== "Failed" || !isExplained(pod, reason, message, containerStatuses !== undefined)) {
+      return `with phase ${phase}, reason "${reason}" and message "${message}"; ` +
+        "expected phase Failed and Kubernetes' message for that reason"
+    }
+    const found = conditions.find((one) => one.type === "DisruptionTarget" && one.reason === "TerminationByKubelet")
+    const expected = disruptionOf(reason, message)
+    return (found?.message === expected && (found === undefined) === (expected === undefined))
+      || `with reason ${reason} and the DisruptionTarget message ${found?.message}; expected ${expected ?? "none"}`
   }
-  const disruption = conditions.find((one) => one.type === "DisruptionTarget" && one.reason === "TerminationByKubelet")
-  const expected = disruptionOf(reason, message)
-  return disruption?.message === expected && (disruption === undefined) === (expected === undefined) ? kept
-    : `pod ${name} failed with reason ${reason}; its DisruptionTarget message is ${disruption?.message ?? "absent"}, ` +
-      `expected ${expected ?? "none"}`
-}
+})
 
-export const reasons: ReadonlyArray<Property> = [
-  always("kubelet.failure-reason-correct",
-    "a pod that a kubelet rejects, evicts or preempts has Kubernetes' reason and message for that cause",
-    [53, 57], explains, ["podStatus.posted"])
-]
+export const reasons: ReadonlyArray<Property> = [explains]

@@ -1,88 +1,61 @@
 /**
- * kubelet/records: a kubelet keeps enough dead containers to report each container's last termination and restart
+ * A kubelet keeps enough dead containers to report each container's last termination and restart
  * count, and no more. A fault may lose these records.
  * Source: pkg/kubelet/kuberuntime/kuberuntime_gc.go, MaxPerPodContainer in container/container_gc.go, v1.36.
  */
-import type { Line } from "#model/events.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
 import { isActive } from "#model/pod/phase.ts"
-import type { History } from "#properties/history.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { NodeFaults } from "#properties/kubelet/node-faults.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
 import { always, eventually, kept, needing, type Property } from "#properties/property.ts"
 
-interface Dead {
-  /** "<pod's uid>/<name>" */
-  readonly of: string
-  readonly attempt: number
-  hasEnded: boolean
-}
-
-/** The runtime's container records, by id. */
-class Records {
-  static readonly hears = ["container.created", "container.exited", "container.removed"] as const
-  readonly #all = new Map<string, Dead>()
-  /** By container: the attempt number of the last run that exited. */
-  readonly #lastEnd = new Map<string, number>()
-
-  /** True if the event removes the record of a container's last termination. */
-  hear({ entity, event }: Line): boolean {
-    const one = this.#all.get(entity)
-    if (event.type === "container.created") {
-      this.#all.set(entity, { of: `${event.podUid}/${event.name}`, attempt: event.attempt, hasEnded: false })
-    } else if (one === undefined) return false
-    else if (event.type === "container.exited") {
-      one.hasEnded = true
-      this.#lastEnd.set(one.of, Math.max(one.attempt, this.#lastEnd.get(one.of) ?? 0))
-    } else if (event.type === "container.removed") {
-      this.#all.delete(entity)
-      return one.hasEnded && one.attempt === this.#lastEnd.get(one.of)
-    }
-    return false
+const lastIsKept = always({
+  id: "kubelet.last-state-preserved", uses: [Runs], needs: ["faults", "pods"],
+  says: "before any fault, the record of a container's last termination is kept",
+  each: "container.removed",
+  while: ({ podUid }, { history, now }) => history.calm.isUntouched && now.pods.get(podUid) !== undefined,
+  check: ({ pod, podUid }, { entity, history }) => {
+    const runs = history.part(Runs)
+    return runs.ofPod(podUid, runs.get(entity)?.name).findLast(({ exits }) => exits.length > 0)?.id !== entity
+      || `removed ${entity}, the record of a container's last termination, from pod ${pod} (${podUid})`
   }
-  /** The number of records for each container. */
-  counts(): ReadonlyMap<string, number> {
-    const counts = new Map<string, number>()
-    for (const { of } of this.#all.values()) counts.set(of, (counts.get(of) ?? 0) + 1)
-    return counts
-  }
-}
-
-const lastIsKept = needing(["faults", "pods"], always(
-  "kubelet.last-state-preserved", "before any fault, the record of a container's last termination is kept", [],
-  ({ calm, now }: History) => {
-    const records = new Records()
-    return (line) => {
-      const isForgotten = records.hear(line)
-      const { event } = line
-      if (event.type !== "container.removed" || !calm.isUntouched || now.pods.get(event.podUid) === undefined) {
-        return undefined
-      }
-      return isForgotten
-        ? `the record of a container's last termination was removed from pod ${event.pod} (${event.podUid})` : kept
-    }
-  }, Records.hears))
+})
 
 /** The running container, the previous one, and one that is being removed. */
 const records_max = 3
-const othersAreCollected = needing(["faults", "pods"], eventually(
-  "kubelet.dead-containers-collected",
-  "at quiescence in a fault-free run, only the latest dead containers of a pod remain", [],
-  ({ calm, now }: History) => {
-    const records = new Records()
+const othersAreCollected = eventually({
+  id: "kubelet.dead-containers-collected", uses: [Runs], needs: ["faults", "runtimes"],
+  says: "at quiescence in a fault-free run, only the latest dead containers of a pod remain",
+  each: "pods", while: (pod, { history }) => history.calm.isUntouched && isActive(pod),
+  check: ({ metadata: { uid }, spec }, { history }) => containersOf(spec).flatMap(({ name }) => {
+    const { length } = history.part(Runs).ofPod(uid, name).filter(({ gone }) => gone === undefined)
+    return length <= records_max ? [] : `has ${length} records of container ${name}; expected at most ${records_max}`
+  })[0]
+})
+
+const nothingIsLeft = eventually("kubelet.removed-pods-cleaned-up",
+  "at quiescence in a fault-free run, no sandbox or container of a removed pod remains", [], (history) => {
+    const [kubelets, faults] = [history.part(Kubelets), history.part(NodeFaults)]
+    /** Sandboxes, containers and directories, with the uid of their pod. */
+    const left = new Map<string, string>()
     return {
-      line: (line) => void records.hear(line),
+      line: ({ entity, event }) => {
+        if (event.type === "sandbox.created" || event.type === "container.created") left.set(entity, event.podUid)
+        else if (event.type !== "directory.written") left.delete(entity)
+        else if (entity.includes(`/${event.podUid}/`)) left.set(entity, event.podUid)
+      },
       holds: () => {
-        if (!calm.isUntouched) return undefined
-        let count = 0
-        for (const [of, left] of records.counts()) {
-          const pod = now.pods.get(of.slice(0, of.indexOf("/")))
-          if (pod === undefined || !isActive(pod)) continue
-          if (left > records_max) {
-            return `the runtime keeps ${left} records of container ${of}; expected at most ${records_max}`
-          }
-          count++
+        if (!faults.areOnly()) return undefined
+        for (const [what, uid] of left) {
+          if (history.now.pods.get(uid) !== undefined || kubelets.isStatic(uid)) continue
+          return `${what} remains on ${history.now.pods.known(uid)?.spec.nodeName} after pod ${uid} was removed`
         }
-        return count
+        return kept
       }
     }
-  }, Records.hears))
+  }, ["sandbox.created", "sandbox.removed", "container.created", "container.removed", "directory.written",
+    "directory.lost"])
 
-export const records: ReadonlyArray<Property> = [lastIsKept, othersAreCollected]
+export const records: ReadonlyArray<Property> =
+  [lastIsKept, othersAreCollected, needing(["pods", "faults", "runtimes", "storage"], nothingIsLeft)]

@@ -2,7 +2,6 @@
 import { describe, expect, it } from "vitest"
 import { broken, type Given, named } from "#properties/testing/history.ts"
 import { kubeletStarts, ofKubelet, ofMachine } from "#properties/testing/kubelet-history.ts"
-import { pace } from "#properties/kubelet/pace.ts"
 import { shutdown } from "#properties/kubelet/shutdown.ts"
 
 const began = ofKubelet("shutdown.began", "n")
@@ -29,16 +28,16 @@ describe("a kubelet's shutdown", () => {
     expect(after(synced, process("terminating"), goesDown, process("stopped"))).toBeUndefined()
   })
   it("uses the configured grace period", () => {
-    const promise = named(shutdown, "kubelet.shutdown-waits-for-pods")
-    expect(broken(promise, [began, advanced(20)])).toBeUndefined()
-    expect(broken(promise, [began, advanced(0)])).toContain("not a configured period")
+    const property = named(shutdown, "kubelet.shutdown-waits-for-pods")
+    expect(broken(property, [began, advanced(20)])).toBeUndefined()
+    expect(broken(property, [began, advanced(0)])).toContain("not a configured period")
   })
   it("must also terminate the pods that an earlier kubelet began to terminate", () => {
-    const promise = named(pace, "kubelet.shutdown-prompt-and-complete")
+    const property = named(shutdown, "kubelet.shutdown-prompt-and-complete")
     const first = [ofKubelet("podWorker.started", "u"), began, advanced(20)]
     const allowed = ofKubelet("shutdown.allowed", "n")
-    expect(broken(promise, [...first, allowed])).toBeUndefined()
-    expect(broken(promise, [...first, kubeletStarts(), ...first.slice(0, 2), allowed]))
+    expect(broken(property, [...first, allowed])).toBeUndefined()
+    expect(broken(property, [...first, kubeletStarts(), ...first.slice(0, 2), allowed]))
       .toContain("never terminated pod u")
   })
 })

@@ -1,29 +1,32 @@
 /** The pod status that a kubelet reports, checked against the containers that actually run. */
-import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { containersOf } from "#model/objects/pod/roles.ts"
 import { mirrorKey } from "#model/objects/pod/static.ts"
-import { isOver } from "#model/pod/phase.ts"
-import { ByActor } from "#properties/by-actor.ts"
+import { isTerminal } from "#model/pod/phase.ts"
 import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
 import { committed, type History } from "#properties/history.ts"
-import { machineOf, statusesOf } from "#properties/kubelet/facts.ts"
-import { Renewed } from "#properties/kubelet/static-pods.ts"
-import { always, kept, needing, type Property } from "#properties/property.ts"
+import { failedByPodGc, podUidOf, statusesOf } from "#properties/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { NodeFaults } from "#properties/kubelet/node-faults.ts"
+import { Renewed, staticPodRenewed } from "#properties/kubelet/renewed.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
+import { always, kept, needing, type Property, type Said } from "#properties/property.ts"
+
+const uidOf = (subject: Pod | { readonly podUid: string }): string =>
+  "podUid" in subject ? subject.podUid : subject.metadata.uid
 
 /** Pods that pod GC marked Failed are exempt: their kubelet was not involved and may not know yet. */
-const terminalIsStopped = always("kubelet.terminal-pod-not-running",
-  "no container runs in a pod whose phase is terminal", [44], (history) => {
-    const { containers, now } = history
-    const marked = history.part(Marked)
-    return ({ entity, event }) => {
-      const uid = event.type === "container.started" ? event.podUid : entity
-      const pod = now.pods.get(uid)
-      const isStopped = pod === undefined || !isOver(pod) || containers.ofUid(uid).length === 0
-      return isStopped || marked.has(uid) ? undefined
-        : `pod ${pod.metadata.name} (${uid}) is ${pod.status.phase} but still runs on ${pod.spec.nodeName}`
-    }
-  }, ["container.started", "pods.updated"])
+const terminalIsStopped = always({
+  id: "kubelet.terminal-pod-not-running", invariants: [44], uses: [Marked],
+  says: "no container runs in a pod whose phase is terminal",
+  each: ["container.started", "pods.updated"],
+  while: (subject, { now }) => isTerminal(now.pods.get(uidOf(subject))?.status.phase ?? ""),
+  check: (subject, { history, now }) => {
+    const uid = uidOf(subject)
+    const { spec, status } = now.pods.get(uid)!
+    return history.containers.ofUid(uid).length === 0 || (history.part(Marked).has(uid) ? failedByPodGc
+      : `finds that pod ${uid} is ${status.phase} but still runs on ${spec.nodeName}`)
+  }
+})
 
 const readyRuns = always("kubelet.status-not-ahead-of-runtime",
   "a kubelet reports a pod as Running only if it has run, and as Ready only while it runs", [], ({ containers }) => {
@@ -47,7 +50,7 @@ const readyRuns = always("kubelet.status-not-ahead-of-runtime",
         if (event.reason === "unknown") started.add(event.podUid)
       }
       if (event.type === "containerStatus.exited" || event.type === "containerStatus.found") {
-        known.add(entity.split("/")[0]!)
+        known.add(podUidOf(entity))
       }
       if (event.type === "podWorker.terminated") sentBefore.add(entity)
       if (event.type !== "podStatus.posted") return undefined
@@ -59,120 +62,67 @@ const readyRuns = always("kubelet.status-not-ahead-of-runtime",
         if (left > 0) ended.set(entity, left)
         else ended.delete(entity)
       }
-      const isTrue = !event.ready || mayHaveEnded || containers.ofUid(entity).length > 0
-      return isTrue ? undefined : `pod ${entity} was posted as Ready but has no running container`
+      if (!event.ready || containers.ofUid(entity).length > 0) return kept
+      return mayHaveEnded ? { name: "status-in-flight" }
+        : `pod ${entity} was posted as Ready but has no running container`
     }
   }, ["container.started", "container.exited", "podStatus.posted", "podWorker.terminated", "containerStatus."])
 
 /**
- * Containers that were created and counted although the disk did not confirm their records. A power loss may drop the
- * records, and the attempt numbers are then reused.
+ * True if the disk failed while a run of the container was created and counted but not yet started. A power loss may
+ * drop its record, and the attempt number is then reused.
  */
-class Unconfirmed {
-  static readonly hears = ["container.created", "container.started", "machine.diskChanged"] as const
-  /** Created but not yet started: "<uid>/<name>", by machine and id. */
-  readonly #made = new ByActor<string>()
-  readonly #all = new Set<string>()
-
-  hear({ actor, entity, event }: Line): void {
-    if (event.type === "container.created") this.#made.set(machineOf(actor), entity, `${event.podUid}/${event.name}`)
-    else if (event.type === "container.started") this.#made.take(machineOf(actor), entity)
-    else if (event.type === "machine.diskChanged" && event.disk === "io") {
-      for (const [, container] of this.#made.of(entity)) this.#all.add(container)
-    }
-  }
-  /** True once per container. */
-  take(container: string): boolean {
-    return this.#all.delete(container)
-  }
-}
+const hasUnconfirmedRun = (history: History, uid: string, name: string, restartCount: number): boolean =>
+  history.part(Runs).ofPod(uid, name).some(({ attempt, created, machine, started }) => attempt >= restartCount
+    && history.part(NodeFaults).disk(machine).some(({ from_ms, state }) =>
+      state === "io" && from_ms >= created.at_ms && from_ms <= (started?.at_ms ?? Infinity)))
 
 /**
- * Containers whose records were on a replaced disk. Their restartCount continues from the pod that the kubelet
- * observes, which may be stale, or from 0 in a static pod. The exemption ends when the API has a run from the new disk.
+ * The records of a replaced disk are lost. A restartCount then continues from the pod that the kubelet observes, which
+ * may be stale, or from 0 in a static pod, until the API has a run from the new disk.
  */
-class Unrecorded {
-  static readonly hears = ["machine.diskReplaced", "container.started"] as const
-  readonly #now: History["now"]
-  /** By "<uid in the API>/<name>": the sequence number at which the disk was replaced. */
-  readonly #lost = new Map<string, number>()
-  /** By id: the sequence number of its start. */
-  readonly #started = new Map<string, number>()
-
-  constructor({ now }: History) {
-    this.#now = now
-  }
-  hear({ entity, event, seq }: Line): void {
-    if (event.type === "container.started" && this.#lost.size > 0) this.#started.set(entity, seq)
-    if (event.type !== "machine.diskReplaced") return
-    for (const { metadata: { uid }, spec } of this.#now.pods.by("node", entity)) {
-      for (const { name } of containersOf(spec)) this.#lost.set(`${uid}/${name}`, seq)
-    }
-  }
-  /** The pod's containers whose restartCount may decrease in this version. */
-  take(pod: Pod): ReadonlyArray<string> {
-    return (this.#lost.size === 0 ? [] : statusesOf(pod)).flatMap(({ containerID = "", name }) => {
-      const key = `${pod.metadata.uid}/${name}`
-      const lost = this.#lost.get(key)
-      if (lost === undefined) return []
-      if ((this.#started.get(containerID) ?? -1) > lost) this.#lost.delete(key)
-      return [name]
-    })
-  }
-}
-
 const restartsGrow = needing(["pods"], always("kubelet.restart-count-monotonic",
   "a container's restartCount never decreases", [52], (history) => {
-    const unrecorded = new Unrecorded(history)
-    const unconfirmed = new Unconfirmed()
+    const runs = history.part(Runs)
+    history.part(NodeFaults)
     const renewed = new Renewed()
+    /** By pod: the sequence number at which its node's disk was replaced. */
+    const replaced = new Map<string, number>()
     return (line) => {
-      unconfirmed.hear(line)
       renewed.hear(line)
-      unrecorded.hear(line)
+      if (line.event.type === "machine.diskReplaced") {
+        for (const { metadata } of history.now.pods.by("node", line.entity)) replaced.set(metadata.uid, line.seq)
+      }
       const change = committed(line, "pods")
-      if (change?.type !== "object.updated") return undefined
-      const { object: after, previous: before } = change
-      if (after.status === before.status) return undefined
-      const lost = unrecorded.take(after)
-      const { annotations, uid } = after.metadata
-      for (const old of statusesOf(before)) {
-        const now = statusesOf(after).find((status) => status.name === old.name)
+      if (change?.type !== "object.updated" || change.object.status === change.previous.status) return undefined
+      const { object: pod, previous } = change
+      const { annotations, name: podName, uid } = pod.metadata
+      let said: Said = statusesOf(previous).length > 0 ? kept : undefined
+      for (const { containerID, name, restartCount: before } of statusesOf(previous)) {
+        const after = statusesOf(pod).find((one) => one.name === name)?.restartCount ?? before
+        if (after >= before) continue
         // The containers of a static pod have its own uid, not that of its mirror pod.
-        if (now !== undefined && now.restartCount < old.restartCount && !lost.includes(old.name)
-          && !unconfirmed.take(`${annotations?.[mirrorKey] ?? uid}/${old.name}`)) {
-          return renewed.take(after) ? kept
-            : `the restartCount of ${after.metadata.name}/${old.name} decreased from ${old.restartCount} to ` +
-              now.restartCount
-        }
+        said = (runs.get(containerID)?.started?.seq ?? -1) < (replaced.get(uid) ?? -1) ? { name: "disk-replaced" }
+          : hasUnconfirmedRun(history, annotations?.[mirrorKey] ?? uid, name, before) ? { name: "disk-error" }
+          : undefined
+        if (said !== undefined) continue
+        return renewed.take(pod) ? staticPodRenewed
+          : `the restartCount of ${podName}/${name} decreased from ${before} to ${after}`
       }
-      return statusesOf(before).length > 0 ? kept : undefined
+      return said
     }
-  }, ["pods.updated", ...Unrecorded.hears, ...Renewed.hears, ...Unconfirmed.hears]))
+  }, ["pods.updated", ...Renewed.hears]))
 
-const graceShrinks = always("kubelet.grace-period-only-shrinks",
-  "the grace period with which a kubelet terminates a pod only shrinks", [47], () => {
-    const graces = new Map<string, number>()
-    const byKubelet = new Map<string, Set<string>>()
-    return ({ actor, entity, event }) => {
-      if (event.type === "process.started" && event.process.startsWith("kubelet/")) {
-        // A restarted kubelet restarts the grace period.
-        for (const key of byKubelet.get(event.process) ?? []) graces.delete(key)
-        byKubelet.delete(event.process)
-      }
-      const key = `${actor} ${entity}`
-      if (event.type === "podWorker.forgotten") graces.delete(key)
-      if (event.type !== "podWorker.terminating") return undefined
-      const before = graces.get(key)
-      graces.set(key, event.grace_s)
-      let all = byKubelet.get(actor)
-      if (all === undefined) byKubelet.set(actor, all = new Set())
-      all.add(key)
-      if (before === undefined || event.grace_s < before) return undefined
-      return `${actor} changed the grace period of pod ${entity} from ${before} s to ${event.grace_s} s; ` +
-        "expected a shorter one"
-    }
-  }, ["podWorker.terminating", "podWorker.forgotten", "process.started"])
+/** A restarted kubelet restarts the grace period. */
+const graceShrinks = always({
+  id: "kubelet.grace-period-only-shrinks", invariants: [47], uses: [Kubelets], needs: ["processes"],
+  says: "the grace period with which a kubelet terminates a pod only shrinks",
+  each: "podWorker.terminating",
+  check: ({ grace_s }, { actor, entity, history }) => {
+    const before_s = history.part(Kubelets).worker(actor, entity)?.terminations.at(-2)?.event.grace_s ?? Infinity
+    return grace_s < before_s
+      || `changed the grace period of pod ${entity} from ${before_s} s to ${grace_s} s; expected a shorter one`
+  }
+})
 
-export const status: ReadonlyArray<Property> =
-  [terminalIsStopped, readyRuns, restartsGrow, graceShrinks]
+export const status: ReadonlyArray<Property> = [terminalIsStopped, readyRuns, restartsGrow, graceShrinks]

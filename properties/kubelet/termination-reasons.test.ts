@@ -6,13 +6,14 @@ import {
 } from "#properties/testing/kubelet-history.ts"
 import { terminationReasons } from "#properties/kubelet/termination-reasons.ts"
 
-const promise = named(terminationReasons, "kubelet.termination-reason-correct")
+const property = named(terminationReasons, "kubelet.termination-reason-correct")
 const stops = (reason: string, uid: string, ...before: ReadonlyArray<Given>) =>
-  broken(promise, [...before, ofKubelet("podWorker.terminating", uid, { reason, grace_s: 30 })])
+  broken(property, [...before, ofKubelet("podWorker.terminating", uid, { reason, grace_s: 30 })])
 const bound = (spec: object = {}, status: object = {}): Given => new Commits().put(0, "pods",
   podOf("web", "u", { nodeName: "n", containers: [{ name: "a" }, { name: "b" }], ...spec }, status))
 const started = ofKubelet("podWorker.started", "u")
-const made = (name: string): Given => ofRuntime("container.created", name, { podUid: "u", name })
+const made = (name: string): Given => ofRuntime("container.created", name, { podUid: "u", name, sandbox: "s" })
+const sandbox = ofRuntime("sandbox.created", "s", { podUid: "u" })
 const ended = (name: string, exitCode: number): ReadonlyArray<Given> =>
   [made(name), ofRuntime("container.exited", name, { podUid: "u", exitCode })]
 const violation = "which does not apply"
@@ -30,8 +31,8 @@ describe("a pod that is terminated as finished", () => {
   it("has restartPolicy Never, and its initialization failed or was interrupted", () => {
     expect(after("Never", ...ended("init", 1))).toBeUndefined()
     expect(after("Never", ...ended("init", 0))).toContain(violation)
-    expect(after("Never", made("init"), ofMachine("machine.powerLost"))).toBeUndefined()
-    expect(after("Never", ofMachine("machine.powerLost"))).toContain(violation)
+    expect(after("Never", sandbox, made("init"), ofMachine("machine.powerLost"))).toBeUndefined()
+    expect(after("Never", sandbox, ofMachine("machine.powerLost"))).toContain(violation)
   })
   it("has a terminal phase, or was never admitted by this kubelet", () => {
     expect(stops("finished", "u", bound({}, { phase: "Failed" }), started)).toBeUndefined()

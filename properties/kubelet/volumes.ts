@@ -1,5 +1,5 @@
 /**
- * kubelet/volumes: the content of a pod's projected files, a Node's volumesInUse, and its volume limit.
+ * The content of a pod's projected files, a Node's volumesInUse, and its volume limit.
  * Source: pkg/volume/{configmap,secret,downwardapi,projected}, pkg/fieldpath, v1.36; volumesInUse in
  * pkg/kubelet/volumemanager; pkg/volume/csi/nodeinfomanager.
  */
@@ -12,8 +12,9 @@ import { attachmentNameOf, claimsOf, contentOf, driver, uniqueNameOf } from "#mo
 import { isOver } from "#model/pod/phase.ts"
 import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
-import { Dues, prompt_ms } from "#properties/kubelet/promptness.ts"
-import { always, eventually, kept, type Property } from "#properties/property.ts"
+import { beforeAnyFault, type Deadlines } from "#properties/kubelet/deadlines.ts"
+import { isNodeReady, isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
+import { always, type Context, eventually, kept, type LineOf, type Property, type Said } from "#properties/property.ts"
 
 type Files = Readonly<Record<string, string>>
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
@@ -51,68 +52,71 @@ const filesOf = (pod: Pod, { configMap, downwardAPI }: Source, data: Files): Fil
 }
 
 /** Secret sources yield no files: they occur here only as optional references. */
-const filesMatchSources = ({ now }: History) => ({ event }: Line): string | number | undefined => {
-  if (event.type !== "files.read") return undefined
-  const pod = now.pods.known(event.podUid)
-  const volume = pod?.spec.volumes?.find(({ name }) => name === event.volume)
-  const sources = volume === undefined ? [] : sourcesOf(volume)
-  const maps = [...new Set(sources.flatMap(({ configMap }) => configMap?.name ?? []))]
-  if (pod === undefined || sources.length === 0 || maps.length > 1) return undefined
-  const said: Array<Files> = [{}]
-  for (const { object } of now.configmaps.history(`${pod.metadata.namespace}/${maps[0]}`)) said.push(object?.data ?? {})
-  const versions = now.pods.versions(event.podUid).flatMap(({ object }) => object ?? [])
-  const isTrue = versions.some((version) => said.some((data) =>
-    contentOf(Object.assign({}, ...sources.map((source) => filesOf(version, source, data)))) === event.content))
-  return isTrue ? kept
-    : `pod ${pod.metadata.name} read content in volume ${event.volume} that matches no version of its sources: ` +
-      event.content
-}
+const sourcesIn = ({ podUid, volume }: LineOf<"files.read">["event"], { now }: Context): ReadonlyArray<Source> =>
+  now.pods.known(podUid)?.spec.volumes?.flatMap((one) => one.name === volume ? sourcesOf(one) : []) ?? []
+const mapsOf = (sources: ReadonlyArray<Source>): ReadonlyArray<string> =>
+  [...new Set(sources.flatMap(({ configMap }) => configMap?.name ?? []))]
+
+const filesMatchSources = always({
+  id: "kubelet.projected-files-correct", needs: ["pods", "configmaps"],
+  says: "a pod's projected files match some version of its ConfigMaps and of the pod itself",
+  each: "files.read", while: (event, context) => sourcesIn(event, context).length > 0,
+  unless: [{ name: "several-config-maps", when: (event, context) => mapsOf(sourcesIn(event, context)).length > 1 }],
+  check: (event, context) => {
+    const sources = sourcesIn(event, context)
+    const pods = context.now.pods.versions(event.podUid).flatMap(({ object }) => object ?? [])
+    const maps = [...context.now.configmaps.history(`${pods[0]!.metadata.namespace}/${mapsOf(sources)[0]}`)]
+    return pods.some((pod) => [{}, ...maps.map(({ object }) => object?.data ?? {})].some((data) =>
+      contentOf(Object.assign({}, ...sources.map((source) => filesOf(pod, source, data)))) === event.content))
+      || `read ${event.content} in volume ${event.volume} of pod ${event.podUid}; no version of its sources has that`
+  }
+})
 
 const nameOf = (handle: string): string => `kubernetes.io/csi/${driver}^${handle}`
 /** The attach/detach controller checks volumesInUse before it detaches a volume. */
-const listsVolumeInUse = ({ calm, now }: History) => ({ at_ms, entity, event }: Line): string | number | undefined => {
-  if (event.type !== "volume.mounted" || !calm.isUntouched) return undefined
-  const node = now.nodes.named(event.node)
+const listsVolumeInUse = always({
+  id: "kubelet.volume-in-use-before-mount", invariants: [60], needs: ["nodes", "faults"],
+  says: "while no fault is active, a Node lists a volume in volumesInUse before the kubelet mounts it",
+  each: "volume.mounted",
+  while: ({ node }, { history, now }) => history.calm.isUntouched && now.nodes.named(node) !== undefined,
   // A Node that was just recreated has no status yet.
-  if (node !== undefined && at_ms - now.nodes.first(node.metadata.uid)!.at_ms < prompt_ms) return undefined
-  return node === undefined || node.status.volumesInUse?.includes(nameOf(entity)) === true ? kept
-    : `${event.node} mounted ${entity} but its volumesInUse lists ${node.status.volumesInUse?.join(", ") ?? "none"}`
-}
+  unless: [{ name: "new-node", atMost_ms: prompt_ms,
+    when: ({ node }, { now }) => now.nodes.first(now.nodes.named(node)!.metadata.uid)!.at_ms + prompt_ms }],
+  check: ({ node }, { entity, now }) => {
+    const { volumesInUse = [] } = now.nodes.named(node)!.status
+    return volumesInUse.includes(nameOf(entity))
+      || `mounted ${entity}, but volumesInUse is [${volumesInUse.join(", ")}]`
+  }
+})
 
-const usesNoMore = eventually("kubelet.volumes-in-use-converges",
-  "at quiescence a Node has entries in volumesInUse only if one of its pods has volumes", [],
-  ({ now, processes }: History) => ({
-    holds: () => {
-      for (const { metadata: { name }, status } of now.nodes.all()) {
-        if ((status.volumesInUse ?? []).length === 0 || processes.get(`kubelet/${name}`)?.state !== "running") continue
-        const users = now.pods.by("node", name).filter((pod) => !isOver(pod) && claimsOf(pod).length > 0)
-        if (users.length === 0) {
-          return `Node ${name} has no pod with a claim, but its volumesInUse lists ${status.volumesInUse!.join(", ")}`
-        }
-      }
-      return undefined
-    }
-  }))
+const usesNoMore = eventually({
+  id: "kubelet.volumes-in-use-converges", needs: ["pods", "processes"],
+  says: "at quiescence a Node has entries in volumesInUse only if one of its pods has volumes",
+  each: "nodes",
+  while: ({ metadata, status: { volumesInUse = [] } }, { history }) =>
+    volumesInUse.length > 0 && isRunning(history, `kubelet/${metadata.name}`),
+  check: ({ metadata, status }, { now }) =>
+    now.pods.by("node", metadata.name).some((pod) => !isOver(pod) && claimsOf(pod).length > 0)
+    || `has no pod with a claim, but its volumesInUse lists ${status.volumesInUse!.join(", ")}`
+})
 
 /** Once any volume has been created, every node is expected to have the CSI driver. */
 const publishesVolumeLimit = eventually("kubelet.csi-node-limit-published",
-  "at quiescence each node with a CSI driver publishes its volume limit", [], ({ now, processes }: History) => {
-    let isThere = false
+  "at quiescence each node with a CSI driver publishes its volume limit", [], (history) => {
+    let hasVolumes = false
     return {
-      line: () => {
-        isThere = true
-      },
+      line: () => void (hasVolumes = true),
       holds: () => {
-        for (const node of isThere ? now.nodes.all() : []) {
-          const { name } = node.metadata
-          if (readyOf(node) !== "True" || processes.get(`kubelet/${name}`)?.state !== "running") continue
-          const said = now.csinodes.named(name)?.spec.drivers
+        const names = history.now.nodes.all().map(({ metadata }) => metadata.name)
+          .filter((name) => hasVolumes && isNodeReady(history, name) && isRunning(history, `kubelet/${name}`))
+        for (const name of names) {
+          const count = history.now.csinodes.named(name)?.spec.drivers
             .find((one) => one.name === driver && one.nodeID === name)?.allocatable?.count
-          if (said !== volumesPerNode_max) {
-            return `Node ${name} has a CSI volume limit of ${said}; expected ${volumesPerNode_max}`
+          if (count !== volumesPerNode_max) {
+            return `Node ${name} has a CSI volume limit of ${count}; expected ${volumesPerNode_max}`
           }
         }
-        return undefined
+        return names.length
       }
     }
   }, ["volume.created"])
@@ -193,48 +197,34 @@ class Waiting {
   }
 }
 
-const mountsAtOnce = (history: History) => {
-  const { calm, containers, now } = history
-  const dues = new Dues()
+const mountsAtOnce = (history: History, deadlines: Deadlines) => {
+  const { containers, now } = history
   const waiting = new Waiting(history)
-  /** False in runs with a cloud provider, which can delete machines along with their pods. */
-  let isLasting = true
-  return (line: Line): string | number | undefined => {
+  return (line: Line): Said => {
     const { at_ms, entity, event } = line
-    if (event.type === "run.started") isLasting = event.cloud === undefined
-    if (!isLasting || !calm.isUntouched) return undefined
-    const late = dues.late(line)
-    if (late !== undefined) return late
     waiting.hear(line)
     if (event.type === "volume.mounted") {
-      dues.pay(event.podUid, "mount")
+      deadlines.close(event.podUid, "mount")
       return kept
     }
-    if (event.type === "volume.unmounted") dues.pay(event.podUid, "unmount")
+    if (event.type === "volume.unmounted") deadlines.close(event.podUid, "unmount")
     else if (event.type === "container.exited") {
       const pod = now.pods.get(event.podUid)
-      const isGoing = pod?.metadata.deletionTimestamp !== undefined && containers.ofUid(event.podUid).length === 0
-      if (isGoing && claimsOf(pod).length === 1) dues.owe(pod, "unmount", "has stopped but is not unmounted", at_ms)
-    } else if (event.type === "container.started") dues.pay(event.podUid, "unmount")
-    else if (committed(line, "pods")?.type === "object.deleted") dues.pay(entity, "mount")
+      const hasStopped = pod?.metadata.deletionTimestamp !== undefined && containers.ofUid(event.podUid).length === 0
+      if (hasStopped && claimsOf(pod).length === 1) deadlines.open(pod, "unmount", "has stopped but is not unmounted")
+    } else if (event.type === "container.started") deadlines.close(event.podUid, "unmount")
+    else if (committed(line, "pods")?.type === "object.deleted") deadlines.close(entity, "mount")
     for (const [pod, isAttached] of waiting.check(at_ms)) {
-      if (isAttached) dues.owe(pod, "mount", "has not mounted its attached volume", at_ms)
-      else dues.pay(pod.metadata.uid, "mount")
+      if (isAttached) deadlines.open(pod, "mount", "has not mounted its attached volume")
+      else deadlines.close(pod.metadata.uid, "mount")
     }
     return undefined
   }
 }
 
 export const volumes: ReadonlyArray<Property> = [
-  always("kubelet.volumes-mounted-promptly",
+  beforeAnyFault("kubelet.volumes-mounted-promptly",
     "while no fault is active, a volume is mounted promptly once attached, and unmounted promptly once unused", [],
-    mountsAtOnce, ["run.started", "volume.mounted", "volume.unmounted", "pods.", "nodes.", "leases.",
-      "container.started", "container.exited", ...Dues.hears]),
-  always("kubelet.projected-files-correct",
-    "a pod's projected files match some version of its ConfigMaps and of the pod itself", [], filesMatchSources,
-    ["files.read"]),
-  always("kubelet.volume-in-use-before-mount",
-    "while no fault is active, a Node lists a volume in volumesInUse before the kubelet mounts it",
-    [60], listsVolumeInUse, ["volume.mounted"]),
-  usesNoMore, publishesVolumeLimit
+    mountsAtOnce, ["volume.mounted", "volume.unmounted", "pods.", "nodes.", "container.started", "container.exited"]),
+  filesMatchSources, listsVolumeInUse, usesNoMore, publishesVolumeLimit
 ]

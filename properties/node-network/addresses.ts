@@ -1,4 +1,4 @@
-/** node-network/addresses: an IP address belongs to one pod for as long as its sandbox has a network. */
+/** An IP address belongs to one pod for as long as its sandbox has a network. */
 import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { always, kept } from "#properties/property.ts"
 
@@ -31,7 +31,7 @@ export const addresses = always("node-network.pod-ip-unique", "no two pods have 
       const before = holders.get(event.ip)
       holders.set(event.ip, { sandbox: entity, node })
       if (before === undefined) return kept
-      if (!isInPodCidr(before.node, event.ip) || !isInPodCidr(node, event.ip)) return undefined
+      if (!isInPodCidr(before.node, event.ip) || !isInPodCidr(node, event.ip)) return { name: "pod-cidr-changed" }
       return `pod ${event.pod} on ${node} got IP ${event.ip}, which sandbox ${before.sandbox} on ${before.node} has`
     }
   }, ["sandbox.", ...memoryLost])

@@ -1,4 +1,4 @@
-/** node-network/policies: a Service's Local traffic policies and its session affinity. */
+/** A Service's Local traffic policies and its session affinity. */
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { ServiceRule } from "#model/objects/service-rule.ts"
@@ -6,9 +6,9 @@ import type { AnyObjects } from "#model/observed.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
 import { committed } from "#properties/history.ts"
 import { memoryLost } from "#properties/kubelet/facts.ts"
-import { Backing, backingHears, serviceOfRule } from "#properties/node-network/backing.ts"
-import { comesTrue } from "#properties/node-network/premise.ts"
-import { Promptness, promptnessHears } from "#properties/node-network/reach.ts"
+import { Endpoints, endpointEvents, serviceOfRule } from "#properties/node-network/endpoints.ts"
+import { premiseOf } from "#properties/node-network/premise.ts"
+import { Freshness, freshnessEvents } from "#properties/node-network/reach.ts"
 import { always, type Always, kept, sometimes } from "#properties/property.ts"
 
 type Spec = AnyObjects["services"]["spec"]
@@ -17,39 +17,39 @@ type Spec = AnyObjects["services"]["spec"]
  * Tracks whether a setting holds in all rules that can be in force, including rules from an earlier version of the
  * Service or an earlier Service with its name.
  */
-class Settled {
-  readonly #isSo: (spec: Spec) => boolean
-  readonly #promptness: Promptness
+class Setting {
+  readonly #holds: (spec: Spec) => boolean
+  readonly #freshness: Freshness
   /** By name: since when the setting has held. -Infinity if it always has, Infinity if it does not hold. */
   readonly #since_ms = new Map<string, number>()
-  constructor(promptness: Promptness, isSo: (spec: Spec) => boolean) {
-    this.#promptness = promptness
-    this.#isSo = isSo
+  constructor(freshness: Freshness, holds: (spec: Spec) => boolean) {
+    this.#freshness = freshness
+    this.#holds = holds
   }
   hear(line: Line): void {
     const change = committed(line, "services")
     if (change === undefined) return
     const name = keyOf(change.object)
     this.#since_ms.set(name,
-      this.#isSo(change.object.spec) ? Math.min(this.#since_ms.get(name) ?? -Infinity, line.at_ms) : Infinity)
+      this.#holds(change.object.spec) ? Math.min(this.#since_ms.get(name) ?? -Infinity, line.at_ms) : Infinity)
   }
   has(rule: string, node: string, at_ms: number): boolean {
     const since_ms = this.#since_ms.get(serviceOfRule(rule)) ?? Infinity
-    return since_ms === -Infinity || (at_ms - since_ms > lag_ms && this.#promptness.at(node, at_ms))
+    return since_ms === -Infinity || (at_ms - since_ms > lag_ms && this.#freshness.at(node, at_ms))
   }
 }
 
 const local: Always["make"] = (history) => {
-  const promptness = new Promptness(history)
-  const external = new Settled(promptness, ({ externalTrafficPolicy }) => externalTrafficPolicy === "Local")
-  const internal = new Settled(promptness, ({ internalTrafficPolicy }) => internalTrafficPolicy === "Local")
+  const freshness = new Freshness(history)
+  const external = new Setting(freshness, ({ externalTrafficPolicy }) => externalTrafficPolicy === "Local")
+  const internal = new Setting(freshness, ({ internalTrafficPolicy }) => internalTrafficPolicy === "Local")
   const bound = new Map<string, string>()
   /** A deleted Node's podCIDR is reassigned, so an address that a slice lists on one node may lead to another. */
   let doNodesStay = true
   const listed = new Set<string>()
   return (line) => {
     const { at_ms, entity, event } = line
-    promptness.hear(entity, event.type)
+    freshness.hear(entity, event.type)
     external.hear(line)
     internal.hear(line)
     if (event.type === "object.deleted" && event.resource === "nodes") doNodesStay = false
@@ -66,12 +66,12 @@ const local: Always["make"] = (history) => {
     bound.delete(entity)
     if (node === undefined) return undefined
     if (node === event.node) return kept
-    return !doNodesStay && listed.has(`${event.ip} ${node}`) ? undefined
+    return !doNodesStay && listed.has(`${event.ip} ${node}`) ? { name: "pod-cidr-changed" }
       : `connection ${entity} must stay on ${node} but reached pod ${event.podUid} on ${event.node}`
   }
 }
-const localHears = ["connection.routed", "connection.arrived", "services.", "nodes.deleted", ...backingHears,
-  ...promptnessHears]
+const localHears = ["connection.routed", "connection.arrived", "services.", "nodes.deleted", ...endpointEvents,
+  ...freshnessEvents]
 
 interface Session {
   readonly ip: string
@@ -118,16 +118,16 @@ const forgetMissing = (sessions: Map<string, Session>, rules: ReadonlyArray<Serv
 
 const affinity: Always["make"] = (history) => {
   const { now } = history
-  const backing = new Backing()
-  const promptness = new Promptness(history)
-  const affine = new Settled(promptness, (spec) => affinityOf(spec) > 0)
+  const endpoints = new Endpoints()
+  const freshness = new Freshness(history)
+  const affine = new Setting(freshness, (spec) => affinityOf(spec) > 0)
   const addressed = new Addressed()
   /** By node. Cleared on a reboot, and on a proxy restart, which may write older rules first. */
   const sessions = new Map<string, Map<string, Session>>()
   return (line) => {
     const { actor, at_ms, entity, event } = line
-    backing.hear(line)
-    promptness.hear(entity, event.type)
+    endpoints.hear(line)
+    freshness.hear(entity, event.type)
     affine.hear(line)
     addressed.hear(line)
     if (event.type === "process.started") sessions.delete(event.process.slice("kube-proxy/".length))
@@ -146,16 +146,16 @@ const affinity: Always["make"] = (history) => {
     here.set(`${rule} ${from}`, { ip, port, via, since, at_ms })
     if (stored === undefined || before?.via !== via || before.since !== since) return undefined
     if (at_ms - before.at_ms >= affinityOf(stored.spec) * 1000) return undefined
-    const [backer, ...others] = backing.at(service, before.ip)
-    const wasAlwaysThere = backer !== undefined && others.length === 0 && backer.left_ms === undefined
-      && backer.isReady
+    const [backend, ...others] = endpoints.at(service, before.ip)
+    const wasAlwaysThere = backend !== undefined && others.length === 0 && backend.left_ms === undefined
+      && backend.isReady
     if (!wasAlwaysThere) return undefined
     return ip === before.ip && port === before.port ? kept
       : `${node} sent client ${from} to ${ip} instead of ${before.ip}, which is still an endpoint of ${service}`
   }
 }
-const affinityHears = ["connection.routed", "process.started", ...promptnessHears, ...memoryLost, "services.",
-  ...backingHears]
+const affinityHears = ["connection.routed", "process.started", ...freshnessEvents, ...memoryLost, "services.",
+  ...endpointEvents]
 
 export const policies = [
   always("node-network.local-traffic-policy-respected",
@@ -163,11 +163,10 @@ export const policies = [
   always("node-network.session-affinity-respected",
     "a client with session affinity reaches the same pod while that pod remains an endpoint",
     [], affinity, affinityHears),
-  comesTrue("node-network.session-affinity-used", "a client with session affinity connects again",
+  premiseOf("node-network.session-affinity-used", "a client with session affinity connects again",
     affinity, affinityHears),
-  sometimes("node-network.dropped-without-local-endpoint", "a node drops a connection because it has no local endpoint",
-    () => ({ event }) =>
-      event.type === "connection.dropped", ["connection.dropped"])
+  sometimes({ id: "node-network.dropped-without-local-endpoint", each: "connection.dropped",
+    says: "a node drops a connection because it has no local endpoint" })
 ]
-export const staysLocal = comesTrue("node-network.local-traffic-policy-used",
+export const staysLocal = premiseOf("node-network.local-traffic-policy-used",
   "a connection stays on its node because of its Service's traffic policy", local, localHears)

@@ -1,18 +1,18 @@
-/** node-network/reach: requests follow rules that are no staler than the watch, minSyncPeriod and one write allow. */
+/** Requests follow rules that are no staler than the watch, minSyncPeriod and one write allow. */
 import { minSyncPeriod_ms } from "#model/limits/kube-proxy.ts"
-import { Backing, backingHears, serviceOfRule } from "#properties/node-network/backing.ts"
-import { caughtUp_ms } from "#properties/history/bounds.ts"
+import { Endpoints, endpointEvents, serviceOfRule } from "#properties/node-network/endpoints.ts"
+import { caughtUp_ms, request_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
-import { always, kept } from "#properties/property.ts"
+import { always, type Exemption, kept } from "#properties/property.ts"
 
 /** From a slice's commit to the last connection that uses the previous rules, while no fault is active. */
-export const stale_ms = minSyncPeriod_ms + 1_000 // ASSUMED: the watch and the write take less than a second
+export const stale_ms = minSyncPeriod_ms + request_ms
+export const staleRules: Exemption = { name: "stale-rules" }
 
 /**
  * Tracks whether a node's rules are current: all components have caught up after any fault, and the last sync worked.
  */
-export class Promptness {
-  readonly hears = ["proxier.synced", "proxier.syncFailed"] as const
+export class Freshness {
   readonly #history: History
   readonly #behind = new Set<string>()
   constructor(history: History) {
@@ -23,44 +23,45 @@ export class Promptness {
     else if (type === "proxier.synced") this.#behind.delete(node)
   }
   at(node: string, at_ms: number): boolean {
-    return !this.#behind.has(node) && this.isWell(at_ms)
+    return !this.#behind.has(node) && this.isCaughtUp(at_ms)
   }
-  isWell(at_ms: number): boolean {
+  isCaughtUp(at_ms: number): boolean {
     const { calm } = this.#history
     return calm.isUntouched || calm.wasWellFor(caughtUp_ms, at_ms)
   }
 }
-export const promptnessHears: ReadonlyArray<string> = ["proxier.synced", "proxier.syncFailed"]
+export const freshnessEvents: ReadonlyArray<string> = ["proxier.synced", "proxier.syncFailed"]
 
 interface Route {
   readonly service: string
   readonly routed_ms: number
-  readonly isPrompt: boolean
+  readonly isFresh: boolean
 }
 
-const reachesBackers = always("node-network.request-reaches-recent-endpoint",
+const reachesEndpoints = always("node-network.request-reaches-recent-endpoint",
   "a request to a Service reaches only a pod that was recently one of its endpoints", [], (history) => {
-    const backing = new Backing()
-    const promptness = new Promptness(history)
+    const endpoints = new Endpoints()
+    const freshness = new Freshness(history)
     const routes = new Map<string, Route>()
     return (line) => {
       const { at_ms, entity, event } = line
-      backing.hear(line)
-      promptness.hear(entity, event.type)
+      endpoints.hear(line)
+      freshness.hear(entity, event.type)
       if (event.type === "connection.routed") {
         routes.set(entity, { service: serviceOfRule(event.rule), routed_ms: at_ms,
-          isPrompt: promptness.at(event.node, at_ms) })
+          isFresh: freshness.at(event.node, at_ms) })
       }
       if (event.type !== "connection.arrived") return undefined
       const route = routes.get(entity)
       routes.delete(entity)
-      if (route === undefined || !route.isPrompt) return undefined
+      if (route === undefined) return undefined
       // Compares addresses only, since another pod may have taken the address since.
-      const wasThere = backing.at(route.service, event.ip).some(({ left_ms, slices }) =>
+      const wasThere = endpoints.at(route.service, event.ip).some(({ left_ms, slices }) =>
         slices > 0 || left_ms! >= route.routed_ms - stale_ms)
-      return wasThere ? kept : `connection ${entity} to ${route.service} reached pod ${event.podUid} at ${event.ip}, ` +
-        `which was not an endpoint in the last ${stale_ms} ms`
+      return wasThere ? kept : !route.isFresh ? staleRules
+        : `connection ${entity} to ${route.service} reached pod ${event.podUid} at ${event.ip}, ` +
+          `which was not an endpoint in the last ${stale_ms} ms`
     }
-  }, ["connection.routed", "connection.arrived", ...promptnessHears, ...backingHears])
+  }, ["connection.routed", "connection.arrived", ...freshnessEvents, ...endpointEvents])
 
-export const reach = [reachesBackers]
+export const reach = [reachesEndpoints]

@@ -10,7 +10,8 @@ import type { Exemption, Invariants, Named } from "#properties/property/kinds.ts
 import { releasedName } from "#properties/released-names.ts"
 
 export type EventType = Event["type"]
-export type LineOf<Type extends EventType> = Line & { readonly event: Extract<Event, { readonly type: Type }> }
+export type LineOf<Type extends EventType> =
+  Omit<Line, "event"> & { readonly event: Extract<Event, { readonly type: Type }> }
 
 /** Every version of the objects of a resource ("pods"), one sort of change ("pods.updated"), or an event type. */
 export type Each = KeptResource | `${KeptResource}.${"created" | "updated" | "deleted"}` | EventType

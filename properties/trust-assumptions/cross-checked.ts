@@ -68,7 +68,6 @@ export const stated: ReadonlyArray<string> = [
   "controller-manager.starts-as-standby",
   "controller-manager.leads-on-lease-acquired",
   // kubelet
-  "kubelet.deletes-by-uid",
   "kubelet.works-only-on-bound-pods",
   "kubelet.posted-status-committed",
   "kubelet.container-start-reported-once",

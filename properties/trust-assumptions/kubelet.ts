@@ -83,6 +83,9 @@ export const words: Words = {
     "kubelet.mirror-pod-created-promptly":
       "that it started a static pod and is not terminating it: it must start every manifest, and its reason for "
       + "terminating one must be true",
+    "kubelet.mirror-pod-running-promptly":
+      "that it started a static pod and is not terminating it: it must start every manifest, and its reason for "
+      + "terminating one must be true",
     "kubelet.static-pods-start-without-api":
       "that it started or rejected it, or waits for other pods to stop: a rejection must be true, and at quiescence "
       + "the pod must run",

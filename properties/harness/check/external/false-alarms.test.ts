@@ -65,8 +65,8 @@ describe("at the end of a recording", () => {
     const lists = { nodes: [node], pods: [pod("p")], replicasets: [] }
     expect(await violated(lists, changes, 600)).toEqual([])
     expect(await violated(lists, changes, 700)).toEqual(["cluster.workloads-converge"])
-    expect(await violated(lists, changes, 900)).toContain("kubelet.terminating-pod-removed")
-    expect(await violated({ ...lists, nodes: [edited(node, { status: ready("Unknown") })] }, changes, 900)).toEqual([])
+    expect(await violated(lists, changes, 990)).toContain("kubelet.terminating-pod-removed")
+    expect(await violated({ ...lists, nodes: [edited(node, { status: ready("Unknown") })] }, changes, 990)).toEqual([])
   })
 
   it("a ReplicaSet has minReadySeconds to count a pod as available", async () => {

@@ -1,5 +1,5 @@
 /**
- * node-network/stops: whether a pod's deletion loses requests. The pod leaves the EndpointSlices as soon as it is
+ * Whether a pod's deletion loses requests. The pod leaves the EndpointSlices as soon as it is
  * terminating, and the nodes' rules a moment later. A preStop sleep covers that moment, and a server that stops
  * gracefully finishes the requests that it has accepted.
  */
@@ -10,21 +10,22 @@ import type { Container, Pod } from "#model/objects/pod.ts"
 import { type Program, programOf } from "#model/objects/programs.ts"
 import { isReady } from "#model/pod/phase.ts"
 import { latelyNamed } from "#properties/controller/recent.ts"
-import type { History } from "#properties/history.ts"
-import { excuses } from "#properties/kubelet/facts.ts"
-import { pauseOf } from "#properties/kubelet/hooks.ts"
-import { isJudged, unwell } from "#properties/kubelet/programs.ts"
-import { type Backer, Backing, backingHears, serviceOfRule } from "#properties/node-network/backing.ts"
-import { Promptness, promptnessHears, stale_ms } from "#properties/node-network/reach.ts"
-import { comesTrue } from "#properties/node-network/premise.ts"
+import type { History, Part } from "#properties/history.ts"
+import { removalExemption } from "#properties/kubelet/facts.ts"
+import { failingAges, isPredictable, pauseOf } from "#properties/kubelet/programs.ts"
+import { type Backend, Endpoints, endpointEvents, serviceOfRule } from "#properties/node-network/endpoints.ts"
+import { Freshness, freshnessEvents, stale_ms, staleRules } from "#properties/node-network/reach.ts"
+import { premiseOf } from "#properties/node-network/premise.ts"
 import { always, type Always, kept, sometimes } from "#properties/property.ts"
+import { Forced } from "#properties/kubelet/forced.ts"
+import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
 
 /** True if the container responds until it gets SIGTERM, and only a deletion stops it. */
 const isSteady = (container: Container, program: Program): boolean => {
   const { livenessProbe, startupProbe } = container
   return program.hangAfter_ms === undefined && program.memory_mib === undefined
     && [livenessProbe, startupProbe].every((probe) => probe === undefined
-      || (isJudged(program, container, probe) && unwell(program, probe).length === 0))
+      || (isPredictable(program, container, probe) && failingAges(program, probe).length === 0))
 }
 /** True if the pod was ready before its deletion. Some Services also send traffic to unready pods. */
 const wasReady = ({ now }: History, uid: string): boolean => {
@@ -49,25 +50,25 @@ interface Route {
   readonly pod: string
   /** Another endpoint could have taken the connection. */
   readonly hadChoice: boolean
-  readonly isPrompt: boolean
+  readonly isFresh: boolean
 }
 
 type Routed = Extract<EventOf<"connection">, { readonly type: "connection.routed" }>
 
 /** Tracks the pod to which each connection is routed. */
 class Routes {
-  readonly #backing = new Backing()
+  readonly #endpoints = new Endpoints()
   readonly #now: History["now"]
-  readonly #promptness: Promptness
+  readonly #freshness: Freshness
   readonly #routes = new Map<string, Route>()
   /** By connection: the client's pod, if a container opened it. */
   readonly #clients = new Map<string, string>()
   constructor(history: History) {
     this.#now = history.now
-    this.#promptness = new Promptness(history)
+    this.#freshness = new Freshness(history)
   }
   /** With publishNotReadyAddresses, a terminating pod gets traffic until it is removed. */
-  #isKeptOn(service: string, pod: string): boolean {
+  #isPublishedAnyway(service: string, pod: string): boolean {
     return this.#now.services.named(service)?.spec.publishNotReadyAddresses === true
       && this.#now.pods.known(pod)?.metadata.deletionTimestamp !== undefined
   }
@@ -84,7 +85,7 @@ class Routes {
    * observed its own last write, and that backoff grows while a pod's Node is missing (endpointslice_controller.go
    * handleErr).
    */
-  #isReportedLate({ isReady, since_ms, uid }: Backer, at_ms: number): boolean {
+  #isReportedLate({ isReady, since_ms, uid }: Backend, at_ms: number): boolean {
     const ends = this.#now.pods.versions(uid).find(({ object }) => object?.metadata.deletionTimestamp !== undefined)
     return ends !== undefined && at_ms - ends.at_ms > stale_ms && (isReady || at_ms - since_ms <= stale_ms)
   }
@@ -95,26 +96,26 @@ class Routes {
       && [...latelyNamed(this.#now.services, service, at_ms, stale_ms)].some((one) => one?.spec[policy] === "Local")
   }
   /** Returns the connection's route when the event ends the connection. */
-  hear(line: Parameters<Backing["hear"]>[0]): Route | undefined {
+  hear(line: Parameters<Endpoints["hear"]>[0]): Route | undefined {
     const { at_ms, entity, event } = line
-    this.#backing.hear(line)
-    this.#promptness.hear(entity, event.type)
+    this.#endpoints.hear(line)
+    this.#freshness.hear(entity, event.type)
     if (event.type === "connection.sent") {
       if (event.podUid !== undefined) this.#clients.set(entity, event.podUid)
       return undefined
     }
     if (event.type === "connection.routed") {
       const service = serviceOfRule(event.rule)
-      const [backer, ...others] = this.#backing.at(service, event.ip)
+      const [backend, ...others] = this.#endpoints.at(service, event.ip)
       const isBound = this.#isBound(event, service, at_ms)
-      const isOther = this.#backing.of(service).some(({ ip, isReady, since_ms, uid }) =>
+      const isOther = this.#endpoints.of(service).some(({ ip, isReady, since_ms, uid }) =>
         ip !== event.ip && isReady && since_ms < at_ms - stale_ms
         && (!isBound || this.#now.pods.known(uid)?.spec.nodeName === event.node))
       // A slice that the controller no longer manages keeps listing the pod as ready.
-      if (backer === undefined || others.length > 0 || !this.#backing.isTold(service)
-        || this.#isKeptOn(service, backer.uid)) return undefined
-      const isPrompt = this.#promptness.at(event.node, at_ms) && !this.#isReportedLate(backer, at_ms)
-      this.#routes.set(entity, { pod: backer.uid, hadChoice: isOther, isPrompt })
+      if (backend === undefined || others.length > 0 || !this.#endpoints.isManaged(service)
+        || this.#isPublishedAnyway(service, backend.uid)) return undefined
+      const isFresh = this.#freshness.at(event.node, at_ms) && !this.#isReportedLate(backend, at_ms)
+      this.#routes.set(entity, { pod: backend.uid, hadChoice: isOther, isFresh })
       return undefined
     }
     if (!ends.has(event.type)) return undefined
@@ -122,23 +123,24 @@ class Routes {
     this.#routes.delete(entity)
     if (this.#isAbandoned(entity, event.type)) return undefined
     // A fault may lose the requests that were in flight when it began.
-    return route === undefined || this.#promptness.isWell(at_ms) ? route : { ...route, isPrompt: false }
+    return route === undefined || this.#freshness.isCaughtUp(at_ms) ? route : { ...route, isFresh: false }
   }
 }
 const ends: ReadonlySet<string> =
   new Set(["connection.answered", "connection.refused", "connection.reset", "connection.timedOut"])
-const hears = ["connection.sent", "connection.routed", ...ends, ...promptnessHears, ...backingHears]
+const hears = ["connection.sent", "connection.routed", ...ends, ...freshnessEvents, ...endpointEvents]
 
 const losesNone: Always["make"] = (history) => {
   const routes = new Routes(history)
-  const isExempt = excuses(history)
+  for (const part of [Forced, Marked]) history.part<Part>(part)
   return (line) => {
     const route = routes.hear(line)
     const pod = route && history.now.pods.known(route.pod)
-    if (pod?.metadata.deletionTimestamp === undefined || !route!.hadChoice || !route!.isPrompt) return undefined
-    if (!stopsGracefully(pod) || !wasReady(history, route!.pod) || isExempt(route!.pod)) return undefined
-    return line.event.type === "connection.answered" ? kept
-      : `connection ${line.entity} was sent to terminating pod ${pod.metadata.name} and got ${line.event.type}`
+    if (pod?.metadata.deletionTimestamp === undefined || !route!.hadChoice) return undefined
+    if (!stopsGracefully(pod) || !wasReady(history, route!.pod)) return undefined
+    if (line.event.type === "connection.answered") return route!.isFresh ? kept : undefined
+    return !route!.isFresh ? staleRules : removalExemption(history, route!.pod)
+      ?? `connection ${line.entity} was sent to terminating pod ${pod.metadata.name} and got ${line.event.type}`
   }
 }
 
@@ -152,10 +154,10 @@ const mayLose = sometimes("node-network.request-lost-without-pre-stop",
     }
   }, hears)
 
-export const stops = [
+export const deletions = [
   always("node-network.graceful-deletion-loses-no-request",
     "deleting a pod that has a preStop sleep and stops gracefully loses no request", [], losesNone, hears),
   mayLose
 ]
-export const pauses = comesTrue("node-network.answered-during-pre-stop",
+export const pauses = premiseOf("node-network.answered-during-pre-stop",
   "a pod answers a request during its preStop sleep", losesNone, hears)

@@ -1,5 +1,5 @@
 /**
- * node-network/backing: each Service's current and former endpoints, from the committed EndpointSlices. A terminating
+ * Each Service's current and former endpoints, from the committed EndpointSlices. A terminating
  * pod counts while it is serving, since the rules fall back to it when no endpoint is ready.
  */
 import { endpointsOf, isManaged, serviceKeyOf } from "#model/controllers/endpoint-slice/endpoints.ts"
@@ -7,7 +7,7 @@ import type { Line } from "#model/events.ts"
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { committed } from "#properties/history.ts"
 
-export interface Backer {
+export interface Backend {
   readonly ip: string
   /** The pod's uid, or "" if the slice has no targetRef. */
   readonly uid: string
@@ -25,18 +25,18 @@ export interface Backer {
  * headless, because no proxy watches it then. That label stays when the Service becomes an ExternalName and then gets a
  * cluster IP, until something else changes (endpointslice/utils.go setEndpointSliceLabels, v1.36).
  */
-const leadsNowhere = ({ metadata: { labels = {} }, ports }: EndpointSlice): boolean =>
+const getsNoTraffic = ({ metadata: { labels = {} }, ports }: EndpointSlice): boolean =>
   (ports ?? []).length === 0 || labels["service.kubernetes.io/headless"] !== undefined
 
-export const backingHears: ReadonlyArray<string> = ["endpointslices."]
+export const endpointEvents: ReadonlyArray<string> = ["endpointslices."]
 /** Also checks `serving`: with publishNotReadyAddresses, endpoints that do not serve are marked ready. */
 const isReady = ({ conditions: { ready, serving, terminating } = {} }: Endpoint): boolean =>
   ready !== false && serving !== false && terminating !== true
 const isUsable = (endpoint: Endpoint): boolean => endpoint.conditions?.ready !== false
   || (endpoint.conditions.terminating === true && endpoint.conditions.serving !== false)
 
-export class Backing {
-  readonly #services = new Map<string, Map<string, Backer>>()
+export class Endpoints {
+  readonly #services = new Map<string, Map<string, Backend>>()
   /** By Service: slices that the controller no longer manages, which stay stale. */
   readonly #unmanaged = new Map<string, Set<string>>()
 
@@ -54,41 +54,41 @@ export class Backing {
   }
 
   #take(slice: EndpointSlice, at_ms: number): void {
-    for (const [endpoint, backers, key] of this.#usable(slice)) {
-      let backer = backers.get(key)
-      if (backer === undefined) {
-        backers.set(key, backer = { ip: endpoint.addresses[0]!, uid: endpoint.targetRef?.uid ?? "",
+    for (const [endpoint, backends, key] of this.#usable(slice)) {
+      let backend = backends.get(key)
+      if (backend === undefined) {
+        backends.set(key, backend = { ip: endpoint.addresses[0]!, uid: endpoint.targetRef?.uid ?? "",
           isReady: false, slices: 0, since_ms: at_ms, left_ms: undefined })
       }
-      if (backer.slices++ === 0 || isReady(endpoint) !== backer.isReady) backer.since_ms = at_ms
-      backer.isReady = isReady(endpoint)
+      if (backend.slices++ === 0 || isReady(endpoint) !== backend.isReady) backend.since_ms = at_ms
+      backend.isReady = isReady(endpoint)
     }
   }
   #leave(slice: EndpointSlice, at_ms: number): void {
-    for (const [, backers, key] of this.#usable(slice)) {
-      const backer = backers.get(key)
-      if (backer !== undefined && --backer.slices === 0) backer.left_ms = at_ms
+    for (const [, backends, key] of this.#usable(slice)) {
+      const backend = backends.get(key)
+      if (backend !== undefined && --backend.slices === 0) backend.left_ms = at_ms
     }
   }
-  *#usable(slice: EndpointSlice): Generator<readonly [Endpoint, Map<string, Backer>, string]> {
-    if (leadsNowhere(slice)) return
+  *#usable(slice: EndpointSlice): Generator<readonly [Endpoint, Map<string, Backend>, string]> {
+    if (getsNoTraffic(slice)) return
     const service = serviceKeyOf(slice)
-    let backers = this.#services.get(service)
-    if (backers === undefined) this.#services.set(service, backers = new Map())
+    let backends = this.#services.get(service)
+    if (backends === undefined) this.#services.set(service, backends = new Map())
     for (const endpoint of endpointsOf(slice)) {
-      if (isUsable(endpoint)) yield [endpoint, backers, `${endpoint.addresses[0]} ${endpoint.targetRef?.uid}`]
+      if (isUsable(endpoint)) yield [endpoint, backends, `${endpoint.addresses[0]} ${endpoint.targetRef?.uid}`]
     }
   }
 
   /** The current and former endpoints with that address. */
-  at(service: string, ip: string): ReadonlyArray<Backer> {
-    return [...this.#services.get(service)?.values() ?? []].filter((backer) => backer.ip === ip)
+  at(service: string, ip: string): ReadonlyArray<Backend> {
+    return [...this.#services.get(service)?.values() ?? []].filter((backend) => backend.ip === ip)
   }
-  isTold(service: string): boolean {
+  isManaged(service: string): boolean {
     return (this.#unmanaged.get(service)?.size ?? 0) === 0
   }
   /** The endpoints that may get traffic now. */
-  of(service: string): ReadonlyArray<Backer> {
+  of(service: string): ReadonlyArray<Backend> {
     return [...this.#services.get(service)?.values() ?? []].filter(({ slices }) => slices > 0)
   }
 }

@@ -1,4 +1,4 @@
-/** node-network/answered: once faults have ended, a client that keeps calling a working Service gets a response. */
+/** Once faults have ended, a client that keeps calling a working Service gets a response. */
 import { balancerOf } from "#model/controllers/service.ts"
 import { checkInterval_ms, checkTimeout_ms, unhealthyThreshold } from "#model/limits/cloud-provider.ts"
 import { retry_ms_max } from "#model/limits/controllers/service.ts"
@@ -11,11 +11,13 @@ import { caughtUp_ms } from "#properties/history/bounds.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { staleCallEvents, StaleCalls } from "#properties/cloud-provider/stale-calls.ts"
 import type { History } from "#properties/history.ts"
-import { Backing, backingHears } from "#properties/node-network/backing.ts"
+import { Endpoints, endpointEvents } from "#properties/node-network/endpoints.ts"
 import { leadsTo, type Obligation, sometimes } from "#properties/property.ts"
 
+/** How often a generated client sends a request, at the least. */
+const requestPeriod_ms = 10_000 // ASSUMED
 /** The rules converge, and the client then retries twice. */
-const answered_ms = caughtUp_ms + minSyncPeriod_ms + syncPeriod_ms + 30_000 // ASSUMED: a request every 10 s
+const answered_ms = caughtUp_ms + minSyncPeriod_ms + syncPeriod_ms + 3 * requestPeriod_ms
 
 /** The service controller may have to wait for the cloud, and the load balancer then runs its health checks. */
 const balanced_ms = retry_ms_max + unhealthyThreshold * (checkInterval_ms + checkTimeout_ms)
@@ -64,7 +66,7 @@ const answers = ({ spec }: Pod, port: number): boolean => spec.containers.some((
 const areAnswered = (history: History) => {
   const { now } = history
   const machines = history.part(CloudMachines)
-  const backing = new Backing()
+  const endpoints = new Endpoints()
   const staleCalls = new StaleCalls(history)
   const failing = new Map<string, Failing>()
   /** Each client's last request, until it gets a response. */
@@ -83,22 +85,22 @@ const areAnswered = (history: History) => {
     if (isByBalancer && staleCalls.has(balancerOf(stored!))) return undefined
     if (to !== clusterIP && !isByBalancer && !isNodeAddress(now, machines, to)) return undefined
     if (stored !== undefined && hasDuplicateAddress(now, stored, to)) return undefined
-    if (isBound || typeof servicePort?.targetPort !== "number" || !backing.isTold(service)) return undefined
+    if (isBound || typeof servicePort?.targetPort !== "number" || !endpoints.isManaged(service)) return undefined
     // The Service's port has changed, so the client's port is no longer served.
     if (port !== (to === clusterIP || isByBalancer ? servicePort.port : servicePort.nodePort)) return undefined
-    const backers = backing.of(service)
+    const backends = endpoints.of(service)
     const { targetPort } = servicePort
-    const doAnswer = backers.length > 0 && backers.every(({ isReady, uid }) => {
+    const doAnswer = backends.length > 0 && backends.every(({ isReady, uid }) => {
       const pod = now.pods.get(uid)
       return isReady && pod !== undefined && answers(pod, targetPort) && !isShared(now, pod)
     })
-    return doAnswer ? Math.max(...backers.map(({ since_ms }) => since_ms)) : undefined
+    return doAnswer ? Math.max(...backends.map(({ since_ms }) => since_ms)) : undefined
   }
 
   return {
-    line: (line: Parameters<Backing["hear"]>[0]): number | undefined => {
+    line: (line: Parameters<Endpoints["hear"]>[0]): number | undefined => {
       const { at_ms, entity, event, seq } = line
-      backing.hear(line)
+      endpoints.hear(line)
       staleCalls.hear(line)
       const client = clientOf(entity)
       switch (event.type) {
@@ -132,6 +134,7 @@ const areAnswered = (history: History) => {
         if (served_ms === undefined) continue
         const within_ms = answered_ms + (isBalanced(now, one) ? balanced_ms : 0)
         yield { entity: `client ${client} of ${one.service}`, since_ms: Math.max(one.since_ms, served_ms), within_ms,
+          detail: `its requests to ${one.to}:${one.port} fail, although every endpoint would respond`,
           ...one.since_ms >= served_ms ? { seq: one.seq } : {} }
       }
     }
@@ -144,11 +147,11 @@ const endings = ([
   ["node-network.connection-refused", "a connection to a Service is refused", "connection.refused"],
   ["node-network.connection-reset", "a connection to a Service is reset", "connection.reset"],
   ["node-network.connection-timed-out", "a connection to a Service times out", "connection.timedOut"]
-] as const).map(([id, says, type]) => sometimes(id, says, () => ({ event }) => event.type === type, [type]))
+] as const).map(([id, says, each]) => sometimes({ id, says, each }))
 
-export const answered = [
+export const responses = [
   leadsTo("node-network.service-reachable",
     "a client that keeps calling a Service with working pods eventually gets a response", [], areAnswered,
-    ["connection.sent", ...ends, "operation.completed", ...backingHears, ...staleCallEvents]),
+    ["connection.sent", ...ends, "operation.completed", ...endpointEvents, ...staleCallEvents]),
   ...endings
 ]

@@ -1,0 +1,191 @@
+/**
+ * How a kubelet detects and reports resource pressure. In a run whose only faults are resource pressure, it detects the
+ * pressure within 10 s, removes unused images, and evicts one pod after another until the pressure ends.
+ * Source: pkg/kubelet/eviction/eviction_manager.go Start, synchronize, reclaimNodeLevelResources; DeleteUnusedImages in
+ * images/image_gc_manager.go, v1.36.
+ */
+import type { Line } from "#model/events.ts"
+import {
+  evictionCleanup_ms_max, evictionPeriod_ms, evictionSoft_bytes, imageDetectionPeriod_ms, imageMinimumGcAge_ms,
+  nodeStatusUpdateFrequency_ms, pressureTransitionPeriod_ms, softEvictionGrace_ms
+} from "#model/limits/kubelet.ts"
+import { hasCondition } from "#model/objects/conditions.ts"
+import type { Node } from "#model/objects/node.ts"
+import { ByActor } from "#properties/by-actor.ts"
+import type { History, Part } from "#properties/history.ts"
+import { retried_ms, slow, sync_ms } from "#properties/history/bounds.ts"
+import { Directories } from "#properties/kubelet/directories.ts"
+import { evictable } from "#properties/kubelet/evictions.ts"
+import { machineOf, memoryCapacity, prompt_ms, using } from "#properties/kubelet/facts.ts"
+import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelets.ts"
+import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
+import { pressures } from "#properties/kubelet/rejections.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
+import { always, type Context, kept, leadsTo, needing, type Property, sometimes } from "#properties/property.ts"
+
+const onlyUnderPressure = always({
+  id: "kubelet.eviction-needs-pressure", invariants: [57], ...using(NodeFaults, Runs),
+  says: "a kubelet reports resource pressure, and evicts pods for it, only while the resource is low",
+  each: ["shortage.evicted", "shortage.observed"], while: (event) => !("volume" in event),
+  check: ({ type }, { actor, entity, history, line }) => {
+    const [machine, resource] = [machineOf(actor), resourceOf(entity)]
+    return history.part(NodeFaults).pressure(machine, resource) !== undefined
+      || (resource === "memory" && levelOf(history, machine, resource, line.clock_ms) !== "none")
+      || `emitted ${type} for ${entity} although that resource is not low`
+  }
+})
+
+const staleConditions = ({ metadata: { name }, status }: Node, { history }: Context): ReadonlyArray<string> =>
+  pressures.flatMap(([resource, type]) =>
+    hasCondition(status, type) && history.part(NodeFaults).pressure(name, resource) === undefined ? type : [])
+const nodeOfActor = (_: unknown, { actor, now }: Context & { readonly actor: string }) =>
+  [now.nodes.named(machineOf(actor))]
+
+const conditionClears = leadsTo({
+  id: "kubelet.pressure-condition-cleared", ...using(NodeFaults, Runs),
+  says: "a Node's pressure condition is eventually cleared once the pressure has ended",
+  each: "nodes", while: (node, context) => staleConditions(node, context).length > 0,
+  related: {
+    "machine.pressureChanged": nodeOfActor, "container.started": nodeOfActor, "container.exited": nodeOfActor
+  },
+  // No event marks the time at which a leak crosses the threshold, so a leaking container always counts.
+  unless: [{ name: "memory-in-use", when: ({ metadata: { name } }, { history }) =>
+    history.part(Runs).memoryUsers(name).reduce((sum, { exits, program: { leaks_mib = 0, memory_mib = 0 } }) =>
+      exits.length > 0 ? sum : leaks_mib > 0 ? Infinity : sum + memory_mib * 2 ** 20, 0)
+      > (memoryCapacity(history, name) ?? 0) - evictionSoft_bytes }],
+  by: ({ metadata }) => `kubelet/${metadata.name}`,
+  within_ms: slow(pressureTransitionPeriod_ms + evictionPeriod_ms + evictionCleanup_ms_max
+    + nodeStatusUpdateFrequency_ms) + sync_ms,
+  detail: (node, context) => `${staleConditions(node, context).join(" and ")} is True; expected False`
+})
+
+/** Until the next eviction pass, including the disk reclaim before it. */
+const pass_ms = evictionPeriod_ms + prompt_ms
+
+/** True if the state of the chart kubelet.shortage fits a level that the kubelet must have observed `seen_ms` ago. */
+const fits = (state: Line["state"], level: Level, seen_ms: number): boolean => {
+  if (level === "hard") return state === "short"
+  if (level === "soft") return state === "short" || (state === "scarce" && seen_ms <= softEvictionGrace_ms)
+  return state === "enough" || (state === "lately" && seen_ms <= pressureTransitionPeriod_ms)
+}
+
+/** Checks one kubelet's response to the pressure on its machine. */
+class Response {
+  readonly #history: History
+  readonly #kubelet: string
+  /** By resource: the actual level and the kubelet's state, each with the time of its last change. */
+  readonly #signals = new Map<Resource, { level?: Level | undefined; level_ms: number; state_ms: number }>()
+  /** Evicted pods that have not finished terminating, with the time of the eviction. */
+  readonly #victims = new Map<string, number>()
+  /** The kubelet runs no pass while it waits for them. */
+  #waitsUntil_ms = 0
+  #freeSince_ms: number
+  #needSince_ms = Infinity
+
+  constructor(history: History, kubelet: string) {
+    this.#history = history
+    this.#kubelet = kubelet
+    const at_ms = this.#freeSince_ms = history.at_ms
+    for (const [resource] of pressures) this.#signals.set(resource, { level_ms: at_ms, state_ms: at_ms })
+  }
+
+  hear({ at_ms, entity, event }: Line): void {
+    if (event.type === "podWorker.finished" && this.#victims.delete(entity)) this.#freeSince_ms = at_ms
+    else if (event.type === "shortage.evicted") {
+      this.#victims.set(event.podUid, at_ms)
+      this.#waitsUntil_ms = at_ms + this.#victims.size * evictionCleanup_ms_max
+    } else if (event.type.startsWith("shortage.")) this.#signals.get(resourceOf(entity))!.state_ms = at_ms
+  }
+
+  /** Describes an action or report that is overdue, if any. */
+  overdue(): string | undefined {
+    const [history, kubelet] = [this.#history, this.#kubelet]
+    const { at_ms } = history
+    const { shortages, workers } = history.part(Kubelets).get(kubelet)
+    for (const [uid, since_ms] of this.#victims) {
+      if (at_ms - since_ms > prompt_ms && workers.get(uid)?.terminations.length === 0) {
+        return `pod ${uid} was evicted at ${since_ms} ms but has not begun terminating`
+      }
+    }
+    if (this.#victims.size > 0) this.#freeSince_ms = Math.min(at_ms, this.#waitsUntil_ms)
+    if (at_ms >= this.#waitsUntil_ms) this.#victims.clear()
+    for (const [resource, type] of pressures) {
+      const wrong = this.#undetected(resource, type, shortages[resource]?.state ?? "enough")
+      if (wrong !== undefined) return wrong
+    }
+    const isShort = Object.values(shortages).some((line) => line?.state === "short")
+    const isInNeed = evictable(history, kubelet).some((pod) => isShort || history.part(Directories).overLimit(pod))
+    this.#needSince_ms = isInNeed ? Math.min(this.#needSince_ms, at_ms) : Infinity
+    // The kubelet runs another pass as soon as an evicted pod has terminated.
+    const within_ms = this.#needSince_ms < this.#freeSince_ms ? prompt_ms : pass_ms
+    return at_ms - Math.max(this.#needSince_ms, this.#freeSince_ms) <= within_ms ? undefined
+      : `${kubelet} has needed an eviction since ${this.#needSince_ms} ms; expected one within ${within_ms} ms`
+  }
+  #undetected(resource: Resource, type: string, state: Line["state"]): string | undefined {
+    const { at_ms, now } = this.#history
+    const machine = machineOf(this.#kubelet)
+    const signal = this.#signals.get(resource)!
+    const level = levelOf(this.#history, machine, resource, at_ms)
+    if (level !== signal.level) Object.assign(signal, { level, level_ms: at_ms })
+    const seen_ms = at_ms - Math.max(signal.level_ms, this.#freeSince_ms) - pass_ms
+    if (level !== undefined && seen_ms > 0 && !fits(state, level, seen_ms)) {
+      return `${machine} has ${resource} pressure level "${level}", but its kubelet is in state "${String(state)}"`
+    }
+    const status = now.nodes.named(machine)?.status.conditions?.find((one) => one.type === type)?.status
+    return status === undefined || (status === "True") === (state !== "enough") || at_ms - signal.state_ms <= retried_ms
+      ? undefined : `Node ${machine} has ${type}=${status}, but its kubelet is in state "${String(state)}"`
+  }
+}
+
+const relievesPressure = always("kubelet.pressure-relieved",
+  "a fault-free kubelet detects resource pressure and evicts pods until the pressure ends", [57], (history) => {
+    const faults = history.part(NodeFaults)
+    for (const part of [Kubelets, Runs, Directories]) history.part<Part>(part)
+    const responses = new Map<string, Response>()
+    return (line) => {
+      const { actor, event } = line
+      if (!faults.areOnly("machine.pressure")) return undefined
+      if (event.type === "kubelet.synced") responses.set(actor, new Response(history, actor))
+      responses.get(actor)?.hear(line)
+      for (const response of responses.values()) {
+        const wrong = response.overdue()
+        if (wrong !== undefined) return wrong
+      }
+      return event.type === "shortage.evicted" ? kept : undefined
+    }
+  }, ["kubelet.synced", "shortage.", "podWorker.", "leases.", "fault.", "container.started", "container.exited"])
+
+/** container-runtime/images.ts checks that no other image is removed. */
+const collectsUnusedImages = always("kubelet.unused-images-collected",
+  "a machine that is under disk pressure only keeps no unused image", [], (history) => {
+    const [faults, kubelets, runs] = [history.part(NodeFaults), history.part(Kubelets), history.part(Runs)]
+    /** By machine and image: the containers that use it, and since when it may be collected if there are none. */
+    const images = new ByActor<{ readonly users: Set<string>; idleSince_ms: number }>()
+    return ({ actor, at_ms, entity, event }) => {
+      if (!faults.areOnly("machine.pressure")) return undefined
+      const image = images.get(machineOf(actor), runs.get(entity)?.created.event.image ?? entity)
+      if (event.type === "image.pulled") {
+        images.set(machineOf(actor), entity,
+          { users: image?.users ?? new Set(), idleSince_ms: at_ms + imageDetectionPeriod_ms + imageMinimumGcAge_ms })
+      } else if (event.type === "image.removed") return images.take(machineOf(actor), entity) && kept
+      else if (event.type === "container.created") image?.users.add(entity)
+      else if (image?.users.delete(entity) === true) image.idleSince_ms = Math.max(image.idleSince_ms, at_ms)
+      for (const [machine, name, { idleSince_ms, users }] of images) {
+        // The kubelet handles memory pressure first, and its pass may wait for an evicted pod to terminate.
+        const { disk, memory } = kubelets.get(machine).shortages
+        if (users.size > 0 || disk?.state !== "short" || memory?.state === "short") continue
+        if (at_ms - Math.max(idleSince_ms, disk.at_ms, memory?.at_ms ?? 0) > pass_ms + evictionCleanup_ms_max) {
+          return `${machine} has had disk pressure since ${disk.at_ms} ms but still has unused image ${name}`
+        }
+      }
+      return undefined
+    }
+  }, ["image.pulled", "image.removed", "container.created", "container.removed", "leases."])
+
+export const pressure: ReadonlyArray<Property> = [
+  onlyUnderPressure, conditionClears,
+  ...[relievesPressure, collectsUnusedImages].map((property) =>
+    needing(["leases", ...using(Kubelets, Runs, Directories, NodeFaults).needs!], property)),
+  sometimes({ id: "kubelet.soft-threshold-exceeded", each: "shortage.lasted",
+    says: "a soft eviction threshold is exceeded for longer than its grace period" })
+]
