@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { ForeignJudge } from "#properties/harness/check/external/checker.ts"
 import type { Verdict } from "#properties/harness/check/external/verdict.ts"
 import { heardIn, newFacts } from "#properties/harness/read.ts"
-import { Course, type Sink } from "#properties/harness/read/segments.ts"
+import { Segmenter, type Sink } from "#properties/harness/read/segments.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { everything } from "#properties/required-events.ts"
 import { lastStateProperties } from "#properties/api-server/last-state.ts"
@@ -12,7 +12,7 @@ import { idOfName } from "#properties/released-names.ts"
 import { realFile, recordings } from "#traces/fixtures/real.ts"
 
 const hear = async (file: string, sink: Sink): Promise<void> => {
-  const course = new Course(sink)
+  const course = new Segmenter(sink)
   for await (const piece of heardIn([realFile(file)], newFacts())) for (const heard of piece) course.hear(heard)
   course.end()
 }

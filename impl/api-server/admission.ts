@@ -59,13 +59,13 @@ export class Admission {
   /** Mutating admission for a new object, which is already defaulted and has its namespace. */
   create(resource: Resource, object: ApiObject, deadline_ms: number): Admitted {
     const { namespace } = object.metadata
-    const lawful = namespace !== undefined && this.#has("NamespaceLifecycle")
+    const checksNamespace = namespace !== undefined && this.#has("NamespaceLifecycle")
       ? this.#lifecycle.create(resource, object, deadline_ms) : Effect.void
     if (object.kind === "Node") {
-      return Effect.as(lawful, this.#has("TaintNodesByCondition") ? tainted(object) : object)
+      return Effect.as(checksNamespace, this.#has("TaintNodesByCondition") ? tainted(object) : object)
     }
-    return object.kind !== "Pod" ? Effect.as(lawful, this.#stored(object))
-      : Effect.flatMap(lawful, () => this.#createPod(object, deadline_ms))
+    return object.kind !== "Pod" ? Effect.as(checksNamespace, this.#stored(object))
+      : Effect.flatMap(checksNamespace, () => this.#createPod(object, deadline_ms))
   }
 
   /** The plugins for claims and volumes. Other objects are returned unchanged. */

@@ -21,8 +21,8 @@ const refused = (status: Status): Body<never> => ({ type: "refused", status })
 const wrongType = (form: Form, given: object): string | undefined => {
   const { group, kind } = form
   const apiVersion = apiVersionOf(form)
-  const said = given as { readonly apiVersion?: unknown; readonly kind?: unknown }
-  const [ownVersion, own] = [said.apiVersion ?? apiVersion, said.kind ?? kind]
+  const declared = given as { readonly apiVersion?: unknown; readonly kind?: unknown }
+  const [ownVersion, own] = [declared.apiVersion ?? apiVersion, declared.kind ?? kind]
   if (typeof ownVersion !== "string" || typeof own !== "string") {
     return "couldn't get version/kind; json parse error: apiVersion and kind must be strings"
   }
@@ -45,8 +45,8 @@ export const bodyOf = <O = ApiObject>(
     return refused(badRequest(`the object provided is unrecognized (must be of type ${kind}): couldn't get `
       + "version/kind; json parse error"))
   }
-  const strange = wrongType(form, given)
-  if (strange !== undefined) return refused(badRequest(strange))
+  const typeError = wrongType(form, given)
+  if (typeError !== undefined) return refused(badRequest(typeError))
   const { object, unknown, wrong } = decodeBody(schema, given)
   const handled = `${kind} in version "${version}" cannot be handled as a ${kind}`
   if (wrong !== undefined) return refused(badRequest(`${handled}: ${wrong}`))

@@ -17,7 +17,7 @@ export interface ServerContext extends Base {
 }
 
 /** One request of one client. */
-export interface Asked<R extends Request = Request> {
+export interface Incoming<R extends Request = Request> {
   readonly id: number
   /** "<connection>/<request id>": names the request in the journal. */
   readonly entity: string

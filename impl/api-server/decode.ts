@@ -17,10 +17,10 @@ export interface Problems {
   /** The message for the first wrong type, which rejects the body. */
   wrong: string | undefined
   /** Whether to build paths. That is done only in a second pass over a body that has a problem. */
-  readonly areTold: boolean
+  readonly withPaths: boolean
 }
-const below = (path: string, key: string, { areTold }: Problems): string =>
-  !areTold ? "" : path === "" ? key : `${path}.${key}`
+const below = (path: string, key: string, { withPaths }: Problems): string =>
+  !withPaths ? "" : path === "" ? key : `${path}.${key}`
 /** `base`: the canonical value at the same place in an older version. A value identical to it is skipped. */
 type Clean = (value: unknown, path: string, problems: Problems, base?: unknown) => unknown
 interface Schema {
@@ -76,9 +76,9 @@ const flag = scalar((value) => typeof value === "boolean", "bool")
 /** Base64-encoded bytes. Source: encoding/base64 decodeQuantum. */
 const bytes: Clean = (value, path, problems) => {
   if (typeof value !== "string") return wrong(problems, path, value, "[]uint8")
-  const stranger = value.search(/[^A-Za-z0-9+/=]/)
-  if (stranger < 0 && value.length % 4 === 0) return value
-  problems.wrong ??= `illegal base64 data at input byte ${stranger < 0 ? value.length - value.length % 4 : stranger}`
+  const invalidAt = value.search(/[^A-Za-z0-9+/=]/)
+  if (invalidAt < 0 && value.length % 4 === 0) return value
+  problems.wrong ??= `illegal base64 data at input byte ${invalidAt < 0 ? value.length - value.length % 4 : invalidAt}`
   return undefined
 }
 const wholeOrText = scalar((value) => typeof value === "string" || Number.isInteger(value), "intstr.IntOrString")
@@ -146,7 +146,7 @@ const list = (item: Clean, zero: unknown): Clean => (value, path, problems, base
   const known = Array.isArray(base) ? base : []
   let changed: Array<unknown> | undefined
   for (const [i, given] of value.entries()) {
-    const made = item(given ?? zero, problems.areTold ? `${path}[${i}]` : "", problems, known[i])
+    const made = item(given ?? zero, problems.withPaths ? `${path}[${i}]` : "", problems, known[i])
     if (made !== given) (changed ??= [...value])[i] = made
   }
   return changed ?? value
@@ -187,7 +187,7 @@ const struct = (schema: Schema, schemaName: string): Clean => {
     const isRequired = schema.required?.includes(name) === true
     const zero = nullable.includes(name) ? () => null : isRequired && one.type === "array" ? () => []
       : isRequired && cleaner === wholeOrText ? () => 0 : one.default === undefined ? undefined
-      : isStruct ? () => cleaner({}, "", { unknown: [], wrong: undefined, areTold: false }) : () => one.default
+      : isStruct ? () => cleaner({}, "", { unknown: [], wrong: undefined, withPaths: false }) : () => one.default
     const isPointer = pointers.has(name) || pointers.has(`${schemaName}.${name}`)
     return [name, { name, schema: one, clean: cleaner, isKept: zero !== undefined, isPointer, zero }]
   }))
@@ -265,10 +265,10 @@ export interface Decoded {
 /** Decodes the body by the named schema. `stored`: the object that it was derived from, if any. */
 export const decodeBody = (schema: string, body: unknown, stored?: object): Decoded => {
   const cleaner = named(schema)
-  let problems: Problems = { unknown: [], wrong: undefined, areTold: false }
+  let problems: Problems = { unknown: [], wrong: undefined, withPaths: false }
   let object = cleaner(body, "", problems, stored)
   if (problems.unknown.length > 0 || problems.wrong !== undefined) {
-    problems = { unknown: [], wrong: undefined, areTold: true }
+    problems = { unknown: [], wrong: undefined, withPaths: true }
     object = cleaner(body, "", problems, stored)
   }
   return { object, unknown: problems.unknown, wrong: problems.wrong }

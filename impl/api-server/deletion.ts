@@ -57,7 +57,7 @@ const bumped = (generation: number | undefined): { readonly generation?: number 
   generation === undefined || generation === 0 ? {} : { generation: generation + 1 }
 
 /** A grace period can only shrink. The deletionTimestamp moves back by the difference, but not into the past. */
-const hurried = (
+const withShorterGrace = (
   object: ApiObject, asked_s: number, now_ms: number, finalizers: ReadonlyArray<string>
 ): DeletionDecision => {
   const { deletionGracePeriodSeconds: granted_s = 0, deletionTimestamp = "" } = object.metadata
@@ -92,7 +92,7 @@ export const decideDeletion = (
   }
   if (deletionTimestamp !== undefined && granted_s !== 0) {
     return gracePeriodSeconds === undefined ? { type: "pending" }
-      : hurried(object, gracePeriodSeconds, now_ms, finalizers)
+      : withShorterGrace(object, gracePeriodSeconds, now_ms, finalizers)
   }
   if (deletionTimestamp !== undefined) {
     // A server that crashed between marking and removing left grace period 0, and this DELETE finishes its work.

@@ -22,10 +22,10 @@ import {
 import { isStatus, type Status } from "#model/objects/status.ts"
 import { timeOf } from "#model/objects/time.ts"
 
-type Asking = Extract<Request, { readonly subresource: "eviction" }>
+type EvictionRequest = Extract<Request, { readonly subresource: "eviction" }>
 interface Eviction {
   readonly context: ServerContext
-  readonly request: Asking
+  readonly request: EvictionRequest
   readonly deadline_ms: number
   readonly dryRun: boolean
   /** The client's preconditions on the pod. */
@@ -35,7 +35,7 @@ interface Eviction {
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
 
 /** Retries on conflict, up to `attempts_max` attempts. */
-const persistently = <A>(
+const retryOnConflict = <A>(
   { context: { draws }, request: { name, namespace } }: Eviction,
   attempt: (number: number) => Effect.Effect<A, ApiFailed>, attempts_max = limits.evictionAttempts_max
 ): Effect.Effect<A, ApiFailed> => Effect.gen(function* () {
@@ -53,14 +53,14 @@ const beingProcessed = (budget: string): Status =>
 
 const whyNobody = ({ metadata: { name }, status }: Budget): string => {
   const { conditions = [], currentHealthy, desiredHealthy } = status
-  const said = conditions.find(({ type }) => type === "DisruptionAllowed")
-  const message = said?.status === "False" ? said.message : ""
+  const condition = conditions.find(({ type }) => type === "DisruptionAllowed")
+  const message = condition?.status === "False" ? condition.message : ""
   const refusal = `The disruption budget ${name} does not allow evicting pods currently`
-  if (message !== "" && said?.reason === "SyncFailed") return `${refusal} because it failed sync: ${message}`
+  if (message !== "" && condition?.reason === "SyncFailed") return `${refusal} because it failed sync: ${message}`
   if (currentHealthy <= desiredHealthy) {
     return `The disruption budget ${name} needs ${desiredHealthy} healthy pods and has ${currentHealthy} currently`
   }
-  return message === "" ? refusal : `${refusal} (${said?.reason}): ${message}`
+  return message === "" ? refusal : `${refusal} (${condition?.reason}): ${message}`
 }
 
 /** The budget with one allowed disruption fewer, or the rejection. */
@@ -80,7 +80,7 @@ const charged = (budget: Budget, pod: string, now_ms: number): Budget | Status =
 
 /** Charges the eviction to the budget's current version. */
 const take = (eviction: Eviction, found: Budget, pod: string): Effect.Effect<void, ApiFailed> =>
-  persistently(eviction, (number) => Effect.gen(function* () {
+  retryOnConflict(eviction, (number) => Effect.gen(function* () {
     const { context, deadline_ms, dryRun } = eviction
     const { name, namespace } = found.metadata
     const budget = number === 1 ? found
@@ -141,7 +141,7 @@ const end = (eviction: Eviction, as?: Pod): Effect.Effect<void, ApiFailed> => Ef
 })
 
 export const evict = (
-  context: ServerContext, request: Asking, deadline_ms: number
+  context: ServerContext, request: EvictionRequest, deadline_ms: number
 ): Effect.Effect<void, ApiFailed> => Effect.gen(function* () {
   const { name, namespace, object: { deleteOptions = {}, metadata = {} } } = request
   if (metadata.name !== name) return yield* fail(badRequest("name in URL does not match name in Eviction object"))
@@ -150,7 +150,7 @@ export const evict = (
     dryRun: request.dryRun === true || (deleteOptions.dryRun ?? []).length > 0 }
   const isVersioned = preconditions.resourceVersion !== undefined
   /** Undefined if the pod was deleted without consulting a budget. */
-  const pod = yield* persistently(eviction, () => Effect.gen(function* () {
+  const pod = yield* retryOnConflict(eviction, () => Effect.gen(function* () {
     const found = (yield* context.storage.get("pods", namespace, name, deadline_ms)) as Pod
     if (isActive(found) && found.status.phase !== "Pending") return found
     // A Pending pod may have become ready meanwhile, hence the precondition.

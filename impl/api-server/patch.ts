@@ -52,14 +52,14 @@ export const patched = <O = ApiObject>(
   }
   if (made === undefined) return refused(unprocessable(rejected))
   const { object, unknown, wrong } = decodeBody(schema, made, existing)
-  const said = unknown.map((path) => `unknown field "${path}"`)
+  const messages = unknown.map((path) => `unknown field "${path}"`)
   const invalid = (why: string): Patched<never> =>
     refused(invalidKind("", "", "", [invalidValue("patch", JSON.stringify(made), why)]))
   if (wrong !== undefined) return invalid(wrong)
-  if (said.length > 0 && validation === "Strict") return invalid(`strict decoding error: ${said.join(", ")}`)
+  if (messages.length > 0 && validation === "Strict") return invalid(`strict decoding error: ${messages.join(", ")}`)
   const { apiVersion, kind: own } = object as ApiObject
   if (own !== kind || apiVersion !== apiVersionOf(form)) {
     return invalid(`no kind "${own}" is registered for version "${apiVersion}"`)
   }
-  return { type: "patched", object: object as O, warnings: validation === "Warn" ? said : [] }
+  return { type: "patched", object: object as O, warnings: validation === "Warn" ? messages : [] }
 }

@@ -9,7 +9,7 @@
 import { Effect } from "effect"
 import type { Cacher } from "#impl/api-server/cacher.ts"
 import { decode, keyFor, prefixOf, revisionOf } from "#impl/api-server/codec.ts"
-import type { Asked, ServerContext } from "#impl/api-server/context.ts"
+import type { Incoming, ServerContext } from "#impl/api-server/context.ts"
 import { type Selector, parseSelector } from "#impl/api-server/selectors.ts"
 import {
   ApiFailed, badRequest, expired, internalError, invalidKind, notFound, outcomeUnknown, tooLargeVersion
@@ -36,7 +36,7 @@ export const parseRevision = (text: string): number | undefined => (/^\d+$/.test
 
 /** resourceVersion "" reads etcd, "0" the cache at any revision, and N the cache once it has reached N. */
 export const get = (
-  context: ServerContext, { deadline_ms, request }: Asked<Get>
+  context: ServerContext, { deadline_ms, request }: Incoming<Get>
 ): Effect.Effect<ApiObject, ApiFailed> => {
   const { name, namespace, resource, resourceVersion = "" } = request
   const cacher = context.cachers[resource]
@@ -135,7 +135,7 @@ const listBy = (
 })
 
 export const list = (
-  context: ServerContext, { agent, deadline_ms, entity, request }: Asked<List>
+  context: ServerContext, { agent, deadline_ms, entity, request }: Incoming<List>
 ): Effect.Effect<Listed, ApiFailed> => {
   const mode = modeOf(request)
   const selector = parseSelector(request)

@@ -62,14 +62,14 @@ const refused = (status: Status): Prepared => ({ type: "refused", status })
 const ready = (resource: Resource, object: ApiObject, causes: Causes): Prepared => causes.length === 0
   ? { type: "ready", object } : refused(invalid(resource, object.metadata.name, causes))
 
-const strangeNamespace = "the namespace of the provided object does not match the namespace sent on the request"
+const namespaceMismatch = "the namespace of the provided object does not match the namespace sent on the request"
 
 /** The error if the object's namespace differs from the request's. */
 export const wrongNamespace = (
   resource: Resource, namespace: string, given: Pick<GivenObject, "metadata">
 ): Status | undefined => {
   const own = given.metadata?.namespace ?? ""
-  return own === "" || own === namespace || !kinds[resource].namespaced ? undefined : badRequest(strangeNamespace)
+  return own === "" || own === namespace || !kinds[resource].namespaced ? undefined : badRequest(namespaceMismatch)
 }
 
 /** Sets a new object's uid and creationTimestamp, and generates its name if necessary. */

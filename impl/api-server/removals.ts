@@ -7,11 +7,11 @@
  */
 import { Effect } from "effect"
 import { keyFor } from "#impl/api-server/codec.ts"
-import type { Asked, ServerContext } from "#impl/api-server/context.ts"
+import type { Incoming, ServerContext } from "#impl/api-server/context.ts"
 import { list } from "#impl/api-server/reads.ts"
 import { ApiFailed, conflict, invalidKind, methodNotAllowed, notFound } from "#impl/api-server/status.ts"
 import type { Decide, Decision } from "#impl/api-server/storage.ts"
-import { freeing, type Result } from "#impl/api-server/writes.ts"
+import { releaseAllocations, type Result } from "#impl/api-server/writes.ts"
 import type { Preconditions, Request } from "#impl/ports/api.ts"
 import { type ApiObject, kinds, type Resource } from "#model/kinds.ts"
 import { notSupported } from "#model/objects/causes.ts"
@@ -81,12 +81,12 @@ export const remove = (context: ServerContext, request: Delete, deadline_ms: num
       Effect.catchTag("ApiFailed", (failure) =>
         failure.status.code === 404 || failure.status.code === 409
           ? Effect.succeed({ ...marked, outcome: "removed" as const }) : Effect.fail(failure)))
-  }).pipe(freeing(context, deadline_ms, dryRun))
+  }).pipe(releaseAllocations(context, deadline_ms, dryRun))
 }
 
 /** Returns the listed objects. It skips an object that another request deleted first. */
 export const removeCollection = (
-  context: ServerContext, { agent, deadline_ms, entity, id, request }: Asked<DeleteCollection>
+  context: ServerContext, { agent, deadline_ms, entity, id, request }: Incoming<DeleteCollection>
 ): Effect.Effect<{ readonly items: ReadonlyArray<ApiObject>; readonly revision: number }, ApiFailed> => {
   const { fieldSelector, labelSelector, namespace, resource, verb: _verb, ...options } = request
   if (resource === "namespaces") return fail(methodNotAllowed)

@@ -27,8 +27,8 @@ const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(ne
 const wrong = (resource: Resource, existing: ApiObject, scale: GivenScale): Status | undefined => {
   const { name, namespace = "", uid } = existing.metadata
   const { name: own = "", uid: demanded = "" } = scale.metadata ?? {}
-  const strange = wrongNamespace(resource, namespace, scale)
-  if (strange !== undefined) return strange
+  const mismatch = wrongNamespace(resource, namespace, scale)
+  if (mismatch !== undefined) return mismatch
   if (own !== name) {
     return badRequest(`the name of the object (${own}) does not match the name on the URL (${name})`)
   }

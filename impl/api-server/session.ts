@@ -1,7 +1,7 @@
 /** One client's connection: its requests, each in its own fiber, and its watches. Spec: model/api-server.ts. */
 import { Effect } from "effect"
 import { keyFor } from "#impl/api-server/codec.ts"
-import { type Asked, type ServerContext, statusFrame } from "#impl/api-server/context.ts"
+import { type Incoming, type ServerContext, statusFrame } from "#impl/api-server/context.ts"
 import { evict } from "#impl/api-server/eviction.ts"
 import { get, list } from "#impl/api-server/reads.ts"
 import { strategyOf } from "#impl/api-server/registry.ts"
@@ -86,7 +86,7 @@ export class Session implements Client {
     this.connection.send(frame, spaced(request.verb, request.resource))
   }
 
-  #requested(asked: Asked): void {
+  #requested(asked: Incoming): void {
     const { id, request } = asked
     const { gate, process } = this.#context
     if (gate.isClosed) return this.#send(statusFrame(id, new ApiFailed({ status: shuttingDown })), request)
@@ -104,7 +104,7 @@ export class Session implements Client {
     process.fork(isCounted ? Effect.ensuring(answered, Effect.sync(() => gate.left())) : answered)
   }
 
-  #answer(asked: Asked): Effect.Effect<ServerFrame | undefined, ApiFailed> {
+  #answer(asked: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
     const { deadline_ms, id, request } = asked
     const context = this.#context
     switch (request.verb) {
@@ -112,14 +112,14 @@ export class Session implements Client {
         if (request.subresource === "scale" && !hasScale(request.resource)) {
           return Effect.fail(new ApiFailed({ status: noSuchPath }))
         }
-        return get(context, asked as Asked<typeof request>).pipe(Effect.map((object) =>
+        return get(context, asked as Incoming<typeof request>).pipe(Effect.map((object) =>
           ({ type: "object", id, code: 200, object: request.subresource === "scale" ? scaleOf(object) : object })))
       case "list":
-        return list(context, asked as Asked<typeof request>).pipe(Effect.map(({ items, revision }) =>
+        return list(context, asked as Incoming<typeof request>).pipe(Effect.map(({ items, revision }) =>
           ({ type: "list", id, resourceVersion: String(revision), items })))
       case "watch":
         this.#wanted.add(id)
-        return watch(context, this, asked as Asked<typeof request>).pipe(Effect.map(() => {
+        return watch(context, this, asked as Incoming<typeof request>).pipe(Effect.map(() => {
           this.#wanted.delete(id)
           return undefined
         }))
@@ -132,17 +132,18 @@ export class Session implements Client {
         }
         return create(context, request, deadline_ms).pipe(Effect.map((written) => objectFrame(id, written)))
       case "deletecollection":
-        return removeCollection(context, asked as Asked<typeof request>).pipe(Effect.map(({ items, revision }) =>
+        return removeCollection(context, asked as Incoming<typeof request>).pipe(Effect.map(({ items, revision }) =>
           ({ type: "list", id, resourceVersion: String(revision), items })))
       case "delete":
-        return this.#told(asked as Asked<typeof request>).pipe(
+        return this.#mutateAndRecord(asked as Incoming<typeof request>).pipe(
           Effect.map((written) => removalFrame(id, request.resource, written)))
       default:
-        return this.#told(asked as Asked<typeof request>).pipe(Effect.map((written) => objectFrame(id, written)))
+        return this.#mutateAndRecord(asked as Incoming<typeof request>).pipe(Effect.map((written) =>
+          objectFrame(id, written)))
     }
   }
 
-  #mutate({ deadline_ms, request }: Asked<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
+  #mutate({ deadline_ms, request }: Incoming<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
     const context = this.#context
     if (request.verb !== "delete" && request.subresource === "scale") return rescale(context, request, deadline_ms)
     if (request.verb === "update") return update(context, request, deadline_ms)
@@ -151,7 +152,7 @@ export class Session implements Client {
   }
 
   /** Records a deletion, or a write with a precondition, in the journal. Lease updates appear only as kv.* events. */
-  #told(asked: Asked<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
+  #mutateAndRecord(asked: Incoming<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
     const { agent, entity, request } = asked
     const { expected, uid } = conditionsOf(request)
     if (request.verb !== "delete" && (request.resource === "leases" || expected === 0)) return this.#mutate(asked)

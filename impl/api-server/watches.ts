@@ -9,7 +9,7 @@
  */
 import { Effect } from "effect"
 import type { Cacher } from "#impl/api-server/cacher.ts"
-import { type Asked, type ServerContext } from "#impl/api-server/context.ts"
+import { type Incoming, type ServerContext } from "#impl/api-server/context.ts"
 import { parseRevision, requiredRevision } from "#impl/api-server/reads.ts"
 import { parseSelector, type Selector } from "#impl/api-server/selectors.ts"
 import { ApiFailed, badRequest, expired, notReady, tooLargeVersion } from "#impl/api-server/status.ts"
@@ -35,7 +35,7 @@ const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(ne
 
 /** Records the rejection of a watch, whether it comes before the stream or as its only event. */
 const refused = (
-  context: ServerContext, asked: Asked<Watch>, cacher: Cacher, reason: Refusal["reason"], requested: number
+  context: ServerContext, asked: Incoming<Watch>, cacher: Cacher, reason: Refusal["reason"], requested: number
 ): void => {
   const { agent, entity, request } = asked
   const { oldest, revision: current } = cacher.cache
@@ -52,14 +52,14 @@ const endWithError = (client: Client, id: number, status: Status): void => {
   for (const frame of frames) client.connection.send(frame, "watch error")
 }
 
-const timeout_ms = (context: ServerContext, { agent, request }: Asked<Watch>): number => {
+const timeout_ms = (context: ServerContext, { agent, request }: Incoming<Watch>): number => {
   const { resource, timeoutSeconds = 0 } = request
   if (timeoutSeconds > 0) return timeoutSeconds * 1000
   return Math.floor(watchTimeout_min_ms * (1 + context.draws.unit("api-server/watchTimeout", `${agent}/${resource}`)))
 }
 
 const opened = (
-  context: ServerContext, client: Client, asked: Asked<Watch>, cacher: Cacher, selector: Selector, required: number
+  context: ServerContext, client: Client, asked: Incoming<Watch>, cacher: Cacher, selector: Selector, required: number
 ): ServerWatch => new ServerWatch(context.process, context.journal, client.connection, {
   id: asked.id, entity: asked.entity, agent: asked.agent, selection: asked.request, selector, required,
   bookmarks: asked.request.allowWatchBookmarks === true,
@@ -74,7 +74,7 @@ const opened = (
 
 /** Sends all current objects as ADDED, then later events. */
 const openWithState = (
-  context: ServerContext, client: Client, asked: Asked<Watch>, cacher: Cacher, selector: Selector, required: number
+  context: ServerContext, client: Client, asked: Incoming<Watch>, cacher: Cacher, selector: Selector, required: number
 ): void => {
   const watch = opened(context, client, asked, cacher, selector, required)
   client.opened(asked.id, watch)
@@ -84,7 +84,7 @@ const openWithState = (
 
 /** Replays the events after `revision`, then sends later ones. */
 const openAfter = (
-  context: ServerContext, client: Client, asked: Asked<Watch>, cacher: Cacher, selector: Selector, revision: number
+  context: ServerContext, client: Client, asked: Incoming<Watch>, cacher: Cacher, selector: Selector, revision: number
 ): void => {
   const { cache } = cacher
   if (revision < cache.oldest) {
@@ -100,7 +100,7 @@ const openAfter = (
 
 /** Whether the watch may begin now: it has not been cancelled, and the cache was not reset while it waited. */
 const mayBegin = (
-  context: ServerContext, client: Client, asked: Asked<Watch>, cacher: Cacher, requested: number
+  context: ServerContext, client: Client, asked: Incoming<Watch>, cacher: Cacher, requested: number
 ): Effect.Effect<boolean, ApiFailed> => Effect.suspend(() => {
   if (!client.isWanted(asked.id)) return Effect.succeed(false)
   if (cacher.cache.isReady) return Effect.succeed(true)
@@ -110,7 +110,7 @@ const mayBegin = (
 
 /** Returns true once the cache has reached the revision. Otherwise the rejection has been sent. */
 const awaitRevision = (
-  context: ServerContext, client: Client, asked: Asked<Watch>, cacher: Cacher, revision: number
+  context: ServerContext, client: Client, asked: Incoming<Watch>, cacher: Cacher, revision: number
 ): Effect.Effect<boolean, ApiFailed> => cacher.waitUntil(revision).pipe(Effect.flatMap((isFresh) => {
   if (isFresh || !cacher.cache.isReady) return mayBegin(context, client, asked, cacher, revision)
   if (client.isWanted(asked.id)) {
@@ -129,7 +129,8 @@ const problemWith = ({ resourceVersion = "", resourceVersionMatch, sendInitialEv
     ? "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided" : undefined
 }
 
-export const watch = (context: ServerContext, client: Client, asked: Asked<Watch>): Effect.Effect<void, ApiFailed> => {
+export const watch = (context: ServerContext, client: Client, asked: Incoming<Watch>): Effect.Effect<void, ApiFailed> =>
+  {
   const { request } = asked
   const cacher = context.cachers[request.resource]
   const problem = problemWith(request)

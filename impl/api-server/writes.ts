@@ -34,7 +34,8 @@ export type Result = Effect.Effect<Written, ApiFailed>
 const refuse = (status: Status): Decision => ({ type: "refuse", status })
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
 /** Releases a Service's allocations after it is removed. */
-export const freeing = (context: ServerContext, deadline_ms: number, dryRun: boolean) => (result: Result): Result =>
+export const releaseAllocations = (context: ServerContext, deadline_ms: number, dryRun: boolean) =>
+  (result: Result): Result =>
   Effect.tap(result, (written) => written.outcome === "removed" && written.object.kind === "Service" && !dryRun
     ? context.services.removed(written, deadline_ms) : Effect.void)
 /** Adds warnings to the response. */
@@ -46,8 +47,8 @@ export const create = (context: ServerContext, request: CreateObject, deadline_m
   const { dryRun = false, fieldValidation, namespace, resource } = request
   const body = bodyOf(kinds[resource], request.object, fieldValidation)
   if (body.type === "refused") return fail(body.status)
-  const strange = wrongNamespace(resource, namespace, body.object)
-  if (strange !== undefined) return fail(strange)
+  const mismatch = wrongNamespace(resource, namespace, body.object)
+  if (mismatch !== undefined) return fail(mismatch)
   const { metadata } = body.object
   const isVersioned = (metadata.resourceVersion ?? "") !== ""
   const attempts_max = (metadata.name ?? "") === "" ? generateNameAttempts_max : 1
@@ -167,7 +168,7 @@ export const change = (context: ServerContext, target: Target, make: Make): Resu
   }
   const suggestion = context.cachers[resource].cache.get(keyFor(resource, namespace, name))
   return context.storage.change(resource, namespace, name, suggestion, decide, deadline_ms, dryRun).pipe(
-    freeing(context, deadline_ms, dryRun))
+    releaseAllocations(context, deadline_ms, dryRun))
 }
 
 /** Whether the kind has the requested subresource. */
@@ -187,8 +188,8 @@ export const update = (context: ServerContext, request: Ask<"update">, deadline_
   if (own !== name) {
     return fail(badRequest(`the name of the object (${own}) does not match the name on the URL (${name})`))
   }
-  const strange = wrongNamespace(resource, namespace, body.object)
-  if (strange !== undefined) return fail(strange)
+  const mismatch = wrongNamespace(resource, namespace, body.object)
+  if (mismatch !== undefined) return fail(mismatch)
   const key = keyFor(resource, namespace, name)
   const given = defaulted(resource, body.object)
   const make: Make = (existing) => {

@@ -12,7 +12,7 @@
  * its own creations and finalizer removals.
  */
 import { assign, setup } from "xstate"
-import type { At, Channel, Component, Deed, EventValue, Labels, Scope, Step } from "#model/cluster/scope.ts"
+import type { At, Channel, Component, LocalStep, EventValue, Labels, Scope, Step } from "#model/cluster/scope.ts"
 import { charts } from "#model/controllers/job.ts"
 import { timeOf } from "#model/objects/time.ts"
 
@@ -92,8 +92,9 @@ const podsOf = ({ failures }: Size): Component => ({
   }),
   within: ({ context }) => context.pods.length <= indexes.length + failures,
   does: ({ context }) => [
-    ...indexes.map((index): Deed => ({ event: { type: "pod.made", index }, if: works((at) => isMissing(at, index)) })),
-    ...(context as Pods).pods.flatMap(({ is }, id): ReadonlyArray<Deed> => is === "running" ? [
+    ...indexes.map((index): LocalStep => ({ event: { type: "pod.made", index }, if: works((at) =>
+      isMissing(at, index)) })),
+    ...(context as Pods).pods.flatMap(({ is }, id): ReadonlyArray<LocalStep> => is === "running" ? [
       { event: { type: "pod.ended", id, is: "Succeeded" } },
       ...context.failures < failures ? [{ event: { type: "pod.ended", id, is: "Failed" }, fair: false }] : []
     ] : is === "gone" ? []
@@ -147,12 +148,12 @@ const status: Component = {
     if (isComplete) return []
     const places = Array.from({ length: 4 }, (_, id) => id)
     return [
-      ...indexes.filter((index) => !completed.includes(index)).map((index): Deed => ({
+      ...indexes.filter((index) => !completed.includes(index)).map((index): LocalStep => ({
         event: { type: "status.succeeded", index },
         if: works((at) => seenAt(at).some((pod) => pod.index === index && pod.is === "Succeeded")) })),
-      ...places.filter((id) => !listed.includes(id)).map((id): Deed => ({
+      ...places.filter((id) => !listed.includes(id)).map((id): LocalStep => ({
         event: { type: "status.listed", id }, if: works((at) => seenAt(at)[id]?.is === "Failed") })),
-      ...listed.map((id): Deed => ({
+      ...listed.map((id): LocalStep => ({
         event: { type: "status.counted", id }, if: works((at) => seenAt(at)[id]!.is === "gone") })),
       ...isMet ? [{ event: { type: "status.completed" },
         if: works((at) => listed.length === 0 && seenAt(at).every(({ is }) => is === "gone")) }]

@@ -7,7 +7,7 @@
  * Source: the chart of model/hardware.ts and its sources.
  */
 import { assign, setup } from "xstate"
-import type { At, Channel, Component, Deed, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
+import type { At, Channel, Component, LocalStep, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
 import { machine } from "#model/hardware.ts"
 
 interface Size {
@@ -57,7 +57,7 @@ const siteOf = (size: Size): Component => ({
       on: Object.fromEntries(Object.keys(changes).map((what) => [what, { actions: "step" }])) as {}
     } }
   }),
-  does: ({ context }) => possible(context, size).map((type): Deed =>
+  does: ({ context }) => possible(context, size).map((type): LocalStep =>
     // The administrator may leave the machine off.
     ({ event: { type }, fair: !isFailure(type) && type !== "site.wanted" }))
 })
@@ -69,9 +69,9 @@ const partAt = (at: At, region: string): string => (at("machine").state as Reado
 const powerAt = (at: At): string => partAt(at, "power")
 
 /** The steps of the machine and of its administrator. */
-const deeds = (
+const localSteps = (
   state: Readonly<Record<string, string>>, asked: boolean, bootId: string
-): ReadonlyArray<Deed | false> => {
+): ReadonlyArray<LocalStep | false> => {
   const { bmc, cpu, dimms, power } = state
   const isUp = bmc === "up"
   const isOn = power !== "off"
@@ -112,8 +112,8 @@ const host: Component = {
   begins: [{ type: "machine.joined", bootId: "odd", machineId: "m" }],
   instants: ["since_ms", "bmc_ms", "asked_ms", "hot_ms"],
   does: ({ context, state }) =>
-    deeds(state as Readonly<Record<string, string>>, context.asked_ms !== Infinity, context.bootId)
-      .filter((deed) => deed !== false)
+    localSteps(state as Readonly<Record<string, string>>, context.asked_ms !== Infinity, context.bootId)
+      .filter((step) => step !== false)
 }
 
 /** The machine loses power only when both supplies have failed. */

@@ -9,7 +9,7 @@
  * Each pod fills a machine. It becomes pending when its Node is deleted, which happens before its tolerations expire.
  */
 import { assign, setup } from "xstate"
-import type { At, Channel, Component, Deed, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
+import type { At, Channel, Component, LocalStep, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
 import { charts as cloud } from "#model/cloud-provider.ts"
 import { charts as nodeGroup } from "#model/controllers/node-group.ts"
 import { backoff_ms } from "#model/limits/controllers/node-group.ts"
@@ -60,13 +60,13 @@ const clusterOf = ({ deaths, pods }: Size): Component => ({
   }),
   does: ({ context }) => {
     const one: Cluster = context
-    const deeds: ReadonlyArray<Deed | false> = [
+    const localSteps: ReadonlyArray<LocalStep | false> = [
       one.pods <= pods && { event: { type: "cluster.podCame" }, fair: false },
       one.nodes > 0 && one.deaths < deaths && { event: { type: "cluster.died" }, fair: false },
       one.coming > 0 && { event: { type: "cluster.joined" } },
       one.left > 0 && { event: { type: "cluster.nodeRemoved" } }
     ]
-    return deeds.filter((deed) => deed !== false)
+    return localSteps.filter((step) => step !== false)
   }
 })
 
@@ -106,7 +106,7 @@ const autoscalerOf = ({ pods }: Size): Component => ({
     }
     const counts = Array.from({ length: pods + 2 }, (_, i) => i + 1)
     return [
-      ...counts.flatMap((size) => counts.map((by): Deed => ({ event: asked(size, by),
+      ...counts.flatMap((size) => counts.map((by): LocalStep => ({ event: asked(size, by),
         if: (at) => by === waiting(at) - upcoming(at) && size === at("group").context.size + by }))),
       ...state === "growing"
         ? [{ event: { type: "nodeGroup.completed" }, if: (at: At) => upcoming(at) === 0 }] : []

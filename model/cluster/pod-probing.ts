@@ -11,7 +11,7 @@
  * kubelet.
  */
 import { setup } from "xstate"
-import type { At, Channel, Component, Deed, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
+import type { At, Channel, Component, LocalStep, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
 import { charts as runtimeCharts } from "#model/container-runtime.ts"
 import { charts as kubeletCharts } from "#model/kubelet.ts"
 
@@ -63,7 +63,7 @@ const probe: Component = {
 }
 
 /** A container instance, with its own steps and those that the kubelet requests. */
-const runOf = (asked: ReadonlyArray<Deed>, begins: ReadonlyArray<EventValue> = []): Component => ({
+const runOf = (asked: ReadonlyArray<LocalStep>, begins: ReadonlyArray<EventValue> = []): Component => ({
   chart: runtimeCharts["container-runtime.container"], begins,
   instants: ["started_ms", "sigterm_ms", "killNotBefore_ms"], horizon_ms: 3 * second_ms,
   canonical: (context, state) => state === "stopping" ? { ...context, started_ms: 0 }

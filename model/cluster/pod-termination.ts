@@ -11,7 +11,7 @@
  */
 import { setup } from "xstate"
 import { podCreated, podUpdated, podDeleted, type PodVersion } from "#model/cluster/objects.ts"
-import type { Channel, Component, Deed, EventValue, Labels, Scope, View } from "#model/cluster/scope.ts"
+import type { Channel, Component, LocalStep, EventValue, Labels, Scope, View } from "#model/cluster/scope.ts"
 import { charts as runtimeCharts } from "#model/container-runtime.ts"
 import { charts as kubeletCharts } from "#model/kubelet.ts"
 import { charts as podCharts } from "#model/pod.ts"
@@ -56,7 +56,7 @@ const status = setup({ types: { events: {} as { type: string } } }).createMachin
 const statusManager: Component = {
   chart: status,
   does: ({ state }) => {
-    const lost: Deed = { event: { type: "request.lost" },
+    const lost: LocalStep = { event: { type: "request.lost" },
       if: (at) => at.underWay("requests") === 0 && at.underWay("answers") === 0 }
     switch (state) {
       case "untold": return [{ event: { type: "end.reported" }, if: (at) => at("worker").state === "finished" }]
@@ -85,7 +85,7 @@ const containerOf = ({ program }: Size): Component => ({
   canonical: (context, state) => state === "stopping" ? { ...context, started_ms: 0 }
     : { ...context, started_ms: 0, sigterm_ms: 0, killNotBefore_ms: 0 },
   does: ({ state }) => {
-    const exit = (reason: string, exitCode: number, signal: object = {}): Deed =>
+    const exit = (reason: string, exitCode: number, signal: object = {}): LocalStep =>
       ({ event: { type: "container.exited", reason, exitCode, finished_ms: 0, ...signal } })
     return state === "stopping" ? [exit("exited", 0), { event: { type: "container.killed" } }]
       : state === "killed" ? [exit("killed", 137, { signal: 9 })] : []

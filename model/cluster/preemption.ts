@@ -11,7 +11,7 @@
  */
 import { setup } from "xstate"
 import { podCreated, podDeleted, podUpdated, type PodVersion } from "#model/cluster/objects.ts"
-import type { At, Channel, Component, Deed, EventValue, Labels, Scope, View } from "#model/cluster/scope.ts"
+import type { At, Channel, Component, LocalStep, EventValue, Labels, Scope, View } from "#model/cluster/scope.ts"
 import { charts as podCharts } from "#model/pod.ts"
 import { charts } from "#model/scheduler.ts"
 
@@ -78,14 +78,14 @@ class Rules {
   }
 
   /** Places the pod on a feasible node; otherwise preempts on the best node, or waits for its victims. */
-  decisions(pod: string): ReadonlyArray<Deed> {
+  decisions(pod: string): ReadonlyArray<LocalStep> {
     const failed = (keeps: string): EventValue => ({ type: "scheduling.failed", uid: pod, nodes: nodes.length, keeps,
       refused: { NodeResourcesFit: nodes.length }, reasons: {} })
     const isHopeless = (at: At): boolean => !nodes.some((node) => this.fits(at, node, pod))
     return [
-      ...nodes.map((node): Deed => ({ if: (at) => this.fits(at, node, pod),
+      ...nodes.map((node): LocalStep => ({ if: (at) => this.fits(at, node, pod),
         event: { type: "scheduling.placed", uid: pod, node, feasible: 1, evaluated: nodes.length } })),
-      ...nodes.map((node): Deed => ({ event: failed(node),
+      ...nodes.map((node): LocalStep => ({ event: failed(node),
         if: (at) => isHopeless(at) && !this.waits(at, pod) && this.candidates(at, pod).includes(node) })),
       { event: failed(""),
         if: (at) => isHopeless(at) && (this.waits(at, pod) || this.candidates(at, pod).length === 0) }

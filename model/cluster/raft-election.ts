@@ -6,7 +6,7 @@
  * drops messages, as etcd's streams do. A member that crashes recovers its term and vote. Terms are bounded.
  */
 import { charts } from "#model/etcd.ts"
-import type { At, Channel, Component, Deed, Labels, Scope, View } from "#model/cluster/scope.ts"
+import type { At, Channel, Component, LocalStep, Labels, Scope, View } from "#model/cluster/scope.ts"
 
 interface Size {
   readonly members: ReadonlyArray<string>
@@ -26,12 +26,12 @@ const member = (me: string, { members, candidates, term_max }: Size): Component 
   instants: ["quietSince_ms"],
   horizon_ms: 0,
   within: ({ context }) => context.term <= term_max,
-  does: (view) => candidates.includes(me) || view.state === "down" ? deeds(me, members, view) : []
+  does: (view) => candidates.includes(me) || view.state === "down" ? localSteps(me, members, view) : []
 })
 
-const deeds = (me: string, members: ReadonlyArray<string>, { state, context }: View): ReadonlyArray<Deed> => {
+const localSteps = (me: string, members: ReadonlyArray<string>, { state, context }: View): ReadonlyArray<LocalStep> => {
   const { term, vote, applied, appliedTerm, appliedEver, revision } = context
-  const timedOut: Deed = { event: { type: "raft.electionTimedOut", term } }
+  const timedOut: LocalStep = { event: { type: "raft.electionTimedOut", term } }
   switch (state) {
     case "down": return [{ event: { type: "raft.recovered", term, vote, lastIndex: appliedEver, applied, appliedTerm,
       revision, members: members.length } }]

@@ -12,7 +12,7 @@
  * changes its available pods by one at a time.
  */
 import { assign, setup } from "xstate"
-import type { At, Channel, Component, Deed, EventValue, Labels, Scope, Step } from "#model/cluster/scope.ts"
+import type { At, Channel, Component, LocalStep, EventValue, Labels, Scope, Step } from "#model/cluster/scope.ts"
 import { charts } from "#model/controllers/deployment.ts"
 import { timeOf } from "#model/objects/time.ts"
 
@@ -55,7 +55,7 @@ const setsOf = ({ losses }: Size): Component => ({
     states: { there: { description: "The desired and the available replicas of each ReplicaSet.", on: {
       "set.resized": { actions: "resize" }, "set.served": { actions: "serve" }, "set.lost": { actions: "lose" } } } }
   }),
-  does: ({ context }) => which.flatMap((set): ReadonlyArray<Deed> => {
+  does: ({ context }) => which.flatMap((set): ReadonlyArray<LocalStep> => {
     const { asked, available } = (context as Sets)[set]
     return [
       ...available < asked ? [{ event: { type: "set.served", set } }] : [],

@@ -24,7 +24,7 @@ export interface View {
 }
 
 /** A local step of a component: a decision, a timeout, or a fault. */
-export interface Deed {
+export interface LocalStep {
   readonly event: EventValue
   /** Whether the step is weakly fair (the default): it is eventually taken if it stays enabled. */
   readonly fair?: boolean
@@ -34,6 +34,9 @@ export interface Deed {
   readonly if?: (at: At) => boolean
 }
 
+/** @deprecated Use `LocalStep`. */
+export type Deed = LocalStep
+
 export interface Component {
   readonly chart: AnyStateMachine
   readonly limits?: object
@@ -42,7 +45,7 @@ export interface Component {
   readonly entity?: string
   /** The events that lead to its initial state in the search. */
   readonly begins?: ReadonlyArray<EventValue>
-  readonly does?: (view: View) => ReadonlyArray<Deed>
+  readonly does?: (view: View) => ReadonlyArray<LocalStep>
   /**
    * The fields of the context that hold times on the component's clock. Undefined and infinite values are not shifted.
    */

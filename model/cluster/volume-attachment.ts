@@ -11,7 +11,7 @@
  * then reads volumesAttached; the controller removes it from volumesAttached and then reads volumesInUse.
  */
 import { assign, setup } from "xstate"
-import type { At, Channel, Component, Deed, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
+import type { At, Channel, Component, LocalStep, EventValue, Labels, Scope } from "#model/cluster/scope.ts"
 import { charts } from "#model/storage.ts"
 
 interface Size {
@@ -117,7 +117,7 @@ const clusterOf = (size: Size): Component => ({
   }),
   does: ({ context }) => nodes.flatMap((node) => possible(context, node, size)
     .filter((what) => what !== false)
-    .map((what): Deed => ({ event: { type: `node.${what}`, node }, fair: !unfair.has(what) })))
+    .map((what): LocalStep => ({ event: { type: `node.${what}`, node }, fair: !unfair.has(what) })))
 })
 
 const mount = (event: EventValue): object => ({ node: event["node"], podUid: "p", volume: "data" })

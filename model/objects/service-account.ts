@@ -22,6 +22,9 @@ export const validateServiceAccountUpdate = (account: ServiceAccount, existing: 
   [...validateMetaUpdate(account.metadata, existing.metadata), ...validateServiceAccount(account)]
 
 /** Keeps only the names in its references to Secrets. */
-export const withoutStrangeSecrets = (account: ServiceAccount): ServiceAccount =>
+export const withSecretNamesOnly = (account: ServiceAccount): ServiceAccount =>
   account.secrets === undefined ? account
   : { ...account, secrets: account.secrets.map(({ name }) => name === undefined ? {} : { name }) }
+
+/** @deprecated Use `withSecretNamesOnly`. */
+export const withoutStrangeSecrets = withSecretNamesOnly

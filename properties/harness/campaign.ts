@@ -8,7 +8,7 @@
  * runs and progress go to callbacks, and the summary is data.
  */
 import { setImmediate } from "node:timers/promises"
-import { generateVariation, nth, type Options as DrawOptions } from "#properties/harness/generators.ts"
+import { generateVariation, nth, type Options as GeneratorOptions } from "#properties/harness/generators.ts"
 import type { Example } from "#properties/harness/generators/corpus.ts"
 import { onlyAbout, type FocusArea } from "#properties/harness/generators/focus-areas.ts"
 import { Feedback, type Weights } from "#properties/harness/generators/swarm.ts"
@@ -37,7 +37,7 @@ export interface CampaignOptions extends Options {
   readonly signal?: AbortSignal
   /** Checks determinism: repeats each run, and the first also in another process, and compares all events. */
   readonly selfCheck?: boolean
-  readonly draw?: Omit<DrawOptions, "weights">
+  readonly generate?: Omit<GeneratorOptions, "weights">
   /** The focus area of all generated runs. */
   readonly about?: FocusArea
   /** The number of consecutive runs that are generated with the same weights. */
@@ -91,7 +91,7 @@ class Campaign {
   #weights: Weights
   #triples = 0
   readonly #began_ms = performance.now()
-  #breathed_ms = performance.now()
+  #yielded_ms = performance.now()
   #isStopped = false
 
   constructor(options: CampaignOptions) {
@@ -119,7 +119,7 @@ class Campaign {
       if (next?.done === true) break
       if (given === undefined && count % (this.#options.epoch_runs ?? epoch_runs) === 0) this.#beginEpoch(index)
       const input = next?.value ??
-        nth(runInput({ ...this.#options.draw, weights: this.#weights }), this.#options.seed, index)
+        nth(runInput({ ...this.#options.generate, weights: this.#weights }), this.#options.seed, index)
       if (!await this.#one(input, { kind: "numbered", run: index }, this.#options)) break
       this.#learn(input)
       const place = (index + 1) / variationEvery - 1
@@ -148,8 +148,8 @@ class Campaign {
     const began_ms = performance.now()
     const run = new Run(input, options)
     while (run.step()) {
-      if (performance.now() - this.#breathed_ms < yieldEvery_ms) continue
-      const why = await this.#breathe(run)
+      if (performance.now() - this.#yielded_ms < yieldEvery_ms) continue
+      const why = await this.#yield(run)
       if (which.run > (this.#options.lastRun?.() ?? Infinity)) return false
       if (why === undefined) continue
       this.#isStopped = true
@@ -168,12 +168,12 @@ class Campaign {
   }
 
   /** Yields to signals and timers. Returns the reason to end the campaign, if there is one. */
-  async #breathe(run: Run): Promise<string | undefined> {
+  async #yield(run: Run): Promise<string | undefined> {
     await setImmediate()
-    this.#breathed_ms = performance.now()
+    this.#yielded_ms = performance.now()
     this.#options.progress?.({
       run: this.#tally.runs, virtual_ms: this.#tally.virtual_ms + run.result().counts.virtual_ms,
-      wall_ms: this.#breathed_ms - this.#began_ms, triples: this.#triples
+      wall_ms: this.#yielded_ms - this.#began_ms, triples: this.#triples
     })
     if (this.#options.signal?.aborted === true) return "the campaign was stopped"
     if (this.#isLate(this.#options.overtime_ms ?? overtime_ms)) return "the time limit was reached"

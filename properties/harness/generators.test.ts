@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { drawRun } from "#properties/harness/generators.ts"
+import { generateRun } from "#properties/harness/generators.ts"
 import { faultKinds } from "#properties/harness/generators/faults.ts"
 import { focusAreaNames, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
 import { Feedback, features } from "#properties/harness/generators/swarm.ts"
@@ -11,7 +11,7 @@ import {
 import { controlPlane, decodeRunInput, RunInput } from "#properties/harness/generators/run-input.ts"
 import { operationKinds } from "#properties/harness/generators/operations/table.ts"
 
-const runs = Array.from({ length: 150 }, (_, i) => drawRun(7, i))
+const runs = Array.from({ length: 150 }, (_, i) => generateRun(7, i))
 
 describe("arbitraries", () => {
   it("generates runs that survive a round trip through JSON", () => {
@@ -20,13 +20,13 @@ describe("arbitraries", () => {
   })
 
   it("is a function of the seed and the index", () => {
-    expect(drawRun(7, 3)).toEqual(runs[3])
-    expect(drawRun(8, 3)).not.toEqual(runs[3])
+    expect(generateRun(7, 3)).toEqual(runs[3])
+    expect(generateRun(8, 3)).not.toEqual(runs[3])
   })
 
   it("generates every kind of operation and fault, in order of time, with distinct ids", () => {
     // Some operations belong to one focus area, which 150 runs may hardly visit.
-    const focused = focusAreaNames.flatMap((area) => [0, 1].map((i) => drawRun(7, i, { weights: onlyAbout(area) })))
+    const focused = focusAreaNames.flatMap((area) => [0, 1].map((i) => generateRun(7, i, { weights: onlyAbout(area) })))
     const operations = new Set([...runs, ...focused].flatMap((run) => run.operations.map(({ type }) => type)))
     const faults = new Set(runs.flatMap((run) => run.faults.map(({ type }) => type)))
     expect([...operations].sort()).toEqual(Object.keys(operationKinds).sort())

@@ -111,9 +111,9 @@ const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safe
   const targets = targetsOf(drawn, on)
   const alone = single(targets, on)
   const together = scenario(targets, on)
-  const placing = { operationTimes: times, calm_ms: on.has("run:calmStart") ? faultFreeStart_ms : 0, safety_ms,
+  const placing = { operationTimes: times, faultFree_ms: on.has("run:calmStart") ? faultFreeStart_ms : 0, safety_ms,
     moments: on.has("run:moments") ? moment(targets) : fc.constant(undefined) }
-  const fromTheBeginning = { ...placing, calm_ms: 0, minLength: 1, maxLength: 1, waits: true }
+  const fromTheBeginning = { ...placing, faultFree_ms: 0, minLength: 1, maxLength: 1, waits: true }
   return fc.tuple(
     alone === undefined ? none
       : placed({ ...placing, group: alone, maxLength: on.has("run:focused") ? Math.ceil(most / 3) : most }),
@@ -182,7 +182,7 @@ export const nth = <T>(arbitrary: fc.Arbitrary<T>, seed: number, index: number):
   fc.sample(fc.noBias(arbitrary), { seed: (seed ^ Math.imul(index + 1, 0x9e37_79b1)) | 0, numRuns: 1 })[0]!
 
 /** Run `index` of a campaign. It depends only on the seed, the index and the feedback weights. */
-export const drawRun = (seed: number, index: number, options: Options = {}): RunInput =>
+export const generateRun = (seed: number, index: number, options: Options = {}): RunInput =>
   nth(generatedInput(options), seed, index)
 
 /** The nth variation of a corpus entry. It does not depend on other entries or on feedback. */

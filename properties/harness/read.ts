@@ -5,7 +5,7 @@
 import type { Unreadable } from "#properties/harness/read/files/record.ts"
 import { AuditReader } from "#properties/harness/read/formats/audit.ts"
 import { Timeline } from "#properties/harness/read/formats/audit/timeline.ts"
-import { BadInputFile, type Heard, type Listed } from "#properties/harness/read/observations.ts"
+import { BadInputFile, type Observation, type Listed } from "#properties/harness/read/observations.ts"
 import type { Facts } from "#properties/harness/read/facts.ts"
 import { merged, type Pieces } from "#properties/harness/read/merge.ts"
 import { Order } from "#properties/harness/read/order.ts"
@@ -33,8 +33,8 @@ const skipUnreadable = ({ account }: Source, { line, problem }: Unreadable): str
   return where
 }
 
-const rest = (order: Order, name: string, facts: Facts): ReadonlyArray<Heard> => {
-  const last: Array<Heard> = []
+const rest = (order: Order, name: string, facts: Facts): ReadonlyArray<Observation> => {
+  const last: Array<Observation> = []
   order.end(last)
   if (order.stragglers > 0) {
     facts.notes.push(`${name}: ${order.stragglers} changes arrived too late to be put in order; raise --ahead`)
@@ -46,7 +46,7 @@ async function* ofRecording(source: Source, facts: Facts, options: Options): Pie
   const { account } = source
   const [reader, order] = [new RecordingReader(facts, account), new Order(options)]
   for await (const records of recordsOfSource(source, facts)) {
-    const into: Array<Heard> = []
+    const into: Array<Observation> = []
     for (const record of records) {
       if (record.problem === undefined) {
         const heard = reader.read(record.value, `${account.file}:${record.line}`)
@@ -75,7 +75,7 @@ async function* ofWatch(source: Source, facts: Facts): Pieces {
 async function* ofAudit(sources: ReadonlyArray<Source>, facts: Facts, isBeside: boolean, options: Options): Pieces {
   const [reader, order] = [new AuditReader(facts, isBeside), new Order({ ...options, isUnsorted: true })]
   for await (const moments of new Timeline(sources, facts, options.sortsAudit === true).moments()) {
-    const into: Array<Heard> = []
+    const into: Array<Observation> = []
     for (const moment of moments) for (const heard of reader.read(moment)) order.hear(heard, into)
     yield into
   }

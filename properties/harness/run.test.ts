@@ -4,7 +4,7 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { properties } from "#properties/all.ts"
-import { drawRun } from "#properties/harness/generators.ts"
+import { generateRun } from "#properties/harness/generators.ts"
 import { features, type Weights } from "#properties/harness/generators/swarm.ts"
 import { campaign } from "#properties/harness/campaign.ts"
 import { run, type Options } from "#properties/harness/run.ts"
@@ -14,7 +14,7 @@ import { recorded, reduce } from "#properties/harness/shrink/counterexample.ts"
 import { always, eventually, leadsTo } from "#properties/property.ts"
 
 const short = (index: number, seed = 3) => {
-  const input = drawRun(seed, index)
+  const input = generateRun(seed, index)
   const safety_ms = Math.min(input.safety_ms, 60_000)
   const within = <T extends { readonly at_ms: number }>(items: ReadonlyArray<T>) =>
     items.filter(({ at_ms }) => at_ms <= safety_ms)
@@ -172,9 +172,9 @@ describe("a campaign", () => {
     expect([...epochs.keys()]).toEqual([1, 9, 17])
     expect(epochs.get(1)).toEqual(features)
     expect(epochs.get(17)).not.toEqual(epochs.get(9))
-    const drawnAgain = inputs.map((_, i) => drawRun(7, 1 + 2 * i, { weights: epochs.get(1 + 8 * (i >> 2))! }))
+    const drawnAgain = inputs.map((_, i) => generateRun(7, 1 + 2 * i, { weights: epochs.get(1 + 8 * (i >> 2))! }))
     expect(inputs).toEqual(drawnAgain)
-    const isAsEver = drawnAgain.map((input, i) => JSON.stringify(input) === JSON.stringify(drawRun(7, 1 + 2 * i)))
+    const isAsEver = drawnAgain.map((input, i) => JSON.stringify(input) === JSON.stringify(generateRun(7, 1 + 2 * i)))
     expect(isAsEver.indexOf(false)).toBe(4)
   })
   it("is reproducible, counts its runs, and reports what it did not reach", { timeout: 120_000 }, async () => {
@@ -192,7 +192,7 @@ describe("a campaign", () => {
       const lines = createHash("sha256")
       const input = { ...short(createsPods), safety_ms: 5_000, core_ms: 0, healed_ms: 0 }
       const all = names.map((name) => ({ name, input, isHint: false }))
-      const summary = await campaign({ seed: 9, runs: 20, properties: [], draw: { operations: 3, faults: 2 },
+      const summary = await campaign({ seed: 9, runs: 20, properties: [], generate: { operations: 3, faults: 2 },
         record: ({ actor, at_ms, event }) => lines.update(`${at_ms} ${actor} ${event.type}\n`),
         examples: { all, options: { properties: [] } } })
       return { lines: lines.digest("hex"), summary }
@@ -217,7 +217,7 @@ describe("a campaign", () => {
     const seldom = always("test.no-deletion", "no pod is ever deleted", [], () => ({ event }) =>
       event.type === "object.deleted" && event.resource === "pods" ? event.key : undefined)
     const ran: Array<number> = []
-    const options = { seed: 5, runs: 8, draw: { operations: 25, faults: 2 } }
+    const options = { seed: 5, runs: 8, generate: { operations: 25, faults: 2 } }
     const summary = await campaign({ ...options, properties: [seldom], each: ({ run: n }) => ran.push(n) })
     expect(ran).toEqual([0, 1, 2, 3, 4, 5, 6, 7])
     const [failure, ...others] = summary.failures

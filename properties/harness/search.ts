@@ -72,7 +72,7 @@ class Search {
   /** The properties with the indexes of their predicates. A `leadsTo` has two: its premise, then its goal. */
   readonly #always: ReadonlyArray<Sentence>
   #wanted: ReadonlyArray<Sentence>
-  readonly #promises: ReadonlyArray<number>
+  readonly #leadsTo: ReadonlyArray<number>
   readonly #reached = new Set<string>()
   #broken: { readonly sentence: string; readonly state: number } | undefined
 
@@ -85,9 +85,9 @@ class Search {
       Object.entries(sentences).map(([sentence, holds]) => ({ sentence, question: ask(holds) }))
     this.#always = askAll(scope.always)
     this.#wanted = askAll(scope.sometimes ?? {})
-    this.#promises = Object.values(scope.leadsTo ?? {}).flatMap(({ from, to }) => [ask(from), ask(to)])
+    this.#leadsTo = Object.values(scope.leadsTo ?? {}).flatMap(({ from, to }) => [ask(from), ask(to)])
     this.#successors = new Successors(scope, questions)
-    this.#graph = this.#promises.length === 0 ? undefined : new GraphBuilder()
+    this.#graph = this.#leadsTo.length === 0 ? undefined : new GraphBuilder()
     this.#pool = makeStateSet(this.#successors.layout, this.#graph !== undefined)
     this.#batch = new Batch(this.#successors.layout.words)
   }
@@ -182,7 +182,7 @@ class Search {
     }
     if (this.#graph === undefined) return
     let bits = 0
-    for (const [i, question] of this.#promises.entries()) bits |= (successors.holds(question) ? 1 : 0) << i
+    for (const [i, question] of this.#leadsTo.entries()) bits |= (successors.holds(question) ? 1 : 0) << i
     this.#graph.mark(state, bits)
   }
 

@@ -28,50 +28,50 @@ const isRolledOut = ({ metadata, spec, status }: Deployment): boolean =>
   status.observedGeneration === metadata.generation && status.updatedReplicas === spec.replicas
   && status.replicas === spec.replicas && status.availableReplicas === spec.replicas
 
-const undo = (hands: Client, name: string): Effect.Effect<unknown> => {
-  const { uid } = deploymentIn(hands, name).metadata
+const undo = (client: Client, name: string): Effect.Effect<unknown> => {
+  const { uid } = deploymentIn(client, name).metadata
   const revisionOf = ({ metadata }: ReplicaSet): number => Number(metadata.annotations?.[revision])
-  const sets = (hands.seen.of("replicasets") as unknown as ReadonlyArray<ReplicaSet>)
+  const sets = (client.seen.of("replicasets") as unknown as ReadonlyArray<ReplicaSet>)
     .filter(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid) === true)
     .toSorted((a, b) => revisionOf(a) - revisionOf(b))
   const { metadata, spec } = sets.at(-2)!.spec.template
   const labels = Object.fromEntries(Object.entries(metadata?.labels ?? {}).filter(([label]) => label !== hash))
-  return hands.ask(`PATCH ${deployments}${name}`, { spec: { template: { metadata: { labels }, spec } } })
+  return client.ask(`PATCH ${deployments}${name}`, { spec: { template: { metadata: { labels }, spec } } })
 }
 
 const cordon = ({ ask }: Client, node: string, unschedulable: true | null): Effect.Effect<unknown> =>
   ask(`PATCH /api/v1/nodes/${node}`, { spec: { unschedulable } })
 
-const drain = (hands: Client, node: string): Effect.Effect<void> => Effect.gen(function*() {
-  yield* cordon(hands, node, true)
-  const left = () => (hands.seen.of("pods") as unknown as ReadonlyArray<Pod>)
+const drain = (client: Client, node: string): Effect.Effect<void> => Effect.gen(function*() {
+  yield* cordon(client, node, true)
+  const left = () => (client.seen.of("pods") as unknown as ReadonlyArray<Pod>)
     .filter(({ spec }) => spec.nodeName === node)
   yield* Effect.forEach(left(), ({ metadata: { name, namespace = "" } }) => Effect.gen(function*() {
     const path = `/api/v1/namespaces/${namespace}/pods/${name}/eviction`
     const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } }
-    while ((yield* hands.ask(`POST ${path}`, eviction)) === 429) yield* Effect.sleep(refusedFor_ms)
+    while ((yield* client.ask(`POST ${path}`, eviction)) === 429) yield* Effect.sleep(refusedFor_ms)
   }), { concurrency: "unbounded" })
-  yield* hands.until(`${node} is empty`, () => left().length === 0)
+  yield* client.until(`${node} is empty`, () => left().length === 0)
 })
 
 /** Returns undefined for an unsupported command. */
-export const kubectl = (line: string, hands: Client): Effect.Effect<unknown> | undefined => {
+export const kubectl = (line: string, client: Client): Effect.Effect<unknown> | undefined => {
   const [, verb = "", ...rest] = line.split(" ")
   const name = rest.find((word) => word.startsWith("deploy/"))?.slice("deploy/".length) ?? ""
   switch (`${verb} ${name === "" ? "" : rest[0]}`.trim()) {
     case "set image": {
       const [container, image] = rest.at(-1)!.split("=")
-      return hands.ask(`PATCH ${deployments}${name}`,
+      return client.ask(`PATCH ${deployments}${name}`,
         { spec: { template: { spec: { containers: [{ name: container, image }] } } } })
     }
     case "rollout status":
-      return hands.until(`${name} is rolled out`, () => isRolledOut(deploymentIn(hands, name)))
+      return client.until(`${name} is rolled out`, () => isRolledOut(deploymentIn(client, name)))
     case "rollout undo":
-      return undo(hands, name)
+      return undo(client, name)
     case "drain":
-      return drain(hands, rest[0]!)
+      return drain(client, rest[0]!)
     case "uncordon":
-      return cordon(hands, rest[0]!, null)
+      return cordon(client, rest[0]!, null)
     default:
       return undefined
   }

@@ -24,7 +24,7 @@ export const rangesOf = ({ limitranges: { cache } }: Cachers, namespace: string)
 interface Bounded {
   readonly spec: Pod["spec"]
   /** The annotation's text on what was defaulted; "" if nothing was. */
-  readonly said: string
+  readonly messages: string
 }
 /** Cached, so that the pods of one template keep sharing their spec. */
 const known = new WeakMap<LimitRange, WeakMap<object, Bounded>>()
@@ -33,12 +33,12 @@ const fill = (range: LimitRange, spec: Pod["spec"]): Bounded => {
   const items = range.spec.limits.filter(({ type }) => type === "Container")
   const [limits, requests] = (["default", "defaultRequest"] as const).map((bound): Quantities =>
     Object.assign({}, ...items.map((item) => item[bound])))
-  const said: Array<string> = []
+  const messages: Array<string> = []
   const filled = (what: string) => (container: Container): Container => {
     const { resources } = container
     const missing = (which: "limits" | "requests", usual: Quantities): Quantities => {
       const names = Object.keys(usual).filter((name) => resources?.[which]?.[name] === undefined).toSorted()
-      if (names.length > 0) said.push(`${names.join(", ")} ${which.slice(0, -1)} for ${what} ${container.name}`)
+      if (names.length > 0) messages.push(`${names.join(", ")} ${which.slice(0, -1)} for ${what} ${container.name}`)
       return Object.fromEntries(names.map((name) => [name, usual[name]!]))
     }
     const own = { requests: missing("requests", requests!), limits: missing("limits", limits!) }
@@ -50,7 +50,7 @@ const fill = (range: LimitRange, spec: Pod["spec"]): Bounded => {
   }
   const containers = spec.containers.map(filled("container"))
   const initContainers = spec.initContainers?.map(filled("init container"))
-  return said.length === 0 ? { spec, said: "" } : { said: said.join("; "),
+  return messages.length === 0 ? { spec, messages: "" } : { messages: messages.join("; "),
     spec: { ...spec, containers, ...(initContainers === undefined ? {} : { initContainers }) } }
 }
 
@@ -61,45 +61,45 @@ export const withDefaultLimits = (pod: Pod, ranges: ReadonlyArray<LimitRange>): 
     if (bySpec === undefined) known.set(range, bySpec = new WeakMap())
     let made = bySpec.get(before.spec)
     if (made === undefined) bySpec.set(before.spec, made = fill(range, before.spec))
-    const { said, spec } = made
-    if (said === "") return before
-    const annotations = { ...before.metadata.annotations, [annotation]: `LimitRanger plugin set: ${said}` }
+    const { messages, spec } = made
+    if (messages === "") return before
+    const annotations = { ...before.metadata.annotations, [annotation]: `LimitRanger plugin set: ${messages}` }
     return { ...before, spec, metadata: { ...before.metadata, annotations } }
   }, pod)
 
 /** The requests and limits of a container or a pod. */
-interface Asked {
+interface Resources {
   readonly requests: Quantities
   readonly limits: Quantities
 }
 
 const complaints = ({ max = none, maxLimitRequestRatio = none, min = none, type }: LimitRangeItem,
-  { limits, requests }: Asked
+  { limits, requests }: Resources
 ): ReadonlyArray<string> => {
-  const said: Array<string> = []
+  const messages: Array<string> = []
   for (const [name, least] of Object.entries(min)) {
     const [request, limit] = [requests[name], limits[name]]
     const rule = `minimum ${name} usage per ${type} is ${least}`
-    if (request === undefined) said.push(`${rule}.  No request is specified`)
-    else if (compareQuantities(request, least) < 0) said.push(`${rule}, but request is ${request}`)
-    else if (limit !== undefined && compareQuantities(limit, least) < 0) said.push(`${rule}, but limit is ${limit}`)
+    if (request === undefined) messages.push(`${rule}.  No request is specified`)
+    else if (compareQuantities(request, least) < 0) messages.push(`${rule}, but request is ${request}`)
+    else if (limit !== undefined && compareQuantities(limit, least) < 0) messages.push(`${rule}, but limit is ${limit}`)
   }
   for (const [name, most] of Object.entries(max)) {
     const [request, limit] = [requests[name], limits[name]]
     const rule = `maximum ${name} usage per ${type} is ${most}`
-    if (limit === undefined) said.push(`${rule}.  No limit is specified`)
-    else if (compareQuantities(limit, most) > 0) said.push(`${rule}, but limit is ${limit}`)
-    else if (compareQuantities(request, most) > 0) said.push(`${rule}, but request is ${request}`)
+    if (limit === undefined) messages.push(`${rule}.  No limit is specified`)
+    else if (compareQuantities(limit, most) > 0) messages.push(`${rule}, but limit is ${limit}`)
+    else if (compareQuantities(request, most) > 0) messages.push(`${rule}, but request is ${request}`)
   }
   for (const [name, widest] of Object.entries(maxLimitRequestRatio)) {
     const [request = "0", limit = "0"] = [requests[name], limits[name]]
     const rule = `${name} max limit to request ratio per ${type} is ${widest}`
     const ratio = quantity(limit) / quantity(request)
-    if (quantity(request) === 0) said.push(`${rule}, but no request is specified or request is 0`)
-    else if (quantity(limit) === 0) said.push(`${rule}, but no limit is specified or limit is 0`)
-    else if (ratio > quantity(widest)) said.push(`${rule}, but provided ratio is ${ratio.toFixed(6)}`)
+    if (quantity(request) === 0) messages.push(`${rule}, but no request is specified or request is 0`)
+    else if (quantity(limit) === 0) messages.push(`${rule}, but no limit is specified or limit is 0`)
+    else if (ratio > quantity(widest)) messages.push(`${rule}, but provided ratio is ${ratio.toFixed(6)}`)
   }
-  return said
+  return messages
 }
 
 const most = (a: string, b: string): string => compareQuantities(a, b) < 0 ? b : a
@@ -109,13 +109,13 @@ const together = (spec: PodSpec, which: "limits" | "requests"): Quantities =>
 /** The reason for rejecting the pod, or undefined if it is within all limits. */
 export const beyondLimits = ({ spec }: Pod, ranges: ReadonlyArray<LimitRange>): string | undefined => {
   for (const range of ranges) {
-    const said = range.spec.limits.flatMap((item) => item.type === "Pod"
+    const messages = range.spec.limits.flatMap((item) => item.type === "Pod"
       ? complaints(item, { requests: together(spec, "requests"), limits: together(spec, "limits") })
       : item.type !== "Container" ? []
       : [...spec.containers, ...spec.initContainers ?? []].flatMap(({ resources }) =>
         complaints(item, { requests: resources?.requests ?? none, limits: resources?.limits ?? none })))
-    const told = [...new Set(said)]
-    if (told.length > 0) return told.length === 1 ? told[0] : `[${told.join(", ")}]`
+    const distinct = [...new Set(messages)]
+    if (distinct.length > 0) return distinct.length === 1 ? distinct[0] : `[${distinct.join(", ")}]`
   }
   return undefined
 }

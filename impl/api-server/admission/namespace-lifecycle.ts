@@ -20,7 +20,7 @@ const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(ne
 export class NamespaceLifecycle {
   readonly #around: Base
   /** For namespaces whose deletion this server was asked for: the monotonic time until which the cache is bypassed. */
-  readonly #doubted = new Map<string, number>()
+  readonly #liveLookupUntil = new Map<string, number>()
 
   constructor(around: Base) {
     this.#around = around
@@ -30,11 +30,11 @@ export class NamespaceLifecycle {
     return this.#around.cachers.namespaces.cache.get(keyFor("namespaces", "", name)) as Namespace | undefined
   }
 
-  #isDoubted(name: string): boolean {
-    const until_ms = this.#doubted.get(name)
+  #needsLiveLookup(name: string): boolean {
+    const until_ms = this.#liveLookupUntil.get(name)
     if (until_ms === undefined) return false
     if (until_ms > this.#around.process.monotonic_ms()) return true
-    this.#doubted.delete(name)
+    this.#liveLookupUntil.delete(name)
     return false
   }
 
@@ -42,14 +42,16 @@ export class NamespaceLifecycle {
     resource: Resource, { metadata: { name, namespace = "" } }: ApiObject, deadline_ms: number
   ): Effect.Effect<void, ApiFailed> {
     const known = this.#cached(namespace)
-    if (known !== undefined && known.status.phase !== "Terminating" && !this.#isDoubted(namespace)) return Effect.void
+    if (known !== undefined && known.status.phase !== "Terminating" && !this.#needsLiveLookup(namespace)) {
+      return Effect.void
+    }
     return Effect.gen({ self: this }, function* () {
       let found = known
       if (found === undefined) {
         yield* Effect.sleep(missingNamespaceWait_ms)
         found = this.#cached(namespace)
       }
-      const isLive = found === undefined || (this.#isDoubted(namespace) && found.status.phase === "Active")
+      const isLive = found === undefined || (this.#needsLiveLookup(namespace) && found.status.phase === "Active")
       if (isLive) found = (yield* this.#around.storage.get("namespaces", "", namespace, deadline_ms)) as Namespace
       if (found!.status.phase !== "Terminating") return
       yield* fail(forbiddenTo(resource, name,
@@ -63,7 +65,7 @@ export class NamespaceLifecycle {
   remove(name: string): Effect.Effect<void, ApiFailed> {
     return Effect.suspend(() => {
       if (immortal.has(name)) return fail(forbiddenTo("namespaces", name, "this namespace may not be deleted"))
-      this.#doubted.set(name, this.#around.process.monotonic_ms() + forceLiveLookup_ms)
+      this.#liveLookupUntil.set(name, this.#around.process.monotonic_ms() + forceLiveLookup_ms)
       return Effect.void
     })
   }

@@ -18,7 +18,7 @@ import type { Quantities } from "#model/objects/metadata.ts"
 import { ownValue } from "#model/objects/own.ts"
 import { compareQuantities, subtractQuantities } from "#model/objects/quantity.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
-import { isInScope, only, sum, takenFrom, unsaid, usageOf } from "#model/objects/resource-quota/usage.ts"
+import { isInScope, only, sum, takenFrom, missingResources, usageOf } from "#model/objects/resource-quota/usage.ts"
 
 export interface Entry {
   readonly resource: Resource
@@ -30,7 +30,7 @@ export interface Entry {
 }
 type Charged = ReadonlyArray<{ readonly quota: ResourceQuota; readonly used: Quantities }>
 
-const told = (amounts: Quantities): string =>
+const format = (amounts: Quantities): string =>
   Object.keys(amounts).toSorted().map((name) => `${name}=${amounts[name]}`).join(",")
 
 /** The non-zero increase in usage. */
@@ -50,7 +50,8 @@ const charge = (quotas: ReadonlyArray<ResourceQuota>, entry: Entry, now_ms: numb
     const { metadata: { name }, status: { hard = {}, used = {} } } = quota
     const names = takenFrom(resource, Object.keys(hard))
     if (names.length === 0 || !isInScope(quota, object)) continue
-    const lacking = object.kind === "Pod" ? unsaid(object.spec, names) : new Map<string, ReadonlyArray<string>>()
+    const lacking = object.kind === "Pod"
+      ? missingResources(object.spec, names) : new Map<string, ReadonlyArray<string>>()
     if (lacking.size > 0) {
       const missing = [...lacking].toSorted(([a], [b]) => a < b ? -1 : 1)
         .map(([one, containers]) => `${one} for: ${[...new Set(containers)].toSorted().join(",")}`)
@@ -64,8 +65,8 @@ const charge = (quotas: ReadonlyArray<ResourceQuota>, entry: Entry, now_ms: numb
     const next = sum(used, more)
     const exceeded = Object.keys(more).filter((one) => compareQuantities(next[one], hard[one]) > 0)
     if (exceeded.length > 0) {
-      return `exceeded quota: ${name}, requested: ${told(only(more, exceeded))}, used: ${told(only(used, exceeded))}, `
-        + `limited: ${told(only(hard, exceeded))}`
+      return `exceeded quota: ${name}, requested: ${format(only(more, exceeded))}, `
+        + `used: ${format(only(used, exceeded))}, limited: ${format(only(hard, exceeded))}`
     }
     charged.push({ quota, used: next })
   }

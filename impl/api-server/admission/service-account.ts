@@ -10,7 +10,7 @@
 import { Effect } from "effect"
 import type { Base } from "#impl/api-server/base.ts"
 import { keyFor } from "#impl/api-server/codec.ts"
-import { drawnAlphabet, drawnLength } from "#impl/api-server/registry/metadata.ts"
+import { suffixAlphabet, suffixLength } from "#impl/api-server/registry/metadata.ts"
 import { ApiFailed, forbiddenTo } from "#impl/api-server/status.ts"
 import { serviceAccountAttempts_max, serviceAccountRetry_min_ms } from "#model/limits/api-server.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
@@ -37,9 +37,9 @@ const lettersOf = (text: string): string => {
   let hash = 0x811c9dc5
   for (let i = 0; i < text.length; i += 1) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193) >>> 0
   let letters = ""
-  for (let i = 0; i < drawnLength; i += 1) {
-    letters += drawnAlphabet[hash % drawnAlphabet.length]!
-    hash = Math.floor(hash / drawnAlphabet.length)
+  for (let i = 0; i < suffixLength; i += 1) {
+    letters += suffixAlphabet[hash % suffixAlphabet.length]!
+    hash = Math.floor(hash / suffixAlphabet.length)
   }
   return letters
 }

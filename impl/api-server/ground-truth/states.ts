@@ -31,18 +31,19 @@ type Charts = typeof podCharts & typeof replicaSetCharts & typeof deploymentChar
 type Life = StateOf<(typeof apiServerCharts)["api-server.object"]>
 type PodState = StateOf<Charts["pod.pod"]>
 type Named<K extends ApiObject["kind"]> = Extract<ApiObject, { readonly kind: K }>
-interface Told<K extends ApiObject["kind"]> {
+interface ChartMapping<K extends ApiObject["kind"]> {
   readonly chart: string
   readonly state: (object: Named<K>, life: Life) => StateValue
 }
 
-const told = <K extends ApiObject["kind"], C extends keyof Charts>(
+const mapping = <K extends ApiObject["kind"], C extends keyof Charts>(
   _kind: K, chart: C, state: (object: Named<K>, life: Life) => StateOf<Charts[C]>
-): Told<K> => ({ chart, state: state as Told<K>["state"] })
+): ChartMapping<K> => ({ chart, state: state as ChartMapping<K>["state"] })
 /** For a chart whose own states apply only to an object that is not terminating. */
 const whileLive = <K extends ApiObject["kind"], C extends keyof Charts>(
   kind: K, chart: C, state: (object: Named<K>) => StateOf<Charts[C]>
-): Told<K> => told(kind, chart, (object, life) => life === "live" ? state(object) : life as StateOf<Charts[C]>)
+): ChartMapping<K> => mapping(kind, chart, (object, life) => life === "live"
+  ? state(object) : life as StateOf<Charts[C]>)
 
 const phases: { readonly [P in PodPhase]: PodState["phase"] } =
   { Pending: "pending", Running: "running", Succeeded: "succeeded", Failed: "failed" }
@@ -53,8 +54,8 @@ const claimPhases = { Pending: "pending", Bound: "bound", Lost: "lost" } as cons
 const outcomes = [["Complete", "complete"], ["Failed", "failed"], ["SuccessCriteriaMet", "succeeding"],
   ["FailureTarget", "failing"], ["Suspended", "suspended"]] as const
 
-const byKind: { readonly [K in ApiObject["kind"]]?: Told<K> } = {
-  Pod: told("Pod", "pod.pod", (pod, life) =>
+const byKind: { readonly [K in ApiObject["kind"]]?: ChartMapping<K> } = {
+  Pod: mapping("Pod", "pod.pod", (pod, life) =>
     ({ life, phase: phases[pod.status.phase], binding: (pod.spec.nodeName ?? "") === "" ? "unbound" : "bound" })),
   ReplicaSet: whileLive("ReplicaSet", "replica-set.replicaSet", ({ metadata, status }) =>
     status.observedGeneration === metadata.generation ? "observed" : "unobserved"),
@@ -66,7 +67,7 @@ const byKind: { readonly [K in ApiObject["kind"]]?: Told<K> } = {
   }),
   Job: whileLive("Job", "job.job", ({ status }) => outcomes.find(([type]) => hasCondition(status, type))?.[1]
     ?? (status.startTime === undefined ? "waiting" : "active")),
-  Namespace: told("Namespace", "namespace.namespace", ({ spec }, life) => life === "live" ? "active"
+  Namespace: mapping("Namespace", "namespace.namespace", ({ spec }, life) => life === "live" ? "active"
     : life === "removed" || spec.finalizers?.includes(contentFinalizer) === true ? life : "finalized"),
   Node: whileLive("Node", "node-ipam.node", ({ spec }) => (spec.podCIDRs ?? []).length === 0 ? "bare" : "ranged"),
   EndpointSlice: whileLive("EndpointSlice", "endpoint-slice.endpointSlice", ({ endpoints }) =>
@@ -86,13 +87,13 @@ const byKind: { readonly [K in ApiObject["kind"]]?: Told<K> } = {
     ({ status: { phase } }) => claimPhases[phase]),
   VolumeAttachment: whileLive("VolumeAttachment", "attach-detach.volumeAttachment", ({ status }) =>
     status.attached ? "attached" : "attaching"),
-  Lease: told("Lease", "leader-election.lease", ({ spec }, life) =>
+  Lease: mapping("Lease", "leader-election.lease", ({ spec }, life) =>
     life === "removed" ? life : (spec.holderIdentity ?? "") === "" ? "free" : "held")
 }
 
 export const stateOf = (object: ApiObject, isRemoved: boolean): ChartState => {
   const life = isRemoved ? "removed" : object.metadata.deletionTimestamp === undefined ? "live" : "terminating"
-  const own = byKind[object.kind] as Told<ApiObject["kind"]> | undefined
+  const own = byKind[object.kind] as ChartMapping<ApiObject["kind"]> | undefined
   return own === undefined ? { chart: "api-server.object", state: life }
     : { chart: own.chart, state: own.state(object as never, life) }
 }

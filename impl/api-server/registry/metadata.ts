@@ -12,13 +12,13 @@ import { equal } from "#model/objects/equality.ts"
 import { generateName_max } from "#model/limits/api-server.ts"
 
 /** Without vowels and look-alikes. Source: apimachinery util/rand. */
-export const drawnAlphabet = "bcdfghjklmnpqrstvwxz2456789"
-export const drawnLength = 5
+export const suffixAlphabet = "bcdfghjklmnpqrstvwxz2456789"
+export const suffixLength = 5
 
 export const generatedName = (draws: Draws["Service"], identity: string, generateName: string): string => {
   let name = generateName.slice(0, generateName_max)
-  for (let index = 0; index < drawnLength; index += 1) {
-    name += drawnAlphabet[draws.below("api-server/generateName", identity, drawnAlphabet.length)]!
+  for (let index = 0; index < suffixLength; index += 1) {
+    name += suffixAlphabet[draws.below("api-server/generateName", identity, suffixAlphabet.length)]!
   }
   return name
 }

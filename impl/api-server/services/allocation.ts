@@ -39,7 +39,7 @@ export const portsOf = (spec: ServiceSpec): ReadonlyArray<number> => {
 const addressesOf = (spec: ServiceSpec): ReadonlyArray<string> => hasClusterIP(spec) ? spec.clusterIPs ?? [] : []
 
 /** The allocations of one attempt. */
-class Taking {
+class PendingAllocation {
   readonly #context: Base
   readonly #ports: NodePorts
   readonly #request: Request
@@ -125,10 +125,10 @@ export class Allocation {
     given: Service, existing: Service | undefined, request: Request, store: Store
   ): Effect.Effect<Written, ApiFailed> {
     return Effect.gen({ self: this }, function* () {
-      const taking = new Taking(this.#context, this.ports, request)
-      const written = yield* this.#taken(given, existing, taking).pipe(
+      const allocation = new PendingAllocation(this.#context, this.ports, request)
+      const written = yield* this.#taken(given, existing, allocation).pipe(
         Effect.flatMap(store),
-        Effect.tapError(({ status }) => status.code === 504 ? Effect.void : taking.revert))
+        Effect.tapError(({ status }) => status.code === 504 ? Effect.void : allocation.revert))
       if (request.dryRun) return written
       if (written.outcome === "removed") yield* this.removed(written, request.deadline_ms)
       else if (existing !== undefined) yield* this.#giveBack(existing, written, request.deadline_ms)
@@ -168,7 +168,8 @@ export class Allocation {
     })
   }
 
-  #taken(given: Service, existing: Service | undefined, taking: Taking): Effect.Effect<Service, ApiFailed> {
+  #taken(given: Service, existing: Service | undefined, allocation: PendingAllocation): Effect.Effect<Service,
+    ApiFailed> {
     return Effect.gen(function* () {
       const spec = withFamilies(withAllocated(given.spec, existing?.spec), existing?.spec)
       if ("causes" in spec) {
@@ -177,9 +178,10 @@ export class Allocation {
       const service = { ...given, spec }
       const isFresh = existing === undefined || existing.spec.type === "ExternalName"
       const addressed = isFresh && spec.type !== "ExternalName" && spec.clusterIP !== headless
-        ? yield* taking.address(service) : service
+        ? yield* allocation.address(service) : service
       const known = existing === undefined ? [] : portsOf(existing.spec)
-      return yield* Effect.flatMap(taking.nodePorts(addressed, known), (one) => taking.healthCheckPort(one, known))
+      return yield* Effect.flatMap(allocation.nodePorts(addressed, known), (one) =>
+        allocation.healthCheckPort(one, known))
     })
   }
 

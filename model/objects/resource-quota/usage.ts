@@ -142,7 +142,8 @@ export const isInScope = ({ spec }: Pick<ResourceQuota, "spec">, object: ApiObje
 }
 
 /** The requests and limits that the quota requires and that containers omit. */
-export const unsaid = ({ containers, initContainers = [] }: PodSpec, names: Names): ReadonlyMap<string, Names> => {
+export const missingResources = ({ containers, initContainers = [] }: PodSpec, names: Names): ReadonlyMap<string,
+  Names> => {
   const demanded = names.filter((name) => /^((requests|limits)\.)?(cpu|memory)$/.test(name)).toSorted()
   const lacking = new Map<string, Array<string>>()
   for (const { name: container, resources } of [...containers, ...initContainers]) {
@@ -153,3 +154,6 @@ export const unsaid = ({ containers, initContainers = [] }: PodSpec, names: Name
   }
   return lacking
 }
+
+/** @deprecated Use `missingResources`. */
+export const unsaid = missingResources

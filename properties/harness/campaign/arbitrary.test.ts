@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { holds, promises, runInput, type RunInput } from "plimsoll"
-import { drawRun } from "#properties/harness/generators.ts"
+import { generateRun } from "#properties/harness/generators.ts"
 import { sizeOf } from "#properties/harness/generators/run-input.ts"
 import { always } from "#properties/property.ts"
 
@@ -13,7 +13,7 @@ it("the cluster satisfies its properties", () => {
 describe("runInput", () => {
   it("generates the same inputs as a campaign", () => {
     const seed = (7 ^ Math.imul(4, 0x9e37_79b1)) | 0
-    expect(fc.sample(runInput(), { seed, numRuns: 1 })).toEqual([drawRun(7, 3)])
+    expect(fc.sample(runInput(), { seed, numRuns: 1 })).toEqual([generateRun(7, 3)])
   })
 
   const noDeletion = always("test.no-deletion", "no pod is ever deleted", [], () => ({ event }) =>
@@ -57,7 +57,7 @@ describe("runInput", () => {
   })
 
   it("shrinks any value again, even after another stream has advanced", () => {
-    const input = drawRun(7, 3)
+    const input = generateRun(7, 3)
     const arbitrary = runInput()
     const first = (n: number) => [...arbitrary.shrink(input, undefined).take(n)]
     const one = first(3)[2]!

@@ -10,7 +10,7 @@
  * `plimsoll check` uses the same arbitrary.
  */
 import * as fc from "fast-check"
-import { generatedInput, type Options as DrawOptions } from "#properties/harness/generators.ts"
+import { generatedInput, type Options as GeneratorOptions } from "#properties/harness/generators.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { keyOf } from "#properties/harness/check/violation.ts"
 import { failureOf, narrowed, pinned } from "#properties/harness/shrink/counterexample.ts"
@@ -38,7 +38,7 @@ const noOutcomes: Outcomes = { held: 0, failed: undefined, before: undefined }
 
 /** The state of the shrinker for one input. */
 class Walk {
-  told = noOutcomes
+  outcomes = noOutcomes
   readonly #candidates: Generator<RunInput, void, Outcome>
   #next: IteratorResult<RunInput, void> | undefined
 
@@ -50,11 +50,11 @@ class Walk {
     this.#next ??= this.#candidates.next()
     return this.#next.done === true ? undefined : this.#next.value
   }
-  tell(outcome: Outcome): void {
+  report(outcome: Outcome): void {
     if (this.candidate === undefined) return
     this.#next = this.#candidates.next(outcome)
-    this.told = outcome === undefined ? { ...this.told, held: this.told.held + 1 }
-      : { held: 0, failed: outcome, before: this.told }
+    this.outcomes = outcome === undefined ? { ...this.outcomes, held: this.outcomes.held + 1 }
+      : { held: 0, failed: outcome, before: this.outcomes }
   }
 }
 
@@ -62,23 +62,23 @@ class Walk {
 class Origin {
   readonly root: RunInput
   readonly first: Failing
-  readonly #told: Outcomes
+  readonly #outcomes: Outcomes
   readonly #walk: Walk
 
   constructor(root: RunInput, first: Failing, walk: Walk) {
     this.root = root
     this.first = first
-    this.#told = walk.told
+    this.#outcomes = walk.outcomes
     this.#walk = walk
   }
   resumed(): Walk {
-    if (this.#walk.told === this.#told) return this.#walk
+    if (this.#walk.outcomes === this.#outcomes) return this.#walk
     const walk = new Walk(this.root, this.first)
     const all: Array<Outcomes> = []
-    for (let told: Outcomes | undefined = this.#told; told !== undefined; told = told.before) all.unshift(told)
+    for (let one: Outcomes | undefined = this.#outcomes; one !== undefined; one = one.before) all.unshift(one)
     for (const { failed, held } of all) {
-      if (failed !== undefined) walk.tell(failed)
-      for (let i = 0; i < held; i++) walk.tell(undefined)
+      if (failed !== undefined) walk.report(failed)
+      for (let i = 0; i < held; i++) walk.report(undefined)
     }
     return walk
   }
@@ -87,7 +87,7 @@ class Origin {
 class RunInputs extends fc.Arbitrary<RunInput> {
   readonly #drawn: fc.Arbitrary<RunInput>
 
-  constructor(options: DrawOptions) {
+  constructor(options: GeneratorOptions) {
     super()
     this.#drawn = generatedInput(options)
   }
@@ -114,24 +114,24 @@ class RunInputs extends fc.Arbitrary<RunInput> {
       return fc.stream(this.#from(root, outcome, new Walk(root, outcome), broken))
     }
     const walk = context.resumed()
-    walk.tell(outcome)
+    walk.report(outcome)
     return fc.stream(this.#from(context.root, context.first, walk, wanted.get(value)))
   }
 
   *#from(root: RunInput, first: Failing, walk: Walk, broken: Broken | undefined): Generator<fc.Value<RunInput>> {
     for (let input = walk.candidate; input !== undefined; input = walk.candidate) {
       if (broken !== undefined) wanted.set(input, broken)
-      const { told } = walk
+      const { outcomes } = walk
       yield new fc.Value(input, new Origin(root, first, walk))
       // Another stream has advanced the walk, so this one is stale.
-      if (walk.told !== told) return
-      walk.tell(undefined)
+      if (walk.outcomes !== outcomes) return
+      walk.report(undefined)
     }
   }
 }
 
 /** Generates inputs for runs of the whole cluster: topology, operations, faults, task order and times. */
-export const runInput = (options: DrawOptions = {}): fc.Arbitrary<RunInput> => new RunInputs(options)
+export const runInput = (options: GeneratorOptions = {}): fc.Arbitrary<RunInput> => new RunInputs(options)
 
 /** A predicate for fast-check: runs the cluster, and throws if a property is violated. */
 export const holds = (

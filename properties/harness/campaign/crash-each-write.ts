@@ -11,7 +11,7 @@ import type { Line } from "#model/events.ts"
 import type { Moment } from "#model/events/moment.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { leaseDuration_ms } from "#model/limits.ts"
-import { drawRun } from "#properties/harness/generators.ts"
+import { generateRun } from "#properties/harness/generators.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { features } from "#properties/harness/generators/swarm.ts"
 import { run, type Broken, type Options } from "#properties/harness/run.ts"
@@ -62,7 +62,7 @@ export const faultFree = (input: RunInput): RunInput => {
     safety_ms: first_ms + (operations.length + 1) * gap_ms }
 }
 export const generateFaultFree = (seed: number, index: number): RunInput => {
-  const drawn = drawRun(seed, index, { weights: index % everyNth === everyNth - 1 ? ofVolumes : weights })
+  const drawn = generateRun(seed, index, { weights: index % everyNth === everyNth - 1 ? ofVolumes : weights })
   return faultFree({ ...drawn, operations: various(drawn.operations) })
 }
 

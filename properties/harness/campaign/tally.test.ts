@@ -3,7 +3,7 @@ import { properties } from "#properties/all.ts"
 import { Memory } from "#properties/harness/campaign/memory.ts"
 import { requiredAfter, runsWithoutRate } from "#properties/harness/campaign/rates.ts"
 import { Tally, type Ran } from "#properties/harness/campaign/tally.ts"
-import { drawRun } from "#properties/harness/generators.ts"
+import { generateRun } from "#properties/harness/generators.ts"
 
 const ran = (run: number, more: Partial<Ran> = {}): Ran => ({
   kind: "numbered", run, rested: true, lines: 10, virtual_ms: 1, wall_ms: 1, faults: {}, operations: {}, reached: [],
@@ -11,7 +11,7 @@ const ran = (run: number, more: Partial<Ran> = {}): Ran => ({
 })
 const broken = (property: string) =>
   ({ kind: "safety", id: property, says: property, property, invariants: [], message: "no", at_ms: 1 }) as const
-const input = drawRun(1, 1)
+const input = generateRun(1, 1)
 
 describe("a tally", () => {
   it("distinguishes failures by the violated property, and keeps the first run of each", () => {

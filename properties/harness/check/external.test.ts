@@ -142,11 +142,11 @@ describe("a real Kubernetes", () => {
 
 describe("the events of another implementation", () => {
   it("are checked without states and without an input", async () => {
-    const { drawRun } = await import("#properties/harness/generators.ts")
+    const { generateRun } = await import("#properties/harness/generators.ts")
     const { run } = await import("#properties/harness/run.ts")
     const { properties } = await import("#properties/all.ts")
     const told: Array<object> = []
-    run(drawRun(31, 4, { operations: 15, faults: 0 }), { properties, record: ({ state: _state, ...line }) => {
+    run(generateRun(31, 4, { operations: 15, faults: 0 }), { properties, record: ({ state: _state, ...line }) => {
       told.push(line)
     } })
     const header = { plimsoll: "trace", format: 1, version: "0.1.0", why: "somebody else's" }

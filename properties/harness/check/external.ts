@@ -15,7 +15,7 @@ import { type Breach, stampOf, type Verdict } from "#properties/harness/check/ex
 import { historyIn, newFacts, readSnapshots } from "#properties/harness/read.ts"
 import type { Accounted } from "#properties/harness/read/account.ts"
 import { UnsortedLog } from "#properties/harness/read/formats/audit/timeline.ts"
-import { Course } from "#properties/harness/read/segments.ts"
+import { Segmenter } from "#properties/harness/read/segments.ts"
 import { givenFlag, limitsOf } from "#properties/harness/read/flags.ts"
 import { BadInputFile } from "#properties/harness/read/observations.ts"
 import type { Facts, Shortfall } from "#properties/harness/read/facts.ts"
@@ -81,7 +81,7 @@ const checkTrace = async (source: Source, facts: Facts, judge: ForeignJudge, isR
 const checkCluster = async (
   sources: ReadonlyArray<Source>, facts: Facts, judge: ForeignJudge, given: Given & { readonly sortsAudit: boolean }
 ): Promise<Met> => {
-  const course = new Course(judge)
+  const course = new Segmenter(judge)
   for await (const piece of historyIn(sources, facts, given)) for (const heard of piece) course.hear(heard)
   course.end()
   await readSnapshots(sources, facts, (lists) => {

@@ -13,7 +13,7 @@ import { encodeRegression, regressionFormat } from "#traces/regression.ts"
 import { sizeOf, type Size } from "#properties/harness/cli/report.ts"
 import type { Broken } from "#properties/harness/run.ts"
 
-export interface HuntOptions {
+export interface BugSearchOptions {
   readonly seed: number
   /** CPU seconds of all workers together; within a worker, its own part of them. */
   readonly findSeconds: number
@@ -45,7 +45,7 @@ export interface Catch extends Report {
 const foundSign = "found\n"
 
 /** Shrinks the counterexample, and saves it as a trace and as an input. */
-const finished = (bug: Bug, { found, runs, seconds }: Search, options: HuntOptions): Report => {
+const finished = (bug: Bug, { found, runs, seconds }: Search, options: BugSearchOptions): Report => {
   if (found === undefined) return { runs, seconds }
   const began = performance.now()
   const small = shrunk(bug, found, judging().options, options.shrinkSeconds * 1000)
@@ -75,7 +75,7 @@ const finished = (bug: Bug, { found, runs, seconds }: Search, options: HuntOptio
  * The body of a worker process, for the shard "FIRST/EVERY". It prints `foundSign` as soon as it finds the bug, and its
  * result at the end. With `healthyRuns` it repeats that many runs without the bug and prints their violations instead.
  */
-export const work = (bug: Bug, options: HuntOptions, shard: string, healthyRuns: number | undefined): void => {
+export const work = (bug: Bug, options: BugSearchOptions, shard: string, healthyRuns: number | undefined): void => {
   const [first, every] = shard.split("/").map(Number) as [number, number]
   const share: Share = { first, every }
   if (healthyRuns !== undefined) {
@@ -112,7 +112,7 @@ const start = (args: ReadonlyArray<string>, onText: (text: string) => void = () 
 
 type Alarms = (runs: number) => Promise<ReadonlyArray<string>>
 /** Caches the false alarms, so that bugs with the same focus area repeat each run only once. */
-const alarmsOf = ({ jobs, seed }: HuntOptions, bug: Bug): Alarms => {
+const alarmsOf = ({ jobs, seed }: BugSearchOptions, bug: Bug): Alarms => {
   const found: Array<Alarm> = []
   let known = 0
   return async (runs) => {
@@ -125,7 +125,7 @@ const alarmsOf = ({ jobs, seed }: HuntOptions, bug: Bug): Alarms => {
   }
 }
 
-const huntOne = async (bug: Bug, options: HuntOptions, alarms: Alarms): Promise<Catch> => {
+const searchOne = async (bug: Bug, options: BugSearchOptions, alarms: Alarms): Promise<Catch> => {
   const { jobs, seed } = options
   let finder: Child | undefined
   const children: Array<Child> = Array.from({ length: jobs }, (_, first) => start(
@@ -145,20 +145,20 @@ const huntOne = async (bug: Bug, options: HuntOptions, alarms: Alarms): Promise<
 }
 
 /** Searches for one bug after the other, and calls `caught` after each. */
-export const hunt = async (
-  bugs: ReadonlyArray<Bug>, options: HuntOptions, caught: (bug: Bug, one: Catch) => void
+export const searchEach = async (
+  bugs: ReadonlyArray<Bug>, options: BugSearchOptions, caught: (bug: Bug, one: Catch) => void
 ): Promise<void> => {
   const alarms = new Map<Bug["about"], Alarms>()
   for (const bug of bugs) {
     const own = alarms.get(bug.about) ?? alarmsOf(options, bug)
     alarms.set(bug.about, own)
-    caught(bug, await huntOne(bug, options, own))
+    caught(bug, await searchOne(bug, options, own))
   }
 }
 
 /** Searches for all bugs at once, in this process. */
-export const huntTogether = async (
-  bugs: ReadonlyArray<Bug>, options: HuntOptions, caught: (bug: Bug, one: Catch) => void
+export const searchCombined = async (
+  bugs: ReadonlyArray<Bug>, options: BugSearchOptions, caught: (bug: Bug, one: Catch) => void
 ): Promise<void> => {
   const alarms = alarmsOf(options, bugs[0]!)
   const found = new Map<Bug, Search>()

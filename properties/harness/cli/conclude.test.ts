@@ -12,7 +12,7 @@ import { always } from "#properties/property.ts"
 
 const noDeletion = always("test.no-deletion", "no pod is ever deleted", [], () => ({ event }) =>
   event.type === "object.deleted" && event.resource === "pods" ? event.key : undefined)
-const summary = await campaign({ seed: 5, runs: 10, properties: [noDeletion], draw: { operations: 25, faults: 2 } })
+const summary = await campaign({ seed: 5, runs: 10, properties: [noDeletion], generate: { operations: 25, faults: 2 } })
 const out = mkdtempSync(join(tmpdir(), "plimsoll-"))
 const file = join(out, "test.no-deletion.ndjson")
 

@@ -1,6 +1,8 @@
 /** The modes of plimsoll bugs that work on the catalogue of planted bugs: list them, or search for them and report. */
 import { idOf, saveBugRow, unexpected } from "#properties/harness/cli/bug-tables.ts"
-import { type Catch, hunt, type HuntOptions, huntTogether } from "#properties/harness/cli/bug-search-workers.ts"
+import {
+  type Catch, searchEach, type BugSearchOptions, searchCombined
+} from "#properties/harness/cli/bug-search-workers.ts"
 import { BadInput, probeDirectory } from "#properties/harness/cli/outcome.ts"
 import type { Size } from "#properties/harness/cli/report.ts"
 import { coloured, plural } from "#properties/harness/cli/terminal.ts"
@@ -57,7 +59,7 @@ const report = (result: Catch): string => {
   return head + [...lines, ...alarms].join(`\n${" ".repeat(head.length)}`)
 }
 
-export interface SearchOptions extends HuntOptions {
+export interface SearchOptions extends BugSearchOptions {
   readonly together: boolean
   readonly markdown: string | undefined
   readonly json: boolean
@@ -68,7 +70,7 @@ export const searchBugs = async (chosen: ReadonlyArray<Bug>, options: SearchOpti
   const { json, markdown, out, together } = options
   probeDirectory(out)
   const results: Array<Catch> = []
-  await (together ? huntTogether : hunt)(chosen, options, (bug, result) => {
+  await (together ? searchCombined : searchEach)(chosen, options, (bug, result) => {
     results.push(result)
     if (!json) console.log(report(result))
     if (markdown !== undefined) saveBugRow(markdown, bug, cells(result))

@@ -34,7 +34,7 @@ export interface Placing {
   readonly moments: fc.Arbitrary<Moment | undefined>
   readonly operationTimes: ReadonlyArray<number>
   /** No fault is injected earlier, because most clusters are up before they fail. */
-  readonly calm_ms: number
+  readonly faultFree_ms: number
   readonly safety_ms: number
   readonly maxLength: number
   readonly minLength?: number
@@ -57,7 +57,7 @@ const consequenceSpread_ms = 10_000 // ASSUMED: one renewal interval either way,
  * are armed from the start, because a rare event may occur only once.
  */
 export const placed = (
-  { group, moments, operationTimes, calm_ms, safety_ms, maxLength, minLength = 0, waits = false }: Placing
+  { group, moments, operationTimes, faultFree_ms, safety_ms, maxLength, minLength = 0, waits = false }: Placing
 ): fc.Arbitrary<ReadonlyArray<Fault>> => {
   const one = fc.record({
     group, place: fc.nat(10_000), which: fc.nat(10_000), upon: moments, isAtHome: fc.boolean(),
@@ -76,7 +76,7 @@ export const placed = (
       const begin = anchor === "operation" && operation !== undefined ? operation + offset
         : anchor === "previous" ? previous + offset
         : anchor === "consequence" ? previous + consequence[0] + consequence[1]
-        : calm_ms + Math.round((safety_ms - calm_ms) * (place / 10_000) ** 2)
+        : faultFree_ms + Math.round((safety_ms - faultFree_ms) * (place / 10_000) ** 2)
       const isWaiting = (waits || isEarly) && group.every((one) => one.upon !== undefined)
       group.forEach((drawnBody, i) => {
         // A group may hit hundreds of machines. The generated ids are far apart, so adding an offset keeps them unique.
@@ -84,7 +84,7 @@ export const placed = (
         const atLine = anchor === "line" ? upon : undefined
         const { after_ms, ...body } = atLine !== undefined && isAtHome && group.length === 1
           ? atActor(drawnBody, atLine.actor) : drawnBody
-        const at_ms = Math.max(calm_ms, isWaiting ? 0 : atLine === undefined ? begin + after_ms : begin)
+        const at_ms = Math.max(faultFree_ms, isWaiting ? 0 : atLine === undefined ? begin + after_ms : begin)
         if (seen.has(key) || at_ms > safety_ms) return
         seen.add(key)
         const moment = atLine === undefined || body.upon !== undefined ? {}

@@ -38,7 +38,7 @@ export const isPossible = (kind: Fault["type"], topology: Topology): boolean =>
 export const single = (targets: Targets, on: Swarm): fc.Arbitrary<ReadonlyArray<Placed>> | undefined => {
   const enabled = (Object.keys(faultKinds) as Array<Fault["type"]>)
     .filter((kind) => on.has(`fault:${kind}`) && isPossible(kind, targets.topology))
-    .map((kind) => faultKinds[kind].draw(targets))
+    .map((kind) => faultKinds[kind].generate(targets))
   if (enabled.length === 0) return undefined
   return fc.oneof(...enabled).map((body) => [{ ...body, after_ms: 0 } as Placed])
 }
@@ -61,8 +61,8 @@ export const simplerFault = (fault: Fault): ReadonlyArray<Fault> => {
 export const within = (fault: Fault, machines: ReadonlySet<string>): Fault =>
   kindOf(fault).within?.(fault, machines) ?? fault
 
-export const isValid = (fault: Fault): boolean => kindOf(fault).isLawful?.(fault) ?? true
+export const isValid = (fault: Fault): boolean => kindOf(fault).isValid?.(fault) ?? true
 /** The machines for which the fault counts as an outage. */
 export const affectedMachines = (fault: Fault): ReadonlyArray<string> =>
-  kindOf(fault).sufferers?.(fault) ?? machinesOf(fault)
+  kindOf(fault).affected?.(fault) ?? machinesOf(fault)
 export const isOutage = (fault: Fault): boolean => kindOf(fault).isOutage ?? true

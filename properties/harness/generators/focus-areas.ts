@@ -15,7 +15,7 @@ interface Definition {
   /** The resources that the area's controllers watch. Watch delays mostly affect these. */
   readonly resources: ReadonlyArray<Resource>
   /** The area's bugs do not depend on stale caches and show only with few other faults, so watches are not delayed. */
-  readonly seesWell?: true
+  readonly withoutStaleViews?: true
   /** The share of long runs, for areas whose bugs take time to show. */
   readonly longRuns?: number
 }
@@ -70,24 +70,24 @@ const areas = {
   /** Nodes with pods stop sending heartbeats. */
   outages: {
     operations: /^(replicaSet\.create|pod\.(create|delete))$/, features: /^(scenario:lostNode|run:cutOff)$/,
-    resources: ["nodes", "leases", "pods"], seesWell: true
+    resources: ["nodes", "leases", "pods"], withoutStaleViews: true
   },
   /** Pods are evicted by taints and recreated under the same names, and taints are removed in time. */
   evictions: {
     operations: /^(node\.taint|pod\.(create|recreate)|replicaSet\.create)$/,
     features: /^(scenario:(lostNode|flapping)|spec:(tolerations|nodeNames))$/,
-    resources: ["nodes", "pods"], seesWell: true
+    resources: ["nodes", "pods"], withoutStaleViews: true
   },
   /** Pods terminate while their container runtime is slow or down. */
   endings: {
     operations: /^(replicaSet\.create|pod\.(create|delete))$/, features: /^(fault:runtime\.slow|spec:graces)$/,
-    resources: ["pods"], seesWell: true
+    resources: ["pods"], withoutStaleViews: true
   },
   /** etcd members are partitioned and hold elections. */
   elections: {
     operations: /^(replicaSet\.(create|scale)|pod\.create)$/,
     features: /^(scenario:(elections|isolatedMember|splitAndRestart)|run:(halfDone|cutOff))$/,
-    resources: ["pods"], seesWell: true
+    resources: ["pods"], withoutStaleViews: true
   }
 } as const satisfies Readonly<Record<FocusArea, Definition>>
 export { type FocusArea, focusAreaNames }
@@ -122,8 +122,8 @@ const often = 0.95 // ASSUMED: now and then an area runs without one of its feat
 const staleViewOptions: ReadonlyMap<string, number> = new Map([
   ["scenario:heldBack", 0.8], ["scenario:overlooked", 0.4], ["run:answers", 0.8], ["run:blindSpots", 0.8]
 ])
-const faultLikelihood = ({ longRuns, seesWell }: Definition, feature: string): number | undefined =>
-  (feature === "run:longRun" ? longRuns : seesWell === true ? undefined : staleViewOptions.get(feature))
+const faultLikelihood = ({ longRuns, withoutStaleViews }: Definition, feature: string): number | undefined =>
+  (feature === "run:longRun" ? longRuns : withoutStaleViews === true ? undefined : staleViewOptions.get(feature))
     ?? (feature.startsWith("scenario:") ? 0.15 : undefined) // ASSUMED
 /** Whether the area needs this swarm option besides its operations. */
 export const isFeatureOf = (subject: FocusArea, feature: string): boolean => areas[subject].features.test(feature)

@@ -80,10 +80,10 @@ const tenancy = (name: string, scene: Scene, from_ms: number, to_ms: number): Se
   const runs = logUniform(100, stay_ms).map(after("container-runtime", "container.started", `pods/default/${name}/`))
   const gone = logUniform(1, 1_000).map(after("etcd", "object.deleted", podKey))
   const given = logUniform(30, 1_000).map(after("etcd", "object.deleted", claimKey))
-  const left = claimOperation["writer.delete"].draw(scene).map((body) => ({ ...body, name }))
+  const left = claimOperation["writer.delete"].generate(scene).map((body) => ({ ...body, name }))
   const moved = fc.constant({ type: "writer.move" as const, name, claim: name })
   return fc.record({
-    place: fc.nat(10_000), claimed: fc.tuple(id, claimOperation["claim.create"].draw(scene)),
+    place: fc.nat(10_000), claimed: fc.tuple(id, claimOperation["claim.create"].generate(scene)),
     used: fc.tuple(id, logUniform(1, 3_000)),
     later: fc.tuple(
       fc.oneof({ weight: 2, arbitrary: step(left, runs) }, { weight: 1, arbitrary: step(moved, placed(1, soon_ms)) }),

@@ -81,7 +81,8 @@ const firstOperation_ms = 500 // ASSUMED
 /** The initial objects of a run. Without them most later operations would get NotFound. */
 const beginnings = (scene: Scene): fc.Arbitrary<ReadonlyArray<OperationBody>> => {
   const some = (kinds: ReadonlyArray<Operation["type"]>, maxLength: number) => kinds.length === 0 ? fc.constant([])
-    : fc.uniqueArray(fc.oneof(...kinds.map((kind): fc.Arbitrary<OperationBody> => operationKinds[kind].draw(scene))),
+    : fc.uniqueArray(fc.oneof(...kinds.map((kind): fc.Arbitrary<OperationBody> =>
+      operationKinds[kind].generate(scene))),
       { minLength: 1, maxLength, size: "max", selector: (body) => (body as { name: string }).name })
   const isOn = (kind: Operation["type"]): boolean => scene.on.has(`operation:${kind}`)
   const usual = (["replicaSet.create", "pod.create"] as const).filter(isOn)
@@ -110,7 +111,8 @@ export const operations = (
   const scene = { on, topology }
   const enabled = inProportion(Object.entries(operationKinds)
     .filter(([kind, { needs }]) => on.has(`operation:${kind}`) && (needs === undefined || on.has(needs)))
-    .map(([kind, { draw, weight }]) => ({ kind, weight, arbitrary: draw(scene) as fc.Arbitrary<OperationBody> })), on)
+    .map(([kind, { generate, weight }]) =>
+      ({ kind, weight, arbitrary: generate(scene) as fc.Arbitrary<OperationBody> })), on)
   const answers = !on.has("run:answers") ? never : fc.oneof({ weight: 3, arbitrary: never },
     { weight: 1, arbitrary: on.has(about("room")) ? fc.oneof(answer, interruption) : answer },
     { weight: on.has(about("volumes")) ? 1 : 0, arbitrary: preparation })

@@ -121,9 +121,10 @@ const placeOf = (topology: Topology): fc.Arbitrary<Pick<GivenPodSpec, "nodeSelec
 }
 
 /** Merges node affinity with pod affinity. */
-const affinityOf = (place: Partial<GivenPodSpec> | undefined, wishes: Partial<GivenPodSpec>): Partial<GivenPodSpec> =>
-  place?.affinity === undefined || wishes.affinity === undefined ? {}
-    : { affinity: { ...place.affinity, ...wishes.affinity } }
+const affinityOf = (place: Partial<GivenPodSpec> | undefined,
+  constraints: Partial<GivenPodSpec>): Partial<GivenPodSpec> =>
+  place?.affinity === undefined || constraints.affinity === undefined ? {}
+    : { affinity: { ...place.affinity, ...constraints.affinity } }
 
 const gated: Partial<GivenPodSpec> = { schedulingGates: [{ name: "plimsoll.test/gate" }] }
 /** Fields for bare pods only. With them a ReplicaSet would create pods for ever. */
@@ -157,10 +158,10 @@ export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any
     terminationGracePeriodSeconds: on.has("spec:graces") ? fc.constantFrom(undefined, 1, 2, 5, 30, 60) : absent,
     tolerations: on.has("spec:tolerations") ? tolerations(restarts === "Always") : absent,
     priority: on.has("spec:priorities") ? fc.constantFrom(undefined, 0, 100, 1000) : absent,
-    wishes: interPodConstraints(on), ports: declaredPorts(on)
-  }).map(({ main, place, ports, side, wishes, ...rest }): GivenPodSpec => ({
+    constraints: interPodConstraints(on), ports: declaredPorts(on)
+  }).map(({ main, place, ports, side, constraints, ...rest }): GivenPodSpec => ({
     containers: [ports === undefined ? main : { ...main, ports }, ...side === undefined ? [] : [side]],
-    ...place, ...wishes, ...affinityOf(place, wishes),
+    ...place, ...constraints, ...affinityOf(place, constraints),
     ...(Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== undefined)))
   }))
 }

@@ -1,14 +1,14 @@
 /** Merges the sorted events of several files by revision. */
-import { type Heard, positionOf } from "#properties/harness/read/observations.ts"
+import { type Observation, positionOf } from "#properties/harness/read/observations.ts"
 
-export type Pieces = AsyncGenerator<ReadonlyArray<Heard>>
+export type Pieces = AsyncGenerator<ReadonlyArray<Observation>>
 
 class Cursor {
   readonly pieces: Pieces
-  #piece: ReadonlyArray<Heard> = []
+  #piece: ReadonlyArray<Observation> = []
   #next = 0
   /** Undefined at the end. */
-  head: Heard | undefined
+  head: Observation | undefined
 
   constructor(pieces: Pieces) {
     this.pieces = pieces
@@ -25,9 +25,10 @@ class Cursor {
 }
 
 /** An event without a revision goes at once. */
-const placeOf = (heard: Heard): number => "revision" in heard ? positionOf(heard) : -Infinity
+const placeOf = (heard: Observation): number => "revision" in heard ? positionOf(heard) : -Infinity
 
-const goesFirst = (request: Heard, change: Heard, hasTimes: boolean): boolean => placeOf(request) < placeOf(change) &&
+const goesFirst = (request: Observation, change: Observation, hasTimes: boolean): boolean =>
+  placeOf(request) < placeOf(change) &&
   !(hasTimes && request.what === "told" && request.isPlacedByTime === true && request.at_ms > change.at_ms)
 
 /** `requests` come from the audit logs. Those beyond the end of the other files are skipped. */
@@ -35,7 +36,7 @@ export async function* merged(watches: ReadonlyArray<Pieces>, requests: Pieces |
   const cursors = watches.map((pieces) => new Cursor(pieces))
   const audit = requests === undefined ? undefined : new Cursor(requests)
   const all = audit === undefined ? cursors : [...cursors, audit]
-  const into: Array<Heard> = []
+  const into: Array<Observation> = []
   let revision = 0
   try {
     for (const cursor of all) await cursor.advance()

@@ -66,7 +66,7 @@ export type Expired = Placed & { readonly what: "expired"; readonly uid: string;
 /** A fault was injected. Deadlines count from the last one. */
 export type Disturbed = Placed & { readonly what: "disturbed"; readonly why: string }
 /** A trace event about a request. Its `seq` is assigned later. */
-export type Told = Placed & { readonly what: "told"; readonly line: Omit<Line, "seq">; readonly revision: number
+export type RequestSeen = Placed & { readonly what: "told"; readonly line: Omit<Line, "seq">; readonly revision: number
   /** Another file has the changes. */
   readonly isBeside?: true
   /** The log has no recent revision, so its time places it among the changes of the other files. */
@@ -76,11 +76,12 @@ export type Straggled = Placed & { readonly what: "straggled"; readonly why: str
 /** Time has passed. */
 export type Ticked = Placed & { readonly what: "ticked" }
 
-export type Heard =
-  Change | Listed | Opened | Passed | Closed | Gap | Incomplete | Expired | Disturbed | Told | Straggled | Ticked
+export type Observation =
+  Change | Listed | Opened | Passed | Closed | Gap | Incomplete | Expired | Disturbed | RequestSeen | Straggled | Ticked
 
 export const revisionOf = ({ metadata }: ForeignObject): number => Number(metadata.resourceVersion)
-export const positionOf = (heard: Heard & { readonly revision: number }): number => heard.position ?? heard.revision
+export const positionOf = (heard: Observation & { readonly revision: number }): number =>
+  heard.position ?? heard.revision
 
 /** A number just above a revision. 65,535 of them fit between two revisions below 2^36. */
 export const justAfter = (revision: number): number => revision + Math.max(2 ** -16, revision * Number.EPSILON)

@@ -1,19 +1,19 @@
 import { describe, expect, it } from "vitest"
 import * as fc from "fast-check"
-import type { Heard } from "#properties/harness/read/observations.ts"
+import type { Observation } from "#properties/harness/read/observations.ts"
 import { Order } from "#properties/harness/read/order.ts"
 
 const object = (name: string, revision: number) =>
   ({ metadata: { name, uid: name, resourceVersion: String(revision) } })
-const change = (at_ms: number, resource: string, revision: number): Heard =>
+const change = (at_ms: number, resource: string, revision: number): Observation =>
   ({ what: "change", type: "updated", at_ms, where: "", resource, revision, object: object("x", revision) })
-const listed = (at_ms: number, resource: string, revision: number): Heard =>
+const listed = (at_ms: number, resource: string, revision: number): Observation =>
   ({ what: "listed", at_ms, where: "", resource, revision, objects: [] })
-const brief = (all: ReadonlyArray<Heard>): ReadonlyArray<string> => all.filter(({ what }) => what !== "ticked")
+const brief = (all: ReadonlyArray<Observation>): ReadonlyArray<string> => all.filter(({ what }) => what !== "ticked")
   .map((heard) => `${heard.what}${"revision" in heard ? ` ${heard.revision}` : ""}`)
 
-const play = (heard: ReadonlyArray<Heard>, order = new Order({ ahead_ms: 1_000 })) => {
-  const out: Array<Heard> = []
+const play = (heard: ReadonlyArray<Observation>, order = new Order({ ahead_ms: 1_000 })) => {
+  const out: Array<Observation> = []
   for (const one of heard) order.hear(one, out)
   order.end(out)
   return { out, order }
@@ -49,8 +49,8 @@ describe("streams of one etcd", () => {
     expect(order.stragglers).toBe(1)
   })
   it("wait for a watch that was closed, which may go on where it stood", () => {
-    const closed: Heard = { what: "closed", at_ms: 20, where: "", resource: "nodes" }
-    const opened: Heard = { what: "opened", at_ms: 9_000, where: "", resource: "nodes", revision: 6 }
+    const closed: Observation = { what: "closed", at_ms: 20, where: "", resource: "nodes" }
+    const opened: Observation = { what: "opened", at_ms: 9_000, where: "", resource: "nodes", revision: 6 }
     const { order, out } = play([listed(0, "pods", 5), listed(0, "nodes", 6), closed, change(30, "pods", 9),
       change(8_000, "pods", 12), opened, change(9_010, "nodes", 8)])
     expect(brief(out).filter((one) => one.startsWith("change"))).toEqual(["change 8", "change 9", "change 12"])
@@ -62,13 +62,13 @@ describe("streams of one etcd", () => {
     expect(brief(out)).toEqual(["gap 0", "listed 5", "change 7", "change 8", "gap 8", "listed 20", "change 21"])
   })
   it("lose nothing of what a silent watch was there for", () => {
-    const closed: Heard = { what: "closed", at_ms: 9_000, where: "", resource: "nodes" }
+    const closed: Observation = { what: "closed", at_ms: 9_000, where: "", resource: "nodes" }
     const { out } = play([listed(0, "pods", 5), listed(0, "nodes", 6), change(1_000, "pods", 9),
       change(7_000, "pods", 12), change(8_990, "pods", 14), closed, listed(9_500, "nodes", 20)])
     expect(brief(out).slice(4)).toEqual(["change 9", "change 12", "closed", "gap 12", "change 14", "listed 20"])
   })
   it("give up a watch that does not come back", () => {
-    const closed: Heard = { what: "closed", at_ms: 20, where: "", resource: "nodes" }
+    const closed: Observation = { what: "closed", at_ms: 20, where: "", resource: "nodes" }
     const pods = Array.from({ length: 80 }, (_, i) => change(1_000 * i, "pods", 10 + i))
     const { out } = play([listed(0, "pods", 5), listed(0, "nodes", 6), closed, ...pods])
     const gaps = out.flatMap((one) => one.what === "gap" ? [`${one.resource} ${one.revision} ${one.isForGood}`] : [])

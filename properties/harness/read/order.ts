@@ -7,7 +7,7 @@
  * resource) may have an etcd of their own, so they keep the place at which they arrived.
  */
 import { KeyedQueue } from "#properties/harness/read/keyed-queue.ts"
-import { type Change, type Heard, positionOf } from "#properties/harness/read/observations.ts"
+import { type Change, type Observation, positionOf } from "#properties/harness/read/observations.ts"
 
 const ahead_ms = 5_000 // ASSUMED: 70 ms was the most that was seen on a loaded machine
 /** A watch has delivered whatever reached the other watches this long before it closed. */
@@ -15,8 +15,8 @@ const inFlight_ms = 1_000 // ASSUMED: 70 ms was the most that was seen
 /** A closed watch resumes within this time, or begins again with a list. */
 const away_ms = 30_000 // ASSUMED
 
-type Sorted = Exclude<Extract<Heard, { readonly revision: number }>, { readonly what: "opened" | "passed" }>
-const isSorted = (heard: Heard): heard is Sorted =>
+type Sorted = Exclude<Extract<Observation, { readonly revision: number }>, { readonly what: "opened" | "passed" }>
+const isSorted = (heard: Observation): heard is Sorted =>
   "revision" in heard && heard.what !== "opened" && heard.what !== "passed"
 
 interface Stream {
@@ -77,7 +77,7 @@ export class Order {
   }
 
   /** Appends to `into`, in order, whatever this arrival releases. */
-  hear(heard: Heard, into: Array<Heard>): void {
+  hear(heard: Observation, into: Array<Observation>): void {
     this.#now_ms = Math.max(this.#now_ms, heard.at_ms)
     this.#begins_ms ??= heard.at_ms + this.#ahead_ms
     const one = this.#note(heard)
@@ -88,7 +88,7 @@ export class Order {
     if (this.#now_ms >= this.#begins_ms) this.#let(into)
   }
 
-  end(into: Array<Heard>): void {
+  end(into: Array<Observation>): void {
     this.#begin(into)
     while (this.#held.first !== undefined) this.#go(into)
   }
@@ -97,7 +97,7 @@ export class Order {
     this.#held.add(positionOf(heard), heard)
   }
   /** The first segment waits for the list of every resource. */
-  #begin(into: Array<Heard>): void {
+  #begin(into: Array<Observation>): void {
     if (this.#hasBegun || this.#isUnsorted) return
     this.#hasBegun = true
     // The time of the first record. A later one would shorten every wait that began in the lists.
@@ -107,7 +107,7 @@ export class Order {
       into.push({ what: "gap", at_ms, where: "", resource, revision: 0, why: "it has not been listed" })
     }
   }
-  #let(into: Array<Heard>): void {
+  #let(into: Array<Observation>): void {
     this.#begin(into)
     if (this.#held.first === undefined) return
     const [passed, patience_ms] = this.#patience()
@@ -116,12 +116,12 @@ export class Order {
       this.#go(into)
     }
   }
-  #go(into: Array<Heard>): void {
+  #go(into: Array<Observation>): void {
     const heard = this.#held.take()
     this.#at = Math.max(this.#at, positionOf(heard))
     into.push(heard)
   }
-  #late(heard: Change, into: Array<Heard>): void {
+  #late(heard: Change, into: Array<Observation>): void {
     this.stragglers++
     const { at_ms, resource, revision, where } = heard
     const why = `revision ${revision} of ${resource} arrived after revision ${this.#at} had been checked`
@@ -129,7 +129,7 @@ export class Order {
   }
 
   /** Updates the state of the event's watch. A gap gets the revision that its watch had reached. */
-  #note(heard: Heard): Heard {
+  #note(heard: Observation): Observation {
     if (!("resource" in heard)) return heard
     if (heard.resource === "events") return { ...heard, position: Math.max(this.#lately.newest, this.#at) }
     let stream = this.#streams.get(heard.resource)
@@ -159,7 +159,7 @@ export class Order {
     this.#lately.note(heard.at_ms, heard.revision)
     return heard
   }
-  #gapIn(resource: string, { passed, stood }: Stream, { at_ms, where }: Heard, why: string): Sorted {
+  #gapIn(resource: string, { passed, stood }: Stream, { at_ms, where }: Observation, why: string): Sorted {
     return { what: "gap", at_ms, where, resource, revision: Math.max(passed, stood), why }
   }
 

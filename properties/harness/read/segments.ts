@@ -8,7 +8,8 @@
 import type { Line } from "#model/events.ts"
 import { chartOf } from "#model/observed.ts"
 import {
-  atRevision, type Change, type ForeignObject, type Gap, type Heard, justAfter, type Listed, revisionOf, type Told
+  atRevision, type Change, type ForeignObject, type Gap, type Observation, justAfter, type Listed, revisionOf,
+  type RequestSeen
 } from "#properties/harness/read/observations.ts"
 import type { Shortfall } from "#properties/harness/read/facts.ts"
 import { displayName } from "#properties/harness/read/resource.ts"
@@ -46,7 +47,7 @@ const skipInGap = ({ account, where, wheres }: Listed): void => {
   for (const one of wheres?.values() ?? [where]) account?.skip("gap", one)
 }
 
-export class Course {
+export class Segmenter {
   readonly #sink: Sink
   /** By resource, then by uid. */
   readonly #present = new Map<string, Map<string, Known>>()
@@ -77,7 +78,7 @@ export class Course {
     this.#sink = sink
   }
 
-  hear(heard: Heard): void {
+  hear(heard: Observation): void {
     // An audit log has the clock of another machine, and may cover a longer period than a recording.
     if (heard.what === "told") return this.#tell(heard)
     if (heard.what === "incomplete") {
@@ -115,7 +116,7 @@ export class Course {
   }
 
   /** The response to a request from before the segment is left out too. */
-  #tell({ account, isBeside, line, revision, where }: Told): void {
+  #tell({ account, isBeside, line, revision, where }: RequestSeen): void {
     const isRequest = line.event.type === "write.requested"
     if (isBeside !== true) this.#now_ms = this.#at_ms = Math.max(this.#at_ms, line.at_ms)
     if (isRequest && !this.#isRunning && this.#lost.size === 0 && (isBeside !== true || this.#hasLists)) this.#start()

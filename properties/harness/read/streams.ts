@@ -3,7 +3,7 @@
  * concerns an object that was listed or added and has not been deleted since.
  * Source: apiserver storage/cacher (dispatch in order of revisions, watch from a resourceVersion), v1.36.
  */
-import type { Change, Heard } from "#properties/harness/read/observations.ts"
+import type { Change, Observation } from "#properties/harness/read/observations.ts"
 import { displayName } from "#properties/harness/read/resource.ts"
 
 export const watchOrder = {
@@ -33,7 +33,7 @@ export class Streams {
   /** The first violation for each object. */
   readonly breaches = new Map<string, StreamBreach>()
 
-  hear(heard: Heard): void {
+  hear(heard: Observation): void {
     if (!("resource" in heard)) return
     let stream = this.#streams.get(heard.resource)
     if (stream === undefined) this.#streams.set(heard.resource, stream = { revision: 0, present: undefined })

@@ -2,7 +2,7 @@
  * A component of a scope as a lazily filled table. Local states are numbered when they first occur, and each event's
  * effect in a state is computed once, by the chart's own guards and assignments.
  */
-import type { Component, Deed, EventValue, Step, View } from "#model/cluster/scope.ts"
+import type { Component, LocalStep, EventValue, Step, View } from "#model/cluster/scope.ts"
 import { CompiledChart, type Instance } from "#properties/harness/check/conformance/compile.ts"
 
 /** The result of an event: the next local state, and the step, from which channels take their messages. */
@@ -57,7 +57,7 @@ export class ComponentTable {
     return this.#events[id]!
   }
 
-  deeds(local: number): ReadonlyArray<Deed> {
+  localSteps(local: number): ReadonlyArray<LocalStep> {
     return this.#component.does?.(this.views[local]!) ?? []
   }
 

@@ -69,7 +69,7 @@ export class Rules {
   readonly #links: ReadonlyArray<ChannelLinks>
   readonly #sendsOf: ReadonlyArray<ReadonlyArray<number>>
   readonly #actionIds = new Map<string, number>()
-  readonly #deeds: ReadonlyArray<Array<ReadonlyArray<Effect> | undefined>>
+  readonly #localSteps: ReadonlyArray<Array<ReadonlyArray<Effect> | undefined>>
   readonly #reactions: ReadonlyArray<Array<Array<Effect | null> | undefined>>
   readonly #lossesField: number
   readonly #duplicatesField: number
@@ -86,7 +86,7 @@ export class Rules {
       answerThrough: typeof channel.refused === "object"
         ? this.#wireNamed(channel.refused.through, `channel "${name}"`) : -1 }))
     this.#sendsOf = this.#names.map((_, c) => this.#links.flatMap((link, w) => link.from === c ? w : []))
-    this.#deeds = this.#names.map(() => [])
+    this.#localSteps = this.#names.map(() => [])
     this.#reactions = this.#names.map(() => [])
     const faults = scope.faults
     this.budgets = [faults?.losses ?? 0, faults?.duplicates ?? 0,
@@ -107,7 +107,7 @@ export class Rules {
     const crashes = Object.entries(faults?.crashes ?? {}).map(([name, crash]) => this.#crashOf(name, crash))
     this.menus = [
       ...this.components.map((_, c) => () => this.#deedsOf(c, this.state.get(c))
-        .map((deed) => ({ action: deed.action, make: () => this.#do(c, deed) }))),
+        .map((localStep) => ({ action: localStep.action, make: () => this.#do(c, localStep) }))),
       // A joint channel never has a message in flight.
       ...this.wires.flatMap(({ channel }, w) => channel.kind === "joint" ? [] : () => this.#messages(w)),
       ...crashes.map((crash, g) => () => this.state.get(this.#crashesField + g) === 0 ? []
@@ -143,8 +143,8 @@ export class Rules {
     return id
   }
 
-  #do(c: number, deed: Effect): Outcome {
-    return deed.condition === undefined || deed.condition(this.at) ? this.#apply(c, deed) : "refused"
+  #do(c: number, localStep: Effect): Outcome {
+    return localStep.condition === undefined || localStep.condition(this.at) ? this.#apply(c, localStep) : "refused"
   }
 
   #apply(c: number, effect: Effect): Outcome {
@@ -239,8 +239,8 @@ export class Rules {
 
   #deedsOf(c: number, local: number): ReadonlyArray<Effect> {
     const table = this.components[c]!
-    return this.#deeds[c]![local] ??= table.deeds(local).flatMap((deed) => {
-      const { event, fair = true, after_ms = 0, if: condition } = deed
+    return this.#localSteps[c]![local] ??= table.localSteps(local).flatMap((localStep) => {
+      const { event, fair = true, after_ms = 0, if: condition } = localStep
       const taken = table.take(local, event, after_ms)
       const after = after_ms === 0 ? "" : ` after ${after_ms} ms`
       const key = `${table.name}${after} ${keyOf(event)}`

@@ -103,8 +103,8 @@ describe("a scope detects", () => {
   it("a Job controller that counts a pod whose finalizer it has not removed", () => {
     const scope = jobTracking({ failures: 1, crashes: 0 })
     const status = scope.components["status"]!
-    const hasty: Component = { ...status, does: (view) => status.does!(view).map((deed) =>
-      deed.event.type !== "status.counted" ? deed : { ...deed, if: () => true }) }
+    const hasty: Component = { ...status, does: (view) => status.does!(view).map((localStep) =>
+      localStep.event.type !== "status.counted" ? localStep : { ...localStep, if: () => true }) }
     const report = search({ ...scope, components: { ...scope.components, status: hasty } })
     expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence))
       .toContain("no failure is counted twice")
@@ -168,8 +168,8 @@ describe("a scope detects", () => {
     const release = scope.components["release"]!
     const hasListed = ({ context, state }: View): View =>
       ({ state, context: context.as === "unlisted" ? { as: "absent" } : context })
-    const hasty: Component = { ...release, does: (view) => release.does!(view).map((deed) => ({ ...deed,
-      if: (at) => deed.if!(Object.assign((name: string) => hasListed(at(name)), { underWay: at.underWay })) })) }
+    const hasty: Component = { ...release, does: (view) => release.does!(view).map((localStep) => ({ ...localStep,
+      if: (at) => localStep.if!(Object.assign((name: string) => hasListed(at(name)), { underWay: at.underWay })) })) }
     const report = search({ ...scope, components: { ...scope.components, release: hasty } })
     expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence)).toEqual([
       "an owner goes after a dependent that was there before"])

@@ -4,7 +4,7 @@
  * every n-th run.
  */
 import type { Parts } from "#impl/cluster.ts"
-import { drawRun } from "#properties/harness/generators.ts"
+import { generateRun } from "#properties/harness/generators.ts"
 import { onlyAbout } from "#properties/harness/generators/focus-areas.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 import { Run, run, type Broken, type Options } from "#properties/harness/run.ts"
@@ -31,7 +31,7 @@ const alone: Share = { first: 0, every: 1 }
 
 /** The input of run `index` in a search with this seed. */
 const searchRun = ({ about }: Bug, seed: number, index: number): RunInput =>
-  drawRun(seed, index, about === undefined ? {} : { weights: onlyAbout(about) })
+  generateRun(seed, index, about === undefined ? {} : { weights: onlyAbout(about) })
 
 export interface Detection {
   /** The run's number from 1, as a single process would count it. */
@@ -120,7 +120,7 @@ export const searchTogether = (
   let runs = 0
   let trying_s = 0
   while (left.length > 0 && seconds() - trying_s < find_s) {
-    const input = drawRun(seed, runs++)
+    const input = generateRun(seed, runs++)
     const planted = plantable(left)
     const all = violations(input, { ...options, parts: allParts(planted) })
     const until_s = seconds()
@@ -149,7 +149,7 @@ export const firstViolation = (
   const seconds = stopwatch()
   let runs = 0
   while (seconds() < find_s) {
-    const input = drawRun(seed, runs++, { weights })
+    const input = generateRun(seed, runs++, { weights })
     const { broken } = run(input, { ...options, parts })
     if (broken !== undefined && run(input, options).broken === undefined) return { broken, runs, seconds: seconds() }
   }

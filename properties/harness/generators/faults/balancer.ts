@@ -4,7 +4,7 @@ import { duration, fields, type FaultKinds } from "#properties/harness/generator
 
 export const balancerKinds: FaultKinds<"balancer.pin"> = {
   "balancer.pin": {
-    draw: ({ topology }) => fields("balancer.pin",
+    generate: ({ topology }) => fields("balancer.pin",
       { duration_ms: duration, backend: fc.nat(topology.apiServers - 1).map((i) => `api-server/${i}`) }),
     isOutage: false
   }

@@ -11,10 +11,10 @@ const rate = fc.oneof(fc.constantFrom(0.99, 1.01, 0.9, 1.1),
 const jump = fc.tuple(fc.boolean(), logUniform(10, 4_000_000)).map(([back, by]) => back ? -by : by)
 
 export const clockKinds: FaultKinds<"clock.jump" | "clock.rate"> = {
-  "clock.jump": { draw: (targets) => fields("clock.jump", { machine: machine(targets), by_ms: jump }) },
+  "clock.jump": { generate: (targets) => fields("clock.jump", { machine: machine(targets), by_ms: jump }) },
   "clock.rate": {
-    draw: (targets) => fields("clock.rate", { duration_ms: duration, machine: machine(targets), rate }),
-    isLawful: (fault) => fault.rate > slowestClock && fault.rate < fastestClock,
+    generate: (targets) => fields("clock.rate", { duration_ms: duration, machine: machine(targets), rate }),
+    isValid: (fault) => fault.rate > slowestClock && fault.rate < fastestClock,
     isOutage: false
   }
 }

@@ -6,11 +6,11 @@ const hasCloud = ({ cloud }: { readonly cloud?: object }): boolean => cloud !== 
 
 export const cloudKinds: FaultKinds<"machine.lose" | "cloud.trouble"> = {
   "machine.lose": {
-    draw: (targets) => fields("machine.lose", { machine: worker(targets) }), isPossible: hasCloud,
-    isLawful: ({ machine }) => !machine.startsWith("cp-")
+    generate: (targets) => fields("machine.lose", { machine: worker(targets) }), isPossible: hasCloud,
+    isValid: ({ machine }) => !machine.startsWith("cp-")
   },
   "cloud.trouble": {
-    draw: () => fields("cloud.trouble", {
+    generate: () => fields("cloud.trouble", {
       duration_ms: duration, trouble: fc.constantFrom("failing", "throttling", "silent", "soldOut")
     }),
     isPossible: hasCloud

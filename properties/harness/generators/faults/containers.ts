@@ -2,5 +2,5 @@
 import { fields, worker, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 
 export const containerKinds: FaultKinds<"containers.kill"> = {
-  "containers.kill": { draw: (targets) => fields("containers.kill", { machine: worker(targets) }) }
+  "containers.kill": { generate: (targets) => fields("containers.kill", { machine: worker(targets) }) }
 }

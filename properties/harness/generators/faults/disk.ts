@@ -4,8 +4,8 @@ import { duration, fields, machine, type FaultKinds } from "#properties/harness/
 
 export const diskKinds: FaultKinds<"disk.fail" | "disk.lose"> = {
   "disk.fail": {
-    draw: (targets) => fields("disk.fail", { duration_ms: duration, machine: machine(targets),
+    generate: (targets) => fields("disk.fail", { duration_ms: duration, machine: machine(targets),
       state: fc.constantFrom("slow", "full", "readonly", "io") })
   },
-  "disk.lose": { draw: (targets) => fields("disk.lose", { machine: machine(targets) }) }
+  "disk.lose": { generate: (targets) => fields("disk.lose", { machine: machine(targets) }) }
 }

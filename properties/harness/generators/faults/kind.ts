@@ -15,7 +15,7 @@ export type FaultBody = Body<Fault>
 export interface FaultKind<F extends Fault> {
   /** The probability that the kind is enabled in a run, if it is below the default. */
   readonly likelihood?: number
-  readonly draw: (targets: Targets) => fc.Arbitrary<Body<F>>
+  readonly generate: (targets: Targets) => fc.Arbitrary<Body<F>>
   /** Shrink candidates for this kind, most aggressive first. faults.ts adds those that apply to all kinds. */
   readonly simpler?: (fault: F) => ReadonlyArray<F>
   /** Restricts the fault to these machines. Without it, the fault is dropped with any of its machines. */
@@ -23,9 +23,9 @@ export interface FaultKind<F extends Fault> {
   /** Whether the fault can occur in this topology. */
   readonly isPossible?: (topology: Topology) => boolean
   /** Whether the fault is within the limits that the properties assume. */
-  readonly isLawful?: (fault: F) => boolean
+  readonly isValid?: (fault: F) => boolean
   /** The machines for which the fault is an outage, if these are not all the machines that it names. */
-  readonly sufferers?: (fault: F) => ReadonlyArray<string>
+  readonly affected?: (fault: F) => ReadonlyArray<string>
   /** False if the fault makes no machine unavailable, however long it lasts. */
   readonly isOutage?: false
 }

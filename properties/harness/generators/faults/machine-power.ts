@@ -5,23 +5,23 @@ import { duration, fields, machine, type FaultKinds } from "#properties/harness/
 export const powerKinds: FaultKinds<"machine.powerLoss" | "supply.fail" | "bmc.fail" | "machine.switchOff"
   | "machine.kernelPanic" | "machine.reboot"> = {
   "machine.powerLoss": {
-    draw: (targets) => fields("machine.powerLoss", { duration_ms: duration, machine: machine(targets) })
+    generate: (targets) => fields("machine.powerLoss", { duration_ms: duration, machine: machine(targets) })
   },
   "supply.fail": {
     likelihood: 0.2,
-    draw: (targets) => fields("supply.fail",
+    generate: (targets) => fields("supply.fail",
       { duration_ms: duration, machine: machine(targets), feed: fc.constantFrom("a", "b") })
   },
   "bmc.fail": {
     likelihood: 0.2,
-    draw: (targets) => fields("bmc.fail", { duration_ms: duration, machine: machine(targets) }), isOutage: false
+    generate: (targets) => fields("bmc.fail", { duration_ms: duration, machine: machine(targets) }), isOutage: false
   },
   "machine.switchOff": {
     likelihood: 0.2,
-    draw: (targets) => fields("machine.switchOff",
+    generate: (targets) => fields("machine.switchOff",
       { duration_ms: duration, machine: machine(targets), heeds: fc.boolean() }),
     simpler: (fault) => fault.heeds ? [] : [{ ...fault, heeds: true }]
   },
-  "machine.kernelPanic": { draw: (targets) => fields("machine.kernelPanic", { machine: machine(targets) }) },
-  "machine.reboot": { draw: (targets) => fields("machine.reboot", { machine: machine(targets) }) }
+  "machine.kernelPanic": { generate: (targets) => fields("machine.kernelPanic", { machine: machine(targets) }) },
+  "machine.reboot": { generate: (targets) => fields("machine.reboot", { machine: machine(targets) }) }
 }

@@ -4,7 +4,7 @@ import { duration, fields, worker, type FaultKinds } from "#properties/harness/g
 
 export const pressureKinds: FaultKinds<"machine.pressure"> = {
   "machine.pressure": {
-    draw: (targets) => fields("machine.pressure", {
+    generate: (targets) => fields("machine.pressure", {
       duration_ms: duration, machine: worker(targets), resource: fc.constantFrom("memory", "disk", "pid"),
       isSoft: fc.constantFrom(undefined, undefined, true)
     })

@@ -2,6 +2,6 @@
 import { pair, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 
 export const connectionKinds: FaultKinds<"network.reset" | "network.halfOpen"> = {
-  "network.reset": { draw: (targets) => pair(targets).map((ends) => ({ type: "network.reset", ...ends })) },
-  "network.halfOpen": { draw: (targets) => pair(targets).map((ends) => ({ type: "network.halfOpen", ...ends })) }
+  "network.reset": { generate: (targets) => pair(targets).map((ends) => ({ type: "network.reset", ...ends })) },
+  "network.halfOpen": { generate: (targets) => pair(targets).map((ends) => ({ type: "network.halfOpen", ...ends })) }
 }

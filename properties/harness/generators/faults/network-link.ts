@@ -5,11 +5,11 @@ import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
 
 export const linkKinds: FaultKinds<"network.loss" | "network.slow"> = {
   "network.loss": {
-    draw: (targets) => fc.tuple(pair(targets), fc.constantFrom(0.01, 0.1, 0.5, 0.9), duration)
+    generate: (targets) => fc.tuple(pair(targets), fc.constantFrom(0.01, 0.1, 0.5, 0.9), duration)
       .map(([ends, probability, duration_ms]) => defined({ type: "network.loss", ...ends, probability, duration_ms }))
   },
   "network.slow": {
-    draw: (targets) => fc.tuple(pair(targets), logUniform(5, 20_000), duration)
+    generate: (targets) => fc.tuple(pair(targets), logUniform(5, 20_000), duration)
       .map(([ends, latency_ms, duration_ms]) => defined({ type: "network.slow", ...ends, latency_ms, duration_ms }))
   }
 }

@@ -24,13 +24,13 @@ const narrower = (fault: Partition): ReadonlyArray<Partition> => (["from", "to"]
 
 export const partitionKinds: FaultKinds<"network.partition"> = {
   "network.partition": {
-    draw: (targets) => fc.tuple(split(targets), fc.boolean(), duration).map(([sides, oneWay, duration_ms]) =>
+    generate: (targets) => fc.tuple(split(targets), fc.boolean(), duration).map(([sides, oneWay, duration_ms]) =>
       defined({ type: "network.partition", ...sides, oneWay, duration_ms })),
     simpler: narrower,
     within: (fault, machines) => ({
       ...fault, from: fault.from.filter((name) => machines.has(name)), to: fault.to.filter((name) => machines.has(name))
     }),
     // A partition is an outage of its smaller side.
-    sufferers: ({ from, to }) => from.length === to.length ? [...from, ...to] : from.length < to.length ? from : to
+    affected: ({ from, to }) => from.length === to.length ? [...from, ...to] : from.length < to.length ? from : to
   }
 }

@@ -4,11 +4,11 @@ import { duration, fields, machine, type FaultKinds } from "#properties/harness/
 
 export const nicKinds: FaultKinds<"nic.fail" | "nic.flap"> = {
   "nic.fail": {
-    draw: (targets) => fields("nic.fail",
+    generate: (targets) => fields("nic.fail",
       { duration_ms: duration, machine: machine(targets), state: fc.constantFrom("down", "rxOnly", "txOnly") })
   },
   "nic.flap": {
     likelihood: 0.1,
-    draw: (targets) => fields("nic.flap", { duration_ms: duration, machine: machine(targets) })
+    generate: (targets) => fields("nic.flap", { duration_ms: duration, machine: machine(targets) })
   }
 }

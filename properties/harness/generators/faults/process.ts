@@ -2,9 +2,9 @@
 import { duration, fields, process, restart_ms, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 
 export const processKinds: FaultKinds<"process.crash" | "process.restart" | "process.pause"> = {
-  "process.crash": { draw: (targets) => fields("process.crash", { process: process(targets), restart_ms }) },
-  "process.restart": { draw: (targets) => fields("process.restart", { process: process(targets), restart_ms }) },
+  "process.crash": { generate: (targets) => fields("process.crash", { process: process(targets), restart_ms }) },
+  "process.restart": { generate: (targets) => fields("process.restart", { process: process(targets), restart_ms }) },
   "process.pause": {
-    draw: (targets) => fields("process.pause", { duration_ms: duration, process: process(targets) })
+    generate: (targets) => fields("process.pause", { duration_ms: duration, process: process(targets) })
   }
 }

@@ -2,5 +2,5 @@
 import { duration, fields, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 
 export const registryKinds: FaultKinds<"registry.fail"> = {
-  "registry.fail": { draw: () => fields("registry.fail", { duration_ms: duration }) }
+  "registry.fail": { generate: () => fields("registry.fail", { duration_ms: duration }) }
 }

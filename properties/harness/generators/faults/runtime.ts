@@ -9,7 +9,7 @@ const load_ms = fc.oneof({ weight: 7, arbitrary: logUniform(5_000, 400_000) },
 
 export const runtimeKinds: FaultKinds<"runtime.slow"> = {
   "runtime.slow": {
-    draw: (targets) => fields("runtime.slow",
+    generate: (targets) => fields("runtime.slow",
       { duration_ms: load_ms, machine: worker(targets), latency_ms: logUniform(200, 60_000) })
   }
 }

@@ -5,17 +5,17 @@ import { duration, fields, type FaultKinds, worker } from "#properties/harness/g
 
 const ofCloud = {
   isPossible: ({ cloud }: { readonly cloud?: object }): boolean => cloud !== undefined,
-  isLawful: ({ machine }: { readonly machine: string }): boolean => !machine.startsWith("cp-")
+  isValid: ({ machine }: { readonly machine: string }): boolean => !machine.startsWith("cp-")
 }
 const moment_ms = 1_000 // The margin by which the fault outlasts the machine.
 
 export const vmKinds: FaultKinds<"vm.migrate" | "host.fail" | "vm.reclaim"> = {
-  "vm.migrate": { ...ofCloud, draw: (targets) => fields("vm.migrate", { machine: worker(targets) }) },
+  "vm.migrate": { ...ofCloud, generate: (targets) => fields("vm.migrate", { machine: worker(targets) }) },
   "host.fail": {
-    ...ofCloud, draw: (targets) => fields("host.fail", { duration_ms: duration, machine: worker(targets) })
+    ...ofCloud, generate: (targets) => fields("host.fail", { duration_ms: duration, machine: worker(targets) })
   },
   "vm.reclaim": {
-    ...ofCloud, draw: (targets) => fc.tuple(worker(targets), fc.constantFrom(...spotNotices_ms))
+    ...ofCloud, generate: (targets) => fc.tuple(worker(targets), fc.constantFrom(...spotNotices_ms))
       .map(([machine, notice_ms]) =>
         ({ type: "vm.reclaim" as const, machine, notice_ms, duration_ms: notice_ms + moment_ms }))
   }

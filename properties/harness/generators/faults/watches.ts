@@ -6,7 +6,7 @@ const watches = (name: string): boolean => !/^(etcd|container-runtime)\//.test(n
 
 export const watchKinds: FaultKinds<"watch.hold"> = {
   "watch.hold": {
-    draw: (targets) => process(targets).filter(watches).chain((name) => fields("watch.hold", {
+    generate: (targets) => process(targets).filter(watches).chain((name) => fields("watch.hold", {
       duration_ms: duration, process: fc.constant(name),
       resource: name.startsWith("api-server/") ? fc.constant(undefined) : targets.watched
     }))

@@ -41,7 +41,7 @@ export const claimOperation: OperationKinds<
 > = {
   "claim.create": {
     weight: 5, needs, likelihood: 0.95,
-    draw: () => fields("claim.create", { name: claimName,
+    generate: () => fields("claim.create", { name: claimName,
       storageClass: fc.constantFrom(undefined, undefined, "immediate", "kept", "zonal", "zonal-kept", "labelled"),
       mode: fc.constantFrom("ReadWriteOnce", "ReadWriteOnce", "ReadWriteOnce", "ReadWriteMany", "ReadWriteOncePod") }),
     act: ({ mode, name, storageClass }) => ask((client) => client.create("persistentvolumeclaims", {
@@ -53,12 +53,12 @@ export const claimOperation: OperationKinds<
   },
   "claim.delete": {
     weight: 3, needs,
-    draw: () => fields("claim.delete", { name: claimName }),
+    generate: () => fields("claim.delete", { name: claimName }),
     act: ({ name }) => ask((client) => client.delete("persistentvolumeclaims", namespace, name))
   },
   "volumes.reuse": {
     weight: 2, needs,
-    draw: ({ on }) => fields("volumes.reuse", {
+    generate: ({ on }) => fields("volumes.reuse", {
       claim: fc.oneof({ weight: 1, arbitrary: fc.constant(undefined) }, { weight: 2, arbitrary: claimName }),
       upon: on.has("run:answers") ? fc.option(freed, { freq: 3, nil: undefined }) : fc.constant(undefined)
     }),
@@ -81,19 +81,19 @@ export const claimOperation: OperationKinds<
   },
   "writer.create": {
     weight: 6, needs, likelihood: 0.95,
-    draw: (scene) => fields("writer.create", { name: writerName, claim: claimName, node: place(scene) }),
+    generate: (scene) => fields("writer.create", { name: writerName, claim: claimName, node: place(scene) }),
     act: (operation) => ask((client) => client.create("pods", pod(operation.name, specOf(operation)))),
     simpler: withoutNode
   },
   "writer.move": {
     weight: 4, needs,
-    draw: (scene) => fields("writer.move", { name: writerName, claim: claimName, node: place(scene) }),
+    generate: (scene) => fields("writer.move", { name: writerName, claim: claimName, node: place(scene) }),
     act: (operation) => recreate(operation.name, specOf(operation)),
     simpler: (operation) => [...withoutNode(operation), { ...operation, type: "writer.create" }]
   },
   "writer.delete": {
     weight: 6, needs,
-    draw: () => fields("writer.delete", { name: writerName, force: fc.constantFrom(undefined, true) }),
+    generate: () => fields("writer.delete", { name: writerName, force: fc.constantFrom(undefined, true) }),
     act: ({ force, name }) => ask((client) => client.delete("pods", namespace, name,
       force === true ? { gracePeriodSeconds: 0 } : {})),
     simpler: ({ force, ...plain }) => force === undefined ? [] : [plain]

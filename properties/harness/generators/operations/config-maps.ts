@@ -44,12 +44,12 @@ const specOf = ({ limit, settings }: Pick<OperationOf<"reader.create">, "limit" 
 export const settingsOperation: OperationKinds<"settings.write" | "reader.create" | "reader.delete"> = {
   "settings.write": {
     weight: 4, needs, likelihood: 0.9,
-    draw: () => fields("settings.write", { name: settingsName, value: fc.nat(999).map(String) }),
+    generate: () => fields("settings.write", { name: settingsName, value: fc.nat(999).map(String) }),
     act: ({ name, value }) => write(name, value)
   },
   "reader.create": {
     weight: 5, needs, likelihood: 0.95,
-    draw: () => fields("reader.create", { name: readerName, settings: settingsName,
+    generate: () => fields("reader.create", { name: readerName, settings: settingsName,
       limit: fc.constantFrom(undefined, undefined, "4Mi") }),
     act: (operation) => Effect.andThen(begin(operation.settings),
       ask((client) => client.create("pods", pod(operation.name, specOf(operation))))),
@@ -57,7 +57,7 @@ export const settingsOperation: OperationKinds<"settings.write" | "reader.create
   },
   "reader.delete": {
     weight: 2, needs,
-    draw: () => fields("reader.delete", { name: readerName }),
+    generate: () => fields("reader.delete", { name: readerName }),
     act: ({ name }) => ask((client) => client.delete("pods", namespace, name))
   }
 }

@@ -43,7 +43,7 @@ const owner = fc.record({ set: setName, as: fc.constantFrom("owner", "owner", "o
 export const dependentCreation: OperationKinds<"dependent.create"> = {
   "dependent.create": {
     weight: 3, likelihood: 0.25,
-    draw: () => fields("dependent.create", {
+    generate: () => fields("dependent.create", {
       name: fc.constantFrom("bot-0", "bot-1", "bot-2"), blocks: fc.boolean(),
       owners: fc.uniqueArray(owner, { minLength: 1, maxLength: 2, selector: ({ set }) => set, size: "max" }),
       elsewhere: fc.constantFrom(false, false, true), circle: fc.constantFrom(undefined, undefined, true)

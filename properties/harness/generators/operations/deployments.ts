@@ -52,7 +52,7 @@ export const deploymentOperation: OperationKinds<
 > = {
   "deployment.create": {
     weight: 3, likelihood,
-    draw: ({ on, topology }) => fields("deployment.create", {
+    generate: ({ on, topology }) => fields("deployment.create", {
       name: deploymentName, replicas, template: podSpec(on, topology, "Always"), strategy,
       minReadySeconds: fc.constantFrom(undefined, undefined, 5),
       progressDeadlineSeconds: fc.constantFrom(undefined, undefined, 20, 60),
@@ -63,13 +63,13 @@ export const deploymentOperation: OperationKinds<
   },
   "deployment.scale": {
     weight: 2, needs,
-    draw: () => fields("deployment.scale", { name: deploymentName, replicas }),
+    generate: () => fields("deployment.scale", { name: deploymentName, replicas }),
     act: ({ name, replicas }) => ask((client) => client.scale("deployments", namespace, name, replicas)),
     simpler: fewer
   },
   "deployment.update": {
     weight: 3, needs,
-    draw: ({ on, topology }) =>
+    generate: ({ on, topology }) =>
       fields("deployment.update", { name: deploymentName, template: podSpec(on, topology, "Always") }),
     act: ({ name, template }) => change("deployments", name, (one) =>
       ({ ...one, spec: { ...one.spec, template: { ...one.spec.template, spec: template } } })),
@@ -77,12 +77,12 @@ export const deploymentOperation: OperationKinds<
   },
   "deployment.pause": {
     weight: 1, needs,
-    draw: () => fields("deployment.pause", { name: deploymentName, paused: fc.boolean() }),
+    generate: () => fields("deployment.pause", { name: deploymentName, paused: fc.boolean() }),
     act: ({ name, paused }) => change("deployments", name, (one) => ({ ...one, spec: { ...one.spec, paused } }))
   },
   "deployment.imitate": {
     weight: 2, needs,
-    draw: () => fields("deployment.imitate", { name: deploymentName, replicas }),
+    generate: () => fields("deployment.imitate", { name: deploymentName, replicas }),
     act: ({ name, replicas }) => Effect.gen(function*() {
       const client = yield* Client
       const { spec: { template } } = yield* client.get("deployments", namespace, name)
@@ -96,7 +96,7 @@ export const deploymentOperation: OperationKinds<
   },
   "deployment.delete": {
     weight: 1, needs,
-    draw: () => fields("deployment.delete", {
+    generate: () => fields("deployment.delete", {
       name: deploymentName, policy: fc.constantFrom(undefined, "Background", "Foreground", "Foreground", "Orphan") }),
     act: ({ name, policy }) => removal("deployments", name, policy), simpler: withoutPolicy
   }

@@ -48,19 +48,20 @@ const evictAll = (set: string): Act => Effect.gen(function*() {
 export const budgetOperation: OperationKinds<"budget.create" | "budget.delete" | "pod.evict"> = {
   "budget.create": {
     weight: 4, likelihood,
-    draw: () => fields("budget.create", { name: budgetName, spec }),
+    generate: () => fields("budget.create", { name: budgetName, spec }),
     act: ({ name, spec: asked }) => ask((client) => client.create("poddisruptionbudgets",
       { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name, namespace }, spec: asked })),
     simpler: plainer
   },
   "budget.delete": {
     weight: 1, needs: "operation:budget.create",
-    draw: () => fields("budget.delete", { name: budgetName }),
+    generate: () => fields("budget.delete", { name: budgetName }),
     act: ({ name }) => ask((client) => client.delete("poddisruptionbudgets", namespace, name))
   },
   "pod.evict": {
     weight: 12, needs: "operation:budget.create",
-    draw: () => fields("pod.evict", { name: fc.tuple(fc.constantFrom(...covered), fc.constantFrom("", "", "/0", "/1"))
+    generate: () => fields("pod.evict", { name: fc.tuple(fc.constantFrom(...covered), fc.constantFrom("", "", "/0",
+      "/1"))
       .map(([set, place]) => `${set}${place}`) }),
     act: ({ name }) => name.includes("/") ? Effect.flatMap(resolve(name), evict) : evictAll(name)
   }

@@ -33,7 +33,7 @@ const changes: Readonly<Record<Exclude<What, "deletion" | "foreground">, object>
 export const sliceOperation: OperationKinds<"slice.change"> = {
   "slice.change": {
     weight: 2, needs: withServices,
-    draw: () => fields("slice.change", { name: serviceName, place: fc.nat(3),
+    generate: () => fields("slice.change", { name: serviceName, place: fc.nat(3),
       what: fc.constantFrom("deletion", "deletion", "foreground", "endpoints", "labels", "manager", "owner") }),
     act: ({ name, place, what }) => withSlice({ name, place }, (client, { metadata }) =>
       what === "deletion" || what === "foreground"

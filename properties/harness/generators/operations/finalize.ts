@@ -13,13 +13,13 @@ const removeFinalizers = (resource: "pods" | "replicasets", name: string): Act =
 export const finalization: OperationKinds<"replicaSet.finalize" | "pod.finalize"> = {
   "replicaSet.finalize": {
     weight: 2, needs: "spec:finalizers",
-    draw: () => fields("replicaSet.finalize", { name: setName, present: fc.boolean() }),
+    generate: () => fields("replicaSet.finalize", { name: setName, present: fc.boolean() }),
     act: ({ name, present }) => present ? change("replicasets", name, (set) => finalized(set, true))
       : removeFinalizers("replicasets", name)
   },
   "pod.finalize": {
     weight: 6, needs: "spec:finalizers",
-    draw: () => fields("pod.finalize", { name: podName, present: fc.boolean() }),
+    generate: () => fields("pod.finalize", { name: podName, present: fc.boolean() }),
     act: ({ name, present }) => Effect.flatMap(resolve(name), (own) =>
       present ? change("pods", own, (one) => finalized(one, true)) : removeFinalizers("pods", own))
   }

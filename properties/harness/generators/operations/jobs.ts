@@ -53,25 +53,26 @@ const withPlainer = (operation: OperationOf<"job.create">): ReadonlyArray<Operat
 export const jobOperation: OperationKinds<"job.create" | "job.scale" | "job.suspend" | "job.delete"> = {
   "job.create": {
     weight: 3, likelihood,
-    draw: ({ on, topology }) => fields("job.create", { name: jobName, spec: jobSpec(on, topology) }),
+    generate: ({ on, topology }) => fields("job.create", { name: jobName, spec: jobSpec(on, topology) }),
     act: ({ name, spec }) => ask((client) => client.create("jobs",
       { apiVersion: "batch/v1", kind: "Job", metadata: { name, namespace }, spec })),
     simpler: withPlainer
   },
   "job.scale": {
     weight: 3, needs: "operation:job.create",
-    draw: () => fields("job.scale", { name: jobName, parallelism: fc.constantFrom(0, 1, 1, 2, 3, 4) }),
+    generate: () => fields("job.scale", { name: jobName, parallelism: fc.constantFrom(0, 1, 1, 2, 3, 4) }),
     act: ({ name, parallelism }) => change("jobs", name, (job) => ({ ...job, spec: { ...job.spec, parallelism,
       ...(job.spec.completionMode === "Indexed" ? { completions: parallelism } : {}) } }))
   },
   "job.suspend": {
     weight: 1, needs: "operation:job.create",
-    draw: () => fields("job.suspend", { name: jobName, suspend: fc.boolean() }),
+    generate: () => fields("job.suspend", { name: jobName, suspend: fc.boolean() }),
     act: ({ name, suspend }) => change("jobs", name, (job) => ({ ...job, spec: { ...job.spec, suspend } }))
   },
   "job.delete": {
     weight: 1, needs: "operation:job.create",
-    draw: () => fields("job.delete", { name: jobName, policy: fc.constantFrom("Background", "Foreground", "Orphan") }),
+    generate: () => fields("job.delete", { name: jobName, policy: fc.constantFrom("Background", "Foreground",
+      "Orphan") }),
     act: ({ name, policy }) => removal("jobs", name, policy)
   }
 }

@@ -38,7 +38,7 @@ const release = (namespace: string): Act => Effect.gen(function*() {
 export const namespaceOperation: OperationKinds<"namespace.fill" | "namespace.delete"> = {
   "namespace.fill": {
     weight: 3, likelihood: 0.35,
-    draw: (scene) => fields("namespace.fill", {
+    generate: (scene) => fields("namespace.fill", {
       name: namespaceName, pods: fc.nat(3), spec: podSpec(scene.on, scene.topology, "Always"), held: held(scene)
     }),
     act: fill,
@@ -49,7 +49,7 @@ export const namespaceOperation: OperationKinds<"namespace.fill" | "namespace.de
   },
   "namespace.delete": {
     weight: 3, likelihood: 0.35,
-    draw: ({ on }) => fields("namespace.delete", {
+    generate: ({ on }) => fields("namespace.delete", {
       name: namespaceName,
       release_ms: on.has("spec:finalizers") ? logUniform(20_000, 200_000) : fc.constant(undefined)
     }),

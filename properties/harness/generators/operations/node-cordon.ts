@@ -10,12 +10,12 @@ const cordon = (node: string, unschedulable: true | null): Act =>
 export const cordoning: OperationKinds<"node.cordon" | "node.uncordon"> = {
   "node.cordon": {
     weight: 1,
-    draw: (scene) => fields("node.cordon", { node: nodeName(scene) }),
+    generate: (scene) => fields("node.cordon", { node: nodeName(scene) }),
     act: ({ node }) => cordon(node, true)
   },
   "node.uncordon": {
     weight: 2,
-    draw: (scene) => fields("node.uncordon", { node: nodeName(scene) }),
+    generate: (scene) => fields("node.uncordon", { node: nodeName(scene) }),
     act: ({ node }) => cordon(node, null)
   }
 }

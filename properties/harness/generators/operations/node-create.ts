@@ -25,18 +25,18 @@ const recreate = (name: string, zone: string, wait_ms: number): Act => Effect.ge
 export const nodeCreation: OperationKinds<"node.create" | "node.delete" | "node.recreate"> = {
   "node.create": {
     weight: 1, likelihood: 0.25,
-    draw: (scene) => machine(scene).map(({ name, zone }) => ({ type: "node.create", node: name, zone })),
+    generate: (scene) => machine(scene).map(({ name, zone }) => ({ type: "node.create", node: name, zone })),
     act: ({ node: name, zone }) => ask((client) => client.create("nodes", node(name, zone)))
   },
   "node.delete": {
     weight: 1, likelihood: 0.25,
-    draw: (scene) => fields("node.delete", {
+    generate: (scene) => fields("node.delete", {
       node: nodeName(scene), policy: fc.constantFrom(undefined, undefined, undefined, "Foreground") }),
     act: ({ node: name, policy }) => removal("nodes", name, policy, ""), simpler: withoutPolicy
   },
   "node.recreate": {
     weight: 2, likelihood: 0.35,
-    draw: (scene) => fc.tuple(machine(scene), absence).map(([{ name, zone }, wait_ms]) =>
+    generate: (scene) => fc.tuple(machine(scene), absence).map(([{ name, zone }, wait_ms]) =>
       ({ type: "node.recreate", node: name, zone, wait_ms })),
     act: ({ node: name, wait_ms, zone }) => recreate(name, zone, wait_ms)
   }

@@ -45,7 +45,7 @@ const drain = (node: string): Act => Effect.gen(function*() {
 export const draining: OperationKinds<"node.drain"> = {
   "node.drain": {
     weight: 1,
-    draw: (scene) => fields("node.drain", { node: nodeName(scene) }),
+    generate: (scene) => fields("node.drain", { node: nodeName(scene) }),
     act: ({ node }) => drain(node),
     simpler: (operation) => [{ ...operation, type: "node.cordon" }]
   }

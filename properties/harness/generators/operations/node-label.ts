@@ -7,7 +7,8 @@ import { fields, nodeName, type OperationKinds } from "#properties/harness/gener
 export const labelling: OperationKinds<"node.label"> = {
   "node.label": {
     weight: 2,
-    draw: (scene) => fields("node.label", { node: nodeName(scene), present: fc.constantFrom(true, true, true, false) }),
+    generate: (scene) => fields("node.label", { node: nodeName(scene), present: fc.constantFrom(true, true, true,
+      false) }),
     act: ({ node, present, zone }) => ask((client) => client.patch("nodes", "", node, { metadata: {
       labels: zone === undefined ? { [diskLabel.key]: present ? diskLabel.value : null } : { [zoneLabel]: zone } } }))
   }

@@ -23,12 +23,12 @@ const taint = (name: string, one: Taint, present: boolean): Act => Effect.gen(fu
 export const tainting: OperationKinds<"node.avoid" | "node.taint"> = {
   "node.avoid": {
     weight: 1,
-    draw: (scene) => fields("node.avoid", { node: nodeName(scene), present: fc.boolean() }),
+    generate: (scene) => fields("node.avoid", { node: nodeName(scene), present: fc.boolean() }),
     act: ({ node, present }) => taint(node, avoidTaint, present)
   },
   "node.taint": {
     weight: 5, likelihood: 0.35,
-    draw: (scene) => fields("node.taint", { node: nodeName(scene), key: fc.constantFrom(...evictingKeys),
+    generate: (scene) => fields("node.taint", { node: nodeName(scene), key: fc.constantFrom(...evictingKeys),
       present: fc.constantFrom(true, true, false) }),
     act: ({ key, node, present }) => taint(node, { key, effect: "NoExecute" }, present)
   }

@@ -25,7 +25,7 @@ export interface OperationKind<O extends Operation> {
   readonly likelihood?: number
   /** A swarm option without which the kind is not generated. */
   readonly needs?: string
-  readonly draw: (scene: Scene) => fc.Arbitrary<Body<O>>
+  readonly generate: (scene: Scene) => fc.Arbitrary<Body<O>>
   /** Performs the operation's API calls. */
   readonly act: (operation: O) => Act
   /** Shrink candidates for this kind, most aggressive first. table.ts adds a rounder time for all kinds. */

@@ -25,7 +25,7 @@ const withPlainer = <O extends OperationOf<"pod.create" | "pod.recreate">>(opera
 export const podCreation: OperationKinds<"pod.create" | "pod.recreate"> = {
   "pod.create": {
     weight: 6,
-    draw: (scene) => fields("pod.create",
+    generate: (scene) => fields("pod.create",
       { name: ownPodName, spec: ownPodSpec(scene.on, scene.topology), held: held(scene) }),
     act: ({ held: isHeld, name, spec }) =>
       ask((client) => client.create("pods", finalized(pod(name, spec), isHeld === true))),
@@ -33,7 +33,7 @@ export const podCreation: OperationKinds<"pod.create" | "pod.recreate"> = {
   },
   "pod.recreate": {
     weight: 3,
-    draw: ({ on, topology }) => fields("pod.recreate", { name: ownPodName, spec: ownPodSpec(on, topology) }),
+    generate: ({ on, topology }) => fields("pod.recreate", { name: ownPodName, spec: ownPodSpec(on, topology) }),
     act: ({ name, spec }) => recreate(name, spec),
     simpler: (operation) => [...withPlainer(operation), { ...operation, type: "pod.create" }]
   }

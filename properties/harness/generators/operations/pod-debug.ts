@@ -9,7 +9,7 @@ import { fields, podName, type OperationKinds } from "#properties/harness/genera
 export const podDebugging: OperationKinds<"pod.debug"> = {
   "pod.debug": {
     weight: 2, likelihood: 0.3,
-    draw: () => fields("pod.debug",
+    generate: () => fields("pod.debug",
       { name: podName, container: fc.constantFrom("debugger-a", "debugger-b"), run_ms: logUniform(10, 60_000) }),
     act: ({ container, name, run_ms }) => Effect.flatMap(resolve(name), (own) => ask((client) =>
       client.debug(namespace, own, { name: container, ...containerOf({ kind: "job", run_ms }) })))

@@ -9,7 +9,7 @@ import {
 export const podDeletion: OperationKinds<"pod.delete"> = {
   "pod.delete": {
     weight: 4,
-    draw: () => fields("pod.delete", { name: fc.oneof(podName, setsPod),
+    generate: () => fields("pod.delete", { name: fc.oneof(podName, setsPod),
       gracePeriodSeconds: fc.constantFrom(undefined, undefined, 0, 1, 5, 30) }),
     act: ({ gracePeriodSeconds, name }) => Effect.flatMap(resolve(name), (own) => ask((client) =>
       client.delete("pods", namespace, own, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds })))

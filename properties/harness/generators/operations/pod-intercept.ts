@@ -64,12 +64,12 @@ const reapNext = (count: number): Act => interceptNext(count, () => true, ({ met
 export const podInterception: OperationKinds<"pods.bind" | "pods.reap"> = {
   "pods.bind": {
     weight: 1, likelihood: 0.3,
-    draw: (scene) => fields("pods.bind", { node: nodeName(scene), count: fc.integer({ min: 1, max: 4 }) }),
+    generate: (scene) => fields("pods.bind", { node: nodeName(scene), count: fc.integer({ min: 1, max: 4 }) }),
     act: ({ count, node }) => bindNext(node, count)
   },
   "pods.reap": {
     weight: 3, likelihood: 0.35,
-    draw: () => fields("pods.reap", { count: fc.integer({ min: 1, max: 8 }) }),
+    generate: () => fields("pods.reap", { count: fc.integer({ min: 1, max: 8 }) }),
     act: ({ count }) => reapNext(count)
   }
 }

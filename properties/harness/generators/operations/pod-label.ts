@@ -19,13 +19,13 @@ const tolerating = (pod: Pod): Pod => ({ ...pod, spec: { ...pod.spec,
 export const podLabelling: OperationKinds<"pod.update" | "pod.price"> = {
   "pod.update": {
     weight: 2,
-    draw: () => fields("pod.update", { name: podName, label: fc.constantFrom(...replicaSetNames, "other") }),
+    generate: () => fields("pod.update", { name: podName, label: fc.constantFrom(...replicaSetNames, "other") }),
     act: ({ label, name, tolerates }) => tolerates === true ? change("pods", name, tolerating)
       : patch(name, { labels: { [selectorLabel]: label } })
   },
   "pod.price": {
     weight: 1,
-    draw: () => fields("pod.price", { name: setsPod, cost: fc.integer({ min: -1, max: 2 }) }),
+    generate: () => fields("pod.price", { name: setsPod, cost: fc.integer({ min: -1, max: 2 }) }),
     act: ({ cost, name }) => patch(name, { annotations: { [deletionCost]: String(cost) } })
   }
 }

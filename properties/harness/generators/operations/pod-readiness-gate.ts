@@ -10,7 +10,7 @@ export const readinessGate = "plimsoll.test/in-rotation"
 export const readinessGateOperation: OperationKinds<"pod.vouch"> = {
   "pod.vouch": {
     weight: 3, needs: "spec:readinessGates",
-    draw: () => fields("pod.vouch", { name: ownPodName, isReady: fc.constantFrom(true, true, false) }),
+    generate: () => fields("pod.vouch", { name: ownPodName, isReady: fc.constantFrom(true, true, false) }),
     act: ({ isReady, name }) => Effect.flatMap(resolve(name), (own) => ask((client) =>
       client.patchStatus("pods", namespace, own,
         { status: { conditions: [{ type: readinessGate, status: isReady ? "True" : "False" }] } }, "strategic")))

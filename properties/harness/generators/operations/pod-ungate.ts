@@ -12,7 +12,7 @@ const ungated = (object: Pod): Pod => {
 export const podUngating: OperationKinds<"pod.ungate"> = {
   "pod.ungate": {
     weight: 4, needs: "spec:gates",
-    draw: () => fields("pod.ungate", { name: podName }),
+    generate: () => fields("pod.ungate", { name: podName }),
     act: ({ name }) => Effect.flatMap(resolve(name), (own) => change("pods", own, ungated))
   }
 }

@@ -53,37 +53,37 @@ export const quotaOperation: OperationKinds<
 > = {
   "quota.create": {
     weight: 4, likelihood,
-    draw: () => fields("quota.create", { name: quotaName, spec }),
+    generate: () => fields("quota.create", { name: quotaName, spec }),
     act: ({ name, spec: asked }) => ask((client) => client.create("resourcequotas",
       { apiVersion: "v1", kind: "ResourceQuota", metadata: { name, namespace }, spec: asked })),
     simpler: plainest
   },
   "quota.change": {
     weight: 2, needs: "operation:quota.create",
-    draw: () => fields("quota.change", { name: quotaName, hard: fc.record({ pods }) }),
+    generate: () => fields("quota.change", { name: quotaName, hard: fc.record({ pods }) }),
     act: ({ hard: bounds, name }) => ask((client) =>
       client.patch("resourcequotas", namespace, name, { spec: { hard: bounds } }))
   },
   "quota.delete": {
     weight: 2, needs: "operation:quota.create",
-    draw: () => fields("quota.delete", { name: quotaName }),
+    generate: () => fields("quota.delete", { name: quotaName }),
     act: ({ name }) => ask((client) => client.delete("resourcequotas", namespace, name))
   },
   "quota.crowd": {
     weight: 3, needs: "operation:quota.create",
-    draw: () => fields("quota.crowd",
+    generate: () => fields("quota.crowd",
       { name: setName, replicas: fc.integer({ min: 2, max: 8 }), pods: fc.integer({ min: 1, max: 4 }) }),
     act: ({ name, pods: count, replicas }) => crowd(name, replicas, count), simpler: fewer
   },
   "range.create": {
     weight: 2, likelihood,
-    draw: () => fields("range.create", { name: rangeName, limits }),
+    generate: () => fields("range.create", { name: rangeName, limits }),
     act: ({ limits: items, name }) => ask((client) => client.create("limitranges",
       { apiVersion: "v1", kind: "LimitRange", metadata: { name, namespace }, spec: { limits: items } }))
   },
   "range.delete": {
     weight: 1, needs: "operation:range.create",
-    draw: () => fields("range.delete", { name: rangeName }),
+    generate: () => fields("range.delete", { name: rangeName }),
     act: ({ name }) => ask((client) => client.delete("limitranges", namespace, name))
   }
 }

@@ -20,12 +20,12 @@ const listTwice = (age: { readonly resourceVersion?: string }, again_ms: number)
 export const reading: OperationKinds<"pod.read" | "pods.list"> = {
   "pod.read": {
     weight: 2,
-    draw: () => fields("pod.read", { name: ownPodName, consistent: fc.boolean() }),
+    generate: () => fields("pod.read", { name: ownPodName, consistent: fc.boolean() }),
     act: ({ consistent, name }) => ask((client) => client.get("pods", namespace, name, consistent ? {} : anyAge))
   },
   "pods.list": {
     weight: 3,
-    draw: () => fields("pods.list", { consistent: fc.boolean(),
+    generate: () => fields("pods.list", { consistent: fc.boolean(),
       again_ms: fc.constantFrom(undefined, undefined, 100, 10_000, 100_000, 400_000) }),
     act: ({ again_ms, consistent }) => {
       const age = consistent ? {} : anyAge

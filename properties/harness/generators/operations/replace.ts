@@ -38,7 +38,7 @@ const replace = (resource: Replaced) => ({ name }: { readonly name: string }): A
 
 type Type = "service.replace" | "replicaSet.replace" | "deployment.replace" | "job.replace"
 const kind = (type: Type, resource: Replaced, name: fc.Arbitrary<string>, needs: string) => ({
-  weight: 3, needs, draw: () => fields(type, { name }), act: replace(resource)
+  weight: 3, needs, generate: () => fields(type, { name }), act: replace(resource)
 })
 
 export const replacement = {

@@ -7,13 +7,13 @@ import { fewer, replicas, withPlainer } from "#properties/harness/generators/ope
 export const replicaSetChange: OperationKinds<"replicaSet.scale" | "replicaSet.update"> = {
   "replicaSet.scale": {
     weight: 4,
-    draw: () => fields("replicaSet.scale", { name: setName, replicas }),
+    generate: () => fields("replicaSet.scale", { name: setName, replicas }),
     act: ({ name, replicas }) => change("replicasets", name, (set) => ({ ...set, spec: { ...set.spec, replicas } })),
     simpler: fewer
   },
   "replicaSet.update": {
     weight: 1,
-    draw: ({ on, topology }) =>
+    generate: ({ on, topology }) =>
       fields("replicaSet.update", { name: setName, template: podSpec(on, topology, "Always") }),
     act: ({ name, template }) => change("replicasets", name, (set) =>
       ({ ...set, spec: { ...set.spec, template: { ...set.spec.template, spec: template } } })),

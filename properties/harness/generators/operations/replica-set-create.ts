@@ -19,7 +19,7 @@ export const withPlainer = <O extends { readonly template: OperationOf<"replicaS
 export const replicaSetCreation: OperationKinds<"replicaSet.create"> = {
   "replicaSet.create": {
     weight: 4,
-    draw: (scene) => fields("replicaSet.create", {
+    generate: (scene) => fields("replicaSet.create", {
       name: setName, replicas, template: podSpec(scene.on, scene.topology, "Always"),
       minReadySeconds: fc.constantFrom(undefined, undefined, undefined, 5, 30), held: held(scene)
     }),

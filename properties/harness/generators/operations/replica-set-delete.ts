@@ -6,7 +6,7 @@ import { fields, setName, type OperationKinds } from "#properties/harness/genera
 export const replicaSetDeletion: OperationKinds<"replicaSet.delete"> = {
   "replicaSet.delete": {
     weight: 2,
-    draw: () => fields("replicaSet.delete", {
+    generate: () => fields("replicaSet.delete", {
       name: setName, policy: fc.constantFrom(undefined, "Background", "Foreground", "Foreground", "Orphan", "Orphan")
     }),
     act: ({ name, policy }) => removal("replicasets", name, policy), simpler: withoutPolicy

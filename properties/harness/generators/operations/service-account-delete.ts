@@ -8,7 +8,7 @@ import { fields, type OperationKinds } from "#properties/harness/generators/oper
 export const accountDeletion: OperationKinds<"account.delete"> = {
   "account.delete": {
     weight: 1, likelihood: 0.35,
-    draw: () => fields("account.delete", { name: fc.oneof(fc.constant(usual), namespaceName) }),
+    generate: () => fields("account.delete", { name: fc.oneof(fc.constant(usual), namespaceName) }),
     act: ({ name }) => ask((client) => client.delete("serviceaccounts", name, defaultAccount))
   }
 }

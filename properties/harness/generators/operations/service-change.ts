@@ -7,7 +7,7 @@ import { balancedIn, serviceName, withServices } from "#properties/harness/gener
 export const serviceChange: OperationKinds<"service.change"> = {
   "service.change": {
     weight: 3, needs: withServices,
-    draw: ({ topology }) => fields("service.change", {
+    generate: ({ topology }) => fields("service.change", {
       name: serviceName, set: setName,
       kind: fc.constantFrom("ClusterIP", "NodePort", "NodePort", "ExternalName", ...balancedIn(topology))
     }),

@@ -51,7 +51,7 @@ const without = (
 export const serviceCreation: OperationKinds<"service.create"> = {
   "service.create": {
     weight: 10, likelihood: 0.9, needs: withServices,
-    draw: ({ on, topology }) => fields("service.create", {
+    generate: ({ on, topology }) => fields("service.create", {
       // Runs about Services use all names evenly, so that more of them compete for IPs and ports.
       name: on.has("about:services") ? fc.constantFrom("svc-0", "svc-1", "svc-2", "svc-3") : serviceName, set: setName,
       kind: fc.constantFrom("ClusterIP", "ClusterIP", "NodePort", "NodePort", "NodePort", "headless",

@@ -7,7 +7,7 @@ import { serviceName, withServices } from "#properties/harness/generators/operat
 export const serviceDeletion: OperationKinds<"service.delete"> = {
   "service.delete": {
     weight: 3, needs: withServices,
-    draw: () => fields("service.delete", {
+    generate: () => fields("service.delete", {
       name: serviceName, policy: fc.constantFrom(undefined, undefined, "Foreground", "Orphan") }),
     act: ({ name, policy }) => removal("services", name, policy), simpler: withoutPolicy
   }

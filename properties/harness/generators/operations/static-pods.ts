@@ -33,12 +33,12 @@ const change = (node: string, name: string, written: ReadonlyArray<Manifest>): A
 export const manifestOperation: OperationKinds<"manifest.write" | "manifest.remove"> = {
   "manifest.write": {
     weight: 2, likelihood: 0.25,
-    draw: (scene) => fields("manifest.write", { name: names, node: nodeName(scene), spec }),
+    generate: (scene) => fields("manifest.write", { name: names, node: nodeName(scene), spec }),
     act: ({ name, node, spec: given }) => change(node, name, [{ name, spec: given }])
   },
   "manifest.remove": {
     weight: 1, likelihood: 0.25,
-    draw: (scene) => fields("manifest.remove", { name: names, node: nodeName(scene) }),
+    generate: (scene) => fields("manifest.remove", { name: names, node: nodeName(scene) }),
     act: ({ name, node }) => change(node, name, [])
   }
 }

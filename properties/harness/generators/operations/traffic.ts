@@ -66,7 +66,7 @@ const send = (sending: Sending): Act => Effect.gen(function*() {
 export const trafficOperation: OperationKinds<"traffic.send"> = {
   "traffic.send": {
     weight: 8, needs: withServices,
-    draw: (scene) => fc.tuple(nodeName(scene), nodeName(scene), fc.nat(3)).chain(([node, door, way]) =>
+    generate: (scene) => fc.tuple(nodeName(scene), nodeName(scene), fc.nat(3)).chain(([node, door, way]) =>
       fields("traffic.send", {
         service: serviceName, from: fc.constantFrom("pod", "pod", "node", "outside"), node: fc.constant(node),
         door: fc.constant(way === 0 ? door : undefined), count: logUniform(5, 200), every_ms: logUniform(20, 2_000)

@@ -23,12 +23,12 @@ const retire = (zone: string): Act => Effect.gen(function*() {
 export const zoneOperation: OperationKinds<"nodes.create" | "nodes.delete"> = {
   "nodes.create": {
     weight: 1, likelihood: 0.12,
-    draw: (scene) => fields("nodes.create", { zone: zoneName(scene), count: fc.constantFrom(1, 2, 5, manyNodes) }),
+    generate: (scene) => fields("nodes.create", { zone: zoneName(scene), count: fc.constantFrom(1, 2, 5, manyNodes) }),
     act: ({ count, zone }) => announce(zone, count)
   },
   "nodes.delete": {
     weight: 1, likelihood: 0.12,
-    draw: (scene) => fields("nodes.delete", { zone: zoneName(scene) }),
+    generate: (scene) => fields("nodes.delete", { zone: zoneName(scene) }),
     act: ({ zone }) => retire(zone)
   }
 }

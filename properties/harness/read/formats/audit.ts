@@ -6,7 +6,9 @@ import type { Line } from "#model/events.ts"
 import { AuditChanges } from "#properties/harness/read/formats/audit/changes.ts"
 import type { Moment } from "#properties/harness/read/formats/audit/timeline.ts"
 import type { Write } from "#properties/harness/read/formats/audit/write.ts"
-import { type Change, type Heard, isStored, revisionOf, type Told } from "#properties/harness/read/observations.ts"
+import {
+  type Change, type Observation, isStored, revisionOf, type RequestSeen
+} from "#properties/harness/read/observations.ts"
 import type { Facts } from "#properties/harness/read/facts.ts"
 
 /** No property reads the requests for these resources, and they are most of a log. */
@@ -38,7 +40,7 @@ export class AuditReader {
     facts.sources.add("requests")
   }
 
-  read(moment: Moment): ReadonlyArray<Heard> {
+  read(moment: Moment): ReadonlyArray<Observation> {
     if (moment.is === "damage") {
       return this.#changes?.damage(moment.at_ms, moment.where) ?? this.#lackRequests(moment, "a record is damaged")
     }
@@ -73,7 +75,7 @@ export class AuditReader {
     this.#changes?.end()
   }
 
-  #lackRequests({ at_ms, where }: Pick<Write, "at_ms" | "where">, why: string): ReadonlyArray<Heard> {
+  #lackRequests({ at_ms, where }: Pick<Write, "at_ms" | "where">, why: string): ReadonlyArray<Observation> {
     if (this.#hasHiddenForce) return []
     this.#hasHiddenForce = true
     this.#facts.shortfalls.push({ resource: "requests", why, where })
@@ -82,8 +84,8 @@ export class AuditReader {
 
   /** Puts the request before the write's changes and the response after them. `isAlone`: they stand for the record. */
   #withRequest(
-    write: Write, heard: ReadonlyArray<Heard>, change: Change | undefined, isAlone: boolean
-  ): ReadonlyArray<Heard> {
+    write: Write, heard: ReadonlyArray<Observation>, change: Change | undefined, isAlone: boolean
+  ): ReadonlyArray<Observation> {
     const { account, agent, at_ms, code, id, name, options, outcome, reason, resource, response, where } = write
     const isBeside = this.#changes === undefined
     const hasResult = outcome === "done" && isStored(response) && write.subresource !== "scale"
@@ -91,7 +93,7 @@ export class AuditReader {
     // A write that changed nothing returns an old revision.
     const revision = own === undefined || own === write.expected ? this.#revision : own
     const isPlacedByTime = isBeside && own === undefined && at_ms - this.#revisionAt_ms > recent_ms
-    const told = (offset: number, event: object): Told => ({
+    const told = (offset: number, event: object): RequestSeen => ({
       what: "told", at_ms: isPlacedByTime ? write.received_ms : at_ms, where,
       revision: own === revision ? revision + offset : revision,
       line: { at_ms, clock_ms: at_ms, actor: "api-server/audit", chart: "api-server.write", entity: id,

@@ -5,7 +5,7 @@
 import { epoch_ms } from "#model/limits.ts"
 import { kindOf } from "#model/observed.ts"
 import { Account } from "#properties/harness/read/account.ts"
-import { BadInputFile, type Heard, isStored, itemsOf, revisionOf } from "#properties/harness/read/observations.ts"
+import { BadInputFile, type Observation, isStored, itemsOf, revisionOf } from "#properties/harness/read/observations.ts"
 import type { Facts } from "#properties/harness/read/facts.ts"
 import { Streams } from "#properties/harness/read/streams.ts"
 import { changeTypes, endsInLoss } from "#properties/harness/read/formats/watch.ts"
@@ -43,7 +43,7 @@ export class RecordingReader {
     facts.streams.push(this.#streams)
   }
 
-  read(line: RecordedLine, where: string): Heard | undefined {
+  read(line: RecordedLine, where: string): Observation | undefined {
     this.#account.read()
     const heard = this.#read(line, where)
     if (heard === undefined) return undefined
@@ -51,7 +51,7 @@ export class RecordingReader {
     this.#streams.hear(heard)
     return heard
   }
-  #read(line: RecordedLine, where: string): Heard | undefined {
+  #read(line: RecordedLine, where: string): Observation | undefined {
     if (line.recording !== undefined) return this.#header(line, where)
     const { at, resource, type, what } = line
     if (typeof type !== "string" || !(resource === undefined || typeof resource === "string")) {
@@ -84,7 +84,7 @@ export class RecordingReader {
     this.#account.skip("control", where)
   }
 
-  #ofWatch(line: RecordedLine, resource: string, { at_ms, where }: Placed): Heard | undefined {
+  #ofWatch(line: RecordedLine, resource: string, { at_ms, where }: Placed): Observation | undefined {
     const { object, type = "" } = line
     const account = this.#account
     const changed = changeTypes.get(type)

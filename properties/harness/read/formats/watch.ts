@@ -6,7 +6,7 @@
 import { epoch_ms } from "#model/limits.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Account } from "#properties/harness/read/account.ts"
-import { atRevision, type Change, type ForeignObject, type Heard, isStored, itemsOf, revisionOf } from
+import { atRevision, type Change, type ForeignObject, type Observation, isStored, itemsOf, revisionOf } from
   "#properties/harness/read/observations.ts"
 import { resourceOf } from "#properties/harness/read/resource.ts"
 
@@ -70,7 +70,7 @@ export class WatchReader {
     this.#account = account
   }
 
-  read(value: any, where: string): ReadonlyArray<Heard> {
+  read(value: any, where: string): ReadonlyArray<Observation> {
     // Some versions of kubectl print the initial list as one object.
     if (Array.isArray(value.items) && value.items.length > 0) {
       return itemsOf(value).flatMap((object) => this.read({ type: "ADDED", object }, where))
@@ -90,14 +90,14 @@ export class WatchReader {
     return resource === "events" ? heard.map((one) => ({ ...one, position: Infinity })) : heard
   }
 
-  end(): ReadonlyArray<Heard> {
+  end(): ReadonlyArray<Observation> {
     return [...this.#watches].flatMap(([resource, watch]) => this.#begin(resource, watch)
       .map((one) => resource === "events" ? { ...one, position: Infinity } : one))
   }
 
   /** An event was lost, so the rest of each watch cannot be checked. */
-  lose(why: string, where: string): ReadonlyArray<Heard> {
-    const gaps = [...this.#watches].map(([resource, { revision }]): Heard =>
+  lose(why: string, where: string): ReadonlyArray<Observation> {
+    const gaps = [...this.#watches].map(([resource, { revision }]): Observation =>
       ({ what: "gap", at_ms: this.#time_ms, where, resource, revision, why, isForGood: true }))
     return [...this.end(), ...gaps]
   }
@@ -106,7 +106,7 @@ export class WatchReader {
     return Number.isFinite(this.#at_ms) ? this.#at_ms : 0
   }
 
-  #fail(status: any, where: string): ReadonlyArray<Heard> {
+  #fail(status: any, where: string): ReadonlyArray<Observation> {
     this.#account.skip("control", where)
     if (!endsInLoss(status)) return []
     const heard = this.lose(String(status?.message ?? "the watch failed"), where)
@@ -114,7 +114,7 @@ export class WatchReader {
     return heard
   }
 
-  #take(resource: string, given: Change["type"] | undefined, object: ForeignObject, where: string): Array<Heard> {
+  #take(resource: string, given: Change["type"] | undefined, object: ForeignObject, where: string): Array<Observation> {
     const { uid } = object.metadata
     let watch = this.#watches.get(resource)
     const before = watch?.known.get(uid)
@@ -148,7 +148,7 @@ export class WatchReader {
       revision: revisionOf(object) }
   }
 
-  #begin(resource: string, watch: Watch): Array<Heard> {
+  #begin(resource: string, watch: Watch): Array<Observation> {
     const { first } = watch
     if (first === undefined) return []
     watch.first = undefined

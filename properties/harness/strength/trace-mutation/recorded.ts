@@ -6,9 +6,9 @@ import type { AnyStateMachine } from "xstate"
 import { ForeignJudge } from "#properties/harness/check/external/checker.ts"
 import { ofStreams } from "#properties/harness/check/external/streams.ts"
 import { newFacts } from "#properties/harness/read.ts"
-import { Course } from "#properties/harness/read/segments.ts"
+import { Segmenter } from "#properties/harness/read/segments.ts"
 import { limitsOf } from "#properties/harness/read/flags.ts"
-import type { Heard } from "#properties/harness/read/observations.ts"
+import type { Observation } from "#properties/harness/read/observations.ts"
 import { Order } from "#properties/harness/read/order.ts"
 import { RecordingReader } from "#properties/harness/read/formats/recording.ts"
 import type { Need } from "#properties/required-events.ts"
@@ -57,10 +57,10 @@ export const rejected = (
 ): Rejected | undefined => {
   const facts = newFacts()
   const judge = new ForeignJudge({ charts, properties, limits: () => limitsOf(facts.flags) })
-  const course = new Course(judge)
+  const course = new Segmenter(judge)
   const order = new Order()
   const reader = new RecordingReader(facts)
-  let into: Array<Heard> = []
+  let into: Array<Observation> = []
   const flush = (): void => {
     for (const one of into) course.hear(one)
     into = []

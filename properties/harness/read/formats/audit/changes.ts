@@ -14,7 +14,7 @@ import { equal } from "#model/objects/equality.ts"
 import { Coverage } from "#properties/harness/read/formats/audit/coverage.ts"
 import type { Write } from "#properties/harness/read/formats/audit/write.ts"
 import {
-  atRevision, type Change, type ForeignObject, type Heard, isStored, itemsOf, justAfter, revisionOf
+  atRevision, type Change, type ForeignObject, type Observation, isStored, itemsOf, justAfter, revisionOf
 } from "#properties/harness/read/observations.ts"
 import type { Facts } from "#properties/harness/read/facts.ts"
 
@@ -79,7 +79,7 @@ export class AuditChanges {
   }
 
   /** A hole opens when the request is received, since other writes may be answered before this one is. */
-  request(write: Write): ReadonlyArray<Heard> {
+  request(write: Write): ReadonlyArray<Observation> {
     const result = write.outcome === "rejected" ? undefined : resultOf(write)
     if (result !== "hidden" && result !== "list") {
       return this.#damages === 0 ? [] : this.#markIncomplete([write.resource], write.received_ms, write.where)
@@ -91,7 +91,7 @@ export class AuditChanges {
         : [...objects.keys()].filter((one) => namespace === "" || one.startsWith(`${namespace}/`))
     return names.length === 0 ? [] : this.#openHoles(write, names.flatMap((one) => objects.get(one) ?? []))
   }
-  #openHoles(write: Write, holed: ReadonlyArray<Known>): ReadonlyArray<Heard> {
+  #openHoles(write: Write, holed: ReadonlyArray<Known>): ReadonlyArray<Observation> {
     const { resource, response, verb } = write
     for (const known of holed) known.holeUntil_ms = Math.max(known.holeUntil_ms ?? -Infinity, write.at_ms)
     this.#coverage.hole(write)
@@ -102,14 +102,14 @@ export class AuditChanges {
   }
 
   /** A damaged record may have been any write. */
-  damage(at_ms: number, where: string): ReadonlyArray<Heard> {
+  damage(at_ms: number, where: string): ReadonlyArray<Observation> {
     this.#damages++
     this.#coverage.damage(where)
     return this.#markIncomplete(["times", "requests", ...this.#known.keys()], at_ms, where)
   }
 
   /** The changes of a write that was not rejected. If there are none, the write is accounted for as skipped. */
-  response(write: Write): ReadonlyArray<Heard> {
+  response(write: Write): ReadonlyArray<Observation> {
     const { account, name, resource, response, where } = write
     const known = this.#of(resource).get(name)
     switch (resultOf(write)) {
@@ -153,17 +153,17 @@ export class AuditChanges {
   #hasHole({ damages, holeUntil_ms }: Known): boolean {
     return holeUntil_ms !== undefined || damages < this.#damages
   }
-  #markIncomplete(needs: ReadonlyArray<string>, at_ms: number, where: string): ReadonlyArray<Heard> {
+  #markIncomplete(needs: ReadonlyArray<string>, at_ms: number, where: string): ReadonlyArray<Observation> {
     return needs.filter((need) => this.#incomplete.size < this.#incomplete.add(need).size)
       .map((need) => ({ what: "incomplete", at_ms, where, need, revision: this.revision }))
   }
-  #unknownObject(write: Write): ReadonlyArray<Heard> {
+  #unknownObject(write: Write): ReadonlyArray<Observation> {
     this.#coverage.unknownObject(write)
     return write.account.skip("unknown-object", write.where)
   }
 
   /** A removal is a step from the last version, which a hole hides. The next object of that name replaces it then. */
-  #remove(write: Write, known: Known | undefined): ReadonlyArray<Heard> {
+  #remove(write: Write, known: Known | undefined): ReadonlyArray<Observation> {
     if (known === undefined) return this.#unknownObject(write)
     if (!this.#hasHole(known)) {
       return [this.#change(write, "deleted", atRevision(known.object, justAfter(this.revision)))]
@@ -171,7 +171,7 @@ export class AuditChanges {
     known.holeUntil_ms = write.at_ms
     return [...this.#unknownObject(write), ...this.#markIncomplete(["times"], write.at_ms, write.where)]
   }
-  #removeListed(write: Write, object: ForeignObject): ReadonlyArray<Heard> {
+  #removeListed(write: Write, object: ForeignObject): ReadonlyArray<Observation> {
     const known = this.#of(write.resource).get(nameOf(object))
     if (known?.object.metadata.uid !== object.metadata.uid) return []
     const last = revisionOf(object) <= revisionOf(known.object) ? known.object
@@ -184,7 +184,7 @@ export class AuditChanges {
   }
 
   /** The rest of the object is as before, if the generation does not say otherwise. */
-  #withMetadata(write: Write, known: Known | undefined): ReadonlyArray<Heard> {
+  #withMetadata(write: Write, known: Known | undefined): ReadonlyArray<Observation> {
     const { resource, response: { metadata }, subresource, verb } = write
     const before = known?.object.metadata as { readonly uid: string; readonly generation?: number } | undefined
     if (known === undefined || before!.uid !== metadata.uid) return this.#unknownObject(write)
@@ -194,7 +194,7 @@ export class AuditChanges {
       : [...this.#openHoles(write, [known]), ...this.#unknownObject(write)]
   }
 
-  #withBody(write: Write, object: ForeignObject, named: Known | undefined): ReadonlyArray<Heard> {
+  #withBody(write: Write, object: ForeignObject, named: Known | undefined): ReadonlyArray<Observation> {
     const { account, resource, verb, where } = write
     const known = named?.object.metadata.uid === object.metadata.uid ? named : undefined
     const revision = revisionOf(object)
@@ -250,7 +250,7 @@ export class AuditChanges {
     return { what: "change", at_ms, where, account, resource, type, revision, object }
   }
 
-  *#expire({ at_ms, resource, where }: Write): Generator<Heard> {
+  *#expire({ at_ms, resource, where }: Write): Generator<Observation> {
     if (resource !== "events") return
     for (const [name, { at_ms: written_ms, object }] of this.#of(resource)) {
       if (at_ms - written_ms < eventLife_ms) return
