@@ -17,6 +17,7 @@ import { retry_max_ms, retry_ms } from "#model/limits/controllers/endpoint-slice
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Service } from "#model/objects/service.ts"
+import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import { dependentHasOwner, namespaceTerminating } from "#properties/controller/dependents.ts"
 import { latelyNamed, wasLately } from "#properties/controller/recent.ts"
 import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
@@ -141,7 +142,8 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
   }
   return ({ at_ms, entity, event }: Line): Said => {
     if (event.type === "retry.postponed" && entity.startsWith(`${queue}:`)) {
-      waits.set(entity.slice(queue.length + 1), at_ms + Math.min(retry_max_ms, retry_ms * 2 ** (event.failures - 1)))
+      const delay_ms = exponentialBackoff_ms(retry_ms, retry_max_ms, event.failures - 1)
+      waits.set(entity.slice(queue.length + 1), at_ms + delay_ms)
     }
     if (!isChange(event) || !relevant.has(event.resource)) return undefined
     const late = overdue(at_ms)

@@ -1,6 +1,7 @@
 /** The order in which a scheduler pops its pods, and how long a pod may stay in each sub-queue. */
 import type { Line } from "#model/events.ts"
 import * as limits from "#model/limits/scheduler.ts"
+import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import { request_ms, retried_ms, slow } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
 import { always, kept, leadsTo, type Property, type Said } from "#properties/property.ts"
@@ -62,7 +63,7 @@ class Queues {
 const queueEvents = ["schedulingQueue.", ...processEnds]
 
 const backoff_ms = (failures: number): number =>
-  Math.min(limits.podMaxBackoff_ms, limits.podInitialBackoff_ms * 2 ** (failures - 1))
+  exponentialBackoff_ms(limits.podInitialBackoff_ms, limits.podMaxBackoff_ms, failures - 1)
 /** Backoffs that end in the same window are ordered by priority. */
 const windowOf = (pod: Queued): number => Math.floor(pod.backoffUntil_ms / limits.backoffOrderingWindow_ms)
 /** Longer queues are not scanned, since that would cost more than the run. */

@@ -11,6 +11,7 @@ import type { Line } from "#model/events.ts"
 import { podBackOff_ms, podBackOff_ms_max } from "#model/limits/controllers/job.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { createdAt_ms, millisOf } from "#model/objects/time.ts"
+import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import { ByActor } from "#properties/by-actor.ts"
 
 /** The terminated pods that have not been listed yet. */
@@ -48,7 +49,7 @@ export const endOf_ms = ({ metadata, spec, status }: Pod): number => {
 
 /** The backoff after that many failures since the last success. */
 export const backOffAfter_ms = (failures: number): number =>
-  failures === 0 ? 0 : Math.min(podBackOff_ms_max, podBackOff_ms * 2 ** (failures - 1))
+  failures === 0 ? 0 : exponentialBackoff_ms(podBackOff_ms, podBackOff_ms_max, failures - 1)
 
 const after = (before: Memory, { failed, succeeded }: NewlyFinished): Memory => {
   const success_ms = Math.max(-Infinity, ...succeeded.map(endOf_ms))

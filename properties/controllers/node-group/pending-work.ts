@@ -15,6 +15,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import { Account, type Group } from "#properties/cloud-provider/account.ts"
 import { isToBeDeleted, drain_ms } from "#properties/controllers/node-group/drain.ts"
 import { Places } from "#properties/controllers/node-group/pending-pods.ts"
@@ -125,7 +126,7 @@ class Rounds {
   #ofGroup(group: Group, at_ms: number): string | undefined {
     const { calm, now } = this.#history
     const { at_ms: since_ms, failures, state } = this.#reports.get(group.name) ?? nothing
-    const longest_ms = Math.min(limits.backoff_ms * 2 ** (failures - 1), limits.backoff_ms_max)
+    const longest_ms = exponentialBackoff_ms(limits.backoff_ms, limits.backoff_ms_max, failures - 1)
     if (state === "backedOff" && at_ms - since_ms > longest_ms + rounds_ms) {
       return `${group.name} has been backed off since ${since_ms} ms, after ${failures} failures`
     }

@@ -8,6 +8,7 @@
  *      └──────────────────┴────────────────────┘          403 on the first list: over
  */
 import type { Readable } from "node:stream"
+import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import type { Cluster } from "#properties/harness/read/record/cluster.ts"
 import { because, statusOf } from "#properties/harness/read/record/errors.ts"
 import type { Kind } from "#properties/harness/read/record/kinds.ts"
@@ -235,7 +236,7 @@ export class Watch {
   }
 
   async #pause(retryAfter_ms: number | undefined): Promise<void> {
-    const own_ms = Math.min(backoff_max_ms, backoff_ms * 2 ** this.#failuresInARow++)
+    const own_ms = exponentialBackoff_ms(backoff_ms, backoff_max_ms, this.#failuresInARow++)
     await this.#using.wait(Math.max(own_ms, retryAfter_ms ?? 0))
   }
 }
