@@ -80,13 +80,15 @@ const compareVerdicts = ({ header }: StoredTrace, first: RunResult, outcome: Rep
   const { broken, verdict } = broke === undefined || first.broken !== undefined ? first
     : rerun(header, undefined, flags).result
   const sameVerdict = broken?.id === broke?.id && verdict !== "unknown"
+  const sameSimulator = header.simulator === simulatorVersion
   if (flags.json) {
     console.log(JSON.stringify(
-      { lines: first.counts.lines, ...outcome, sameSimulator: false, sameVerdict, verdict, id: broken?.id }))
+      { lines: first.counts.lines, ...outcome, sameSimulator, sameVerdict, verdict, id: broken?.id }))
   } else {
     console.log([
-      `${writerOf(header)} wrote this trace, and this is simulator version ${simulatorVersion}.`,
-      "The events differ, as they may between versions, so only the verdicts are compared.", "",
+      ...sameSimulator ? ["The replay has the same events, and goes on past the end of the trace."] : [
+        `${writerOf(header)} wrote this trace, and this is simulator version ${simulatorVersion}.`,
+        "The events differ, as they may between versions, so only the verdicts are compared."], "",
       row("Recorded", outcomeText(broke)), row("Replayed", outcomeText(broken, verdict)), "",
       sameVerdict ? coloured("held", `same verdict: ${outcomeText(broken)}`)
         : coloured(broken?.kind ?? "unknown", `different verdict: ${broken === undefined && broke !== undefined
@@ -108,7 +110,10 @@ export const replay = (flags: ReplayFlags): number => {
   const { result, text } = rerun(trace.header, trace.header.broke, flags)
   const outcome = compare(trace, () => text.split("\n").slice(1, -2))
   const isSameSimulator = trace.header.simulator === simulatorVersion
-  if (!outcome.same && !isSameSimulator) return compareVerdicts(trace, result, outcome, flags)
+  // The same events without the violation: the property or chart has changed, and the run goes on.
+  const isContinued = !outcome.same && outcome.recorded === undefined && result.broken === undefined
+    && trace.header.broke !== undefined
+  if (!outcome.same && (!isSameSimulator || isContinued)) return compareVerdicts(trace, result, outcome, flags)
   if (!json) return reportBytes(outcome)
   console.log(JSON.stringify(outcome))
   return outcome.same ? 0 : exitCodes.crash
