@@ -35,20 +35,10 @@ const ownerOf = ({ metadata: { ownerReferences = [] } }: Pod): string =>
 const mayBePlaced = ({ priority = 0, schedulingGates = [] }: PodSpec): boolean =>
   schedulingGates.length === 0 && priority >= priority_min
 
-const replicasRun = (history: History) => {
+/** Returns a function that describes what a ReplicaSet is waiting for. `frozen` lists the machines that stay faulty. */
+const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArray<string>) => {
   const { now } = history
-  const places = new Places(history)
   const machines = history.part(CloudMachines)
-  for (const part of [Restrictions, Waits]) history.part<Part>(part)
-  const expectations = unsatisfiedExpectations("replicaset")
-  /** By ReplicaSet uid. */
-  const since = new Map<string, Line>()
-  let frozen: ReadonlyArray<string> = []
-  let sampled_ms = -Infinity
-
-  const isChecked = ({ metadata, spec: { replicas, template } }: ReplicaSet): boolean =>
-    metadata.deletionTimestamp === undefined && replicas > 0 && !mayBeRejected(history, { metadata })
-    && !livesItsOwnLife(template.spec) && mayBePlaced(template.spec)
   /** Describes what the pod is waiting for, if some component must provide it. */
   const lacks = (pod: Pod): string | undefined => {
     const on = nodeOf(pod)
@@ -59,10 +49,10 @@ const replicasRun = (history: History) => {
     const node = now.nodes.named(on)
     if (node === undefined
       || machines.goneSince_ms(on) !== undefined) return `${name} is on ${on}, which no longer exists`
-    return pod.status.phase === "Running" || frozen.includes(on) || !isReady(node) || livesItsOwnLife(pod.spec, pod)
+    return pod.status.phase === "Running" || frozen().includes(on) || !isReady(node) || livesItsOwnLife(pod.spec, pod)
       ? undefined : `${name} does not run on ${on}`
   }
-  const shortOf = (set: ReplicaSet): string | undefined => {
+  return (set: ReplicaSet): string | undefined => {
     const pods = now.pods.by("owner", set.metadata.uid).filter(isActive)
     if (pods.some(hasClaims)) return undefined
     if (pods.length < set.spec.replicas) return `has ${pods.length} of ${set.spec.replicas} pods`
@@ -72,7 +62,22 @@ const replicasRun = (history: History) => {
     }
     return undefined
   }
+}
 
+const replicasRun = (history: History) => {
+  const { now } = history
+  const places = new Places(history)
+  for (const part of [Restrictions, Waits]) history.part<Part>(part)
+  const expectations = unsatisfiedExpectations("replicaset")
+  /** By ReplicaSet uid. */
+  const since = new Map<string, Line>()
+  let frozen: ReadonlyArray<string> = []
+  let sampled_ms = -Infinity
+  const shortOf = shortfalls(history, places, () => frozen)
+
+  const isChecked = ({ metadata, spec: { replicas, template } }: ReplicaSet): boolean =>
+    metadata.deletionTimestamp === undefined && replicas > 0 && !mayBeRejected(history, { metadata })
+    && !livesItsOwnLife(template.spec) && mayBePlaced(template.spec)
   const missingOf = (set: ReplicaSet): string | undefined => isChecked(set) ? shortOf(set) : undefined
 
   return {

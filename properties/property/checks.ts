@@ -22,17 +22,18 @@ interface Claim<S, C extends Context> {
   readonly check: (subject: S, context: C) => Checked
 }
 
-export interface AlwaysDeclaration<E extends Each> extends Declaration, Claim<NoInfer<Subject<E>>,
-NoInfer<EventContext<E>>> {
+export interface AlwaysDeclaration<in out E extends Each>
+  extends Declaration, Claim<NoInfer<Subject<E>>, NoInfer<EventContext<E>>> {
   readonly each: E | ReadonlyArray<E>
 }
-export interface EventuallyDeclaration<R extends KeptResource> extends Declaration, Claim<Subject<R>, Context> {
+export interface EventuallyDeclaration<in out R extends KeptResource>
+  extends Declaration, Claim<NoInfer<Subject<R>>, Context> {
   readonly each: R
 }
-export interface SometimesDeclaration<E extends Each> extends Declaration {
+export interface SometimesDeclaration<in out E extends Each> extends Declaration {
   readonly each: E | ReadonlyArray<E>
   /** The condition to reach. If absent, any such event reaches it. */
-  readonly while?: (subject: Subject<E>, context: EventContext<E>) => boolean
+  readonly while?: NoInfer<(subject: Subject<E>, context: EventContext<E>) => boolean>
 }
 
 const requireCheck = ({ check, id }: Declaration & { readonly check: unknown }): void => {

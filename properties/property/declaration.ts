@@ -10,15 +10,21 @@ import type { Exemption, Invariants, Named } from "#properties/property/kinds.ts
 import { releasedName } from "#properties/released-names.ts"
 
 export type EventType = Event["type"]
-export type LineOf<Type extends EventType> =
-  Omit<Line, "event"> & { readonly event: Extract<Event, { readonly type: Type }> }
+type Events = { readonly [E in Event as E["type"]]: E }
+export interface LineOf<Type extends EventType> extends Omit<Line, "event"> {
+  readonly event: Events[Type]
+}
+
+/** A table, because the compiler looks a key up much faster than it evaluates a conditional type for every event. */
+type Subjects = Events & {
+  readonly [R in KeptResource as R | `${R}.${"created" | "updated" | "deleted"}`]: AnyObjects[R]
+}
 
 /** Every version of the objects of a resource ("pods"), one sort of change ("pods.updated"), or an event type. */
-export type Each = KeptResource | `${KeptResource}.${"created" | "updated" | "deleted"}` | EventType
+export type Each = keyof Subjects
 
 /** The object or the event that callbacks receive. */
-export type Subject<E extends Each> = E extends KeptResource ? AnyObjects[E]
-  : E extends `${infer R extends KeptResource}.${string}` ? AnyObjects[R] : Extract<Event, { readonly type: E }>
+export type Subject<E extends Each> = Subjects[E]
 
 /** The second argument of every callback. */
 export interface Context {
@@ -39,7 +45,7 @@ export interface EventContext<E extends Each> extends Context {
   readonly actor: string
   readonly entity: string
   /** The object before an update. */
-  readonly previous: E extends `${KeptResource}.updated` ? Subject<E> : Subject<E> | undefined
+  readonly previous: E extends `${string}.updated` ? Subject<E> : Subject<E> | undefined
 }
 
 /** `when` returns true while the exemption applies, or the simulated time until which it applies. */
@@ -153,9 +159,9 @@ export class Contexts {
 
   at<E extends Each>(line: Line): EventContext<E> {
     const history = this.#history
-    const { actor, entity, event } = this.#line = line
+    const { actor, at_ms, entity, event } = this.#line = line
     const previous = (event.type === "object.updated" ? event.previous : undefined) as EventContext<E>["previous"]
-    return { history, now: history.now, at_ms: history.at_ms, last: this.#last, line, actor, entity, previous }
+    return { history, now: history.now, at_ms, last: this.#last, line, actor, entity, previous }
   }
 }
 

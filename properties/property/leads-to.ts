@@ -31,27 +31,27 @@ interface Bound<S> extends Declaration {
 }
 
 /** No object stays in the state that `while` describes for longer than the deadline. */
-export interface LeadsToDeclaration<R extends KeptResource> extends Bound<Subject<R>> {
+export interface LeadsToDeclaration<in out R extends KeptResource> extends Bound<NoInfer<Subject<R>>> {
   readonly each: R
-  readonly while: (object: Subject<R>, context: Context) => boolean
+  readonly while: NoInfer<(object: Subject<R>, context: Context) => boolean>
   /** True for an update that starts the deadline again, because it gives the component new work. */
-  readonly restarts?: (object: Subject<R>, previous: Subject<R>) => boolean
+  readonly restarts?: NoInfer<(object: Subject<R>, previous: Subject<R>) => boolean>
   /**
    * `while` and `unless` are evaluated when the object changes. If they read anything else, name it here, with a
    * function that returns the objects that such a change or event affects. A resource includes its deletions.
    */
-  readonly related?: {
+  readonly related?: NoInfer<{
     readonly [E in Each]?: (subject: Subject<E>, context: EventContext<E>) => Iterable<Subject<R> | undefined>
-  }
+  }>
 }
 
 /**
  * Each event is followed by one of `until` with the same actor and entity, unless the actor exits first. An event of
  * `until` about a process, such as process.terminating, closes all obligations of that process.
  */
-export interface FollowedByDeclaration<E extends EventType> extends Bound<Subject<E>> {
+export interface FollowedByDeclaration<in out E extends EventType> extends Bound<NoInfer<Subject<E>>> {
   readonly each: E | ReadonlyArray<E>
-  readonly while?: (event: Subject<E>, context: EventContext<E>) => boolean
+  readonly while?: NoInfer<(event: Subject<E>, context: EventContext<E>) => boolean>
   readonly until: EventType | ReadonlyArray<EventType>
 }
 
