@@ -62,10 +62,11 @@ export const show = ({ all, at, chart = "", file, json, last, why }: ShowFlags):
   const shown = all || chart !== "" || last !== undefined ? whole : explained.relevant
   const omitted = whole.length - shown.length
   const isDeadline = at === undefined && header.broke?.obligation !== undefined
+  const hasLater = shown.some((line) => line.seq > seq && actors.includes(line.actor))
   console.log([
     ...heading(trace, names),
     ...!isDeadline ? [] : [`Event ${seq} (✗) started the deadline.` +
-      (actors.length === 0 ? "" : ` The later events show what ${actors.join(", ")} did since.`), ""],
+      (hasLater ? ` The later events show what ${actors.join(", ")} did since.` : ""), ""],
     ...explanationText(explained, shown, mark, names),
     ...omitted === 0 ? [] : ["", `Left out: ${plural(omitted, "less relevant event")}; --all prints them.`]
   ].join("\n"))

@@ -16,7 +16,7 @@ it("a missed deadline is explained by the event that started it", () => {
   const { result, text } = record(input, judging(partsOf("SCH-03")).options, { why: "a test" }, kept.broke)
   const { header, lines } = decodeTrace(text, "sch-03")
   const { actor, entity, seq: opened } = header.broke!.obligation!
-  expect([entity.endsWith(" at scheduler/0"), actor]).toEqual([true, "scheduler/0"])
+  expect([entity.endsWith(" of scheduler/0"), actor]).toEqual([true, "scheduler/0"])
   const { actors, lines: shown, seen, seq } = why(header.broke, lines)
   expect([seq, lines[seq]!.event.type, actors]).toEqual([opened, "podBinding.failed", ["scheduler/0"]])
   expect(shown.at(-1)!.seq).toBeLessThan(lines.length - 10)
@@ -25,7 +25,7 @@ it("a missed deadline is explained by the event that started it", () => {
   const said = foundText({ broken: result.broken!, seed: 1, run: 0, count: 1, before: size, after: size,
     isMinimal: true, file: "f", lines })
   expect(said).toMatch(/podBinding\.failed .*✗/)
-  expect(said).toMatch(/[0-9a-f]{12} \(pods\/default\/solo-0\) at scheduler\/0/)
+  expect(said).toMatch(/[0-9a-f]{12} \(pods\/default\/solo-0\) of scheduler\/0/)
   expect(said).toContain(seen[0])
 }, 60_000)
 
