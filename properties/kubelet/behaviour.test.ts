@@ -1,22 +1,32 @@
 /** Kubelet behaviour from upstream's source, in small runs that also check all charts and properties. */
 import { expect, it } from "vitest"
+import { exemptedOf } from "#properties/harness/check/cases.ts"
 import { judging } from "#properties/harness/cli/checks.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
-import { run } from "#properties/harness/run.ts"
+import { Run } from "#properties/harness/run.ts"
 
 const { options } = judging()
-/** Runs the pods, created at 5 s, on one worker. Returns a function that selects the events of a type. */
-const runOf = (pods: Record<string, object>, safety_ms: number, faults: ReadonlyArray<object> = []) => {
+/**
+ * Runs the pods, created at 5 s, on one worker. Returns a function that selects the events of a type. Its `checked`
+ * gives the number of cases that a property checked without an exemption.
+ */
+const runOf = (
+  pods: Record<string, object>, safety_ms: number, faults: ReadonlyArray<object> = [], later: ReadonlyArray<object> = []
+) => {
   const lines: Array<any> = []
-  const { broken } = run(decodeRunInput({
+  const run = new Run(decodeRunInput({
     seed: 1, swarm: [], choices: [], safety_ms, core_ms: 0, healed_ms: 0, faults,
     topology: { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1,
       workers: [{ name: "worker-1", zone: "zone-a", capacity: { cpu: "4", memory: "16Gi", pods: "110" } }] },
-    operations: Object.entries(pods).map(([name, spec], id) => ({ id, at_ms: 5_000, type: "pod.create", name, spec }))
+    operations: [...Object.entries(pods).map(([name, spec]) => ({ at_ms: 5_000, type: "pod.create", name, spec })),
+      ...later].map((operation, id) => ({ id, ...operation }))
   }), { ...options, record: (line) => lines.push(line) })
-  expect(broken?.message).toBeUndefined()
-  return (type: string, resource?: string) =>
+  while (run.step()) { /* The run does the work. */ }
+  expect(run.result().broken?.message).toBeUndefined()
+  const events = (type: string, resource?: string) =>
     lines.filter(({ event }) => event.type === type && (resource === undefined || event.resource === resource))
+  const cases = run.cases()
+  return Object.assign(events, { checked: (id: string) => cases[id]!.premises - exemptedOf(cases[id]!) })
 }
 const podOf = (image: string, more: object = {}, args: ReadonlyArray<string> = []) =>
   ({ containers: [{ name: "main", image, args }], ...more })
@@ -66,6 +76,7 @@ it("a pod fails with DeadlineExceeded after its activeDeadlineSeconds", () => {
   expect(Math.round(events("container.stopping")[0].at_ms / 1000)).toBe(25)
   expect(events("object.updated", "pods").at(-1).event.object.status)
     .toMatchObject({ phase: "Failed", reason: "DeadlineExceeded" })
+  expect(events.checked("kubelet.active-deadline-enforced")).toBeGreaterThan(0)
 })
 
 it("evictions pause when hard pressure ends within the soft threshold's grace period", () => {
@@ -83,4 +94,32 @@ it("an evicted pod is Succeeded if its container exits with 0, and Failed otherw
     .findLast(({ event }) => event.object.metadata.name === name).event.object.status)
   expect([p.phase, p.reason, q.phase, q.reason]).toEqual(["Succeeded", undefined, "Failed", "Evicted"])
   expect(p.conditions).toContainEqual(expect.objectContaining({ type: "DisruptionTarget" }))
+})
+
+it("disk pressure evicts the pods, and their images are then removed", () => {
+  const events = runOf({ p: podOf("web:1"), q: podOf("web:2") }, 460_000,
+    [{ type: "machine.pressure", machine: "worker-1", resource: "disk", id: 1, at_ms: 30_000 }])
+  expect(events("shortage.evicted")).toHaveLength(2)
+  expect(events("image.removed")).toHaveLength(2)
+  for (const id of ["kubelet.disk-eviction-order", "kubelet.unused-images-collected",
+    "container-runtime.image-removal-justified"]) expect(events.checked(id), id).toBe(2)
+})
+
+it("sidecars stop after the regular container, in reverse order", () => {
+  const initContainers = ["first", "second"].map((name, i) =>
+    ({ name, image: "web:1", args: [`--port=${9000 + i}`], restartPolicy: "Always" }))
+  const events = runOf({ p: podOf("web:1", { initContainers }) }, 60_000, [],
+    [{ at_ms: 40_000, type: "pod.delete", name: "p" }])
+  const names = new Map(events("container.started").map(({ entity, event }) => [entity, event.name]))
+  expect(events("container.stopping").map(({ entity }) => names.get(entity))).toEqual(["main", "second", "first"])
+  expect(events.checked("kubelet.sidecar-stopped-promptly")).toBeGreaterThan(0)
+})
+
+it("a static pod that does not fit preempts the smallest pod that suffices", () => {
+  const requesting = (cpu: string) =>
+    ({ containers: [{ name: "main", image: "web:1", resources: { requests: { cpu } } }] })
+  const events = runOf({ p: requesting("2500m"), q: requesting("1500m") }, 60_000, [],
+    [{ at_ms: 30_000, type: "manifest.write", name: "agent", node: "worker-1", spec: requesting("1") }])
+  expect(events("container.exited").map(({ event }) => event.pod)).toEqual(["q"])
+  expect(events.checked("kubelet.preemption-victims-minimal")).toBe(1)
 })
