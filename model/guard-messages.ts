@@ -29,7 +29,7 @@ const ofCreation: Reasons = [
   ...ofIdentity, ...ofVersion,
   ["it is created with a deletionTimestamp", (_, event) => meta(event).deletionTimestamp !== undefined]
 ]
-const ofSight: Reasons = [
+const ofObservation: Reasons = [
   ...ofIdentity,
   ["its resourceVersion is newer than the revision at which it was observed", (_, event) =>
     Number(meta(event).resourceVersion) > event.revision]
@@ -72,7 +72,7 @@ const ofRemovalAtLast: Reasons = [
 ]
 /** For the generic object chart, and for other charts that use the same guard names. */
 const ofObjects = {
-  isCreated: ofCreation, isSeenLive: ofSight, isSeenTerminating: ofSight, staysLive: ofChange,
+  isCreated: ofCreation, isSeenLive: ofObservation, isSeenTerminating: ofObservation, staysLive: ofChange,
   beginsToTerminate: ofChange, staysTerminating: ofChange, isRemovedAtOnce: ofRemovalAtOnce,
   isRemovedAtLast: ofRemovalAtLast
 }
@@ -124,7 +124,7 @@ const ofAttachment: Reasons = [...ofChange, ["its node or its volume changed", (
 }]]
 
 const ofForeign = {
-  isCreated: ofCreation, isSeenTerminating: ofSight, beginsToTerminate: ofChange, staysTerminating: ofChange,
+  isCreated: ofCreation, isSeenTerminating: ofObservation, beginsToTerminate: ofChange, staysTerminating: ofChange,
   isRemovedAtOnce: ofRemovalAtOnce, isRemovedAtLast: ofRemovalAtLast
 }
 
@@ -237,67 +237,73 @@ export const refusals: Readonly<Record<string, Readonly<Record<string, Reasons>>
       before.row === 0], ...ofProbe]
   },
   "pod.pod": {
-    isSeenLive: ofSight, isSeenTerminating: ofSight, isSeenBound: ofSight,
-    isSeenRunning: ofSight, isSeenSucceeded: ofSight, isSeenFailed: ofSight,
+    isSeenLive: ofObservation, isSeenTerminating: ofObservation, isSeenBound: ofObservation,
+    isSeenRunning: ofObservation, isSeenSucceeded: ofObservation, isSeenFailed: ofObservation,
     isCreated: ofPodCreation, isCreatedBound: ofPodCreation, isRemoved: ofPodRemoval,
     staysLive: ofPodChange, terminates: ofPodChange, isBound: ofPodChange, becomesPending: ofPodChange,
     becomesRunning: ofPodChange, becomesSucceeded: ofPodChange, becomesFailed: ofPodChange
   },
   "api-server.object": ofObjects,
-  "replica-set.replicaSet": { ...ofObjects, isReported: ofChange, isSeenObserved: ofSight },
+  "replica-set.replicaSet": { ...ofObjects, isReported: ofChange, isSeenObserved: ofObservation },
   "deployment.deployment": {
-    ...ofForeign, isSeenUnobserved: ofSight, isSeenProgressing: ofSight, isSeenComplete: ofSight,
-    isSeenStalled: ofSight, isSeenPaused: ofSight, isUnobserved: ofRollOut, progresses: ofRollOut,
+    ...ofForeign, isSeenUnobserved: ofObservation, isSeenProgressing: ofObservation, isSeenComplete: ofObservation,
+    isSeenStalled: ofObservation, isSeenPaused: ofObservation, isUnobserved: ofRollOut, progresses: ofRollOut,
     isComplete: ofRollOut, isStalled: ofRollOut, failsToRecreate: ofRollOut, isPaused: ofRollOut
   },
   "stateful-set.statefulSet": {
-    ...ofForeign, isSeenUnobserved: ofSight, isSeenRolling: ofSight, isSeenCurrent: ofSight,
+    ...ofForeign, isSeenUnobserved: ofObservation, isSeenRolling: ofObservation, isSeenCurrent: ofObservation,
     isUnobserved: ofReport, isRolling: ofReport, isCurrent: ofReport
   },
   "daemon-set.daemonSet": {
-    ...ofForeign, isSeenUnobserved: ofSight, isSeenRolling: ofSight, isSeenCurrent: ofSight,
+    ...ofForeign, isSeenUnobserved: ofObservation, isSeenRolling: ofObservation, isSeenCurrent: ofObservation,
     isUnobserved: ofReport, isRolling: ofReport, isCurrent: ofReport
   },
   "job.job": {
-    ...ofForeign, isSeenWaiting: ofSight, isSeenSuspended: ofSight, isSeenActive: ofSight,
-    isSeenSucceeding: ofSight, isSeenFailing: ofSight, isSeenComplete: ofSight, isSeenFailed: ofSight,
+    ...ofForeign, isSeenWaiting: ofObservation, isSeenSuspended: ofObservation, isSeenActive: ofObservation,
+    isSeenSucceeding: ofObservation, isSeenFailing: ofObservation, isSeenComplete: ofObservation,
+    isSeenFailed: ofObservation,
     isWaiting: ofChange, isSuspended: ofChange, isActive: ofChange, succeeds: ofChange, fails: ofChange,
     isComplete: ofChange, hasFailed: ofChange
   },
   "disruption.podDisruptionBudget": {
-    ...ofForeign, isSeenUnobserved: ofSight, isSeenAllowing: ofSight, isSeenExhausted: ofSight,
+    ...ofForeign, isSeenUnobserved: ofObservation, isSeenAllowing: ofObservation, isSeenExhausted: ofObservation,
     isUnobserved: ofReport, isAllowing: ofBudget, isExhausted: ofBudget
   },
   "resource-quota.resourceQuota": {
-    ...ofForeign, isSeenUncounted: ofSight, isSeenOpen: ofSight, isSeenExhausted: ofSight,
+    ...ofForeign, isSeenUncounted: ofObservation, isSeenOpen: ofObservation, isSeenExhausted: ofObservation,
     isUncounted: ofChange, isOpen: ofChange, isExhausted: ofChange
   },
   "endpoint-slice.endpointSlice": {
-    isSeenTerminating: ofSight, isCreatedEmpty: ofCreation, isCreatedServing: ofCreation, isCreatedIdle: ofCreation,
-    isSeenEmpty: ofSight, isSeenServing: ofSight, isSeenIdle: ofSight, isEmpty: ofChange, isServing: ofChange,
+    isSeenTerminating: ofObservation, isCreatedEmpty: ofCreation, isCreatedServing: ofCreation,
+    isCreatedIdle: ofCreation,
+    isSeenEmpty: ofObservation, isSeenServing: ofObservation, isSeenIdle: ofObservation, isEmpty: ofChange,
+    isServing: ofChange,
     isIdle: ofChange, beginsToTerminate: ofChange, staysTerminating: ofChange, isRemovedAtOnce: ofRemovalAtOnce,
     isRemovedAtLast: ofRemovalAtLast
   },
   "persistent-volume.persistentVolume": {
-    ...ofForeign, isSeenPending: ofSight, isSeenAvailable: ofSight, isSeenBound: ofSight, isSeenReleased: ofSight,
+    ...ofForeign, isSeenPending: ofObservation, isSeenAvailable: ofObservation, isSeenBound: ofObservation,
+    isSeenReleased: ofObservation,
     staysPending: ofVolume, becomesAvailable: ofVolume, staysAvailable: ofVolume, becomesBound: ofVolume,
     staysBound: ofVolume, becomesReleased: ofVolume, staysReleased: ofVolume
   },
   "persistent-volume.persistentVolumeClaim": {
-    ...ofForeign, isSeenPending: ofSight, isSeenBound: ofSight, isSeenLost: ofSight, staysPending: ofClaim,
-    isBound: ofClaim, isLost: ofClaim, wasNamed: ofClaim
+    ...ofForeign, isSeenPending: ofObservation, isSeenBound: ofObservation, isSeenLost: ofObservation,
+    staysPending: ofClaim,
+    isBound: ofClaim, isLost: ofClaim, wasNamed: ofClaim, isUnboundAgain: ofClaim
   },
   "attach-detach.volumeAttachment": {
-    ...ofForeign, isSeenAttaching: ofSight, isSeenAttached: ofSight, staysAttaching: ofAttachment,
+    ...ofForeign, isSeenAttaching: ofObservation, isSeenAttached: ofObservation, staysAttaching: ofAttachment,
     isAttached: ofAttachment
   },
   "node-ipam.node": {
-    ...ofForeign, isCreatedRanged: ofCreation, isSeenBare: ofSight, isSeenRanged: ofSight, staysBare: ofChange,
+    ...ofForeign, isCreatedRanged: ofCreation, isSeenBare: ofObservation, isSeenRanged: ofObservation,
+    staysBare: ofChange,
     isRanged: ofChange
   },
   "namespace.namespace": {
-    isCreated: ofCreation, isSeenTerminating: ofSight, beginsToTerminate: ofChange, staysTerminating: ofChange,
-    isSeenActive: ofSight, isSeenFinalized: ofSight, staysActive: ofChange, isFinalized: ofChange,
+    isCreated: ofCreation, isSeenTerminating: ofObservation, beginsToTerminate: ofChange, staysTerminating: ofChange,
+    isSeenActive: ofObservation, isSeenFinalized: ofObservation, staysActive: ofChange, isFinalized: ofChange,
     isRemoved: [["it is removed while it has finalizers", (before) => before.finalizers.length > 0],
       ...ofRemovalAtLast]
   }

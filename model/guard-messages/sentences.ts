@@ -216,7 +216,8 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
     "the attempt did not end in an error, or the error count is wrong": ["isError"],
     "no event woke the pod during its attempt, or the failure count is wrong": ["isWoken"],
     "no plugin rejected the pod, or the failure count is wrong": ["isUnschedulable"],
-    "the pod's back-off has not ended": ["backoffIsOver"],
+    "the pod's back-off has not ended": ["backoffIsOver", "mayBeActivated"],
+    "the pod's back-off has ended, or the event reports the pod as active": ["mayBeBackingOff"],
     "the pod was flushed before its maximum stay in the unschedulable queue": ["stayedTooLong"]
   },
   "scheduler.cachePod": {
