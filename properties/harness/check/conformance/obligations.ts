@@ -18,7 +18,7 @@ export interface Obligation extends Omit<Emitted, "actor"> {
   readonly actor: string
   /** The seq of the causing event. */
   readonly since: number
-  due_ms: number
+  readonly due_ms: number
   /** Neither discharged nor waived. */
   open: boolean
 }
@@ -26,8 +26,6 @@ export interface Obligation extends Omit<Emitted, "actor"> {
 interface ActorObligations {
   readonly byEntity: Map<string, Array<Obligation>>
   paused_ms: number | undefined
-  /** The obligations that came due while the process was paused. */
-  readonly held: Array<Obligation>
 }
 
 export class Obligations {
@@ -41,7 +39,7 @@ export class Obligations {
   owe(obligation: Obligation): void {
     let debtor = this.#debtors.get(obligation.actor)
     if (debtor === undefined) {
-      this.#debtors.set(obligation.actor, debtor = { byEntity: new Map(), paused_ms: undefined, held: [] })
+      this.#debtors.set(obligation.actor, debtor = { byEntity: new Map(), paused_ms: undefined })
     }
     const open = debtor.byEntity.get(obligation.entity)
     if (open === undefined) debtor.byEntity.set(obligation.entity, [obligation])
@@ -74,18 +72,21 @@ export class Obligations {
 
   pause(actor: string, at_ms: number): void {
     let debtor = this.#debtors.get(actor)
-    if (debtor === undefined) this.#debtors.set(actor, debtor = { byEntity: new Map(), paused_ms: undefined, held: [] })
+    if (debtor === undefined) this.#debtors.set(actor, debtor = { byEntity: new Map(), paused_ms: undefined })
     debtor.paused_ms = at_ms
   }
 
   resume(actor: string, at_ms: number): void {
     const debtor = this.#debtors.get(actor)
     if (debtor?.paused_ms === undefined) return
+    // The key of an entry in the heap must not change, so each obligation is replaced.
     for (const open of debtor.byEntity.values()) {
-      for (const obligation of open) obligation.due_ms += at_ms - debtor.paused_ms
+      for (const [i, obligation] of open.entries()) {
+        this.#heap.push(open[i] = { ...obligation, due_ms: obligation.due_ms + at_ms - debtor.paused_ms })
+        obligation.open = false
+      }
     }
     debtor.paused_ms = undefined
-    for (const obligation of debtor.held.splice(0)) this.#heap.push(obligation)
   }
 
   /** The first obligation whose deadline has passed. Each is returned once. */
@@ -93,11 +94,8 @@ export class Obligations {
     while (this.next_ms < now_ms) {
       const first = this.#heap.pop()!
       if (!first.open) continue
-      const debtor = this.#debtors.get(first.actor)!
-      if (debtor.paused_ms !== undefined) {
-        debtor.held.push(first)
-        continue
-      }
+      // `resume` puts it back.
+      if (this.#debtors.get(first.actor)!.paused_ms !== undefined) continue
       this.discharge(first.actor, first.chart, first.entity, first.type)
       return first
     }
