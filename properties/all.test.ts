@@ -5,13 +5,13 @@ import { charts } from "#model/cluster.ts"
 import { invariantOf, invariants } from "#model/invariants.ts"
 import { notObserved } from "#model/invariants/not-observed.ts"
 import { properties as ours } from "#properties/all.ts"
-import { foreign } from "#properties/foreign.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
 import { rarePremises } from "#properties/node-network.ts"
 import released from "#properties/released-names.json" with { type: "json" }
 import { idOfName, releasedName } from "#properties/released-names.ts"
 
 /** Includes the properties of controllers that only a recorded cluster has. */
-const properties = [...ours, ...foreign, ...rarePremises]
+const properties = [...ours, ...recordedOnly, ...rarePremises]
 const ids = properties.map(({ id }) => id)
 
 /** Invariants that must be covered by a property of the simulated cluster. */

@@ -8,7 +8,7 @@ import { objectProperties } from "#properties/api-server/objects.ts"
 import { order } from "#properties/api-server/order.ts"
 import { serviceProperties } from "#properties/api-server/services.ts"
 import { servingProperties } from "#properties/api-server/serving.ts"
-import { always, kept, leadsTo, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, leadsTo, type Property, sometimes } from "#properties/property.ts"
 import { dialTimeout_ms } from "#model/limits/hardware.ts"
 import { slack_ms } from "#properties/history/bounds.ts"
 
@@ -27,7 +27,7 @@ const closed = always("api-server.no-requests-after-shutdown",
       else if (event.type === "apiServer.draining") since_ms.set(actor, since_ms.get(actor) ?? at_ms)
       else if (event.type === "apiServer.started") since_ms.delete(actor)
       else return at_ms > (since_ms.get(actor) ?? Infinity) ? `${actor} began ${event.type} ${entity} after SIGTERM`
-        : kept
+        : satisfied
       return undefined
     }
   }, ["process.terminating", "apiServer.started", "apiServer.draining", "read.requested", "write.requested"])

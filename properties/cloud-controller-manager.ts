@@ -1,6 +1,6 @@
 /** Properties of the cloud controller manager. leader-election.ts checks that only one leads at a time (105). */
 import { leadsAsHolder } from "#properties/controller-manager.ts"
-import { atOnce, said } from "#properties/order.ts"
+import { atOnce, keyed } from "#properties/order.ts"
 import { always, type Property, sometimes } from "#properties/property.ts"
 
 export const properties: ReadonlyArray<Property> = [
@@ -9,9 +9,9 @@ export const properties: ReadonlyArray<Property> = [
     leadsAsHolder("kube-system/cloud-controller-manager"), ["cloudManager.led"]),
   atOnce({ id: "cloud-controller-manager.leads-on-lease-acquired",
     says: "a cloud controller manager becomes leader exactly when it acquires the Lease",
-    first: said("elector.acquired", (_event, { actor, entity }) =>
+    first: keyed("elector.acquired", (_event, { actor, entity }) =>
       actor.startsWith("cloud-controller-manager/") ? entity : undefined),
-    second: said("cloudManager.led") }),
+    second: keyed("cloudManager.led") }),
   sometimes("cloud-controller-manager.leader-changed", "a second cloud controller manager becomes leader", () => {
     const leaders = new Set<string>()
     return ({ actor }) => leaders.add(actor).size > 1

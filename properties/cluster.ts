@@ -1,13 +1,13 @@
 /** Properties of a whole run: nothing panics, a healthy core works on its own, and the run exercises something. */
 import type { Line } from "#model/events.ts"
-import { properties as answers } from "#properties/cluster/answers.ts"
+import { properties as answers } from "#properties/cluster/responses.ts"
 import { hotLoops } from "#properties/cluster/hot-loops.ts"
-import { properties as knowledge } from "#properties/cluster/knowledge.ts"
+import { properties as knowledge } from "#properties/cluster/cited-revisions.ts"
 import { ownWrites } from "#properties/cluster/own-writes.ts"
 import { properties as processes } from "#properties/cluster/processes.ts"
 import { properties as machineLoss } from "#properties/cluster/machine-loss.ts"
 import { committed } from "#properties/history.ts"
-import { always, kept, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
+import { always, satisfied, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
 import { reflectorBackoff_max_ms } from "#model/limits/client.ts"
 import { elected_ms, reconnected_ms } from "#properties/history/bounds.ts"
 
@@ -72,7 +72,8 @@ const coreWorks = () => {
 
 export const properties: ReadonlyArray<Property> = [
   always("cluster.no-panic", "no process panics", [], () => ({ event }) =>
-    event.type === "process.crashed" && event.reason.startsWith("panic") ? `${event.process}: ${event.reason}` : kept,
+    event.type === "process.crashed" && event.reason.startsWith("panic") ? `${event.process}: ${event.reason}`
+      : satisfied,
   ["process.crashed"]),
   leadsTo("cluster.core-available",
     "an etcd majority with an API server, a scheduler, a controller manager and nodes works while the rest is faulty",

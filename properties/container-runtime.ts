@@ -22,7 +22,7 @@ import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { type Run, Runs, specOf, type StartedRun } from "#properties/kubelet/runs.ts"
-import { always, kept, type LineOf, needing, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, type LineOf, needing, type Property, sometimes } from "#properties/property.ts"
 
 /** Time for the runtime to notice that its caller has exited. */
 const withdrawn_ms = request_ms
@@ -49,7 +49,7 @@ const killsAfterGrace = always("container-runtime.sigkill-after-grace-period",
           exits.some(({ from_ms }) => from_ms > stop.at_ms && from_ms + withdrawn_ms < at_ms + left_ms)
         return isCancelled ? [] : left_ms
       }))
-      return early_ms <= rounding_ms ? kept : `container ${entity} of pod ${event.pod} got SIGKILL ${
+      return early_ms <= rounding_ms ? satisfied : `container ${entity} of pod ${event.pod} got SIGKILL ${
         early_ms === Infinity ? "without a pending stop request" : `${early_ms} ms too early`}`
     }
   }, ["container.killed", "container.exited"])
@@ -89,7 +89,7 @@ const givesFullGrace = always("container-runtime.full-grace-period-given",
       const least_s = Math.min(pod.metadata.deletionGracePeriodSeconds ?? Infinity,
         pod.spec.terminationGracePeriodSeconds ?? terminationGracePeriod_s, ...evictions.map(({ event: one }) =>
           one.type === "shutdown.advanced" ? one.grace_s : one.type === "shortage.evicted" ? 0 : Infinity))
-      if (isGiven(least_s, terminations.at(-1))) return kept
+      if (isGiven(least_s, terminations.at(-1))) return satisfied
       // An earlier kubelet may have requested the stop, with its own override; its preStop hook then began earlier.
       const earlier_s = stoppedForEarlier.has(entity) ? []
         : terminations.flatMap((one) => own.includes(one) ? [] : one.event.grace_s)
@@ -166,14 +166,14 @@ const waitsForBackOff = always("container-runtime.restart-backoff-respected",
       if (wasKilledAlone(history, before!)) return { name: "killed-by-kubelet" }
       const wait_ms = finished_ms - one.decided_ms > crashLoopReset_ms ? 0 : one.delay_ms
       const late_ms = clock_ms - finished_ms - wait_ms
-      const isPrompt = history.calm.isUntouched && isAlone(history.now.pods.get(event.podUid))
+      const isPrompt = history.faultFree.isSinceStart && isAlone(history.now.pods.get(event.podUid))
       backOffs.set(event.podUid, event.name, {
         admitted, delay_ms: Math.min(Math.max(2 * wait_ms, crashLoopBackOff_ms), crashLoopBackOff_max_ms),
         decided_ms: Math.max(finished_ms + wait_ms, isPrompt ? clock_ms - prompt_ms : 0)
       })
       // The worker's timer has jitter (completeWork, pod_workers.go v1.36).
       const late_ms_max = isPrompt ? Math.min(wait_ms, podResync_ms) * syncErrorJitter + prompt_ms : Infinity
-      return late_ms >= -rounding_ms && late_ms <= late_ms_max ? kept
+      return late_ms >= -rounding_ms && late_ms <= late_ms_max ? satisfied
         : `container ${event.pod}/${event.name} restarted ${clock_ms - finished_ms} ms after its exit; ` +
           `expected ${wait_ms} to ${wait_ms + late_ms_max} ms`
     }

@@ -3,9 +3,11 @@ import type { Line } from "#model/events.ts"
 import { controllers } from "#properties/controllers.ts"
 import { elected_ms, reconnected_ms, slack_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
-import { atOnce, said } from "#properties/order.ts"
+import { atOnce, keyed } from "#properties/order.ts"
 import { processOf as processAt, startOf } from "#properties/order/keys.ts"
-import { always, kept, leadsTo, type Obligation, type Property, type Said, sometimes } from "#properties/property.ts"
+import {
+  always, satisfied, leadsTo, type Obligation, type Property, type MonitorResult, sometimes
+} from "#properties/property.ts"
 
 /** An identity is the process's name and a random part. */
 const processOf = (holder: string): string => holder.split("_")[0]!
@@ -13,12 +15,12 @@ const processOf = (holder: string): string => holder.split("_")[0]!
 /** Invariant 106: a leader has been the Lease's committed holder at some time since its process started. */
 export const leadsAsHolder = (leaseName: string) => ({ now, processes }: History) => (
   { actor }: Line
-): Said => {
+): MonitorResult => {
   // If an external trace has no process events, assume that the process has always been running.
   const started = processes.get(actor)?.started ?? 0
   for (const { object, seq } of now.leases.history(leaseName)) {
     if (seq < started) break
-    if (object !== undefined && processOf(object.spec.holderIdentity ?? "") === actor) return kept
+    if (object !== undefined && processOf(object.spec.holderIdentity ?? "") === actor) return satisfied
   }
   return `${actor} became leader but has not held the Lease ${leaseName} since it started`
 }
@@ -71,17 +73,17 @@ export const properties: ReadonlyArray<Property> = [
     says: "a controller manager enters standby as soon as its process starts, with that process's incarnation number",
     home: processAt,
     first: startOf("controller-manager"),
-    second: said("controllerManager.started", ({ incarnation }) => String(incarnation)) }),
+    second: keyed("controllerManager.started", ({ incarnation }) => String(incarnation)) }),
   atOnce({ id: "controller-manager.leads-on-lease-acquired",
     says: "a controller manager becomes leader exactly when it acquires the Lease",
-    first: said("elector.acquired", (_event, { actor, entity }) =>
+    first: keyed("elector.acquired", (_event, { actor, entity }) =>
       actor.startsWith("controller-manager/") ? entity : undefined),
-    second: said("controllerManager.led") }),
+    second: keyed("controllerManager.led") }),
   ...Object.keys(controllers).map((controller) => atOnce({
     id: `controller-manager.starts-${controller}`,
     says: `a controller manager starts ${controller} exactly when it becomes leader`,
-    first: said("controllerManager.led", () => controller),
-    second: said("controllerManager.controllerStarted", (event) =>
+    first: keyed("controllerManager.led", () => controller),
+    second: keyed("controllerManager.controllerStarted", (event) =>
       event.controller === controller ? controller : undefined)
   })),
   sometimes("controller-manager.leader-changed", "a second controller manager becomes leader", () => {

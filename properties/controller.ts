@@ -14,7 +14,7 @@ import { expectationsLowered } from "#properties/controller/expectations-lowered
 import { ownership } from "#properties/controller/owners.ts"
 import { noSpuriousSync, retriesFailedSyncs, syncFailureJustified } from "#properties/controller/syncs.ts"
 import { writesMatchCache } from "#properties/controller/writes-match-cache.ts"
-import { after, said } from "#properties/order.ts"
+import { after, keyed } from "#properties/order.ts"
 import { always, type Property, sometimes } from "#properties/property.ts"
 
 const processEnds = ["process.crashed", "process.stopped"]
@@ -25,10 +25,10 @@ export const properties: ReadonlyArray<Property> = [
       "garbageOwner.", ...processEnds]),
   syncFailureJustified,
   after({ id: "controller.writes-only-for-taken-key",
-    says: "a controller writes only for a key that one of its workers holds", first: said("key.taken"),
-    until: said("key.done"),
-    second: { ...said("sync.began"), ...said("sync.stale"), ...said("sync.planned"), ...said("sync.wrote"),
-      ...said("sync.failed"), ...said("expectations.set") } }),
+    says: "a controller writes only for a key that one of its workers holds", first: keyed("key.taken"),
+    until: keyed("key.done"),
+    second: { ...keyed("sync.began"), ...keyed("sync.stale"), ...keyed("sync.planned"), ...keyed("sync.wrote"),
+      ...keyed("sync.failed"), ...keyed("expectations.set") } }),
   always("controller.batch-sent-concurrently", "a controller sends the requests of one batch concurrently", [],
     batchIsConcurrent, ["sync.", "request.sent", "request.postponed", "run.started", "process.paused", ...processEnds]),
   always("controller.expectations-set-before-write",

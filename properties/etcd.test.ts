@@ -20,7 +20,7 @@ const members = ["etcd/0", "etcd/1", "etcd/2"]
 const judge = () => {
   const actors = new Map<string, AnyActor>()
   const refused: Array<string> = []
-  return { refused, hear: (line: Line): void => {
+  return { refused, onEvent: (line: Line): void => {
     const event = { ...line.event, seq: line.seq, at_ms: line.at_ms, clock_ms: line.clock_ms, actor: line.actor,
       entity: line.entity }
     if (line.event.type === "process.crashed" || line.event.type === "process.stopped") {
@@ -51,7 +51,7 @@ interface Client {
 
 const start = (seed: number, options: { readonly freeze?: boolean; readonly parts?: Partial<etcd.Parts> } = {}) => {
   const lines: Array<Line> = []
-  const { hear, refused } = judge()
+  const { onEvent, refused } = judge()
   const broken: Array<string> = []
   const monitors = new Monitors(properties)
   const world = new World({ seed, freeze: options.freeze ?? false,
@@ -61,8 +61,8 @@ const start = (seed: number, options: { readonly freeze?: boolean; readonly part
       previous: change.previous } }),
     listen: (line) => {
       lines.push(line)
-      hear(line)
-      for (const { message, property } of monitors.hear([line])) broken.push(`${property}: ${message}`)
+      onEvent(line)
+      for (const { message, property } of monitors.onEvent([line])) broken.push(`${property}: ${message}`)
     } })
   members.forEach((name, i) => {
     world.addMachine({ name: `cp-${i}`, role: "control-plane", capacity: {}, labels: {} })

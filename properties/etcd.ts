@@ -5,7 +5,7 @@
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import {
-  changeOf, heardByHistory, heardByMembers, heardByWatches, Members, Revisions, Watches
+  changeOf, revisionEvents, memberEvents, watchEvents, Members, Revisions, Watches
 } from "#properties/etcd/history.ts"
 import { durable } from "#properties/etcd/durable.ts"
 import { healthy } from "#properties/etcd/health.ts"
@@ -13,8 +13,10 @@ import { properties as lease } from "#properties/etcd/lease.ts"
 import { members } from "#properties/etcd/members.ts"
 import { notifications } from "#properties/etcd/notifications.ts"
 import { order } from "#properties/etcd/order.ts"
-import { elects_ms, properties as pace } from "#properties/etcd/pace.ts"
-import { always, kept, eventually, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
+import { elects_ms, properties as pace } from "#properties/etcd/latency.ts"
+import {
+  always, satisfied, eventually, leadsTo, sometimes, type Obligation, type Property
+} from "#properties/property.ts"
 import { slack_ms, slow, sync_ms } from "#properties/history/bounds.ts"
 
 /** An election after several split votes, on a slow clock. */
@@ -29,10 +31,10 @@ const revisions: ReadonlyArray<Property> = [
         if (change === undefined) return undefined
         const before = last
         last = change.revision
-        return before === undefined || change.revision === before || change.revision === before + 1 ? kept
+        return before === undefined || change.revision === before || change.revision === before + 1 ? satisfied
           : `revision ${change.revision} of ${change.key} follows revision ${before}; expected ${before + 1}`
       }
-    }, heardByHistory),
+    }, revisionEvents),
 
   always("etcd.revision-atomic", "an etcd revision writes each of its keys once, on top of that key's previous value",
     [9], () => {
@@ -50,17 +52,17 @@ const revisions: ReadonlyArray<Property> = [
         const had = exists.has(change.key)
         if (line.event.type === "object.deleted") exists.delete(change.key)
         else exists.add(change.key)
-        return had === (line.event.type !== "object.created") ? kept
+        return had === (line.event.type !== "object.created") ? satisfied
           : `${line.event.type} of ${change.key} at revision ${revision}, which ${had ? "exists" : "does not exist"}`
       }
-    }, heardByHistory),
+    }, revisionEvents),
 
   always("etcd.acknowledged-write-durable", "a write that etcd acknowledged is committed at the acknowledged revision",
     [11], () => {
       const committed = new Revisions()
       const writes = new ByActor<string>()
       return (line) => {
-        if (committed.hear(line)) return undefined
+        if (committed.onEvent(line)) return undefined
         const { actor, event } = line
         if (event.type === "kv.invoked") {
           if (event.kind === "put" || event.kind === "txn") writes.set(actor, event.id, event.key)
@@ -69,10 +71,10 @@ const revisions: ReadonlyArray<Property> = [
         if (event.type !== "kv.returned") return undefined
         const key = writes.take(actor, event.id)
         if (key === undefined || event.outcome !== "ok") return undefined
-        return committed.has(event.revision, key) ? kept
+        return committed.has(event.revision, key) ? satisfied
           : `a write of ${key} was acknowledged at revision ${event.revision}, which does not contain it`
       }
-    }, [...heardByHistory, "kv."])
+    }, [...revisionEvents, "kv."])
 ]
 
 const raft: ReadonlyArray<Property> = [
@@ -84,7 +86,7 @@ const raft: ReadonlyArray<Property> = [
       if (leader === "") return undefined
       const known = leaders.get(event.term)
       leaders.set(event.term, leader)
-      return known === undefined || known === leader ? kept
+      return known === undefined || known === leader ? satisfied
         : `${known} and ${leader} both lead term ${event.term}`
     }
   }, ["raft."]),
@@ -96,8 +98,8 @@ const raft: ReadonlyArray<Property> = [
       const candidate = event.type === "vote.granted" ? event.candidate : actor
       const last = votes.get(actor)
       votes.set(actor, { term: event.term, candidate })
-      if (last === undefined || event.term > last.term) return kept
-      return event.term === last.term && candidate === last.candidate ? kept
+      if (last === undefined || event.term > last.term) return satisfied
+      return event.term === last.term && candidate === last.candidate ? satisfied
         : `${actor} voted for ${last.candidate} in term ${last.term}, then for ${candidate} in term ${event.term}`
     }
   }, ["vote.granted", "raft.campaigned"]),
@@ -115,7 +117,7 @@ const raft: ReadonlyArray<Property> = [
         if (event.voters.length * 2 <= members) {
           return `${actor} leads term ${event.term} with only the votes of ${event.voters} among ${members} members`
         }
-        return kept
+        return satisfied
       }
       return undefined
     }
@@ -149,7 +151,7 @@ const raft: ReadonlyArray<Property> = [
           return isRepeated ? `proposal ${proposal} took effect twice` : undefined
         }
         return known.term === event.term && known.proposal === event.proposal && known.revision === event.revision
-          ? kept : `${actor} applied entry ${event.index} as ${event.proposal} of term ${event.term} at revision ${
+          ? satisfied : `${actor} applied entry ${event.index} as ${event.proposal} of term ${event.term} at revision ${
             event.revision}; before it was ${known.proposal} of term ${known.term} at revision ${known.revision}`
       }
     }, ["raft.recovered", "entry.applied"]),
@@ -174,7 +176,7 @@ const raft: ReadonlyArray<Property> = [
         const debt = owed.get(actor)
         if (debt === undefined || event.term < debt.term) return undefined
         owed.delete(actor)
-        return event.term > debt.term || event.index > debt.index ? kept
+        return event.term > debt.term || event.index > debt.index ? satisfied
           : `${actor}'s first entry of term ${debt.term} is ${event.index}, but ${debt.index} was applied before`
       }
     }, ["raft.elected", "entry.applied"])
@@ -189,7 +191,8 @@ const watch: ReadonlyArray<Property> = [
       } else if (event.type === "etcdWatch.sent") {
         const before = last.get(actor, entity) ?? 0
         last.set(actor, entity, event.revision)
-        return event.revision > before ? kept : `${actor} sent revision ${event.revision} after ${before} on ${entity}`
+        return event.revision > before ? satisfied
+          : `${actor} sent revision ${event.revision} after ${before} on ${entity}`
       } else if (event.type !== "etcdWatch.progressed") last.take(actor, entity)
       return undefined
     }
@@ -199,27 +202,27 @@ const watch: ReadonlyArray<Property> = [
     [5, 6, 7], () => {
       const watches = new Watches()
       return (line) => {
-        const wrong = watches.hear(line)
-        return wrong?.kind === "reliable" ? wrong.text : line.event.type === "etcdWatch.sent" ? kept : undefined
+        const wrong = watches.onEvent(line)
+        return wrong?.kind === "reliable" ? wrong.text : line.event.type === "etcdWatch.sent" ? satisfied : undefined
       }
-    }, heardByWatches),
+    }, watchEvents),
   always("etcd.progress-notification-ordered", "an etcd progress notification follows all events up to its revision",
     [8], () => {
       const watches = new Watches()
       return (line) => {
-        const wrong = watches.hear(line)
+        const wrong = watches.onEvent(line)
         return wrong?.kind === "bookmarkable" ? wrong.text
-          : line.event.type === "etcdWatch.progressed" ? kept : undefined
+          : line.event.type === "etcdWatch.progressed" ? satisfied : undefined
       }
-    }, heardByWatches),
+    }, watchEvents),
   eventually("etcd.watches-caught-up",
     "at quiescence every open watch on a working etcd member has delivered all committed changes", [5], (history) => {
       const watches = new Watches()
       const members = new Members()
       return {
         line: (line) => {
-          watches.hear(line)
-          members.hear(line)
+          watches.onEvent(line)
+          members.onEvent(line)
         },
         holds: () => {
           for (const [member, name, open] of watches.open) {
@@ -231,7 +234,7 @@ const watch: ReadonlyArray<Property> = [
           return [...watches.open].length
         }
       }
-    }, [...heardByWatches, ...heardByMembers])
+    }, [...watchEvents, ...memberEvents])
 ]
 
 /**
@@ -260,7 +263,7 @@ const progress: ReadonlyArray<Property> = [
     let lost: Pick<Line, "at_ms" | "seq"> = { at_ms: 0, seq: 0 }
     return {
       line: (line) => {
-        members.hear(line)
+        members.onEvent(line)
         if (followLeader(leading, line)) lost = line
         return lost === line || line.event.type === "phase.began" ? 1 : 0
       },
@@ -270,14 +273,14 @@ const progress: ReadonlyArray<Property> = [
         return [{ entity: "etcd", since_ms, seq, within_ms: election_ms }]
       }
     }
-  }, heardByMembers),
+  }, memberEvents),
   leadsTo("etcd.leader-commits-own-term", "an etcd leader eventually commits an entry of its own term", [12], () => {
     const members = new Members()
     const leading = new Map<string, number>()
     const owing = new Map<string, Obligation>()
     return {
       line: (line) => {
-        members.hear(line)
+        members.onEvent(line)
         followLeader(leading, line)
         const { actor, at_ms, event, seq } = line
         if (event.type === "raft.elected") {
@@ -292,14 +295,14 @@ const progress: ReadonlyArray<Property> = [
           .map((debt) => debt.since_ms >= since_ms ? debt : { ...debt, since_ms, seq })
       }
     }
-  }, heardByMembers, true),
+  }, memberEvents, true),
   eventually("etcd.members-caught-up", "at quiescence every working etcd member has applied all committed entries",
     [12], (history) => {
       const members = new Members()
       const firstApplied_ms: Array<number> = []
       return {
         line: (line) => {
-          members.hear(line)
+          members.onEvent(line)
           if (line.event.type === "entry.applied") firstApplied_ms[line.event.index] ??= line.at_ms
         },
         holds: () => {
@@ -313,7 +316,7 @@ const progress: ReadonlyArray<Property> = [
           return members.applied.size
         }
       }
-    }, heardByMembers)
+    }, memberEvents)
 ]
 
 const reached: ReadonlyArray<Property> = [

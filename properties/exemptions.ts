@@ -4,15 +4,17 @@ import { ControlPlane } from "#properties/history/control-plane.ts"
 import type { Unless } from "#properties/property.ts"
 
 /** One component writes a timestamp and another counts from it, so their clocks must agree. */
-export const clockSkew: Unless<unknown> = { name: "clock-skew", when: (_, { history }) => !history.calm.doClocksAgree }
+export const clockSkew: Unless<unknown> =
+  { name: "clock-skew", when: (_, { history }) => !history.faultFree.doClocksAgree }
 
 /** For claims that hold only until the first fault of a run. */
-export const afterFault: Unless<unknown> = { name: "after-fault", when: (_, { history }) => !history.calm.isUntouched }
+export const afterFault: Unless<unknown> =
+  { name: "after-fault", when: (_, { history }) => !history.faultFree.isSinceStart }
 
 /** For claims that hold only while no fault is active, and every informer has caught up since the last one. */
 export const recentFault: Unless<unknown> = {
   name: "recent-fault",
-  when: (_, { at_ms, history: { calm } }) => !calm.isUntouched && !calm.wasWellFor(caughtUp_ms, at_ms)
+  when: (_, { at_ms, history: { faultFree } }) => !faultFree.isSinceStart && !faultFree.hadLasted(caughtUp_ms, at_ms)
 }
 
 /** For claims that hold while only worker nodes have faults. List `ControlPlane` in the property's `uses`. */

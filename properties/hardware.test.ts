@@ -42,7 +42,7 @@ const refused = (lines: ReadonlyArray<Line>): string | undefined => {
 }
 
 const broken = (lines: ReadonlyArray<Line>): ReadonlyArray<string> =>
-  new Monitors(properties).hear(lines).map(({ message }) => message)
+  new Monitors(properties).onEvent(lines).map(({ message }) => message)
 
 let ids = 0
 const fault = (type: Fault["type"], at_ms: number, fields: object): Fault =>

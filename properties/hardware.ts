@@ -3,9 +3,9 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import * as limits from "#model/limits/hardware.ts"
 import { survival } from "#properties/hardware/survival.ts"
-import { atOnce, said } from "#properties/order.ts"
+import { atOnce, keyed } from "#properties/order.ts"
 import { anywhere } from "#properties/order/keys.ts"
-import { always, kept, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 import { slack_ms, slow } from "#properties/history/bounds.ts"
 
 const machineOf = (line: Line): string | undefined =>
@@ -36,7 +36,7 @@ const nothingRunsWithoutPower = always("hardware.no-process-on-down-machine",
       if (power !== undefined) powers.set(machine, power)
       if (line.event.type !== "process.started") return undefined
       homes.set(line.event.process, machine)
-      return powers.get(machine) === "serving" ? kept
+      return powers.get(machine) === "serving" ? satisfied
         : `${line.event.process} started while ${machine} was ${powers.get(machine) ?? "never up"}`
     }
   })
@@ -53,7 +53,8 @@ const memoryDoesNotSurvive = always("hardware.reset-ends-processes", "no process
       if (event.type === "process.started") here.add(event.process)
       if (event.type === "process.crashed" || event.type === "process.stopped") here.delete(event.process)
       if (powerAfter(line) !== "post") return undefined
-      return here.size === 0 ? kept : `${machine} began its power-on self-test while ${[...here].join(", ")} still ran`
+      return here.size === 0 ? satisfied
+        : `${machine} began its power-on self-test while ${[...here].join(", ")} still ran`
     }
   }, ["machine.", "process."])
 
@@ -61,7 +62,7 @@ const destroyedStayDown = always("hardware.destroyed-machine-stays-down",
   "a permanently destroyed machine never runs again", [113], () => {
     const gone = new Set<string>()
     return ({ actor, event }) => {
-      if (event.type === "machine.vanished") return gone.add(actor) && kept
+      if (event.type === "machine.vanished") return gone.add(actor) && satisfied
       return gone.has(actor) && ["machine.poweredOn", "machine.bmcStarted", "process.started"].includes(event.type)
         ? `${actor} emitted ${event.type} after it was destroyed` : undefined
     }
@@ -102,7 +103,7 @@ const hasPowerWhileFed = always("hardware.power-follows-supplies",
         unexplained.set(entity, at_ms)
       }
       if (event.type !== "machine.poweredOn") return undefined
-      return isCut(cuts.get(entity)) ? `${entity} was switched on while no power supply delivered` : kept
+      return isCut(cuts.get(entity)) ? `${entity} was switched on while no power supply delivered` : satisfied
     }
   }, ["fault.injected", "fault.ended", "machine."])
 
@@ -113,7 +114,7 @@ const bootIdsAreNew = always("hardware.boot-id-unique", "every boot of every mac
       if (event.type !== "machine.kernelLoaded" && event.type !== "machine.joined") return undefined
       const owner = seen.get(event.bootId)
       seen.set(event.bootId, actor)
-      return owner === undefined ? kept
+      return owner === undefined ? satisfied
         : `${actor} booted with boot ID ${event.bootId}, which ${owner} had already used`
     }
   }, ["machine.kernelLoaded", "machine.joined"])
@@ -129,7 +130,7 @@ const incarnationsFollow = always("hardware.incarnations-sequential",
       last.set(event.process, event.incarnation)
       if (running.has(event.process)) return `${event.process} started while incarnation ${previous} ran`
       running.add(event.process)
-      return event.incarnation === previous + 1 ? kept
+      return event.incarnation === previous + 1 ? satisfied
         : `${event.process} started as incarnation ${event.incarnation}; expected ${previous + 1}`
     }
   }, ["process."])
@@ -167,7 +168,7 @@ const clocksGoForward = always("hardware.clock-monotonic", "no actor's monotonic
   return ({ actor, clock_ms }) => {
     const before = clocks.get(actor)
     clocks.set(actor, clock_ms)
-    return before === undefined || clock_ms >= before ? kept
+    return before === undefined || clock_ms >= before ? satisfied
       : `${actor}'s clock went from ${before} back to ${clock_ms} ms`
   }
 })
@@ -203,11 +204,11 @@ const machineOfFault = ({ fault }: { readonly fault: Fault }): string | undefine
 const changesAreFaults = atOnce({
   id: "hardware.component-changes-need-fault",
   says: "a machine's components fail and recover only with a fault on that machine", home: anywhere, onlyBack: true,
-  first: { ...said("fault.injected", machineOfFault), ...said("fault.ended", machineOfFault) },
-  second: { ...said("machine.diskChanged"), ...said("machine.nicChanged"), ...said("machine.pressureChanged"),
-    ...said("machine.clockJumped"), ...said("machine.clockRateChanged"), ...said("machine.supplyChanged"),
-    ...said("machine.bmcHung"), ...said("machine.bmcReset"), ...said("machine.cpuChanged"),
-    ...said("machine.dimmsChanged"), ...said("machine.hung") }
+  first: { ...keyed("fault.injected", machineOfFault), ...keyed("fault.ended", machineOfFault) },
+  second: { ...keyed("machine.diskChanged"), ...keyed("machine.nicChanged"), ...keyed("machine.pressureChanged"),
+    ...keyed("machine.clockJumped"), ...keyed("machine.clockRateChanged"), ...keyed("machine.supplyChanged"),
+    ...keyed("machine.bmcHung"), ...keyed("machine.bmcReset"), ...keyed("machine.cpuChanged"),
+    ...keyed("machine.dimmsChanged"), ...keyed("machine.hung") }
 })
 
 const selfTestsFindLostMemory = always("hardware.self-test-detects-memory-loss",
@@ -219,7 +220,7 @@ const selfTestsFindLostMemory = always("hardware.self-test-detects-memory-loss",
         else lost.delete(entity)
       }
       if (event.type !== "machine.postPassed" && event.type !== "machine.postFailed") return undefined
-      return lost.has(entity) === (event.type === "machine.postFailed") ? kept
+      return lost.has(entity) === (event.type === "machine.postFailed") ? satisfied
         : `${entity} emitted ${event.type}, but its memory is ${lost.has(entity) ? "faulty" : "healthy"}`
     }
   }, ["machine.dimmsChanged", "machine.postPassed", "machine.postFailed"])

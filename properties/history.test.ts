@@ -25,7 +25,7 @@ const heard = (...batches: ReadonlyArray<ReadonlyArray<Line>>): History => {
   const history = new History()
   for (const lines of batches) {
     history.settle()
-    for (const one of lines) history.hear(one)
+    for (const one of lines) history.onEvent(one)
   }
   return history
 }
@@ -156,14 +156,14 @@ describe("processes and fault-free periods", () => {
     const history = heard(lines)
     const asOf = (seq: number) => {
       history.asOf(lines[seq]!)
-      const { doClocksAgree, isUntouched, wellSince_ms } = history.calm
-      return { doClocksAgree, isUntouched, wellSince_ms }
+      const { doClocksAgree, isSinceStart, since_ms } = history.faultFree
+      return { doClocksAgree, isSinceStart, since_ms }
     }
-    expect([0, 1, 2, 3, 4, 5].map((seq) => asOf(seq).wellSince_ms)).toEqual([0, 10, undefined, 30, undefined, 50])
-    expect(asOf(3)).toMatchObject({ isUntouched: true, doClocksAgree: true })
-    expect(asOf(6)).toEqual({ isUntouched: false, doClocksAgree: false, wellSince_ms: 50 })
-    expect(history.calm.wasWellFor(10, 60)).toBe(true)
-    expect(history.calm.wasWellFor(11, 60)).toBe(false)
+    expect([0, 1, 2, 3, 4, 5].map((seq) => asOf(seq).since_ms)).toEqual([0, 10, undefined, 30, undefined, 50])
+    expect(asOf(3)).toMatchObject({ isSinceStart: true, doClocksAgree: true })
+    expect(asOf(6)).toEqual({ isSinceStart: false, doClocksAgree: false, since_ms: 50 })
+    expect(history.faultFree.hadLasted(10, 60)).toBe(true)
+    expect(history.faultFree.hadLasted(11, 60)).toBe(false)
   })
   it("a shared part is created once, and also answers as of the current event", () => {
     const history = new History()
@@ -172,9 +172,9 @@ describe("processes and fault-free periods", () => {
     const agents = ["kubectl", "kube-controller-manager", "kubelet"]
     for (const [i, agent] of agents.entries()) {
       const key = `/registry/pods/default/${agent}`
-      history.hear(line(2 * i + 1, { type: "object.created", resource: "pods", revision: i, key,
+      history.onEvent(line(2 * i + 1, { type: "object.created", resource: "pods", revision: i, key,
         object: podOf(agent, {}) }, "etcd", agent))
-      history.hear(line(2 * i + 2, { type: "write.requested", verb: "delete", resource: "pods", grace: 0, agent, key,
+      history.onEvent(line(2 * i + 2, { type: "write.requested", verb: "delete", resource: "pods", grace: 0, agent, key,
         uid: "" }, "api-server/0"))
     }
     expect(agents.map((uid) => forced.has(uid))).toEqual([true, true, false])

@@ -1,6 +1,6 @@
 /**
  * The state that all properties share. It answers three questions:
- * - what is true: `now`, `at`, `changes`, `containers`, `processes`, `holders`, `calm`;
+ * - what is true: `now`, `at`, `changes`, `containers`, `processes`, `holders`, `faultFree`;
  * - what an actor has observed: `view`, `informers`, `origins`;
  * - when a component was able to work: `able`, `backoffs`.
  *
@@ -12,14 +12,14 @@ import type { Line } from "#model/events.ts"
 import type { AnyObjects, AnyResource, KeptResource } from "#model/observed.ts"
 import { Able } from "#properties/history/able.ts"
 import { Backoffs } from "#properties/history/backoffs.ts"
-import { Calm } from "#properties/history/calm.ts"
+import { FaultFree } from "#properties/history/fault-free.ts"
 import { Changes } from "#properties/history/changes.ts"
 import { CommittedSets } from "#properties/history/committed-sets.ts"
 import { Containers } from "#properties/history/containers.ts"
 import { Holders } from "#properties/history/holders.ts"
 import { Informers } from "#properties/history/informers.ts"
 import { limits, type Limits } from "#properties/history/limits.ts"
-import type { Moment, Now } from "#properties/history/kept.ts"
+import type { Moment, Now } from "#properties/history/versioned.ts"
 import { Origins } from "#properties/history/origins.ts"
 import { Processes } from "#properties/history/processes.ts"
 import { Store, type Stored } from "#properties/history/store.ts"
@@ -58,12 +58,12 @@ export const committed = <R extends AnyResource>({ event }: Line, resource: R): 
 /** A part of the history. It receives the events that it subscribes to in order, and answers as of a `Moment`. */
 export interface Part {
   readonly hears: ReadonlyArray<Line["event"]["type"]>
-  hear(line: Line): void
+  onEvent(line: Line): void
   settle?(): void
 }
 
 /** The history without the methods that feed it. */
-export type ReadHistory = Omit<History, "asOf" | "forget" | "hear" | "settle" | "without">
+export type ReadHistory = Omit<History, "asOf" | "calm" | "forget" | "onEvent" | "settle" | "without">
 
 export class History {
   readonly #now: Now = { seq: -1, revision: Infinity, at_ms: 0 }
@@ -74,7 +74,7 @@ export class History {
   readonly now = this.#store.as(this.#now)
   readonly containers = new Containers(this.#now)
   readonly processes = new Processes(this.#now)
-  readonly calm = new Calm(this.#now)
+  readonly faultFree = new FaultFree(this.#now)
   readonly changes = new Changes(this.#now)
   readonly holders = new Holders(this.#now)
   readonly informers = new Informers(this.#now, () => this.part(CommittedSets))
@@ -94,11 +94,16 @@ export class History {
 
   constructor(given: Readonly<Limits> = limits) {
     this.limits = given
-    const { able, backoffs, calm, changes, containers, holders, informers, processes } = this
+    const { able, backoffs, faultFree, changes, containers, holders, informers, processes } = this
     this.#add(this.origins)
-    for (const part of [this.#store, containers, processes, calm, changes, holders, informers, backoffs, able]) {
+    for (const part of [this.#store, containers, processes, faultFree, changes, holders, informers, backoffs, able]) {
       this.#add(part)
     }
+  }
+
+  /** @deprecated The name of `faultFree` in release 0.1.0. */
+  get calm(): FaultFree {
+    return this.faultFree
   }
 
   /** The simulated time of the current event. */
@@ -121,6 +126,8 @@ export class History {
     if (part === undefined) {
       if (this.#heard > 1) throw new Error(`${kind.name} has missed events: list it in the property's "uses"`)
       this.#shared.set(kind, part = new kind(this.#now, this))
+      // Release 0.1.0 named the method `hear`.
+      part.onEvent ??= (part as unknown as { readonly hear: Part["onEvent"] }).hear
       this.#add(part)
     }
     return part as P
@@ -136,12 +143,12 @@ export class History {
     for (const part of this.#parts) part.settle?.()
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     this.#heard++
     this.asOf(line)
     const parts = this.#byType.get(line.event.type)
     // Most event types have no subscriber here.
-    if (parts !== undefined) for (let i = 0; i < parts.length; i++) parts[i]!.hear(line)
+    if (parts !== undefined) for (let i = 0; i < parts.length; i++) parts[i]!.onEvent(line)
   }
 
   /** Runs `ask` while `now.<resource>.all()` omits the objects with these uids. Lookups still find them. */

@@ -5,7 +5,7 @@
 import type { Line } from "#model/events.ts"
 import { expiredRelist_ms, reconnected_ms, reported_ms, retried_ms, slow } from "#properties/history/bounds.ts"
 import { CommittedSets } from "#properties/history/committed-sets.ts"
-import { always, kept, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 import { ByActor } from "#properties/by-actor.ts"
 
 /** A dead connection is detected and dialled again, the watch has expired, and the new list is reported. */
@@ -38,7 +38,7 @@ const listIsFresh = always("informer.initial-list-fresh",
       }
       if (event.type !== "reflector.listed") return undefined
       const since = asked.get(`${actor} ${entity}`)
-      return since === undefined || event.resourceVersion >= since.revision ? kept
+      return since === undefined || event.resourceVersion >= since.revision ? satisfied
         : `${actor} listed ${entity} at stale revision ${event.resourceVersion}; expected at least revision ` +
           `${since.revision}, which was committed before the request at ${since.at_ms} ms`
     }

@@ -7,9 +7,9 @@ import { elected_ms, reconnected_ms } from "#properties/history/bounds.ts"
 import { Clocks } from "#properties/history/clocks.ts"
 import { processOf } from "#properties/leader-election/electors.ts"
 import { overlap } from "#properties/leader-election/overlap.ts"
-import { atOnce, said } from "#properties/order.ts"
+import { atOnce, keyed } from "#properties/order.ts"
 import { itself } from "#properties/order/keys.ts"
-import { always, kept, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
 const holderOf = ({ spec }: Lease): string => spec.holderIdentity ?? ""
 
@@ -42,7 +42,7 @@ const matchesLease = () => {
     const lease = committed(line, "leases")?.object
     if (lease !== undefined) terms.add(`${lease.metadata.name} ${holderOf(lease)} ${lease.spec.leaseTransitions ?? 0}`)
     if (event.type !== "elector.acquired") return undefined
-    return terms.has(`${entity} ${event.identity} ${event.transitions}`) ? kept
+    return terms.has(`${entity} ${event.identity} ${event.transitions}`) ? satisfied
       : `${event.identity} reported holding ${entity} after ${event.transitions} transitions, unlike any version`
   }
 }
@@ -72,10 +72,10 @@ export const properties: ReadonlyArray<Property> = [
     "an instance that reports holding a Lease matches its committed holderIdentity and leaseTransitions", [],
     matchesLease, ["leases.created", "leases.updated", "elector.acquired"]),
   atOnce({ id: "leader-election.standby-competes", says: "a standby process starts competing for its Lease immediately",
-    first: { ...said("controllerManager.started", itself), ...said("schedulerProcess.started", itself),
-      ...said("cloudManager.started", itself) },
+    first: { ...keyed("controllerManager.started", itself), ...keyed("schedulerProcess.started", itself),
+      ...keyed("cloudManager.started", itself) },
     // A storage driver emits no start event first.
-    second: said("elector.started", (event, line) =>
+    second: keyed("elector.started", (event, line) =>
       line.actor.startsWith("csi-driver/") ? undefined : itself(event, line)) }),
   sometimes({ id: "leader-election.expired-lease-taken-over", says: "an instance takes over an expired Lease",
     each: "elector.acquired", while: ({ how }) => how === "expired" }),

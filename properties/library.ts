@@ -11,7 +11,7 @@ export type { RunInput } from "#properties/harness/generators/run-input.ts"
 export type { Verdict } from "#properties/harness/check/external/verdict.ts"
 export { afterFault, clockSkew, recentFault } from "#properties/exemptions.ts"
 export type { ReadHistory as History } from "#properties/history.ts"
-export type { Version, View } from "#properties/history/kept.ts"
+export type { Version, View } from "#properties/history/versioned.ts"
 export { always, eventually, leadsTo, sometimes } from "#properties/property.ts"
 export type {
   Always, Checked, Context, Each, EventContext, Eventually, Exemption, LeadsTo, Obligation, Property, Sometimes,

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { controllers } from "#properties/controllers.ts"
-import { foreign } from "#properties/foreign.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { recordedLines } from "#properties/testing/recordings.ts"
 
@@ -20,10 +20,10 @@ const broken = (file: string, lie: Lie): ReadonlyArray<string> => {
     told.set(line.entity, event["object"])
     return [{ ...line, seq, event: { ...event, ...("previous" in event ? { previous } : {}) } as Line["event"] }]
   })
-  const monitors = new Monitors([...foreign,
+  const monitors = new Monitors([...recordedOnly,
     ...["deployment", "disruption", "job"].flatMap((name) => controllers[`${name}-controller`]!)])
-  const said = [...monitors.hear(lines),
-    ...monitors.atEnd(lines.at(-1)!.at_ms + 600_000, { calmSince_ms: 0, isAtRest: true })]
+  const said = [...monitors.onEvent(lines),
+    ...monitors.atEnd(lines.at(-1)!.at_ms + 600_000, { faultFreeSince_ms: 0, isAtRest: true })]
   return said.map(({ id }) => id)
 }
 /** Mutates events of that type for objects of a kind with that name prefix: from the n-th on, or only the n-th. */

@@ -11,23 +11,23 @@
  */
 import { SmallMap } from "#model/objects/small-map.ts"
 import type { Event, Line } from "#model/events.ts"
-import { always, kept, type Invariants, type Always, ours } from "#properties/property.ts"
+import { always, satisfied, type Invariants, type Always, simulatorOnly } from "#properties/property.ts"
 
 type EventNamed<Type extends Event["type"]> = Extract<Event, { readonly type: Type }>
 
 /** Maps event types to the key that pairs a first event with a second. An undefined key ignores the event. */
-export type Said = Readonly<Record<string, (line: Line) => string | undefined>>
+export type EventKeys = Readonly<Record<string, (line: Line) => string | undefined>>
 
-export const said = <Type extends Event["type"]>(
+export const keyed = <Type extends Event["type"]>(
   type: Type, key: (event: EventNamed<Type>, line: Line) => string | undefined = (_event, { entity }) => entity
-): Said => ({ [type]: (line) => key(line.event as EventNamed<Type>, line) })
+): EventKeys => ({ [type]: (line) => key(line.event as EventNamed<Type>, line) })
 
 export interface Rule {
   readonly id: string
   readonly says: string
   readonly invariants?: Invariants
-  readonly first: Said
-  readonly second: Said
+  readonly first: EventKeys
+  readonly second: EventKeys
   /** The scope within which events are matched (default: the actor). */
   readonly home?: (line: Line) => string
 }
@@ -37,10 +37,10 @@ const pauses = ["process.paused", "process.resumed"]
 const processOf = ({ event }: Line): string | undefined =>
   event.type === "process.crashed" || event.type === "process.stopped" ? event.process : undefined
 const byActor = (line: Line): string => line.actor
-const hearsOf = (...sides: ReadonlyArray<Said>): ReadonlyArray<string> =>
+const subscriptionsOf = (...sides: ReadonlyArray<EventKeys>): ReadonlyArray<string> =>
   [...new Set(sides.flatMap((side) => Object.keys(side)))]
 const describe = ({ actor, entity, event, seq }: Line): string => `line ${seq}, ${event.type} of ${actor} ${entity}`
-const typesOf = (side: Said): string => Object.keys(side).join(" or ")
+const typesOf = (side: EventKeys): string => Object.keys(side).join(" or ")
 const unfollowed = (rule: Rule, first: Line): string =>
   `${describe(first)} was not followed by ${typesOf(rule.second)} in the same instant`
 
@@ -52,7 +52,8 @@ interface Instant {
 }
 
 /** With `onlyBack` the second event is optional. With `onlyForth` it may occur without the first. */
-export const atOnce = (rule: Rule & { readonly onlyBack?: true; readonly onlyForth?: true }): Always => ours(always(
+export const atOnce = (rule: Rule & { readonly onlyBack?: true; readonly onlyForth?: true }): Always =>
+  simulatorOnly(always(
   rule.id, rule.says, rule.invariants ?? [],
   () => {
     const home = rule.home ?? byActor
@@ -98,10 +99,11 @@ export const atOnce = (rule: Rule & { readonly onlyBack?: true; readonly onlyFor
         if (known === undefined) instant.open.set(first, { count: 1, line })
         else known.count++
       }
-      return second === undefined ? undefined : kept
+      return second === undefined ? undefined : satisfied
     }
   },
-  [...hearsOf(rule.first, rule.second), ...endings, ...pauses, ...(rule.onlyBack === true ? [] : ["phase.began"])]
+  [...subscriptionsOf(rule.first, rule.second), ...endings, ...pauses,
+    ...(rule.onlyBack === true ? [] : ["phase.began"])]
 ))
 
 /** A process that is paused in the middle of an instant continues that instant when it resumes. */
@@ -126,7 +128,7 @@ const firstUnfollowed = (rule: Rule, instants: ReadonlyMap<string, Instant>, now
 export interface After extends Rule {
   readonly spends?: true
   /** Events that cancel the first. */
-  readonly until?: Said
+  readonly until?: EventKeys
   /** The first event still counts after its process exits. */
   readonly stays?: true
 }
@@ -152,7 +154,7 @@ export const after = (rule: After): Always => always(
         if (rule.spends === true) counts!.set(second, count - 1)
       }
       if (over !== undefined) begun.get(at)?.delete(over)
-      const result = second === undefined ? undefined : kept
+      const result = second === undefined ? undefined : satisfied
       if (first === undefined) return result
       let counts = begun.get(at)
       if (counts === undefined) begun.set(at, counts = new Map())
@@ -160,7 +162,7 @@ export const after = (rule: After): Always => always(
       return result
     }
   },
-  [...hearsOf(rule.first, rule.second, rule.until ?? {}), ...(rule.stays === true ? [] : endings)]
+  [...subscriptionsOf(rule.first, rule.second, rule.until ?? {}), ...(rule.stays === true ? [] : endings)]
 )
 
 export interface InTime extends Rule {
@@ -228,8 +230,8 @@ export const inTime = (rule: InTime): Always => always(
       const awaited = { line, key: first, due_ms: line.at_ms + rule.within_ms(line), isOpen: true }
       mine.set(first, awaited)
       waiting.push(awaited)
-      return kept
+      return satisfied
     }
   },
-  [...hearsOf(rule.first, rule.second), ...endings, "process.paused"]
+  [...subscriptionsOf(rule.first, rule.second), ...endings, "process.paused"]
 )

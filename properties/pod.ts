@@ -14,7 +14,7 @@ import { committed } from "#properties/history.ts"
 import { failedByPodGc } from "#properties/kubelet/facts.ts"
 import { Forced } from "#properties/kubelet/forced.ts"
 import { Renewed, staticPodRenewed } from "#properties/kubelet/renewed.ts"
-import { always, kept, needing, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, needing, type Property, sometimes } from "#properties/property.ts"
 
 const nodeOf = (pod: Pod): string => pod.spec.nodeName ?? ""
 
@@ -50,7 +50,7 @@ const phaseIsMonotonic = needing(["pods"], always("pod.phase-monotonic",
   "a pod's phase never goes backwards, and a terminal phase is final", [42], () => {
     const renewed = new Renewed()
     return (line) => {
-      renewed.hear(line)
+      renewed.onEvent(line)
       const change = committed(line, "pods")
       if (change?.type !== "object.updated") return undefined
       const [was, is] = [change.previous.status.phase, change.object.status.phase]
@@ -58,7 +58,8 @@ const phaseIsMonotonic = needing(["pods"], always("pod.phase-monotonic",
         if (isReinitializing(change.object)) return { name: "reinitializing" }
         if (renewed.take(change.object)) return staticPodRenewed
       }
-      return was === is ? isTerminal(was) ? kept : undefined : order[is] > order[was] && !isTerminal(was) ? kept
+      return was === is ? isTerminal(was) ? satisfied : undefined : order[is] > order[was] && !isTerminal(was)
+        ? satisfied
         : `${at(change)}: the phase changed from ${was} to ${is}`
     }
   }, ["pods.updated", ...Renewed.hears]))
@@ -75,7 +76,7 @@ const terminalIsNotReady = needing(["pods", "nodes", "times"], always("pod.termi
       if (change?.type !== "object.updated" || !isOver(change.object)) return undefined
       const { object: pod, previous } = change
       const ready = readyOf(pod)
-      if (ready.length === 0) return kept
+      if (ready.length === 0) return satisfied
       const isByPodGc = ready.every((one) => readyOf(previous).includes(one))
         && (isOver(previous) || (pod.status.phase === "Failed" && collectable.whyNot(pod, line.at_ms) === undefined))
       return isByPodGc ? failedByPodGc

@@ -17,7 +17,7 @@ const without = [
   "job.outcome-reported", "node-network.service-reachable"
 ]
 
-const hearsOf = ({ hears }: LeadsTo, { event }: Line): boolean => {
+const subscriptionsOf = ({ hears }: LeadsTo, { event }: Line): boolean => {
   const names = isChange(event) ? [event.type, event.type.replace("object", event.resource)] : [event.type]
   return hears === undefined || names.some((name) => hears.some((beginning) => name.startsWith(beginning)))
 }
@@ -34,9 +34,9 @@ it("an obligation names the event that opened it and an actor that exists", { ti
       .map((property) => ({ property, made: property.make(history) }))
     for (const line of lines) {
       history.settle()
-      history.hear(line)
+      history.onEvent(line)
       for (const { property, made } of promises) {
-        if (!hearsOf(property, line)) continue
+        if (!subscriptionsOf(property, line)) continue
         made.line?.(line)
         if (line.seq % 20 !== 0) continue
         for (const { by, seq, since_ms } of made.open() as Iterable<Obligation>) {

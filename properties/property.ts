@@ -28,12 +28,13 @@ import { releasedName } from "#properties/released-names.ts"
 export type { Checked } from "#properties/property/checks.ts"
 export type { Context, Each, EventContext, LineOf, Subject, Unless } from "#properties/property/declaration.ts"
 export type {
-  Always, CountExemption, Eventually, Exemption, GiveUp, Invariants, LeadsTo, Obligation, Property, Said, Sometimes,
+  Always, CountExemption, Eventually, Exemption, GiveUp, Invariants, LeadsTo, Obligation, Property, MonitorResult,
+  Sometimes,
   UserProperty
 } from "#properties/property/kinds.ts"
 
 /** A hand-written monitor's result for one case in which the premise and the claim both held. */
-export const kept = 1
+export const satisfied = 1
 
 export const identified = (property: UserProperty): Property =>
   ({ ...property, id: property.id ?? property.name, says: property.says ?? property.name })
@@ -41,23 +42,23 @@ export const identified = (property: UserProperty): Property =>
 /** For tests: runs one property with its own history, one event at a time. */
 export const alone = ({ make }: Always): (line: Line) => string | undefined => {
   const history = new History()
-  const hear = make(history)
+  const onEvent = make(history)
   return (line) => {
     history.settle()
-    history.hear(line)
-    const said = hear(line)
+    history.onEvent(line)
+    const said = onEvent(line)
     return typeof said === "string" ? said : undefined
   }
 }
 
-type Hears = ReadonlyArray<string>
-const named = (id: string, says: string, invariants: Invariants, hears: Hears | undefined): Named =>
+type Prefixes = ReadonlyArray<string>
+const named = (id: string, says: string, invariants: Invariants, hears: Prefixes | undefined): Named =>
   ({ id, says, name: releasedName(id) ?? says, invariants, ...(hears === undefined ? {} : { hears }) })
 
 export function always<const E extends Each>(declaration: AlwaysDeclaration<E>): Always
-export function always(id: string, says: string, invariants: Invariants, make: Always["make"], hears?: Hears): Always
+export function always(id: string, says: string, invariants: Invariants, make: Always["make"], hears?: Prefixes): Always
 export function always(
-  id: string | AlwaysDeclaration<Each>, says = "", invariants: Invariants = [], make?: Always["make"], hears?: Hears
+  id: string | AlwaysDeclaration<Each>, says = "", invariants: Invariants = [], make?: Always["make"], hears?: Prefixes
 ): Always {
   return typeof id === "string" ? { kind: "always", ...named(id, says, invariants, hears), make: make! }
     : declaredAlways(id)
@@ -66,11 +67,11 @@ export function always(
 export function leadsTo<const R extends KeptResource>(declaration: LeadsToDeclaration<R>): LeadsTo
 export function leadsTo<const E extends EventType>(declaration: FollowedByDeclaration<E>): LeadsTo
 export function leadsTo(
-  id: string, says: string, invariants: Invariants, make: LeadsTo["make"], hears?: Hears, inCore?: true
+  id: string, says: string, invariants: Invariants, make: LeadsTo["make"], hears?: Prefixes, inCore?: true
 ): LeadsTo
 export function leadsTo(
   id: string | LeadsToDeclaration<KeptResource> | FollowedByDeclaration<EventType>, says = "",
-  invariants: Invariants = [], make?: LeadsTo["make"], hears?: Hears, inCore?: true
+  invariants: Invariants = [], make?: LeadsTo["make"], hears?: Prefixes, inCore?: true
 ): LeadsTo {
   if (typeof id !== "string") return declaredLeadsTo(id)
   return { kind: "leadsTo", ...named(id, says, invariants, hears), make: make!, ...(inCore === true ? { inCore } : {}) }
@@ -78,20 +79,20 @@ export function leadsTo(
 
 export function eventually<const R extends KeptResource>(declaration: EventuallyDeclaration<R>): Eventually
 export function eventually(
-  id: string, says: string, invariants: Invariants, make: Eventually["make"], hears?: Hears
+  id: string, says: string, invariants: Invariants, make: Eventually["make"], hears?: Prefixes
 ): Eventually
 export function eventually(
   id: string | EventuallyDeclaration<KeptResource>, says = "", invariants: Invariants = [], make?: Eventually["make"],
-  hears?: Hears
+  hears?: Prefixes
 ): Eventually {
   return typeof id === "string" ? { kind: "eventually", ...named(id, says, invariants, hears), make: make! }
     : declaredEventually(id)
 }
 
 export function sometimes<const E extends Each>(declaration: SometimesDeclaration<E>): Sometimes
-export function sometimes(id: string, says: string, make: Sometimes["make"], hears?: Hears): Sometimes
+export function sometimes(id: string, says: string, make: Sometimes["make"], hears?: Prefixes): Sometimes
 export function sometimes(
-  id: string | SometimesDeclaration<Each>, says = "", make?: Sometimes["make"], hears?: Hears
+  id: string | SometimesDeclaration<Each>, says = "", make?: Sometimes["make"], hears?: Prefixes
 ): Sometimes {
   return typeof id === "string" ? { kind: "sometimes", ...named(id, says, [], hears), make: make! }
     : declaredSometimes(id)
@@ -103,7 +104,7 @@ export const needing = <P extends Property>(needs: ReadonlyArray<Need>, property
 export const alsoReading = <P extends Property>(optional: ReadonlyArray<Need>, property: P): P =>
   ({ ...property, optional })
 /** Returns the property, marked to be checked on simulated traces only. */
-export const ours = <P extends Property>(property: P): P => ({ ...property, isOurs: true })
+export const simulatorOnly = <P extends Property>(property: P): P => ({ ...property, isOurs: true })
 /** Returns the property with the ids of those that were merged into it. */
 export const alsoKnownAs = <P extends Property>(aliases: ReadonlyArray<string>, property: P): P =>
   ({ ...property, aliases })

@@ -1,20 +1,20 @@
 /** Checks the properties of the controllers that only real clusters have against real recordings. */
 import { describe, expect, it } from "vitest"
-import { ForeignJudge } from "#properties/harness/check/external/checker.ts"
+import { ExternalChecker } from "#properties/harness/check/external/checker.ts"
 import type { Verdict } from "#properties/harness/check/external/verdict.ts"
 import { heardIn, newFacts } from "#properties/harness/read.ts"
 import { Segmenter, type Sink } from "#properties/harness/read/segments.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { everything } from "#properties/required-events.ts"
 import { lastStateProperties } from "#properties/api-server/last-state.ts"
-import { foreign } from "#properties/foreign.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
 import { idOfName } from "#properties/released-names.ts"
 import { realFile, recordings } from "#traces/fixtures/real.ts"
 
-const hear = async (file: string, sink: Sink): Promise<void> => {
-  const course = new Segmenter(sink)
-  for await (const piece of heardIn([realFile(file)], newFacts())) for (const heard of piece) course.hear(heard)
-  course.end()
+const onEvent = async (file: string, sink: Sink): Promise<void> => {
+  const segments = new Segmenter(sink)
+  for await (const piece of heardIn([realFile(file)], newFacts())) for (const heard of piece) segments.onEvent(heard)
+  segments.end()
 }
 const times = new Map<string, number>()
 const reached = new Set<string>()
@@ -22,26 +22,26 @@ const reached = new Set<string>()
 describe("a real Kubernetes", () => {
   it.each(recordings)("satisfies the properties of its controllers: %s", async (file) => {
     // The recordings end quiescent, so `eventually` properties are checked however short that period was.
-    const judge = new ForeignJudge({ charts: {}, properties: [...foreign, ...lastStateProperties], rest_ms: 0 })
-    await hear(file, judge)
+    const judge = new ExternalChecker({ charts: {}, properties: [...recordedOnly, ...lastStateProperties], rest_ms: 0 })
+    await onEvent(file, judge)
     const verdicts: ReadonlyArray<Verdict> = judge.verdicts(new Set(everything))
     for (const one of verdicts) times.set(idOfName(one.name), (times.get(idOfName(one.name)) ?? 0) + one.times)
     expect(verdicts.filter(({ verdict }) => verdict === "broken")).toEqual([])
-    let monitors = new Monitors(foreign)
-    await hear(file, {
-      begin: () => { monitors = new Monitors(foreign) },
-      line: (line) => { monitors.hear([line]) },
+    let monitors = new Monitors(recordedOnly)
+    await onEvent(file, {
+      begin: () => { monitors = new Monitors(recordedOnly) },
+      line: (line) => { monitors.onEvent([line]) },
       end: () => { for (const id of monitors.reached) reached.add(id) },
       forget: () => {}, disturbed: () => {}
     })
   })
   it("exercises every property, except those whose scenario was not recorded", () => {
-    const demands = foreign.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id)
+    const demands = recordedOnly.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id)
     expect(demands.filter((name) => times.get(name) === 0)).toEqual([
       "stateful-set.pod-mounts-own-claims", "daemon-set.duplicate-pod-deleted"
     ])
     expect(times.get(lastStateProperties[0]!.id)).toBeGreaterThan(100)
-    const situations = foreign.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
+    const situations = recordedOnly.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
     expect(situations.filter((name) => !reached.has(name))).toEqual([])
   })
 })

@@ -11,7 +11,7 @@ import { properties as statefulSet, situations as statefulSets } from "#properti
 import type { Property } from "#properties/property.ts"
 import { boundProperties } from "#properties/scheduler/bound.ts"
 
-export const foreignControllers: Readonly<Record<string, ReadonlyArray<Property>>> = {
+export const recordedOnlyControllers: Readonly<Record<string, ReadonlyArray<Property>>> = {
   "statefulset-controller": [...statefulSet, ...statefulSets],
   "daemonset-controller": [...daemonSet, ...daemonSets],
   "endpointslice-controller": endpointSlice
@@ -20,4 +20,4 @@ export const foreignControllers: Readonly<Record<string, ReadonlyArray<Property>
 /** Properties that a watch of any cluster can check. Simulated runs have equivalents that use more events. */
 const shown: ReadonlyArray<Property> = [...identityProperties, ...claimProperties, ...boundProperties]
 
-export const foreign: ReadonlyArray<Property> = [...Object.values(foreignControllers).flat(), ...shown]
+export const recordedOnly: ReadonlyArray<Property> = [...Object.values(recordedOnlyControllers).flat(), ...shown]

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
-import { foreign } from "#properties/foreign.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
 import { type Need, needsOf, sourceOf, sources } from "#properties/required-events.ts"
 import { History } from "#properties/history.ts"
 import type { Property } from "#properties/property.ts"
@@ -30,7 +30,7 @@ class Asked {
       get: (_target, name) => {
         const value: unknown = Reflect.get(history, name, history)
         if (typeof name === "string" && name in sourceOfPart) needs.add(sourceOfPart[name]!)
-        if (name === "calm") return this.#calm(value as History["calm"])
+        if (name === "faultFree") return this.#faultFree(value as History["faultFree"])
         if (name === "now") return this.#kinds(value as object)
         if (name === "at") return (revision: number) => this.#kinds(history.at(revision))
         return typeof value === "function" ? value.bind(history) : value
@@ -38,12 +38,12 @@ class Asked {
     })
   }
   /** External traces are assumed to have synchronized clocks. */
-  #calm(calm: History["calm"]): History["calm"] {
-    return new Proxy(calm, {
+  #faultFree(faultFree: History["faultFree"]): History["faultFree"] {
+    return new Proxy(faultFree, {
       get: (_target, name) => {
         if (name !== "doClocksAgree") this.needs.add("faults")
-        const value: unknown = Reflect.get(calm, name, calm)
-        return typeof value === "function" ? value.bind(calm) : value
+        const value: unknown = Reflect.get(faultFree, name, faultFree)
+        return typeof value === "function" ? value.bind(faultFree) : value
       }
     })
   }
@@ -71,14 +71,14 @@ const askedBy = (property: Property, traces: ReadonlyArray<ReadonlyArray<Line>>)
   for (const lines of traces) {
     const asked = new Asked()
     const made = property.make(asked.watched(), () => {})
-    const hear = typeof made === "function" ? made : made.line?.bind(made)
+    const onEvent = typeof made === "function" ? made : made.line?.bind(made)
     for (const line of lines) {
       asked.history.settle()
-      asked.history.hear(line)
+      asked.history.onEvent(line)
       const names = [line.event.type, ...("resource" in line.event
         ? [line.event.type.replace("object", String(line.event.resource))] : [])]
       if (property.hears?.some((start) => names.some((name) => name.startsWith(start))) !== false) {
-        hear?.(asked.told(line))
+        onEvent?.(asked.told(line))
       }
     }
     asked.history.end_ms = lines.at(-1).at_ms
@@ -93,7 +93,7 @@ describe("the required inputs of a property", () => {
   const golden = new URL("../traces/golden.ndjson", import.meta.url)
   const some = ["chaos-1", "daemonset", "job", "pdb-drain", "statefulset"].map((name) => `${name}.ndjson.gz`)
   const traces = [decodeTrace(readFileSync(golden, "utf8"), "golden").lines, ...some.map(recordedLines)]
-  const judged = [...properties, ...foreign].filter(isForOthers)
+  const judged = [...properties, ...recordedOnly].filter(isForOthers)
 
   it("are known for many properties", () => expect(judged.length).toBeGreaterThan(45))
 
@@ -105,7 +105,7 @@ describe("the required inputs of a property", () => {
   })
 
   it("include a source for every subscribed event", () => {
-    const heard = [...properties, ...foreign].flatMap(({ hears = [] }) => hears)
+    const heard = [...properties, ...recordedOnly].flatMap(({ hears = [] }) => hears)
     expect(heard.filter((start) => sourceOf(start) === undefined)).toEqual([])
   })
 })

@@ -1,6 +1,6 @@
 /** Properties of work queues: one worker per key, and no add is lost. Invariants 107, 108. */
 import { retried_ms } from "#properties/history/bounds.ts"
-import { after, said } from "#properties/order.ts"
+import { after, keyed } from "#properties/order.ts"
 import { always, leadsTo, type Property, sometimes } from "#properties/property.ts"
 
 /** Several requests of a sync may time out, and so may those of the keys ahead of it. */
@@ -22,8 +22,8 @@ export const properties: ReadonlyArray<Property> = [
     each: "key.taken", until: "key.done", within_ms: processed_ms }),
   after({ id: "work-queue.retry-recorded-by-worker",
     says: "only the worker that holds a key records its failure or success",
-    first: said("key.taken"), until: said("key.done"),
-    second: { ...said("retry.postponed"), ...said("retry.forgotten") } }),
+    first: keyed("key.taken"), until: keyed("key.done"),
+    second: { ...keyed("retry.postponed"), ...keyed("retry.forgotten") } }),
   sometimes({ id: "work-queue.key-added-while-processing",
     says: "a key is added to a work queue while it is being processed",
     each: "key.added", while: (_, { line }) => line.state === "dirty" }),

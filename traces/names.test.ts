@@ -13,7 +13,7 @@ const set = (n: number) => created("replicasets", n, { name: "web" })
 
 const heard = (...lines: ReadonlyArray<Line>): Names => {
   const names = new Names()
-  for (const one of lines) names.hear(one)
+  for (const one of lines) names.onEvent(one)
   return names
 }
 

@@ -69,7 +69,7 @@ export class Names {
   }
 
   /** Must receive every event in order, because names are assigned at creation. `ofRequests`: name requests too. */
-  hear(line: Line, ofRequests = true): void {
+  onEvent(line: Line, ofRequests = true): void {
     const { entity, event } = line
     if (event.type === "object.created") this.#name(event.resource, event.object as Created)
     else if (event.type === "container.created") this.#byUid.set(entity, `${this.of(event.podUid)}/${event.name}`)
@@ -82,7 +82,7 @@ export class Names {
     }
   }
 
-  /** The subject of an event that `hear` has received. */
+  /** The subject of an event that `onEvent` has received. */
   about(line: Line): string {
     const request = requestOf(line)
     return this.#requests.get(request) ?? this.#watches.get(request) ?? this.of(line.entity)

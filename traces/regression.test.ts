@@ -38,7 +38,7 @@ describe("the expected events of a regression", () => {
     ({ actor, event: { type, ...rest } }) as unknown as Line
   const missing = (...lines: ReadonlyArray<Line>) => {
     const sights = new ExpectedEvents(decodeRegression(JSON.stringify(regression), "a.json").reaches)
-    for (const one of lines) sights.hear(one)
+    for (const one of lines) sights.onEvent(one)
     return sights.missing?.event.type
   }
   const started = line("process.started", { process: "kubelet/a", incarnation: 1 })
@@ -57,9 +57,9 @@ describe("the expected events of a regression", () => {
   it("match an object by the named fields, at any depth", () => {
     const sights = new ExpectedEvents([{ actor: "machine", event: { type: "process.started",
       one: { deep: { size: 5 } } } }])
-    sights.hear(line("process.started", { one: { deep: { size: 4 } } }))
+    sights.onEvent(line("process.started", { one: { deep: { size: 4 } } }))
     expect(sights.missing).toBeDefined()
-    sights.hear(line("process.started", { one: { deep: { size: 5, other: 1 }, more: [] } }))
+    sights.onEvent(line("process.started", { one: { deep: { size: 5, other: 1 }, more: [] } }))
     expect(sights.missing).toBeUndefined()
   })
 })

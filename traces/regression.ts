@@ -101,8 +101,8 @@ export class ExpectedEvents {
   constructor(expected: ReadonlyArray<ExpectedEvent>) {
     this.#expected = expected
   }
-  hear(line: Line): void {
-    this.#names.hear(line)
+  onEvent(line: Line): void {
+    this.#names.onEvent(line)
     const next = this.#expected[this.#seen]
     if (next !== undefined && this.#isSeen(next, line)) this.#seen++
   }

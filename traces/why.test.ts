@@ -83,7 +83,7 @@ describe("what a component had observed", () => {
 
 describe("names", () => {
   const names = new Names()
-  for (const line of lines) names.hear(line)
+  for (const line of lines) names.onEvent(line)
   it("follow uids in messages, and replace them in rows", () => {
     expect(names.beside(`${uid} is late`)).toBe(`${uid} (pods/default/web) is late`)
     expect(explainedRows(lines.slice(4, 5), 4, names)[1])

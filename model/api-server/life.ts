@@ -14,9 +14,10 @@ export interface Args {
   readonly event: ObjectEvent
 }
 /** True if the object has a deletionTimestamp. */
-export const isGoing = ({ metadata }: { readonly metadata: { readonly deletionTimestamp?: string } }): boolean =>
+export const hasDeletionTimestamp =
+  ({ metadata }: { readonly metadata: { readonly deletionTimestamp?: string } }): boolean =>
   metadata.deletionTimestamp !== undefined
-export const isLive = (event: ObjectEvent): boolean => !isGoing(objectOf(event))
+export const isLive = (event: ObjectEvent): boolean => !hasDeletionTimestamp(objectOf(event))
 
 /** The guards for deletion. `isLawful` validates any update of this kind of object. */
 export const endings = (isLawful: (args: Args) => boolean) => ({
@@ -59,3 +60,6 @@ export const terminating = {
 
 export const removed =
   { description: "Removed from storage. Its UID is never reused.", type: "final", tags: "gone" } as const
+
+/** @deprecated Use `hasDeletionTimestamp`. */
+export const isGoing = hasDeletionTimestamp

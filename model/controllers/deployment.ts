@@ -10,7 +10,7 @@
  *         registry/apps/deployment/strategy.go; pkg/controller/deployment/progress.go, sync.go, v1.36.
  */
 import { assign, setup } from "xstate"
-import { absent, type Args, isGoing, live, removed, terminating } from "#model/api-server/life.ts"
+import { absent, type Args, hasDeletionTimestamp, live, removed, terminating } from "#model/api-server/life.ts"
 import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
 import { type ChangeRules, ofStatus, stages } from "#model/api-server/stages.ts"
 import {
@@ -100,7 +100,7 @@ const statusRules: ChangeRules<Deployment> = [
  */
 const completes = (before: Deployment, now: Deployment): boolean => {
   const reasonOf = ({ status }: Deployment) => conditionOf(status.conditions, "Progressing")?.reason
-  if (isGoing(now) || progressOf(now) !== "complete" || reasonOf(before) === reasonOf(now)) return true
+  if (hasDeletionTimestamp(now) || progressOf(now) !== "complete" || reasonOf(before) === reasonOf(now)) return true
   const { spec: { replicas }, status: { availableReplicas = 0, replicas: total = 0, updatedReplicas = 0 } } = now
   return updatedReplicas === replicas && total === replicas && availableReplicas === replicas
 }

@@ -8,7 +8,7 @@
  *         controller, is written from those; the shared controller sync is in model/controller.ts.
  */
 import { assign, setup } from "xstate"
-import { absent, isGoing, live, removed, terminating } from "#model/api-server/life.ts"
+import { absent, hasDeletionTimestamp, live, removed, terminating } from "#model/api-server/life.ts"
 import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
 import { stages } from "#model/api-server/stages.ts"
 import { observesByName } from "#model/api-server/status-laws.ts"
@@ -67,7 +67,7 @@ export const charts = { "replica-set.replicaSet": replicaSet } as const
 
 // What the controller may write, given the content of its informer caches.
 
-const isTerminating = (pod: Pod): boolean => isGoing(pod) && !isOver(pod)
+const isTerminating = (pod: Pod): boolean => hasDeletionTimestamp(pod) && !isOver(pod)
 
 export const selects = (set: ReplicaSet, pod: Pod): boolean =>
   pod.metadata.namespace === set.metadata.namespace && isSelected(set.spec.selector, pod)

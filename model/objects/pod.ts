@@ -30,7 +30,7 @@ export type PodCondition = Replace<Schemas["io.k8s.api.core.v1.PodCondition"],
 export type ContainerState = Schemas["io.k8s.api.core.v1.ContainerState"]
 export type ContainerStatus = With<Schemas["io.k8s.api.core.v1.ContainerStatus"], "state" | "lastState">
 
-/** "Unknown" is written by nobody since v1.2. */
+/** No component has written "Unknown" since v1.2. */
 export type PodPhase = "Pending" | "Running" | "Succeeded" | "Failed"
 export type PodStatus = Replace<With<Schemas["io.k8s.api.core.v1.PodStatus"], "qosClass">,
   { readonly phase: PodPhase; readonly conditions?: ReadonlyArray<PodCondition>
@@ -51,7 +51,7 @@ export type Binding = Schemas["io.k8s.api.core.v1.Binding"]
 /** Body of the subresource eviction. */
 export type Eviction = Schemas["io.k8s.api.policy.v1.Eviction"]
 
-/** Every stored pod has these, whoever made it; "[]" stands for each element. */
+/** Every stored pod has these fields; "[]" stands for each element. */
 export const guaranteedPodSpec = ["restartPolicy", "terminationGracePeriodSeconds", "dnsPolicy", "securityContext",
   "schedulerName", "containers[].name", "containers[].image", "containers[].imagePullPolicy", "containers[].resources",
   "containers[].terminationMessagePath", "containers[].terminationMessagePolicy"] as const

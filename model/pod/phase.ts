@@ -1,5 +1,5 @@
 /** Shared predicates on pods: terminal, active, ready. Source: core/v1 PodPhase, PodCondition. */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 /** True for a final phase, in which no container runs or will run again. */
@@ -7,7 +7,7 @@ export const isTerminal = (phase: string): boolean => phase === "Succeeded" || p
 export const isOver = ({ status }: Pod): boolean => isTerminal(status.phase)
 
 /** Controllers count only active pods. Terminating and terminal pods are excluded, so more pods may be running. */
-export const isActive = (pod: Pod): boolean => !isOver(pod) && !isGoing(pod)
+export const isActive = (pod: Pod): boolean => !isOver(pod) && !hasDeletionTimestamp(pod)
 
 export const isReady = ({ status }: Pod): boolean =>
   status.conditions?.find(({ type }) => type === "Ready")?.status === "True"

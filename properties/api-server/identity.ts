@@ -10,7 +10,7 @@ import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
 import { anyResourceOf, kindOf, type ObservedResource } from "#model/observed.ts"
 import { isChange } from "#properties/history.ts"
-import { always, kept, type Property, type Said } from "#properties/property.ts"
+import { always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
 interface Thing {
   readonly apiVersion?: string
@@ -20,18 +20,18 @@ interface Thing {
 }
 const fixed = ["name", "namespace", "uid", "creationTimestamp", "generateName"] as const
 
-const keepsItself = () => ({ event }: Line): Said => {
+const keepsItself = () => ({ event }: Line): MonitorResult => {
   if (event.type !== "object.updated" && event.type !== "object.deleted") return undefined
   const now = event.object as unknown as Thing
   const before = event.type === "object.updated" ? event.previous as unknown as Thing : now
   const lost = fixed.find((field) => now.metadata[field] !== before.metadata[field])
-  return lost === undefined ? kept
+  return lost === undefined ? satisfied
     : `${event.key} at revision ${event.revision}: ${lost} ${String(before.metadata[lost])} became `
       + String(now.metadata[lost])
 }
 
 /** An object may appear in another version of its group, but not as another kind. */
-const isOfItsKind = () => ({ event }: Line): Said => {
+const isOfItsKind = () => ({ event }: Line): MonitorResult => {
   if (!isChange(event)) return undefined
   const kind = kindOf(event.resource as ObservedResource)
   const { apiVersion, kind: name, metadata } = event.object as unknown as Thing
@@ -44,7 +44,7 @@ const isOfItsKind = () => ({ event }: Line): Said => {
     return `${event.key} at revision ${event.revision} is a ${apiVersion} ${name}`
   }
   // A dump may have been trimmed. A timestamp that disappears violates api-server.identity-immutable.
-  return typeof metadata["creationTimestamp"] === "string" || event.type !== "object.created" ? kept
+  return typeof metadata["creationTimestamp"] === "string" || event.type !== "object.created" ? satisfied
     : `${event.key} was created without a creationTimestamp`
 }
 const groupOf = (apiVersion: string): string => {
@@ -74,13 +74,13 @@ const invalidIn = (value: unknown): string | undefined => {
   }
   return undefined
 }
-const isValid = () => ({ event }: Line): Said => {
+const isValid = () => ({ event }: Line): MonitorResult => {
   // The fields of a custom resource may have the same names and other values.
   if (!isChange(event) || kindOf(event.resource) === undefined) return undefined
   const { spec } = event.object as unknown as Thing
   if (spec === undefined) return undefined
   const wrong = invalidIn(spec)
-  return wrong === undefined ? kept : `${event.key} was created with ${wrong}`
+  return wrong === undefined ? satisfied : `${event.key} was created with ${wrong}`
 }
 
 /** The immutable spec fields, by resource. */
@@ -97,33 +97,33 @@ const of = (spec: Thing["spec"], path: string): unknown => {
   return inner === undefined ? value : (value as ReadonlyArray<Record<string, unknown>> | undefined)
     ?.map((one) => one[inner])
 }
-const keepsItsSelector = () => ({ event }: Line): Said => {
+const keepsItsSelector = () => ({ event }: Line): MonitorResult => {
   if (event.type !== "object.updated") return undefined
   const fields = frozen[event.resource]
   if (fields === undefined) return undefined
   const [now, before] = [event.object as unknown as Thing, event.previous as unknown as Thing]
   const changed = now.spec === before.spec ? undefined
     : fields.find((field) => !equal(of(now.spec, field), of(before.spec, field)))
-  return changed === undefined ? kept : `${event.key} at revision ${event.revision}: spec.${changed} changed`
+  return changed === undefined ? satisfied : `${event.key} at revision ${event.revision}: spec.${changed} changed`
 }
 
 const oneAtATime = () => {
   let last = -1
-  return ({ event }: Line): Said => {
+  return ({ event }: Line): MonitorResult => {
     if (!isChange(event) || event.type === "object.seen") return undefined
     // Events may be stored in an etcd of their own.
     if (event.resource === "events") return undefined
     const { revision } = event
     if (revision === last) return `${event.key} was written at revision ${revision}, which another change already has`
     last = revision
-    return kept
+    return satisfied
   }
 }
 
 /** Kinds whose conditions a controller writes. A kubelet, or a stand-in for one, may rewrite the time. */
 const timed: ReadonlySet<string> = new Set(["deployments", "replicasets", "statefulsets", "daemonsets", "jobs"])
 /** lastTransitionTime changes only with a transition. Source: the controllers' Set…Condition. */
-const turnsInTime = () => ({ event }: Line): Said => {
+const turnsInTime = () => ({ event }: Line): MonitorResult => {
   if (event.type !== "object.updated" || !timed.has(event.resource)) return undefined
   const [now, before] = [conditionsOf(event.object), conditionsOf(event.previous)]
   if (now === before) return undefined
@@ -141,21 +141,21 @@ const turnsInTime = () => ({ event }: Line): Said => {
   return count === 0 ? undefined : count
 }
 /** A node Lease has no owner but its Node. Source: kubelet util/nodelease.go (SetNodeOwnerFunc). */
-const isItsNodes = () => ({ event }: Line): Said => {
+const isItsNodes = () => ({ event }: Line): MonitorResult => {
   if (!isChange(event) || !event.key.startsWith("/registry/leases/kube-node-lease/")) return undefined
   const { name, ownerReferences } = (event.object as unknown as Thing).metadata
   const owners = (ownerReferences ?? []) as ReadonlyArray<Readonly<Record<string, unknown>>>
   const other = owners.find(({ apiVersion, kind, name: owner }) => kind !== "Node" || owner !== name
     || apiVersion !== "v1")
-  return other === undefined ? kept : `${event.key} is owned by ${String(other["kind"])} ${String(other["name"])}`
+  return other === undefined ? satisfied : `${event.key} is owned by ${String(other["kind"])} ${String(other["name"])}`
 }
 
 /** Removing the last finalizer may remove the object in the same write, but only if it was terminating. */
-const goesWhenAsked = () => ({ event }: Line): Said => {
+const goesWhenAsked = () => ({ event }: Line): MonitorResult => {
   if (event.type !== "object.deleted") return undefined
   const { deletionTimestamp, finalizers } = (event.object as unknown as Thing).metadata
   const held = (finalizers ?? []) as ReadonlyArray<string>
-  return held.length === 0 ? undefined : deletionTimestamp !== undefined ? kept
+  return held.length === 0 ? undefined : deletionTimestamp !== undefined ? satisfied
     : `${event.key} was removed with the finalizers ${held.join()} but without a deletionTimestamp`
 }
 interface Condition {

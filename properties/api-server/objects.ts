@@ -7,7 +7,7 @@ import { generationsOf } from "#model/observed.ts"
 import { at, isObject, ofUpdates, versionOf } from "#properties/api-server/history.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { mayBePredecessorsStatus, type Reported, retriedByName } from "#properties/controller/reused-names.ts"
-import { always, kept, needing, type Property } from "#properties/property.ts"
+import { always, satisfied, needing, type Property } from "#properties/property.ts"
 import type { Line } from "#model/events.ts"
 import { Latest } from "#traces/latest.ts"
 import { slack_ms, slow } from "#properties/history/bounds.ts"
@@ -39,7 +39,7 @@ const lostUpdates = always({ id: "api-server.no-lost-update", invariants: [15],
   while: ({ revision }, { history, last }) => {
     const write = last("write.requested")?.event
     return write !== undefined && write.verb !== "delete" && write.expected > 0 && revision !== write.expected
-      && history.changes.isTold(write.resource)
+      && history.changes.includes(write.resource)
   },
   check: ({ revision }, { history, last }) => {
     const [{ expected, key }, change] = [last("write.requested")!.event, history.changes.at(revision)]
@@ -53,7 +53,7 @@ const preconditions = always({ id: "api-server.delete-honors-uid-precondition", 
   each: "write.done", recalls: ["write.requested"], forgetsAt: writeEnds,
   while: (_, { history, last }) => {
     const write = last("write.requested")?.event
-    return write?.verb === "delete" && write.uid !== "" && history.changes.isTold(write.resource)
+    return write?.verb === "delete" && write.uid !== "" && history.changes.includes(write.resource)
   },
   check: (done, { history, last }) => {
     const [{ key, uid }, change] = [last("write.requested")!.event, history.changes.at(done.revision)]
@@ -71,7 +71,7 @@ const versions = always("api-server.resource-version-increases",
       if (event.type === "object.deleted") last.delete(entity)
       else last.set(entity, now)
       if (now !== event.revision || now <= before) return `${at(event)}: version ${now} follows ${before}`
-      return before === 0 ? undefined : kept
+      return before === 0 ? undefined : satisfied
     }
   }, ["object."])
 
@@ -85,7 +85,7 @@ const names = always("api-server.name-unique", "at most one object of a resource
       if (event.type === "object.deleted") taken.delete(event.key)
       else taken.set(event.key, entity)
       return event.type === "object.deleted" ? undefined
-        : holder === undefined || (event.type === "object.seen" && holder === entity) ? kept
+        : holder === undefined || (event.type === "object.seen" && holder === entity) ? satisfied
           : `${at(event)} has the name of the existing object ${holder}`
     }
   }, ["object.seen", "object.created", "object.deleted"])
@@ -98,12 +98,12 @@ const uids = always("api-server.uid-unique", "a UID is assigned only once, and a
     const { uid } = (event.object as ApiObject).metadata
     if (event.type === "object.updated") {
       const before = (event.previous as ApiObject).metadata.uid
-      return before === uid ? kept : `${at(event)}: uid ${before} became ${uid}`
+      return before === uid ? satisfied : `${at(event)}: uid ${before} became ${uid}`
     }
     if (event.type === "object.deleted") return undefined
     if (given.get(uid) === true || uid === "") return `${at(event)} got the uid "${uid}", which is not new`
     given.set(uid, true)
-    return kept
+    return satisfied
   }
 }, ["object."])
 
@@ -160,7 +160,7 @@ const finalizers = needing(["objects", "requests", "servers"], always("api-serve
       const isDoubtful = doubtful.delete(event.key)
       const isGivenUp = held.every((one) => ofCollector.includes(one))
         && (isDoubtful || at_ms - (asked_ms.get(event.key) ?? -Infinity) <= abandoned_ms)
-      return held.length === 0 || isEmptied || isGivenUp ? kept
+      return held.length === 0 || isEmptied || isGivenUp ? satisfied
         : `${at(event)} was removed with the finalizers ${held.join(", ")}`
     }
   }, ["object.", "finalizers.", "write.", "process.crashed", "process.stopped"]))
@@ -179,7 +179,7 @@ export const objectProperties: ReadonlyArray<Property> = [
   lostUpdates,
   ofUpdates("api-server.no-op-write-not-committed", "a write that changes nothing is not committed",
     [16], (object, before, event) =>
-      isUnchanged(object, before) ? `${at(event)} was committed without a change` : kept),
+      isUnchanged(object, before) ? `${at(event)} was committed without a change` : satisfied),
   names,
   uids,
   preconditions,
@@ -192,7 +192,7 @@ export const objectProperties: ReadonlyArray<Property> = [
       // A shorter grace period that would already have ended ends now, which may be after the old timestamp.
       const isKept = now.deletionTimestamp !== undefined && (graceNow < graceBefore ||
         (graceNow === graceBefore && now.deletionTimestamp === before.deletionTimestamp))
-      return isKept ? kept : `${at(event)}: deletion ${before.deletionTimestamp} (grace `
+      return isKept ? satisfied : `${at(event)}: deletion ${before.deletionTimestamp} (grace `
         + `${before.deletionGracePeriodSeconds}) became ${now.deletionTimestamp} (${now.deletionGracePeriodSeconds})`
     }),
   finalizers,
@@ -201,7 +201,7 @@ export const objectProperties: ReadonlyArray<Property> = [
       if (before.metadata.deletionTimestamp === undefined) return undefined
       const added = finalizersOf(object)
         .filter((finalizer) => !finalizersOf(before).includes(finalizer) && !ofCollector.includes(finalizer))
-      return added.length === 0 ? kept : `${at(event)} gained the finalizers ${added.join(", ")} while terminating`
+      return added.length === 0 ? satisfied : `${at(event)} gained the finalizers ${added.join(", ")} while terminating`
     }),
   ofUpdates("api-server.generation-tracks-spec",
     "metadata.generation increases exactly when the spec changes or deletion begins", [23], (object, before, event) => {
@@ -212,12 +212,12 @@ export const objectProperties: ReadonlyArray<Property> = [
       const isFirstDelete = before.metadata.deletionTimestamp === undefined
         && object.metadata.deletionTimestamp !== undefined
       if (generation === undefined) {
-        return object.metadata.generation === undefined ? kept : `${at(event)}: has a generation, expected none`
+        return object.metadata.generation === undefined ? satisfied : `${at(event)}: has a generation, expected none`
       }
       // A binding bypasses the update strategy that increments the generation.
       const isCounted = isFirstDelete || (counted === "spec" && !equal(specOf(object), specOf(before))
         && !isBinding(object, before))
-      return object.metadata.generation === generation + (isCounted ? 1 : 0) ? kept
+      return object.metadata.generation === generation + (isCounted ? 1 : 0) ? satisfied
         : `${at(event)}: generation ${generation} became ${object.metadata.generation}, ` +
           `expected ${generation + (isCounted ? 1 : 0)}`
     }),
@@ -226,7 +226,7 @@ export const objectProperties: ReadonlyArray<Property> = [
       const { event } = line
       if (event.type !== "object.updated" || !retriedByName.some((one) => one === event.resource)) return undefined
       const { metadata: { generation }, status: { observedGeneration = 0 } } = event.object as unknown as Reported
-      if (observedGeneration <= generation) return kept
+      if (observedGeneration <= generation) return satisfied
       const isCarriedOver = (event.previous as unknown as Reported).status.observedGeneration === observedGeneration
       return isCarriedOver || mayBePredecessorsStatus(history, line) ? { name: "name-reused" }
         : `${at(event)}: observedGeneration is ${observedGeneration}, but generation is only ${generation}`
@@ -237,7 +237,7 @@ export const objectProperties: ReadonlyArray<Property> = [
       if (equal(specOf(object), specOf(before)) || losesItsBalancer(object, before)) return undefined
       const isSame = isBinding(object, before) ? equal(withoutScheduled(object), withoutScheduled(before))
         : equal(statusOf(object), statusOf(before))
-      return isSame ? kept : `${at(event)} changed both its spec and its status`
+      return isSame ? satisfied : `${at(event)} changed both its spec and its status`
     }),
   always({ id: "api-server.single-controller-reference", invariants: [81], aliases: ["replica-set.single-controller"],
     says: "an object has at most one controller reference",

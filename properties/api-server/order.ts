@@ -2,12 +2,12 @@
 import { waitForRevision_ms } from "#model/limits/api-server.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { resources } from "#model/kinds.ts"
-import { after, atOnce, inTime, said } from "#properties/order.ts"
+import { after, atOnce, inTime, keyed } from "#properties/order.ts"
 import { anywhere, clockLeeway, itself, processOf } from "#properties/order/keys.ts"
-import { always, kept, ours, type Property } from "#properties/property.ts"
+import { always, satisfied, simulatorOnly, type Property } from "#properties/property.ts"
 
 /** A custom monitor, for speed: etcd responses make up half of a run's events. */
-const answersFollowEtcd = ours(always("api-server.write-response-matches-etcd",
+const answersFollowEtcd = simulatorOnly(always("api-server.write-response-matches-etcd",
   "an API server responds to a write with the result that etcd has just returned", [], () => {
     const returned_ms = new Map<string, number>()
     /** The processes that were paused in that instant, which continues when they resume. */
@@ -19,7 +19,7 @@ const answersFollowEtcd = ours(always("api-server.write-response-matches-etcd",
         if (held.delete(event.process)) returned_ms.set(event.process, at_ms)
       } else if (event.type === "kv.returned") returned_ms.set(actor, at_ms)
       else {
-        return returned_ms.get(actor) === at_ms ? kept
+        return returned_ms.get(actor) === at_ms ? satisfied
           : `${actor} emitted ${event.type} for ${entity} without an etcd response in the same instant`
       }
       return undefined
@@ -33,9 +33,9 @@ const askedBeforeServed = after({
   id: "api-server.write-served-once", says: "an API server handles only writes that a client sent, each at most once",
   home: anywhere, spends: true,
   stays: true,
-  first: said("request.sent", ({ key, resource, verb }) =>
+  first: keyed("request.sent", ({ key, resource, verb }) =>
     conditional(verb) && isRecorded(resource) ? `${verb} /registry/${resource}/${key}` : undefined),
-  second: said("write.requested", ({ key, resource, verb }) => isRecorded(resource) ? `${verb} ${key}` : undefined)
+  second: keyed("write.requested", ({ key, resource, verb }) => isRecorded(resource) ? `${verb} ${key}` : undefined)
 })
 
 /** "<process>#<incarnation>.<number>". */
@@ -49,7 +49,7 @@ const numbersRise = always("api-server.etcd-requests-sequential",
       const number = numberOf(event.id)
       const before = last.get(actor) ?? 0
       last.set(actor, number)
-      return number > before ? kept : `${actor} sent etcd request ${event.id} after number ${before}`
+      return number > before ? satisfied : `${actor} sent etcd request ${event.id} after number ${before}`
     }
   }, ["kv.invoked", "process.crashed", "process.stopped"])
 
@@ -58,38 +58,38 @@ const bound = (): number => requestTimeout_ms * clockLeeway
 const boundOfLists = (): number => (requestTimeout_ms + waitForRevision_ms) * clockLeeway
 const answersInTime: ReadonlyArray<Property> = [
   inTime({ id: "api-server.write-completes", says: "an API server completes every write that it begins",
-    within_ms: bound, first: said("write.requested"),
-    second: { ...said("write.done"), ...said("write.refused"), ...said("write.outcomeUnknown") } }),
+    within_ms: bound, first: keyed("write.requested"),
+    second: { ...keyed("write.done"), ...keyed("write.refused"), ...keyed("write.outcomeUnknown") } }),
   inTime({ id: "api-server.list-completes", says: "an API server completes every list that it begins",
     within_ms: boundOfLists,
-    first: said("read.requested"), second: { ...said("read.served"), ...said("read.refused") } }),
+    first: keyed("read.requested"), second: { ...keyed("read.served"), ...keyed("read.refused") } }),
   inTime({ id: "api-server.etcd-request-completes", says: "every request to etcd gets a response or times out",
-    within_ms: bound, first: said("kv.invoked"),
-    second: said("kv.returned") })
+    within_ms: bound, first: keyed("kv.invoked"),
+    second: keyed("kv.returned") })
 ]
 
 export const order: ReadonlyArray<Property> = [
   atOnce({ id: "api-server.starts-with-process", says: "an API server starts when its process starts",
     home: processOf,
-    first: said("process.started", ({ process }) => process.startsWith("api-server/") ? process : undefined),
-    second: said("apiServer.started") }),
+    first: keyed("process.started", ({ process }) => process.startsWith("api-server/") ? process : undefined),
+    second: keyed("apiServer.started") }),
   atOnce({ id: "api-server.write-handled-on-arrival",
     says: "an API server starts handling a write as soon as it arrives", onlyForth: true,
-    first: said("write.requested", ({ key }) => key), second: said("kv.invoked", ({ key }) => key) }),
+    first: keyed("write.requested", ({ key }) => key), second: keyed("kv.invoked", ({ key }) => key) }),
   after({ id: "api-server.watch-cache-filled-after-start",
     says: "an API server initializes its watch caches only after it has started",
-    first: said("apiServer.started", itself),
-    second: { ...said("watchCache.initialised", itself), ...said("watchCache.resumed", itself) } }),
+    first: keyed("apiServer.started", itself),
+    second: { ...keyed("watchCache.initialised", itself), ...keyed("watchCache.resumed", itself) } }),
   ...resources.map((resource) => after({
     id: `api-server.ready-after-${resource}-cache`,
     says: `an API server becomes ready only after its watch cache of ${resource} is initialized`,
-    first: said("watchCache.initialised", (_event, { entity }) => entity === resource ? entity : undefined),
-    second: said("apiServer.becameReady", () => resource)
+    first: keyed("watchCache.initialised", (_event, { entity }) => entity === resource ? entity : undefined),
+    second: keyed("apiServer.becameReady", () => resource)
   })),
   after({ id: "api-server.no-serving-before-ready",
     says: "an API server serves no request before it has first become ready",
-    first: said("apiServer.becameReady", itself),
-    second: { ...said("serverWatch.opened", itself), ...said("serverWatch.refused", itself),
-      ...said("read.requested", itself), ...said("write.requested", itself) } }),
+    first: keyed("apiServer.becameReady", itself),
+    second: { ...keyed("serverWatch.opened", itself), ...keyed("serverWatch.refused", itself),
+      ...keyed("read.requested", itself), ...keyed("write.requested", itself) } }),
   answersFollowEtcd, askedBeforeServed, numbersRise, ...answersInTime
 ]

@@ -8,7 +8,7 @@ import type { ApiObject } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
 import { isObject } from "#properties/api-server/history.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 export interface Scope {
   readonly resource: string
@@ -95,7 +95,7 @@ export class Scopes {
     this.#moment = moment
   }
 
-  hear({ event, seq }: Line): void {
+  onEvent({ event, seq }: Line): void {
     if (!isObject(event)) return
     const { key, resource, revision } = event
     const old = this.#current.get(key)

@@ -15,7 +15,7 @@ import type { Service } from "#model/objects/service.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
 import { settled_ms, slow } from "#properties/history/bounds.ts"
 import {
-  always, kept, leadsTo, needing, type Obligation, type Property, type Said, sometimes
+  always, satisfied, leadsTo, needing, type Obligation, type Property, type MonitorResult, sometimes
 } from "#properties/property.ts"
 
 const addressesOf = ({ clusterIPs = [], type }: Service["spec"]): ReadonlyArray<string> =>
@@ -45,7 +45,7 @@ class Leaks {
     this.#history = history
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { at_ms, event } = line
     const address = committed(line, "ipaddresses")
     if (address !== undefined) {
@@ -87,13 +87,13 @@ const belongsToOne = (history: History) => {
   const leaks = new Leaks(history)
   /** "<uid> <what>" of each Service that has shared one. Deleting the other frees it, so a third may take it. */
   const sharers = new Set<string>()
-  return (line: Line): Said => {
-    leaks.hear(line)
+  return (line: Line): MonitorResult => {
+    leaks.onEvent(line)
     const change = committed(line, "services")
     if (change === undefined || change.type === "object.deleted") return undefined
     const { object } = change
     const holdings = holdingsOf(object)
-    let said: Said = holdings.length === 0 ? undefined : kept
+    let said: MonitorResult = holdings.length === 0 ? undefined : satisfied
     for (const [what, taking] of holdings) {
       leaks.used(taking)
       for (const other of history.now.services.all()) {
@@ -117,7 +117,7 @@ class Ports {
   taken: ReadonlySet<number> = new Set()
   readonly freed_ms = new Map<number, number>()
 
-  hear({ at_ms, event }: Line): void {
+  onEvent({ at_ms, event }: Line): void {
     if (!isChange(event) || event.resource !== "ranges") return
     const before = this.taken
     this.taken = new Set(event.type === "object.deleted" ? [] : portsIn(event.object))
@@ -136,9 +136,9 @@ class Ports {
 const isRefusedRightly = () => {
   const ports = new Ports()
   const began_ms = new Map<number, number>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { at_ms, event } = line
-    ports.hear(line)
+    ports.onEvent(line)
     if (event.type !== "operation.invoked" && event.type !== "operation.completed") return undefined
     const { operation } = event
     if (operation.type !== "service.create" || operation.clusterIP !== undefined) return undefined
@@ -150,7 +150,7 @@ const isRefusedRightly = () => {
     if (event.outcome !== "Invalid") return undefined
     const asksForPort = nodePort !== undefined && (kind === "NodePort" || kind === "LoadBalancer")
     return asksForPort && ports.wereTakenSince(nodePort, began_ms.get(id) ?? at_ms)
-      ? kept : `Service ${name} was rejected, although its node port (${nodePort ?? "any"}) was free`
+      ? satisfied : `Service ${name} was rejected, although its node port (${nodePort ?? "any"}) was free`
   }
 }
 
@@ -182,7 +182,7 @@ const isGivenBack = ({ now }: History) => {
   }
   return {
     line: (line: Line) => {
-      ports.hear(line)
+      ports.onEvent(line)
       const { at_ms, seq } = line
       const before = open
       open = new Map()
@@ -212,7 +212,7 @@ export const serviceProperties: ReadonlyArray<Property> = [
   sometimes("api-server.node-port-released", "a Service releases a node port", () => {
     const ports = new Ports()
     return (line) => {
-      ports.hear(line)
+      ports.onEvent(line)
       return ports.freed_ms.size > 0
     }
   }, ["ranges."]),

@@ -1,7 +1,7 @@
 /** Compares lists and watches with the committed history. Invariants 25 to 30 of model/invariants.ts. */
 import { isObject } from "#properties/api-server/history.ts"
 import { type Cursor, Scopes } from "#properties/api-server/scopes.ts"
-import { always, type Context, type Exemption, kept, type LineOf, type Property } from "#properties/property.ts"
+import { always, type Context, type Exemption, satisfied, type LineOf, type Property } from "#properties/property.ts"
 import { ByActor } from "#properties/by-actor.ts"
 
 /** The state of a scope with selectors is not computed after thousands of changes. */
@@ -29,7 +29,7 @@ const lists: ReadonlyArray<Property> = [
         else {
           const request = requests.take(actor, entity)
           if (request === undefined || event.type !== "read.served") return undefined
-          return event.revision >= request.committed ? kept
+          return event.revision >= request.committed ? satisfied
             : `${request.what} shows revision ${event.revision}; ${request.committed} had been committed`
         }
         return undefined
@@ -53,7 +53,7 @@ const lists: ReadonlyArray<Property> = [
         if (event.type !== "read.served" && event.type !== "read.refused") return undefined
         const revision = asked.take(actor, entity)
         if (revision === undefined) return undefined
-        return event.type === "read.served" || event.reason !== "Expired" || revision < compacted ? kept
+        return event.type === "read.served" || event.reason !== "Expired" || revision < compacted ? satisfied
           : `${actor} rejected revision ${revision} as expired, but compaction has only reached ${compacted}`
       }
     }, ["read.", "history.marked"]),
@@ -94,7 +94,7 @@ const watches: ReadonlyArray<Property> = [
         const watch = event.type === "serverWatch.closed" ? open.take(actor, entity) : open.get(actor, entity)
         if (watch === undefined) return undefined
         const due = watch.cursor.advance(event.revision)
-        return due.events === event.events && due.digest === event.digest ? kept
+        return due.events === event.events && due.digest === event.digest ? satisfied
           : `${watch.agent} was sent ${event.events} changes of ${watch.resource} up to revision `
             + `${event.revision}, expected ${due.events}` + (due.events === event.events ? " different ones" : "")
       }

@@ -1,9 +1,9 @@
 /** Checks what a client reports about its requests: each ends once, and every response came from a server. */
 import { requestTimeout_ms } from "#model/limits.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { inTime, said } from "#properties/order.ts"
+import { inTime, keyed } from "#properties/order.ts"
 import { clockLeeway } from "#properties/order/keys.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 
 /**
  * A server emits events only for conditional writes and deletions. A patch may be unconditional, and so may an update
@@ -27,7 +27,7 @@ const responsesWereSent = always("client.response-matches-server",
         const left = given.get(answer) ?? 0
         if (left === 0) return `${actor} received the response ${answer}, which no server sent`
         given.set(answer, left - 1)
-        return kept
+        return satisfied
       }
       return undefined
     }
@@ -45,7 +45,7 @@ const numbersAreUsedOnce = always({ id: "client.no-events-after-request-end",
 export const responses: ReadonlyArray<Property> = [
   inTime({ id: "client.request-ends-by-timeout", says: "every request ends, at the latest at its timeout",
     within_ms: ({ event }) => clockLeeway * (event.type === "request.sent" ? event.timeout_ms : requestTimeout_ms),
-    first: said("request.sent"),
-    second: { ...said("request.answered"), ...said("request.postponed"), ...said("request.outcomeUnknown") } }),
+    first: keyed("request.sent"),
+    second: { ...keyed("request.answered"), ...keyed("request.postponed"), ...keyed("request.outcomeUnknown") } }),
   numbersAreUsedOnce, responsesWereSent
 ]

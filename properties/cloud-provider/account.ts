@@ -1,7 +1,7 @@
 /** cloud-provider/account: the cloud's actual machines, quota and target sizes, in total and by group. */
 import type { EventOf, Line } from "#model/events.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 type Started = Extract<EventOf<"run">, { readonly type: "run.started" }>
 export type Cloud = NonNullable<Started["cloud"]>
@@ -35,7 +35,7 @@ export class Account {
     "instance.stopping", "instance.terminated", "instanceGroup.joined", "instanceGroup.resized",
     "instanceGroup.shrank"] as const
   readonly #moment: Moment
-  readonly #states = new Course<State>({ machines: new Map(), groups: new Map(), changed_ms: -Infinity })
+  readonly #states = new ValueHistory<State>({ machines: new Map(), groups: new Map(), changed_ms: -Infinity })
   /** Undefined if the cluster has no cloud. */
   cloud: Cloud | undefined
 
@@ -43,7 +43,7 @@ export class Account {
     this.#moment = moment
   }
 
-  hear({ at_ms, entity, event, seq }: Line): void {
+  onEvent({ at_ms, entity, event, seq }: Line): void {
     if (event.type === "run.started") return void (this.cloud = event.cloud)
     const [machines, groups] = [new Map(this.#states.newest.machines), new Map(this.#states.newest.groups)]
     const machine = machines.get(entity)!

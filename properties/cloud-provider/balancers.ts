@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import { checkTimeout_ms } from "#model/limits/cloud-provider.ts"
 import type { HealthCheck } from "#model/objects/service-rule.ts"
-import { always, kept, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, type Property, sometimes } from "#properties/property.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 
 /** "<balancer>/<machine>" */
@@ -18,7 +18,7 @@ const usesHealthyTargets = () => {
       if (isInService === undefined) {
         return `load balancer ${event.balancer} sent ${entity} to ${event.node}, which is not one of its targets`
       }
-      return isInService || ![...hosts!.values()].includes(true) ? kept
+      return isInService || ![...hosts!.values()].includes(true) ? satisfied
         : `load balancer ${event.balancer} sent ${entity} to unhealthy ${event.node} although healthy targets exist`
     }
     const name = balancerOf(entity)
@@ -55,7 +55,7 @@ const passesWithEndpoints = () => {
     const machine = entity.slice(entity.indexOf("/") + 1)
     const all = reports.get(machine) ?? []
     return all.some((one, i) => (i === all.length - 1 || at_ms - all[i + 1]!.at_ms <= response_ms)
-      && one.checks.some((check) => check.port === port && check.endpoints > 0)) ? kept
+      && one.checks.some((check) => check.port === port && check.endpoints > 0)) ? satisfied
       : `${machine} passed the health check of ${balancerOf(entity)} but reported no local endpoint`
   }
 }

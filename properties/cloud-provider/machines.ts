@@ -1,7 +1,7 @@
 /** cloud-provider/machines: the actual state of the cloud's machines, by name. A machine and its Node share a name. */
 import type { Line } from "#model/events.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 export interface Known {
   readonly id: string
@@ -20,14 +20,14 @@ export class CloudMachines {
   /** By group: the type and zone of its machines. */
   readonly #kinds = new Map<string, Pick<Known, "type" | "zone">>()
   readonly #names = new Map<string, string>()
-  readonly #known = new Map<string, Course<Known | undefined>>()
+  readonly #known = new Map<string, ValueHistory<Known | undefined>>()
   readonly #gone = new Map<string, { readonly seq: number; readonly at_ms: number }>()
 
   constructor(moment: Moment) {
     this.#moment = moment
   }
 
-  hear({ at_ms: since_ms, entity, event, seq }: Line): void {
+  onEvent({ at_ms: since_ms, entity, event, seq }: Line): void {
     switch (event.type) {
       case "run.started":
         for (const { capacity: { cpu, memory }, name, zone } of event.cloud?.groups ?? []) {
@@ -37,13 +37,13 @@ export class CloudMachines {
       case "instance.joined":
       case "instance.requested": {
         this.#names.set(entity, event.name)
-        const course = this.#known.get(event.name) ?? new Course<Known | undefined>(undefined)
-        this.#known.set(event.name, course)
-        return course.set(seq, { id: entity, ...this.#kinds.get(event.group)!, isThere: true, since_ms })
+        const values = this.#known.get(event.name) ?? new ValueHistory<Known | undefined>(undefined)
+        this.#known.set(event.name, values)
+        return values.set(seq, { id: entity, ...this.#kinds.get(event.group)!, isThere: true, since_ms })
       }
       case "instance.terminated": {
-        const course = this.#known.get(this.#names.get(entity)!)!
-        return course.set(seq, { ...course.newest!, isThere: false, since_ms })
+        const values = this.#known.get(this.#names.get(entity)!)!
+        return values.set(seq, { ...values.newest!, isThere: false, since_ms })
       }
       case "machine.vanished":
         this.#gone.set(entity, { seq, at_ms: since_ms })

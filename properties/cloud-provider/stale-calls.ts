@@ -27,7 +27,7 @@ export class StaleCalls {
     return started > seq ? started_ms : state === "over" ? since_ms : Infinity
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { at_ms, entity, event } = line
     if (event.type === "cloudManager.led") {
       this.#terms = [...this.#terms.filter((term) => this.#exited_ms(term) === Infinity), line]

@@ -4,7 +4,7 @@
  */
 import type { Event, Line } from "#model/events.ts"
 import { resources } from "#model/kinds.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 
 /** The store begins at revision 1, without any change. */
 const firstRevision = 1
@@ -39,7 +39,7 @@ const citedRevisionsAreCommitted = always("cluster.cited-revision-committed",
       else if (revision > newest) {
         return `${line.actor} emitted ${event.type} with revision ${revision} while the newest is ${newest}`
       } else if (revision < 0) return `${line.actor} emitted ${event.type} with revision ${revision}`
-      return isCommitted(line) ? undefined : kept
+      return isCommitted(line) ? undefined : satisfied
     }
   },
   ["object.", "history.", "serverWatch.", "reflector.", "etcdWatch.", "kv.returned", "watchCache.", "read.served",

@@ -15,7 +15,7 @@
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type History, isChange } from "#properties/history.ts"
-import { always, kept, type Property, type Said } from "#properties/property.ts"
+import { always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 import { relist_ms, request_ms } from "#properties/history/bounds.ts"
 
 /** Also the burst size. A key that keeps failing is tried 14 times in its first minute (5 ms, doubling). */
@@ -45,7 +45,7 @@ const isForDeletedNode = (history: History, actor: string, key: string): boolean
 const lacksWatch = ({ at_ms, informers }: History, actor: string): boolean => informers.of(actor).some((entity) =>
   informers.withoutWatch(actor, entity).some(({ from_ms, to_ms }) => from_ms < at_ms - request_ms && at_ms <= to_ms))
 
-const isBounded = (history: History): (line: Line) => Said => {
+const isBounded = (history: History): (line: Line) => MonitorResult => {
   const buckets = new ByActor<Bucket>()
   const changes = new Map<string, number>()
   let all = 0
@@ -103,7 +103,7 @@ const isBounded = (history: History): (line: Line) => Said => {
     const isExempt = at_ms - (writtenStale_ms.get(object) ?? -Infinity) < relist_ms
     const left = isExempt ? perMinute : Math.min(perMinute, filled) - 1
     buckets.set(actor, object, { left, at_ms, others, operations })
-    return isExempt ? { name: "stale-cache" } : left >= 0 ? kept
+    return isExempt ? { name: "stale-cache" } : left >= 0 ? satisfied
       : `${actor} writes ${object} more than ${perMinute} times a minute, although nothing else changes`
   }
 }

@@ -10,7 +10,7 @@ import type { Resource } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 
 interface Write {
   readonly agent: string
@@ -36,7 +36,7 @@ export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: Histor
     for (const { revision } of now[kind].history(key.slice(`/registry/${kind}/`.length))) return revision
     return 0
   }
-  return ({ actor, at_ms, entity, event }: Line): Said => {
+  return ({ actor, at_ms, entity, event }: Line): MonitorResult => {
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
@@ -77,7 +77,7 @@ export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: Histor
       case "write.done": {
         const write = requests.take(actor, entity)
         if (write === undefined) return undefined
-        if (event.revision > write.latest) return kept
+        if (event.revision > write.latest) return satisfied
         return at_ms - (failedAt_ms.get(write.key) ?? -Infinity) <= retry_ms ? { name: "status-retry" }
           : `${write.agent} rewrote ${write.key} without a change at revision ${event.revision}`
       }

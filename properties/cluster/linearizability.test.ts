@@ -17,7 +17,7 @@ const linesOf = (steps: ReadonlyArray<Step>): ReadonlyArray<Line> =>
     return { seq, at_ms: seq, clock_ms: seq, actor, chart: "etcd.request", entity: id, event, state: "ok" }
   })
 const check = (steps: ReadonlyArray<Step>): ReadonlyArray<string> =>
-  new Monitors(properties).hear(linesOf(steps)).map(({ message }) => message)
+  new Monitors(properties).onEvent(linesOf(steps)).map(({ message }) => message)
 
 const get: Invoked = { kind: "get", key: "k" }
 const create: Invoked = { kind: "put", key: "k", expected: 0 }
@@ -128,8 +128,8 @@ it("reports once which key it gave up on, and stops checking that key", () => {
   const lines = linesOf([["0a", create], ["1b", get], ["0a", unknown], ["1b", ok(7, 6)], ["1c", update(6)],
     ["1c", failed(8, 6)]])
   const monitors = new Monitors([linearizable(1)])
-  expect(monitors.hear(lines)).toEqual([])
+  expect(monitors.onEvent(lines)).toEqual([])
   expect(monitors.undecided).toEqual([
     "cluster.keys-linearizable: k: its history is inconclusive after 1 configurations"])
-  expect(new Monitors([linearizable(100)]).hear(lines)).toMatchObject([{ kind: "safety" }])
+  expect(new Monitors([linearizable(100)]).onEvent(lines)).toMatchObject([{ kind: "safety" }])
 })

@@ -9,7 +9,9 @@ import { ByActor } from "#properties/by-actor.ts"
 import {
   beginning, search, type Configuration, type Known, type Unknown
 } from "#properties/cluster/linearizability/search.ts"
-import { always, kept, type Said, sometimes, type Always, type GiveUp, type Property } from "#properties/property.ts"
+import {
+  always, satisfied, type MonitorResult, sometimes, type Always, type GiveUp, type Property
+} from "#properties/property.ts"
 
 /** The most configurations searched in one window. Beyond that the key is inconclusive and no longer checked. */
 const budget = 100_000
@@ -45,7 +47,7 @@ const follow = (
   done: (pending: Pending, answer: Returned | undefined, seq: number) => string | undefined
 ) => {
   const pending = new ByActor<Pending>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { event } = line
     if (event.type === "kv.invoked") {
       if (!event.linearizable) return undefined
@@ -54,7 +56,7 @@ const follow = (
       begun(one)
     } else if (event.type === "kv.returned") {
       const one = pending.take(line.actor, event.id)
-      return one && (done(one, event.outcome === "unknown" ? undefined : event, line.seq) ?? kept)
+      return one && (done(one, event.outcome === "unknown" ? undefined : event, line.seq) ?? satisfied)
     } else if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const [name, one] of pending.of(event.process)) {
         pending.take(event.process, name)
@@ -66,7 +68,7 @@ const follow = (
   }
 }
 
-const heardByFollow = ["kv.", "process.crashed", "process.stopped"]
+const operationEvents = ["kv.", "process.crashed", "process.stopped"]
 
 const close = (
   name: string, key: Key, known: ReadonlySet<number>, configurations_max: number, giveUp: GiveUp | undefined
@@ -123,7 +125,7 @@ export const linearizable = (configurations_max: number): Always =>
         return key.under_way > 0 ? undefined : close(op.key, key, known, configurations_max, giveUp)
       }
     )
-  }, heardByFollow)
+  }, operationEvents)
 
 export const properties: ReadonlyArray<Property> = [
   linearizable(budget),
@@ -148,7 +150,7 @@ export const properties: ReadonlyArray<Property> = [
             : undefined
         }
       )
-    }, heardByFollow),
+    }, operationEvents),
 
   sometimes({ id: "cluster.storage-write-outcome-unknown", says: "the outcome of an etcd write is unknown",
     each: "kv.returned", recalls: ["kv.invoked"], forgetsAt: ["kv.returned"],

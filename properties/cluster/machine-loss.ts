@@ -15,7 +15,7 @@ import type { Pod, PodSpec } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
-import { livesItsOwnLife } from "#properties/cluster/rest.ts"
+import { changesByItself } from "#properties/cluster/quiescence.ts"
 import { mayBeRejected, recovery_ms, Restrictions } from "#properties/controller/rejections.ts"
 import { unsatisfiedExpectations, Waits } from "#properties/controller/waiting.ts"
 import { Places } from "#properties/controllers/node-group/pending-pods.ts"
@@ -49,7 +49,7 @@ const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArra
     const node = now.nodes.named(on)
     if (node === undefined
       || machines.goneSince_ms(on) !== undefined) return `${name} is on ${on}, which no longer exists`
-    return pod.status.phase === "Running" || frozen().includes(on) || !isReady(node) || livesItsOwnLife(pod.spec, pod)
+    return pod.status.phase === "Running" || frozen().includes(on) || !isReady(node) || changesByItself(pod.spec, pod)
       ? undefined : `${name} does not run on ${on}`
   }
   return (set: ReplicaSet): string | undefined => {
@@ -77,13 +77,13 @@ const replicasRun = (history: History) => {
 
   const isChecked = ({ metadata, spec: { replicas, template } }: ReplicaSet): boolean =>
     metadata.deletionTimestamp === undefined && replicas > 0 && !mayBeRejected(history, { metadata })
-    && !livesItsOwnLife(template.spec) && mayBePlaced(template.spec)
+    && !changesByItself(template.spec) && mayBePlaced(template.spec)
   const missingOf = (set: ReplicaSet): string | undefined => isChecked(set) ? shortOf(set) : undefined
 
   return {
     line: (line: Line): number => {
       if (!places.hasCloud) return 0
-      places.hear(line)
+      places.onEvent(line)
       if (line.event.type === "phase.began") frozen = line.event.frozen
       if (places.removesUnregistered(line)) since.clear()
       // The deadline restarts for the ReplicaSets that had pods on that machine.
@@ -106,7 +106,7 @@ const replicasRun = (history: History) => {
     },
     *open(): Generator<Obligation> {
       if (!places.hasCloud) return
-      const { at_ms, calm } = history
+      const { at_ms, faultFree } = history
       const longest_ms = filled_ms + (places.hasUnregistered() ? provision_ms_max : 0)
       for (const set of now.replicasets.all()) {
         const detail = missingOf(set)
@@ -115,7 +115,7 @@ const replicasRun = (history: History) => {
         const exempt = [
           { exemption: expectations, until_ms: Number(expectations.when(set, { history, at_ms } as Context)) },
           // The autoscaler ignores very new pods, and to a clock that is behind they always look new.
-          ...calm.doClocksAgree ? [] : [{ exemption: clockSkew, until_ms: Infinity }]]
+          ...faultFree.doClocksAgree ? [] : [{ exemption: clockSkew, until_ms: Infinity }]]
         yield { entity: `ReplicaSet ${keyOf(set)}`, detail, since_ms: began?.at_ms ?? at_ms, exempt,
           within_ms: longest_ms + recovery_ms(history, set, "replicaset"), ...began && { seq: began.seq },
           retry: { queue: "replicaset", key: keyOf(set) } }

@@ -14,7 +14,9 @@ import { equal } from "#model/objects/equality.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { clockLeeway } from "#properties/order/keys.ts"
 import type { History } from "#properties/history.ts"
-import { always, type Exemption, kept, type Property, type Said, sometimes } from "#properties/property.ts"
+import {
+  always, type Exemption, satisfied, type Property, type MonitorResult, sometimes
+} from "#properties/property.ts"
 
 const otherWriter: Exemption = { name: "other-writer" }
 const unconditional: Exemption = { name: "unconditional-by-design" }
@@ -72,7 +74,7 @@ class Writers {
     this.#now = now
   }
 
-  hear({ at_ms, event }: Line): void {
+  onEvent({ at_ms, event }: Line): void {
     if (event.type === "process.resumed" && event.process.startsWith("api-server/")) this.#resumed_ms = at_ms
   }
   note({ key, resource }: Sent, request: string, writer: Writer): void {
@@ -103,13 +105,13 @@ class Writers {
 const isBinding = (history: History, uid: string, revision: number): boolean =>
   history.at(revision).pods.get(uid)?.spec.nodeName !== history.at(revision - 1).pods.get(uid)?.spec.nodeName
 
-const keepsOthers = (history: History): (line: Line) => Said => {
+const keepsOthers = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
   const sent = new ByActor<Sent & { readonly seq: number }>()
   const writers = new Writers(history)
   return (line) => {
     const { actor, at_ms, entity, event, seq } = line
-    writers.hear(line)
+    writers.onEvent(line)
     if (event.type === "process.crashed" || event.type === "process.stopped") sent.forget(event.process)
     else if (event.type === "request.sent" && isWrite(event)) {
       sent.set(actor, entity, { ...event, seq })
@@ -128,7 +130,7 @@ const keepsOthers = (history: History): (line: Line) => Said => {
     // A version that was committed before the request is not its result.
     if (before?.object === undefined || after?.object === undefined || after.seq < request!.seq) return undefined
     const type = othersChanged(before.object as Conditioned, after.object as Conditioned, types)
-    if (type === undefined) return kept
+    if (type === undefined) return satisfied
     return writers.hasOtherWriter(request!, actor, event.uid, event.revision!)
       || isBinding(history, event.uid, event.revision!) ? otherWriter
       : `${actor} changes the condition ${type} of ${request!.resource} ${request!.key} at revision ${event.revision}`
@@ -173,7 +175,7 @@ const isRelease = (
  * status patch, which is merged by condition type (PatchNodeStatus, component-helpers/node/util/status.go, v1.36), and
  * a scheduler's mark on its preemption victims, which names their uid (framework/preemption/executor.go).
  */
-const isConditional = (history: History): (line: Line) => Said => {
+const isConditional = (history: History): (line: Line) => MonitorResult => {
   const sent = new ByActor<Sent & { readonly seq: number }>()
   const conditional = new Set<string>()
   /** By scheduler and uid. */
@@ -182,7 +184,7 @@ const isConditional = (history: History): (line: Line) => Said => {
   let hasServerEvents = false
   return (line) => {
     const { actor, at_ms, entity, event, seq } = line
-    writers.hear(line)
+    writers.onEvent(line)
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       sent.forget(event.process)
       victims.forget(event.process)
@@ -203,7 +205,7 @@ const isConditional = (history: History): (line: Line) => Said => {
     if (!hasServerEvents || own[componentOf(actor)] === undefined) return undefined
     // Another client's write counts too, because a no-op write returns the current revision.
     const uid = event.uid ?? ""
-    if (conditional.has(`${uid} ${event.revision}`)) return kept
+    if (conditional.has(`${uid} ${event.revision}`)) return satisfied
     if (victims.get(actor, uid) === true || isRelease(history, request, uid, event.revision)) return unconditional
     return writers.hasOtherWriter(request, actor, uid, event.revision) || isBinding(history, uid, event.revision)
       ? otherWriter

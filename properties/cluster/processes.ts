@@ -1,5 +1,5 @@
 /** Only running processes emit events, and no process exits without a reason. */
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 
 /** Machines, the history and the simulator emit events without a process of that name. */
 const hasProcess = (actor: string): boolean =>
@@ -21,7 +21,7 @@ const inactiveProcessesAreSilent = always("cluster.inactive-process-silent",
           running.delete(event.process)
           return undefined
         default:
-          return running.has(actor) || !hasProcess(actor) ? kept
+          return running.has(actor) || !hasProcess(actor) ? satisfied
             : `${actor} emitted ${event.type} while it was not running`
       }
     }
@@ -30,7 +30,7 @@ const inactiveProcessesAreSilent = always("cluster.inactive-process-silent",
 /** A process that exits by itself gives a reason, such as a lost Lease or an unreadable file. */
 const noUnexpectedExit = always("cluster.no-unexpected-exit", "no process exits by itself without an error",
   [], () => ({ event }) =>
-    event.type === "process.crashed" && event.reason === "exited" ? `${event.process} exited by itself` : kept,
+    event.type === "process.crashed" && event.reason === "exited" ? `${event.process} exited by itself` : satisfied,
   ["process.crashed"])
 
 export const properties: ReadonlyArray<Property> = [inactiveProcessesAreSilent, noUnexpectedExit]

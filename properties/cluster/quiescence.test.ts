@@ -48,7 +48,7 @@ run({ ...input, topology: { ...input.topology, hasStorage: true, cloud }, operat
 
 const says = (property: Property, told: ReadonlyArray<Line>): string | undefined => {
   const monitors = new Monitors([property])
-  monitors.hear(told)
+  monitors.onEvent(told)
   return monitors.firstViolationAtQuiescence(end_ms)?.message
 }
 

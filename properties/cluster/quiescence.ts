@@ -18,7 +18,7 @@ import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/co
 import { committed, type Committed, type History, isChange } from "#properties/history.ts"
 import { mayStillTerminate } from "#properties/history/deadlines.ts"
 import { failsItsHook } from "#properties/kubelet/programs.ts"
-import { eventually, kept, needing, sometimes, type Property } from "#properties/property.ts"
+import { eventually, satisfied, needing, sometimes, type Property } from "#properties/property.ts"
 import { containersOf, initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
 import { memoryOf, portsOf, programOf } from "#model/objects/programs.ts"
 import { slow } from "#properties/history/bounds.ts"
@@ -54,7 +54,7 @@ const hasPortConflict = (containers: ReadonlyArray<Container>): boolean => {
 }
 
 /** True if the pod keeps changing by itself: it exits, crashes, or waits for an image that may never come. */
-export const livesItsOwnLife = (spec: PodSpec, pod?: Pod): boolean =>
+export const changesByItself = (spec: PodSpec, pod?: Pod): boolean =>
   lastingOf(spec).some((container) => ends.has(programOf(container)?.kind ?? "") || mayRestartLater(container)
     || failsItsHook(programOf(container) ?? { kind: "job" }, container)) || hasPortConflict(lastingOf(spec)) ||
   spec.activeDeadlineSeconds !== undefined ||
@@ -98,7 +98,7 @@ const peakMemory_bytes = (spec: PodSpec): number => containersOf(spec).reduce((s
 class MemoryUsers {
   readonly #pods = new Map<string, { readonly node: string; readonly bytes: number; readonly until_ms: number }>()
 
-  hear({ object, type }: Committed<"pods">, at_ms: number): void {
+  onEvent({ object, type }: Committed<"pods">, at_ms: number): void {
     const { metadata: { uid }, spec } = object
     if (spec.nodeName === undefined || (this.#pods.get(uid)?.until_ms ?? Infinity) < Infinity) return
     const bytes = peakMemory_bytes(spec)
@@ -121,31 +121,31 @@ const comesToRest = () => {
   let now_ms = 0
   let exemptUntil_ms = -1
   let last: { readonly at_ms: number; readonly what: string } | undefined
-  const ownLives = new Set<string>()
+  const selfChanging = new Set<string>()
   const memoryUsers = new MemoryUsers()
   let hasGroups = false
   const isExempt = (line: Line): boolean => {
     const node = committed(line, "nodes")
     if (node !== undefined) {
       // Node groups scale up and down with the needs of such pods.
-      if (hasGroups && ownLives.size > 0) return true
+      if (hasGroups && selfChanging.size > 0) return true
       return node.type === "object.updated" &&
         (isHeartbeat(node.previous, node.object) || isTainting(node.previous, node.object)
           || memoryUsers.explains(node.previous, node.object, line.at_ms))
     }
     const set = committed(line, "replicasets")
-    if (set !== undefined && livesItsOwnLife(set.object.spec.template.spec)) return true
+    if (set !== undefined && changesByItself(set.object.spec.template.spec)) return true
     const pod = committed(line, "pods")
-    if (pod !== undefined) memoryUsers.hear(pod, line.at_ms)
-    if (pod !== undefined && hasItsOwnLife(pod, line.at_ms)) return true
-    if (ownLives.size > 0 && isChange(line.event) && reflectsPods.has(line.event.resource)) return true
+    if (pod !== undefined) memoryUsers.onEvent(pod, line.at_ms)
+    if (pod !== undefined && isSelfChanging(pod, line.at_ms)) return true
+    if (selfChanging.size > 0 && isChange(line.event) && reflectsPods.has(line.event.resource)) return true
     return !isChange(line.event) || line.event.resource === "leases" || line.at_ms <= exemptUntil_ms
   }
-  const hasItsOwnLife = ({ object, type }: Committed<"pods">, at_ms: number): boolean => {
+  const isSelfChanging = ({ object, type }: Committed<"pods">, at_ms: number): boolean => {
     const { uid } = object.metadata
-    if (!livesItsOwnLife(object.spec, object) && !ownLives.has(uid)) return false
-    if (type === "object.deleted") ownLives.delete(uid)
-    else ownLives.add(uid)
+    if (!changesByItself(object.spec, object) && !selfChanging.has(uid)) return false
+    if (type === "object.deleted") selfChanging.delete(uid)
+    else selfChanging.add(uid)
     if (isOver(object)) exemptUntil_ms = at_ms + consequence_ms
     return true
   }
@@ -155,7 +155,7 @@ const comesToRest = () => {
       if (line.event.type === "run.started") hasGroups = line.event.cloud !== undefined
       if (!isExempt(line)) last = { at_ms: line.at_ms, what: whatOf(line) }
     },
-    holds: () => last === undefined || now_ms - last.at_ms >= quiet_ms ? kept
+    holds: () => last === undefined || now_ms - last.at_ms >= quiet_ms ? satisfied
       : `${last.what} at ${(last.at_ms / 1000).toFixed(1)} s, ${Math.round(now_ms - last.at_ms)} ms before the end`
   }
 }

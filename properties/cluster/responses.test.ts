@@ -1,6 +1,6 @@
 /** Checks on synthetic events what a component reports about a response. */
 import { describe, expect, it } from "vitest"
-import { properties } from "#properties/cluster/answers.ts"
+import { properties } from "#properties/cluster/responses.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
 const told = named(properties,

@@ -12,7 +12,7 @@ import { isOver } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type Ending, failureOf, reportMatches, type Sent } from "#properties/cluster/write-reports.ts"
 import type { History } from "#properties/history.ts"
-import { always, eventually, kept, needing, type Property } from "#properties/property.ts"
+import { always, eventually, satisfied, needing, type Property } from "#properties/property.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 
 const component = (actor: string): string => actor.slice(0, actor.indexOf("/"))
@@ -113,7 +113,7 @@ const isSwept = ({ now }: History, { marked }: Requester, key: string): boolean 
 class Manifests {
   readonly #changed = new Map<string, number>()
 
-  hear({ event, seq }: Line): undefined {
+  onEvent({ event, seq }: Line): undefined {
     if (event.type !== "operation.invoked") return
     const { operation } = event
     if (operation.type !== "manifest.write" && operation.type !== "manifest.remove") return
@@ -165,7 +165,7 @@ const outcomesAreReported = needing(["clients", "controllers", "kubelets", "sche
           return undefined
         }
         case "operation.invoked":
-          return manifests.hear(line)
+          return manifests.onEvent(line)
       }
       let requester = requesters.get(actor)
       if (requester === undefined) {
@@ -188,7 +188,7 @@ const outcomesAreReported = needing(["clients", "controllers", "kubelets", "sche
         if (going?.metadata.annotations?.[mirrorKey] !== undefined) unwanted.set(actor, going.metadata.uid, true)
       } else if (event.type === "request.answered" || event.type === "request.outcomeUnknown"
         || event.type === "request.unreached") end(requester, line, event)
-      else if (needsResponse.has(event.type) && !isUnrecorded(event)) return take(history, requester, line) ?? kept
+      else if (needsResponse.has(event.type) && !isUnrecorded(event)) return take(history, requester, line) ?? satisfied
       return undefined
     }
   },
@@ -280,7 +280,7 @@ const requestsHaveReasons = always("cluster.requests-match-plan",
         const left = mine.get(reason) ?? 0
         if (left < 1) return `${actor} sent ${requestOf(event)} for ${event.key} without having planned it`
         mine.set(reason, left - 1)
-        return kept
+        return satisfied
       } else {
         const { gives, takes } = rules(line, podOf)
         if (gives !== undefined) mine.set(gives[0], Math.max(0, mine.get(gives[0]) ?? 0) + gives[1])
@@ -312,7 +312,7 @@ const nothingIsLeftOpen = eventually("cluster.no-pending-requests",
           if (history.at_ms - at_ms <= sync_ms) continue
           return `line ${seq}, ${event.type} of ${actor} ${entity}, has had no response since ${at_ms} ms`
         }
-        return kept
+        return satisfied
       }
     }
   }, ["kv.", "write.", "read.", "request.", "process.crashed", "process.stopped"])

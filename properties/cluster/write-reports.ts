@@ -3,13 +3,13 @@
  * name and outcome.
  */
 import { Iterable } from "effect"
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Event } from "#model/events.ts"
 import { keyOf, resources } from "#model/kinds.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
 import type { History } from "#properties/history.ts"
-import { backTo } from "#properties/history/kept.ts"
+import { backTo } from "#properties/history/versioned.ts"
 
 export type Sent = Extract<Event, { readonly type: "request.sent" }>
 export type Ending = Extract<Event,
@@ -36,8 +36,8 @@ const isNamed = ({ now }: History, uid: string, { key, resource }: Sent): boolea
  */
 const wasTerminating = (history: History, { key }: Sent, at_ms: number): boolean =>
   Iterable.some(backTo(history.now.namespaces.history(key.slice(0, key.indexOf("/"))), (version) =>
-    history.calm.isUntouched ? at_ms - version.at_ms > lag_ms : isLongPast(history, version.at_ms, at_ms)),
-  ({ object }) => object !== undefined && isGoing(object))
+    history.faultFree.isSinceStart ? at_ms - version.at_ms > lag_ms : isLongPast(history, version.at_ms, at_ms)),
+  ({ object }) => object !== undefined && hasDeletionTimestamp(object))
 
 /** `sent` is undefined for a request that was never sent, whose details no event records. */
 export const reportMatches = (

@@ -3,12 +3,12 @@
  * Source: whereabouts pkg/allocate/allocate.go IterateForAssignment.
  */
 import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
-import { always, kept, ours } from "#properties/property.ts"
+import { always, satisfied, simulatorOnly } from "#properties/property.ts"
 
 /** The first two addresses belong to the network and its bridge. */
 const first = 2
 
-export const takesTheLowest = ours(always("container-runtime.lowest-free-address-assigned",
+export const takesTheLowest = simulatorOnly(always("container-runtime.lowest-free-address-assigned",
   "a sandbox gets the lowest free IP address on its node", [], () => {
     /** By machine, by sandbox. */
     const used = new Map<string, Map<string, string>>()
@@ -26,7 +26,7 @@ export const takesTheLowest = ours(always("container-runtime.lowest-free-address
         while (taken.has(`${network}.${last}`)) last++
         here.set(entity, event.ip)
         return event.ip === `${network}.${last}`
-          ? kept : `pod ${event.pod} got IP ${event.ip}; expected the lowest free one, ${network}.${last}`
+          ? satisfied : `pod ${event.pod} got IP ${event.ip}; expected the lowest free one, ${network}.${last}`
       }
       return undefined
     }

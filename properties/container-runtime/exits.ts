@@ -10,7 +10,7 @@ import { clockSkew } from "#properties/exemptions.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { isRunning, machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { type Exited, type Run, Runs, type StartedRun } from "#properties/kubelet/runs.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 
 type End = Pick<Exited, "exitCode" | "finished_ms" | "signal">
 
@@ -65,12 +65,12 @@ const endsBy_ms = (run: StartedRun): number => {
  */
 const reportedAtOnce = always("container-runtime.exit-reported-promptly",
   "a running container runtime reports a container's exit immediately", [], (history) => {
-    const { calm, containers, processes } = history
+    const { faultFree, containers, processes } = history
     const runs = history.part(Runs)
     /** By running container: when it must have exited. */
     const due = new Map<string, number>()
     return ({ at_ms, entity, event }) => {
-      if (!calm.doClocksAgree) return event.type === "container.exited" ? clockSkew : undefined
+      if (!faultFree.doClocksAgree) return event.type === "container.exited" ? clockSkew : undefined
       for (const [id, due_ms] of due) {
         if (at_ms <= due_ms + request_ms) continue
         const { created: { actor }, podUid } = runs.get(id)!
@@ -83,7 +83,7 @@ const reportedAtOnce = always("container-runtime.exit-reported-promptly",
           return `container ${id} exited at ${due_ms} ms, but its runtime had not reported that by ${at_ms} ms`
         }
       }
-      if (event.type === "container.exited") return due.delete(entity) ? kept : undefined
+      if (event.type === "container.exited") return due.delete(entity) ? satisfied : undefined
       const run = runs.get(entity)
       if (run?.started !== undefined) due.set(entity, endsBy_ms(run as StartedRun))
       else if (event.type === "fault.injected" && event.fault.type === "containers.kill"
@@ -143,7 +143,7 @@ const foundDeadOnce = always("container-runtime.reboot-kills-only-running",
         // A runtime records what it finds at startup without waiting for the disk.
         records.set(entity, { machine, reportedAt_ms: at_ms, isLost: false, isDoubtful: isFound })
         if (!isFound || failed.has(machine)) return undefined
-        return isLost && (reportedAt_ms === undefined || isDoubtful) ? kept
+        return isLost && (reportedAt_ms === undefined || isDoubtful) ? satisfied
           : `${entity} of pod ${event.pod} was found dead, `
             + (isLost ? `but its end was reported at ${reportedAt_ms} ms` : "but its machine was not reset")
       }

@@ -12,7 +12,7 @@ import { machineOf } from "#properties/kubelet/facts.ts"
 import { pullRace_ms } from "#properties/kubelet/images.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, kept, needing, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, needing, type Property, sometimes } from "#properties/property.ts"
 
 interface Pass {
   /** When the kubelet listed the images in use, and when that pass last removed an image. */
@@ -48,7 +48,7 @@ const onlyUnused = always("container-runtime.image-removal-justified",
         return created?.event.image === entity && created.at_ms < pass_ms - pullRace_ms
       })
       if (user !== undefined) return `image ${entity} was removed from ${machine} while ${user.pod} used it`
-      return age_ms >= imageMinimumGcAge_ms * slowestClock ? kept
+      return age_ms >= imageMinimumGcAge_ms * slowestClock ? satisfied
         : `image ${entity} was removed after ${Math.round(age_ms)} ms; the minimum age is ${imageMinimumGcAge_ms} ms`
     }
   }, ["image.pulled", "image.removed"])

@@ -11,7 +11,7 @@ import { clockSkew } from "#properties/exemptions.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { memoryCapacity, rounding_ms } from "#properties/kubelet/facts.ts"
 import { Runs, type StartedRun, usedBytes } from "#properties/kubelet/runs.ts"
-import { always, kept, type LineOf, type Property, type Said, sometimes } from "#properties/property.ts"
+import { always, satisfied, type LineOf, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
 
 const killsForMemory = always({
   id: "container-runtime.oom-kill-justified", uses: [Runs], needs: ["nodes", "machines"],
@@ -73,7 +73,7 @@ const killsHighestScore = always("container-runtime.oom-victim-has-highest-score
     const { now } = history
     const runs = history.part(Runs)
     const kills: Array<LineOf<"container.exited">> = []
-    const check = (victim: StartedRun, at_ms: number): Said => {
+    const check = (victim: StartedRun, at_ms: number): MonitorResult => {
       // A Node that a user created has no capacity at first, and a static pod's requests are only in its manifest.
       const sizes = [...now.nodes.history(victim.machine)]
         .flatMap(({ object }) => object === undefined ? [] : [object.status.capacity?.["memory"]])
@@ -90,7 +90,7 @@ const killsHighestScore = always("container-runtime.oom-victim-has-highest-score
       const worse = runs.memoryUsers(victim.machine).find((run) => /^(server|stubborn)$/.test(run.program.kind)
         && run.started.clock_ms < at_ms && (run.exits.at(-1)?.event.finished_ms ?? Infinity) > at_ms
         && usedBytes([run], at_ms) > 0 && scoreOf(run) > scoreOf(victim) + near)
-      return worse === undefined ? kept : `${victim.name} of pod ${victim.podUid} was OOM-killed with score ${
+      return worse === undefined ? satisfied : `${victim.name} of pod ${victim.podUid} was OOM-killed with score ${
         scoreOf(victim)}, but ${worse.name} of pod ${worse.podUid} has ${scoreOf(worse)}`
     }
     return (line) => {

@@ -1,9 +1,9 @@
 /** The order of events on a machine: pod admission, sandbox creation, image pulls and container runs. */
 import type { Line } from "#model/events.ts"
 import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
-import { after, said } from "#properties/order.ts"
+import { after, keyed } from "#properties/order.ts"
 import { nodeOf } from "#properties/order/keys.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 
 interface Attempts {
   last: number
@@ -73,7 +73,7 @@ const attemptsRise = always("container-runtime.attempts-increase",
           }
           if (event.attempt <= least) return `${of} created attempt ${event.attempt} after attempt ${least}`
           return isSandbox && event.attempt > last + 1
-            ? `${of} created sandbox attempt ${event.attempt}; expected at most ${last + 1}` : kept
+            ? `${of} created sandbox attempt ${event.attempt}; expected at most ${last + 1}` : satisfied
         }
         // With no record left, an evicted pod starts over if a restarted kubelet does not know of the eviction.
         case "container.removed": {
@@ -141,7 +141,7 @@ const sandboxIsEmpty = always("container-runtime.sandbox-removed-after-container
           return undefined
         case "sandbox.removed": {
           const [left] = inside.get(entity) ?? []
-          return left === undefined ? kept : `sandbox ${entity} was removed before its container ${left}`
+          return left === undefined ? satisfied : `sandbox ${entity} was removed before its container ${left}`
         }
         default:
           return undefined
@@ -178,7 +178,7 @@ const imagesArePulled = always("container-runtime.image-pulled-before-create",
         mine.inFlight.delete(entity)
         mine.done.add(entity)
       } else if (event.type === "container.created") {
-        return mine.done.has(event.image) ? kept
+        return mine.done.has(event.image) ? satisfied
           : `${actor} created container ${entity} from image ${event.image}, which it has not pulled`
       }
       return undefined
@@ -191,24 +191,25 @@ export const order: ReadonlyArray<Property> = [
   attemptsRise, sandboxIsEmpty, imagesArePulled,
   after({ id: "container-runtime.sandbox-needs-admission",
     says: "a sandbox is created only for a pod that the node's kubelet has admitted", home: nodeOf, stays: true,
-    first: said("podWorker.started"), second: said("sandbox.created", ({ podUid }) => podUid) }),
+    first: keyed("podWorker.started"), second: keyed("sandbox.created", ({ podUid }) => podUid) }),
   after({ id: "container-runtime.sandbox-pod-unchanged",
     says: "a sandbox is stopped and removed for the same pod for which it was created", stays: true,
-    first: said("sandbox.created", ofPod),
-    second: { ...said("sandbox.stopped", ofPod), ...said("sandbox.removed", ofPod) } }),
+    first: keyed("sandbox.created", ofPod),
+    second: { ...keyed("sandbox.stopped", ofPod), ...keyed("sandbox.removed", ofPod) } }),
   after({ id: "container-runtime.container-identity-unchanged",
     says: "a container keeps the identity with which it was created", stays: true,
-    first: said("container.created", ofPod),
-    second: { ...said("container.started", ofPod), ...said("container.stopping", ofPod),
-      ...said("container.killed", ofPod), ...said("container.exited", ofPod), ...said("container.removed", ofPod) } }),
+    first: keyed("container.created", ofPod),
+    second: { ...keyed("container.started", ofPod), ...keyed("container.stopping", ofPod),
+      ...keyed("container.killed", ofPod), ...keyed("container.exited", ofPod),
+      ...keyed("container.removed", ofPod) } }),
   after({ id: "container-runtime.container-needs-ready-sandbox",
     says: "a container is created only in a ready sandbox of its pod", stays: true,
-    first: said("sandbox.created", ofPod),
-    until: said("sandbox.stopped", ofPod),
-    second: said("container.created", ({ podUid, sandbox }) => `${sandbox} of ${podUid}`) }),
+    first: keyed("sandbox.created", ofPod),
+    until: keyed("sandbox.stopped", ofPod),
+    second: keyed("container.created", ({ podUid, sandbox }) => `${sandbox} of ${podUid}`) }),
   after({ id: "container-runtime.created-before-start",
     says: "a container starts only after it was created with the same name and attempt number",
     stays: true, spends: true,
-    first: said("container.created", ({ attempt, name }, { entity }) => `${entity} ${name} ${attempt}`),
-    second: said("container.started", ({ attempt, name }, { entity }) => `${entity} ${name} ${attempt}`) })
+    first: keyed("container.created", ({ attempt, name }, { entity }) => `${entity} ${name} ${attempt}`),
+    second: keyed("container.started", ({ attempt, name }, { entity }) => `${entity} ${name} ${attempt}`) })
 ]

@@ -9,7 +9,7 @@ import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { pullRace_ms } from "#properties/kubelet/images.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
-import { always, kept } from "#properties/property.ts"
+import { always, satisfied } from "#properties/property.ts"
 
 /**
  * The earliest time at which the kubelet may have decided what its runtime does now: a slow runtime or a pause of the
@@ -33,7 +33,7 @@ class UnreportedRemovals {
   readonly #unconfirmed = new Set<string>()
   readonly #nodes = new Set<string>()
 
-  hear({ actor, entity, event }: Line): void {
+  onEvent({ actor, entity, event }: Line): void {
     if (event.type === "shortage.observed") {
       if (entity.endsWith("/disk")) this.#shortOfDisk.add(machineOf(actor))
     } else if (event.type === "shortage.over") {
@@ -64,7 +64,7 @@ class Reasons {
   constructor(history: History) {
     this.#history = history
   }
-  hear({ actor, at_ms, entity, event }: Line): void {
+  onEvent({ actor, at_ms, entity, event }: Line): void {
     const machine = machineOf(actor)
     const lastCall_ms = at_ms + slow(runtimeRequestTimeout_ms)
     if (event.type === "podWorker.started") this.#until_ms.set(machine, entity, Infinity)
@@ -96,8 +96,8 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
     const chains = new Map<string, { readonly began_ms: number; readonly ended_ms: number; readonly image?: string }>()
     const unreported = new UnreportedRemovals()
     return (line) => {
-      unreported.hear(line)
-      reasons.hear(line)
+      unreported.onEvent(line)
+      reasons.onEvent(line)
       const { actor, at_ms, entity, event } = line
       const node = machineOf(actor)
       const key = `${node} ${entity}`
@@ -137,7 +137,7 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
             const pod = podOrStatic(history, uid)
             for (const { image, imagePullPolicy = "IfNotPresent" } of pod ? containersOf(pod.spec) : []) {
               if (image !== entity || imagePullPolicy === "Never") continue
-              if (imagePullPolicy === "Always" || !isPresent) return kept
+              if (imagePullPolicy === "Always" || !isPresent) return satisfied
             }
           }
           if (isPresent && unreported.take(node)) return { name: "unreported-removal" }

@@ -10,7 +10,7 @@ import { controllerBurst, controllerRate_per_s } from "#model/limits/client.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import type { History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 
 interface Batch {
   readonly entity: string
@@ -26,7 +26,7 @@ interface Spent {
 }
 
 /** Counts a batch's requests until the instant ends or the first response arrives. */
-export const batchIsConcurrent = ({ calm }: Pick<History, "calm">): (line: Line) => Said => {
+export const batchIsConcurrent = ({ faultFree }: Pick<History, "faultFree">): (line: Line) => MonitorResult => {
   const batches = new Map<string, Batch>()
   let burst = controllerBurst
   /** The time that the client's rate limiter takes to refill a full burst. */
@@ -77,7 +77,7 @@ export const batchIsConcurrent = ({ calm }: Pick<History, "calm">): (line: Line)
     if (size > 1) batches.set(actor, { entity, at_ms, size, sent: 0 })
     // No request in that instant means that the client has no connection.
     if (!isOver || batch.sent === 0) return undefined
-    return batch.sent >= batch.size ? kept : !calm.doClocksAgree ? clockSkew
+    return batch.sent >= batch.size ? satisfied : !faultFree.doClocksAgree ? clockSkew
       : `${actor} sent ${batch.sent} concurrent requests for ${batch.entity}, expected the batch of ${batch.size}`
   }
 }
@@ -86,7 +86,7 @@ export const batchIsConcurrent = ({ calm }: Pick<History, "calm">): (line: Line)
 const expecting = /^(replicaset|job):/
 
 /** Expectations are set between planning and writing, unless earlier ones are still unsatisfied. */
-export const expectationsComeFirst = (): (line: Line) => Said => {
+export const expectationsComeFirst = (): (line: Line) => MonitorResult => {
   const outstanding = new ByActor<true>()
   /** Whether the planned sync must set expectations. */
   const planned = new ByActor<boolean>()
@@ -104,7 +104,7 @@ export const expectationsComeFirst = (): (line: Line) => Said => {
       case "expectations.set":
         outstanding.set(actor, entity, true)
         return planned.take(actor, entity) === undefined ? `${actor} set expectations for ${entity} without a plan`
-          : kept
+          : satisfied
       case "expectations.met":
       case "expectations.expired":
       case "expectations.forgotten":

@@ -4,7 +4,7 @@
  * fault-free cluster it must converge within seconds, which exposes a lost wake-up, an orphan that enqueues no owner,
  * or a delayed status update even if the next event would have repaired it.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf, kinds } from "#model/kinds.ts"
@@ -21,7 +21,7 @@ import { type History, isChange } from "#properties/history.ts"
 import { caughtUp_ms, retried_ms, sync_ms } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import {
-  always, eventually, kept, leadsTo, needing, type Property, type Said, type Unless
+  always, eventually, satisfied, leadsTo, needing, type Property, type MonitorResult, type Unless
 } from "#properties/property.ts"
 
 /** The controller's client is rate limited. */
@@ -33,11 +33,12 @@ type CountsPart = ReturnType<typeof dependentCounts>
 const adopterOf = ({ counts, of, selects }: Controller, { now }: History, orphan: ApiObject): ApiObject | undefined =>
   selects === undefined || controllerOf(orphan) !== undefined || !counts(orphan) ? undefined
     : objectsOf(now, of).by("namespace", orphan.metadata.namespace ?? "")
-      .find((owner) => !isGoing(owner) && selects(owner, orphan))
+      .find((owner) => !hasDeletionTimestamp(owner) && selects(owner, orphan))
 
 /** The objects whose adopter may have changed, because this owner was created or deleted. */
 const orphansAffected = ({ owns }: Controller, { now }: History, { event }: Line): ReadonlyArray<ApiObject> =>
-  !isChange(event) || (event.type === "object.updated" && isGoing(event.object) === isGoing(event.previous)) ? []
+  !isChange(event) || (event.type === "object.updated"
+    && hasDeletionTimestamp(event.object) === hasDeletionTimestamp(event.previous)) ? []
     : objectsOf(now, owns).by("namespace", (event.object as ApiObject).metadata.namespace ?? "")
 
 export const orphanAdopted = (controller: Controller): Property => {
@@ -90,7 +91,7 @@ const desiredCountReached = (controller: Controller, Counted: CountsPart): Prope
     id: `${component}.desired-count-reached`, says: `${name} eventually has its desired number of ${kinds[owns].kind}s`,
     invariants: [79], each: of, uses: [Counted, Restrictions, Waits],
     optional: restrictingKinds.filter((kind) => kind !== of && kind !== owns),
-    while: (owner, { history }) => !isGoing(owner) && lacking(owner, history) !== 0,
+    while: (owner, { history }) => !hasDeletionTimestamp(owner) && lacking(owner, history) !== 0,
     related: { ...onRestrictions(of), [owns]: (_: unknown, { history, line }: { history: History; line: Line }) =>
       ownersAffected(controller, history, line) },
     by: "controller-manager", reads: [of, owns], queue,
@@ -142,11 +143,11 @@ const convergesPromptly = (controller: Controller, Counted: CountsPart) => (hist
     if (find() === undefined) open.delete(uid)
     else open.set(uid, { since_ms: open.get(uid)?.since_ms ?? at_ms, within_ms, find })
   }
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
     for (const [uid, { find, since_ms, within_ms }] of open) {
       if (at_ms - since_ms <= sync_ms) break
-      if (at_ms - since_ms <= within_ms || !history.calm.wasWellFor(caughtUp_ms, since_ms)) continue
+      if (at_ms - since_ms <= within_ms || !history.faultFree.hadLasted(caughtUp_ms, since_ms)) continue
       const found = find()
       if (found !== undefined) return `${found}, for ${Math.round(at_ms - since_ms)} ms`
       open.delete(uid)
@@ -157,7 +158,8 @@ const convergesPromptly = (controller: Controller, Counted: CountsPart) => (hist
     for (const owner of ownersAffected(controller, history, line)) {
       const counts = counted.of(owner)
       track(owner, at_ms, sync_ms + perDependent_ms * Math.abs(counts.active - wants(owner)), () => {
-        const found = isGoing(owner) ? undefined : mismatch(controller, owner, counts, false, () => mayLack(owner))
+        const found = hasDeletionTimestamp(owner) ? undefined
+          : mismatch(controller, owner, counts, false, () => mayLack(owner))
         return found && `${owner.kind} ${keyOf(owner)} ${found}`
       })
     }
@@ -167,7 +169,7 @@ const convergesPromptly = (controller: Controller, Counted: CountsPart) => (hist
       const adopter = adopterOf(controller, history, orphan)
       track(orphan, at_ms, sync_ms, () => adopter && `${keyOf(orphan)} has no controller, expected ${keyOf(adopter)}`)
     }
-    return open.size < before ? kept : undefined
+    return open.size < before ? satisfied : undefined
   }
 }
 
@@ -181,13 +183,13 @@ export const convergence = (controller: Controller): ReadonlyArray<Property> => 
     eventually({
       id: `${component}.converges`, says: `at quiescence ${name} ${desired}`,
       invariants: [79], each: of, needs: [owns, "times"], optional: ["pods"], uses: [Counted, Restrictions],
-      while: (owner) => !isGoing(owner),
+      while: (owner) => !hasDeletionTimestamp(owner),
       check: (owner, context) => {
         const { at_ms, history } = context
         const counts = history.part(Counted).of(owner)
         const seconds = minReadySeconds?.(owner) ?? 0
         const settled_ms = 2 * sync_ms + (history.end_ms === undefined ? 1_000 * seconds : 0)
-        const isSettled = history.calm.doClocksAgree && at_ms - counts.at_ms > settled_ms
+        const isSettled = history.faultFree.doClocksAgree && at_ms - counts.at_ms > settled_ms
           && !awaitsAvailability(history, owner.metadata.uid, seconds)
         const exemption = counts.active >= controller.wants(owner) ? undefined
           : [creationRejected, missed].find(({ when }) => when(owner, context))

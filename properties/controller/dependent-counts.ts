@@ -3,7 +3,7 @@ import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { type Controller, identityOf, ownerOf } from "#properties/controller/description.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import { isChange, type Part } from "#properties/history.ts"
 
 export interface Counts {
@@ -65,7 +65,7 @@ export const dependentCounts = (controller: Controller): new (moment: Moment) =>
         ?? none
     }
 
-    hear(line: Line): void {
+    onEvent(line: Line): void {
       const { entity, event } = line
       if (!isChange(event)) return
       const object = event.type === "object.deleted" ? undefined : event.object as ApiObject

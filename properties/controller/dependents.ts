@@ -2,7 +2,7 @@
  * Properties common to the controllers of a recorded cluster, from committed objects alone: a dependent is created only
  * for an owner that exists (invariant 81), and the status reports on every generation.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
 import { apiVersionOf } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
@@ -84,7 +84,7 @@ export const generationObserved = <R extends Generational>(
   id: `${component}.generation-observed`,
   says: `a ${kindOf(of)!.kind}'s observedGeneration eventually reaches its generation`,
   each: of as "deployments", optional: ["pods"],
-  while: (object) => object.status?.observedGeneration !== object.metadata.generation && !isGoing(object)
+  while: (object) => object.status?.observedGeneration !== object.metadata.generation && !hasDeletionTimestamp(object)
     && premise(object as AnyObjects[R]),
   by: "controller-manager", ...queue === undefined ? {} : { queue },
   within_ms: retried_ms, unless: [namespaceTerminating],

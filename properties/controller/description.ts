@@ -3,7 +3,7 @@ import { controllerOf, type Written } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf, type Objects, type Resource } from "#model/kinds.ts"
 import { type History, isChange } from "#properties/history.ts"
-import type { View } from "#properties/history/kept.ts"
+import type { View } from "#properties/history/versioned.ts"
 
 /** A numeric status field, and the dependents that it counts. */
 export interface StatusCount<O, W> {

@@ -9,7 +9,7 @@ import { type Controller, keyIn, objectsOf } from "#properties/controller/descri
 import { Waits } from "#properties/controller/waiting.ts"
 import { retried_ms } from "#properties/history/bounds.ts"
 import {
-  always, type Always, kept, leadsTo, type LeadsTo, needing, type Obligation, type Property
+  always, type Always, satisfied, leadsTo, type LeadsTo, needing, type Obligation, type Property
 } from "#properties/property.ts"
 
 const processEnds = ["process.crashed", "process.stopped"]
@@ -31,7 +31,7 @@ const keptUntilDeletion = ({ of, queue }: Controller): Always["make"] => ({ now 
       const uid = synced.get(actor, key) ?? ""
       return void expected.set(actor, key, { uid, isFirst: last?.uid !== uid })
     }
-    if (last === undefined || now[of].get(last.uid) === undefined) return kept
+    if (last === undefined || now[of].get(last.uid) === undefined) return satisfied
     // Expectations are keyed by name, and the delete handler may run after the first sync of a new object.
     return last.isFirst && Iterable.some(objectsOf(now, of).history(key), ({ object }) => object === undefined)
       ? { name: "reused-name" } : `${actor} deleted the expectations of ${key}, which still exists`

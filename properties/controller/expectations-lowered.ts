@@ -9,15 +9,15 @@
  * Source: pkg/controller/replicaset/replica_set.go manageReplicas, addPod, updatePod, deletePod, v1.36; the Job
  * controller has the same.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type Controller, keyIn, objectsOf } from "#properties/controller/description.ts"
 import type { History } from "#properties/history.ts"
-import type { View } from "#properties/history/kept.ts"
-import { always, type Always, kept, type Said } from "#properties/property.ts"
+import type { View } from "#properties/history/versioned.ts"
+import { always, type Always, satisfied, type MonitorResult } from "#properties/property.ts"
 
 interface Expected {
   uid: string
@@ -43,7 +43,7 @@ class Lowered {
     this.#history = history
   }
 
-  line(line: Line): Said {
+  line(line: Line): MonitorResult {
     const { at_ms, entity, event } = line
     const late = this.#late(at_ms)
     if (event.type === "process.crashed" || event.type === "process.stopped") {
@@ -55,7 +55,7 @@ class Lowered {
     } else if (event.type === "reflector.listed" || event.type === "reflector.reported") {
       if (entity === this.#controller.owns) this.#observed(line, event.resourceVersion)
     } else if (keyIn(this.#controller.queue, entity) !== undefined) this.#onSync(line)
-    return late ?? (event.type === "expectations.met" && keyIn(this.#controller.queue, entity) ? kept : undefined)
+    return late ?? (event.type === "expectations.met" && keyIn(this.#controller.queue, entity) ? satisfied : undefined)
   }
 
   #onSync({ actor, at_ms, entity, event }: Line): void {
@@ -102,12 +102,13 @@ class Lowered {
         if (createdAt > revision) continue
         const object = owned.get(uid)
         // If it was deleted, terminating or reassigned by now, the informer may never have observed its creation.
-        if (object === undefined || isGoing(object) || controllerOf(object)?.uid !== expected.uid) isKnown = false
+        if (object === undefined || hasDeletionTimestamp(object)
+          || controllerOf(object)?.uid !== expected.uid) isKnown = false
         else expected.created.delete(uid)
       }
       for (const uid of expected.deleted) {
         const object = owned.get(uid)
-        if (object !== undefined && !isGoing(object)) continue
+        if (object !== undefined && !hasDeletionTimestamp(object)) continue
         expected.deleted.delete(uid)
         const last = object ?? this.#history.view(actor, owns, { seq: seq - 1 }).get(uid)
         const final = object ?? owned.versions(uid).findLast((version) => version.object !== undefined)?.object
@@ -122,7 +123,7 @@ class Lowered {
 
   #wasDeletedBy(uid: string, at_ms: number): boolean {
     return objectsOf(this.#history.now, this.#controller.owns).versions(uid).some((version) => version.at_ms <= at_ms
-      && (version.object === undefined || isGoing(version.object)))
+      && (version.object === undefined || hasDeletionTimestamp(version.object)))
   }
 
   #late(at_ms: number): string | undefined {

@@ -6,15 +6,16 @@
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { caughtUp_ms, settled_ms } from "#properties/history/bounds.ts"
-import { backTo, type Version } from "#properties/history/kept.ts"
+import { backTo, type Version } from "#properties/history/versioned.ts"
 import type { History } from "#properties/history.ts"
 
 /** The time until every informer is up to date and all work based on stale caches has finished or timed out. */
 const longPast_ms = caughtUp_ms + settled_ms
 
 /** True if no component can still act on a state that ended at `over_ms`. `longer_ms` extends the bound. */
-export const isLongPast = ({ calm }: Pick<History, "calm">, over_ms: number, at_ms: number, longer_ms = 0): boolean =>
-  at_ms - over_ms > longPast_ms + longer_ms && calm.wasWellFor(longPast_ms + longer_ms, at_ms)
+export const isLongPast =
+  ({ faultFree }: Pick<History, "faultFree">, over_ms: number, at_ms: number, longer_ms = 0): boolean =>
+  at_ms - over_ms > longPast_ms + longer_ms && faultFree.hadLasted(longPast_ms + longer_ms, at_ms)
 
 /** Yields those versions of a name, newest first, that a component may still act on. */
 export const unexpired = <T>(
@@ -49,7 +50,7 @@ export class Unanswered<Note> {
   sent({ actor, at_ms, entity }: Line, key: string, note: Note): void {
     this.#sent.set(actor, entity, { key, sent_ms: at_ms, note })
   }
-  hear({ actor, entity, event }: Line): void {
+  onEvent({ actor, entity, event }: Line): void {
     if (event.type === "request.answered" || event.type === "request.unreached") this.#sent.take(actor, entity)
   }
   /** Call when a request for the key takes effect. Returns the notes of all candidates, and removes a sole one. */

@@ -2,7 +2,7 @@
 import type { Objects, Resource } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import { type Always, kept } from "#properties/property.ts"
+import { type Always, satisfied } from "#properties/property.ts"
 
 export const needlessWorkEvents = ["sync.began", "sync.planned"]
 
@@ -17,6 +17,6 @@ export const noNeedlessWork = <R extends Resource>(
     const sync = began.get(actor, entity)
     const object = sync && history.view(actor, resource, sync).get(sync.uid) as Objects[R] | undefined
     const reason = object && why(object)
-    return reason === undefined ? kept : `${actor} planned work for ${entity}, which ${reason}`
+    return reason === undefined ? satisfied : `${actor} planned work for ${entity}, which ${reason}`
   }
 }

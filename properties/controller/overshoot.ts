@@ -12,9 +12,9 @@ import type { dependentCounts } from "#properties/controller/dependent-counts.ts
 import { type Controller, keyIn, objectsOf, ownerIn, ownerOf } from "#properties/controller/description.ts"
 import { lately, latelyNamed } from "#properties/controller/recent.ts"
 import { caughtUp_ms, slack_ms } from "#properties/history/bounds.ts"
-import type { View } from "#properties/history/kept.ts"
+import type { View } from "#properties/history/versioned.ts"
 import type { History } from "#properties/history.ts"
-import { always, type Exemption, kept, needing, type Property, type Said } from "#properties/property.ts"
+import { always, type Exemption, satisfied, needing, type Property, type MonitorResult } from "#properties/property.ts"
 
 /** A new leader starts from a consistent list, so it can miss only the old leader's in-flight writes. */
 const takeOver_ms = requestTimeout_ms + slack_ms
@@ -43,7 +43,7 @@ class InFlight {
   readonly #late = new Map<string, number>()
 
   /** Processes a sync event for the key. `isByUid` is true if dependents refer to their owner by uid, not by key. */
-  hear({ actor, event }: Line, key: string, isByUid: boolean): void {
+  onEvent({ actor, event }: Line, key: string, isByUid: boolean): void {
     if (event.type === "sync.began") this.#owners.set(actor, key, isByUid ? event.uid : key)
     else if (event.type === "sync.batchStarted") this.#add(actor, key, event.size)
     else if ("verb" in event && event.verb === "create") this.#add(actor, key, -1)
@@ -90,11 +90,11 @@ const monitor = (controller: Controller, Counted: ReturnType<typeof dependentCou
     return inFlight.takeLate(identity) ? lateCreation : undefined
   }
 
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { actor, at_ms, entity, event } = line
     const key = keyIn(queue, entity)
     if (key !== undefined) {
-      inFlight.hear(line, key, controller.ownerOf === undefined)
+      inFlight.onEvent(line, key, controller.ownerOf === undefined)
       const exemption = miscounted(line)
       if (exemption !== undefined) doubts.set(key, { exemption, at_ms })
     } else if (event.type === "controllerManager.led") leaders.add(actor)
@@ -111,7 +111,7 @@ const monitor = (controller: Controller, Counted: ReturnType<typeof dependentCou
     if (owner === undefined) return undefined
     const { active } = counted.of(owner)
     const most = active <= wants(owner) ? active : limitOf(identity!, at_ms)
-    return active <= most ? kept : exemptionOf(created, identity!, keyOf(owner), at_ms)
+    return active <= most ? satisfied : exemptionOf(created, identity!, keyOf(owner), at_ms)
       ?? `${created.kind} ${keyOf(created)} is dependent ${active} of ${keyOf(owner)}, expected at most ${most}`
   }
 }

@@ -3,7 +3,7 @@
  * writes that controllers report.
  * Source: controller_ref_manager.go AdoptPod and ReleasePod, v1.36: a patch that adds or removes one reference.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
 import { type ApiObject, apiVersionOf, kinds, resourceOfKind } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -31,7 +31,7 @@ const wrongOwners = ({ of }: Controller, { now }: History, object: ApiObject, pr
   const isDeleted = ({ apiVersion, kind, uid }: OwnerReference): boolean => {
     const resource = resourceOfKind(apiVersion, kind)
     const owner = resource && now[resource].get(uid)
-    return owner === undefined || isGoing(owner)
+    return owner === undefined || hasDeletionTimestamp(owner)
   }
   const areUnblocked = added.every(({ blockOwnerDeletion, uid }) =>
     blockOwnerDeletion === false && removed.some((owner) => owner.uid === uid))
@@ -100,7 +100,7 @@ export const ownership = (controller: Controller): ReadonlyArray<Property> => {
         const gone_ms = now[of].versions(uid).at(-1)?.at_ms
         if (gone_ms === undefined) return `was created for or adopted by ${owner} (${uid}), which never existed`
         if (isRace(history, gone_ms, at_ms)) return true
-        return previous === undefined && !history.calm.wasWellFor(at_ms - gone_ms, at_ms) ? faultSinceDeletion
+        return previous === undefined && !history.faultFree.hadLasted(at_ms - gone_ms, at_ms) ? faultSinceDeletion
           : `was created for or adopted by ${owner} (${uid}), which was deleted at ${Math.round(gone_ms)} ms`
       }
     }),

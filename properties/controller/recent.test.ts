@@ -20,7 +20,7 @@ const isRecent = (before: ReadonlyArray<Given>, created_ms = 1_000): boolean => 
   const lines = [...started, created, ...before, commits.put(30_000, "pods", podOf("web-2", "v"))]
     .map(([at_ms, by, event, entity], seq) => ({ at_ms, actor: by, event, entity, seq }) as unknown as Line)
   const history = new History()
-  for (const line of lines) history.hear(line)
+  for (const line of lines) history.onEvent(line)
   return staleSync(history, lines.at(-1)!, "s") === undefined
 }
 
@@ -56,7 +56,7 @@ describe("the recent states", () => {
       commits.drop(30_100, "pods", pod), commits.put(30_200, "replicasets", set)]
       .map(([at_ms, by, event, entity], seq) => ({ at_ms, actor: by, event, entity, seq }) as unknown as Line)
     const history = new History()
-    for (const line of lines) history.hear(line)
+    for (const line of lines) history.onEvent(line)
     const counts = [...revisionsLately(history, "pods", lines.at(-1)!)]
       .map((revision) => history.at(revision).pods.by("owner", "s").length)
     expect(counts).toContain(1)

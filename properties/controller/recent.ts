@@ -5,7 +5,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
-import type { Version, View } from "#properties/history/kept.ts"
+import type { Version, View } from "#properties/history/versioned.ts"
 import type { History } from "#properties/history.ts"
 
 /** How old the state may be on which a write is based. */

@@ -9,7 +9,7 @@ const thing = (kind: string, uid: string, metadata: object = {}) =>
 const takesLonger = (given: ReadonlyArray<Given>): boolean => {
   const history = new History()
   history.part(Restrictions)
-  for (const line of lined(given)) history.hear(line)
+  for (const line of lined(given)) history.onEvent(line)
   return recovery_ms(history, { metadata: { namespace: "shop" } }, "replicaset") > 0
 }
 

@@ -19,9 +19,9 @@ import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import type { ServiceAccount } from "#model/objects/service-account.ts"
 import type { KeptResource } from "#model/observed.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
-import { Calm } from "#properties/history/calm.ts"
+import { FaultFree } from "#properties/history/fault-free.ts"
 import { namespaceMayBeTerminating } from "#properties/history/deadlines.ts"
-import { latest, type Moment } from "#properties/history/kept.ts"
+import { latest, type Moment } from "#properties/history/versioned.ts"
 import type { History, Part } from "#properties/history.ts"
 import type { Context, Subject, Unless } from "#properties/property.ts"
 
@@ -44,9 +44,9 @@ const longestWait_ms = (queue = ""): number => syncPeriod_ms + (slowestRetry_ms[
  * backoff lasts.
  */
 export class Restrictions implements Part {
-  /** `History.calm` answers as of the monitors' current event, but parts run ahead of it. */
-  readonly #calm = new Calm(latest)
-  readonly hears = ["object.created", "object.seen", "object.deleted", ...this.#calm.hears] as const
+  /** `History.faultFree` answers as of the monitors' current event, but parts run ahead of it. */
+  readonly #faultFree = new FaultFree(latest)
+  readonly hears = ["object.created", "object.seen", "object.deleted", ...this.#faultFree.hears] as const
   readonly #moment: Moment
   readonly #spans = new Map<string, Array<{ readonly since: number; until: number }>>()
   /** When each namespace was recreated, for those that have had no restriction since. */
@@ -56,15 +56,16 @@ export class Restrictions implements Part {
     this.#moment = moment
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { at_ms, event, seq } = line
-    if (!("object" in event)) return this.#calm.hear(line)
+    if (!("object" in event)) return this.#faultFree.onEvent(line)
     if (event.type === "object.created" && event.resource === "namespaces") {
       const { name } = event.object.metadata
       if (this.#spans.get(name)?.at(-1)?.until === Infinity) this.#renewed_ms.set(name, at_ms)
     }
     for (const [name, renewed_ms] of this.#renewed_ms) {
-      if (!this.#calm.isUntouched && !isLongPast({ calm: this.#calm }, renewed_ms, at_ms, longestWait_ms())) continue
+      if (!this.#faultFree.isSinceStart
+        && !isLongPast({ faultFree: this.#faultFree }, renewed_ms, at_ms, longestWait_ms())) continue
       this.#renewed_ms.delete(name)
       this.#spans.get(name)!.at(-1)!.until = seq
     }

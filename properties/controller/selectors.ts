@@ -21,7 +21,9 @@ import { revisionsLately } from "#properties/controller/recent.ts"
 import { staleSync } from "#properties/controller/staleness.ts"
 import { isExternallyManaged } from "#properties/controllers/job/fields.ts"
 import { committed, type History } from "#properties/history.ts"
-import { alsoReading, always, eventually, kept, needing, type Property, type Said } from "#properties/property.ts"
+import {
+  alsoReading, always, eventually, satisfied, needing, type Property, type MonitorResult
+} from "#properties/property.ts"
 
 interface Selecting {
   readonly kind?: string
@@ -64,7 +66,7 @@ const ownershipMatches = (history: History) => {
   const live = (owners: ReadonlyArray<Selecting>): ReadonlyArray<Selecting> =>
     owners.filter(({ metadata }) => metadata.deletionTimestamp === undefined)
   return {
-    holds: (): Said => {
+    holds: (): MonitorResult => {
       const { now } = history
       const sets = live(adopters.flatMap((resource) => now[resource].all() as unknown as ReadonlyArray<Selecting>))
       const pods = wrong(now.pods.all(), sets, (pod) => isActive(pod as Pod))
@@ -93,7 +95,7 @@ const isReported = (set: ReplicaSet, pods: ReadonlyArray<Pod>): boolean => {
 const statusMatchesRecentPods = (history: History) => {
   /** By ReplicaSet: the earliest revision that its last status can reflect. */
   const views = new Map<string, number>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const change = committed(line, "replicasets")
     if (change?.type === "object.deleted") views.delete(line.entity)
     if (change?.type !== "object.updated") return undefined
@@ -113,7 +115,7 @@ const statusMatchesRecentPods = (history: History) => {
     }
     if (view < Infinity) views.set(line.entity, view)
     const since = last > 0 ? ` since revision ${last}, which its previous status reflected` : ""
-    return view < Infinity ? kept
+    return view < Infinity ? satisfied
       : `${object.metadata.name} has status ${JSON.stringify(counts)}, matching no recent state of its pods${since}`
   }
 }

@@ -4,7 +4,7 @@
  * Source: replica_set.go processNextWorkItem, addPod, updatePod, deletePod, getPodReplicaSets, and the sync when the
  * next pod becomes available, v1.36; the other controllers have the same.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf, kinds, resources } from "#model/kinds.ts"
@@ -15,7 +15,7 @@ import { type Controller, isCollectors, keyIn, objectsOf, ownersAffected } from 
 import { Waits } from "#properties/controller/waiting.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
-import { always, type Always, kept, needing, type Said } from "#properties/property.ts"
+import { always, type Always, satisfied, needing, type MonitorResult } from "#properties/property.ts"
 
 /** How far the sync got between a worker taking the key and marking it done. */
 type Progress = "silent" | "begun" | "failed" | "done"
@@ -24,7 +24,7 @@ type Progress = "silent" | "begun" | "failed" | "done"
  * A sync is retried exactly when it failed. Applies to queues that have emitted a sync event. The garbage collector
  * also retries if its live read before the sync fails, or if no informer has observed the object.
  */
-export const retriesFailedSyncs = (): (line: Line) => Said => {
+export const retriesFailedSyncs = (): (line: Line) => MonitorResult => {
   const syncs = new ByActor<Progress>()
   const queues = new Set<string>()
   const queueOf = (entity: string): string => entity.slice(0, entity.indexOf(":"))
@@ -60,7 +60,7 @@ export const retriesFailedSyncs = (): (line: Line) => Said => {
         return undefined
       case "retry.postponed": {
         const progress = syncs.take(actor, entity)
-        if (progress === "failed") return kept
+        if (progress === "failed") return satisfied
         return !queues.has(queueOf(entity)) || mayFail(actor, entity, progress) ? undefined
           : `${actor} requeued ${entity} with backoff, but its sync was ${progress}, not failed`
       }
@@ -84,7 +84,7 @@ export const syncFailureJustified = always({
   says: "before any fault, a sync fails only if one of its writes failed or its object changed",
   invariants: [107], each: "sync.ended", recalls: ["sync.began", "sync.planned", "sync.failed"],
   needs: ["objects", "faults"],
-  while: ({ outcome }, { history }) => outcome === "failed" && history.calm.isUntouched,
+  while: ({ outcome }, { history }) => outcome === "failed" && history.faultFree.isSinceStart,
   check: (_, { entity, last, now }) => {
     const began = last("sync.began")
     const planned = last("sync.planned")
@@ -92,7 +92,7 @@ export const syncFailureJustified = always({
     if (planned?.event.acts === true && planned.seq > began.seq) return { name: "read-may-have-failed" }
     const version = resources.map((resource) => objectsOf(now, resource).versions(began.event.uid).at(-1))
       .find((one) => one !== undefined)
-    const wasDeleted = version !== undefined && (version.object === undefined || isGoing(version.object))
+    const wasDeleted = version !== undefined && (version.object === undefined || hasDeletionTimestamp(version.object))
     return (wasDeleted && version.at_ms >= began.at_ms - observed_ms)
       || `failed a sync of ${entity}, although none of its writes failed and its object was not deleted`
   }
@@ -124,9 +124,9 @@ const hasTrigger = (controller: Controller) => (history: History) => {
       }
     }
   }
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { actor, at_ms, entity, event } = line
-    if (!history.calm.isUntouched) return undefined
+    if (!history.faultFree.isSinceStart) return undefined
     if (event.type === "controllerManager.controllerStarted") listed_ms = at_ms
     if (isChange(event)) {
       const versions = [event.object, ...event.type === "object.updated" ? [event.previous] : []] as Array<ApiObject>
@@ -142,7 +142,7 @@ const hasTrigger = (controller: Controller) => (history: History) => {
     arm(key, expected && expected.at_ms + expectationsTimeout_ms)
     if (event.type !== "key.added") return undefined
     return at_ms - Math.max(changed_ms.get(key) ?? -Infinity, listed_ms) <= observed_ms
-      || [...timers.get(key) ?? []].some((timer_ms) => Math.abs(at_ms - timer_ms) <= observed_ms) ? kept
+      || [...timers.get(key) ?? []].some((timer_ms) => Math.abs(at_ms - timer_ms) <= observed_ms) ? satisfied
       : `${actor} enqueued ${key} without a change or a timer`
   }
 }

@@ -14,10 +14,10 @@ const emits = (at_ms: number, type: string): Given =>
 /** Until when the exemption postpones the deadline at 100 s. `polls` also reads the obligations after every event. */
 const postponedUntil = (name: string, given: ReadonlyArray<Given>, polls = false): number | undefined => {
   const history = new History()
-  const { line: hear, open } = property.make(history)
+  const { line: onEvent, open } = property.make(history)
   for (const line of lined([...given, emits(100_000, "key.added")])) {
-    history.hear(line)
-    hear!(line)
+    history.onEvent(line)
+    onEvent!(line)
     if (polls) Array.from(open())
   }
   return [...open()][0]?.exempt?.find(({ exemption }) => exemption.name === name)?.until_ms

@@ -4,8 +4,8 @@ import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import type { Part } from "#properties/history.ts"
 import type { Unless } from "#properties/property.ts"
 
@@ -32,19 +32,19 @@ export class Waits implements Part {
   readonly hears = ["expectations.set", "expectations.met", "expectations.expired", "expectations.forgotten",
     "sync.began", "process.crashed", "process.stopped"] as const
   readonly #moment: Moment
-  readonly #keys = new Map<string, Course<Key>>()
+  readonly #keys = new Map<string, ValueHistory<Key>>()
 
   constructor(moment: Moment) {
     this.#moment = moment
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { actor, clock_ms, entity, event, seq } = line
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const key of this.#keys.values()) if (key.newest.waits.has(event.process)) end(key, event.process, line)
       return
     }
-    if (event.type === "expectations.set" && !this.#keys.has(entity)) this.#keys.set(entity, new Course(idle))
+    if (event.type === "expectations.set" && !this.#keys.has(entity)) this.#keys.set(entity, new ValueHistory(idle))
     const key = this.#keys.get(entity)
     if (key === undefined) return
     const { newest } = key
@@ -82,7 +82,7 @@ export class Waits implements Part {
   }
 }
 
-const end = (key: Course<Key>, process: string, { at_ms, seq }: Line): void => {
+const end = (key: ValueHistory<Key>, process: string, { at_ms, seq }: Line): void => {
   const { newest } = key
   const waits = new Map(newest.waits)
   const wasStalled = at_ms - (waits.get(process)?.since.at_ms ?? at_ms) > sync_ms

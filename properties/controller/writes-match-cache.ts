@@ -9,7 +9,7 @@ import type { EventOf, Line } from "#model/events.ts"
 import { type ApiObject, keyOf, type Resource } from "#model/kinds.ts"
 import { epoch_ms } from "#model/limits.ts"
 import type { History } from "#properties/history.ts"
-import { always, type Always, kept, needing, type Said } from "#properties/property.ts"
+import { always, type Always, satisfied, needing, type MonitorResult } from "#properties/property.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type Controller, identityOf, keyIn, objectsOf } from "#properties/controller/description.ts"
 
@@ -42,7 +42,7 @@ class Syncs {
     this.#history = history
   }
 
-  line(line: Line): Said {
+  line(line: Line): MonitorResult {
     const { entity, event } = line
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const all of [this.#syncs, this.#own, this.#deleted]) all.forget(event.process)
@@ -51,7 +51,7 @@ class Syncs {
     return key === undefined ? undefined : this.#check(line, key)
   }
 
-  #check({ actor, at_ms, entity, event }: Line, key: string): Said {
+  #check({ actor, at_ms, entity, event }: Line, key: string): MonitorResult {
     switch (event.type) {
       case "sync.began":
         return this.#began(actor, entity, key, event.uid)
@@ -68,9 +68,9 @@ class Syncs {
       case "sync.failed": {
         const open = this.#syncs.get(actor, entity)
         if (open === undefined) return `${actor} wrote for ${key} outside a sync`
-        const now_ms = this.#history.calm.doClocksAgree ? epoch_ms + at_ms : undefined
+        const now_ms = this.#history.faultFree.doClocksAgree ? epoch_ms + at_ms : undefined
         const what = this.#responded(actor, entity, open, event, now_ms)
-        return what === undefined ? kept : `${actor}, syncing ${key}, ${what}`
+        return what === undefined ? satisfied : `${actor}, syncing ${key}, ${what}`
       }
       case "sync.ended":
         this.#syncs.take(actor, entity)

@@ -2,7 +2,7 @@
  * Properties of the attach/detach controller: at quiescence a Node's status lists exactly its attached volumes.
  * properties/storage/ has the properties of the volumes themselves.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { uniqueNameOf } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
@@ -18,7 +18,7 @@ export const properties: ReadonlyArray<Property> = [eventually({
   // The Node's status follows an attachment by a poll, and drops a volume before the driver has detached it.
   unless: [{ name: "not-yet-due", when: ({ metadata }, { history, now }) => history.end_ms !== undefined
     && attachedTo(history, metadata.name).some((one) =>
-      isGoing(one) || changedBeforeEnd(history, now.volumeattachments, one.metadata.uid, reaction_ms)) }],
+      hasDeletionTimestamp(one) || changedBeforeEnd(history, now.volumeattachments, one.metadata.uid, reaction_ms)) }],
   check: ({ metadata, status: { volumesAttached = [] } }, { history, now }) => {
     const own = attachedTo(history, metadata.name)
     if (own.length !== volumesAttached.length) {

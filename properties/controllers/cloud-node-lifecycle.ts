@@ -18,7 +18,9 @@ import { caughtUp_ms, elected_ms } from "#properties/history/bounds.ts"
 import { ControlPlane } from "#properties/history/control-plane.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import { outside_ms } from "#properties/history/periods.ts"
-import { always, eventually, kept, leadsTo, type Property, type Said, sometimes } from "#properties/property.ts"
+import {
+  always, eventually, satisfied, leadsTo, type Property, type MonitorResult, sometimes
+} from "#properties/property.ts"
 
 const prefix = "/registry/nodes/"
 
@@ -36,7 +38,7 @@ const taintsOnlyIfOff = (history: History) => {
   const { pauses } = history.part(ControlPlane)
   /** Until when each machine was powered off; Infinity if it still is. */
   const offUntil_ms = new Map<string, number>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { at_ms, chart, entity, state } = line
     if (chart === "hardware.machine" && typeof state === "object") {
       if (state["power"] === "off") offUntil_ms.set(entity, Infinity)
@@ -48,7 +50,7 @@ const taintsOnlyIfOff = (history: History) => {
     }
     const { name } = change.object.metadata
     const on_ms = outside_ms(pauses, offUntil_ms.get(name) ?? 0, at_ms)
-    return on_ms <= inFlight_ms ? kept
+    return on_ms <= inFlight_ms ? satisfied
       : `Node ${name} got the shutdown taint after its machine had been on for ${on_ms} ms, expected ${inFlight_ms} ms`
   }
 }

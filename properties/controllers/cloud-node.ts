@@ -19,7 +19,7 @@ import { keyIn } from "#properties/controller/description.ts"
 import { unansweredEvents, unexpired, Unanswered } from "#properties/controller/expiry.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
-  always, type Context, kept, leadsTo, needing, type Property, type Said, sometimes
+  always, type Context, satisfied, leadsTo, needing, type Property, type MonitorResult, sometimes
 } from "#properties/property.ts"
 import type { Line } from "#model/events.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
@@ -37,9 +37,9 @@ const tolerates = ({ spec: { tolerations = [] } }: Pod): boolean => tolerations.
 const keepsPodsOff = (history: History) => {
   const { now } = history
   const ofUsers = new Unanswered<true>(history)
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { actor, event } = line
-    ofUsers.hear(line)
+    ofUsers.onEvent(line)
     if (event.type === "request.sent" && event.subresource === "binding" && !actor.startsWith("scheduler/")) {
       ofUsers.sent(line, event.key, true)
     }
@@ -48,7 +48,7 @@ const keepsPodsOff = (history: History) => {
     const { metadata: { name, namespace }, spec: { nodeName = "" } } = change.object
     const node = now.nodes.named(nodeName)
     if (node === undefined || tolerates(change.object)) return undefined
-    if (!isUninitialised(node)) return kept
+    if (!isUninitialised(node)) return satisfied
     // The scheduler waits for volumes between choosing a node and binding the pod.
     const seen = unexpired(history, now.nodes.history(nodeName), line.at_ms,
       hasClaims(change.object) ? bindTimeout_ms : 0)
@@ -88,7 +88,7 @@ const triesAfterConflicts = () => {
     writings.set(actor, entity,
       { tries: tries + 1, reason: event.type === "sync.failed" ? event.reason : undefined, clock_ms })
     if (tries === 0) return undefined
-    return reason === "Conflict" && tries < tries_max && clock_ms - last_ms >= retry_ms - 2 * clockGrain_ms ? kept
+    return reason === "Conflict" && tries < tries_max && clock_ms - last_ms >= retry_ms - 2 * clockGrain_ms ? satisfied
       : `${actor} updated ${name} again ${clock_ms - last_ms} ms after ${reason ?? "a success"} (attempt ${tries + 1})`
   }
 }

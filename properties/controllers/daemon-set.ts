@@ -7,7 +7,7 @@
  * updateDaemonSetStatus), util/daemonset_util.go (AddOrUpdateDaemonPodTolerations, GetTargetNodeName), v1.36;
  * invariant 87.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isNamedAfter, isSelected } from "#model/controller.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -76,7 +76,7 @@ const duplicateDeleted = leadsTo({
   invariants: [87], each: "pods",
   while: (pod, { history }) => {
     const set = isActive(pod) ? setOf(history, pod) : undefined
-    return set !== undefined && !isGoing(set) && siblingsOf(history, pod).length > (isSurging(set) ? 2 : 1)
+    return set !== undefined && !hasDeletionTimestamp(set) && siblingsOf(history, pod).length > (isSurging(set) ? 2 : 1)
   },
   related: {
     pods: (pod, { history, previous }) => siblingsOf(history, previous ?? pod),
@@ -172,7 +172,7 @@ const statusMatchesRecentState = always({
 const converges = eventually({
   id: "daemon-set.converges", says: "at quiescence a DaemonSet's status is correct and each eligible node has its pod",
   each: "daemonsets", needs: ["pods", "nodes"], optional: ["controllerrevisions"], uses: [Restrictions],
-  while: (set) => !isGoing(set),
+  while: (set) => !hasDeletionTimestamp(set),
   check: (set, { history, now }) => {
     const owned = now.pods.by("owner", set.metadata.uid)
     for (const node of now.nodes.all()) {

@@ -28,7 +28,7 @@ import { request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 import {
-  always, type Checked, eventually, kept, needing, type Property, type Said, sometimes
+  always, type Checked, eventually, satisfied, needing, type Property, type MonitorResult, sometimes
 } from "#properties/property.ts"
 
 const isEvicted = ({ status }: Pod): boolean => {
@@ -51,7 +51,7 @@ const evictionIsRecorded = (history: History) => {
     }
     return at_ms - first_ms
   }
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { event } = line
     if (event.type === "request.answered") return void asked.take(line.actor, line.entity)
     if (event.type === "request.sent") {
@@ -78,7 +78,7 @@ const evictionIsRecorded = (history: History) => {
     if (line.at_ms - since_ms < long_ms || !wasCovered) return { name: "newly-covered" }
     // A controller whose clock is far ahead expires the permit at once, before the pod is written.
     const versions = [...lately(poddisruptionbudgets, budget.metadata.uid, line.at_ms, Math.max(lag_ms, long_ms))]
-    return versions.some((one) => ownValue(one?.status.disruptedPods, name) !== undefined) ? kept
+    return versions.some((one) => ownValue(one?.status.disruptedPods, name) !== undefined) ? satisfied
       : `${name} was evicted without an entry in the disruptedPods of ${budget.metadata.name}`
   }
 }
@@ -218,7 +218,7 @@ const failsForAReason = always({
       wrong = `failed to sync with the message "${message}"; expected "${unscalable}"`
       break
     }
-    return history.calm.isUntouched ? wrong : afterFault
+    return history.faultFree.isSinceStart ? wrong : afterFault
   }
 })
 

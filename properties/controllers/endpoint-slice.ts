@@ -29,7 +29,7 @@ import { isReconciled, wrongSlices } from "#properties/controllers/endpoint-slic
 import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
 import {
-  always, type CountExemption, eventually, needing, type Property, type Said, sometimes
+  always, type CountExemption, eventually, needing, type Property, type MonitorResult, sometimes
 } from "#properties/property.ts"
 
 const ownerOf = (slice: EndpointSlice): string => controllerOf(slice)?.uid ?? ""
@@ -110,7 +110,7 @@ const hasPodOnRecreatedNode = ({ now }: History, { metadata: { namespace } }: Se
  * cache is retried with backoff, and observing the controller's own write triggers no sync (ShouldSync).
  */
 const convergesPromptly = (history: History, _: unknown, exempted?: CountExemption) => {
-  const { calm, now } = history
+  const { faultFree, now } = history
   const relevant: ReadonlySet<string> = new Set(["services", "endpointslices", "pods", "nodes"])
   /** By uid, oldest first. */
   const wrong = new Map<string, { readonly what: string; readonly since_ms: number }>()
@@ -126,13 +126,13 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
     if (what !== undefined) wrong.set(uid, { what, since_ms: at_ms })
     return Number(hasEnded)
   }
-  const overdue = (at_ms: number): Said => {
+  const overdue = (at_ms: number): MonitorResult => {
     for (const [uid, { since_ms, what }] of wrong) {
       if (at_ms - since_ms <= sync_ms) return undefined
       wrong.delete(uid)
       const service = now.services.get(uid)
       if (service === undefined || wrongNow(history, service) !== what) continue
-      const exemption = !calm.wasWellFor(caughtUp_ms, since_ms) ? recentFault
+      const exemption = !faultFree.hadLasted(caughtUp_ms, since_ms) ? recentFault
         : (waits.get(keyOf(service)) ?? 0) >= since_ms ? { name: "retry-backoff" }
         : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" } : undefined
       if (exemption === undefined) return `Service ${keyOf(service)} ${what} since ${Math.round(since_ms)} ms`
@@ -140,7 +140,7 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
     }
     return undefined
   }
-  return ({ at_ms, entity, event }: Line): Said => {
+  return ({ at_ms, entity, event }: Line): MonitorResult => {
     if (event.type === "retry.postponed" && entity.startsWith(`${queue}:`)) {
       const delay_ms = exponentialBackoff_ms(retry_ms, retry_max_ms, event.failures - 1)
       waits.set(entity.slice(queue.length + 1), at_ms + delay_ms)

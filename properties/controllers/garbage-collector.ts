@@ -5,7 +5,7 @@
  * Exemptions: an owner of an unknown kind keeps its dependents forever, as does a namespaced owner of a cluster-scoped
  * object. A dependent that the informers have not observed yet neither blocks nor is orphaned.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
 import { queueBackoff_max_ms } from "#model/limits/client.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
@@ -50,10 +50,10 @@ const hasDanglingReference = (graph: OwnerGraph, { object }: Dependent): boolean
 /** No object stays for long in a state in which `isDue` requires the collector to act. */
 const eventuallyActsOn = (isDue: (graph: OwnerGraph, one: Dependent) => boolean) => (history: History) => {
   const graph = new OwnerGraph(history)
-  const isOpen = (one: Dependent): boolean => !isGoing(one.object) && isDue(graph, one)
+  const isOpen = (one: Dependent): boolean => !hasDeletionTimestamp(one.object) && isDue(graph, one)
   return {
     line: (line: Line): number => {
-      graph.hear(line)
+      graph.onEvent(line)
       const { event } = line
       return event.type === "object.deleted" && graph.of(line.entity).some(isOpen) ? 1 : 0
     },
@@ -97,16 +97,16 @@ const ownerFinalized = (history: History) => {
       const owners = ownersOf(object)
       if (visited.has(own) || !owners.some((one) => one.uid === uid && one.blockOwnerDeletion === true)) return false
       return owners.some((one) => graph.stateOf(one, object) === "unknown")
-        || (isGoing(object) && (!hasOnlyCollectorFinalizers(object) || isBlocked(own, object, visited)))
+        || (hasDeletionTimestamp(object) && (!hasOnlyCollectorFinalizers(object) || isBlocked(own, object, visited)))
     })
   }
   return {
     line: (line: Line): number => {
-      graph.hear(line)
+      graph.onEvent(line)
       const { entity, event } = line
       if (!isChange(event)) return 0
       const object = event.object as unknown as AnyObject
-      const waits = event.type !== "object.deleted" && isGoing(object)
+      const waits = event.type !== "object.deleted" && hasDeletionTimestamp(object)
         && (hasFinalizer(object, orphanFinalizer) || hasFinalizer(object, foregroundFinalizer))
       const isNew = waits && !waiting.has(entity)
       if (waits) waiting.set(entity, object)
@@ -125,7 +125,7 @@ const ownerFinalized = (history: History) => {
 
 const isDeletedWith = (finalizer: string) =>
   (set: AnyObject, { previous }: { readonly previous: AnyObject }): boolean =>
-  isGoing(set) && !isGoing(previous) && hasFinalizer(set, finalizer)
+  hasDeletionTimestamp(set) && !hasDeletionTimestamp(previous) && hasFinalizer(set, finalizer)
 
 const withCaches = ["faults", "objects", "controllers", "informers", "processes"] as const
 

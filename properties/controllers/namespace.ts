@@ -2,7 +2,7 @@
  * Properties of the namespace controller: it deletes a namespace's content, pods first, and finalizes the namespace
  * only when it is empty. An object created while API servers disagree about the namespace's phase may outlive it.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
@@ -39,14 +39,15 @@ const deletionCompletes: LeadsTo["make"] = (history) => {
       const { name, namespace } = (line.event.object as ApiObject).metadata
       const change = committed(line, "namespaces")
       changed.set(change === undefined ? namespace ?? "" : name, line)
-      return change?.type === "object.updated" && isGoing(change.object) && !isGoing(change.previous) ? 1 : 0
+      return change?.type === "object.updated" && hasDeletionTimestamp(change.object)
+        && !hasDeletionTimestamp(change.previous) ? 1 : 0
     },
     open: () => history.now.namespaces.all().flatMap((namespace) => {
-      if (!isGoing(namespace) || namespace.spec.finalizers?.includes(contentFinalizer) !== true) return []
+      if (!hasDeletionTimestamp(namespace) || namespace.spec.finalizers?.includes(contentFinalizer) !== true) return []
       const { name } = namespace.metadata
       const content = contentOf(history, name)
       const pods = content.filter(({ kind }) => kind === "Pod")
-      if (content.length > 0 && (pods.length > 0 ? pods : content).every(isGoing)) return []
+      if (content.length > 0 && (pods.length > 0 ? pods : content).every(hasDeletionTimestamp)) return []
       const { at_ms: since_ms, seq } = changed.get(name)!
       return { entity: `Namespace ${name}`, since_ms, seq, by: "controller-manager", reads: ["namespaces"],
         within_ms: slow(nextSync_ms(history, name)) + caughtUp_ms,

@@ -13,7 +13,7 @@ import { overlap, parseRange, type Range } from "#model/objects/ip.ts"
 import type { Node } from "#model/objects/node.ts"
 import { unansweredEvents, Unanswered } from "#properties/controller/expiry.ts"
 import { committed, type History } from "#properties/history.ts"
-import { always, kept, leadsTo, type Property, type Said, sometimes } from "#properties/property.ts"
+import { always, satisfied, leadsTo, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 
 const whole = parseRange(clusterCidr)!
@@ -41,7 +41,7 @@ class LatePatches {
   }
   line(line: Line): void {
     const { actor, event } = line
-    this.#sent.hear(line)
+    this.#sent.onEvent(line)
     if (event.type === "controllerManager.led") this.#terms.set(actor, ++this.#term)
     else if (event.type === "request.sent" && event.resource === "nodes" && event.verb === "patch") {
       const term = this.#terms.get(actor)
@@ -59,7 +59,7 @@ const isDisjoint = (history: History) => {
   const late = new LatePatches(history)
   /** The uids of the Nodes whose podCIDR a former leader may have assigned. */
   const doubtful = new Set<string>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     late.line(line)
     const node = assignedBy(line)
     if (node === undefined) return undefined
@@ -68,7 +68,7 @@ const isDisjoint = (history: History) => {
     const cidrs = cidrsOf(node)
     const other = now.nodes.all().find((one) => one.metadata.uid !== uid && !doubtful.has(one.metadata.uid)
       && cidrsOf(one).some((theirs) => cidrs.some((own) => overlap(own, theirs))))
-    return other === undefined ? kept : doubtful.has(uid) ? { name: "deposed-leader" }
+    return other === undefined ? satisfied : doubtful.has(uid) ? { name: "deposed-leader" }
       : `${name} gets ${rangesOf(node).join()}, while ${other.metadata.name} has ${rangesOf(other).join()}`
   }
 }

@@ -1,5 +1,5 @@
 /** Properties of the PersistentVolume controller: claims that can be bound are, and no binding stays incomplete. */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { holderOf } from "#model/controllers/persistent-volume.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -11,14 +11,14 @@ import { annotationOf, bindCompleted, boundByController, claimsOf } from "#model
 import { settled_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
-import { always, eventually, kept, leadsTo, type Property, type Unless } from "#properties/property.ts"
+import { always, eventually, satisfied, leadsTo, type Property, type Unless } from "#properties/property.ts"
 import { namesUnusableVolume } from "#properties/storage/attachments.ts"
 
 const immediateIsBound = leadsTo({
   id: "persistent-volume.immediate-claim-bound",
   says: "a claim whose StorageClass binds immediately is eventually bound",
   invariants: [61], each: "persistentvolumeclaims", needs: ["storageclasses"], optional: ["persistentvolumes"],
-  while: (claim, { now }) => !isGoing(claim) && claim.status.phase === "Pending"
+  while: (claim, { now }) => !hasDeletionTimestamp(claim) && claim.status.phase === "Pending"
     && now.storageclasses.named(claim.spec.storageClassName ?? "")?.volumeBindingMode === "Immediate",
   unless: [{ name: "unusable-volume", when: (claim, { history }) => namesUnusableVolume(history, claim) }],
   // After several failures in a row, the driver waits for its longest backoff.
@@ -75,7 +75,7 @@ const waitsForConsumer = always("persistent-volume.delayed-binding-waits-for-pod
       if (created?.type === "object.created" && isClaimedNow(history, keyOf(created.object))) claimed.add(entity)
       const claim = givenTo(history, line)
       if (claim === undefined) return undefined
-      return claimed.has(claim.metadata.uid) ? kept
+      return claimed.has(claim.metadata.uid) ? satisfied
         : `${claim.metadata.name} was bound to ${entity} before any pod used it`
     }
   }, ["persistentvolumes.", "persistentvolumeclaims.", "pods.", "podBinding.began"])
@@ -117,7 +117,7 @@ const phaseConverges = eventually({
   invariants: [61], each: "persistentvolumes", needs: ["persistentvolumeclaims", "times"], unless: [awaitsResync],
   while: (volume, { history }) => {
     const claim = claimOf(history, volume)
-    return !isGoing(volume) && (claim === undefined || claim.spec.volumeName !== undefined)
+    return !hasDeletionTimestamp(volume) && (claim === undefined || claim.spec.volumeName !== undefined)
   },
   check: (volume, { history }) => {
     const { metadata: { name }, status: { phase } } = volume

@@ -1,5 +1,5 @@
 /** Properties of the pod garbage collector. Which pods it may collect is derived from committed pods and nodes. */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { becomesMarked, Collectable, MissingNodes } from "#properties/controllers/pod-gc/collectable.ts"
@@ -46,7 +46,7 @@ export const properties: ReadonlyArray<Property> = [
   leadsTo({
     id: "pod-gc.unscheduled-terminating-pod-failed",
     says: "a terminating pod that was never bound eventually reaches a terminal phase", each: "pods",
-    while: (pod) => isGoing(pod) && (pod.spec.nodeName ?? "") === "" && !isOver(pod),
+    while: (pod) => hasDeletionTimestamp(pod) && (pod.spec.nodeName ?? "") === "" && !isOver(pod),
     // A second pass follows a conflict.
     by: "controller-manager", reads: ["pods", "nodes"], within_ms: 2 * slow(podGcPeriod_ms) + retried_ms,
     detail: ({ status }) => `its phase is ${status.phase}, expected Failed`

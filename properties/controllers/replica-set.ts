@@ -2,7 +2,7 @@
  * Properties of the ReplicaSet controller. More than spec.replicas pods may run, because terminating pods do not count.
  * A deleted ReplicaSet has no obligations: the garbage collector handles its pods.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
 import { lawful, selects } from "#model/controllers/replica-set.ts"
 import { readySince_ms, wrongVictim } from "#model/controllers/replica-set/ranking.ts"
@@ -21,7 +21,7 @@ import { Waits } from "#properties/controller/waiting.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { always, kept, needing, type Property, type Said, sometimes } from "#properties/property.ts"
+import { always, satisfied, needing, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
 
 type Strings = Readonly<Record<string, string>>
 const includes = (strings: Strings = {}, wanted: Strings = {}): boolean =>
@@ -44,24 +44,26 @@ const replicaSet: Controller<"replicasets", "pods"> = {
     { field: "availableReplicas", counts: isActiveAndReady, isTimed: hasMinReady },
     { field: "fullyLabeledReplicas",
       counts: (pod, { spec }) => isActive(pod) && includes(pod.metadata.labels, spec.template.metadata.labels) },
-    { field: "terminatingReplicas", counts: (pod, set) => isGoing(pod) && !isOver(pod) && selects(set, pod) }
+    { field: "terminatingReplicas", counts: (pod, set) =>
+      hasDeletionTimestamp(pod) && !isOver(pod) && selects(set, pod) }
   ],
   due_ms: (set, pod) => hasMinReady(set) && isReady(pod) ? availableAt_ms(set, pod) : undefined
 }
 
 /** No event marks the time at which a pod becomes available, so any committed change triggers the check. */
-const becomesAvailable = ({ calm, now }: History) => {
+const becomesAvailable = ({ faultFree, now }: History) => {
   const timed = new Map<string, ReplicaSet>()
   /** An adopted pod may have been ready earlier, so its deadline counts from the adoption. */
   const isOverdue = (pod: Pod, set: ReplicaSet, at_ms: number): boolean => isActiveAndReady(pod)
     && at_ms - availableAt_ms(set, pod) > sync_ms
     && at_ms - now.pods.since(pod.metadata.uid, haveSameController)!.at_ms > sync_ms
-  return (line: Line): Said => {
-    if (!calm.isUntouched) return undefined
+  return (line: Line): MonitorResult => {
+    if (!faultFree.isSinceStart) return undefined
     const change = committed(line, "replicasets")
     if (change !== undefined) {
       const { object, type } = change
-      if (type !== "object.deleted" && !isGoing(object) && hasMinReady(object)) timed.set(line.entity, object)
+      if (type !== "object.deleted" && !hasDeletionTimestamp(object) && hasMinReady(object)) timed.set(line.entity,
+        object)
       else timed.delete(line.entity)
     }
     for (const [uid, set] of timed) {
@@ -71,7 +73,7 @@ const becomesAvailable = ({ calm, now }: History) => {
         return `${keyOf(set)} has ${availableReplicas} available pods; ${due} have been ready for long enough`
       }
     }
-    return timed.has(line.entity) ? kept : undefined
+    return timed.has(line.entity) ? satisfied : undefined
   }
 }
 

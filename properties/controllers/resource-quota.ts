@@ -7,7 +7,7 @@
  * Source: kubernetes.io, "Resource Quotas", "Limit Ranges"; apiserver plugin/resourcequota/controller.go;
  * pkg/controller/resourcequota/resource_quota_controller.go, v1.36; invariant 33.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { keyOf } from "#model/kinds.ts"
 import { syncPeriod_ms } from "#model/limits/controllers/resource-quota.ts"
 import type { LimitRange } from "#model/objects/limit-range.ts"
@@ -22,7 +22,7 @@ import { recentFault } from "#properties/exemptions.ts"
 import { reported_ms, retried_ms } from "#properties/history/bounds.ts"
 import { changedBeforeEnd } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
-import { always, eventually, leadsTo, needing, ours, type Property, sometimes } from "#properties/property.ts"
+import { always, eventually, leadsTo, needing, simulatorOnly, type Property, sometimes } from "#properties/property.ts"
 
 const queue = "resourcequota_primary"
 
@@ -56,7 +56,7 @@ const statusMatchesCache = always({
     if (replaced > cached("resourcequotas")) {
       return `overwrote revision ${replaced} of ${keyOf(quota)}, which it had not observed`
     }
-    const when = { at_ms: began.at_ms, late_ms: 0, doClocksAgree: history.calm.doClocksAgree }
+    const when = { at_ms: began.at_ms, late_ms: 0, doClocksAgree: history.faultFree.doClocksAgree }
     const wrong = wrongIn(quota, (name) => usageIn(history.at(cached(countedResource(name))), quota, name, when))
     return wrong && `wrote a status of ${keyOf(quota)} that ${wrong} from its caches`
   }
@@ -76,9 +76,9 @@ const mayBeUnrecorded = ({ end_ms, now }: History, name: string): boolean => {
 const usageConverges = eventually({
   id: "resource-quota.usage-converges", says: "at quiescence a ResourceQuota's status.used matches the actual usage",
   invariants: [33], each: "resourcequotas", needs: ["pods", "times"],
-  while: (quota) => !isGoing(quota),
+  while: (quota) => !hasDeletionTimestamp(quota),
   check: (quota, { at_ms, history, now }) => {
-    const when = { at_ms, late_ms: 1.5 * syncPeriod_ms, doClocksAgree: history.calm.doClocksAgree }
+    const when = { at_ms, late_ms: 1.5 * syncPeriod_ms, doClocksAgree: history.faultFree.doClocksAgree }
     // The charge of a creation that then failed stays until the next resync.
     const mayBeOvercharged = changedBeforeEnd(history, now.resourcequotas, quota.metadata.uid, when.late_ms)
     return wrongIn(quota, (name) => {
@@ -124,14 +124,14 @@ const isFull = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
   Object.entries(hard).some(([name, bound]) => used[name] !== undefined && quantity(used[name]) >= quantity(bound))
 
 export const properties: ReadonlyArray<Property> = [
-  ours(needing(["servers", "raft", "requests", "resourcequotas", "pods", "processes"], always(
+  simulatorOnly(needing(["servers", "raft", "requests", "resourcequotas", "pods", "processes"], always(
     "resource-quota.admission-charges-quota",
     "an API server admits a pod only after charging the ResourceQuotas that it knows, within their hard limits", [33],
     chargesFirst, chargeEvents))),
   statusMatchesCache,
   leadsTo({
     id: "resource-quota.hard-limits-published", says: "a ResourceQuota's status.hard eventually matches its spec.hard",
-    each: "resourcequotas", optional: ["pods"], while: (quota) => !isGoing(quota) && !isCounted(quota),
+    each: "resourcequotas", optional: ["pods"], while: (quota) => !hasDeletionTimestamp(quota) && !isCounted(quota),
     by: "controller-manager", queue, within_ms: retried_ms, unless: [namespaceTerminating],
     detail: ({ spec, status }) => `it has the status ${JSON.stringify(status)} for ${JSON.stringify(spec.hard)}`
   }),

@@ -21,7 +21,7 @@ const balancersMatch = (history: History, _?: unknown, exempted?: CountExemption
   return {
     line: (line: Line): void => {
       const { entity, event } = line
-      staleCalls.hear(line)
+      staleCalls.onEvent(line)
       if (event.type === "run.started") hasCloud = event.cloud !== undefined
       else if (event.type === "balancer.ensured") balancers.set(entity, event)
       else if (event.type === "balancer.deleted") balancers.delete(entity)

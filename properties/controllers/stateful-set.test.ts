@@ -19,7 +19,7 @@ const atQuiescence = (id: string, spec: object, status: object, pods: ReadonlyAr
   const set = { kind: "StatefulSet", metadata: { name: "db", namespace: "default", uid: "s" }, status,
     spec: { selector: { matchLabels: labels }, ...spec } }
   for (const line of lined([commits.put(0, "statefulsets", set), ...pods.map((one) => commits.put(0, "pods", one))])) {
-    history.hear(line)
+    history.onEvent(line)
   }
   return holds()
 }

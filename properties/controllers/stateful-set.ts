@@ -6,7 +6,7 @@
  * deletions (85) is not checked.
  * Source: pkg/controller/statefulset/{stateful_set_control,stateful_set_utils}.go, v1.36; invariants 84, 86.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isSelected } from "#model/controller.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -59,7 +59,7 @@ const orderedCreation = always({
     }
     for (let before = startOf(set); before < ordinalOf(pod, set)!; before++) {
       const wasUp = [...latelyNamed(now.pods, nameOf(set, before), at_ms)]
-        .some((one) => one !== undefined && isUp(one) && !isGoing(one))
+        .some((one) => one !== undefined && isUp(one) && !hasDeletionTimestamp(one))
       if (!wasUp) return unlessStale(context, set, `was created while ${nameOf(set, before)} was not Running and Ready`)
     }
     return true
@@ -84,7 +84,7 @@ const mountsOwnClaims = always({
 
 const countsOf = ({ status }: StatefulSet, pods: ReadonlyArray<Pod>) => {
   const ofRevision = (revision?: string): number =>
-    pods.filter((pod) => !isGoing(pod) && revisionOf(pod) === revision).length
+    pods.filter((pod) => !hasDeletionTimestamp(pod) && revisionOf(pod) === revision).length
   return { replicas: pods.length, readyReplicas: pods.filter(isUp).length,
     currentReplicas: ofRevision(status.currentRevision), updatedReplicas: ofRevision(status.updateRevision) }
 }
@@ -143,11 +143,12 @@ const converges = eventually({
   id: "stateful-set.converges",
   says: "at quiescence a StatefulSet's status is correct and it has the desired pods at the desired revision",
   each: "statefulsets", needs: ["pods"], uses: [Restrictions],
-  while: (set) => !isGoing(set),
+  while: (set) => !hasDeletionTimestamp(set),
   check: (set, { history, now }) => {
     const pods = now.pods.by("owner", set.metadata.uid)
     const wrong = wrongPods(set, pods) ?? wrongRevision(set, pods)
-    const isWaiting = pods.some(isGoing) || awaitsAvailability(history, set.metadata.uid, set.spec.minReadySeconds)
+    const isWaiting = pods.some(hasDeletionTimestamp)
+      || awaitsAvailability(history, set.metadata.uid, set.spec.minReadySeconds)
     const exemption = mayBeRejected(history, set) ? creationRejected
       : isWaiting ? { name: "recording-ended" } : undefined
     return wrongCount(set, countsOf(set, pods)) ?? (wrong && (exemption ?? wrong))

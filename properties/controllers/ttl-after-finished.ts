@@ -1,5 +1,5 @@
 /** Properties of the TTL controller: a finished Job is kept for ttlSecondsAfterFinished and then deleted. */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { expiresAt_ms } from "#model/controllers/ttl-after-finished.ts"
 import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
@@ -18,7 +18,8 @@ export const properties: ReadonlyArray<Property> = [
     says: "the TTL controller deletes a finished Job no earlier than ttlSecondsAfterFinished allows",
     each: "sync.wrote", while: isDeletion, unless: [clockSkew],
     check: ({ uid }, { at_ms, entity, now }) => {
-      const job = now.jobs.versions(uid).findLast(({ object }) => object !== undefined && !isGoing(object))?.object
+      const job = now.jobs.versions(uid).findLast(({ object }) =>
+        object !== undefined && !hasDeletionTimestamp(object))?.object
       if (job === undefined) return true
       const due_ms = expiresAt_ms(job)
       if (due_ms === undefined) return `deleted ${keyIn(queue, entity)}, which has not finished or has no TTL`
@@ -29,7 +30,7 @@ export const properties: ReadonlyArray<Property> = [
   leadsTo({
     id: "ttl-after-finished.expired-job-deleted",
     says: "a finished Job is eventually deleted after its ttlSecondsAfterFinished have passed",
-    each: "jobs", while: (job) => !isGoing(job) && expiresAt_ms(job) !== undefined,
+    each: "jobs", while: (job) => !hasDeletionTimestamp(job) && expiresAt_ms(job) !== undefined,
     restarts: (job, previous) => expiresAt_ms(job) !== expiresAt_ms(previous),
     from_ms: (job) => expiresAt_ms(job)! - epoch_ms,
     by: "controller-manager", queue, within_ms: caughtUp_ms, unless: [clockSkew],

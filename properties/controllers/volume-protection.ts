@@ -2,7 +2,7 @@
  * Claim and volume protection eventually ends. properties/storage/durability.ts checks that it lasts while they are in
  * use.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isUsedBy } from "#model/controllers/volume-protection.ts"
 import { claimProtection } from "#model/objects/volume-constants.ts"
 import { eventually, type Property } from "#properties/property.ts"
@@ -11,7 +11,7 @@ export const properties: ReadonlyArray<Property> = [eventually({
   id: "volume-protection.unused-claim-removed",
   says: "at quiescence a terminating claim keeps its protection finalizer only if a pod uses it",
   invariants: [63], each: "persistentvolumeclaims", needs: ["pods"],
-  while: (claim) => isGoing(claim) && claim.metadata.finalizers?.includes(claimProtection) === true,
+  while: (claim) => hasDeletionTimestamp(claim) && claim.metadata.finalizers?.includes(claimProtection) === true,
   check: ({ metadata: { name, namespace } }, { now }) =>
     now.pods.by("namespace", namespace).some((pod) => isUsedBy(namespace, name, pod))
     || `is terminating and unused, but still has the finalizer ${claimProtection}`

@@ -6,7 +6,7 @@
  * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", section 5.4.2.
  */
 import type { Line } from "#model/events.ts"
-import { always, kept, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, type Property, sometimes } from "#properties/property.ts"
 
 /**
  * By index: the entry's term, negated if the member accepted it in a later term. That term's leader can have counted
@@ -26,7 +26,7 @@ class Disks {
   #committed = 0
 
   /** Returns the index and term of an entry that is applied for the first time. */
-  hear({ actor, event }: Line): { readonly index: number; readonly term: number } | undefined {
+  onEvent({ actor, event }: Line): { readonly index: number; readonly term: number } | undefined {
     switch (event.type) {
       case "raft.recovered":
         this.#members = event.members
@@ -94,9 +94,9 @@ export const durable: ReadonlyArray<Property> = [
     [11], () => {
       const disks = new Disks()
       return (line) => {
-        const applied = disks.hear(line)
+        const applied = disks.onEvent(line)
         if (applied === undefined) return undefined
-        return disks.isDurable(applied.index, applied.term) ? kept
+        return disks.isDurable(applied.index, applied.term) ? satisfied
           : `${line.actor} applied entry ${applied.index} of term ${applied.term}, which is not on a majority of disks`
       }
     }, hears),
@@ -104,10 +104,10 @@ export const durable: ReadonlyArray<Property> = [
     [11], () => {
       const disks = new Disks()
       return (line) => {
-        disks.hear(line)
+        disks.onEvent(line)
         const { actor, event } = line
         if (event.type !== "entry.applied" || !disks.areRecorded) return undefined
-        return disks.isOn(actor, event.index, event.term) ? kept
+        return disks.isOn(actor, event.index, event.term) ? satisfied
           : `${actor} applied entry ${event.index} of term ${event.term}, which is not on its own disk`
       }
     }, hears),
@@ -115,9 +115,9 @@ export const durable: ReadonlyArray<Property> = [
     "an entry from an earlier term is committed only together with an entry of the leader's term", [11], () => {
       const disks = new Disks()
       return (line) => {
-        const applied = disks.hear(line)
+        const applied = disks.onEvent(line)
         if (applied === undefined) return undefined
-        return disks.isCountedByItsLeader(applied.index) ? kept
+        return disks.isCountedByItsLeader(applied.index) ? satisfied
           : `${line.actor} applied entry ${applied.index} of term ${applied.term}, which reached a majority only in ` +
             "later terms, before any entry of those terms did"
       }

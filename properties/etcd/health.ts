@@ -1,16 +1,16 @@
-/** etcd keeps its leader while no fault is active, and members keep their durable state. pace.ts checks latency. */
+/** etcd keeps its leader while no fault is active, and members keep their durable state. latency.ts checks latency. */
 import { noLeaderWatchCancel_ms } from "#model/limits/etcd.ts"
-import { leads_ms } from "#properties/history/calm.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { leads_ms } from "#properties/history/fault-free.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 
-export const heardByHealth = ["run.started", "phase.began", "fault.injected", "process.", "member.dataLost"]
+export const healthEvents = ["run.started", "phase.began", "fault.injected", "process.", "member.dataLost"]
 
 export const healthy: ReadonlyArray<Property> = [
   // PreVote and CheckQuorum (etcd-io/raft raft.go) keep a rejoining member from deposing a healthy leader.
   always({ id: "etcd.healthy-leader-stable", invariants: [12], says: "etcd keeps its leader while no fault is active",
     each: ["raft.electionTimedOut", "raft.quorumLost", "etcdWatch.canceled", "entry.applied"],
-    while: (_, { at_ms, history }) => history.calm.wasWellFor(leads_ms, at_ms),
+    while: (_, { at_ms, history }) => history.faultFree.hadLasted(leads_ms, at_ms),
     check: (event) => event.type === "entry.applied" || (event.type === "etcdWatch.canceled"
       ? event.reason !== "noLeader" || "cancelled a watch for lack of a leader while no fault was active"
       : `reported ${event.type} in term ${event.term} while no fault was active`) }),
@@ -21,7 +21,7 @@ export const healthy: ReadonlyArray<Property> = [
       return ({ actor, event }) => {
         if (event.type === "raft.campaigned") asked.add(`${event.term} ${actor}`)
         if (event.type !== "raft.recovered" || event.vote === "" || event.vote === actor) return undefined
-        return asked.has(`${event.term} ${event.vote}`) ? kept
+        return asked.has(`${event.term} ${event.vote}`) ? satisfied
           : `${actor} recovered a vote for ${event.vote} in term ${event.term}, in which that member was no candidate`
       }
     }, ["raft."]),
@@ -59,12 +59,12 @@ export const healthy: ReadonlyArray<Property> = [
           case "member.dataLost":
             // A member that stopped before its first record was durable finds an empty disk too.
             if (event.reason === "empty" && !members.has(actor)) return undefined
-            return event.reason === "empty" && emptied.has(machineOf.get(actor) ?? "") ? kept
+            return event.reason === "empty" && emptied.has(machineOf.get(actor) ?? "") ? satisfied
               : `${actor} found its data ${event.reason}, although its disk kept everything that was synced`
           case "wal.truncated": {
             const tear = `${event.cut} torn records after ${event.records}`
             if (lostMemory.has(machineOf.get(actor) ?? "")) tears.set(actor, tear)
-            return tears.get(actor) === tear ? kept
+            return tears.get(actor) === tear ? satisfied
               : `${actor} found ${tear}, although its machine was not reset since the log was last read`
           }
           default:
@@ -111,7 +111,7 @@ export const healthy: ReadonlyArray<Property> = [
         // Only a member that times out certainly has no leader: a new leader acts before its election is recorded.
         const lasts_ms = clock_ms - (leaderless_ms.get(actor) ?? clock_ms)
         const watches = open.get(actor)?.size ?? 0
-        return watches === 0 || lasts_ms <= noLeaderWatchCancel_ms + request_ms ? kept
+        return watches === 0 || lasts_ms <= noLeaderWatchCancel_ms + request_ms ? satisfied
           : `${actor} has had no leader for ${Math.round(lasts_ms)} ms and still serves ${watches} watches`
       }
     }, ["raft.", "etcdWatch.", "process."])

@@ -17,7 +17,7 @@ export const changeOf = (line: Line): { readonly revision: number; readonly key:
     || event.type === "history.marked" ? event : undefined
 }
 
-export const heardByHistory = ["object.created", "object.updated", "object.deleted", "history.marked"]
+export const revisionEvents = ["object.created", "object.updated", "object.deleted", "history.marked"]
 
 /**
  * The committed revisions in order. A revision gains keys as its events arrive. A large cluster has millions, so each
@@ -29,7 +29,7 @@ export class Revisions {
   readonly #keys: Array<string | Array<string>> = []
   readonly #at_ms: Array<number> = []
 
-  hear(line: Line): boolean {
+  onEvent(line: Line): boolean {
     const change = changeOf(line)
     if (change === undefined) return false
     const last = this.length - 1
@@ -73,7 +73,7 @@ export class Revisions {
   }
 }
 
-export const heardByWatches = [...heardByHistory, "etcdWatch.", "process.crashed", "process.stopped"]
+export const watchEvents = [...revisionEvents, "etcdWatch.", "process.crashed", "process.stopped"]
 
 type Sent = Extract<Line["event"], { readonly type: "etcdWatch.sent" }>
 
@@ -96,8 +96,8 @@ export class Watches {
     return this.history.at(watch.at)
   }
   /** Describes the violation in the event, if any, and which watch guarantee it concerns. */
-  hear(line: Line): { readonly kind: "reliable" | "bookmarkable"; readonly text: string } | undefined {
-    if (this.history.hear(line)) return undefined
+  onEvent(line: Line): { readonly kind: "reliable" | "bookmarkable"; readonly text: string } | undefined {
+    if (this.history.onEvent(line)) return undefined
     const { actor, entity, event } = line
     switch (event.type) {
       case "etcdWatch.opened": {
@@ -141,7 +141,7 @@ export class Watches {
   }
 }
 
-export const heardByMembers = ["process.", "raft.", "entry.applied", "phase.began"]
+export const memberEvents = ["process.", "raft.", "entry.applied", "phase.began"]
 
 /** Which members run, on which machines, and which of them an active fault blocks. */
 export class Members {
@@ -155,7 +155,7 @@ export class Members {
   /** When the phase or the set of working members last changed. */
   since: Pick<Line, "at_ms" | "seq"> = { at_ms: 0, seq: 0 }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { actor, event } = line
     switch (event.type) {
       case "process.started":

@@ -1,15 +1,15 @@
 /** The latency properties report late responses, except where an exemption applies. */
 import { describe, expect, it } from "vitest"
 import type { Event, Line } from "#model/events.ts"
-import { properties } from "#properties/etcd/pace.ts"
+import { properties } from "#properties/etcd/latency.ts"
 import { alone } from "#properties/property.ts"
 
 const judge = (id: string) => {
   const property = properties.find((one) => one.id === id)
   if (property?.kind !== "always") throw new Error(`no property has the id ${id}`)
-  const hear = alone(property)
+  const onEvent = alone(property)
   let seq = 0
-  const say = (at_ms: number, actor: string, event: object): string | undefined => hear({ seq: seq++, at_ms,
+  const say = (at_ms: number, actor: string, event: object): string | undefined => onEvent({ seq: seq++, at_ms,
     clock_ms: at_ms, actor, entity: actor, event: event as Event, state: "", chart: "" } as Line)
   say(0, "world", { type: "run.started" })
   const member = (at_ms: number, name: string, event: object) => say(at_ms, name, event)

@@ -5,10 +5,10 @@
 import type { Line } from "#model/events.ts"
 import { electionTimeout_ms, heartbeat_ms, requestTimeout_ms } from "#model/limits/etcd.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { heardByHealth } from "#properties/etcd/health.ts"
-import { Calm } from "#properties/history/calm.ts"
-import { latest } from "#properties/history/kept.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { healthEvents } from "#properties/etcd/health.ts"
+import { FaultFree } from "#properties/history/fault-free.ts"
+import { latest } from "#properties/history/versioned.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 
 /** Some round trips and writes to a disk, each of a few milliseconds. */
@@ -62,21 +62,21 @@ const rowOf = (rows: Map<string, Row>, name: string): Row => {
 const prompt: ReadonlyArray<Property> = [
   // Source: etcd.io/docs/v3.6/op-guide/performance: a request takes a round trip and a write, not a timer.
   always("etcd.healthy-response-prompt", "a healthy etcd responds without waiting for a heartbeat or timeout",
-    [12, 114], ({ calm }) => {
+    [12, 114], ({ faultFree }) => {
       const rows = new Map<string, Row>()
       const invoked = new ByActor<{ readonly at_ms: number; readonly key: string }>()
       return ({ actor, at_ms, event }) => {
         if (event.type === "kv.invoked") invoked.set(actor, event.id, { at_ms, key: event.key })
         if (event.type !== "kv.returned") return undefined
         const call = invoked.take(actor, event.id)
-        if (call === undefined || !calm.wasSettled(call.at_ms)) return undefined
+        if (call === undefined || !faultFree.wasSettled(call.at_ms)) return undefined
         const took_ms = at_ms - call.at_ms
         if (took_ms > repaired_ms || event.outcome === "unknown") {
           return `a request for ${call.key} at ${actor} ended with outcome ${event.outcome} after ` +
             `${Math.round(took_ms)} ms; expected a response within ${repaired_ms} ms`
         }
         return rowOf(rows, actor).isLate(call.at_ms, at_ms)
-          ? `most of the last ${row} responses at ${actor} waited for a heartbeat` : kept
+          ? `most of the last ${row} responses at ${actor} waited for a heartbeat` : satisfied
       }
     }, ["kv."]),
 
@@ -85,7 +85,8 @@ const prompt: ReadonlyArray<Property> = [
     says: "a healthy API server answers a consistent read without waiting for a timer",
     each: ["read.served", "read.refused"], recalls: ["read.requested"], forgetsAt: ["read.served", "read.refused"],
     while: (_, { history, last }) =>
-      last("read.requested")?.event.mode === "consistent" && history.calm.wasSettled(last("read.requested")!.at_ms),
+      last("read.requested")?.event.mode === "consistent"
+        && history.faultFree.wasSettled(last("read.requested")!.at_ms),
     check: (_, { at_ms, last }) => {
       const took_ms = at_ms - last("read.requested")!.at_ms
       return took_ms <= copied_ms
@@ -93,7 +94,7 @@ const prompt: ReadonlyArray<Property> = [
     } }),
 
   always("etcd.apply-prompt", "a healthy etcd member applies committed entries without waiting for a heartbeat",
-    [12], ({ calm }) => {
+    [12], ({ faultFree }) => {
       const rows = new Map<string, Row>()
       let newest = 0
       let newest_ms = 0
@@ -105,14 +106,14 @@ const prompt: ReadonlyArray<Property> = [
           return undefined
         }
         // Only the newest entry is tracked. A member that is further behind is caught when it applies that entry.
-        if (event.index < newest || !calm.wasSettled(newest_ms)) return undefined
+        if (event.index < newest || !faultFree.wasSettled(newest_ms)) return undefined
         const took_ms = at_ms - newest_ms
         if (took_ms > repaired_ms) {
           return `${actor} applied entry ${newest} ${Math.round(took_ms)} ms after the first member; ` +
             `expected at most ${repaired_ms} ms`
         }
         return rowOf(rows, actor).isLate(newest_ms, at_ms)
-          ? `${actor} waited for a heartbeat with most of its last ${row} entries` : kept
+          ? `${actor} waited for a heartbeat with most of its last ${row} entries` : satisfied
       }
     }, ["entry.applied"])
 ]
@@ -125,20 +126,20 @@ const isEndOfProcess = ({ event }: Line): boolean =>
 class Survivors {
   readonly since_ms = new Map<string, number>()
   /** Receives all events except the ends and starts of processes. */
-  readonly #calm = new Calm(latest)
+  readonly #faultFree = new FaultFree(latest)
   size = 0
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { actor, at_ms, event } = line
     if (event.type === "raft.recovered") {
       this.size = event.members
       this.since_ms.set(actor, at_ms)
     } else if (event.type === "process.crashed" || event.type === "process.stopped") this.since_ms.delete(event.process)
-    else if (event.type !== "process.started" && !isEndOfProcess(line)) this.#calm.hear(line)
+    else if (event.type !== "process.started" && !isEndOfProcess(line)) this.#faultFree.onEvent(line)
   }
   /** True if no other fault is active and the effects of earlier ones are over. */
   isElseWell(at_ms: number): boolean {
-    return this.#calm.wasSettled(at_ms)
+    return this.#faultFree.wasSettled(at_ms)
   }
 }
 
@@ -154,7 +155,7 @@ const bounded: ReadonlyArray<Property> = [
       const survivors = new Survivors()
       const invoked = new ByActor<{ readonly at_ms: number; readonly key: string }>()
       return (line) => {
-        survivors.hear(line)
+        survivors.onEvent(line)
         const { actor, at_ms, event } = line
         if (event.type === "kv.invoked" && event.kind !== "get" && event.kind !== "range") {
           const isConnected = [...survivors.since_ms.values()].some((since_ms) => at_ms - since_ms > connected_ms)
@@ -165,11 +166,11 @@ const bounded: ReadonlyArray<Property> = [
         const call = invoked.take(actor, event.id)
         if (call === undefined || !survivors.isElseWell(call.at_ms) || !survivors.isElseWell(at_ms)) return undefined
         const took_ms = at_ms - call.at_ms
-        return took_ms <= requestTimeout_ms + request_ms ? kept
+        return took_ms <= requestTimeout_ms + request_ms ? satisfied
           : `a write of ${call.key} at ${actor} ended only after ${Math.round(took_ms)} ms; ` +
             `the timeout is ${requestTimeout_ms} ms`
       }
-    }, [...heardByHealth, "raft.recovered", "kv."]),
+    }, [...healthEvents, "raft.recovered", "kv."]),
 
   always("etcd.dead-leader-replaced", "a majority of etcd members elects a new leader soon after its leader dies",
     [12], () => {
@@ -178,7 +179,7 @@ const bounded: ReadonlyArray<Property> = [
       /** Since when a majority has run without a leader. */
       let since_ms: number | undefined
       return (line) => {
-        survivors.hear(line)
+        survivors.onEvent(line)
         const { actor, at_ms, event } = line
         if (event.type === "raft.elected") leading.add(actor)
         else if (event.type === "raft.followed" || event.type === "raft.quorumLost") leading.delete(actor)
@@ -189,10 +190,10 @@ const bounded: ReadonlyArray<Property> = [
           return undefined
         }
         since_ms ??= at_ms
-        return at_ms - since_ms <= elects_ms ? kept
+        return at_ms - since_ms <= elects_ms ? satisfied
           : `${[...survivors.since_ms.keys()].join(", ")} have had no leader for ${Math.round(at_ms - since_ms)} ms`
       }
-    }, [...heardByHealth, "raft."])
+    }, [...healthEvents, "raft."])
 ]
 
 export const properties: ReadonlyArray<Property> = [...prompt, ...bounded]

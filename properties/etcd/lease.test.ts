@@ -8,9 +8,9 @@ const [property] = properties
 if (property?.kind !== "always") throw new Error("no property of the lease")
 
 const elect = (voters: ReadonlyArray<string>, before: ReadonlyArray<readonly [string, object]> = []) => {
-  const hear = alone(property)
+  const onEvent = alone(property)
   let seq = 0
-  const say = (at_ms: number, actor: string, event: object) => hear({ seq: seq++, at_ms, clock_ms: at_ms, actor,
+  const say = (at_ms: number, actor: string, event: object) => onEvent({ seq: seq++, at_ms, clock_ms: at_ms, actor,
     entity: actor, event: event as Event, state: "", chart: "" } as Line)
   say(1_000, "etcd/0", { type: "raft.elected", term: 1, voters: [] })
   for (const name of ["etcd/1", "etcd/2"]) say(1_001, name, { type: "raft.followed", term: 1, leader: "etcd/0" })

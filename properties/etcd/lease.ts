@@ -6,7 +6,7 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { electionTimeout_ms } from "#model/limits/etcd.ts"
 import { lasting, machineOf, machinesOf } from "#properties/faults.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 
 /** A fault's effects are over once messages have flowed again for longer than a lease. */
 const recovered_ms = 2 * electionTimeout_ms // ASSUMED
@@ -25,7 +25,7 @@ class Links {
   /** Processes. */
   readonly #paused = new Set<string>()
 
-  hear({ at_ms, event }: Line): void {
+  onEvent({ at_ms, event }: Line): void {
     if (event.type === "fault.injected" || event.type === "fault.ended") {
       const { fault, type } = event
       this.#faults.set(fault.id, { fault, isOn: type === "fault.injected" && lasting.has(fault.type), last_ms: at_ms })
@@ -55,8 +55,8 @@ class Terms {
   readonly #asked = new Map<string, Following & { readonly term: number }>()
   readonly #links = new Links()
 
-  hear(line: Line): string | undefined {
-    this.#links.hear(line)
+  onEvent(line: Line): string | undefined {
+    this.#links.onEvent(line)
     const { actor, at_ms, event, seq } = line
     switch (event.type) {
       case "raft.elected":
@@ -105,6 +105,6 @@ export const properties: ReadonlyArray<Property> = [
   always("etcd.leader-lease-blocks-votes",
     "an etcd member that is leader, or is in contact with one, grants no pre-vote to another member", [10], () => {
       const terms = new Terms()
-      return (line) => terms.hear(line) ?? (line.event.type === "raft.campaigned" ? kept : undefined)
+      return (line) => terms.onEvent(line) ?? (line.event.type === "raft.campaigned" ? satisfied : undefined)
     }, ["raft.", "process.", "fault."])
 ]

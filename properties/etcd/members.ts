@@ -4,7 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { hasPrefix } from "#model/objects/prefix.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 import { Latest } from "#traces/latest.ts"
 
 interface Watch {
@@ -28,7 +28,7 @@ class Members {
   /** The keys of the newest revisions. A member that is further behind is not checked. */
   readonly #keys = new Latest<number, Array<string>>(remembered_max)
 
-  hear(line: Line): string | undefined {
+  onEvent(line: Line): string | undefined {
     const { actor, event } = line
     switch (event.type) {
       case "object.created":
@@ -116,7 +116,7 @@ export const members: ReadonlyArray<Property> = [
   always("etcd.reported-revision-applied", "an etcd member reports exactly the revisions that it has applied", [],
     () => {
       const etcd = new Members()
-      return (line) => etcd.hear(line) ?? (line.event.type.startsWith("etcdWatch.") ? kept : undefined)
+      return (line) => etcd.onEvent(line) ?? (line.event.type.startsWith("etcdWatch.") ? satisfied : undefined)
     },
     ["entry.applied", "etcdWatch.", "raft.recovered", "object.", "history.", "process.crashed", "process.stopped"])
 ]

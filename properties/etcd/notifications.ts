@@ -3,10 +3,10 @@
  * sends one only if its revision has advanced since the last.
  */
 import { ByActor } from "#properties/by-actor.ts"
-import { always, kept, ours, type Property } from "#properties/property.ts"
+import { always, satisfied, simulatorOnly, type Property } from "#properties/property.ts"
 
 export const notifications: ReadonlyArray<Property> = [
-  ours(always("etcd.watch-no-duplicates",
+  simulatorOnly(always("etcd.watch-no-duplicates",
     "an etcd watch repeats no progress notification, and sends no revision that it has already sent or notified", [],
     () => {
       const notified = new ByActor<number>()
@@ -21,12 +21,12 @@ export const notifications: ReadonlyArray<Property> = [
         const coveredUpTo = covered.get(actor, entity) ?? 0
         covered.set(actor, entity, Math.max(coveredUpTo, revision))
         if (event.type === "etcdWatch.sent") {
-          return revision > coveredUpTo ? kept
+          return revision > coveredUpTo ? satisfied
             : `${actor} sent revision ${revision} on watch ${entity}, expected one after ${coveredUpTo}`
         }
         const before = notified.get(actor, entity)
         notified.set(actor, entity, revision)
-        return before === revision ? `${actor} reported progress to ${revision} twice on watch ${entity}` : kept
+        return before === revision ? `${actor} reported progress to ${revision} twice on watch ${entity}` : satisfied
       }
     }, ["etcdWatch.sent", "etcdWatch.progressed", "process.crashed", "process.stopped"]))
 ]

@@ -1,6 +1,6 @@
 /** The order of etcd's events: a candidacy precedes its term, and reading the log precedes recovery. */
-import { atOnce, said } from "#properties/order.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { atOnce, keyed } from "#properties/order.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 
 /** A candidate starts each term, so no member follows or votes in a term later than the latest candidacy. */
 const termsHaveCandidates = always("etcd.term-begun-by-candidate",
@@ -18,13 +18,13 @@ const termsHaveCandidates = always("etcd.term-begun-by-candidate",
       } else if (event.type === "vote.granted" && !candidates.has(`${event.candidate} ${event.term}`)) {
         return `${actor} voted for ${event.candidate} in term ${event.term}, in which that member is no candidate`
       }
-      return event.type === "raft.followed" || event.type === "vote.granted" ? kept : undefined
+      return event.type === "raft.followed" || event.type === "vote.granted" ? satisfied : undefined
     }
   }, ["raft.campaigned", "raft.recovered", "raft.followed", "vote.granted"])
 
 export const order: ReadonlyArray<Property> = [
   atOnce({ id: "etcd.wal-recovered-at-start",
     says: "an etcd member recovers its state as soon as it has read its write-ahead log",
-    first: { ...said("member.bootstrapped"), ...said("member.recovered") }, second: said("raft.recovered") }),
+    first: { ...keyed("member.bootstrapped"), ...keyed("member.recovered") }, second: keyed("raft.recovered") }),
   termsHaveCandidates
 ]

@@ -36,7 +36,7 @@ const foundAfter = (fault: object, isVirtual: boolean) => {
   world.inject({ id: 1, at_ms: 1_000, machine: "m", ...fault } as unknown as Fault)
   world.start()
   world.run(900_000)
-  expect(new Monitors(properties).hear(lines).map(({ message }) => message)).toEqual([])
+  expect(new Monitors(properties).onEvent(lines).map(({ message }) => message)).toEqual([])
   return { found, types: new Set(lines.map(({ event }) => event.type)) }
 }
 

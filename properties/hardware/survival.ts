@@ -4,7 +4,7 @@
  * container-runtime.container), and that what was synced to a disk stays there (etcd, container-runtime, storage).
  */
 import { machinesOf } from "#properties/faults.ts"
-import { always, eventually, kept, type Property, sometimes } from "#properties/property.ts"
+import { always, eventually, satisfied, type Property, sometimes } from "#properties/property.ts"
 
 const machineIdFollowsDisk = always("hardware.machine-id-follows-disk",
   "a physical machine's machine ID changes exactly when its disk is replaced, and a virtual machine's never",
@@ -19,7 +19,7 @@ const machineIdFollowsDisk = always("hardware.machine-id-follows-disk",
       const before = ids.get(entity)
       ids.set(entity, event.machineId)
       const isAnother = withNewDisk.delete(entity) && !virtual.has(entity)
-      return before === undefined || (before !== event.machineId) === isAnother ? kept
+      return before === undefined || (before !== event.machineId) === isAnother ? satisfied
         : `${entity} has machine ID ${event.machineId} (previously ${before}) with ` +
           `${isAnother ? "a new" : "its old"} disk`
     }
@@ -73,7 +73,7 @@ const migrationKeepsProcesses = always("hardware.migration-preserves-processes",
           const { hasOtherFault, left } = migrations.get(entity)!
           migrations.delete(entity)
           const lost = [...left].filter((process) => running.get(entity)?.has(process) !== true)
-          return lost.length === 0 ? kept : hasOtherFault ? { name: "other-fault" }
+          return lost.length === 0 ? satisfied : hasOtherFault ? { name: "other-fault" }
             : `${entity} migrated to ${event.host} and lost the processes ${lost.join()}`
         }
         default:

@@ -50,7 +50,7 @@ async function* ofRecording(source: Source, facts: Facts, options: Options): Pie
     for (const record of records) {
       if (record.problem === undefined) {
         const heard = reader.read(record.value, `${account.file}:${record.line}`)
-        if (heard !== undefined) order.hear(heard, into)
+        if (heard !== undefined) order.onEvent(heard, into)
       } else if (record.problem === "cut") skipUnreadable(source, record)
       // The lost line may be a change of any resource, and no list follows it.
       else throw new BadInputFile(`${account.file}:${record.line} ${record.why}: the recording is damaged`)
@@ -76,7 +76,7 @@ async function* ofAudit(sources: ReadonlyArray<Source>, facts: Facts, isBeside: 
   const [reader, order] = [new AuditReader(facts, isBeside), new Order({ ...options, isUnsorted: true })]
   for await (const moments of new Timeline(sources, facts, options.sortsAudit === true).moments()) {
     const into: Array<Observation> = []
-    for (const moment of moments) for (const heard of reader.read(moment)) order.hear(heard, into)
+    for (const moment of moments) for (const heard of reader.read(moment)) order.onEvent(heard, into)
     yield into
   }
   reader.end()

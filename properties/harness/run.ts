@@ -39,13 +39,13 @@ export class Run {
     const input = decodeRunInput(given)
     this.#options = options
     this.#checker = new Checker(options, (line) => {
-      this.#phases.hear(line)
+      this.#phases.onEvent(line)
       options.record?.(line)
     })
     this.#cluster = build({
       seed: input.seed, topology: input.topology, choices: input.choices,
       listen: (line) => {
-        this.#workload.hear(line)
+        this.#workload.onEvent(line)
         this.#checker.write(line)
       },
       ...(options.parts === undefined ? {} : { parts: options.parts }),

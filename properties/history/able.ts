@@ -13,7 +13,7 @@ import type { Line } from "#model/events.ts"
 import { reconnected_ms } from "#properties/history/bounds.ts"
 import type { Election, Holders } from "#properties/history/holders.ts"
 import type { Informers } from "#properties/history/informers.ts"
-import type { Now } from "#properties/history/kept.ts"
+import type { Now } from "#properties/history/versioned.ts"
 import { outside_ms, type Period } from "#properties/history/periods.ts"
 import type { Processes } from "#properties/history/processes.ts"
 
@@ -49,7 +49,7 @@ export class Able {
     this.#sources = sources
   }
 
-  hear({ at_ms, entity, event }: Line): void {
+  onEvent({ at_ms, entity, event }: Line): void {
     const last = this.#disconnected.at(-1)
     const isFaulty = last?.to_ms === Infinity
     if (event.type === "run.started") this.#hasProcesses = true

@@ -4,27 +4,27 @@
  */
 import type { Line } from "#model/events.ts"
 import { backoff_ms } from "#model/work-queue.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 export class Backoffs {
   readonly hears = ["retry.postponed", "retry.forgotten", "process.crashed", "process.stopped"] as const
   readonly #moment: Moment
   /** By process, then by "<queue>:<key>". */
-  readonly #byProcess = new Map<string, Map<string, Course<number>>>()
+  readonly #byProcess = new Map<string, Map<string, ValueHistory<number>>>()
 
   constructor(moment: Moment) {
     this.#moment = moment
   }
 
-  hear({ actor, entity, event, seq }: Line): void {
+  onEvent({ actor, entity, event, seq }: Line): void {
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const key of this.#byProcess.get(event.process)?.values() ?? []) if (key.newest > 0) key.set(seq, 0)
     } else if (event.type === "retry.postponed") {
       let keys = this.#byProcess.get(actor)
       if (keys === undefined) this.#byProcess.set(actor, keys = new Map())
       let key = keys.get(entity)
-      if (key === undefined) keys.set(entity, key = new Course(0))
+      if (key === undefined) keys.set(entity, key = new ValueHistory(0))
       key.set(seq, backoff_ms(entity.slice(0, entity.indexOf(":")), event.failures))
     } else this.#byProcess.get(actor)?.get(entity)?.set(seq, 0)
   }

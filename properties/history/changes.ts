@@ -2,10 +2,10 @@
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { kindOf } from "#model/observed.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import { Latest } from "#traces/latest.ts"
 
-const untold: ReadonlySet<string> = new Set(["leases", "events"])
+const omitted: ReadonlySet<string> = new Set(["leases", "events"])
 
 /** How many changes are dropped at once. A check that runs for days queries only recent ones. */
 const remembered_max = 50_000
@@ -29,10 +29,10 @@ export class Changes {
     this.#moment = moment
   }
 
-  hear({ event, seq }: Line): void {
+  onEvent({ event, seq }: Line): void {
     if (!("object" in event)) return
     const { key, resource, revision } = event
-    if (untold.has(resource) || kindOf(resource) === undefined) return
+    if (omitted.has(resource) || kindOf(resource) === undefined) return
     this.#kinds.add(resource)
     const { resourceVersion, uid } = (event.object as ApiObject).metadata
     if (event.type === "object.seen") return void this.#present.set(key, Number(resourceVersion))
@@ -42,8 +42,12 @@ export class Changes {
   }
 
   /** True if the trace has contained changes to that resource. */
-  isTold(resource: string): boolean {
+  includes(resource: string): boolean {
     return this.#kinds.has(resource)
+  }
+  /** @deprecated The name of `includes` in release 0.1.0. */
+  isTold(resource: string): boolean {
+    return this.includes(resource)
   }
   at(revision: number): Change | undefined {
     const change = this.#byRevision.get(revision)

@@ -1,6 +1,6 @@
 /** The rates of the machines' clocks, by the processes that run on them. */
 import type { Line } from "#model/events.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 export class Clocks {
   readonly hears = ["process.started", "machine.clockRateChanged"] as const
@@ -13,7 +13,7 @@ export class Clocks {
     this.#moment = moment
   }
 
-  hear({ actor, at_ms, event, seq }: Line): void {
+  onEvent({ actor, at_ms, event, seq }: Line): void {
     if (event.type === "process.started") this.#machines.set(event.process, actor)
     else if (event.type === "machine.clockRateChanged") {
       this.#changes.set(actor, [...this.#changes.get(actor) ?? [], { seq, at_ms, rate: event.rate }])

@@ -8,7 +8,7 @@
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isOver } from "#model/pod/phase.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import { digestMinus, digestPlus } from "#model/objects/digest.ts"
 
 interface Change {
@@ -104,7 +104,7 @@ export class CommittedSets {
     return isFollowed ? this.#of(entity) : undefined
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { event } = line
     if (event.type !== "object.created" && event.type !== "object.updated" && event.type !== "object.deleted") return
     const { resource, revision } = event

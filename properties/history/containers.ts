@@ -1,6 +1,6 @@
 /** Tracks the containers that are running on each machine, as the container runtimes report them. */
 import type { Line } from "#model/events.ts"
-import { Kept, type Moment, View } from "#properties/history/kept.ts"
+import { Versioned, type Moment, View } from "#properties/history/versioned.ts"
 
 export interface Running {
   readonly id: string
@@ -18,7 +18,7 @@ const nodeOf = (actor: string): string => actor.slice(actor.indexOf("/") + 1)
 export class Containers {
   readonly hears = ["container.started", "container.exited", "machine.powerLost", "machine.panicked",
     "machine.reset", "machine.poweredOff"] as const
-  readonly #kept = new Kept<Running, "uid" | "pod" | "node">({
+  readonly #kept = new Versioned<Running, "uid" | "pod" | "node">({
     uid: ({ uid }) => uid, pod: ({ pod }) => pod, node: ({ node }) => node
   })
   readonly #view: View<Running, "uid" | "pod" | "node">
@@ -27,7 +27,7 @@ export class Containers {
     this.#view = new View(this.#kept, moment)
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { actor, entity, event } = line
     switch (event.type) {
       case "container.started":

@@ -5,8 +5,8 @@
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { caughtUp_ms, elected_ms } from "#properties/history/bounds.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import type { Period } from "#properties/history/periods.ts"
 
 /** After this long, a leader has been elected and its informers are up to date. */
@@ -26,7 +26,7 @@ export class ControlPlane {
     "process.resumed"] as const
   readonly #moment: Moment
   readonly #active = new Set<number>()
-  readonly #faultFreeSince_ms = new Course(-Infinity)
+  readonly #faultFreeSince_ms = new ValueHistory(-Infinity)
   readonly #paused = new Map<string, Period>()
   /**
    * The pauses of etcd members, API servers and both kinds of controller manager, each of which can hold a request
@@ -38,7 +38,7 @@ export class ControlPlane {
     this.#moment = moment
   }
 
-  hear({ at_ms, event, seq }: Line): void {
+  onEvent({ at_ms, event, seq }: Line): void {
     if (event.type === "fault.injected" || event.type === "fault.ended") {
       if (!concernsControl(event.fault)) return
       if (event.type === "fault.ended") this.#active.delete(event.fault.id)

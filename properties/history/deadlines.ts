@@ -3,11 +3,11 @@
  * recording may stop at any moment: within a grace period, minReadySeconds, a backoff or a controller's resync period.
  * Every function here returns false until `History.end_ms` is set, so none of them exempts anything in a run.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver, isReady } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
-import type { View } from "#properties/history/kept.ts"
+import type { View } from "#properties/history/versioned.ts"
 
 /** The time that a component may take to act once a timer has fired. */
 export const reaction_ms = 10_000 // ASSUMED: a sync and its writes, as for `lag_ms` in controller/recent.ts.
@@ -28,14 +28,15 @@ export const podChangedBeforeEnd = (
 /** True if the terminating pod may still be stopping, or its kubelet may have died without the Node showing it yet. */
 export const mayStillTerminate = (history: History, { metadata }: Pod): boolean => {
   const { limits: { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms }, now } = history
-  const since_ms = now.pods.since(metadata.uid, (a, b) => isGoing(a) === isGoing(b))?.at_ms ?? -Infinity
+  const since_ms = now.pods.since(metadata.uid, (a, b) => hasDeletionTimestamp(a) === hasDeletionTimestamp(b))?.at_ms
+    ?? -Infinity
   const grace_ms = 1_000 * (metadata.deletionGracePeriodSeconds ?? 0)
   return endsBefore(history, since_ms + grace_ms + nodeMonitorGracePeriod_ms + nodeMonitorPeriod_ms + reaction_ms)
 }
 
 /** True if a pod of the owner is terminating and has not stopped: some controllers wait for that, however long. */
 export const awaitsTermination = ({ end_ms, now }: History, owner: string): boolean =>
-  end_ms !== undefined && now.pods.by("owner", owner).some((pod) => isGoing(pod) && !isOver(pod))
+  end_ms !== undefined && now.pods.by("owner", owner).some((pod) => hasDeletionTimestamp(pod) && !isOver(pod))
 
 /** True if a pod of the owner is Ready, and its controller need not have counted it as available yet. */
 export const awaitsAvailability = (history: History, owner: string, minReadySeconds = 0): boolean => {
@@ -58,6 +59,6 @@ export const namespaceMayBeTerminating = (history: History, namespace: string): 
   const { end_ms, now } = history
   if (end_ms === undefined || now.namespaces.history(namespace).next().done !== true) return false
   const pods = now.pods.by("namespace", namespace)
-  return pods.every(isGoing)
+  return pods.every(hasDeletionTimestamp)
     && (pods.length > 0 || podChangedBeforeEnd(history, "namespace", namespace, namespaceRetry_ms))
 }

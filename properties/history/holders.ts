@@ -4,7 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { Lease } from "#model/objects/lease.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 export interface Holder {
   readonly identity: string
@@ -38,7 +38,7 @@ export class Holders {
     this.#moment = moment
   }
 
-  hear({ at_ms, event, seq }: Line): void {
+  onEvent({ at_ms, event, seq }: Line): void {
     if (!("object" in event) || event.resource !== "leases") return
     const { metadata: { name }, spec } = event.object as Lease
     if (!elections.has(name)) return

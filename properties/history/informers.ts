@@ -8,8 +8,8 @@
 import type { Line } from "#model/events.ts"
 import { reported_ms } from "#properties/history/bounds.ts"
 import type { CommittedSets } from "#properties/history/committed-sets.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Now } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Now } from "#properties/history/versioned.ts"
 import { begin, end, type Period } from "#properties/history/periods.ts"
 
 /** An informer's report of its cache's revision. */
@@ -37,7 +37,7 @@ export class Informers {
     "reflector.listed", "reflector.reported", "reflector.watched", "reflector.watchEnded", "reflector.failed",
     "reflector.expired"] as const
   readonly #moment: Now
-  readonly #byProcess = new Map<string, Course<OfProcess>>()
+  readonly #byProcess = new Map<string, ValueHistory<OfProcess>>()
   readonly #committedSets: () => CommittedSets
   #sets: CommittedSets | undefined
 
@@ -47,7 +47,7 @@ export class Informers {
     this.#committedSets = committedSets
   }
 
-  hear({ actor, at_ms, entity, event, seq }: Line): void {
+  onEvent({ actor, at_ms, entity, event, seq }: Line): void {
     switch (event.type) {
       case "run.started":
         this.#sets = this.#committedSets()
@@ -72,9 +72,9 @@ export class Informers {
   }
 
   #open(actor: string, entity: string): Informer {
-    let course = this.#byProcess.get(actor)
-    if (course === undefined) this.#byProcess.set(actor, course = new Course(new Map()))
-    const own = course.newest
+    let values = this.#byProcess.get(actor)
+    if (values === undefined) this.#byProcess.set(actor, values = new ValueHistory(new Map()))
+    const own = values.newest
     let informer = own.get(entity)
     if (informer?.entity === entity) return informer
     own.set(entity, informer = { entity, reports: [], withoutWatch: [], stale: [] })

@@ -1,6 +1,6 @@
 /** Relates a committed write to the sync that decided it and to its first etcd request. Recordings show neither. */
 import type { Line } from "#model/events.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 /** The history runs one batch of events ahead of the monitors. */
 const remembered_max = 16 // ASSUMED: one batch rarely has more syncs of one object, or more writes to it.
@@ -23,7 +23,7 @@ export class Origins {
     this.#moment = moment
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { at_ms, entity, event } = line
     if (event.type === "kv.invoked") {
       const { expected = 0, key, kind } = event

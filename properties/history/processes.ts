@@ -1,7 +1,7 @@
 /** Tracks which processes are running and which one leads each election. */
 import type { Line } from "#model/events.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import { begin, end, type Period } from "#properties/history/periods.ts"
 
 export interface Process {
@@ -22,14 +22,14 @@ export class Processes {
   readonly hears = ["process.started", "process.resumed", "process.paused", "process.crashed", "process.stopped",
     "elector.acquired", "elector.lost", "elector.stopped"] as const
   readonly #moment: Moment
-  readonly #processes = new Map<string, Course<Process | undefined>>()
-  readonly #leaders = new Map<string, Course<Leader | undefined>>()
+  readonly #processes = new Map<string, ValueHistory<Process | undefined>>()
+  readonly #leaders = new Map<string, ValueHistory<Leader | undefined>>()
 
   constructor(moment: Moment) {
     this.#moment = moment
   }
 
-  hear({ actor, at_ms, entity, event, seq }: Line): void {
+  onEvent({ actor, at_ms, entity, event, seq }: Line): void {
     switch (event.type) {
       case "process.started":
       case "process.resumed":
@@ -42,7 +42,7 @@ export class Processes {
         for (const election of this.#leaders.values()) this.#endLead(election, event.process, seq)
         return
       case "elector.acquired":
-        return courseOf(this.#leaders, entity).set(seq, { actor, since_ms: at_ms })
+        return historyOf(this.#leaders, entity).set(seq, { actor, since_ms: at_ms })
       case "elector.lost":
       case "elector.stopped": {
         const election = this.#leaders.get(entity)
@@ -52,14 +52,14 @@ export class Processes {
     }
   }
   #become(name: string, state: Process["state"], since_ms: number, seq: number, isStart = false): void {
-    const course = courseOf(this.#processes, name)
+    const values = historyOf(this.#processes, name)
     const { pauses = [], started = 0, started_ms = 0 } = isStart ? { started: seq, started_ms: since_ms }
-      : course.newest ?? {}
+      : values.newest ?? {}
     if (state === "paused") begin(pauses as Array<Period>, since_ms)
     else end(pauses as Array<Period>, since_ms)
-    course.set(seq, { state, since_ms, started, started_ms, pauses })
+    values.set(seq, { state, since_ms, started, started_ms, pauses })
   }
-  #endLead(election: Course<Leader | undefined>, actor: string, seq: number): void {
+  #endLead(election: ValueHistory<Leader | undefined>, actor: string, seq: number): void {
     if (election.newest?.actor === actor) election.set(seq, undefined)
   }
 
@@ -75,8 +75,8 @@ export class Processes {
   }
   /** Yields the component's processes that have run: "api-server/0" and "api-server/1" for "api-server". */
   *of(component: string): Generator<readonly [name: string, process: Process]> {
-    for (const [name, course] of this.#processes) {
-      const process = name.startsWith(`${component}/`) ? course.at(this.#moment) : undefined
+    for (const [name, values] of this.#processes) {
+      const process = name.startsWith(`${component}/`) ? values.at(this.#moment) : undefined
       if (process !== undefined) yield [name, process]
     }
   }
@@ -92,8 +92,9 @@ export class Processes {
   }
 }
 
-const courseOf = <T>(courses: Map<string, Course<T | undefined>>, name: string): Course<T | undefined> => {
-  let course = courses.get(name)
-  if (course === undefined) courses.set(name, course = new Course<T | undefined>(undefined))
-  return course
+const historyOf =
+  <T>(histories: Map<string, ValueHistory<T | undefined>>, name: string): ValueHistory<T | undefined> => {
+  let values = histories.get(name)
+  if (values === undefined) histories.set(name, values = new ValueHistory<T | undefined>(undefined))
+  return values
 }

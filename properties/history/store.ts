@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import type { Objects, Resource } from "#model/kinds.ts"
 import { type KeptResource, keptResources, type ObservedObjects } from "#model/observed.ts"
-import { Kept, type Moment, View } from "#properties/history/kept.ts"
+import { Versioned, type Moment, View } from "#properties/history/versioned.ts"
 
 /** The indexes: by the uid of the controlling owner, by the node that a pod is bound to, and by namespace name. */
 type By = "owner" | "node" | "namespace"
@@ -10,7 +10,7 @@ type By = "owner" | "node" | "namespace"
 export type Served = { readonly [R in Resource]: View<Objects[R], By> }
 /** Adds the kinds that only a real cluster has. */
 export type Stored = Served & { readonly [R in Exclude<KeptResource, Resource>]: View<ObservedObjects[R], By> }
-type Everything = { readonly [R in KeptResource]: Kept<unknown, By> }
+type Everything = { readonly [R in KeptResource]: Versioned<unknown, By> }
 
 const ownerOf = ({ metadata }: Objects[Resource]): string | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid
@@ -30,26 +30,26 @@ export class Store {
 
   constructor() {
     const indexes = { owner: ownerOf, node: nodeOf, namespace: namespaceOf }
-    this.#kept = ofEach((resource) => new Kept(indexes, isForgetful(resource))) as Everything
+    this.#kept = ofEach((resource) => new Versioned(indexes, isForgetful(resource))) as Everything
   }
 
-  hear({ at_ms, entity, event, seq }: Line): void {
+  onEvent({ at_ms, entity, event, seq }: Line): void {
     if (!("object" in event)) return
     const { key, resource, revision } = event
     const object = event.type === "object.deleted" ? undefined : event.object
-    const kept = this.#kept[resource as KeptResource] as Kept<unknown, By> | undefined
+    const kept = this.#kept[resource as KeptResource] as Versioned<unknown, By> | undefined
     kept?.put(entity, key.slice(registry.length + resource.length + 1), { seq, at_ms, revision, object })
   }
-  /** See `Kept.forget`. A check that runs for days needs only the last hour. */
+  /** See `Versioned.forget`. A check that runs for days needs only the last hour. */
   forget(before_ms: number): void {
-    for (const kept of Object.values(this.#kept) as Iterable<Kept<unknown, By>>) kept.forget(before_ms)
+    for (const kept of Object.values(this.#kept) as Iterable<Versioned<unknown, By>>) kept.forget(before_ms)
   }
   settle(): void {
     for (const resource of keptResources) this.#kept[resource].settle()
   }
 
   of<R extends KeptResource>(resource: R, moment: Moment): Stored[R] {
-    return new View(this.#kept[resource] as Kept<unknown, By>, moment) as Stored[R]
+    return new View(this.#kept[resource] as Versioned<unknown, By>, moment) as Stored[R]
   }
   as(moment: Moment): Stored {
     return ofEach((resource) => this.of(resource, moment)) as Stored

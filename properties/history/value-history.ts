@@ -1,7 +1,7 @@
 /** A value that can be queried as of any event. It changes rarely, so all changes are stored. */
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
-export class Course<T> {
+export class ValueHistory<T> {
   readonly #first: T
   readonly #changes: Array<{ readonly seq: number; readonly value: T }> = []
 

@@ -144,7 +144,7 @@ class Index<T> {
 }
 const none: ReadonlyArray<never> = []
 
-export class Kept<T, By extends string = never> {
+export class Versioned<T, By extends string = never> {
   readonly lives = new Map<string, Life<T>>()
   readonly everyone: Index<T> = new Index<T>(0, () => "")
   /** By key: the items that have had it, oldest first. */
@@ -208,10 +208,10 @@ const remembered_min = 1_000
 
 /** A read-only view of the items as of a moment. */
 export class View<T, By extends string = never> {
-  readonly #kept: Kept<T, By>
+  readonly #kept: Versioned<T, By>
   readonly #moment: Moment
 
-  constructor(kept: Kept<T, By>, moment: Moment) {
+  constructor(kept: Versioned<T, By>, moment: Moment) {
     this.#kept = kept
     this.#moment = moment
   }

@@ -6,8 +6,8 @@ import type { Line } from "#model/events.ts"
 import { wrongChecks, wrongRules } from "#model/kube-proxy/valid-rules.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { minSyncPeriod_ms } from "#model/limits/kube-proxy.ts"
-import { after, said } from "#properties/order.ts"
-import { always, kept, type Property, type Said } from "#properties/property.ts"
+import { after, keyed } from "#properties/order.ts"
+import { always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
 const isProxy = (actor: string): boolean => actor.startsWith("kube-proxy/")
 const nodeOf = (actor: string): string => actor.slice("kube-proxy/".length)
@@ -31,7 +31,7 @@ const rulesMatchCache = always({
 const respectsMinSyncPeriod = () => {
   const last = new Map<string, number>()
   const bypassing = new Set<string>()
-  return ({ actor, clock_ms, event }: Line): Said => {
+  return ({ actor, clock_ms, event }: Line): MonitorResult => {
     if (event.type === "process.started") {
       last.delete(event.process)
       bypassing.add(event.process)
@@ -42,16 +42,16 @@ const respectsMinSyncPeriod = () => {
     const before_ms = last.get(actor)
     last.set(actor, clock_ms)
     if (before_ms === undefined) return undefined
-    return clock_ms - before_ms + clockGrain_ms >= minSyncPeriod_ms ? kept
+    return clock_ms - before_ms + clockGrain_ms >= minSyncPeriod_ms ? satisfied
       : `${actor} wrote its rules again after ${clock_ms - before_ms} ms; minSyncPeriod is ${minSyncPeriod_ms} ms`
   }
 }
 
 const listedFirst = (id: string, resource: string): Property => after({
   id, says: `kube-proxy writes no rules before it has listed ${resource}`, invariants: [101],
-  first: said("reflector.listed", (event, { actor }) =>
+  first: keyed("reflector.listed", (event, { actor }) =>
     isProxy(actor) && event.resource === resource ? nodeOf(actor) : undefined),
-  second: said("proxier.syncBegan")
+  second: keyed("proxier.syncBegan")
 })
 
 export const syncs: ReadonlyArray<Property> = [

@@ -18,7 +18,9 @@ import { beforeAnyFault, type Deadlines, isServing } from "#properties/kubelet/d
 import { machineOf, postedPod, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { mayUseInitialNode, nodeVersionsOf } from "#properties/kubelet/node-versions.ts"
-import { always, type Checked, type Exemption, kept, type Property, type Said } from "#properties/property.ts"
+import {
+  always, type Checked, type Exemption, satisfied, type Property, type MonitorResult
+} from "#properties/property.ts"
 import { selectsNode } from "#properties/scheduler/fit.ts"
 
 const sumOf = (pods: ReadonlyArray<Pod>, resource: string): number =>
@@ -72,7 +74,7 @@ const runningPodsFit = always("kubelet.running-pods-fit",
       const node = machineOf(actor)
       const running = history.containers.onNode(node).flatMap(({ uid }) => rejected.has(uid) ? [] : uid)
       const checked = checkFit(history, node, new Set(running))
-      return typeof checked === "string" ? `${node} ${checked}` : typeof checked === "object" ? checked : kept
+      return typeof checked === "string" ? `${node} ${checked}` : typeof checked === "object" ? checked : satisfied
     }
   }, ["container.started", "podWorker.rejected", "podWorker.started"])
 
@@ -123,7 +125,7 @@ export const isFreeingCapacity = (history: History, kubelet: string): boolean =>
 const decidesPromptly = (history: History, deadlines: Deadlines) => {
   const check = checksDecisions(history)
   const undecided = new Set<string>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const changed = committed(line, "pods")?.object
     if (changed?.spec.nodeName !== undefined && !isMirror(changed)) undecided.add(line.entity)
     for (const uid of undecided) {
@@ -136,7 +138,7 @@ const decidesPromptly = (history: History, deadlines: Deadlines) => {
         deadlines.open(pod, "decide", "is neither admitted nor rejected")
       } else deadlines.close(uid, "decide")
     }
-    return check(line) ?? (line.event.type === "podWorker.started" ? kept : undefined)
+    return check(line) ?? (line.event.type === "podWorker.started" ? satisfied : undefined)
   }
 }
 

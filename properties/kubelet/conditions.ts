@@ -126,9 +126,9 @@ const hasSpuriousTransition = ({ now }: History, pod: Pod, hasStarted: (name: st
  * True if the pod finished without being deleted or evicted, and no init container failed or can have been interrupted
  * by a fault. Every regular container must then have been created.
  */
-const endsByItself = ({ metadata, spec, status }: Pod, isUntouched: boolean): boolean => isTerminal(status.phase)
+const endsByItself = ({ metadata, spec, status }: Pod, isSinceStart: boolean): boolean => isTerminal(status.phase)
   && status.reason === undefined && metadata.deletionTimestamp === undefined && (initsOf(spec).length === 0
-    || (isUntouched && !status.initContainerStatuses!.some((one) => (endOf(one)?.exitCode ?? 0) !== 0)))
+    || (isSinceStart && !status.initContainerStatuses!.some((one) => (endOf(one)?.exitCode ?? 0) !== 0)))
 
 const followsContainers = ofPostedPods({
   id: "kubelet.pod-status-follows-containers", ...using(Runs, NodeFaults),
@@ -140,9 +140,9 @@ const followsContainers = ofPostedPods({
       history.now.pods.versions(pod.metadata.uid).flatMap(({ object }) => object ?? [])
     const { startTime } = pod.status
     // A restarted kubelet may observe a stale version of the pod, and a static pod may start over.
-    const isConstant = history.calm.isUntouched && mirror === undefined
+    const isConstant = history.faultFree.isSinceStart && mirror === undefined
     // Another component that set the terminal phase may have had different information.
-    const endsEarly = shown === undefined && mirror === undefined && endsByItself(pod, history.calm.isUntouched)
+    const endsEarly = shown === undefined && mirror === undefined && endsByItself(pod, history.faultFree.isSinceStart)
       && pod.spec.containers.some(({ name }) => runs.ofPod(entity, name).length === 0)
     const wrong = (endsEarly ? "phase (terminal, but a container was never created)" : undefined)
       ?? wrongCondition(pod, versions, runs.sandboxes(entity).length > 0)

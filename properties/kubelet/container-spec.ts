@@ -12,7 +12,7 @@ import { isEphemeral, machineOf, memoryLost, podUidOf, policyOf, using } from "#
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { containerOf } from "#properties/kubelet/programs.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 
 /** Any version of the pod counts, since the image may have changed after the kubelet's sync. */
 const matchesSpec = always({
@@ -48,7 +48,7 @@ const initializesFirst = always("kubelet.initialized-before-main-containers",
       const spec = now.pods.known(event.podUid)?.spec
       if (spec === undefined || initsOf(spec).length === 0) return undefined
       if (!spec.containers.some(({ name }) => name === event.name)) return undefined
-      return initialized.get(machine, event.podUid) ? kept
+      return initialized.get(machine, event.podUid) ? satisfied
         : `container ${event.pod}/${event.name} started before the kubelet finished initializing the pod`
     }
   }, ["initialisation.advanced", "container.started", ...memoryLost])

@@ -7,7 +7,7 @@ import { epoch_ms } from "#model/limits.ts"
 import type { ContainerState, ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { containerNamed, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { timeOf } from "#model/objects/time.ts"
-import type { Calm } from "#properties/history/calm.ts"
+import type { FaultFree } from "#properties/history/fault-free.ts"
 import { ofPostedPods, statusesOf, using } from "#properties/kubelet/facts.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { type Exited, type Run, Runs } from "#properties/kubelet/runs.ts"
@@ -36,7 +36,7 @@ const isTrueEnd = (end: Terminated, run: Run | undefined, doClocksAgree: boolean
   }) === true
 
 /** Returns the name of the part of the status that is wrong, if any. */
-const wrongIn = (one: ContainerStatus, uid: string, runs: Runs, { doClocksAgree, isUntouched }: Calm
+const wrongIn = (one: ContainerStatus, uid: string, runs: Runs, { doClocksAgree, isSinceStart }: FaultFree
 ): string | undefined => {
   const { containerID, lastState: { terminated: before }, name, restartCount, state } = one
   const isOfIt = (run: Run | undefined): run is Run => run?.podUid === uid && run.name === name
@@ -51,7 +51,7 @@ const wrongIn = (one: ContainerStatus, uid: string, runs: Runs, { doClocksAgree,
     if (end === undefined) continue
     if (isUnknown(end)) {
       // No record is lost before the first fault.
-      if (isUntouched && (runs.latest(uid, name)?.exits.length ?? 0) > 0) return "reason (the exit is known)"
+      if (isSinceStart && (runs.latest(uid, name)?.exits.length ?? 0) > 0) return "reason (the exit is known)"
       continue
     }
     const ended = runs.get(end.containerID)
@@ -107,7 +107,7 @@ const matchesRuntime = ofPostedPods({
     }
     for (const one of allOf(pod)) {
       const { image, name, state: { waiting } } = one
-      const wrong = wrongIn(one, entity, history.part(Runs), history.calm)
+      const wrong = wrongIn(one, entity, history.part(Runs), history.faultFree)
         ?? (image !== containerNamed(pod.spec, name)?.image ? "image" : undefined)
         ?? (hasValidReadiness(pod, one) ? undefined : "ready")
         ?? (waiting === undefined || waits[waiting.reason ?? ""]?.(pod, one) === true ? undefined : "state.waiting")

@@ -9,7 +9,7 @@ import type { History } from "#properties/history.ts"
 import { isNodeReady, prompt_ms, syncRetry_ms, using } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
-import { always, type Always, type Invariants, needing, type Said } from "#properties/property.ts"
+import { always, type Always, type Invariants, needing, type MonitorResult } from "#properties/property.ts"
 import { needsOf } from "#properties/required-events.ts"
 
 interface Deadline {
@@ -67,13 +67,13 @@ export const isServing = (history: History, node = ""): boolean =>
 /** Builds a property with such deadlines. Lease renewals are frequent, so it subscribes to them to advance the time. */
 export const beforeAnyFault = (
   id: string, says: string, invariants: Invariants,
-  make: (history: History, deadlines: Deadlines) => (line: Line) => Said, hears: ReadonlyArray<string>
+  make: (history: History, deadlines: Deadlines) => (line: Line) => MonitorResult, hears: ReadonlyArray<string>
 ): Always => {
   const property = always(id, says, invariants, (history) => {
     const faults = history.part(NodeFaults)
     const deadlines = new Deadlines(history)
-    const hear = make(history, deadlines)
-    return (line) => faults.areOnly() ? deadlines.missed() ?? hear(line) : undefined
+    const onEvent = make(history, deadlines)
+    return (line) => faults.areOnly() ? deadlines.missed() ?? onEvent(line) : undefined
   }, ["leases.", ...hears])
   return needing([...needsOf(property), ...using(Kubelets, NodeFaults).needs!, "clients", "informers"], property)
 }

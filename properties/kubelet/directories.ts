@@ -3,7 +3,7 @@ import type { Line } from "#model/events.ts"
 import { record_bytes } from "#model/limits/storage.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import { Timelines } from "#properties/kubelet/timelines.ts"
 
 export class Directories {
@@ -18,7 +18,7 @@ export class Directories {
     this.#used = new Timelines(moment)
   }
 
-  hear({ entity, event }: Line): void {
+  onEvent({ entity, event }: Line): void {
     if (event.type === "directory.written") this.#owners.set(entity, `${event.podUid} ${event.volume}`)
     this.#used.set(this.#owners.get(entity) ?? "",
       event.type === "directory.written" ? event.records * record_bytes : undefined)

@@ -22,7 +22,7 @@ import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelet
 import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs, usedBytes } from "#properties/kubelet/runs.ts"
 import {
-  always, kept, leadsTo, type LineOf, needing, type Property, type Said, sometimes
+  always, satisfied, leadsTo, type LineOf, needing, type Property, type MonitorResult, sometimes
 } from "#properties/property.ts"
 
 /** The pods that the kubelet may evict. Static pods, which are not in the API, and critical pods never are. */
@@ -73,12 +73,12 @@ const isBefore = (a: ReadonlyArray<number>, b: ReadonlyArray<number>): boolean =
   return differs >= 0 && a[differs]! < b[differs]! - (differs === 2 ? 1 : 0)
 }
 
-const checkRank = (history: History, { actor, at_ms, entity, event }: LineOf<"shortage.evicted">): Said => {
+const checkRank = (history: History, { actor, at_ms, entity, event }: LineOf<"shortage.evicted">): MonitorResult => {
   const victim = history.now.pods.known(event.podUid)
   if (victim === undefined || isCritical(victim)) {
     return `${actor} evicted pod ${event.pod} although it is static, critical or unknown to the API`
   }
-  if (event.volume !== undefined) return kept
+  if (event.volume !== undefined) return satisfied
   const isSamePass = history.part(Kubelets).workers(actor).some(({ evictions }) =>
     evictions.some((one) => "volume" in one.event && one.at_ms === at_ms))
   if (isSamePass) return `${actor} evicted pod ${event.pod} for node pressure in the same pass as an emptyDir eviction`
@@ -90,7 +90,7 @@ const checkRank = (history: History, { actor, at_ms, entity, event }: LineOf<"sh
     return `${actor} evicted pod ${event.pod} (rank ${rank.join()}) for ${entity} pressure; ` +
       `expected ${other.metadata.name} (rank ${before.join()}) first`
   }
-  return kept
+  return satisfied
 }
 
 /** Checked only in runs whose only faults are resource pressure. */
@@ -120,7 +120,7 @@ const evictsByRank = always("kubelet.eviction-rank-and-grace-period",
       const grace_s = levels.get(event.podUid) === "hard" ? podGrace_min_s
         : Math.min(softEvictionPodGrace_max_s, spec.terminationGracePeriodSeconds)
       const grace_ms = Math.max(stopGrace_min_s, grace_s) * 1_000
-      return event.grace_ms === grace_ms ? kept
+      return event.grace_ms === grace_ms ? satisfied
         : `evicted pod ${event.pod} got a grace period of ${event.grace_ms} ms; expected ${grace_ms} ms`
     }
   }, ["shortage.evicted", "container.stopping"])

@@ -38,7 +38,7 @@ describe("a rejection", () => {
     const atRest = (...given: ReadonlyArray<Given>) => {
       const history = new History()
       const { holds } = (properties.find((one) => one.id === name) as Eventually).make(history)
-      for (const one of lined([new Commits().put(0, "nodes", nodeOf("n")), ...given])) history.hear(one)
+      for (const one of lined([new Commits().put(0, "nodes", nodeOf("n")), ...given])) history.onEvent(one)
       return holds()
     }
     const { refused, written } = manifestOf()

@@ -53,8 +53,8 @@ export const postedPod = ({ now }: History, { entity, event }: Line): Pod | unde
  * True if no fault was active at that time and the kubelets' informers had caught up. After a fault a kubelet may have
  * to wait for its connection, and twice for its next list.
  */
-export const wasInformed = ({ calm }: History, at_ms: number): boolean =>
-  calm.isUntouched ? calm.wasSettled(at_ms) : calm.wasWellFor(caughtUp_ms, at_ms)
+export const wasInformed = ({ faultFree }: History, at_ms: number): boolean =>
+  faultFree.isSinceStart ? faultFree.wasSettled(at_ms) : faultFree.hadLasted(caughtUp_ms, at_ms)
 
 /** The events with which a machine loses its memory. */
 export const memoryLost: ReadonlyArray<string> = ["machine.powerLost", "machine.panicked", "machine.reset",

@@ -4,7 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 export class Forced {
   readonly hears = ["write.requested", "write.done", "write.refused", "write.outcomeUnknown", "object.created",
@@ -20,7 +20,7 @@ export class Forced {
     this.#moment = moment
   }
 
-  hear({ actor, entity, event, seq }: Line): void {
+  onEvent({ actor, entity, event, seq }: Line): void {
     switch (event.type) {
       case "write.requested": {
         if (event.verb !== "delete" || event.resource !== "pods") return

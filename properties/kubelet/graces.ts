@@ -28,7 +28,7 @@ const faultyUntil_ms = (history: History, machine: string): number => Math.max(-
 
 /** Describes a grace period of the pod that should have ended, if any. An operation in progress finishes first. */
 const expired = (history: History, uid: string, machine: string): string | undefined => {
-  const { at_ms, calm, informers, now } = history
+  const { at_ms, faultFree, informers, now } = history
   for (const { object, revision } of now.pods.versions(uid)) {
     if (object?.metadata.deletionTimestamp === undefined) continue
     const report = informers.observed(`kubelet/${machine}`, "pods", revision)
@@ -36,7 +36,7 @@ const expired = (history: History, uid: string, machine: string): string | undef
     if (report === undefined || history.at(report.revision).pods.get(uid) === undefined) continue
     const observed_ms = report.at_ms
     const grace_ms = Math.max(stopGrace_min_s, object.metadata.deletionGracePeriodSeconds ?? 0) * 1_000
-    const within_ms = calm.doClocksAgree ? grace_ms + sync_ms : slow(grace_ms + sync_ms)
+    const within_ms = faultFree.doClocksAgree ? grace_ms + sync_ms : slow(grace_ms + sync_ms)
     if (at_ms - observed_ms <= within_ms) continue
     if (at_ms - faultyUntil_ms(history, machine) <= within_ms + slow(recovers_ms)) continue
     return `pod ${uid} still runs on ${machine} at ${at_ms} ms; its grace period of ${grace_ms} ms began at ` +

@@ -16,7 +16,7 @@ import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { failsItsHook, pauseOf } from "#properties/kubelet/programs.ts"
 import { Runs, specOf, type StartedRun } from "#properties/kubelet/runs.ts"
-import { always, type EventContext, kept, needing, type Property, sometimes } from "#properties/property.ts"
+import { always, type EventContext, satisfied, needing, type Property, sometimes } from "#properties/property.ts"
 
 /** When the run's postStart hook ends at the earliest, on the machine's clock. */
 const hookEnd_ms = (history: History, run: StartedRun): number =>
@@ -57,7 +57,7 @@ const waitsForPostStart = always({
   // A termination cancels the hook.
   while: (_, { actor, entity, history, now }) => {
     const pod = now.pods.get(podUidOf(entity))
-    return history.calm.isUntouched && pod !== undefined && isActive(pod)
+    return history.faultFree.isSinceStart && pod !== undefined && isActive(pod)
       && containersOf(pod.spec).some(({ lifecycle }) => pauseOf(lifecycle?.postStart) > 0)
       && history.part(Kubelets).worker(actor, pod.metadata.uid)?.evictions.length === 0
   },
@@ -84,7 +84,7 @@ const pausesFirst = always("kubelet.pre-stop-before-sigterm",
       // The minimum grace period remains after a hook that was cut short.
       if (sleep_s === 0 || event.grace_ms <= stopGrace_min_s * 1000) return undefined
       const paused_ms = clock_ms - first.clock_ms + rounding_ms
-      return paused_ms >= sleep_s * 1000 ? kept : late.take(line) ? lateStop
+      return paused_ms >= sleep_s * 1000 ? satisfied : late.take(line) ? lateStop
         : `a container of pod ${event.pod} got SIGTERM after ${Math.round(paused_ms)} ms; ` +
           `expected a preStop sleep of ${sleep_s} s first`
     }

@@ -8,7 +8,7 @@ import { kubeletOf, machineOf, podKey, removalExemption, runtimePaused, wasPause
 import { Forced } from "#properties/kubelet/forced.ts"
 import { Kubelets, type Termination } from "#properties/kubelet/kubelets.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, kept, needing, type Property } from "#properties/property.ts"
+import { always, satisfied, needing, type Property } from "#properties/property.ts"
 
 const runsWhereBound = always({
   id: "kubelet.runs-only-bound-pods", invariants: [38], uses: [Kubelets],
@@ -71,7 +71,7 @@ const noStartAfterTermination = always("kubelet.no-start-after-termination",
       const last = all.at(-1)
       // A restarted kubelet does not know that its predecessor evicted the pod or considered it finished.
       if (last === undefined || (["finished", "evicted"].includes(last.event.reason)
-        && last.seq < (history.processes.get(last.actor)?.started ?? 0))) return kept
+        && last.seq < (history.processes.get(last.actor)?.started ?? 0))) return satisfied
       const created = runs.get(entity)?.created.seq ?? Infinity
       return all.some(({ at_ms, seq }) => created < seq && wasPaused(history, actor, at_ms, at_ms)) ? runtimePaused
         : `${actor} started ${event.name} of pod ${event.pod} (${event.podUid}), which its kubelet began to ` +

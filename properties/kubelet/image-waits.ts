@@ -17,7 +17,7 @@ import { Images } from "#properties/kubelet/images.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { kept, ours, type Property, type Said } from "#properties/property.ts"
+import { satisfied, simulatorOnly, type Property, type MonitorResult } from "#properties/property.ts"
 
 /** Keeps the deadlines of the bound pods for which no container has been created yet. */
 const waitsForImages = (history: History, deadlines: Deadlines, images: Images) => {
@@ -77,7 +77,7 @@ class Demands {
   constructor(history: History) {
     this.#manifests = history.part(Manifests)
   }
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { at_ms, entity, event } = line
     const change = committed(line, "pods")
     const isWorker = event.type === "podWorker.started" || event.type === "podWorker.forgotten"
@@ -115,7 +115,7 @@ const pullsInTurn = (history: History, deadlines: Deadlines) => {
   const wrongWith = (line: Line): string | undefined => {
     const { actor, at_ms, entity, event } = line
     const machine = machineOf(actor)
-    demands.hear(line)
+    demands.onEvent(line)
     if (event.type === "image.pullBegan") {
       const other = images.pulledOn(machine)
       if (other !== undefined) return `${machine} began pulling ${entity} while it was still pulling ${other}`
@@ -144,16 +144,16 @@ const pullsInTurn = (history: History, deadlines: Deadlines) => {
     return left >= 0 ? undefined
       : `pod ${event.pod} runs ${event.image} without a new pull, despite imagePullPolicy Always`
   }
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const wrong = wrongWith(line)
-    images.hear(line)
+    images.onEvent(line)
     waits(line)
-    return wrong ?? (line.event.type === "image.pullBegan" ? kept : undefined)
+    return wrong ?? (line.event.type === "image.pullBegan" ? satisfied : undefined)
   }
 }
 
 export const imageWaits: ReadonlyArray<Property> = [
-  ours(beforeAnyFault("kubelet.image-pulled-promptly",
+  simulatorOnly(beforeAnyFault("kubelet.image-pulled-promptly",
     "before any fault, a kubelet pulls the images that a pod needs promptly, one at a time and with backoff",
     [56], pullsInTurn, ["kubelet.synced", "podWorker.rejected", "container.created", "containerStatus.pullFailed",
       ...Demands.hears, ...Images.hears]))

@@ -22,7 +22,7 @@ export class Images {
   readonly #present = new ByActor<true>()
   readonly #queues = new Map<string, Queue>()
 
-  hear({ actor, at_ms, entity, event }: Line): void {
+  onEvent({ actor, at_ms, entity, event }: Line): void {
     if (!event.type.startsWith("image.")) return
     const machine = machineOf(actor)
     if (event.type === "image.removed") return void this.#present.take(machine, entity)

@@ -12,7 +12,7 @@ import { isEphemeral, rounding_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts"
 import { Runs, type StartedRun } from "#properties/kubelet/runs.ts"
-import { always, eventually, kept, needing, type Property, sometimes } from "#properties/property.ts"
+import { always, eventually, satisfied, needing, type Property, sometimes } from "#properties/property.ts"
 
 /** True if the init container no longer blocks later ones: it has succeeded, or is a sidecar and has started. */
 const isDone = (init: Container, runs: ReadonlyArray<StartedRun>): boolean => runs.some(({ exits, name }) =>
@@ -60,7 +60,7 @@ const stopsInOrder = always("kubelet.sidecars-stopped-last",
         dependents.some((other) => other.name === one.name) && runs.get(one.id)!.started!.clock_ms < last.clock_ms)
       const due_ms = Math.min(...terminations.map((one) => one.clock_ms + one.event.grace_s * 1000))
       if (left === undefined || (event.grace_ms <= stopGrace_min_s * 1000 && clock_ms >= due_ms - rounding_ms)) {
-        return kept
+        return satisfied
       }
       return late.take(line) ? lateStop
         : `sidecar ${event.pod}/${name} got SIGTERM while ${left.name} was still running`

@@ -3,7 +3,7 @@
  * trust-assumptions/kubelet.ts lists the checks that cover these reports.
  */
 import type { Line } from "#model/events.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import { kubeletOf } from "#properties/kubelet/facts.ts"
 import { Timelines } from "#properties/kubelet/timelines.ts"
 import type { LineOf } from "#properties/property.ts"
@@ -58,7 +58,7 @@ export class Kubelets {
     this.#statics = new Timelines(moment)
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { actor, entity, event, state } = line
     if (event.type === "process.started" && event.process.startsWith("kubelet/")) {
       if (!this.names.includes(event.process)) this.names.push(event.process)

@@ -6,8 +6,8 @@ import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { staticName, staticPod } from "#model/objects/pod/static.ts"
 import type { History } from "#properties/history.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import { Timelines } from "#properties/kubelet/timelines.ts"
 
 export interface Manifest {
@@ -21,9 +21,9 @@ export class Manifests {
   readonly hears = ["operation.invoked", "operation.completed", "machine.diskReplaced"] as const
   readonly #moment: Moment
   /** By uid: every manifest whose write has begun. */
-  readonly #pods = new Course<ReadonlyMap<string, Pod>>(new Map())
+  readonly #pods = new ValueHistory<ReadonlyMap<string, Pod>>(new Map())
   /** By the pod's name. */
-  readonly #current = new Course<ReadonlyMap<string, Manifest>>(new Map())
+  readonly #current = new ValueHistory<ReadonlyMap<string, Manifest>>(new Map())
   /** By the pod's name: the number of writes and removals in progress. */
   readonly #writers: Timelines<number>
   /** By uid: the sequence number at which the manifest was last removed or replaced. */
@@ -35,7 +35,7 @@ export class Manifests {
     this.#displaced = new Timelines(moment)
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { entity, event, seq } = line
     if (event.type === "machine.diskReplaced") {
       for (const [name, { pod }] of this.current) if (pod.spec.nodeName === entity) this.#put(name, undefined, line)

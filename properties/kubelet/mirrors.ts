@@ -12,7 +12,7 @@ import { sync_ms } from "#properties/history/bounds.ts"
 import { podKey, using, wasInformed } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
-import { always, kept, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, type Property, sometimes } from "#properties/property.ts"
 
 /** Omits volumeMounts, because the API server adds one for the service account token. */
 const plain = ({ containers, restartPolicy, terminationGracePeriodSeconds }: Pod["spec"]): object =>
@@ -62,7 +62,7 @@ const mirroredWithin = (
         else if (at_ms - since_ms > within_ms) return `static pod ${pod.metadata.name} ${found} since ${since_ms} ms`
       }
     }
-    return isStarted ? kept : undefined
+    return isStarted ? satisfied : undefined
   }
 }, ["podWorker.started", "container.started", "pods.", "nodes.", "leases."])
 
@@ -90,11 +90,11 @@ const isRunningPromptly = mirroredWithin("kubelet.mirror-pod-running-promptly",
 
 /** The kubelet knows the existing mirror pods, and creates one at a time. */
 const isCreatedOnce = always("kubelet.no-duplicate-mirror-pod",
-  "before any fault, a kubelet does not create a mirror pod that already exists", [], ({ calm, now }) => {
+  "before any fault, a kubelet does not create a mirror pod that already exists", [], ({ faultFree, now }) => {
     /** By request: the mirror's key. */
     const creations = new ByActor<string>()
     return ({ actor, entity, event }) => {
-      if (!actor.startsWith("kubelet/") || !calm.isUntouched) return undefined
+      if (!actor.startsWith("kubelet/") || !faultFree.isSinceStart) return undefined
       if (event.type === "request.sent" && event.verb === "create" && event.resource === "pods") {
         creations.set(actor, entity, event.key)
       }
@@ -102,7 +102,7 @@ const isCreatedOnce = always("kubelet.no-duplicate-mirror-pod",
       if (event.type !== "request.answered" || key === undefined) return undefined
       // A terminating mirror pod may be blocked from removal.
       return event.reason === "AlreadyExists" && now.pods.named(key)?.metadata.deletionTimestamp === undefined
-        ? `${actor} tried to create mirror pod ${key}, which already exists` : kept
+        ? `${actor} tried to create mirror pod ${key}, which already exists` : satisfied
     }
   }, ["request.sent", "request.answered"])
 

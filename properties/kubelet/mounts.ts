@@ -10,7 +10,7 @@ import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-v
 import type { Pod } from "#model/objects/pod.ts"
 import { containerNamed } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
-import { always, type Context, kept, type LineOf, type Property } from "#properties/property.ts"
+import { always, type Context, satisfied, type LineOf, type Property } from "#properties/property.ts"
 
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
 
@@ -32,7 +32,7 @@ interface PendingReads {
 }
 
 const findsAll = (history: History) => {
-  const { calm, now } = history
+  const { faultFree, now } = history
   /** The ids of containers whose program runs until it is stopped. */
   const lasting = new Set<string>()
   const open = new Map<string, PendingReads>()
@@ -67,7 +67,7 @@ const findsAll = (history: History) => {
   }
   return (line: Line): string | number | undefined => {
     const { at_ms, entity, event } = line
-    if (!calm.isUntouched) return undefined
+    if (!faultFree.isSinceStart) return undefined
     for (const [id, pending] of open) {
       if (pending.volumes.size === 0) open.delete(id)
       else if (at_ms > pending.at_ms) {
@@ -84,7 +84,7 @@ const findsAll = (history: History) => {
     else if (event.type === "container.started") {
       const pod = now.pods.get(event.podUid)
       return pod === undefined || event.portTaken !== undefined ? undefined
-        : started(line, pod, event.name, event.attempt === 0) ?? kept
+        : started(line, pod, event.name, event.attempt === 0) ?? satisfied
     }
     return undefined
   }
@@ -100,7 +100,7 @@ const mountsBoundClaim = always({
   id: "kubelet.mounts-only-bound-claims", invariants: [60], needs: ["pods", "persistentvolumeclaims", "faults"],
   says: "before any fault, a pod mounts a claim only if it is bound and was not terminating when the pod was created",
   each: "volume.mounted",
-  while: (event, context) => context.history.calm.isUntouched && claimOf(event, context) !== undefined,
+  while: (event, context) => context.history.faultFree.isSinceStart && claimOf(event, context) !== undefined,
   check: (event, context) => {
     const { metadata: { name, uid }, status: { phase } } = claimOf(event, context)!
     const { persistentvolumeclaims, pods } = context.now

@@ -5,8 +5,8 @@ import { evictionHard_bytes, evictionSoft_bytes } from "#model/limits/kubelet.ts
 import { lasting, machinesOf } from "#properties/faults.ts"
 import type { History } from "#properties/history.ts"
 import { slow } from "#properties/history/bounds.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import type { Period } from "#properties/history/periods.ts"
 import { memoryCapacity } from "#properties/kubelet/facts.ts"
 import type { Resource } from "#properties/kubelet/kubelets.ts"
@@ -27,7 +27,7 @@ export class NodeFaults {
     "machine.shutdownBegan", "machine.powerLost", "machine.vanished"] as const
   readonly #moment: Moment
   /** The types of the faults so far, and of the events with which machines went down. */
-  readonly #types = new Course<ReadonlySet<string>>(new Set())
+  readonly #types = new ValueHistory<ReadonlySet<string>>(new Set())
   readonly #faults: Timelines<ReadonlyArray<Injected>>
   readonly #disks: Timelines<ReadonlyArray<DiskPeriod>>
 
@@ -37,7 +37,7 @@ export class NodeFaults {
     this.#disks = new Timelines(moment)
   }
 
-  hear({ at_ms, entity, event, seq }: Line): void {
+  onEvent({ at_ms, entity, event, seq }: Line): void {
     if (event.type === "machine.diskChanged") {
       const before = this.disk(entity).map((one) => ({ ...one, to_ms: Math.min(one.to_ms, at_ms) }))
       this.#disks.set(entity,

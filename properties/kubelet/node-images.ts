@@ -9,19 +9,19 @@ import { withTag } from "#model/objects/programs.ts"
 import { committed, type History } from "#properties/history.ts"
 import { machineOf, prompt_ms } from "#properties/kubelet/facts.ts"
 import { heartbeatOf } from "#properties/kubelet/node-status.ts"
-import { always, kept, type Property, type Said } from "#properties/property.ts"
+import { always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
 /** The kubelet's next image list, its next status update, and the request. */
 const reported_ms = imageListPeriod_ms + nodeStatusUpdateFrequency_ms + prompt_ms
 
-const listsItsImages = ({ calm, now }: History) => {
+const listsItsImages = ({ faultFree, now }: History) => {
   /**
    * By machine. `had`: every image that may ever have been present, since a runtime that crashes during a pull emits no
    * result. `has`: the images present now, and since when.
    */
   const had = new Map<string, Set<string>>()
   const has = new Map<string, Map<string, number>>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { actor, at_ms, entity, event } = line
     const machine = machineOf(actor)
     if (event.type === "image.pullBegan") had.set(machine, (had.get(machine) ?? new Set()).add(withTag(entity)))
@@ -40,11 +40,11 @@ const listsItsImages = ({ calm, now }: History) => {
     }
     // Other components also write the Node, even after its machine is gone. A new kubelet has not listed images yet.
     const isReport = heartbeatOf(change.object) !== heartbeatOf(change.previous)
-    const isOld = calm.isUntouched && calm.wasWellFor(reported_ms, at_ms)
+    const isOld = faultFree.isSinceStart && faultFree.hadLasted(reported_ms, at_ms)
       && at_ms - (now.nodes.first(line.entity)?.at_ms ?? at_ms) > reported_ms
     const missing = !isReport || !isOld ? undefined
       : [...has.get(name) ?? []].find(([image, since_ms]) => at_ms - since_ms > reported_ms && !listed.includes(image))
-    return missing === undefined ? images.length === 0 ? undefined : kept
+    return missing === undefined ? images.length === 0 ? undefined : satisfied
       : `Node ${name} does not list image ${missing[0]}, which has been present since ${missing[1]} ms`
   }
 }

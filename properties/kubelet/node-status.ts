@@ -85,12 +85,13 @@ const reportsItsNode = always({
   id: "kubelet.node-status-correct", isOurs: true,
   says: "a Node's status matches what its kubelet reports, with Kubernetes' reasons and messages",
   each: "nodes",
-  check: (node, { at_ms, entity, history: { calm }, now, previous }) => {
+  check: (node, { at_ms, entity, history: { faultFree }, now, previous }) => {
     if (!isDescribed(node)) return `has wrong system info, resources or addresses: ${JSON.stringify(node.status)}`
-    if (previous !== undefined && calm.isUntouched && isTooOften(previous, node, now.nodes.first(entity)?.object)) {
+    if (previous !== undefined && faultFree.isSinceStart
+      && isTooOften(previous, node, now.nodes.first(entity)?.object)) {
       return `reported an unchanged status again within ${period_ms_min} ms`
     }
-    const wrong = node.status.conditions?.find((one) => !hasKnownReason(one) || (calm.isUntouched
+    const wrong = node.status.conditions?.find((one) => !hasKnownReason(one) || (faultFree.isSinceStart
       && !hasValidTimes(one, previous?.status.conditions?.find(({ type }) => type === one.type), at_ms)))
     return wrong === undefined || `has a condition with a wrong reason, message or timestamp: ${JSON.stringify(wrong)}`
   }
@@ -118,7 +119,7 @@ const renewsItsLease = always({
       return `has a wrong holder, duration or owner: ${JSON.stringify({ spec, ownerReferences })}`
     }
     // The garbage collector may also update the Lease during a deletion. Times are checked only before any fault.
-    if (!history.calm.isUntouched || previous?.spec.renewTime === spec.renewTime) return true
+    if (!history.faultFree.isSinceStart || previous?.spec.renewTime === spec.renewTime) return true
     const renewed_ms = millisOf(spec.renewTime!)
     if (Math.abs(renewed_ms - epoch_ms - at_ms) > prompt_ms) {
       return `has renewTime ${spec.renewTime}, more than ${prompt_ms} ms from the time of the write`

@@ -10,9 +10,9 @@ import { podUidOf, using } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs, type Sandbox } from "#properties/kubelet/runs.ts"
-import { after, said } from "#properties/order.ts"
+import { after, keyed } from "#properties/order.ts"
 import { anywhere, boundAsCommitted, nodeOf, onOwnNode } from "#properties/order/keys.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 
 const statusesAgree = always({
   id: "kubelet.posted-status-committed", needs: ["pods"],
@@ -67,7 +67,7 @@ const usedStaysMounted = always("kubelet.unmount-after-containers-stop",
       else if (event.type === "machine.unitsStarted") down.delete(entity)
       else if (event.type === "volume.unmounted" && !down.has(event.node)) {
         const used = containers.ofUid(event.podUid).find(({ node }) => node === event.node)
-        return used === undefined ? kept
+        return used === undefined ? satisfied
           : `${event.node} unmounted volume ${event.volume} of ${used.pod} while container ${used.name} was running`
       }
       return undefined
@@ -87,7 +87,7 @@ const listsFirst = always({
 })
 
 /** A static pod is bound by its manifest. */
-const boundByDisk = said("operation.invoked", ({ operation }) => operation.type !== "manifest.write" ? undefined
+const boundByDisk = keyed("operation.invoked", ({ operation }) => operation.type !== "manifest.write" ? undefined
   : `static ${staticPod(operation, operation.node).metadata.uid} on ${operation.node}`)
 const asBound = (event: { readonly isStatic?: true }, line: Line): string =>
   `${event.isStatic === true ? "static " : ""}${onOwnNode(event, line)}`
@@ -97,18 +97,19 @@ export const order: ReadonlyArray<Property> = [
   after({ id: "kubelet.works-only-on-bound-pods",
     says: "a kubelet starts a worker only for a pod that is bound to its node", home: anywhere, stays: true,
     first: { ...boundAsCommitted, ...boundByDisk },
-    second: { ...said("podWorker.started", asBound), ...said("podWorker.rejected", asBound),
-      ...said("podWorker.preempted", asBound) } }),
+    second: { ...keyed("podWorker.started", asBound), ...keyed("podWorker.rejected", asBound),
+      ...keyed("podWorker.preempted", asBound) } }),
   statusesAgree, terminatedIsDown, usedStaysMounted,
   after({ id: "kubelet.container-start-reported-once",
     says: "a kubelet reports each container start once, with the runtime's attempt number", home: nodeOf,
     spends: true, stays: true,
-    first: said("container.started", ({ attempt, name, podUid }, { entity }) =>
+    first: keyed("container.started", ({ attempt, name, podUid }, { entity }) =>
       `${podUid}/${name} ${entity} ${attempt}`),
-    second: said("containerStatus.started", ({ id, restartCount }, { entity }) => `${entity} ${id} ${restartCount}`) }),
+    second: keyed("containerStatus.started", ({ id, restartCount }, { entity }) =>
+      `${entity} ${id} ${restartCount}`) }),
   after({ id: "kubelet.container-exit-reported-once",
     says: "a kubelet reports each container exit once, as the runtime recorded it",
     home: nodeOf, spends: true, stays: true,
-    first: said("container.exited", ({ exitCode, finished_ms }, { entity }) => `${entity} ${exitCode} ${finished_ms}`),
-    second: said("containerStatus.exited", ({ exitCode, finished_ms, id }) => `${id} ${exitCode} ${finished_ms}`) })
+    first: keyed("container.exited", ({ exitCode, finished_ms }, { entity }) => `${entity} ${exitCode} ${finished_ms}`),
+    second: keyed("containerStatus.exited", ({ exitCode, finished_ms, id }) => `${id} ${exitCode} ${finished_ms}`) })
 ]

@@ -8,7 +8,7 @@ import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { afterFault } from "#properties/exemptions.ts"
 import { ofPostedPods } from "#properties/kubelet/facts.ts"
-import { always, type Context, kept, type LineOf, ours, type Property } from "#properties/property.ts"
+import { always, type Context, satisfied, type LineOf, simulatorOnly, type Property } from "#properties/property.ts"
 
 const ownTypes = ["PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready"]
 const disruption = "DisruptionTarget"
@@ -64,8 +64,8 @@ const patchesKnownPods = always({
 })
 
 /** After a fault, responses can be late or lost. */
-const buildsOnOwnWrite = ours(always("kubelet.status-patch-targets-same-pod",
-  "a kubelet's status patch carries the pod's UID and builds on the kubelet's previous write", [], ({ calm }) => {
+const buildsOnOwnWrite = simulatorOnly(always("kubelet.status-patch-targets-same-pod",
+  "a kubelet's status patch carries the pod's UID and builds on the kubelet's previous write", [], ({ faultFree }) => {
     const posted = new Map<string, number>()
     return ({ entity, event }) => {
       if (event.type === "podStatus.posted") return void posted.set(event.mirror ?? entity, event.revision)
@@ -73,7 +73,7 @@ const buildsOnOwnWrite = ours(always("kubelet.status-patch-targets-same-pod",
       const { expected, key, uid } = event
       if (uid === "") return `a kubelet patched ${key} without a UID`
       const least = posted.get(uid) ?? 1
-      return expected >= least ? kept : !calm.isUntouched ? afterFault
+      return expected >= least ? satisfied : !faultFree.isSinceStart ? afterFault
         : `a kubelet patched ${key} on top of revision ${expected}; expected revision ${least} or later`
     }
   }, ["podStatus.posted", "write.requested"]))

@@ -68,7 +68,7 @@ const choosesTheFewest = always({
   says: "while no fault is active, a kubelet preempts as few pods as suffice, lowest QoS class first",
   each: "podWorker.preempted",
   while: (_, { actor, history, now }) =>
-    history.calm.isUntouched && now.nodes.named(machineOf(actor))?.status.allocatable !== undefined,
+    history.faultFree.isSinceStart && now.nodes.named(machineOf(actor))?.status.allocatable !== undefined,
   // A pod that is removed counts until the kubelet observes that.
   unless: [{ name: "removal-in-flight", when: (_, context) => stayingBefore(context).some((uid) => {
     const { actor, history, now } = context

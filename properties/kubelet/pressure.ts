@@ -21,7 +21,7 @@ import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelet
 import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { pressures } from "#properties/kubelet/rejections.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, type Context, kept, leadsTo, needing, type Property, sometimes } from "#properties/property.ts"
+import { always, type Context, satisfied, leadsTo, needing, type Property, sometimes } from "#properties/property.ts"
 
 const onlyUnderPressure = always({
   id: "kubelet.eviction-needs-pressure", invariants: [57], ...using(NodeFaults, Runs),
@@ -89,7 +89,7 @@ class Response {
     for (const [resource] of pressures) this.#signals.set(resource, { level_ms: at_ms, state_ms: at_ms })
   }
 
-  hear({ at_ms, entity, event }: Line): void {
+  onEvent({ at_ms, entity, event }: Line): void {
     if (event.type === "podWorker.finished" && this.#victims.delete(entity)) this.#freeSince_ms = at_ms
     else if (event.type === "shortage.evicted") {
       this.#victims.set(event.podUid, at_ms)
@@ -146,12 +146,12 @@ const relievesPressure = always("kubelet.pressure-relieved",
       const { actor, event } = line
       if (!faults.areOnly("machine.pressure")) return undefined
       if (event.type === "kubelet.synced") responses.set(actor, new Response(history, actor))
-      responses.get(actor)?.hear(line)
+      responses.get(actor)?.onEvent(line)
       for (const response of responses.values()) {
         const wrong = response.overdue()
         if (wrong !== undefined) return wrong
       }
-      return event.type === "shortage.evicted" ? kept : undefined
+      return event.type === "shortage.evicted" ? satisfied : undefined
     }
   }, ["kubelet.synced", "shortage.", "podWorker.", "leases.", "fault.", "container.started", "container.exited"])
 
@@ -167,7 +167,7 @@ const collectsUnusedImages = always("kubelet.unused-images-collected",
       if (event.type === "image.pulled") {
         images.set(machineOf(actor), entity,
           { users: image?.users ?? new Set(), idleSince_ms: at_ms + imageDetectionPeriod_ms + imageMinimumGcAge_ms })
-      } else if (event.type === "image.removed") return images.take(machineOf(actor), entity) && kept
+      } else if (event.type === "image.removed") return images.take(machineOf(actor), entity) && satisfied
       else if (event.type === "container.created") image?.users.add(entity)
       else if (image?.users.delete(entity) === true) image.idleSince_ms = Math.max(image.idleSince_ms, at_ms)
       for (const [machine, name, { idleSince_ms, users }] of images) {

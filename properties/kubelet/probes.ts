@@ -19,7 +19,7 @@ import {
 } from "#properties/kubelet/programs.ts"
 import { type Run, Runs, specOf, type StartedRun } from "#properties/kubelet/runs.ts"
 import {
-  always, type EventContext, kept, leadsTo, needing, type Obligation, type Property, sometimes
+  always, type EventContext, satisfied, leadsTo, needing, type Obligation, type Property, sometimes
 } from "#properties/property.ts"
 
 /** A start time has a resolution of one second. */
@@ -94,12 +94,12 @@ const stopsForProbes = always("kubelet.probe-kill-justified",
       if (run === undefined || container === undefined) return undefined
       if (event.type === "container.exited") {
         const stopped_ms = unexplained.get(entity)
-        return stopped_ms === undefined ? undefined : event.finished_ms <= stopped_ms ? kept
+        return stopped_ms === undefined ? undefined : event.finished_ms <= stopped_ms ? satisfied
           : `container ${event.pod}/${run.name} was stopped at an age of ${
             Math.round(stopped_ms - run.started.clock_ms)} ms; no probe had failed failureThreshold times in a row`
       }
       if (isPodTerminating(kubelets, run)) return undefined
-      return mayHaveFailed(history, run, container, clock_ms - run.started.clock_ms) ? kept
+      return mayHaveFailed(history, run, container, clock_ms - run.started.clock_ms) ? satisfied
         : void unexplained.set(entity, clock_ms)
     }
   }, ["container.stopping", "container.exited"])
@@ -122,7 +122,7 @@ const readyAfterSuccess = always({
   each: "pods.updated", while: (pod, context) => newlyReady(pod, context).length > 0,
   check: (pod, context) => {
     const { at_ms, history, now } = context
-    const rate = history.calm.doClocksAgree ? 1 : slowestClock
+    const rate = history.faultFree.doClocksAgree ? 1 : slowestClock
     const versions = now.pods.versions(pod.metadata.uid).slice(0, -1)
     for (const run of newlyReady(pod, context)) {
       const container = containerOf(pod, run.name)!

@@ -17,7 +17,7 @@ import { Images } from "#properties/kubelet/images.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { failingAges, isPredictable } from "#properties/kubelet/programs.ts"
 import { type Run, Runs } from "#properties/kubelet/runs.ts"
-import { kept, type Property, type Said } from "#properties/property.ts"
+import { satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
 const handlesPods = (history: History, deadlines: Deadlines) => {
   const { containers, now } = history
@@ -64,9 +64,9 @@ const handlesPods = (history: History, deadlines: Deadlines) => {
     })
     if (isDone && !isOver(pod)) deadlines.open(pod, "end", "has finished but has no terminal phase")
   }
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { entity, event } = line
-    images.hear(line)
+    images.onEvent(line)
     const change = committed(line, "pods")
     if (change !== undefined) return void changed(change.object, change.type === "object.deleted")
     if (event.type === "podWorker.rejected") return void deadlines.close(entity, "start")
@@ -77,7 +77,7 @@ const handlesPods = (history: History, deadlines: Deadlines) => {
       deadlines.close(event.podUid, "start", "remove", "end")
       const run = runs.executed(entity)
       if (pod !== undefined && run !== undefined && isPlain(pod) && isActive(pod)) started(pod, run)
-      return kept
+      return satisfied
     }
     if (event.type === "container.exited" && containers.ofUid(event.podUid).length > 0) return undefined
     // A stopping container accepts no new connections.
@@ -134,16 +134,16 @@ const startsContainers = (history: History, deadlines: Deadlines) => {
       if (mayEnd) deadlines.close(uid, restart(name))
     }
   }
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { entity, event } = line
-    images.hear(line)
+    images.onEvent(line)
     const run = runs.get(entity)
     const pod = run === undefined ? history.now.pods.known(entity) : checked(run)
     if (run === undefined) return pod && void podChanged(pod, line)
     if (event.type === "container.exited") return pod && void exited(pod, run, event.exitCode)
     deadlines.close(run.podUid, restart(run.name), next(run.name), restartOrWait(run.name))
     if (pod !== undefined) advance(pod, run.name, true)
-    return kept
+    return satisfied
   }
 }
 
@@ -151,7 +151,7 @@ const startsContainers = (history: History, deadlines: Deadlines) => {
 const stopsSidecars = (history: History, deadlines: Deadlines) => {
   const { containers, now } = history
   const runs = history.part(Runs)
-  return ({ entity, event }: Line): Said => {
+  return ({ entity, event }: Line): MonitorResult => {
     const pod = now.pods.known("podUid" in event ? event.podUid : entity)
     if (pod?.metadata.deletionTimestamp === undefined || sidecarsOf(pod.spec).length === 0) return undefined
     const { metadata: { uid }, spec } = pod
@@ -165,7 +165,7 @@ const stopsSidecars = (history: History, deadlines: Deadlines) => {
       } else deadlines.close(uid, name)
       dependents.add(name)
     }
-    return event.type === "container.stopping" && isChecked ? kept : undefined
+    return event.type === "container.stopping" && isChecked ? satisfied : undefined
   }
 }
 

@@ -8,13 +8,13 @@ import { isActive } from "#model/pod/phase.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, eventually, kept, needing, type Property } from "#properties/property.ts"
+import { always, eventually, satisfied, needing, type Property } from "#properties/property.ts"
 
 const lastIsKept = always({
   id: "kubelet.last-state-preserved", uses: [Runs], needs: ["faults", "pods"],
   says: "before any fault, the record of a container's last termination is kept",
   each: "container.removed",
-  while: ({ podUid }, { history, now }) => history.calm.isUntouched && now.pods.get(podUid) !== undefined,
+  while: ({ podUid }, { history, now }) => history.faultFree.isSinceStart && now.pods.get(podUid) !== undefined,
   check: ({ pod, podUid }, { entity, history }) => {
     const runs = history.part(Runs)
     return runs.ofPod(podUid, runs.get(entity)?.name).findLast(({ exits }) => exits.length > 0)?.id !== entity
@@ -27,7 +27,7 @@ const records_max = 3
 const othersAreCollected = eventually({
   id: "kubelet.dead-containers-collected", uses: [Runs], needs: ["faults", "runtimes"],
   says: "at quiescence in a fault-free run, only the latest dead containers of a pod remain",
-  each: "pods", while: (pod, { history }) => history.calm.isUntouched && isActive(pod),
+  each: "pods", while: (pod, { history }) => history.faultFree.isSinceStart && isActive(pod),
   check: ({ metadata: { uid }, spec }, { history }) => containersOf(spec).flatMap(({ name }) => {
     const { length } = history.part(Runs).ofPod(uid, name).filter(({ gone }) => gone === undefined)
     return length <= records_max ? [] : `has ${length} records of container ${name}; expected at most ${records_max}`
@@ -51,7 +51,7 @@ const nothingIsLeft = eventually("kubelet.removed-pods-cleaned-up",
           if (history.now.pods.get(uid) !== undefined || kubelets.isStatic(uid)) continue
           return `${what} remains on ${history.now.pods.known(uid)?.spec.nodeName} after pod ${uid} was removed`
         }
-        return kept
+        return satisfied
       }
     }
   }, ["sandbox.created", "sandbox.removed", "container.created", "container.removed", "directory.written",

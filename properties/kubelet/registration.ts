@@ -9,7 +9,7 @@ import { ownValue } from "#model/objects/own.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { isRunning, machineOf } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { always, eventually, kept, needing, type Property } from "#properties/property.ts"
+import { always, eventually, satisfied, needing, type Property } from "#properties/property.ts"
 
 /** Includes the delays between its retries and those of its informers. */
 const starts_ms = requestTimeout_ms
@@ -39,7 +39,7 @@ const isLabelled = always("kubelet.node-labels-registered",
       if (event.type === "run.started") return void (zones = event.zones)
       for (const { object } of now.nodes.history(name)) {
         const { [hostnameKey]: hostname, [zoneKey]: zone } = object?.metadata.labels ?? {}
-        if (hostname === name && (zone ?? "") === (ownValue(zones, name) ?? zone ?? "")) return kept
+        if (hostname === name && (zone ?? "") === (ownValue(zones, name) ?? zone ?? "")) return satisfied
       }
       return `Node ${name} is registered but never had its machine's hostname and zone labels`
     }

@@ -17,7 +17,7 @@ import { isHeld, Kubelets, type Resource } from "#properties/kubelet/kubelets.ts
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { mayUseInitialNode, nodeVersionsOf } from "#properties/kubelet/node-versions.ts"
-import { always, kept, needing, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, needing, type Property, sometimes } from "#properties/property.ts"
 import { add, allocatableOf, selectsNode, type Sums } from "#properties/scheduler/fit.ts"
 
 /**
@@ -136,7 +136,7 @@ const rereadsNode = always({
  */
 const failsForItsNode = always("kubelet.node-affinity-failure-justified",
   "a pod fails with reason NodeAffinity only if its node's labels do not match", [53], (history) => {
-    const { calm, now, processes } = history
+    const { faultFree, now, processes } = history
     /** By pod: the start of the kubelet that last rejected or terminated it. */
     const endedBy = new Map<string, number>()
     return (line) => {
@@ -151,9 +151,9 @@ const failsForItsNode = always("kubelet.node-affinity-failure-justified",
       }
       const { metadata: { name, uid }, spec: { nodeName } } = pod
       const bound = now.pods.versions(uid).find(({ object }) => object?.spec.nodeName === nodeName)!
-      const hasReread = calm.wasSettled(bound.at_ms)
+      const hasReread = faultFree.wasSettled(bound.at_ms)
       const started = endedBy.get(uid) ?? processes.get(`kubelet/${nodeName}`)?.started ?? 0
-      return mismatchedSince(history, pod, Math.max(started, hasReread ? bound.seq : 0)) ? kept
+      return mismatchedSince(history, pod, Math.max(started, hasReread ? bound.seq : 0)) ? satisfied
         : `pod ${name} failed with reason NodeAffinity, but the labels of ${nodeName} have matched since ${
           hasReread ? "the pod was bound" : "its kubelet started"}`
     }
@@ -173,12 +173,12 @@ const rejectsUnderPressure = always("kubelet.pressure-admission-correct",
         const pod = history.now.pods.known(entity)
         if (pod === undefined || conditionsOf(history, actor).length === 0) return undefined
         return isBarredByPressure(history, actor, pod) ? `${actor} admitted pod ${event.pod} despite node pressure`
-          : kept
+          : satisfied
       }
       const expected = messages.get(kubelets.worker(actor, entity)?.rejected ?? line)
       const pod = postedPod(history, line)
       if (expected === undefined || pod === undefined) return undefined
-      return pod.status.message?.endsWith(expected) === true ? kept
+      return pod.status.message?.endsWith(expected) === true ? satisfied
         : `pod ${entity} was rejected with the message "${pod.status.message}"; expected it to end with "${expected}"`
     }
   }, ["podWorker.started", "podWorker.rejected", "podStatus.posted"])

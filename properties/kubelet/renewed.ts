@@ -19,7 +19,7 @@ export class Renewed {
   readonly #ended = new Set<string>()
   readonly #renewed = new Set<string>()
 
-  hear({ actor, entity, event }: Line): void {
+  onEvent({ actor, entity, event }: Line): void {
     if (event.type === "podWorker.started" || event.type === "podWorker.rejected") {
       if (event.isStatic === true) this.#begun.set(entity, machineOf(actor))
       if (this.#ended.delete(entity)) this.#renewed.add(entity)

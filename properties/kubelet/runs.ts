@@ -4,8 +4,8 @@ import type { Container } from "#model/objects/pod.ts"
 import type { Program } from "#model/objects/programs.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import { machineOf } from "#properties/kubelet/facts.ts"
 import { containerOf } from "#properties/kubelet/programs.ts"
 import { Timelines } from "#properties/kubelet/timelines.ts"
@@ -56,7 +56,7 @@ export class Runs {
   /** `#ids` and `#sandboxes` are by pod uid. */
   readonly #ids: Timelines<ReadonlyArray<string>>
   readonly #sandboxes: Timelines<ReadonlyArray<Sandbox>>
-  readonly #memoryUsers = new Course<ReadonlyArray<string>>([])
+  readonly #memoryUsers = new ValueHistory<ReadonlyArray<string>>([])
   /** By machine: the uids of the pods that have had a sandbox or container there. */
   readonly #pods = new ByActor<true>()
   readonly #moment: Moment
@@ -68,7 +68,7 @@ export class Runs {
     this.#sandboxes = new Timelines(moment)
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { actor, entity: id, event } = line
     const machine = machineOf(actor)
     if ("podUid" in event) this.#pods.set(machine, event.podUid, true)

@@ -7,7 +7,7 @@ import type { History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { isRunning, machineOf, memoryLost, using, wasPaused } from "#properties/kubelet/facts.ts"
 import { Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
-import { always, kept, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, type Property, sometimes } from "#properties/property.ts"
 
 /** The pods that are admitted, not static, and not part of a priority group that has been terminated yet. */
 const remaining = (history: History, kubelet: string): ReadonlyArray<string> => history.part(Kubelets).workers(kubelet)
@@ -87,7 +87,7 @@ const withItsMachine = always("kubelet.shutdown-follows-machine",
         }
         case "shutdown.began":
           notified.delete(actor)
-          return shuttingDown.has(machineOf(actor)) ? kept
+          return shuttingDown.has(machineOf(actor)) ? satisfied
             : `${actor} began a graceful shutdown, but its machine is not shutting down`
         case "process.started":
           terminating.delete(event.process)

@@ -14,7 +14,9 @@ import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, eventually, kept, needing, type Property, type Said, sometimes } from "#properties/property.ts"
+import {
+  always, eventually, satisfied, needing, type Property, type MonitorResult, sometimes
+} from "#properties/property.ts"
 
 const oneByName = always({
   id: "kubelet.static-pod-waits-for-predecessor", uses: [Kubelets],
@@ -88,7 +90,7 @@ const startsWithoutApi = (history: History) => {
     || kubelets.workers(nodeName).some((worker) => isHeld(worker) && worker.evictions.length > 0)
   /** By uid: the last time at which the kubelet had nothing to do for the pod. */
   const idle_ms = new Map<string, number>()
-  return ({ at_ms, event }: Line): Said => {
+  return ({ at_ms, event }: Line): MonitorResult => {
     for (const [name, { pod, since }] of manifests.current) {
       const { metadata: { uid }, spec: { nodeName = "", nodeSelector } } = pod
       if (nodeSelector !== undefined || kubelets.worker(nodeName, uid) || mustWait(pod)) idle_ms.set(uid, at_ms)
@@ -97,7 +99,7 @@ const startsWithoutApi = (history: History) => {
         return `${nodeName} has not started static pod ${name} (${uid}), although it could since ${since_ms} ms`
       }
     }
-    return event.type === "podWorker.started" && event.isStatic === true ? kept : undefined
+    return event.type === "podWorker.started" && event.isStatic === true ? satisfied : undefined
   }
 }
 
@@ -106,7 +108,8 @@ const keepsRunning = always({
   id: "kubelet.static-pod-keeps-running", ...using(Manifests, NodeFaults),
   says: "before any fault, a static pod keeps running while its manifest is unchanged",
   each: "container.stopping",
-  while: ({ podUid }, { history }) => history.calm.isUntouched && history.part(Manifests).get(podUid)?.spec.containers
+  while: ({ podUid }, { history }) =>
+    history.faultFree.isSinceStart && history.part(Manifests).get(podUid)?.spec.containers
     .every((one) => !isProbed(one) && one.lifecycle === undefined) === true,
   // The kubelet may still act on a removal that preceded the manifest's return.
   check: ({ pod, podUid }, { at_ms, history }) =>

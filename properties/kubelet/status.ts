@@ -9,7 +9,7 @@ import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Renewed, staticPodRenewed } from "#properties/kubelet/renewed.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, kept, needing, type Property, type Said } from "#properties/property.ts"
+import { always, satisfied, needing, type Property, type MonitorResult } from "#properties/property.ts"
 
 const uidOf = (subject: Pod | { readonly podUid: string }): string =>
   "podUid" in subject ? subject.podUid : subject.metadata.uid
@@ -62,7 +62,7 @@ const readyRuns = always("kubelet.status-not-ahead-of-runtime",
         if (left > 0) ended.set(entity, left)
         else ended.delete(entity)
       }
-      if (!event.ready || containers.ofUid(entity).length > 0) return kept
+      if (!event.ready || containers.ofUid(entity).length > 0) return satisfied
       return mayHaveEnded ? { name: "status-in-flight" }
         : `pod ${entity} was posted as Ready but has no running container`
     }
@@ -89,7 +89,7 @@ const restartsGrow = needing(["pods"], always("kubelet.restart-count-monotonic",
     /** By pod: the sequence number at which its node's disk was replaced. */
     const replaced = new Map<string, number>()
     return (line) => {
-      renewed.hear(line)
+      renewed.onEvent(line)
       if (line.event.type === "machine.diskReplaced") {
         for (const { metadata } of history.now.pods.by("node", line.entity)) replaced.set(metadata.uid, line.seq)
       }
@@ -97,7 +97,7 @@ const restartsGrow = needing(["pods"], always("kubelet.restart-count-monotonic",
       if (change?.type !== "object.updated" || change.object.status === change.previous.status) return undefined
       const { object: pod, previous } = change
       const { annotations, name: podName, uid } = pod.metadata
-      let said: Said = statusesOf(previous).length > 0 ? kept : undefined
+      let said: MonitorResult = statusesOf(previous).length > 0 ? satisfied : undefined
       for (const { containerID, name, restartCount: before } of statusesOf(previous)) {
         const after = statusesOf(pod).find((one) => one.name === name)?.restartCount ?? before
         if (after >= before) continue

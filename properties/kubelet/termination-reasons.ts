@@ -32,8 +32,8 @@ const isDone = (runs: Runs, { metadata: { uid }, spec }: Pod): boolean => {
 }
 
 /** startTime comes after the pod's creation, but is truncated to seconds and read from the node's wall clock. */
-const mayBePastDeadline = ({ at_ms, calm, now }: History, { metadata: { uid }, spec }: Pod): boolean =>
-  spec.activeDeadlineSeconds !== undefined && (!calm.doClocksAgree
+const mayBePastDeadline = ({ at_ms, faultFree, now }: History, { metadata: { uid }, spec }: Pod): boolean =>
+  spec.activeDeadlineSeconds !== undefined && (!faultFree.doClocksAgree
     || at_ms - (now.pods.first(uid)?.at_ms ?? 0) >= (spec.activeDeadlineSeconds - 1) * 1000)
 
 const applies = (reason: Termination["event"]["reason"], uid: string, kubelet: string, history: History): boolean => {

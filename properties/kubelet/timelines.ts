@@ -1,10 +1,10 @@
 /** Immutable values by key, for parts of the history. Reads answer as of the current event. */
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 export class Timelines<T> {
   readonly #moment: Moment
-  readonly #all = new Map<string, Course<T | undefined>>()
+  readonly #all = new Map<string, ValueHistory<T | undefined>>()
   readonly #changed = new Set<string>()
 
   constructor(moment: Moment) {
@@ -15,7 +15,7 @@ export class Timelines<T> {
     return this.#all.get(key)?.at(this.#moment)
   }
   set(key: string, value: T | undefined): void {
-    if (!this.#all.has(key)) this.#all.set(key, new Course<T | undefined>(undefined))
+    if (!this.#all.has(key)) this.#all.set(key, new ValueHistory<T | undefined>(undefined))
     this.#all.get(key)!.set(this.#moment.seq, value)
     this.#changed.add(key)
   }
@@ -24,7 +24,7 @@ export class Timelines<T> {
     for (const key of this.#changed) {
       const { newest } = this.#all.get(key)!
       if (newest === undefined) this.#all.delete(key)
-      else this.#all.set(key, new Course<T | undefined>(newest))
+      else this.#all.set(key, new ValueHistory<T | undefined>(newest))
     }
     this.#changed.clear()
   }

@@ -14,7 +14,9 @@ import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.
 import { committed, type History } from "#properties/history.ts"
 import { beforeAnyFault, type Deadlines } from "#properties/kubelet/deadlines.ts"
 import { isNodeReady, isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
-import { always, type Context, eventually, kept, type LineOf, type Property, type Said } from "#properties/property.ts"
+import {
+  always, type Context, eventually, satisfied, type LineOf, type Property, type MonitorResult
+} from "#properties/property.ts"
 
 type Files = Readonly<Record<string, string>>
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
@@ -78,7 +80,7 @@ const listsVolumeInUse = always({
   id: "kubelet.volume-in-use-before-mount", invariants: [60], needs: ["nodes", "faults"],
   says: "while no fault is active, a Node lists a volume in volumesInUse before the kubelet mounts it",
   each: "volume.mounted",
-  while: ({ node }, { history, now }) => history.calm.isUntouched && now.nodes.named(node) !== undefined,
+  while: ({ node }, { history, now }) => history.faultFree.isSinceStart && now.nodes.named(node) !== undefined,
   // A Node that was just recreated has no status yet.
   unless: [{ name: "new-node", atMost_ms: prompt_ms,
     when: ({ node }, { now }) => now.nodes.first(now.nodes.named(node)!.metadata.uid)!.at_ms + prompt_ms }],
@@ -137,7 +139,7 @@ class Waiting {
     this.#now = now
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { at_ms, entity, event } = line
     if (event.type === "volume.mounted" || event.type === "volume.unmounted") {
       const place = `${event.node} ${nameOf(entity)}`
@@ -200,12 +202,12 @@ class Waiting {
 const mountsAtOnce = (history: History, deadlines: Deadlines) => {
   const { containers, now } = history
   const waiting = new Waiting(history)
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
-    waiting.hear(line)
+    waiting.onEvent(line)
     if (event.type === "volume.mounted") {
       deadlines.close(event.podUid, "mount")
-      return kept
+      return satisfied
     }
     if (event.type === "volume.unmounted") deadlines.close(event.podUid, "unmount")
     else if (event.type === "container.exited") {

@@ -51,7 +51,7 @@ export class Electors {
     return [...this.#byActor.values()].filter((one) => one.state === "leading" && this.get(one.actor) === one)
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { actor, at_ms, entity: lease, event, seq } = line
     const change = committed(line, "leases")
     if (change !== undefined) {

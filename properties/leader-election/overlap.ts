@@ -14,7 +14,9 @@ import type { History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { Clocks } from "#properties/history/clocks.ts"
 import { type Elector, electorEvents, Electors, memory_ms } from "#properties/leader-election/electors.ts"
-import { always, type Exemption, kept, type Property, type Said, sometimes } from "#properties/property.ts"
+import {
+  always, type Exemption, satisfied, type Property, type MonitorResult, sometimes
+} from "#properties/property.ts"
 
 const paused = { name: "process-paused" }
 
@@ -24,7 +26,7 @@ const withElectors = <T>(check: (line: Line, electors: Electors, history: Histor
   const electors = new Electors(history)
   return (line: Line): T => {
     const result = check(line, electors, history)
-    electors.hear(line)
+    electors.onEvent(line)
     return result
   }
 }
@@ -46,12 +48,12 @@ const overlapExemption = (old: Elector, next: string, history: History): Exempti
     : { name: slow_ms > slowRenewal_ms ? "late-response" : "clock-skew" }
 }
 
-const leadsAlone = withElectors(({ actor, at_ms, entity, event }, electors, history): Said => {
+const leadsAlone = withElectors(({ actor, at_ms, entity, event }, electors, history): MonitorResult => {
   if (event.type !== "elector.acquired") return undefined
   const others = electors.leading().filter((other) => other.lease === entity && other.actor !== actor)
   const exemptions = others.map((other) => overlapExemption(other, actor, history))
   const rival = others[exemptions.indexOf(undefined)]
-  return rival === undefined ? exemptions[0] ?? kept
+  return rival === undefined ? exemptions[0] ?? satisfied
     : `${actor} acquired ${entity} at ${at_ms} ms while ${rival.actor} still leads, expected one leader`
 })
 
@@ -64,14 +66,14 @@ const stopsBy_ms = ({ actor, deposed_ms, gaveUp_ms }: Elector, history: History)
   return from_ms + own_ms / history.part(Clocks).ratesSince(actor, from_ms - memory_ms).min + request_ms
 }
 
-const stopsWhenDeposed = withElectors(({ actor, at_ms, event }, electors, history): Said => {
+const stopsWhenDeposed = withElectors(({ actor, at_ms, event }, electors, history): MonitorResult => {
   const late = electors.leading().find((one) => stopsBy_ms(one, history) < at_ms)
   if (late !== undefined) {
     return `${late.actor} still leads at ${at_ms} ms although it has lost its Lease; it had to stop by `
       + `${Math.round(stopsBy_ms(late, history))} ms`
   }
   const elector = event.type === "elector.lost" ? electors.get(actor) : undefined
-  return (elector?.gaveUp_ms ?? elector?.deposed_ms) === undefined ? undefined : kept
+  return (elector?.gaveUp_ms ?? elector?.deposed_ms) === undefined ? undefined : satisfied
 })
 
 /** The least time since the elector's last renewal, by its own clock. */
@@ -80,14 +82,14 @@ const sinceRenewal_ms = ({ actor, renewed_ms }: Elector, history: History): numb
 const wasPaused = ({ actor, renewed_ms }: Elector, { at_ms, processes }: History): boolean =>
   processes.pausedUntil_ms(actor, at_ms) >= renewed_ms
 
-const sendsInTime = withElectors(({ actor, at_ms, event }, electors, history): Said => {
+const sendsInTime = withElectors(({ actor, at_ms, event }, electors, history): MonitorResult => {
   const sender = event.type === "request.sent" ? electors.get(actor) : undefined
   if (event.type !== "request.sent" || sender === undefined) return undefined
   const what = (): string => `${actor} sends ${event.verb} ${event.resource} ${event.key} at ${at_ms} ms`
   if (sender.state === "standby") return `${what()} but is not the leader`
   const waited_ms = sinceRenewal_ms(sender, history)
   const most_ms = sender.took_ms + retryPeriod_ms + (1 + sender.releases) * renewDeadline_ms + clockGrain_ms
-  return waited_ms <= most_ms ? kept : wasPaused(sender, history) ? paused
+  return waited_ms <= most_ms ? satisfied : wasPaused(sender, history) ? paused
     : `${what()}, ${Math.round(waited_ms)} ms after its lease was last renewed; ${most_ms} ms are allowed`
 })
 

@@ -1,6 +1,6 @@
 /** An IP address belongs to one pod for as long as its sandbox has a network. */
 import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
-import { always, kept } from "#properties/property.ts"
+import { always, satisfied } from "#properties/property.ts"
 
 interface Holder {
   readonly sandbox: string
@@ -30,7 +30,7 @@ export const addresses = always("node-network.pod-ip-unique", "no two pods have 
       if (event.type !== "sandbox.created") return undefined
       const before = holders.get(event.ip)
       holders.set(event.ip, { sandbox: entity, node })
-      if (before === undefined) return kept
+      if (before === undefined) return satisfied
       if (!isInPodCidr(before.node, event.ip) || !isInPodCidr(node, event.ip)) return { name: "pod-cidr-changed" }
       return `pod ${event.pod} on ${node} got IP ${event.ip}, which sandbox ${before.sandbox} on ${before.node} has`
     }

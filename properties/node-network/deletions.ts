@@ -16,7 +16,7 @@ import { failingAges, isPredictable, pauseOf } from "#properties/kubelet/program
 import { type Backend, Endpoints, endpointEvents, serviceOfRule } from "#properties/node-network/endpoints.ts"
 import { Freshness, freshnessEvents, stale_ms, staleRules } from "#properties/node-network/reach.ts"
 import { premiseOf } from "#properties/node-network/premise.ts"
-import { always, type Always, kept, sometimes } from "#properties/property.ts"
+import { always, type Always, satisfied, sometimes } from "#properties/property.ts"
 import { Forced } from "#properties/kubelet/forced.ts"
 import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
 
@@ -96,10 +96,10 @@ class Routes {
       && [...latelyNamed(this.#now.services, service, at_ms, stale_ms)].some((one) => one?.spec[policy] === "Local")
   }
   /** Returns the connection's route when the event ends the connection. */
-  hear(line: Parameters<Endpoints["hear"]>[0]): Route | undefined {
+  onEvent(line: Parameters<Endpoints["onEvent"]>[0]): Route | undefined {
     const { at_ms, entity, event } = line
-    this.#endpoints.hear(line)
-    this.#freshness.hear(entity, event.type)
+    this.#endpoints.onEvent(line)
+    this.#freshness.onEvent(entity, event.type)
     if (event.type === "connection.sent") {
       if (event.podUid !== undefined) this.#clients.set(entity, event.podUid)
       return undefined
@@ -134,11 +134,11 @@ const losesNone: Always["make"] = (history) => {
   const routes = new Routes(history)
   for (const part of [Forced, Marked]) history.part<Part>(part)
   return (line) => {
-    const route = routes.hear(line)
+    const route = routes.onEvent(line)
     const pod = route && history.now.pods.known(route.pod)
     if (pod?.metadata.deletionTimestamp === undefined || !route!.hadChoice) return undefined
     if (!stopsGracefully(pod) || !wasReady(history, route!.pod)) return undefined
-    if (line.event.type === "connection.answered") return route!.isFresh ? kept : undefined
+    if (line.event.type === "connection.answered") return route!.isFresh ? satisfied : undefined
     return !route!.isFresh ? staleRules : removalExemption(history, route!.pod)
       ?? `connection ${line.entity} was sent to terminating pod ${pod.metadata.name} and got ${line.event.type}`
   }
@@ -148,7 +148,7 @@ const mayLose = sometimes("node-network.request-lost-without-pre-stop",
   "deleting a pod without a preStop sleep loses a request", (history) => {
     const routes = new Routes(history)
     return (line) => {
-      const route = routes.hear(line)
+      const route = routes.onEvent(line)
       const pod = route && history.now.pods.known(route.pod)
       return pod?.metadata.deletionTimestamp !== undefined && line.event.type !== "connection.answered"
     }

@@ -40,7 +40,7 @@ export class Endpoints {
   /** By Service: slices that the controller no longer manages, which stay stale. */
   readonly #unmanaged = new Map<string, Set<string>>()
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const change = committed(line, "endpointslices")
     if (change === undefined) return
     const before = change.type === "object.updated" ? change.previous

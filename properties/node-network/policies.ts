@@ -9,7 +9,7 @@ import { memoryLost } from "#properties/kubelet/facts.ts"
 import { Endpoints, endpointEvents, serviceOfRule } from "#properties/node-network/endpoints.ts"
 import { premiseOf } from "#properties/node-network/premise.ts"
 import { Freshness, freshnessEvents } from "#properties/node-network/reach.ts"
-import { always, type Always, kept, sometimes } from "#properties/property.ts"
+import { always, type Always, satisfied, sometimes } from "#properties/property.ts"
 
 type Spec = AnyObjects["services"]["spec"]
 
@@ -26,7 +26,7 @@ class Setting {
     this.#freshness = freshness
     this.#holds = holds
   }
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const change = committed(line, "services")
     if (change === undefined) return
     const name = keyOf(change.object)
@@ -49,9 +49,9 @@ const local: Always["make"] = (history) => {
   const listed = new Set<string>()
   return (line) => {
     const { at_ms, entity, event } = line
-    freshness.hear(entity, event.type)
-    external.hear(line)
-    internal.hear(line)
+    freshness.onEvent(entity, event.type)
+    external.onEvent(line)
+    internal.onEvent(line)
     if (event.type === "object.deleted" && event.resource === "nodes") doNodesStay = false
     for (const { addresses, nodeName } of committed(line, "endpointslices")?.object.endpoints ?? []) {
       listed.add(`${addresses[0]} ${nodeName}`)
@@ -65,12 +65,12 @@ const local: Always["make"] = (history) => {
     const node = bound.get(entity)
     bound.delete(entity)
     if (node === undefined) return undefined
-    if (node === event.node) return kept
+    if (node === event.node) return satisfied
     return !doNodesStay && listed.has(`${event.ip} ${node}`) ? { name: "pod-cidr-changed" }
       : `connection ${entity} must stay on ${node} but reached pod ${event.podUid} on ${event.node}`
   }
 }
-const localHears = ["connection.routed", "connection.arrived", "services.", "nodes.deleted", ...endpointEvents,
+const localEvents = ["connection.routed", "connection.arrived", "services.", "nodes.deleted", ...endpointEvents,
   ...freshnessEvents]
 
 interface Session {
@@ -90,7 +90,7 @@ const affinityOf = ({ sessionAffinity, sessionAffinityConfig }: Spec): number =>
  */
 class Addressed {
   readonly #since = new Map<string, number>()
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const change = committed(line, "services")
     if (change === undefined || change.type === "object.deleted") return
     const isNew = change.type !== "object.updated"
@@ -126,10 +126,10 @@ const affinity: Always["make"] = (history) => {
   const sessions = new Map<string, Map<string, Session>>()
   return (line) => {
     const { actor, at_ms, entity, event } = line
-    endpoints.hear(line)
-    freshness.hear(entity, event.type)
-    affine.hear(line)
-    addressed.hear(line)
+    endpoints.onEvent(line)
+    freshness.onEvent(entity, event.type)
+    affine.onEvent(line)
+    addressed.onEvent(line)
     if (event.type === "process.started") sessions.delete(event.process.slice("kube-proxy/".length))
     if (memoryLost.includes(event.type)) sessions.delete(actor.slice("machine/".length))
     if (event.type === "proxier.synced") forgetMissing(sessions.get(entity) ?? new Map(), event.rules)
@@ -150,23 +150,23 @@ const affinity: Always["make"] = (history) => {
     const wasAlwaysThere = backend !== undefined && others.length === 0 && backend.left_ms === undefined
       && backend.isReady
     if (!wasAlwaysThere) return undefined
-    return ip === before.ip && port === before.port ? kept
+    return ip === before.ip && port === before.port ? satisfied
       : `${node} sent client ${from} to ${ip} instead of ${before.ip}, which is still an endpoint of ${service}`
   }
 }
-const affinityHears = ["connection.routed", "process.started", ...freshnessEvents, ...memoryLost, "services.",
+const affinityEvents = ["connection.routed", "process.started", ...freshnessEvents, ...memoryLost, "services.",
   ...endpointEvents]
 
 export const policies = [
   always("node-network.local-traffic-policy-respected",
-    "a connection under traffic policy Local reaches only a pod on the same node", [], local, localHears),
+    "a connection under traffic policy Local reaches only a pod on the same node", [], local, localEvents),
   always("node-network.session-affinity-respected",
     "a client with session affinity reaches the same pod while that pod remains an endpoint",
-    [], affinity, affinityHears),
+    [], affinity, affinityEvents),
   premiseOf("node-network.session-affinity-used", "a client with session affinity connects again",
-    affinity, affinityHears),
+    affinity, affinityEvents),
   sometimes({ id: "node-network.dropped-without-local-endpoint", each: "connection.dropped",
     says: "a node drops a connection because it has no local endpoint" })
 ]
 export const staysLocal = premiseOf("node-network.local-traffic-policy-used",
-  "a connection stays on its node because of its Service's traffic policy", local, localHears)
+  "a connection stays on its node because of its Service's traffic policy", local, localEvents)

@@ -1,8 +1,8 @@
 /** Builds a `sometimes` property that holds when a property's premise occurs and it holds. */
-import { type Always, kept, sometimes, type Sometimes } from "#properties/property.ts"
+import { type Always, satisfied, sometimes, type Sometimes } from "#properties/property.ts"
 
 export const premiseOf = (id: string, says: string, make: Always["make"], hears: ReadonlyArray<string>): Sometimes =>
   sometimes(id, says, (history) => {
-    const hear = make(history)
-    return (line) => hear(line) === kept
+    const onEvent = make(history)
+    return (line) => onEvent(line) === satisfied
   }, hears)

@@ -3,7 +3,7 @@ import { minSyncPeriod_ms } from "#model/limits/kube-proxy.ts"
 import { Endpoints, endpointEvents, serviceOfRule } from "#properties/node-network/endpoints.ts"
 import { caughtUp_ms, request_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
-import { always, type Exemption, kept } from "#properties/property.ts"
+import { always, type Exemption, satisfied } from "#properties/property.ts"
 
 /** From a slice's commit to the last connection that uses the previous rules, while no fault is active. */
 export const stale_ms = minSyncPeriod_ms + request_ms
@@ -18,7 +18,7 @@ export class Freshness {
   constructor(history: History) {
     this.#history = history
   }
-  hear(node: string, type: string): void {
+  onEvent(node: string, type: string): void {
     if (type === "proxier.syncFailed") this.#behind.add(node)
     else if (type === "proxier.synced") this.#behind.delete(node)
   }
@@ -26,8 +26,8 @@ export class Freshness {
     return !this.#behind.has(node) && this.isCaughtUp(at_ms)
   }
   isCaughtUp(at_ms: number): boolean {
-    const { calm } = this.#history
-    return calm.isUntouched || calm.wasWellFor(caughtUp_ms, at_ms)
+    const { faultFree } = this.#history
+    return faultFree.isSinceStart || faultFree.hadLasted(caughtUp_ms, at_ms)
   }
 }
 export const freshnessEvents: ReadonlyArray<string> = ["proxier.synced", "proxier.syncFailed"]
@@ -45,8 +45,8 @@ const reachesEndpoints = always("node-network.request-reaches-recent-endpoint",
     const routes = new Map<string, Route>()
     return (line) => {
       const { at_ms, entity, event } = line
-      endpoints.hear(line)
-      freshness.hear(entity, event.type)
+      endpoints.onEvent(line)
+      freshness.onEvent(entity, event.type)
       if (event.type === "connection.routed") {
         routes.set(entity, { service: serviceOfRule(event.rule), routed_ms: at_ms,
           isFresh: freshness.at(event.node, at_ms) })
@@ -58,7 +58,7 @@ const reachesEndpoints = always("node-network.request-reaches-recent-endpoint",
       // Compares addresses only, since another pod may have taken the address since.
       const wasThere = endpoints.at(route.service, event.ip).some(({ left_ms, slices }) =>
         slices > 0 || left_ms! >= route.routed_ms - stale_ms)
-      return wasThere ? kept : !route.isFresh ? staleRules
+      return wasThere ? satisfied : !route.isFresh ? staleRules
         : `connection ${entity} to ${route.service} reached pod ${event.podUid} at ${event.ip}, ` +
           `which was not an endpoint in the last ${stale_ms} ms`
     }

@@ -98,10 +98,10 @@ const areAnswered = (history: History) => {
   }
 
   return {
-    line: (line: Parameters<Endpoints["hear"]>[0]): number | undefined => {
+    line: (line: Parameters<Endpoints["onEvent"]>[0]): number | undefined => {
       const { at_ms, entity, event, seq } = line
-      endpoints.hear(line)
-      staleCalls.hear(line)
+      endpoints.onEvent(line)
+      staleCalls.onEvent(line)
       const client = clientOf(entity)
       switch (event.type) {
         case "connection.sent": {

@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import { slowestClock } from "#model/limits/hardware.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { said, type Said } from "#properties/order.ts"
+import { keyed, type EventKeys } from "#properties/order.ts"
 
 /** One home for the whole cluster. */
 export const anywhere = (): string => ""
@@ -11,7 +11,7 @@ export const itself = (_event: object, { actor }: Line): string => actor
 /** The home of a start event is the process that starts, not the machine that emits the event. */
 export const processOf = ({ actor, event }: Line): string => event.type === "process.started" ? event.process : actor
 /** Matches the start of a process of that component, keyed by its incarnation. */
-export const startOf = (component: string): Said => said("process.started", ({ incarnation, process }) =>
+export const startOf = (component: string): EventKeys => keyed("process.started", ({ incarnation, process }) =>
   process.startsWith(`${component}/`) ? String(incarnation) : undefined)
 
 /** The kubelet and the container runtime of a node share one home. */
@@ -25,9 +25,9 @@ const boundTo = ({ object, resource }: Stored, { entity }: Line): string | undef
   return node === "" ? undefined : `${entity} on ${node}`
 }
 /** A pod is committed as bound to a node. */
-export const boundAsCommitted: Said = { ...said("object.created", boundTo), ...said("object.updated", boundTo) }
+export const boundAsCommitted: EventKeys = { ...keyed("object.created", boundTo), ...keyed("object.updated", boundTo) }
 /** A node is committed for the first time. */
-export const registered: Said = said("object.created", ({ key, resource }) =>
+export const registered: EventKeys = keyed("object.created", ({ key, resource }) =>
   resource === "nodes" ? key.slice("/registry/nodes/".length) : undefined)
 
 /** The factor by which a wait on the slowest valid clock is longer in simulated time. */

@@ -6,7 +6,7 @@ import {
   type Context, Contexts, type Declaration, described, type Each, type EventContext, exemptionOf, isResource, listOf,
   matcher, nameOf, type Subject, subjectOf, type Unless
 } from "#properties/property/declaration.ts"
-import type { Always, Eventually, Exemption, Said, Sometimes } from "#properties/property/kinds.ts"
+import type { Always, Eventually, Exemption, MonitorResult, Sometimes } from "#properties/property/kinds.ts"
 
 /**
  * True or undefined if the claim holds. A string states what was found and what was expected; the name of the object,
@@ -41,7 +41,7 @@ const requireCheck = ({ check, id }: Declaration & { readonly check: unknown }):
 }
 
 /** A string that it returns does not name the subject yet. */
-const evaluate = <S, C extends Context>(claim: Declaration & Claim<S, C>, subject: S, context: C): Said => {
+const evaluate = <S, C extends Context>(claim: Declaration & Claim<S, C>, subject: S, context: C): MonitorResult => {
   if (claim.while !== undefined && !claim.while(subject, context)) return undefined
   const checked = exemptionOf(claim.unless, subject, context) ?? claim.check(subject, context)
   return checked === true || checked === undefined ? 1 : checked === false ? `violates "${claim.says}"` : checked

@@ -5,7 +5,7 @@ import { type AnyObjects, type KeptResource, keptResources } from "#model/observ
 import { ByActor } from "#properties/by-actor.ts"
 import { type Need, sourceOf } from "#properties/required-events.ts"
 import { type History, isChange, type Part } from "#properties/history.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import type { Exemption, Invariants, Named } from "#properties/property/kinds.ts"
 import { releasedName } from "#properties/released-names.ts"
 

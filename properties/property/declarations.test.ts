@@ -15,12 +15,12 @@ const started = [[0, "run", { type: "run.started" }], process(0, "started"), ref
 const pod = (phase, name = "web") => podOf(name, `uid-${name}`, { nodeName: "n" }, { phase })
 const after = (property, given) => {
   const monitors = new Monitors([property])
-  return { monitors, messages: monitors.hear(lined(given)).map(({ message }) => message) }
+  return { monitors, messages: monitors.onEvent(lined(given)).map(({ message }) => message) }
 }
 const historyOf = (given) => {
   const history = new History()
   const lines = lined(given)
-  for (const line of lines) history.hear(line)
+  for (const line of lines) history.onEvent(line)
   return { history, lines }
 }
 

@@ -44,7 +44,7 @@ export interface Exemption {
  * cases in which the premise and the claim both held. An exemption counts one case that was not checked. Undefined
  * means that the event is irrelevant.
  */
-export type Said = string | number | Exemption | undefined
+export type MonitorResult = string | number | Exemption | undefined
 
 /** Reports what a monitor could not decide. It claims nothing afterwards, and the run does not count as held. */
 export type GiveUp = (what: string) => void
@@ -53,7 +53,7 @@ export type CountExemption = (exemption: Exemption) => void
 /** Creates a monitor for one run. The history is as of the event being processed, or else the last event. */
 type Make<Monitor> = (history: History, giveUp?: GiveUp, exempted?: CountExemption) => Monitor
 
-export type Always = Named & { readonly kind: "always"; readonly make: Make<(line: Line) => Said> }
+export type Always = Named & { readonly kind: "always"; readonly make: Make<(line: Line) => MonitorResult> }
 
 /** Something that must happen. deadline.ts computes by when. */
 export interface Obligation {
@@ -85,7 +85,7 @@ export type LeadsTo = Named & {
 /** `holds` is called at quiescence. It returns a violation, or the number of objects that satisfy the claim. */
 export type Eventually = Named & {
   readonly kind: "eventually"
-  readonly make: Make<{ readonly line?: (line: Line) => void; readonly holds: () => Said }>
+  readonly make: Make<{ readonly line?: (line: Line) => void; readonly holds: () => MonitorResult }>
 }
 /** The monitor returns true for an event that reaches the condition. */
 export type Sometimes = Named & { readonly kind: "sometimes"; readonly make: Make<(line: Line) => boolean> }

@@ -3,7 +3,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import type { History, Part } from "#properties/history.ts"
 import type { EventContext, Exemption, LineOf } from "#properties/property.ts"
 import { type Cycle, expectedCycle, refusalOn } from "#properties/scheduler/expected-cycle.ts"
@@ -63,7 +63,7 @@ export class Attempts implements Part {
     this.#byEvent.clear()
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { actor, event, seq } = line
     let attempt = this.#latest.get(actor)
     if (event.type === "process.crashed" || event.type === "process.stopped") {

@@ -17,7 +17,7 @@ import { isOver } from "#model/pod/phase.ts"
 import { lag_ms, latelyNamed } from "#properties/controller/recent.ts"
 import { committed, type History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
-import { always, eventually, kept, needing, type Property, type Said } from "#properties/property.ts"
+import { always, eventually, satisfied, needing, type Property, type MonitorResult } from "#properties/property.ts"
 import {
   add, allocatableOf, hasDefaultScheduler, isAllowedOn, lacks, nodeOf, type Sums
 } from "#properties/scheduler/fit.ts"
@@ -46,7 +46,7 @@ const bindsToFeasibleNode = (history: History) => {
   let unclearUntil_ms = -Infinity
   /** Nodes with a pod that bypassed the scheduler. */
   const bypassed = new Set<string>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const lease = committed(line, "leases")
     if (lease?.type === "object.updated" && lease.key.endsWith("/kube-scheduler")) {
       const [was, is] = [lease.previous, lease.object].map((one) => (one as Lease).spec.holderIdentity)
@@ -68,7 +68,7 @@ const bindsToFeasibleNode = (history: History) => {
     const nodes = [...latelyNamed(history.now.nodes, name, line.at_ms, lag_ms)]
     const fitsBeside = (used: Sums): boolean => nodes.some((node) => whyNot(pod, node, used) === undefined)
     const used = usedOn(history, name, pod)
-    if (fitsBeside(used)) return kept
+    if (fitsBeside(used)) return satisfied
     return exemption !== undefined && fitsBeside(new Map()) ? exemption
       : `pod ${pod.metadata.name} was bound to ${name}: ${whyNot(pod, nodes.at(-1), used)}`
   }
@@ -108,7 +108,7 @@ interface Renewal {
  */
 const actsWhileItLeads = () => {
   const leases = new Map<string, Renewal>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const lease = committed(line, "leases")
     if (lease !== undefined) {
       const name = lease.key.slice(lease.key.lastIndexOf("/") + 1)
@@ -127,9 +127,9 @@ const actsWhileItLeads = () => {
     const held = leases.get(leader ?? "")
     if (held === undefined) return undefined
     const ago_ms = line.at_ms - held.at_ms
-    if (ago_ms <= held.lasts_ms) return kept
+    if (ago_ms <= held.lasts_ms) return satisfied
     const resumed_ms = held.firstExpiredWrite_ms ??= line.at_ms
-    return line.at_ms - resumed_ms <= Math.max(held.lasts_ms, late_ms) ? kept
+    return line.at_ms - resumed_ms <= Math.max(held.lasts_ms, late_ms) ? satisfied
       : `${leader} is still writing ${Math.round(ago_ms / 1_000)} s after its Lease was last renewed`
   }
 }

@@ -7,11 +7,11 @@
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { heardByHealth } from "#properties/etcd/health.ts"
+import { healthEvents } from "#properties/etcd/health.ts"
 import { recentFault } from "#properties/exemptions.ts"
 import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
 import { committed, type Committed, type History } from "#properties/history.ts"
-import type { Said } from "#properties/property.ts"
+import type { MonitorResult } from "#properties/property.ts"
 import { hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 import { type CachedNode, differsIn } from "#properties/scheduler/snapshot.ts"
 
@@ -169,7 +169,7 @@ class Schedulers {
 
 /** Includes events that change nothing here, since each event is an occasion to check. */
 export const cacheEvents = ["object.", "schedulerProcess.", "schedulerNode.", "schedulerCache.", "podNomination.",
-  "schedulingQueue.added", "schedulingQueue.removed", ...heardByHealth]
+  "schedulingQueue.added", "schedulingQueue.removed", ...healthEvents]
 
 /** Describes the mismatch if its scheduler has had time to learn of it. A pause may outlast its fault. */
 const overdue = ({ processes }: History, what: string, { actor, since_ms }: Mismatch, at_ms: number) => {
@@ -183,23 +183,24 @@ export const cacheConverges = (history: History) => {
   const schedulers = new Schedulers(history)
   return {
     line: (line: Line) => schedulers.line(line),
-    holds: (): Said => [...schedulers.wrong].map(([what, one]) => overdue(history, what, one, history.at_ms))
+    holds: (): MonitorResult => [...schedulers.wrong].map(([what, one]) => overdue(history, what, one, history.at_ms))
       .find((why) => why !== undefined) ?? history.now.nodes.all().length + history.now.pods.all().length
   }
 }
 
-export const cacheIsFresh = (history: History): (line: Line) => Said => {
-  const { calm } = history
+export const cacheIsFresh = (history: History): (line: Line) => MonitorResult => {
+  const { faultFree } = history
   const schedulers = new Schedulers(history)
   return (line) => {
     const { at_ms } = line
     schedulers.resolved = 0
     schedulers.line(line)
-    let result: Said = schedulers.resolved
+    let result: MonitorResult = schedulers.resolved
     for (const [what, mismatch] of schedulers.wrong) {
       const { actor, since_ms } = mismatch
       if (at_ms - since_ms <= learns_ms) break
-      const wasFaultFree = calm.isUntouched ? calm.wasSettled(since_ms) : calm.wasWellFor(caughtUp_ms, since_ms)
+      const wasFaultFree = faultFree.isSinceStart ? faultFree.wasSettled(since_ms)
+        : faultFree.hadLasted(caughtUp_ms, since_ms)
       const why = wasFaultFree ? overdue(history, what, mismatch, at_ms) : undefined
       if (why !== undefined) return why
       // The deadline starts again.

@@ -15,12 +15,12 @@ import { ByActor } from "#properties/by-actor.ts"
 import { afterFault } from "#properties/exemptions.ts"
 import { reported_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { backTo, type Version } from "#properties/history/kept.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { backTo, type Version } from "#properties/history/versioned.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 import { isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
 import { meetsRequest } from "#properties/storage/attachments.ts"
 
-export const assignsUsableVolumes = (history: History): (line: Line) => Said => {
+export const assignsUsableVolumes = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
   /** By claim name and node: the last sequence number at which a binding of a pod with that claim began. */
   const sent = new Map<string, Map<string, number>>()
@@ -29,7 +29,7 @@ export const assignsUsableVolumes = (history: History): (line: Line) => Said => 
     const made = now.persistentvolumeclaims.first(claim.metadata.uid)?.seq ?? 0
     return [...sent.get(keyOf(claim)) ?? []].flatMap(([node, seq]) => seq > made ? [node] : [])
   }
-  const volumeGiven = (line: Line): Said => {
+  const volumeGiven = (line: Line): MonitorResult => {
     const change = committed(line, "persistentvolumes")
     if (change?.type !== "object.updated" || change.previous.spec.claimRef !== undefined) return undefined
     const { metadata: { name }, spec: volume } = change.object
@@ -42,7 +42,7 @@ export const assignsUsableVolumes = (history: History): (line: Line) => Said => 
     const isThere = terms === undefined || nodes.some((node) => [...now.nodes.history(node)].some(({ object }) =>
       object !== undefined && isSelectedBy(terms, object)))
     const fits = meetsRequest(change.object, claim)
-    return isThere && fits ? kept : `claim ${claim.metadata.name} got volume ${name}, which ${
+    return isThere && fits ? satisfied : `claim ${claim.metadata.name} got volume ${name}, which ${
       fits ? `is not usable on ${nodes.join(" or ")}` : "does not match its size, class or access modes"}`
   }
   return (line) => {
@@ -62,7 +62,7 @@ export const assignsUsableVolumes = (history: History): (line: Line) => Said => 
     const before = annotationOf(change.previous, selectedNode)
     // A pod waits on that node and provisioning may have begun, so only the driver may clear the selection.
     if (before !== undefined) return `the selected node of claim ${key} changed from ${before} to ${node}`
-    return nodesOf(change.object).includes(node) ? kept
+    return nodesOf(change.object).includes(node) ? satisfied
       : `claim ${key} has selected node ${node}, but none of its pods was placed there`
   }
 }
@@ -76,7 +76,7 @@ const wasGone = (versions: Iterable<Version<unknown>>, since_ms: number): boolea
  * before any fault, for claims that only one placed pod uses, and while no volume is released for reuse.
  * Source: checkBindings in binder.go, v1.36.
  */
-export const waitsForVolumes = ({ calm, now }: History): (line: Line) => Said => {
+export const waitsForVolumes = ({ faultFree, now }: History): (line: Line) => MonitorResult => {
   const began = new ByActor<number>()
   /** By claim name and pod: when the pod was first and last placed. */
   const placed = new Map<string, Map<string, { readonly first_ms: number; readonly last_ms: number }>>()
@@ -116,7 +116,7 @@ export const waitsForVolumes = ({ calm, now }: History): (line: Line) => Said =>
     if (event.reason !== "NotBound") return undefined
     const isJustified = waited_ms >= bindTimeout_ms || now.pods.get(entity) === undefined || nodeOf(pod!) !== ""
       || claims.some((key) => isInvalidated(key, entity, event.node))
-    return isJustified ? kept : !calm.isUntouched ? afterFault
+    return isJustified ? satisfied : !faultFree.isSinceStart ? afterFault
       : `${actor} stopped waiting for the claims of ${pod!.metadata.name} after ${Math.round(waited_ms)} ms; ` +
         `the timeout is ${bindTimeout_ms} ms`
   }

@@ -8,7 +8,7 @@ import type { EventOf, Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 
 type Sent = Extract<EventOf<"request">, { readonly type: "request.sent" }>
 interface Preemption {
@@ -22,7 +22,7 @@ interface Preemption {
 const mayBeOf = ({ key, victims }: Preemption, sent: Sent | undefined): boolean => sent === undefined
   || sent.resource === "pods" && (victims.includes(sent.key) || sent.verb === "patch" && sent.key !== key)
 
-export const failuresMatchRequests = ({ now }: History): (line: Line) => Said => {
+export const failuresMatchRequests = ({ now }: History): (line: Line) => MonitorResult => {
   const requests = new ByActor<Sent>()
   const preemptions = new ByActor<Preemption>()
   /** `bindings`: by pod, when its binding began. `unknown`: by scheduler, its last request without a response. */
@@ -55,7 +55,7 @@ export const failuresMatchRequests = ({ now }: History): (line: Line) => Said =>
       case "preemption.ended": {
         const preemption = preemptions.take(actor, entity)
         if (!event.hasFailed || preemption === undefined) return undefined
-        return preemption.hasFailed ? kept
+        return preemption.hasFailed ? satisfied
           : `${actor} reported a failed preemption for ${preemption.key}, but no request failed`
       }
       case "podBinding.began":
@@ -65,7 +65,7 @@ export const failuresMatchRequests = ({ now }: History): (line: Line) => Said =>
       case "podBinding.failed": {
         const began = bindings.take(actor, entity)
         if (event.reason !== "unknown" || began === undefined) return undefined
-        return (unknown.get(actor) ?? -1) > began ? kept
+        return (unknown.get(actor) ?? -1) > began ? satisfied
           : `${actor} reported an unknown outcome for the binding of ${entity}, but every request got a response`
       }
       default:

@@ -10,7 +10,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { committed, type History } from "#properties/history.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { type Exemption, kept, type Said } from "#properties/property.ts"
+import { type Exemption, satisfied, type MonitorResult } from "#properties/property.ts"
 import {
   domainOf, keysOf, mattersTo, changesAffinity, noNeighbours
 } from "#properties/scheduler/inter-pod-constraints.ts"
@@ -196,7 +196,7 @@ class ClusterEvents {
 const claimEvents: Exemption = { name: "pod-with-claims" }
 const podDeleted: Exemption = { name: "pod-deleted" }
 
-export const wakeUpIsJustified = (history: History): (line: Line) => Said => {
+export const wakeUpIsJustified = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
   const clusterEvents = new ClusterEvents(history)
   const refused = new ByActor<ReadonlyArray<string>>()
@@ -219,7 +219,7 @@ export const wakeUpIsJustified = (history: History): (line: Line) => Said => {
     const by = refused.get(actor, entity) ?? []
     if (pod === undefined) return podDeleted
     return events.some((one) => helps(actor, one, by, pod))
-      || (mayBeUpdate && (clusterEvents.areLabelsNewTo(actor, pod, by) || isMoreTolerant(actor, pod))) ? kept
+      || (mayBeUpdate && (clusterEvents.areLabelsNewTo(actor, pod, by) || isMoreTolerant(actor, pod))) ? satisfied
       : `${actor} requeued pod ${pod.metadata.name}, rejected by ${by}, ${what}`
   }
   return (line) => {
@@ -240,7 +240,8 @@ export const wakeUpIsJustified = (history: History): (line: Line) => Said => {
       if (ended?.uid !== entity || ended.at_ms !== at_ms) {
         return `${actor} requeued pod ${entity} for the end of its preemption, which has not ended`
       }
-      return ended.hasFailed ? kept : check(line, ended.meanwhile, true, `before its victims were removed, ${useless}`)
+      return ended.hasFailed ? satisfied
+        : check(line, ended.meanwhile, true, `before its victims were removed, ${useless}`)
     }
     const what = `on ${event.by}, which cannot help it`
     if (event.by === "assignedPodUpdated" || event.by === "podUpdated") return check(line, [], true, what)

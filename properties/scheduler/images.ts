@@ -7,7 +7,7 @@
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { withTag } from "#model/objects/programs.ts"
-import { backTo } from "#properties/history/kept.ts"
+import { backTo } from "#properties/history/versioned.ts"
 import type { History } from "#properties/history.ts"
 import type { KnownNode } from "#properties/scheduler/plugins.ts"
 

@@ -7,7 +7,7 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import type { Said } from "#properties/property.ts"
+import type { MonitorResult } from "#properties/property.ts"
 import { interPodFilters, isFirstOfKind, noNeighbours } from "#properties/scheduler/inter-pod-constraints.ts"
 import { podsSince, sameRecord, Snapshots } from "#properties/scheduler/snapshot.ts"
 import { selectsNode } from "#properties/scheduler/fit.ts"
@@ -27,7 +27,7 @@ const observed_ms = request_ms
  */
 class WakeUps {
   readonly #history: History
-  readonly #calm: History["calm"]
+  readonly #faultFree: History["faultFree"]
   readonly #now: History["now"]
   readonly #snapshots: Snapshots
   /** The revision that each pod's last cycle saw. */
@@ -54,16 +54,16 @@ class WakeUps {
 
   constructor(history: History) {
     this.#history = history
-    this.#calm = history.calm
+    this.#faultFree = history.faultFree
     this.#now = history.now
     this.#snapshots = new Snapshots(history)
   }
 
-  line(line: Line): Said {
+  line(line: Line): MonitorResult {
     const { actor, at_ms, entity } = line
     const pod = committed(line, "pods")
     if (pod !== undefined) {
-      const isOther = pod.type === "object.updated" && this.#calm.isUntouched
+      const isOther = pod.type === "object.updated" && this.#faultFree.isSinceStart
         && !sameRecord(usersLabels(pod.previous), usersLabels(pod.object))
       if (isOther) this.#relabelled.set(entity, at_ms)
       return undefined
@@ -122,7 +122,7 @@ class WakeUps {
         }
         break
       case "podNomination.ended":
-        if (this.#calm.isUntouched) {
+        if (this.#faultFree.isSinceStart) {
           this.#vacated = [...this.#vacated, { actor, at_ms, node: this.#snapshots.touches(line)! }]
         }
         break
@@ -157,7 +157,7 @@ class WakeUps {
   }
 
   /** Returns the number of pods that were rightly requeued or left unschedulable. */
-  #check(actor: string, at_ms: number): Said {
+  #check(actor: string, at_ms: number): MonitorResult {
     const suspect = this.#suspects.get(actor)
     if (suspect === undefined || suspect.at_ms >= at_ms) return undefined
     this.#suspects.delete(actor)
@@ -195,7 +195,7 @@ class WakeUps {
     const { uid } = pod.metadata
     const seen = this.#history.at(this.#cycleRevisions.get(actor, uid) ?? 0).pods.known(uid)
     if (seen === undefined || sameRecord(usersLabels(seen), usersLabels(pod))) return false
-    return !this.#calm.isUntouched || at_ms - this.#now.pods.versions(uid).at(-1)!.at_ms < observed_ms
+    return !this.#faultFree.isSinceStart || at_ms - this.#now.pods.versions(uid).at(-1)!.at_ms < observed_ms
   }
 
   /**
@@ -261,7 +261,7 @@ class WakeUps {
   }
 }
 
-export const noLostWakeUp = (history: History): (line: Line) => Said => {
+export const noLostWakeUp = (history: History): (line: Line) => MonitorResult => {
   const wakeUps = new WakeUps(history)
   return (line) => wakeUps.line(line)
 }

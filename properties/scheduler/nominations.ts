@@ -4,7 +4,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { retried_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
-import { kept, type LeadsTo, type Said } from "#properties/property.ts"
+import { satisfied, type LeadsTo, type MonitorResult } from "#properties/property.ts"
 import { type Attempt, Attempts, cycleOf } from "#properties/scheduler/attempts.ts"
 import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 import { awaitsVictims } from "#properties/scheduler/preemption.ts"
@@ -13,17 +13,17 @@ import { awaitsVictims } from "#properties/scheduler/preemption.ts"
  * An unschedulable pod is nominated to a node exactly while a lower-priority pod is due to leave it. Checked at a later
  * instant, since all events at the end of an attempt share one.
  */
-export const nominatesWithVictims = (history: History): (line: Line) => Said => {
+export const nominatesWithVictims = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
   const attempts = history.part(Attempts)
   const nominated = new ByActor<string>()
   /** By scheduler: the attempt that has just failed, and the node on which it preempts. */
   const failed = new Map<string, { readonly at_ms: number; readonly attempt: Attempt; preemptsOn?: string }>()
-  const check = (actor: string, attempt: Attempt, preemptsOn: string | undefined): Said => {
+  const check = (actor: string, attempt: Attempt, preemptsOn: string | undefined): MonitorResult => {
     const { pod: key, uid } = attempt.began.event
     const node = nominated.get(actor, uid)
     if (preemptsOn !== undefined) {
-      return node === preemptsOn ? kept
+      return node === preemptsOn ? satisfied
         : `${actor} preempted pods on ${preemptsOn} for pod ${key}, but nominated ${node ?? "no node"}`
     }
     if (node === undefined) return undefined
@@ -37,11 +37,11 @@ export const nominatesWithVictims = (history: History): (line: Line) => Said => 
       const current = now.pods.get(metadata.uid)
       return current === undefined || current.metadata.deletionTimestamp !== undefined
     }
-    return places.get(node)?.pods.some((other) => priorityOf(other) < priorityOf(pod) && isLeaving(other)) ? kept
+    return places.get(node)?.pods.some((other) => priorityOf(other) < priorityOf(pod) && isLeaving(other)) ? satisfied
       : `${actor} keeps pod ${key} nominated to ${node}, where no lower-priority pod is terminating`
   }
   /** Reports a nomination that was dropped too early, unless the scheduler has just observed a change of the pod. */
-  const droppedEarly = ({ actor, entity }: Line): Said => {
+  const droppedEarly = ({ actor, entity }: Line): MonitorResult => {
     const attempt = failed.get(actor)?.attempt
     const cycle = cycleOf(attempt)
     if (cycle?.pod.metadata.uid !== entity || cycle.rejected !== undefined || !awaitsVictims(cycle)) return undefined
@@ -50,7 +50,7 @@ export const nominatesWithVictims = (history: History): (line: Line) => Said => 
   }
   return (line) => {
     const { actor, at_ms, entity, event } = line
-    let result: Said
+    let result: MonitorResult
     for (const [by, last] of failed) {
       if (last.at_ms >= at_ms) continue
       failed.delete(by)

@@ -11,7 +11,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 import { nodeOf } from "#properties/scheduler/fit.ts"
 import { sameRecord } from "#properties/scheduler/snapshot.ts"
 
@@ -27,7 +27,7 @@ interface Cache {
 
 const countsOn = (pod: Pod | undefined): string => pod === undefined || isOver(pod) ? "" : nodeOf(pod)
 
-export const countsAsOfItsRevision = (history: History): (line: Line) => Said => {
+export const countsAsOfItsRevision = (history: History): (line: Line) => MonitorResult => {
   /** The pods that began or ceased to count on a node, in revision order. */
   const moves: Array<{ readonly revision: number; readonly uid: string }> = []
   const caches = new Map<string, Cache>()
@@ -80,7 +80,7 @@ export const countsAsOfItsRevision = (history: History): (line: Line) => Said =>
       }
       case "scheduling.began": {
         const why = mismatch(of(actor), event.uid, event.revision)
-        return why === undefined ? kept : `${actor} began a cycle at revision ${event.revision}: ${why}`
+        return why === undefined ? satisfied : `${actor} began a cycle at revision ${event.revision}: ${why}`
       }
       default: {
         const change = committed(line, "pods")

@@ -2,17 +2,17 @@
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { committed } from "#properties/history.ts"
-import { after, atOnce, said } from "#properties/order.ts"
+import { after, atOnce, keyed } from "#properties/order.ts"
 import {
   anywhere, boundAsCommitted, itself, onNode, processOf, registered, startOf
 } from "#properties/order/keys.ts"
-import { always, kept, ours, type Property } from "#properties/property.ts"
+import { always, satisfied, simulatorOnly, type Property } from "#properties/property.ts"
 
 /**
  * Exempt is a pod that left the queue during its cycle, because it was deleted or another scheduler bound it.
  * Source: handleSchedulingFailure, pkg/scheduler/schedule_one.go v1.36: such a pod is not added back.
  */
-const failedAreRequeued = ours(always("scheduler.unschedulable-pod-requeued",
+const failedAreRequeued = simulatorOnly(always("scheduler.unschedulable-pod-requeued",
   "a pod that fits on no node returns to the scheduling queue immediately", [], () => {
     const inFlight = new Map<string, string>()
     const due = new Map<string, Line>()
@@ -34,7 +34,7 @@ const failedAreRequeued = ours(always("scheduler.unschedulable-pod-requeued",
       if (event.type === "schedulingQueue.popped") inFlight.set(actor, entity)
       else if (event.type === "schedulingQueue.removed" && inFlight.get(actor) === entity) inFlight.delete(actor)
       else if (event.type === "scheduling.failed" && inFlight.get(actor) === event.uid) due.set(actor, line)
-      return failed && kept
+      return failed && satisfied
     }
   }, ["scheduling.failed", "schedulingQueue.", "phase.began", "process.crashed", "process.stopped"]))
 
@@ -42,60 +42,60 @@ const leading: ReadonlyArray<Property> = [
   atOnce({ id: "scheduler.starts-as-standby",
     says: "a scheduler enters standby as soon as its process starts, with that process's incarnation number",
     home: processOf,
-    first: startOf("scheduler"), second: said("schedulerProcess.started", ({ incarnation }) => String(incarnation)) }),
+    first: startOf("scheduler"), second: keyed("schedulerProcess.started", ({ incarnation }) => String(incarnation)) }),
   after({ id: "scheduler.leads-after-lease-acquired",
     says: "a scheduler becomes leader only after it acquires the Lease, once per acquisition", spends: true,
-    first: said("elector.acquired"), second: said("schedulerProcess.led") }),
+    first: keyed("elector.acquired"), second: keyed("schedulerProcess.led") }),
   after({ id: "scheduler.pops-only-while-leading", says: "a scheduler pops pods from its queue only while it is leader",
-    first: said("schedulerProcess.led", itself), second: said("schedulingQueue.popped", itself) })
+    first: keyed("schedulerProcess.led", itself), second: keyed("schedulingQueue.popped", itself) })
 ]
 
 const scheduling: ReadonlyArray<Property> = [
   atOnce({ id: "scheduler.popped-pod-scheduled-next",
     says: "the scheduler runs its next cycle for the pod that it popped",
-    first: said("schedulingQueue.popped"), second: said("scheduling.began", ({ uid }) => uid) }),
+    first: keyed("schedulingQueue.popped"), second: keyed("scheduling.began", ({ uid }) => uid) }),
   atOnce({ id: "scheduler.placed-pod-assumed",
     says: "the scheduler assumes a pod exactly when it has chosen a node for it",
-    first: said("scheduling.placed", ({ node, uid }) => `${uid} ${node}`),
-    second: said("schedulerCache.assumed", ({ node }, { entity }) => `${entity} ${node}`) }),
+    first: keyed("scheduling.placed", ({ node, uid }) => `${uid} ${node}`),
+    second: keyed("schedulerCache.assumed", ({ node }, { entity }) => `${entity} ${node}`) }),
   atOnce({ id: "scheduler.assumed-before-binding",
     says: "the scheduler binds a pod only to the node on which it assumed the pod",
-    first: said("schedulerCache.assumed", ({ node }, { entity }) => `${entity} ${node}`),
-    second: said("podBinding.began", ({ node }, { entity }) => `${entity} ${node}`) }),
+    first: keyed("schedulerCache.assumed", ({ node }, { entity }) => `${entity} ${node}`),
+    second: keyed("podBinding.began", ({ node }, { entity }) => `${entity} ${node}`) }),
   failedAreRequeued,
   atOnce({ id: "scheduler.bound-pod-dequeued",
     says: "the scheduler removes a pod from its queue as bound only when it observes the binding", onlyBack: true,
-    first: { ...said("schedulerCache.confirmed"), ...said("schedulerCache.corrected"),
-      ...said("podBinding.succeeded") },
-    second: said("schedulingQueue.removed", ({ reason }, { entity }) => reason === "bound" ? entity : undefined) }),
+    first: { ...keyed("schedulerCache.confirmed"), ...keyed("schedulerCache.corrected"),
+      ...keyed("podBinding.succeeded") },
+    second: keyed("schedulingQueue.removed", ({ reason }, { entity }) => reason === "bound" ? entity : undefined) }),
   after({ id: "scheduler.requeue-needs-failure",
     says: "a pod returns to the scheduling queue only after a failed attempt, once per failure", spends: true,
-    first: { ...said("scheduling.failed", ({ uid }) => uid), ...said("podBinding.failed") },
-    second: said("schedulingQueue.returned") })
+    first: { ...keyed("scheduling.failed", ({ uid }) => uid), ...keyed("podBinding.failed") },
+    second: keyed("schedulingQueue.returned") })
 ]
 
 const caching: ReadonlyArray<Property> = [
   after({ id: "scheduler.queued-pod-exists", says: "a pod enters the scheduling queue only after it was created",
     home: anywhere, stays: true,
-    first: said("object.created", ({ resource }, { entity }) => resource === "pods" ? entity : undefined),
-    second: said("schedulingQueue.added") }),
+    first: keyed("object.created", ({ resource }, { entity }) => resource === "pods" ? entity : undefined),
+    second: keyed("schedulingQueue.added") }),
   after({ id: "scheduler.cached-pod-bound",
     says: "the scheduler's cache counts a pod as bound to a node only if it is bound there",
     home: anywhere, stays: true,
     first: boundAsCommitted,
-    second: { ...said("schedulerCache.confirmed", onNode), ...said("schedulerCache.corrected", onNode),
-      ...said("podBinding.succeeded", onNode) } }),
+    second: { ...keyed("schedulerCache.confirmed", onNode), ...keyed("schedulerCache.corrected", onNode),
+      ...keyed("podBinding.succeeded", onNode) } }),
   after({ id: "scheduler.cached-pod-removal-justified",
     says: "the scheduler's cache removes a pod only if it is terminal or deleted", home: anywhere, stays: true,
-    first: { ...said("object.deleted"), ...said("object.updated", ({ object, resource }, { entity }) => {
+    first: { ...keyed("object.deleted"), ...keyed("object.updated", ({ object, resource }, { entity }) => {
       if (resource !== "pods") return undefined
       const { phase } = (object as Pod).status
       return phase === "Succeeded" || phase === "Failed" ? entity : undefined
     }) },
-    second: said("schedulerCache.removed") }),
+    second: keyed("schedulerCache.removed") }),
   after({ id: "scheduler.cached-node-exists",
     says: "the scheduler's cache holds a node only after the Node was created", home: anywhere, stays: true,
-    first: registered, second: said("schedulerNode.changed") })
+    first: registered, second: keyed("schedulerNode.changed") })
 ]
 
 /**
@@ -121,7 +121,7 @@ const bindsSamePod = always("scheduler.binding-targets-same-pod",
       if (!hasScheduler || change?.type !== "object.updated") return undefined
       const { nodeName = "" } = change.object.spec
       if (nodeName === "" || nodeName === change.previous.spec.nodeName) return undefined
-      return begun.has(`${entity} on ${nodeName}`) || byUser.has(entity) ? kept
+      return begun.has(`${entity} on ${nodeName}`) || byUser.has(entity) ? satisfied
         : `pod ${change.key} (${entity}) was bound to ${nodeName}, but no scheduler began that binding`
     }
   }, ["pods.updated", "podBinding.began", "schedulerProcess.started", "request.sent"])

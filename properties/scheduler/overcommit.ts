@@ -16,7 +16,7 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { committed, type Committed, type History } from "#properties/history.ts"
 import { settled_ms } from "#properties/history/bounds.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 import { Attempts } from "#properties/scheduler/attempts.ts"
 import { add, allocatableOf, nodeOf, type Sums } from "#properties/scheduler/fit.ts"
 
@@ -59,7 +59,7 @@ class Decisions {
     this.#attempts = history.part(Attempts)
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { actor, at_ms, entity, event } = line
     if (event.type === "schedulerProcess.led") this.#epochs.set(actor, ++this.leaders)
     else if (event.type === "podBinding.began") {
@@ -102,7 +102,7 @@ class Decisions {
   }
 }
 
-export const boundPodsFit = (history: History): (line: Line) => Said => {
+export const boundPodsFit = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
   const exemptUntil_ms = new Map<string, number>()
   const decisions = new Decisions(history)
@@ -120,7 +120,7 @@ export const boundPodsFit = (history: History): (line: Line) => Said => {
     for (const { object } of now.nodes.history(name)) if (object !== undefined && last.push(object) === 2) break
     return last
   }
-  const podChanged = (change: Committed<"pods">, at_ms: number): Said => {
+  const podChanged = (change: Committed<"pods">, at_ms: number): MonitorResult => {
     const pod = change.object
     const name = nodeOf(pod)
     if (change.type === "object.deleted" || name === "" || isOver(pod)) return undefined
@@ -139,7 +139,7 @@ export const boundPodsFit = (history: History): (line: Line) => Said => {
     }
     if (node === undefined || byUser.has(pod.metadata.uid)) return undefined
     const why = overfull(pod, node, usedOn(name))
-    if (why === undefined) return kept
+    if (why === undefined) return satisfied
     return isExempt ? { name: "unsettled", atMost_ms: settled_ms }
       : decisions.wasObserved(pod, node) ? why : { name: "stale-cache" }
   }
@@ -151,7 +151,7 @@ export const boundPodsFit = (history: History): (line: Line) => Said => {
   }
   return (line) => {
     const { actor, at_ms, event } = line
-    decisions.hear(line)
+    decisions.onEvent(line)
     switch (event.type) {
       case "schedulerProcess.led":
         // The first leader has no predecessor, and nothing was bound before it.

@@ -152,7 +152,7 @@ export const victimsAreMinimal = always({
     if (never !== undefined) return wrong(never)
     if (!("pod" in expected!)) return expected
     // Only the comparison of costs is exempt. It uses start times, which come from the clocks of different machines.
-    const exemption = !history.calm.doClocksAgree ? clockSkew
+    const exemption = !history.faultFree.doClocksAgree ? clockSkew
       : history.informers.isCurrent(actor, "poddisruptionbudgets", began!.seq) ? undefined : { name: "stale-cache" }
     const why = whyInvalid(expected, event, exemption === undefined ? now.poddisruptionbudgets.all() : undefined)
     return why === undefined ? exemption : wrong(why)

@@ -4,7 +4,7 @@ import * as limits from "#model/limits/scheduler.ts"
 import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import { request_ms, retried_ms, slow } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
-import { always, kept, leadsTo, type Property, type Said } from "#properties/property.ts"
+import { always, satisfied, leadsTo, type Property, type MonitorResult } from "#properties/property.ts"
 import { processEnds } from "#properties/property/declaration.ts"
 import { priorityOf } from "#properties/scheduler/fit.ts"
 
@@ -71,7 +71,7 @@ const scanned_max = 300
 const longQueue = { name: "long-queue" }
 
 /** PrioritySort: the highest priority first, then the oldest. A pod is popped from backoff only if none is active. */
-const popped = ({ active, pods }: Queue, { actor, entity }: Line): Said => {
+const popped = ({ active, pods }: Queue, { actor, entity }: Line): MonitorResult => {
   const pod = pods.get(entity)
   if (pod?.state !== "active" && pod?.state !== "backoff") {
     return `${actor} popped ${entity}, which is ${pod?.state ?? "not in its queue"}; expected active or backoff`
@@ -90,14 +90,14 @@ const popped = ({ active, pods }: Queue, { actor, entity }: Line): Said => {
       : other.priority === pod.priority && other.returned_ms < pod.returned_ms)
     if (isAhead) return `${actor} popped ${entity} before ${uid}, which has waited longer`
   }
-  return kept
+  return satisfied
 }
 
 const popsByPriority = always("scheduler.queue-priority-order",
   "a pod is in one scheduling sub-queue at a time, and the active pod with the highest priority is popped first",
   [69], ({ now }) => {
     const queues = new Queues()
-    const check = (line: Line): Said => {
+    const check = (line: Line): MonitorResult => {
       const { actor, entity, event } = line
       if (event.type === "schedulingQueue.popped") return popped(queues.of(actor), line)
       if (event.type !== "schedulingQueue.added") return undefined
@@ -121,14 +121,14 @@ const runningFor_ms = ({ processes }: History, { actor, at_ms }: Line): number =
 /** Checks at each of a queue's events that no pod is overdue in that sub-queue, on the scheduler's clock. */
 const leavesInTime = (state: string, stay_ms: number, due_ms: (pod: Queued) => number) => (history: History) => {
   const queues = new Queues()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { actor, clock_ms, entity } = line
     const pods = queues.byActor.get(actor)?.pods ?? new Map<string, Queued>()
     const own = pods.get(entity)
     const checked = pods.size <= scanned_max ? [...pods] : own === undefined ? [] : [[entity, own] as const]
     const late = checked.find(([, pod]) => pod.state === state && clock_ms > due_ms(pod) + request_ms)
     queues.line(line)
-    if (late === undefined) return own?.state === state ? kept : undefined
+    if (late === undefined) return own?.state === state ? satisfied : undefined
     return runningFor_ms(history, line) <= slow(stay_ms) ? { name: "recent-pause" }
       : `${actor} kept pod ${late[0]} in ${state} for ${Math.round(clock_ms - late[1].returned_ms)} ms; expected at `
         + `most ${Math.round(due_ms(late[1]) - late[1].returned_ms)} ms`
@@ -184,7 +184,7 @@ const neverIdle = always("scheduler.no-idling", "an idle leading scheduler pops 
       }
       if (typeof before !== "number" || !leads(history, actor, queue)) return undefined
       const idle_ms = Math.min(at_ms - before, runningFor_ms(history, line))
-      return idle_ms <= request_ms ? kept
+      return idle_ms <= request_ms ? satisfied
         : `${actor} was idle for ${Math.round(idle_ms)} ms with eligible pods in its queue`
     }
   }, ["scheduling.placed", "scheduling.failed", "scheduling.skipped", "schedulerProcess.led", ...queueEvents])

@@ -10,7 +10,7 @@ import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { kept, type LeadsTo, type Obligation, type Said } from "#properties/property.ts"
+import { satisfied, type LeadsTo, type Obligation, type MonitorResult } from "#properties/property.ts"
 import { Attempts } from "#properties/scheduler/attempts.ts"
 import { nodeOf } from "#properties/scheduler/fit.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
@@ -67,7 +67,7 @@ const wrongList = (
 }
 
 /** The condition's content is the result of some cycle. */
-export const conditionIsTrue = ({ calm }: History): (line: Line) => Said => {
+export const conditionIsTrue = ({ faultFree }: History): (line: Line) => MonitorResult => {
   /** By pod: what its failed cycles found. */
   const failed = new Map<string, Array<Finding>>()
   return (line) => {
@@ -85,9 +85,9 @@ export const conditionIsTrue = ({ calm }: History): (line: Line) => Said => {
       const before = scheduledOf(previous)
       if (now === before || now?.status !== "False" || now.message === before?.message) return undefined
       const findings = failed.get(entity)?.filter((one) => one.reason === now.reason && describes(now, one)) ?? []
-      const wrong = findings.length > 0 ? wrongList(pod, previous, findings, calm.doClocksAgree)
+      const wrong = findings.length > 0 ? wrongList(pod, previous, findings, faultFree.doClocksAgree)
         : `with reason ${now.reason} and a message that no cycle produced: ${now.message}`
-      return wrong === undefined ? kept : `pod ${key} is reported as unschedulable ${wrong}`
+      return wrong === undefined ? satisfied : `pod ${key} is reported as unschedulable ${wrong}`
     }
     return undefined
   }

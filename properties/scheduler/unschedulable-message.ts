@@ -6,7 +6,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { committed, type History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 import { Attempts, cycleOf } from "#properties/scheduler/attempts.ts"
 import type { Cycle } from "#properties/scheduler/expected-cycle.ts"
 import { priorityOf } from "#properties/scheduler/fit.ts"
@@ -53,7 +53,7 @@ const messageOf = (cycle: Cycle): string => {
 }
 
 /** The message comes from one of the pod's attempts, however late it is written. */
-export const messageIsCorrect = (history: History): (line: Line) => Said => {
+export const messageIsCorrect = (history: History): (line: Line) => MonitorResult => {
   const attempts = history.part(Attempts)
   const messages = new Map<string, Set<string>>()
   /** By pod: the number of attempts that cannot be recomputed. Each may produce one arbitrary message. */
@@ -76,7 +76,7 @@ export const messageIsCorrect = (history: History): (line: Line) => Said => {
       status.conditions?.find(({ type }) => type === "PodScheduled"))
     if (is?.reason !== "Unschedulable" || is.message === was?.message) return undefined
     const known = messages.get(entity)
-    if (known?.has(is.message ?? "") === true) return kept
+    if (known?.has(is.message ?? "") === true) return satisfied
     const left = unclear.get(entity) ?? 0
     if (left === 0) {
       return known && `pod ${change.key} has the message "${is.message}"; expected "${[...known].join('" or "')}"`

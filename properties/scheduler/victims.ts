@@ -4,13 +4,13 @@
  * Source: prepareCandidateAsync in framework/preemption/executor.go, v1.36: a victim that cannot be marked is not
  * deleted, and the preemption has failed unless all of them were.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 import { Attempts } from "#properties/scheduler/attempts.ts"
 import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 
@@ -21,7 +21,7 @@ const isPreemptionMark = ({ message, reason, status, type }: PodCondition, sched
     && [...schedulers].some((name) => message === `${name}: preempting to accommodate a higher priority pod`)
 
 /** Only selected victims are deleted, by uid, since another pod may have the name by then. */
-export const deletesOnlyVictims = ({ now }: History): (line: Line) => Said => {
+export const deletesOnlyVictims = ({ now }: History): (line: Line) => MonitorResult => {
   /** By victim: the schedulerName of each of its preemptors. */
   const victims = new Map<string, Set<string>>()
   /**
@@ -46,7 +46,7 @@ export const deletesOnlyVictims = ({ now }: History): (line: Line) => Said => {
     // Any version counts, since the condition may have changed since.
     const isMarked = now.pods.versions(uid).some(({ object }) =>
       object?.status.conditions?.some((one) => isPreemptionMark(one, schedulers)) === true)
-    return isMarked ? kept : `${agent} deleted ${key} without setting DisruptionTarget first`
+    return isMarked ? satisfied : `${agent} deleted ${key} without setting DisruptionTarget first`
   }
 }
 
@@ -54,7 +54,7 @@ export const deletesOnlyVictims = ({ now }: History): (line: Line) => Said => {
  * A scheduler that has observed a victim's DisruptionTarget condition keeps its lastTransitionTime (UpdatePodCondition,
  * v1.36). Each preemption that had not observed it may set it once, however late.
  */
-export const marksVictimsOnce = (history: History): (line: Line) => Said => {
+export const marksVictimsOnce = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
   const attempts = history.part(Attempts)
   /** By victim: the pod revision that its scheduler had observed at each selection. */
@@ -71,16 +71,16 @@ export const marksVictimsOnce = (history: History): (line: Line) => Said => {
     if (change?.type !== "object.updated") return undefined
     const [was, is] = [markOf(change.previous), markOf(change.object)]
     if (is === undefined || was === is) return undefined
-    if (was?.message !== is.message || was === undefined) return kept
-    if (was.lastTransitionTime === is.lastTransitionTime) return kept
+    if (was?.message !== is.message || was === undefined) return satisfied
+    if (was.lastTransitionTime === is.lastTransitionTime) return satisfied
     const marks = now.pods.versions(entity).flatMap(({ object, revision }) => {
       const { lastTransitionTime } = markOf(object) ?? {}
       return lastTransitionTime === undefined ? [] : [{ lastTransitionTime, revision }]
     })
     const first = marks.find(({ lastTransitionTime }) => lastTransitionTime === was.lastTransitionTime)
-    if (first === undefined) return kept
+    if (first === undefined) return satisfied
     const unaware = (choices.get(entity) ?? []).filter((revision) => revision < first.revision)
-    return new Set(marks.map(({ lastTransitionTime }) => lastTransitionTime)).size <= unaware.length ? kept
+    return new Set(marks.map(({ lastTransitionTime }) => lastTransitionTime)).size <= unaware.length ? satisfied
       : `the DisruptionTarget of ${change.key} was set again at ${is.lastTransitionTime}; ` +
         `expected it to keep ${was.lastTransitionTime}`
   }
@@ -97,7 +97,7 @@ interface Preemption {
  * An acknowledged write is committed: a deletion is irreversible, and a cleared nomination creates a new version. The
  * preemptor waits until all requests have ended, regardless of other events.
  */
-export const preemptionIsComplete = (history: History): (line: Line) => Said => {
+export const preemptionIsComplete = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
   const begun = new ByActor<Preemption>()
   const nominated = new ByActor<string>()
@@ -135,13 +135,13 @@ export const preemptionIsComplete = (history: History): (line: Line) => Said => 
         const staying = preemption.victims.find((uid) => {
           const pod = now.pods.get(uid)
           // A victim in PreBind is not deleted: its binding is cancelled (PreemptPod in executor.go, v1.36).
-          return pod !== undefined && !isGoing(pod) && (nodeOf(pod) !== "" || !hasClaims(pod))
+          return pod !== undefined && !hasDeletionTimestamp(pod) && (nodeOf(pod) !== "" || !hasClaims(pod))
         })
         if (staying !== undefined) {
           return `${actor} completed the preemption for ${entity} without deleting victim ${staying}`
         }
         const held = preemption.coming.find((uid) => now.pods.versions(uid).at(-1)!.revision <= preemption.revision)
-        return held === undefined ? kept
+        return held === undefined ? satisfied
           : `${actor} completed the preemption for ${entity} without clearing the nomination of ${held}`
       }
       default:

@@ -4,12 +4,12 @@
  *
  * Source: EventsToRegister of plugins/{volumerestrictions,nodevolumelimits,volumebinding,volumezone}, v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { nodeOf } from "#properties/scheduler/fit.ts"
 import { expectedCycle } from "#properties/scheduler/expected-cycle.ts"
@@ -19,7 +19,7 @@ import { Snapshots } from "#properties/scheduler/snapshot.ts"
 const changesCache = ({ event: { type } }: Line): boolean => type.startsWith("schedulerNode.") ||
   type.startsWith("schedulerCache.") || type.startsWith("podNomination.") || type === "preemption.ended"
 
-export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Said => {
+export const podsWithClaimsAreRequeued = (history: History): (line: Line) => MonitorResult => {
   const snapshots = new Snapshots(history)
   /** The unschedulable pods, with the time of the last change that has not been checked yet. */
   const unschedulable = new ByActor<{ readonly since_ms: number }>()
@@ -40,21 +40,21 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Sai
     return false
   }
   /** Undefined if the result cannot be determined yet. */
-  const check = (actor: string, uid: string): Said => {
+  const check = (actor: string, uid: string): MonitorResult => {
     const pod = history.now.pods.get(uid)
     // properties/scheduler/lost-wake-ups.ts covers pods with inter-pod constraints.
-    if (pod === undefined || isGoing(pod) || nodeOf(pod) !== "" || hasInterPodConstraints(pod)) return 0
+    if (pod === undefined || hasDeletionTimestamp(pod) || nodeOf(pod) !== "" || hasInterPodConstraints(pod)) return 0
     if (preempting.get(actor, uid) === true) return 0
     const cycle = expectedCycle(history, snapshots, actor, uid, Infinity)
     if (!("pod" in cycle)) return undefined
     if (cycle.around.placed.some(({ pod: other }) => hasInterPodConstraints(other))) return 0
     const [node] = cycle.feasible
-    return node === undefined ? kept
+    return node === undefined ? satisfied
       : `${actor} left pod ${pod.metadata.name} unschedulable although its claims are usable on ${node.name}`
   }
   return (line) => {
     const { actor, at_ms, entity, event, state } = line
-    let said: Said
+    let said: MonitorResult
     for (const [by, uid, { since_ms }] of unschedulable) {
       if (since_ms >= at_ms) continue
       const one = check(by, uid)

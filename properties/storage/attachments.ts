@@ -1,6 +1,6 @@
 /** storage/attachments: the nodes that each volume is attached to and the pods that mount it, from storage events. */
 import type { Line } from "#model/events.ts"
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { storageCall_ms_max } from "#model/limits/storage.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
@@ -10,8 +10,8 @@ import { quantity } from "#model/objects/quantity.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { attachmentNameOf } from "#model/objects/volume-constants.ts"
 import { request_ms } from "#properties/history/bounds.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import type { History, Part } from "#properties/history.ts"
 import type { Exemption } from "#properties/property.ts"
 
@@ -42,7 +42,7 @@ export class Attachments implements Part {
     "process.resumed"] as const
   readonly #moment: Moment
   readonly #history: History
-  readonly #byHandle = new Map<string, Course<Usage>>()
+  readonly #byHandle = new Map<string, ValueHistory<Usage>>()
   #resumed_ms = -Infinity
 
   constructor(moment: Moment, history: History) {
@@ -50,14 +50,14 @@ export class Attachments implements Part {
     this.#history = history
   }
 
-  hear({ at_ms, entity, event, seq }: Line): void {
+  onEvent({ at_ms, entity, event, seq }: Line): void {
     if (event.type === "process.resumed" && event.process.startsWith("csi-driver/")) this.#resumed_ms = at_ms
     if (!event.type.startsWith("volume.") || !("node" in event)) return
     const { now } = this.#history
     const node = event.node as string
-    const course = this.#byHandle.get(entity) ?? new Course(unused)
-    this.#byHandle.set(entity, course)
-    let { mounts, nodes, unfenced } = course.newest
+    const values = this.#byHandle.get(entity) ?? new ValueHistory(unused)
+    this.#byHandle.set(entity, values)
+    let { mounts, nodes, unfenced } = values.newest
     if (event.type === "volume.mounted" || event.type === "volume.unmounted") {
       const { podUid, volume } = event
       mounts = mounts.filter((one) => one.node !== node || one.podUid !== podUid || one.volume !== volume)
@@ -72,7 +72,7 @@ export class Attachments implements Part {
       const hasJustResumed = at_ms - this.#resumed_ms <= storageCall_ms_max + request_ms
       if (hasJustResumed && now.volumeattachments.named(name) === undefined) unfenced = [...unfenced, node]
     }
-    course.set(seq, { mounts, nodes, unfenced })
+    values.set(seq, { mounts, nodes, unfenced })
   }
 
   of(handle: string): Usage {
@@ -105,7 +105,7 @@ export const namesUnusableVolume = ({ now }: Pick<History, "now">, claim: Claim)
   const volume = now.persistentvolumes.named(volumeName)
   if (volume === undefined) return true
   const holder = volume.spec.claimRef
-  return holder === undefined ? isGoing(volume) || !meetsRequest(volume, claim)
+  return holder === undefined ? hasDeletionTimestamp(volume) || !meetsRequest(volume, claim)
     : holder.name !== name || holder.namespace !== namespace || (holder.uid ?? uid) !== uid
 }
 
@@ -118,7 +118,7 @@ export const canMountAgain = ({ now }: Pick<History, "now">, { metadata, spec }:
   (spec.volumes ?? []).every(({ persistentVolumeClaim: wanted }) => {
     if (wanted === undefined) return true
     const claim = now.persistentvolumeclaims.named(`${metadata.namespace}/${wanted.claimName}`)
-    return claim !== undefined && !isGoing(claim) && claim.status.phase === "Bound"
+    return claim !== undefined && !hasDeletionTimestamp(claim) && claim.status.phase === "Bound"
   })
 
 /** The volumes that the pod's claims are bound to. */

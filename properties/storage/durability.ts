@@ -2,7 +2,7 @@
 import { isUsedBy } from "#model/controllers/volume-protection.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { History } from "#properties/history.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 import { Attachments, volumeAt } from "#properties/storage/attachments.ts"
 
 /** A terminating volume that is pre-bound to a claim that names it is bound without a check (syncUnboundClaim). */
@@ -46,7 +46,7 @@ const findsAll = always("storage.data-durable",
         written.set(claim, before + 1)
         return undefined
       }
-      return event.records >= before ? kept
+      return event.records >= before ? satisfied
         : `pod ${event.podUid} found ${event.records} records, but ${before} were written for its claim`
     }
   }, ["volume.mounted", "volume.read", "volume.written"])

@@ -4,7 +4,7 @@
  */
 import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import { hasClaims, isUsedBy } from "#model/controllers/volume-protection.ts"
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
 import { driverRetry_ms_max, storageTimeout_ms, volumesPerNode_max } from "#model/limits/storage.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
@@ -50,7 +50,7 @@ class Claimers {
     this.#bound = new Bound(history)
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const pod = committed(line, "pods")
     if (pod !== undefined) {
       const isGone = pod.type === "object.deleted"
@@ -70,17 +70,17 @@ class Claimers {
     return pod.spec.volumes!.every(({ persistentVolumeClaim: wanted }) => {
       if (wanted === undefined) return true
       const claim = this.#now.persistentvolumeclaims.named(`${namespace}/${wanted.claimName}`)
-      return claim !== undefined && !isGoing(claim) && claim.status.phase !== "Lost"
+      return claim !== undefined && !hasDeletionTimestamp(claim) && claim.status.phase !== "Lost"
         && (!isPlaced || claim.status.phase === "Bound") && !namesUnusableVolume({ now: this.#now }, claim)
-        && !this.#isGoing(claim.spec.volumeName)
+        && !this.#hasDeletionTimestamp(claim.spec.volumeName)
         && ![...this.pods.values()].some((other) => other.metadata.uid !== uid
           && isUsedBy(namespace, wanted.claimName, other))
     })
   }
   /** A claim may keep a terminating volume, with or without its data, but no driver attaches it any more. */
-  #isGoing(volume = ""): boolean {
+  #hasDeletionTimestamp(volume = ""): boolean {
     const one = this.#now.persistentvolumes.named(volume)
-    return one !== undefined && isGoing(one)
+    return one !== undefined && hasDeletionTimestamp(one)
   }
   #hasCapacity(node: string): boolean {
     let others = 0
@@ -88,7 +88,7 @@ class Claimers {
     return others < volumesPerNode_max
   }
   shouldRun(pod: Pod): boolean {
-    if (isGoing(pod) || isOver(pod) || pod.status.phase !== "Pending" || !this.#canHave(pod)) return false
+    if (hasDeletionTimestamp(pod) || isOver(pod) || pod.status.phase !== "Pending" || !this.#canHave(pod)) return false
     const own = nodeOf(pod)
     if (own !== "") {
       const node = this.#now.nodes.named(own)
@@ -109,7 +109,7 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs", "a pod whose claims 
     return {
       line: (line) => {
         const gone = committed(line, "pods")
-        claimers.hear(line)
+        claimers.onEvent(line)
         if (gone?.type === "object.deleted") since.set(gone.object.metadata.uid, false, line)
         let begun = 0
         for (const [uid, pod] of claimers.pods) if (since.set(uid, claimers.shouldRun(pod), line)) begun++

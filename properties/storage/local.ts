@@ -1,11 +1,11 @@
 /** storage/local: the volumes that a pod's containers share, and how soon projected files follow their objects. */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containerNamed } from "#model/objects/pod/roles.ts"
 import { contentOf } from "#model/objects/volume-constants.ts"
 import { committed } from "#properties/history.ts"
-import { always, kept, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import { always, satisfied, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
 const onlyItsPod = always("storage.empty-dir-isolated", "no pod reads what another pod wrote to its emptyDir volume",
   [], () => {
@@ -16,7 +16,7 @@ const onlyItsPod = always("storage.empty-dir-isolated", "no pod reads what anoth
       if (!entity.includes(":pods/")) return undefined
       const owner = owners.get(entity)
       if (owner === undefined) owners.set(entity, event.podUid)
-      return owner === undefined || owner === event.podUid ? kept
+      return owner === undefined || owner === event.podUid ? satisfied
         : `container ${event.container} of pod ${event.podUid} used ${entity}, which belongs to pod ${owner}`
     }
   }, ["directory."])
@@ -28,11 +28,11 @@ const directoriesOf = ({ spec }: Pod, container: string): ReadonlyArray<string> 
 
 /** A program accesses its volumes at the instant of its start, unless it exits at that instant. */
 const usesItsOwn = always("storage.local-volumes-present-at-start",
-  "before any fault, a program finds its pod's local volumes when it starts", [], ({ calm, now }) => {
+  "before any fault, a program finds its pod's local volumes when it starts", [], ({ faultFree, now }) => {
     const writers = new Set<string>()
     const open = new Map<string, { readonly at_ms: number; readonly left: Set<string> }>()
     return ({ at_ms, entity, event }) => {
-      if (!calm.isUntouched) return undefined
+      if (!faultFree.isSinceStart) return undefined
       let checked = 0
       for (const [id, one] of open) {
         if (one.at_ms === at_ms) continue
@@ -60,7 +60,7 @@ const endsWithItsProgram = always("storage.no-write-after-exit", "a container th
     return ({ entity, event }) => {
       if (event.type === "container.exited") ended.add(entity)
       return event.type !== "directory.written" ? undefined
-        : ended.has(event.container) ? `container ${event.container} wrote to ${entity} after it exited` : kept
+        : ended.has(event.container) ? `container ${event.container} wrote to ${entity} after it exited` : satisfied
     }
   }, ["container.exited", "directory.written"])
 
@@ -94,7 +94,7 @@ const filesFollow = leadsTo("storage.config-map-update-propagates",
         let begun = 0
         for (const uid of new Set([...read.keys()].map((key) => key.split(" ")[0]!))) {
           const reader = now.pods.get(uid)
-          const waits = reader !== undefined && !isGoing(reader) && reader.status.phase === "Running"
+          const waits = reader !== undefined && !hasDeletionTimestamp(reader) && reader.status.phase === "Running"
             && reader.status.conditions?.some(({ status, type }) => type === "Ready" && status === "True") === true
             && isBehind(reader)
           if (!waits) open.delete(uid)

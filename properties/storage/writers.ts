@@ -7,10 +7,10 @@ import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import { attachmentNameOf } from "#model/objects/volume-constants.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { request_ms } from "#properties/history/bounds.ts"
-import { backTo } from "#properties/history/kept.ts"
+import { backTo } from "#properties/history/versioned.ts"
 import { committed, type History } from "#properties/history.ts"
 import { clockSkew } from "#properties/exemptions.ts"
-import { always, kept, type Property } from "#properties/property.ts"
+import { always, satisfied, type Property } from "#properties/property.ts"
 import { isReady } from "#properties/scheduler/fit.ts"
 import { Attachments, isForOneNode, type Mount, unfencedAttachment, volumeAt } from "#properties/storage/attachments.ts"
 
@@ -40,7 +40,7 @@ class LateAttachments {
   constructor({ now }: History) {
     this.#now = now
   }
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { actor, at_ms, entity, event } = line
     if (event.type === "request.answered") return void this.#pending.take(actor, entity)
     if (event.type === "request.sent") {
@@ -67,12 +67,12 @@ const attachedOnce = always("storage.single-node-attachment", "a single-node vol
     const attachments = history.part(Attachments)
     const late = new LateAttachments(history)
     return (line) => {
-      late.hear(line)
+      late.onEvent(line)
       const volume = line.event.type === "volume.attached" ? volumeAt(history, line.entity) : undefined
       if (volume === undefined || !isForOneNode(volume)) return undefined
       const { nodes, unfenced } = attachments.of(line.entity)
       const { name } = volume.metadata
-      if (nodes.length < 2) return kept
+      if (nodes.length < 2) return satisfied
       if (unfenced.length > 0) return unfencedAttachment
       return nodes.some((node) => late.has(name, node)) ? { name: "late-request" }
         : `single-node volume ${name} is attached to ${nodes.join(" and ")}`
@@ -132,7 +132,7 @@ const forceDetachIsJustified = always({
     if (wasHealthy(history, node, decidedAt(history, line, node))) {
       return `detached volume ${entity} from healthy node ${node} while pod ${users[0]!.podUid} had it mounted`
     }
-    if (!history.calm.doClocksAgree) return clockSkew
+    if (!history.faultFree.doClocksAgree) return clockSkew
     const waited_ms = Math.min(...users.map((mount) => at_ms - (unwantedSince(history, mount) ?? at_ms)))
     // The leader may observe the pod's end just before the history records it.
     return waited_ms >= unmountTimeout_ms - request_ms || `force-detached volume ${entity} from ${node} `

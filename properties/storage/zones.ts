@@ -5,8 +5,8 @@ import { zoneLabel } from "#model/objects/taints.ts"
 import { annotationOf, boundByController, claimsOf } from "#model/objects/volume-constants.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
-import type { Version } from "#properties/history/kept.ts"
-import { always, kept, type Property, type Said, sometimes } from "#properties/property.ts"
+import type { Version } from "#properties/history/versioned.ts"
+import { always, satisfied, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
 import { Attempts } from "#properties/scheduler/attempts.ts"
 import { isInZones, volumesOf, zonesOf } from "#properties/storage/attachments.ts"
 import type { Line } from "#model/events.ts"
@@ -44,7 +44,7 @@ interface Choice {
 }
 
 /** Checked when the scheduler sends the binding, since claims may become bound while it waits for them. */
-const placedThere = (history: History): (line: Line) => Said => {
+const placedThere = (history: History): (line: Line) => MonitorResult => {
   const { informers, now } = history
   const attempts = history.part(Attempts)
   const chosen = new ByActor<Choice>()
@@ -72,7 +72,7 @@ const placedThere = (history: History): (line: Line) => Said => {
     // A node without a zone matches every zone.
     const isThere = since(now.nodes.history(name), choice.node).some((node) =>
       node.metadata.labels?.[zoneLabel] === undefined || isInZones(node, zones))
-    return isThere ? kept : `pod ${event.key} was bound to ${name}, but its volumes are in ${zones.join(", ")}`
+    return isThere ? satisfied : `pod ${event.key} was bound to ${name}, but its volumes are in ${zones.join(", ")}`
   }
 }
 

@@ -19,11 +19,11 @@ const isHeard = ({ hears }: Always, { event }: Line): boolean => {
 /** Returns the first violation as "<seq>: <message>", or undefined if the property holds. */
 export const broken = (promise: Always, given: ReadonlyArray<Given>): string | undefined => {
   const history = new History()
-  const hear = promise.make(history)
+  const onEvent = promise.make(history)
   for (const line of lined(given)) {
     history.settle()
-    history.hear(line)
-    const what = isHeard(promise, line) ? hear(line) : undefined
+    history.onEvent(line)
+    const what = isHeard(promise, line) ? onEvent(line) : undefined
     if (typeof what === "string") return `${line.seq}: ${what}`
   }
   return undefined
@@ -33,17 +33,18 @@ export const named = (properties: ReadonlyArray<{ readonly id: string }>, id: st
   properties.find((property) => property.id === id) as Always
 
 type Meta = Readonly<Record<string, unknown>> & { readonly name: string }
-interface Kept {
+interface Versioned {
   readonly kind: string
   readonly metadata: Meta
   readonly spec: object
   readonly status: object
 }
-export const podOf = (name: string, uid: string, spec: object = {}, status: object = {}, meta: object = {}): Kept => ({
+export const podOf =
+  (name: string, uid: string, spec: object = {}, status: object = {}, meta: object = {}): Versioned => ({
   kind: "Pod", metadata: { name, namespace: "default", uid, ...meta }, spec: { containers: [], ...spec },
   status: { phase: "Pending", conditions: [], ...status }
 })
-export const nodeOf = (name: string, ready = "True", spec: object = {}, status: object = {}): Kept => ({
+export const nodeOf = (name: string, ready = "True", spec: object = {}, status: object = {}): Versioned => ({
   kind: "Node", metadata: { name, uid: `node-${name}` }, spec,
   status: { conditions: [{ type: "Ready", status: ready }], ...status }
 })
@@ -51,12 +52,12 @@ export const nodeOf = (name: string, ready = "True", spec: object = {}, status: 
 /** Builds committed changes with consecutive revisions, starting at 2. */
 export class Commits {
   #revision = 1
-  readonly #present = new Map<string, Kept>()
+  readonly #present = new Map<string, Versioned>()
 
   get revision(): number {
     return this.#revision
   }
-  put(at_ms: number, resource: string, object: Kept): Given {
+  put(at_ms: number, resource: string, object: Versioned): Given {
     const { name, namespace, uid } = object.metadata
     const key = `/registry/${resource}/${namespace === undefined ? "" : `${namespace as string}/`}${name}`
     const previous = this.#present.get(key)
@@ -65,7 +66,7 @@ export class Commits {
       revision: ++this.#revision, ...(previous === undefined ? {} : { previous }) }
     return [at_ms, "etcd", event, uid as string]
   }
-  drop(at_ms: number, resource: string, object: Kept): Given {
+  drop(at_ms: number, resource: string, object: Versioned): Given {
     const [, , event, uid] = this.put(at_ms, resource, object)
     const { key } = event as { readonly key: string }
     this.#present.delete(key)

@@ -210,7 +210,7 @@ export const rerun = (steps: ReadonlyArray<Step>, listen: (line: Line) => void):
   const late = steps.flatMap((step) => comes(step) ?? [])
   const { world } = build({
     seed: 1, listen: (line) => {
-      if (isRecorded(line)) seen.hear(line)
+      if (isRecorded(line)) seen.onEvent(line)
       if (line.event.type === "controllerManager.led") lead = line.actor
       listen(line)
     },
@@ -248,7 +248,7 @@ export const endStateOf = (lines: ReadonlyArray<Line>, began_ms: number): EndSta
       hasBegun = true
     }
     const { key, resource } = line.event as { readonly key: string; readonly resource: string }
-    if (isResource(resource) && !key.includes("/kube-")) seen.hear(line)
+    if (isResource(resource) && !key.includes("/kube-")) seen.onEvent(line)
   }
   return seen.ending
 }

@@ -4,7 +4,7 @@
  * Source: kubernetes.io, "EndpointSlices" (conditions, management, ownership, distribution) and "Service" (ports,
  *         publishNotReadyAddresses); invariants 98 to 100. Written from the documentation, not from the code.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -49,12 +49,12 @@ export const wrongEndpoint = (
   { addresses, conditions, hostname, nodeName, targetRef }: Endpoint, service: Service, pod: Pod
 ): string | undefined => {
   const { metadata, spec } = pod
-  const isTaking = service.spec.publishNotReadyAddresses === true || (isReady(pod) && !isGoing(pod))
+  const isTaking = service.spec.publishNotReadyAddresses === true || (isReady(pod) && !hasDeletionTimestamp(pod))
   const named = spec.subdomain === service.metadata.name ? spec.hostname ?? "" : ""
   if (!selects(service, pod)) return "which the Service does not select"
   if (isOver(pod)) return "which has ended"
   if (conditions?.serving !== isReady(pod)) return `serving ${conditions?.serving}`
-  if (conditions.terminating !== isGoing(pod)) return `terminating ${conditions.terminating}`
+  if (conditions.terminating !== hasDeletionTimestamp(pod)) return `terminating ${conditions.terminating}`
   if (conditions.ready !== isTaking) return `ready ${conditions.ready}`
   if ((hostname ?? "") !== named) return `hostname ${hostname}`
   if (nodeName !== spec.nodeName) return `node ${nodeName}`

@@ -4,7 +4,7 @@
  * Source: pkg/controller/deployment/sync.go (checkPausedConditions, getNewReplicaSet, calculateStatus), progress.go,
  * util/deployment_util.go (SetDeploymentCondition), v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { maxUnavailableOf } from "#model/controllers/deployment.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -82,7 +82,7 @@ const report = ({ deployment, sets }: View, time: string, isLate: boolean): Upda
       : condition("Available", "False", "MinimumReplicasUnavailable", "Deployment does not have minimum availability.",
         time))
   } as Deployment["status"]
-  if (isGoing(deployment) || isOnlyScaled(deployment, sets)) return { metadata, status }
+  if (hasDeletionTimestamp(deployment) || isOnlyScaled(deployment, sets)) return { metadata, status }
   const current = newSetOf(deployment, sets)
   const subject = current === undefined ? `Deployment "${metadata.name}"` : `ReplicaSet "${current.metadata.name}"`
   const update = withProgress(deployment, { ...deployment, status }, subject, time, isLate)
@@ -106,7 +106,8 @@ export const nextStatus = (view: View, { hasAnnotated, created }: Done, time: st
   const reason = of(status.conditions, "Progressing")?.reason
   const withProgressing = (state: string, why: string, message: string): Update =>
     withCondition(deployment, condition("Progressing", state, why, message, time))
-  const mayBePaused = !isGoing(deployment) && hasDeadline(deployment) && reason !== "ProgressDeadlineExceeded"
+  const mayBePaused = !hasDeletionTimestamp(deployment) && hasDeadline(deployment)
+    && reason !== "ProgressDeadlineExceeded"
   if (mayBePaused && paused !== (reason === "DeploymentPaused")) {
     return paused ? withProgressing("Unknown", "DeploymentPaused", "Deployment is paused")
       : withProgressing("Unknown", "DeploymentResumed", "Deployment is resumed")

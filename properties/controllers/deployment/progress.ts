@@ -4,7 +4,7 @@
  * Source: pkg/controller/deployment/progress.go, util/deployment_util.go (DeploymentComplete, DeploymentProgressing,
  * DeploymentTimedOut), v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { epoch_ms } from "#model/limits.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { millisOf } from "#model/objects/time.ts"
@@ -72,7 +72,8 @@ const progressReported = leadsTo({
   while: (deployment) => {
     const { paused, progressDeadlineSeconds = unlimited_s } = deployment.spec
     const reason = progressOf(deployment)?.reason
-    return !isGoing(deployment) && paused !== true && progressDeadlineSeconds !== unlimited_s && reason !== undefined
+    return !hasDeletionTimestamp(deployment) && paused !== true && progressDeadlineSeconds !== unlimited_s
+      && reason !== undefined
       && reason !== "NewReplicaSetAvailable" && (reason !== "ProgressDeadlineExceeded" || isComplete(deployment))
   },
   restarts: (deployment, previous) => isComplete(deployment) !== isComplete(previous)

@@ -146,7 +146,8 @@ const recreateWaits = always({
     const deployment = deploymentOf(history, set)!
     const old = replicasets.by("owner", deployment.metadata.uid)
       .flatMap(({ metadata: { uid } }) => uid === entity ? [] : pods.by("owner", uid))
-      .find((pod) => !isOver(pod) && (history.calm.isUntouched || at_ms - pods.first(pod.metadata.uid)!.at_ms > lag_ms))
+      .find((pod) =>
+        !isOver(pod) && (history.faultFree.isSinceStart || at_ms - pods.first(pod.metadata.uid)!.at_ms > lag_ms))
     if (old === undefined) return true
     if ((previous !== undefined && previous.spec.replicas > 0 && desiredOf(previous) !== desiredOf(set))
       || wasPaused(history, deployment, at_ms)) return proportionalScaling

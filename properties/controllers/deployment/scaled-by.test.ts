@@ -11,7 +11,7 @@ const byUser: Given = [1, "api-server/0", { type: "write.requested", agent: "kub
 const isTheirs = (uid: string, given: ReadonlyArray<Given>): boolean => {
   const history = new History()
   const scaledBy = history.part(ScaledBy)
-  for (const line of lined(given)) history.hear(line)
+  for (const line of lined(given)) history.onEvent(line)
   return scaledBy.controllers(setOf(uid) as never)
 }
 

@@ -5,7 +5,7 @@
 import type { Line } from "#model/events.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { annotationOf } from "#properties/controllers/deployment/sets.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import type { Part } from "#properties/history.ts"
 import type { Exemption } from "#properties/property.ts"
 
@@ -26,7 +26,7 @@ export class ScaledBy implements Part {
     this.#moment = moment
   }
 
-  hear({ entity, event, seq }: Line): void {
+  onEvent({ entity, event, seq }: Line): void {
     if (event.type === "object.created") {
       return void (event.resource === "replicasets" && this.#created.set(entity, seq))
     }

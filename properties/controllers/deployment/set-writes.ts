@@ -5,7 +5,7 @@
  * util/deployment_util.go (SetNewReplicaSetAnnotations, SetReplicasAnnotations), v1.36; kubernetes.io, "Deployments",
  * section "Clean up Policy".
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
@@ -76,7 +76,8 @@ const expectedSet = (view: View, named: string): object => {
 /** Describes what is wrong with a newly created ReplicaSet, if anything. */
 export const wrongCreation = (view: View, set: ReplicaSet): string | undefined => {
   const { deployment, sets } = view
-  const isDue = !isGoing(deployment) && !isOnlyScaled(deployment, sets) && newSetOf(deployment, sets) === undefined
+  const isDue = !hasDeletionTimestamp(deployment) && !isOnlyScaled(deployment, sets)
+    && newSetOf(deployment, sets) === undefined
     && (isRolling(deployment) || sets.every(({ spec }) => spec.replicas === 0))
   if (!isDue) return "was created although no new ReplicaSet was needed"
   const named = set.metadata.labels?.[hash] ?? ""
@@ -104,7 +105,7 @@ export const wrongChange = (view: View, before: ReplicaSet, after: ReplicaSet): 
   const scaled = (replicas: number) => ({
     metadata: { ...before.metadata, annotations: { ...annotations, ...sizeAnnotations(deployment) } },
     spec: { ...spec, replicas } })
-  const sizes = isGoing(deployment) ? [] : sizesOf(deployment, sets).get(uid) ?? []
+  const sizes = hasDeletionTimestamp(deployment) ? [] : sizesOf(deployment, sets).get(uid) ?? []
   const valid = [...isNew ? [asNewSet(view, before)] : [], ...sizes.map(scaled).map(written)]
   return valid.some((one) => equal(written(after), one)) ? undefined
     : `was updated to ${JSON.stringify(written(after))}, expected one of ${JSON.stringify(valid)}`
@@ -114,7 +115,7 @@ export const wrongChange = (view: View, before: ReplicaSet, after: ReplicaSet): 
 export const unscaled = ({ deployment, sets }: View, done: ReadonlyMap<string, number>): ReplicaSet | undefined => {
   const current = newSetOf(deployment, sets)
   const isRollingOut = !isOnlyScaled(deployment, sets)
-  if (isGoing(deployment)) return undefined
+  if (hasDeletionTimestamp(deployment)) return undefined
   const sizes = sizesOf(deployment, sets)
   return sets.find((set) => {
     const { metadata: { uid }, spec: { replicas } } = set
@@ -125,7 +126,7 @@ export const unscaled = ({ deployment, sets }: View, done: ReadonlyMap<string, n
 
 /** The old ReplicaSets beyond revisionHistoryLimit. */
 const surplusOf = (view: View): ReadonlyArray<ReplicaSet> => {
-  const others = othersOf(view).filter((set) => !isGoing(set))
+  const others = othersOf(view).filter((set) => !hasDeletionTimestamp(set))
     .toSorted((a, b) => revisionOf(a) - revisionOf(b) || byAge(a, b))
   return others.slice(0, Math.max(0, others.length - (view.deployment.spec.revisionHistoryLimit ?? Infinity)))
 }
@@ -139,6 +140,6 @@ export const wrongRemoval = (view: View, uid: string, hasScaled: boolean): strin
   const isDue = deployment.spec.paused === true
     || (!isOnlyScaled(deployment, sets) && isComplete(deployment) && !(isRolling(deployment) && hasScaled))
   const chosen = surplusOf(view).find(({ metadata }) => metadata.uid === uid)
-  if (isGoing(deployment) || !isDue || chosen === undefined) return "was deleted but should have been kept"
+  if (hasDeletionTimestamp(deployment) || !isDue || chosen === undefined) return "was deleted but should have been kept"
   return isIdle(chosen) ? undefined : "was deleted but still has pods"
 }

@@ -14,7 +14,7 @@ import {
   annotationOf, deploymentOf, isOf, isRolling, isSteady, specChanged, sum
 } from "#properties/controllers/deployment/sets.ts"
 import { committed, type History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 
 const sizeOf = (set: ReplicaSet): number | undefined => annotationOf(set, "desired-replicas")
 const limitOf = (set: ReplicaSet): number => sizeOf(set) === 0 ? 0 : annotationOf(set, "max-replicas") ?? 0
@@ -86,7 +86,7 @@ export const scalesProportionally = (history: History) => {
   const scaledBy = history.part(ScaledBy)
   /** The ReplicaSets that were scaled by a controller whose caches may have been too stale. */
   const uncertain = new Set<string>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const change = committed(line, "replicasets")
     if (change?.type !== "object.updated" || change.previous.spec.replicas === 0) return undefined
     const { object, previous } = change
@@ -112,6 +112,7 @@ export const scalesProportionally = (history: History) => {
     if (asked !== limit) {
       return `${deployment.metadata.name} has ${size} replicas; its ReplicaSets request ${asked}, expected ${limit}`
     }
-    return all.some(({ metadata }) => uncertain.has(metadata.uid)) ? kept : wrongShare(history, deployment, all) ?? kept
+    return all.some(({ metadata }) => uncertain.has(metadata.uid)) ? satisfied : wrongShare(history, deployment, all)
+      ?? satisfied
   }
 }

@@ -2,7 +2,7 @@
  * A Deployment's status agrees with its ReplicaSets, at each write and at quiescence.
  * Source: pkg/controller/deployment/sync.go calculateStatus, cleanupDeployment, v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { conditionOf } from "#model/api-server/status-laws.ts"
 import { controllerOf } from "#model/controller.ts"
 import { maxUnavailableOf } from "#model/controllers/deployment.ts"
@@ -77,7 +77,7 @@ const converges = eventually({
   id: "deployment.converges",
   says: "at quiescence a Deployment's status is correct and its ReplicaSets request the desired replicas",
   each: "deployments", needs: ["replicasets"], optional: ["pods"],
-  while: (deployment) => !isGoing(deployment),
+  while: (deployment) => !hasDeletionTimestamp(deployment),
   check: (deployment, { history, now }) => {
     const { metadata, spec, status } = deployment
     const sets = now.replicasets.by("owner", metadata.uid)
@@ -99,7 +99,7 @@ const converges = eventually({
     const [wanted, requested] = [spec.replicas ?? 1, sum(sets.map((set) => set.spec.replicas))]
     if (newSetOf(deployment, sets)?.status.availableReplicas === wanted) {
       if (requested !== wanted) return `has ReplicaSets that request ${requested} pods, expected ${wanted}`
-      const old = sets.filter((set) => !isOf(deployment, set) && !isGoing(set)).length
+      const old = sets.filter((set) => !isOf(deployment, set) && !hasDeletionTimestamp(set)).length
       const limit = spec.revisionHistoryLimit ?? Infinity
       return old <= limit || `keeps ${old} old ReplicaSets, expected at most ${limit}`
     }

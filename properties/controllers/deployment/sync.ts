@@ -20,7 +20,7 @@ import {
   hasDeadline, mayBeLate, nextStatus, statusAfterFailure, timeOf
 } from "#properties/controllers/deployment/next-status.ts"
 import type { History } from "#properties/history.ts"
-import { always, kept, ours, type Said } from "#properties/property.ts"
+import { always, satisfied, simulatorOnly, type MonitorResult } from "#properties/property.ts"
 
 interface Open {
   /** The Deployment at the start of the sync. Proportional scaling uses its status. */
@@ -86,15 +86,16 @@ const wrongSet = (history: History, open: Open, { revision = 0, uid, verb }: Wro
   return wrongChange(open.view, before, after)
 }
 
-const wrote = (history: History, open: Open, event: Wrote): Said => {
+const wrote = (history: History, open: Open, event: Wrote): MonitorResult => {
   const { name } = open.view.deployment.metadata
   if (event.resource === "replicasets") {
     const wrong = wrongSet(history, open, event)
-    return wrong === undefined ? kept : `${history.now.replicasets.known(event.uid)?.metadata.name} of ${name} ${wrong}`
+    return wrong === undefined ? satisfied
+      : `${history.now.replicasets.known(event.uid)?.metadata.name} of ${name} ${wrong}`
   }
   const after = history.now.deployments.written(event.uid, event.revision ?? 0)?.object
   const wrong = after === undefined ? undefined : wrongStatus(open, after)
-  return wrong === undefined ? kept : `${name} ${wrong}`
+  return wrong === undefined ? satisfied : `${name} ${wrong}`
 }
 
 /** Before any fault, the controller sends only valid requests for existing objects, and never conflicts with itself. */
@@ -102,7 +103,7 @@ const wrongRejection = (
   history: History, open: Open, { reason, resource, uid = "", verb }: Failed
 ): string | undefined => {
   const { metadata } = open.view.deployment
-  if (!history.calm.isUntouched) return undefined
+  if (!history.faultFree.isSinceStart) return undefined
   if (reason === "Invalid" || reason === "BadRequest") return `sent an invalid write of ${resource}: ${reason}`
   if (verb === "update" && reason === "NotFound" && history.now.replicasets.get(uid) !== undefined) {
     return "got NotFound for a ReplicaSet that exists"
@@ -118,12 +119,12 @@ const mayCollide = (history: History, { setsAt, view: { deployment: { metadata }
     .some((set) => set.metadata.name.startsWith(`${metadata.name}-`) && controllerOf(set)?.uid !== metadata.uid))
 
 /** The controller reports why the creation failed. If the ReplicaSet exists and is its own, it carries on with it. */
-const afterRejection = (history: History, open: Open, event: Wrote): Said => {
+const afterRejection = (history: History, open: Open, event: Wrote): MonitorResult => {
   const after = history.now.deployments.written(event.uid, event.revision ?? 0)?.object
   const { metadata: { name }, status: { collisionCount } } = open.view.deployment
   if (open.rejection !== "AlreadyExists") return wrote(history, open, event)
   if (after === undefined || after.status.collisionCount === collisionCount) return undefined
-  return history.calm.isUntouched && !mayCollide(history, open) ? `${name} counted a collision that did not occur`
+  return history.faultFree.isSinceStart && !mayCollide(history, open) ? `${name} counted a collision that did not occur`
     : wrote(history, open, event)
 }
 
@@ -148,7 +149,7 @@ const omitted = (open: Open): string | undefined => {
 
 const monitor = (history: History) => {
   const syncs = new ByActor<Open>()
-  const ofSync = ({ actor, entity, event }: Line, open: Open): Said => {
+  const ofSync = ({ actor, entity, event }: Line, open: Open): MonitorResult => {
     switch (event.type) {
       case "sync.failed": {
         if (event.verb === "create") open.rejection = event.reason
@@ -170,7 +171,7 @@ const monitor = (history: History) => {
         return undefined
     }
   }
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { actor, entity, event } = line
     if (event.type === "process.crashed" || event.type === "process.stopped") syncs.forget(event.process)
     if (keyIn("deployment", entity) === undefined) return undefined
@@ -181,6 +182,6 @@ const monitor = (history: History) => {
   }
 }
 
-export const writesMatchCache = ours(always("deployment.writes-match-cache",
+export const writesMatchCache = simulatorOnly(always("deployment.writes-match-cache",
   "every write of the Deployment controller is justified by its informer caches", [82], monitor,
   ["sync.", "process.crashed", "process.stopped"]))

@@ -44,7 +44,7 @@ export function* removedEntries(
   const { poddisruptionbudgets, pods } = history.now
   const now = object.status.disruptedPods ?? {}
   for (const [name, stamp] of Object.entries(previous.status.disruptedPods ?? {})) {
-    if (ownValue(now, name) !== undefined || !history.calm.doClocksAgree) continue
+    if (ownValue(now, name) !== undefined || !history.faultFree.doClocksAgree) continue
     const taken = poddisruptionbudgets.versions(object.metadata.uid)
       .find((version) => version.object?.status.disruptedPods?.[name] === stamp)
     // The timestamp is that of the budget lookup. A paused etcd member may commit it later.

@@ -25,7 +25,7 @@ import { isIdle, waste } from "#properties/controllers/endpoint-slice/packing.ts
 import { type ReadyTimes, readyTimesOf, wrongTrigger } from "#properties/controllers/endpoint-slice/trigger-time.ts"
 import { wrongSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import type { History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 
 export const queue = "endpoint_slice"
 
@@ -65,7 +65,7 @@ class Syncs {
     this.#history = history
   }
 
-  line({ actor, entity, event }: Line): Said {
+  line({ actor, entity, event }: Line): MonitorResult {
     switch (event.type) {
       case "run.started":
         this.#endpoints_max = event.endpointsPerSlice_max ?? endpoints_max
@@ -92,7 +92,7 @@ class Syncs {
     }
   }
 
-  #began(actor: string, entity: string, key: string, uid: string): Said {
+  #began(actor: string, entity: string, key: string, uid: string): MonitorResult {
     const history = this.#history
     const service = history.view(actor, "services").get(uid)
     if (service === undefined || keyOf(service) !== key) return `${actor} synced ${key}, which is not in its cache`
@@ -115,14 +115,14 @@ class Syncs {
     return undefined
   }
 
-  #early(actor: string, entity: string): Said {
+  #early(actor: string, entity: string): MonitorResult {
     const { service, cached } = this.#running.get(actor, entity)!
     const own = this.#own.get(actor, service.metadata.uid) ?? 0
     return own <= cached ? undefined
       : `${actor} wrote for ${keyOf(service)} from a cache at revision ${cached}, before its own write at ${own}`
   }
 
-  #wrote(sync: Sync, { resource, revision, uid, verb }: Answer): Said {
+  #wrote(sync: Sync, { resource, revision, uid, verb }: Answer): MonitorResult {
     const { last, nodes, pods, selected, service, slices } = sync
     const key = keyOf(service)
     if (resource !== "endpointslices") return `the sync of ${key} wrote ${resource}, expected endpointslices`
@@ -154,7 +154,7 @@ class Syncs {
         `expected ${JSON.stringify(labelsWanted(service))}`
     }
     if (isIdle(sync.before.get(uid), slice)) return `${name} was rewritten without a change`
-    const mistimed = !this.#history.calm.isUntouched ? undefined
+    const mistimed = !this.#history.faultFree.isSinceStart ? undefined
       : wrongTrigger(this.#history, slice, service, selected, last, sync.before.values())
     if (mistimed !== undefined) return `${name} ${mistimed}`
     const count = endpointsOf(slice).length
@@ -168,10 +168,10 @@ class Syncs {
         : wrongEndpoint(endpoint, service, pod) ?? (isInZone(endpoint, node) ? undefined : `zone ${endpoint.zone}`)
       if (wrong !== undefined) return `${name} has a wrong endpoint for ${endpoint.targetRef?.name}: ${wrong}`
     }
-    return kept
+    return satisfied
   }
 
-  #ended(actor: string, sync: Sync, outcome: "done" | "failed"): Said {
+  #ended(actor: string, sync: Sync, outcome: "done" | "failed"): MonitorResult {
     const { before, isComplete, nodes, pods, selected, service, slices, wrote } = sync
     if (wrote > 0) this.#own.set(actor, service.metadata.uid, wrote)
     if (outcome === "failed" || !isComplete) return undefined
@@ -183,13 +183,13 @@ class Syncs {
     })
     if (wrong !== undefined) return `after a successful sync ${keyOf(service)} ${wrong}`
     const wasted = waste(service.metadata.uid, before, slices, this.#endpoints_max)
-    return wasted === undefined ? kept : `the sync of ${keyOf(service)} ${wasted}`
+    return wasted === undefined ? satisfied : `the sync of ${keyOf(service)} ${wasted}`
   }
 }
 
 export const syncEvents = ["run.started", "sync.", "process.crashed", "process.stopped"]
 
-export const slicesMatchCache = (history: History): ((line: Line) => Said) => {
+export const slicesMatchCache = (history: History): ((line: Line) => MonitorResult) => {
   const syncs = new Syncs(history)
   return (line) => syncs.line(line)
 }

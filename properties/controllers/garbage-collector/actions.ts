@@ -6,7 +6,7 @@
  * Source: pkg/controller/garbagecollector/garbagecollector.go attemptToDeleteItem, processDeletingDependentsItem,
  * attemptToOrphanWorker, v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf, resources } from "#model/kinds.ts"
 import { releaseTries_max } from "#model/limits/controllers/garbage-collector.ts"
@@ -17,9 +17,9 @@ import { keyIn } from "#properties/controller/description.ts"
 import {
   type AnyObject, type Dependent, hasFinalizer, OwnerGraph, ownersOf
 } from "#properties/controllers/garbage-collector/graph.ts"
-import type { Version } from "#properties/history/kept.ts"
+import type { Version } from "#properties/history/versioned.ts"
 import type { History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 
 const deletions = "garbage_collector_attempt_to_delete"
 const orphanings = "garbage_collector_attempt_to_orphan"
@@ -52,7 +52,7 @@ const everHadFinalizer = ({ now }: History, uid: string, finalizer: string): boo
  * The collector deletes an object only if every owner is deleted or waiting for it. An owner that was once in
  * foreground deletion counts as deleted.
  */
-export const respectsLiveOwners = (history: History): (line: Line) => Said => {
+export const respectsLiveOwners = (history: History): (line: Line) => MonitorResult => {
   const graph = new OwnerGraph(history)
   /** For each sync: its object, and the owners that kept the object when the sync began. */
   const keepers = new ByActor<{
@@ -60,10 +60,10 @@ export const respectsLiveOwners = (history: History): (line: Line) => Said => {
   }>()
   /** True if one of the object's dependents is itself in foreground deletion. */
   const isInCycle = (uid: string): boolean =>
-    graph.of(uid).some(({ object }) => isGoing(object) && hasFinalizer(object, foregroundFinalizer))
+    graph.of(uid).some(({ object }) => hasDeletionTimestamp(object) && hasFinalizer(object, foregroundFinalizer))
   return (line) => {
     const { actor, entity, event } = line
-    graph.hear(line)
+    graph.onEvent(line)
     if (event.type === "process.crashed" || event.type === "process.stopped") keepers.forget(event.process)
     if (event.type === "garbage.deleted") {
       return event.policy !== "Foreground" || everHadFinalizer(history, entity, foregroundFinalizer) ? undefined
@@ -86,19 +86,19 @@ export const respectsLiveOwners = (history: History): (line: Line) => Said => {
     if (event.type !== "sync.wrote" || sync === undefined || event.uid !== uid) return undefined
     const { metadata: { name } } = sync.object
     if (event.verb === "delete") {
-      return sync.owners.length === 0 ? kept : `${actor} deleted ${name}, which ${sync.owners[0]!.name} owns`
+      return sync.owners.length === 0 ? satisfied : `${actor} deleted ${name}, which ${sync.owners[0]!.name} owns`
     }
     // Consider only the collector's own write, not concurrent ones by a user or for an orphaning owner.
     const { revision } = event
     const before = (revision === undefined ? undefined : asOf(history, uid, revision - 1)) ?? sync.object
     const after = revision === undefined ? find(history, uid)! : asOf(history, uid, revision) ?? before
     const isUnblocked = blocks(before) && !blocks(after) && sync.owners.length === 0
-    if (isUnblocked && history.calm.isUntouched && !sync.isInCycle && !isInCycle(uid)) {
+    if (isUnblocked && history.faultFree.isSinceStart && !sync.isInCycle && !isInCycle(uid)) {
       return `${actor} cleared blockOwnerDeletion on ${name}, which is not in an ownership cycle`
     }
     const lost = sync.owners.find((owner) => names(before, owner) && !names(after, owner)
       && !everHadFinalizer(history, owner.uid, orphanFinalizer))
-    return lost === undefined ? kept : `${actor} removed the live owner ${lost.name} from ${name}`
+    return lost === undefined ? satisfied : `${actor} removed the live owner ${lost.name} from ${name}`
   }
 }
 export const collectionEvents = ["run.started", "object.", "sync.began", "sync.wrote", "garbage.deleted", ...ends]
@@ -126,7 +126,7 @@ const droppedFinalizer = (
 }
 
 /** The collector removes its finalizer only when no dependent in its caches at the start of the sync blocks it. */
-export const releasesLast = (queue: "foreground" | "orphan") => (history: History): (line: Line) => Said => {
+export const releasesLast = (queue: "foreground" | "orphan") => (history: History): (line: Line) => MonitorResult => {
   const [name, finalizer] = queue === "foreground" ? [deletions, foregroundFinalizer] : [orphanings, orphanFinalizer]
   const graph = new OwnerGraph(history)
   const releases = new ByActor<Release>()
@@ -134,7 +134,7 @@ export const releasesLast = (queue: "foreground" | "orphan") => (history: Histor
     owner.uid === uid && (queue === "orphan" || owner.blockOwnerDeletion === true)
   return (line) => {
     const { actor, entity, event } = line
-    graph.hear(line)
+    graph.onEvent(line)
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
@@ -143,7 +143,7 @@ export const releasesLast = (queue: "foreground" | "orphan") => (history: Histor
       case "sync.began": {
         const uid = keyIn(name, entity)
         const owner = uid === undefined ? undefined : find(history, uid)
-        if (owner === undefined || !isGoing(owner) || !hasFinalizer(owner, finalizer)) return undefined
+        if (owner === undefined || !hasDeletionTimestamp(owner) || !hasFinalizer(owner, finalizer)) return undefined
         const blocking = graph.of(uid!).filter(({ object, resource }) => {
           const then = history.view(actor, resource).get(object.metadata.uid)
           return then !== undefined && ownersOf(then as AnyObject).some(isBlocking(uid!))
@@ -171,7 +171,7 @@ export const releasesLast = (queue: "foreground" | "orphan") => (history: Histor
           return versions.filter((_, i) => (versions[i + 1]?.at_ms ?? Infinity) >= release.began_ms)
             .every((version) => version.object !== undefined && ownersOf(version.object).some(isBlocking(uid!)))
         })
-        return left === undefined ? kept
+        return left === undefined ? satisfied
           : `${actor} finalized ${find(history, uid!)!.metadata.name} before its dependent ${left.object.metadata.name}`
       }
       default:
@@ -186,7 +186,7 @@ export const releaseEvents = ["run.started", "object.", "sync.began", "sync.wrot
  * up.
  * Source: pkg/controller/garbagecollector/operations.go removeFinalizer; client-go util/retry DefaultBackoff, v1.36.
  */
-export const retriesOnConflict = (history: History): (line: Line) => Said => {
+export const retriesOnConflict = (history: History): (line: Line) => MonitorResult => {
   const releases = new ByActor<{ readonly key: string; tries: number; conflictAt_ms?: number }>()
   return ({ actor, at_ms, entity, event }) => {
     if (event.type === "process.crashed" || event.type === "process.stopped") releases.forget(event.process)
@@ -200,7 +200,7 @@ export const retriesOnConflict = (history: History): (line: Line) => Said => {
       if (release !== undefined) release.conflictAt_ms = at_ms
     } else if (event.type === "garbageRelease.ended") {
       const release = releases.take(actor, entity)
-      return release !== undefined && release.tries > 1 ? kept : undefined
+      return release !== undefined && release.tries > 1 ? satisfied : undefined
     } else if (event.type === "garbageRelease.failed") {
       const release = releases.take(actor, entity)
       // Ignore the reported reason here: a retry waits first, so its read cannot fail in the same instant.

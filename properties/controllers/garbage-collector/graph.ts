@@ -4,7 +4,7 @@
  * Source: kubernetes.io, "Owners and Dependents": an owner is cluster-scoped or in the same namespace, and is
  * identified by kind, name and uid together.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
 import { queueBackoff_max_ms } from "#model/limits/client.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
@@ -14,7 +14,7 @@ import { type AnyResource, anyResourceOf, type KeptResource, keptResources, kind
 import { recentOutage } from "#properties/controller/staleness.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
-import type { Version } from "#properties/history/kept.ts"
+import type { Version } from "#properties/history/versioned.ts"
 
 /** The fields of an object that ownership depends on. */
 export interface AnyObject {
@@ -69,7 +69,7 @@ export class OwnerGraph {
     this.#history = history
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const { entity: uid, event } = line
     if (event.type === "run.started") this.#isComplete = true
     if (!isChange(event) || !isStored(event.resource as AnyResource)) return
@@ -77,7 +77,8 @@ export class OwnerGraph {
     const object = event.object as unknown as AnyObject
     const owners = event.type === "object.deleted" ? none : ownersOf(object)
     // Nearly all changes are to objects that neither have owners nor are terminating.
-    if (before === undefined && owners.length === 0 && event.type === "object.updated" && !isGoing(object)) return
+    if (before === undefined && owners.length === 0 && event.type === "object.updated"
+      && !hasDeletionTimestamp(object)) return
     this.#changed.set(uid, line)
     if (before !== undefined && isSame(ownersOf(before.object), owners)) {
       for (const owner of owners) this.#changed.set(owner.uid, line)
@@ -125,7 +126,7 @@ export class OwnerGraph {
     const owner = isStored(resource) ? this.#history.now[resource].get(uid) as AnyObject | undefined : undefined
     if (!isStored(resource) || owner === undefined) return false
     const waits = (this.#history.now[resource].versions(uid) as ReadonlyArray<Version<AnyObject>>)
-      .find((version) => version.object !== undefined && isGoing(version.object)
+      .find((version) => version.object !== undefined && hasDeletionTimestamp(version.object)
         && hasFinalizer(version.object, foregroundFinalizer))
     const wasObservedLate = waits !== undefined && recentOutage(this.#history, waits.at_ms) !== undefined
     if (!wasObservedLate && !this.#cameAfter(object, resource, owner)) return false
@@ -150,7 +151,7 @@ export class OwnerGraph {
     const { now } = this.#history
     const created = now[this.#dependents.get(object.metadata.uid)?.resource ?? resource].first(object.metadata.uid)
     const deleted = (now[resource].versions(owner.metadata.uid) as ReadonlyArray<Version<AnyObject>>)
-      .find((version) => version.object !== undefined && isGoing(version.object))
+      .find((version) => version.object !== undefined && hasDeletionTimestamp(version.object))
     return !this.#isComplete || created === undefined || deleted === undefined ? isStampedAfter(object, owner)
       : created.at_ms >= deleted.at_ms - skew_ms
   }
@@ -166,6 +167,7 @@ export class OwnerGraph {
     if (owner === undefined) return this.#isComplete || view.known(uid) !== undefined ? "gone" : "unknown"
     const isMeant = owner.metadata.name === name
       && (!isNamespaced || owner.metadata.namespace === metadata.namespace)
-    return !isMeant ? "gone" : isGoing(owner) && hasFinalizer(owner, foregroundFinalizer) ? "waiting" : "staying"
+    return !isMeant ? "gone" : hasDeletionTimestamp(owner) && hasFinalizer(owner, foregroundFinalizer) ? "waiting"
+      : "staying"
   }
 }

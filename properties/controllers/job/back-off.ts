@@ -17,7 +17,7 @@ import { jobOf, uncountedOf } from "#properties/controllers/job/fields.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { always, kept, needing, type Said } from "#properties/property.ts"
+import { always, satisfied, needing, type MonitorResult } from "#properties/property.ts"
 
 /** The current leader has observed the failures in this period, or `staleSync` reports the leader change. */
 const remembered_ms = requestTimeout_ms - sync_ms
@@ -48,7 +48,7 @@ const monitor = (history: History) => {
   const unconfirmed = new Map<string, { readonly revision: number; readonly fresh: ReadonlyArray<string> }>()
   /** False for recordings, which do not show the responses that controllers receive. */
   let hasResponses = false
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
     if (event.type === "sync.wrote") {
       hasResponses = true
@@ -78,7 +78,8 @@ const monitor = (history: History) => {
     if (ends.length === 0 || hasSucceeded) return undefined
     const last = pods.filter(({ metadata }) => failures.last.includes(metadata.uid)).map(endOf_ms)
     const waited_ms = at_ms - Math.max(...last.map((end_ms) => end_ms ?? -Infinity))
-    return waited_ms + timestamps_ms >= backOffAfter_ms(ends.length) ? kept : !history.calm.doClocksAgree ? clockSkew
+    return waited_ms + timestamps_ms >= backOffAfter_ms(ends.length) ? satisfied : !history.faultFree.doClocksAgree
+      ? clockSkew
       : staleSync(history, line, job.metadata.uid) ?? `Pod ${keyOf(change!.object)} was created ${waited_ms} ms after `
         + `failure ${ends.length} of its Job, expected a backoff of ${backOffAfter_ms(ends.length)} ms`
   }

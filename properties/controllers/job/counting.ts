@@ -3,7 +3,7 @@
  * finalizer, and then replaces the entry with a counter increment.
  * Source: pkg/controller/job/job_controller.go trackJobStatusAndRemoveFinalizers, deleteJobPods, v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
 import { controllerOf } from "#model/controller.ts"
 import { isFinished, isIndexed } from "#model/controllers/job/laws.ts"
@@ -56,7 +56,8 @@ const listedOnlyIfTerminated = always({
         const { metadata: { name }, status: { phase } } = pod
         // A pod that was observed terminating counts as failed, even if it then succeeds.
         const hasEnded = as === "succeeded" ? phase === "Succeeded"
-          : phase === "Failed" || isFailing(job) || ever((one) => isGoing(one) && one.status.phase !== "Succeeded")
+          : phase === "Failed" || isFailing(job)
+            || ever((one) => hasDeletionTimestamp(one) && one.status.phase !== "Succeeded")
         if (!hasEnded) return `lists ${name} in uncountedTerminatedPods.${as}, but its phase is ${phase}`
         // Deleting the Job with the Orphan policy may have removed the ownerReference since.
         if (!ever((one) => controllerOf(one)?.uid === job.metadata.uid)) return `lists ${name}, which it never owned`
@@ -74,9 +75,10 @@ const listedBeforeRelease = always({
   while: (pod, { history, previous }) => {
     const before = previous ?? pod
     if (!isTracked(before) || (previous !== undefined && isTracked(pod))) return false
-    const job = isOver(before) || isGoing(before) ? jobOf(history, before) : undefined
+    const job = isOver(before) || hasDeletionTimestamp(before) ? jobOf(history, before) : undefined
     // A surplus pod is not counted. Neither is a pod whose index is now out of range, however late it finishes.
-    return job !== undefined && !isFinished(job) && !hasPolicy(job) && !isGoing(job) && job.spec.suspend !== true
+    return job !== undefined && !isFinished(job) && !hasPolicy(job) && !hasDeletionTimestamp(job)
+      && job.spec.suspend !== true
       && isInRange(job, before)
   },
   check: (after, context) => {

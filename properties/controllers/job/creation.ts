@@ -3,7 +3,7 @@
  * up to ten minutes. A new leader has lost that state and acts sooner.
  * Source: kubernetes.io, "Jobs", pod backoff failure policy; pkg/controller/job/job_controller.go manageJob, v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isNamedAfter } from "#model/controller.ts"
 import { isFinished, isIndexed } from "#model/controllers/job/laws.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -65,7 +65,7 @@ const noExcess = always({
 const desiredOf = (job: Job): number => {
   const { completions, parallelism, suspend } = job.spec
   const { completedIndexes, failedIndexes, succeeded = 0 } = job.status
-  if (isGoing(job) || suspend || isDecided(job) || isFinished(job) || isExternallyManaged(job)) return 0
+  if (hasDeletionTimestamp(job) || suspend || isDecided(job) || isFinished(job) || isExternallyManaged(job)) return 0
   if (completions === undefined) return succeeded > 0 ? 0 : parallelism
   const done = isIndexed(job) ? indexesIn(completedIndexes).length + indexesIn(failedIndexes).length : succeeded
   return Math.min(parallelism, completions - done)

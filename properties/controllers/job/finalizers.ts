@@ -2,7 +2,7 @@
  * A Job's pod loses the job-tracking finalizer once it is counted, or once no Job will count it.
  * Source: pkg/controller/job/job_controller.go (trackJobStatusAndRemoveFinalizers, syncOrphanPod), v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
 import { isFinished } from "#model/controllers/job/laws.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -29,7 +29,7 @@ const isAbandoned = (pod: Pod, { now }: Context): boolean => {
   const owner = controllerOf(pod)
   if (owner === undefined) return true
   const job = now.jobs.get(owner.uid)
-  return owner.kind === "Job" && isGoing(pod) && (job === undefined || isFinished(job))
+  return owner.kind === "Job" && hasDeletionTimestamp(pod) && (job === undefined || isFinished(job))
 }
 
 /**

@@ -4,7 +4,7 @@
  * Source: kubernetes.io, "Jobs", sections "Completion mode", "Backoff limit per index"; pkg/controller/job
  * indexed_job_utils.go (firstPendingIndexes, getNewIndexFailureCounts), v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isIndexed } from "#model/controllers/job/laws.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -79,9 +79,9 @@ const wrongFailures = (
  * A failed pod keeps its finalizer only until its replacement has inherited the failure count. Not checked on
  * recordings, which never prove that no fault occurred.
  */
-const keepsTooMany = (before: ReadonlyArray<Pod>, { calm }: History): string | undefined => {
+const keepsTooMany = (before: ReadonlyArray<Pod>, { faultFree }: History): string | undefined => {
   const held = before.filter(isTracked).length
-  return held < 2 || !calm.isUntouched || calm.wellSince_ms === undefined ? undefined
+  return held < 2 || !faultFree.isSinceStart || faultFree.since_ms === undefined ? undefined
     : `replaced ${held} pods that still had their finalizer, expected at most 1`
 }
 
@@ -91,16 +91,17 @@ const timestamps_ms = 1_000 // Whole seconds.
  * failures. A deleted pod counts as failed from its deletion, before it terminates.
  */
 const isTooEarly = (
-  job: Job, pod: Pod, before: ReadonlyArray<Pod>, { calm, now }: History, at_ms: number
+  job: Job, pod: Pod, before: ReadonlyArray<Pod>, { faultFree, now }: History, at_ms: number
 ): string | undefined => {
   const { counted, ignored } = failuresOf(pod)
-  const last = before.filter((one) => isTracked(one) && one.status.phase === "Failed" && !isGoing(one)
+  const last = before.filter((one) => isTracked(one) && one.status.phase === "Failed" && !hasDeletionTimestamp(one)
     && equal(failuresAfter(job, one), { counted, ignored }))
   // If the kubelet was unreachable, container statuses may arrive after the pod has failed.
   const ends = last.flatMap(({ metadata: { uid } }) => now.pods.versions(uid)
     .flatMap(({ object }) => object?.status.phase === "Failed" ? [endOf_ms(object)] : []))
   const waited_ms = epoch_ms + at_ms - Math.min(...ends)
-  return !calm.doClocksAgree || ends.length === 0 || waited_ms + timestamps_ms >= backOffAfter_ms(counted + ignored)
+  return !faultFree.doClocksAgree || ends.length === 0
+    || waited_ms + timestamps_ms >= backOffAfter_ms(counted + ignored)
     ? undefined : `was created ${waited_ms} ms after failure ${counted + ignored} of its index`
 }
 
@@ -136,7 +137,7 @@ const indexOutcome = always({
 })
 
 const wrongCreation = (job: Job, pod: Pod, history: History): string | undefined => {
-  const { at_ms, calm, now } = history
+  const { at_ms, faultFree, now } = history
   const index = indexOf(pod)!
   const versions = recentVersions(now.jobs, job, at_ms)
   if (index >= Math.max(...versions.map(({ spec }) => spec.completions ?? 0))) {
@@ -152,7 +153,7 @@ const wrongCreation = (job: Job, pod: Pod, history: History): string | undefined
   const twin = before.find(isActive)
   if (twin !== undefined) return `duplicates index ${index} of ${twin.metadata.name}`
   return job.spec.backoffLimitPerIndex === undefined ? undefined
-    : wrongFailures(job, pod, before, calm.doClocksAgree) ?? isTooEarly(job, pod, before, history, at_ms)
+    : wrongFailures(job, pod, before, faultFree.doClocksAgree) ?? isTooEarly(job, pod, before, history, at_ms)
       ?? keepsTooMany(before, history)
 }
 

@@ -2,7 +2,7 @@
  * A Job and its pods as the controller observed them, with the counts that follow.
  * Source: pkg/controller/job/job_controller.go getNewFinishedPods, isPodFailed, v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isIndexed } from "#model/controllers/job/laws.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -15,7 +15,7 @@ import { ruleOf } from "#properties/controllers/job/outcome.ts"
 export const replacesOnlyFailed = ({ spec }: Job): boolean =>
   spec.podReplacementPolicy === "Failed" || spec.podFailurePolicy !== undefined
 export const hasFailed = (job: Job, pod: Pod): boolean =>
-  pod.status.phase === "Failed" || (!replacesOnlyFailed(job) && isGoing(pod) && !isOver(pod))
+  pod.status.phase === "Failed" || (!replacesOnlyFailed(job) && hasDeletionTimestamp(pod) && !isOver(pod))
 
 export interface Observed {
   readonly job: Job

@@ -5,7 +5,7 @@
  * Source: pkg/controller/job/job_controller.go syncJob, pastBackoffLimitOnFailure, pastActiveDeadline;
  * pod_failure_policy.go matchPodFailurePolicy; success_policy.go matchSuccessPolicy, v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { conditionOf } from "#model/api-server/status-laws.ts"
 import { keyOf } from "#model/kinds.ts"
 import { epoch_ms } from "#model/limits.ts"
@@ -206,7 +206,7 @@ const isDue = (job: Job): boolean => hasFailedTooOften(job) || meetsPolicy(job)
 const reported = leadsTo({
   id: "job.outcome-reported", says: "a Job that meets a success or failure criterion eventually reports it",
   invariants: [90], each: "jobs", uses: [Waits],
-  while: (job) => !isGoing(job) && !isExternallyManaged(job) && !isDecided(job)
+  while: (job) => !hasDeletionTimestamp(job) && !isExternallyManaged(job) && !isDecided(job)
     && (isDue(job) || deadline_ms(job) < Infinity),
   restarts: (job, previous) => isDue(job) !== isDue(previous) || deadline_ms(job) !== deadline_ms(previous),
   from_ms: (job) => isDue(job) ? -Infinity : deadline_ms(job) - epoch_ms,

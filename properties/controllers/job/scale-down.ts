@@ -15,7 +15,7 @@ import { keyIn } from "#properties/controller/description.ts"
 import { Waits } from "#properties/controller/waiting.ts"
 import { isDecided, isTracked, jobOf } from "#properties/controllers/job/fields.ts"
 import { clockSkew } from "#properties/exemptions.ts"
-import { always, type Always, kept, type Property } from "#properties/property.ts"
+import { always, type Always, satisfied, type Property } from "#properties/property.ts"
 
 const order = always({
   id: "job.scale-down-order", says: "a Job with too many pods deletes the least advanced pods first",
@@ -56,7 +56,7 @@ const releasesBeforeDeleting: Always["make"] = (history) => {
     if (event.verb === "delete" && event.resource === "pods") {
       const pod = now.pods.known(event.uid)
       if (pod === undefined || jobOf(history, pod) === undefined) return undefined
-      if (!isTracked(pod)) return kept
+      if (!isTracked(pod)) return satisfied
       // A paused controller may get the response after its successor has counted the pod.
       return void (now.pods.get(event.uid) === undefined || tracked.set(actor, entity, pod))
     }

@@ -2,7 +2,7 @@
  * A Job's status agrees with its pods: at each write, when it finishes, and at quiescence.
  * Source: pkg/controller/job/job_controller.go syncJob, manageJob, enactJobFinished, v1.36; invariant 90.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
 import { isFinished } from "#model/controllers/job/laws.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -90,9 +90,9 @@ const checkFinished = (history: History, job: Job, active: ReadonlyArray<Pod>): 
  *   kubernetes/kubernetes#132144).
  * - The controller's clock is behind the one that set startTime (RejectCompletionTimeBeforeStartTime).
  */
-const checkDecided = ({ calm }: History, { spec, status }: Job): Checked =>
+const checkDecided = ({ faultFree }: History, { spec, status }: Job): Checked =>
   (spec.suspend === true && spec.completions !== 0 && status.startTime === undefined)
-    || (!calm.doClocksAgree && isTrue(status.conditions, "SuccessCriteriaMet")) ? { name: "final-status-rejected" }
+    || (!faultFree.doClocksAgree && isTrue(status.conditions, "SuccessCriteriaMet")) ? { name: "final-status-rejected" }
     : "has an interim condition and no running pods, but is neither Complete nor Failed"
 
 const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Checked => {
@@ -116,7 +116,7 @@ const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Che
     // Ignored failures appear in no count, and per-index failures only once the pod is replaced. Their backoffs count
     // from timestamps, which may come from a clock that is far ahead.
     const isUnreported = ignoresFailures(job) || spec.backoffLimitPerIndex !== undefined
-    if (hasFailures(job) || (isUnreported && (mayBeInBackOff || !history.calm.doClocksAgree))) {
+    if (hasFailures(job) || (isUnreported && (mayBeInBackOff || !history.faultFree.doClocksAgree))) {
       return { name: "pod-backoff" }
     }
     if (spec.podReplacementPolicy === "Failed" && awaitsTermination(history, uid)) return { name: "recording-ended" }
@@ -127,7 +127,7 @@ const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Che
 const converges = eventually({
   id: "job.converges", says: "at quiescence a Job's status is correct and the Job has the pods that it requests",
   invariants: [90], each: "jobs", needs: ["pods", "times"], uses: [Restrictions],
-  while: (job) => !isGoing(job) && !isExternallyManaged(job),
+  while: (job) => !hasDeletionTimestamp(job) && !isExternallyManaged(job),
   // The controller batches the changes of a Job and its pods before it syncs.
   unless: [{ name: "recording-ended", when: ({ metadata: { uid } }, { history, now }) =>
     podChangedBeforeEnd(history, "owner", uid, 2 * batch_ms)

@@ -5,7 +5,7 @@
  * A sync is not checked if it has just adopted a pod, or if two pods share an index.
  * Source: pkg/controller/job/job_controller.go syncJob, getNewFinishedPods, manageJob, v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isFinished, isIndexed } from "#model/controllers/job/laws.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
@@ -24,7 +24,7 @@ import { hasFailed, type Observed, observe, replacesOnlyFailed } from "#properti
 import { deadline_ms, isOverLimit, ruleOf } from "#properties/controllers/job/outcome.ts"
 import { afterFault, clockSkew } from "#properties/exemptions.ts"
 import type { History } from "#properties/history.ts"
-import { always, kept, needing, type Property, type Said } from "#properties/property.ts"
+import { always, satisfied, needing, type Property, type MonitorResult } from "#properties/property.ts"
 
 /** Whether the Job keeps running; undefined if that depends on more than this function examines. */
 const keepsRunning = ({ failed, job, pods }: Observed, at_ms: number): boolean | undefined => {
@@ -47,7 +47,7 @@ const wantedOf = ({ active, job: { spec }, succeeded }: Observed): number => {
 
 const missingOf = (observed: Observed): number => {
   const { active, job, pods } = observed
-  const ending = replacesOnlyFailed(job) ? pods.filter((pod) => isGoing(pod) && !isOver(pod)).length : 0
+  const ending = replacesOnlyFailed(job) ? pods.filter((pod) => hasDeletionTimestamp(pod) && !isOver(pod)).length : 0
   return Math.min(burst_max, Math.max(0, wantedOf(observed) - active.length - ending))
 }
 
@@ -68,7 +68,7 @@ const wrongPlan = (observed: Observed, { creates, deletes }: Planned, when: When
   const does = `planned ${creates} creations and ${deletes.length} deletions`
   if (!isRunning) return creates === 0 && deletes.length === active.length ? undefined
     : `${does}, expected 0 and ${active.length} because it is finishing`
-  if (!mayAct || isGoing(job)) return creates + deletes.length === 0 ? undefined
+  if (!mayAct || hasDeletionTimestamp(job)) return creates + deletes.length === 0 ? undefined
     : `${does}, expected none while it is terminating or its expectations are unsatisfied`
   const wanted = wantedOf(observed)
   const surplus = Math.min(burst_max, Math.max(0, active.length - wanted))
@@ -89,7 +89,7 @@ const wrongPlan = (observed: Observed, { creates, deletes }: Planned, when: When
 const wrongCounts = ({ active, pods }: Observed, { status }: Job, { deletes, created }: Open): string | undefined => {
   const left = active.filter(({ metadata }) => !deletes.includes(metadata.uid))
   const ready = left.filter(isReady).length
-  const ending = deletes.length + pods.filter((pod) => isGoing(pod) && !isOver(pod)).length
+  const ending = deletes.length + pods.filter((pod) => hasDeletionTimestamp(pod) && !isOver(pod)).length
   return (status.active ?? 0) === left.length + created && (status.ready ?? 0) === ready
     && (status.terminating ?? 0) === ending ? undefined
     : `reports ${status.active ?? 0} active, ${status.ready} ready, ${status.terminating} terminating, expected `
@@ -134,7 +134,7 @@ class Syncs {
   }
 
   /** Processes the event and returns the sync that it belongs to. */
-  hear(line: Line): Open | undefined {
+  onEvent(line: Line): Open | undefined {
     const { actor, entity, event } = line
     this.#backOffs.line(line)
     if (event.type === "process.crashed" || event.type === "process.stopped") {
@@ -177,9 +177,9 @@ class Syncs {
     const { actor, at_ms, clock_ms, entity } = line
     const { generation } = observed.job.metadata
     const left_ms = this.#backOffs.left_ms(line, epoch_ms + at_ms)
-    const { calm, now } = this.#history
+    const { faultFree, now } = this.#history
     // With more Jobs than workers, a sync may have to wait for a worker.
-    const hasWaited = this.#waiting.take(actor, entity) === generation && calm.isUntouched
+    const hasWaited = this.#waiting.take(actor, entity) === generation && faultFree.isSinceStart
       && now.jobs.all().length <= workers
     if (creates === 0 && (left_ms ?? 0) > 0 && missingOf(observed) > 0) this.#waiting.set(actor, entity, generation!)
     // The process's clock stops while its machine is migrated.
@@ -190,8 +190,8 @@ class Syncs {
 
 const matchesCache = (history: History) => {
   const current = new Syncs(history)
-  return (line: Line): Said => {
-    const open = current.hear(line)
+  return (line: Line): MonitorResult => {
+    const open = current.onEvent(line)
     const { entity, event } = line
     if (event.type === "sync.stale" && keyIn("job", entity) !== undefined) return current.wrongPostponement(line, event)
     if (open === undefined) return undefined
@@ -202,7 +202,7 @@ const matchesCache = (history: History) => {
       open.isPlanned = true
       open.deletes = event.deletes
       open.mayAct = when.mayAct
-      if (!history.calm.doClocksAgree) return clockSkew
+      if (!history.faultFree.doClocksAgree) return clockSkew
       wrong = wrongPlan(open.observed, event, when)
     } else if (event.type === "sync.wrote") {
       if (event.resource === "pods" && event.verb === "create") open.created++
@@ -217,7 +217,7 @@ const matchesCache = (history: History) => {
       wrong = open.hasFailed || job === undefined ? undefined
         : wrongCounts(open.observed, job, open) ?? wrongList(open.observed, job, open.mayAct)
     } else return undefined
-    return wrong === undefined ? kept : `${entity} ${wrong}`
+    return wrong === undefined ? satisfied : `${entity} ${wrong}`
   }
 }
 
@@ -225,7 +225,7 @@ const matchesCache = (history: History) => {
 const noRedundantWrite = (history: History) => {
   /** By key: the revision at which its status was last written. */
   const written = new ByActor<number>()
-  return ({ actor, at_ms, entity, event }: Line): Said => {
+  return ({ actor, at_ms, entity, event }: Line): MonitorResult => {
     if ((event.type !== "sync.wrote" && event.type !== "sync.failed") || event.resource !== "jobs"
       || event.subresource !== "status" || keyIn("job", entity) === undefined) return undefined
     if (event.type === "sync.failed" && event.reason === "Invalid") {
@@ -233,13 +233,13 @@ const noRedundantWrite = (history: History) => {
       if (wasLately(history.now.jobs, event.uid ?? "", at_ms, ({ spec }) => spec.suspend === true)) {
         return { name: "final-status-rejected" }
       }
-      return history.calm.isUntouched ? `${actor} wrote a status for ${entity} that was rejected as invalid`
+      return history.faultFree.isSinceStart ? `${actor} wrote a status for ${entity} that was rejected as invalid`
         : afterFault
     }
     if (event.type !== "sync.wrote") return undefined
     const before = written.get(actor, entity)
     written.set(actor, entity, event.revision!)
-    return before !== event.revision ? kept : !history.calm.isUntouched ? afterFault
+    return before !== event.revision ? satisfied : !history.faultFree.isSinceStart ? afterFault
       : `${actor} wrote the status of ${entity} without a change`
   }
 }

@@ -81,9 +81,9 @@ const cloudChanged = { name: "cloud-changed", atMost_ms: 2 * read_ms }
 const severalAnswers = { name: "several-valid-answers" }
 
 /** True if the autoscaler must have read a change of the cloud at that time, even if its machine stalled briefly. */
-const hasRead = ({ actor, at_ms, history: { calm, processes } }: At, changed_ms: number): boolean =>
-  calm.doClocksAgree && at_ms - Math.max(changed_ms, processes.pausedUntil_ms(actor, at_ms))
-    >= (calm.isUntouched ? readUntouched_ms : 2 * read_ms)
+const hasRead = ({ actor, at_ms, history: { faultFree, processes } }: At, changed_ms: number): boolean =>
+  faultFree.doClocksAgree && at_ms - Math.max(changed_ms, processes.pausedUntil_ms(actor, at_ms))
+    >= (faultFree.isSinceStart ? readUntouched_ms : 2 * read_ms)
 const isBackedOff = ({ last }: At, group: string): boolean =>
   (last("nodeGroup.failed", group)?.seq ?? -1) > (last("nodeGroup.reopened", group)?.seq ?? -1)
 
@@ -95,10 +95,10 @@ const isNeeded = (event: Asked, context: At): Checked => {
   // These events close the previous scale-up. Its other machines may still fail after it was abandoned.
   const closed_ms = Math.max(...(["nodeGroup.failed", "nodeGroup.accepted", "nodeGroup.reopened"] as const)
     .map((type) => last(type)?.at_ms ?? -Infinity))
-  if (history.calm.isUntouched && failed_ms > closed_ms && at_ms - failed_ms > 2 * limits.scanInterval_ms) {
+  if (history.faultFree.isSinceStart && failed_ms > closed_ms && at_ms - failed_ms > 2 * limits.scanInterval_ms) {
     return `scaled up ${entity} again without backing off after a machine failed at ${failed_ms} ms`
   }
-  if (!hasRead(context, account.changed_ms)) return history.calm.doClocksAgree ? cloudChanged : clockSkew
+  if (!hasRead(context, account.changed_ms)) return history.faultFree.doClocksAgree ? cloudChanged : clockSkew
   if (event.size !== size + event.by) {
     return `requested size ${event.size} for ${entity}, expected ${size} + ${event.by}`
   }
@@ -106,7 +106,7 @@ const isNeeded = (event: Asked, context: At): Checked => {
   const waiting = pods.filter(isWaiting)
   const [first] = waiting
   if (first === undefined) return "requested machines without an unschedulable pod"
-  const areNew = history.calm.isUntouched && waiting.every(({ metadata: { uid } }) =>
+  const areNew = history.faultFree.isSinceStart && waiting.every(({ metadata: { uid } }) =>
     at_ms - (now.pods.first(uid)?.at_ms ?? -Infinity) < limits.newPodAge_ms - stamp_ms)
   if (areNew) return `requested machines for pods that are all younger than ${limits.newPodAge_ms} ms`
   const { groups } = account.cloud!
@@ -190,7 +190,7 @@ export const decisions: ReadonlyArray<Property> = [
       if (event.type === "nodeGroup.failed") return !isBackedOff(context, entity) || `counts ${entity} as failed twice`
       const account = history.part(Account)
       if (!account.machines.some(({ group, state }) => group === entity && state === "coming")) return true
-      return !history.calm.isUntouched ? afterFault : !hasRead(context, account.changed_ms) ? cloudChanged
+      return !history.faultFree.isSinceStart ? afterFault : !hasRead(context, account.changed_ms) ? cloudChanged
         : `reported the scale-up of ${entity} as complete while a machine is pending`
     }
   }),

@@ -12,10 +12,10 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { Account, type Machine } from "#properties/cloud-provider/account.ts"
-import { backTo, type Version } from "#properties/history/kept.ts"
+import { backTo, type Version } from "#properties/history/versioned.ts"
 import type { History } from "#properties/history.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { always, type Context, kept, type Property, type Said } from "#properties/property.ts"
+import { always, type Context, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 import { matchesSelector, nodeOf } from "#properties/scheduler/fit.ts"
 import { keyOf } from "#model/kinds.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
@@ -50,14 +50,14 @@ interface Try {
  * An eviction is by name, so it may hit a replacement pod on another Node. Meanwhile another leader may have removed
  * the taint, or a user may have recreated the Node.
  */
-const pacesEvictions = ({ calm, now }: History) => {
+const pacesEvictions = ({ faultFree, now }: History) => {
   /** By Node: when its drain began. */
   const drains = new ByActor<Pick<Line, "at_ms" | "clock_ms" | "seq">>()
   const isFromTainted = (actor: string, key: string): boolean => [...drains.of(actor)].some(([name, { seq }]) =>
     versionsSince(now.nodes.history(name), seq).some((node) => node !== undefined && isToBeDeleted(node))
     && versionsSince(now.pods.history(key), seq).some((pod) => pod !== undefined && nodeOf(pod) === name))
   const tries = new ByActor<Try>()
-  return ({ actor, at_ms, clock_ms, entity, event, seq }: Line): Said => {
+  return ({ actor, at_ms, clock_ms, entity, event, seq }: Line): MonitorResult => {
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
@@ -89,10 +89,11 @@ const pacesEvictions = ({ calm, now }: History) => {
         }
         const past_ms = clock_ms - since.clock_ms
         const isSettled = past_ms >= limits.taintSettles_ms - rounding_ms
-        const isLate = calm.isUntouched && past_ms > limits.taintSettles_ms + limits.eviction_ms_max + sync_ms
+        const isLate = faultFree.isSinceStart && past_ms > limits.taintSettles_ms + limits.eviction_ms_max + sync_ms
         const isDue = last === undefined
           || (!last.isDone && !isLate && clock_ms - last.clock_ms >= limits.evictionRetry_ms - rounding_ms)
-        return isSettled && isDue ? kept : `${event.key} was evicted ${past_ms} ms after the drain of its Node began`
+        return isSettled && isDue ? satisfied
+          : `${event.key} was evicted ${past_ms} ms after the drain of its Node began`
           + (last === undefined ? "" : `, and ${clock_ms - last.clock_ms} ms after the previous attempt`)
       }
       default: return undefined
@@ -138,7 +139,7 @@ const endsForAReason = (history: History) => {
   const account = history.part(Account)
   const drains = new ByActor<Drain>()
   const growths = new ByActor<number>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { actor, clock_ms, entity, event, seq } = line
     switch (event.type) {
       case "idleNode.drained":
@@ -160,23 +161,24 @@ const endsForAReason = (history: History) => {
       case "nodeGroup.failed": {
         const past_ms = clock_ms - (growths.take(actor, entity) ?? clock_ms)
         const isTrue = event.reason !== "timeout" || past_ms >= limits.provision_ms_max - rounding_ms
-        return event.reason !== "" && isTrue ? kept : `${entity} failed for "${event.reason}" after only ${past_ms} ms`
+        return event.reason !== "" && isTrue ? satisfied
+          : `${entity} failed for "${event.reason}" after only ${past_ms} ms`
       }
       case "idleNode.returned": {
         if (account.machines.some(({ name, state }) => name === entity && state === "running")) {
           return `${entity} was reported as removed, but its machine is still running`
         }
         const past_ms = clock_ms - drains.take(actor, entity)!.clock_ms
-        return !history.calm.isUntouched || past_ms <= drain_ms ? kept
+        return !history.faultFree.isSinceStart || past_ms <= drain_ms ? satisfied
           : `${entity} was drained for ${past_ms} ms, expected at most ${drain_ms} ms`
       }
       case "idleNode.kept": {
         const drain = drains.take(actor, entity)!
         // Failed reads and failed cloud calls emit no events. A conflict can always be checked: only a write gets one.
-        if (!history.calm.isUntouched && event.reason !== "Conflict") return afterFault
+        if (!history.faultFree.isSinceStart && event.reason !== "Conflict") return afterFault
         const past_ms = clock_ms - drain.clock_ms
         const [least_ms, isThere] = reasonsFor(history, entity, drain)[event.reason] ?? [0, false]
-        return isThere && past_ms >= least_ms - rounding_ms ? kept
+        return isThere && past_ms >= least_ms - rounding_ms ? satisfied
           : `${entity} was kept for "${event.reason}" after ${past_ms} ms, but that reason is false or premature`
       }
       default: return undefined
@@ -239,7 +241,7 @@ export const drain: ReadonlyArray<Property> = [
         return `changed more than its to-be-deleted taint: spec ${JSON.stringify(previous.spec)} became `
           + JSON.stringify(node.spec)
       }
-      return !isLeaving || (!history.calm.isUntouched ? afterFault
+      return !isLeaving || (!history.faultFree.isSinceStart ? afterFault
         : "lost its to-be-deleted taint while it is being drained or its machine is stopping")
     }
   }),

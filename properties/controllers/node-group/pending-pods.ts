@@ -62,7 +62,7 @@ export class Places {
     return this.#account.cloud !== undefined
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     if (!this.hasCloud) return
     const pod = committed(line, "pods")
     if (pod !== undefined) this.#bound.pod(pod.object, pod.type === "object.deleted")
@@ -115,7 +115,7 @@ const getsMachine = (history: History) => {
   return {
     line: (line: Line): number => {
       if (!places.hasCloud) return 0
-      places.hear(last = line)
+      places.onEvent(last = line)
       const change = committed(line, "pods")
       if (change !== undefined && (change.type === "object.deleted" || !isWaiting(change.object))) {
         waiting.delete(line.entity)
@@ -135,7 +135,7 @@ const getsMachine = (history: History) => {
     },
     *open(): Generator<Obligation> {
       // The autoscaler ignores very new pods, and to a clock that is behind they always look new.
-      const exempt = history.calm.doClocksAgree ? [] : [{ exemption: clockSkew, until_ms: Infinity }]
+      const exempt = history.faultFree.doClocksAgree ? [] : [{ exemption: clockSkew, until_ms: Infinity }]
       for (const { pod, since = last! } of waiting.values()) {
         const group = groupFor(pod)
         if (group === undefined) continue

@@ -24,7 +24,7 @@ import {
 } from "#properties/controllers/node-group/decisions.ts"
 import { caughtUp_ms, request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { always, kept, type Said } from "#properties/property.ts"
+import { always, satisfied, type MonitorResult } from "#properties/property.ts"
 import { add, fits, isReady } from "#properties/scheduler/fit.ts"
 import { clockSkew, recentFault } from "#properties/exemptions.ts"
 import type { Leader } from "#properties/history/processes.ts"
@@ -61,29 +61,29 @@ class Rounds {
     this.#places = new Places(history)
   }
 
-  readonly line = (line: Line): Said => {
+  readonly line = (line: Line): MonitorResult => {
     if (this.#account.cloud === undefined) return undefined
     const { at_ms } = line
-    const { calm, processes } = this.#history
+    const { faultFree, processes } = this.#history
     const leader = processes.leaderOf("cloud-controller-manager")
     if (leader !== this.#leader) {
       this.#leader = leader
       this.#changed_ms = at_ms
       this.#reports.clear()
     }
-    this.#places.hear(line)
+    this.#places.onEvent(line)
     if (committed(line, "leases") === undefined) return void this.#note(line)
     const draining = [...this.#reports].find(([, { state }]) => state === "draining")
     const quietSince_ms = Math.max(draining === undefined ? this.#changed_ms : 0, this.#checked_ms)
     if (leader === undefined || at_ms - quietSince_ms < rounds_ms) return undefined
     this.#checked_ms = at_ms
-    if (!calm.doClocksAgree) return clockSkew
-    if (!calm.isUntouched && !calm.wasWellFor(caughtUp_ms + rounds_ms, at_ms)) return recentFault
+    if (!faultFree.doClocksAgree) return clockSkew
+    if (!faultFree.isSinceStart && !faultFree.hadLasted(caughtUp_ms + rounds_ms, at_ms)) return recentFault
     const { groups } = this.#account.cloud
     const undone = draining !== undefined ? this.#ofDrain(draining[0], draining[1].at_ms, at_ms)
       : groups.flatMap((group) => this.#ofGroup(group, at_ms) ?? this.#ofNodes(group, at_ms) ?? [])[0]
         ?? (groups.every((group) => this.#isComplete(group)) ? this.#ofPods() : undefined)
-    return undone === undefined ? kept : `${leader.actor} left work undone after three iterations: ${undone}`
+    return undone === undefined ? satisfied : `${leader.actor} left work undone after three iterations: ${undone}`
   }
 
   #note({ actor, at_ms, entity, event, state }: Line): void {
@@ -98,9 +98,9 @@ class Rounds {
 
   /** The latest time by which the autoscaler must have marked a removable Node as unneeded. */
   get #known_ms(): number {
-    const { isUntouched, wellSince_ms = 0 } = this.#history.calm
+    const { isSinceStart, since_ms: healed_ms = 0 } = this.#history.faultFree
     return rounds_ms + Math.max(this.#changed_ms, this.#scaledUp_ms + limits.delayAfterAdd_ms,
-      isUntouched ? 0 : wellSince_ms + caughtUp_ms)
+      isSinceStart ? 0 : healed_ms + caughtUp_ms)
   }
   #machinesOf({ name }: Group) {
     return this.#account.machines.filter(({ group }) => group === name)
@@ -115,8 +115,8 @@ class Rounds {
 
   /** Nothing else is checked during a drain. It outlasts the eviction timeout only while pods are terminating. */
   #ofDrain(name: string, since_ms: number, at_ms: number): string | undefined {
-    const { calm: { isUntouched, wellSince_ms = 0 }, now } = this.#history
-    const past_ms = at_ms - Math.max(since_ms, isUntouched ? 0 : wellSince_ms + caughtUp_ms)
+    const { faultFree: { isSinceStart, since_ms: healed_ms = 0 }, now } = this.#history
+    const past_ms = at_ms - Math.max(since_ms, isSinceStart ? 0 : healed_ms + caughtUp_ms)
     const mayWait = at_ms - this.#changed_ms < rounds_ms
       || now.pods.by("node", name).some((pod) => !isOver(pod) && pod.metadata.deletionTimestamp !== undefined)
     return past_ms <= drain_ms - (mayWait ? 0 : limits.grace_ms_max) + lastEviction_ms + rounds_ms ? undefined
@@ -124,7 +124,7 @@ class Rounds {
   }
 
   #ofGroup(group: Group, at_ms: number): string | undefined {
-    const { calm, now } = this.#history
+    const { faultFree, now } = this.#history
     const { at_ms: since_ms, failures, state } = this.#reports.get(group.name) ?? nothing
     const longest_ms = exponentialBackoff_ms(limits.backoff_ms, limits.backoff_ms_max, failures - 1)
     if (state === "backedOff" && at_ms - since_ms > longest_ms + rounds_ms) {
@@ -137,7 +137,7 @@ class Rounds {
     const lost = !this.#hasSpare(group) ? undefined : this.#machinesOf(group).find((one) => {
       const [last] = now.nodes.history(one.name)
       return one.state === "running" && now.nodes.named(one.name) === undefined
-        && at_ms - Math.max(one.since_ms, last?.at_ms ?? 0, this.#leader!.since_ms, calm.wellSince_ms ?? 0)
+        && at_ms - Math.max(one.since_ms, last?.at_ms ?? 0, this.#leader!.since_ms, faultFree.since_ms ?? 0)
           > late_ms
     })
     return lost === undefined ? undefined : `${lost.name} has had no Node for too long but was not removed`

@@ -10,7 +10,7 @@ import { failedKept_ms } from "#model/limits/cloud-provider.ts"
 import { Account } from "#properties/cloud-provider/account.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
 import type { History } from "#properties/history.ts"
-import { always, type Exemption, kept, type Said } from "#properties/property.ts"
+import { always, type Exemption, satisfied, type MonitorResult } from "#properties/property.ts"
 import { afterFault } from "#properties/exemptions.ts"
 
 const hears = ["instanceGroup.", "nodeGroup.asked", "nodeGroup.accepted", "nodeGroup.failed",
@@ -41,8 +41,8 @@ class Resizes {
     this.#account = history.part(Account)
   }
 
-  readonly line = (line: Line): Said => {
-    const result = this.#hear(line)
+  readonly line = (line: Line): MonitorResult => {
+    const result = this.#onEvent(line)
     for (const { responses, group, size } of this.#open.values()) {
       const has = this.#account.sizeOf(group)
       if (size === has) responses.add("done")
@@ -52,7 +52,7 @@ class Resizes {
     return result
   }
 
-  #hear({ actor, at_ms, entity, event }: Line): Said {
+  #onEvent({ actor, at_ms, entity, event }: Line): MonitorResult {
     switch (event.type) {
       case "fault.injected":
         if (event.fault.type === "cloud.trouble") this.#troubles.set(event.fault.id, event.fault.trouble)
@@ -64,11 +64,11 @@ class Resizes {
         return void this.#open.set(actor, { group: entity, size: event.size, responses: new Set() })
       case "instanceGroup.resized": return this.#resized(entity, event.size)
       case "nodeGroup.accepted":
-        return this.#end(actor, true)?.responses.has("done") === true ? kept
+        return this.#end(actor, true)?.responses.has("done") === true ? satisfied
           : `${actor} reported a scale-up of ${entity}, which never had the requested size`
       case "nodeGroup.failed": {
         const result = this.#isTrue(actor, entity, event.reason, at_ms)
-        return result === true ? kept
+        return result === true ? satisfied
           : result || `${actor} reported that ${entity} failed for "${event.reason}", but no cloud event shows that`
       }
       default: return undefined
@@ -82,19 +82,19 @@ class Resizes {
     return resize
   }
 
-  #resized(group: string, size: number): Said {
+  #resized(group: string, size: number): MonitorResult {
     const isIt = (resize: Resize): boolean => resize.group === group && resize.size === size
-    if ([...this.#open.values()].some(isIt)) return kept
+    if ([...this.#open.values()].some(isIt)) return satisfied
     const late = this.#unanswered.findIndex(isIt)
     if (late < 0) return `${group} was resized to ${size} machines, but no autoscaler reported that request`
     this.#unanswered.splice(late, 1)
-    return kept
+    return satisfied
   }
 
   #isTrue(actor: string, group: string, reason: string, at_ms: number): boolean | Exemption {
     if (this.#open.get(actor)?.group === group) {
       const { responses } = this.#end(actor, reason !== "unknown")!
-      return reason === "unknown" || reason === "unreachable" ? !this.#history.calm.isUntouched && afterFault
+      return reason === "unknown" || reason === "unreachable" ? !this.#history.faultFree.isSinceStart && afterFault
         : reason !== "done" && responses.has(reason)
     }
     // Another property checks that the timeout had passed.

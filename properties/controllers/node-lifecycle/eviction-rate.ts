@@ -13,7 +13,7 @@ import {
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { committed, type History } from "#properties/history.ts"
 import { ControlPlane } from "#properties/history/control-plane.ts"
-import { always, kept, type Property, type Said, sometimes } from "#properties/property.ts"
+import { always, satisfied, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
 
 /** The Node that gets its first NoExecute taint from the controller in this event, if any. */
 const taintedBy = (line: Line): Node | undefined => {
@@ -32,7 +32,7 @@ const isRateLimited = (history: History) => {
   const buckets = new Map<string, { tokens: number; at_ms: number }>()
   const hasCountedNode = (zone: string): boolean =>
     now.nodes.all().some((node) => isCounted(node) && labelledZone(node) === zone)
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
     if (event.type === "elector.acquired" && entity === "kube-controller-manager") {
       for (const bucket of buckets.values()) bucket.tokens = Math.max(bucket.tokens, 0) + 1
@@ -50,7 +50,7 @@ const isRateLimited = (history: History) => {
     const gained = (at_ms - before.at_ms) * fastestClock * nodeEvictionRate_per_s / 1000
     const tokens = Math.min(Math.max(burst, before.tokens), before.tokens + gained) - 1
     buckets.set(zone, { tokens, at_ms })
-    return tokens >= 0 ? kept : !isFaultFree && tokens > -burst ? writeInFlight
+    return tokens >= 0 ? satisfied : !isFaultFree && tokens > -burst ? writeInFlight
       : `Node ${node.metadata.name} was tainted at ${at_ms} ms, when zone ${zone} was ${-tokens} tokens short`
   }
 }
@@ -72,7 +72,7 @@ const withZones = <T>(check: (line: Line, history: History, zones: Zones) => T) 
   const zones = new Zones(history)
   return (line: Line): T => {
     const result = check(line, history, zones)
-    zones.hear(line)
+    zones.onEvent(line)
     return result
   }
 }
@@ -83,10 +83,10 @@ export const evictionRate: ReadonlyArray<Property> = [
     ["nodes.", "elector.acquired", "fault.injected"]),
   always("node-lifecycle.no-taints-in-full-disruption",
     "the node controller taints no node once it has observed that every zone is fully disrupted", [74],
-    withZones((line, history, zones): Said => {
+    withZones((line, history, zones): MonitorResult => {
       if (zones.disrupted === undefined || committed(line, "nodes") === undefined) return undefined
       const [node, since_ms] = [taintedBy(line), knownSince_ms(history, zones)]
-      if (node === undefined || !isCounted(node)) return since_ms === undefined ? undefined : kept
+      if (node === undefined || !isCounted(node)) return since_ms === undefined ? undefined : satisfied
       return since_ms === undefined ? writeInFlight : `Node ${node.metadata.name} was tainted at ${line.at_ms} ms, `
         + `although the controller had known since ${since_ms} ms that no node is ready`
     }), ["nodes.", "elector.acquired"]),

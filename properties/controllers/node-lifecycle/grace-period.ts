@@ -16,7 +16,7 @@ import { committed, type History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { ControlPlane } from "#properties/history/control-plane.ts"
 import type { Stored } from "#properties/history/store.ts"
-import { alsoKnownAs, always, kept, type Property, type Said } from "#properties/property.ts"
+import { alsoKnownAs, always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
 /** A watch event, a write and its retry. */
 const latency_ms = 3 * request_ms
@@ -35,9 +35,9 @@ class Silence {
     this.#zones = new Zones(history)
   }
 
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const before = this.#zones.disrupted
-    if (!this.#zones.hear(line) || this.#zones.disrupted === before) return
+    if (!this.#zones.onEvent(line) || this.#zones.disrupted === before) return
     const { at_ms, limits, now: { nodes } } = this.#history
     if (before === undefined) {
       if (!this.#hasRestarted) this.#restarted_ms = -Infinity
@@ -83,29 +83,29 @@ const ageWhenMarked_ms = (before: Node, { metadata, status }: Node): number => {
 const isMarkedOnTime = (history: History) => {
   const silence = new Silence(history)
   const { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms } = history.limits
-  const check = (previous: Node, node: Node, revision: number): Said => {
+  const check = (previous: Node, node: Node, revision: number): MonitorResult => {
     const waited = silence.of(previous, history.at(revision - 1))
     if (waited === undefined) return controlPlaneFault
     const grace_ms = readyOf(previous) === "none" ? nodeStartupGracePeriod_ms : nodeMonitorGracePeriod_ms
     const found = Math.max(waited.most_ms, ageWhenMarked_ms(previous, node)) < grace_ms ? `at most ${waited.most_ms}`
       : waited.least_ms > grace_ms + nodeMonitorPeriod_ms + latency_ms ? `at least ${waited.least_ms}` : undefined
-    return found === undefined ? kept
+    return found === undefined ? satisfied
       : `Node ${node.metadata.name} was marked Unknown after ${found} ms without a heartbeat, expected ${grace_ms} ms`
   }
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const change = committed(line, "nodes")
     const isMarked = change?.type === "object.updated" && readyOf(change.object) === "Unknown"
       && readyOf(change.previous) !== "Unknown"
     const result = isMarked ? check(change.previous, change.object, change.revision) : undefined
-    silence.hear(line)
+    silence.onEvent(line)
     return result
   }
 }
 
 const isLateWhenSilent = (history: History) => {
   const silence = new Silence(history)
-  return (line: Line): Said => {
-    silence.hear(line)
+  return (line: Line): MonitorResult => {
+    silence.onEvent(line)
     const { actor, entity, event } = line
     if (event.type !== "nodeHealth.late" && event.type !== "nodeHealth.fresh") return undefined
     const node = history.now.nodes.named(entity)
@@ -115,7 +115,7 @@ const isLateWhenSilent = (history: History) => {
     if (waited === undefined) return controlPlaneFault
     const isRight = event.type === "nodeHealth.fresh" ? waited.least_ms <= latency_ms
       : waited.most_ms >= Math.max(lateHeartbeat_ms, event.silent_ms ?? 0)
-    return isRight ? kept
+    return isRight ? satisfied
       : `${actor} reported ${event.type} for ${entity}, which was silent for ${waited.least_ms} to ${waited.most_ms} ms`
   }
 }

@@ -46,7 +46,7 @@ const afterFaults = ({ duties: all, id, inCore, invariants = [], reads, says }: 
     const zones = new Zones(history)
     return {
       line: (line) => {
-        zones.hear(line)
+        zones.onEvent(line)
         return begun(all, line)
       },
       *open() {
@@ -68,7 +68,7 @@ const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =
     let checked_ms = 0
     return (line) => {
       const { at_ms } = line
-      zones.hear(line)
+      zones.onEvent(line)
       const cases = begun(all, line)
       if (!controlPlane.isFaultFree(at_ms)) return cases > 0 ? controlPlaneFault : undefined
       if (at_ms - checked_ms < history.limits.nodeMonitorPeriod_ms) return cases

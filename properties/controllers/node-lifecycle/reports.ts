@@ -9,9 +9,9 @@ import { sinceStart, unexpired } from "#properties/controller/expiry.ts"
 import { evictingKeys, labelledZone, readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import type { History } from "#properties/history.ts"
-import { after, said } from "#properties/order.ts"
+import { after, keyed } from "#properties/order.ts"
 import { anywhere, registered } from "#properties/order/keys.ts"
-import { always, eventually, kept, type Property, type Said } from "#properties/property.ts"
+import { always, eventually, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
 const addsZonesWithNodes = ({ now }: History) => {
   const zones = new ByActor<true>()
@@ -26,7 +26,7 @@ const addsZonesWithNodes = ({ now }: History) => {
     }
     return first
   }
-  return ({ actor, entity, event }: Line): Said => {
+  return ({ actor, entity, event }: Line): MonitorResult => {
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       zones.forget(event.process)
       return void due.delete(event.process)
@@ -35,7 +35,7 @@ const addsZonesWithNodes = ({ now }: History) => {
     if (event.type === "zone.gone") return void zones.take(actor, entity)
     if (event.type === "zone.seen") {
       due.delete(actor)
-      return expected === entity ? kept : `${actor} added zone ${entity} without observing a node in it`
+      return expected === entity ? satisfied : `${actor} added zone ${entity} without observing a node in it`
     }
     if (expected !== undefined) return `${actor} did not add zone ${expected} with its first node`
     const node = event.type === "nodeHealth.seen" ? createdAs(entity) : undefined
@@ -80,10 +80,10 @@ const matchesReports = (
   const zones = new Zones(history)
   return {
     line: (line: Line): void => {
-      zones.hear(line)
+      zones.onEvent(line)
       if (stateOf(line) !== undefined) reports.set(line.actor, line.entity, line)
     },
-    holds: (): Said => {
+    holds: (): MonitorResult => {
       const leader = history.able.actor("controller-manager")
       if (leader === undefined) return undefined
       const started = history.processes.get(leader)?.started ?? -1
@@ -105,18 +105,18 @@ const nodeKey = (_event: object, { entity }: Line): string => `node-lifecycle:${
 export const reports: ReadonlyArray<Property> = [
   after({ id: "node-lifecycle.observed-node-exists",
     says: "the node controller observes a node only after the Node was created", home: anywhere, stays: true,
-    first: registered, second: said("nodeHealth.seen") }),
+    first: registered, second: keyed("nodeHealth.seen") }),
   after({ id: "node-lifecycle.writes-only-for-taken-key",
     says: "only the worker that holds a node's key writes its conditions and marks its pods",
-    first: said("key.taken"), until: said("key.done"),
-    second: { ...said("nodeHealth.markedUnknown", nodeKey), ...said("nodeHealth.podsMarked", nodeKey) } }),
+    first: keyed("key.taken"), until: keyed("key.done"),
+    second: { ...keyed("nodeHealth.markedUnknown", nodeKey), ...keyed("nodeHealth.podsMarked", nodeKey) } }),
   after({ id: "node-lifecycle.token-taken-for-queued-node",
     says: "the node controller takes a rate limiter token only for a node that is queued for one",
-    first: said("nodeTaint.queued"), until: said("nodeTaint.cleared"),
-    second: said("zone.tokenTaken", ({ node }) => node) }),
+    first: keyed("nodeTaint.queued"), until: keyed("nodeTaint.cleared"),
+    second: keyed("zone.tokenTaken", ({ node }) => node) }),
   after({ id: "node-lifecycle.first-taint-needs-token",
     says: "a node gets its first NoExecute taint only with a rate limiter token of its zone", spends: true,
-    first: said("zone.tokenTaken", ({ node }) => node), second: said("nodeTaint.added") }),
+    first: keyed("zone.tokenTaken", ({ node }) => node), second: keyed("nodeTaint.added") }),
   always("node-lifecycle.zone-added-with-first-node",
     "the node controller adds a zone exactly when it observes the zone's first node", [], addsZonesWithNodes,
     ["zone.", "nodeHealth.", "process.crashed", "process.stopped"]),

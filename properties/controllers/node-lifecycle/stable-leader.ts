@@ -43,7 +43,7 @@ class Term {
     this.checked_ms = leader.since_ms
   }
 
-  hear({ at_ms, entity, event }: Line): void {
+  onEvent({ at_ms, entity, event }: Line): void {
     if (event.type === "request.sent") {
       const isPodStatus = event.resource === "pods" && event.subresource === "status"
       this.inFlight.set(entity,
@@ -77,7 +77,7 @@ const underStableLeader = (
     const leader = history.processes.leaderOf("kube-controller-manager")
     if (leader === undefined) return undefined
     if (term?.leader !== leader) term = new Term(leader)
-    if (actor === leader.actor) term.hear(line)
+    if (actor === leader.actor) term.onEvent(line)
     // The remaining work may follow a response immediately.
     if (at_ms - term.checked_ms <= corrected_ms || (term.inFlight.size > 0 && !term.hasFailed)) return undefined
     const isFirst = term.checked_ms === leader.since_ms

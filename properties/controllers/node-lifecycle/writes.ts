@@ -8,7 +8,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { Node, NodeCondition, Taint } from "#model/objects/node.ts"
 import { evictingKeys, mirroringTaints, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed } from "#properties/history.ts"
-import { always, type Property, type Said } from "#properties/property.ts"
+import { always, type Property, type MonitorResult } from "#properties/property.ts"
 
 /** The conditions that the kubelet maintains. The control plane maintains NetworkUnavailable. */
 const ofKubelet = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"]
@@ -44,7 +44,7 @@ const isAbout = (operation: Tainting, { effect, key }: Taint): boolean =>
 /** A user's write is conditional on the version read, so a finished operation can cause only the next change. */
 const keepsUserTaints = () => {
   const removals = new Map<number, { readonly operation: Tainting; readonly isOver: boolean }>()
-  return (line: Line): Said => {
+  return (line: Line): MonitorResult => {
     const { event } = line
     if (event.type === "operation.invoked" || event.type === "operation.completed") {
       const { operation } = event

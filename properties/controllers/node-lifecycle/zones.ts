@@ -36,7 +36,7 @@ export class Zones {
   }
 
   /** Returns true if the event changed the counts. Most changes of a Node are heartbeats. */
-  hear(line: Line): boolean {
+  onEvent(line: Line): boolean {
     const change = committed(line, "nodes")
     if (change === undefined) return false
     const { object: node, revision, type } = change

@@ -12,8 +12,8 @@ import { isLongPast } from "#properties/controller/expiry.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
 import { committed, type History } from "#properties/history.ts"
 import { reported_ms, slow } from "#properties/history/bounds.ts"
-import { Course } from "#properties/history/course.ts"
-import type { Moment } from "#properties/history/kept.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 /** The 40 s quarantine on a clock that runs a quarter too fast. */
 const absence_ms_min = quarantine_ms * 3 / 4 // ASSUMED
@@ -41,7 +41,7 @@ export class Marked {
   constructor(moment: Moment) {
     this.#moment = moment
   }
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const pod = becomesMarked(line)
     if (pod !== undefined && !this.#since.has(pod.metadata.uid)) this.#since.set(pod.metadata.uid, line.seq)
   }
@@ -55,15 +55,16 @@ export class MissingNodes {
   readonly hears = ["object.created", "object.updated", "object.deleted"] as const
   readonly #present = new Set<string>()
   /** By node name: the uids of its pods, and until when it was missing (Infinity if it still is). */
-  readonly #names = new Map<string, { readonly pods: Set<string>; readonly until_ms: Course<number | undefined> }>()
+  readonly #names = new Map<string,
+  { readonly pods: Set<string>; readonly until_ms: ValueHistory<number | undefined> }>()
 
   constructor(_moment: Moment) { /* queried only about past events */ }
-  hear(line: Line): void {
+  onEvent(line: Line): void {
     const [node, pod] = [committed(line, "nodes"), committed(line, "pods")]
     const name = node?.object.metadata.name ?? pod?.object.spec.nodeName ?? ""
     if (name === "") return
     let named = this.#names.get(name)
-    if (named === undefined) this.#names.set(name, named = { pods: new Set(), until_ms: new Course(undefined) })
+    if (named === undefined) this.#names.set(name, named = { pods: new Set(), until_ms: new ValueHistory(undefined) })
     const [changed, key] = node === undefined ? [named.pods, line.entity] : [this.#present, name]
     if (line.event.type === "object.deleted") changed.delete(key)
     else changed.add(key)
@@ -122,10 +123,11 @@ export class Collectable {
    * such a node, so if it is deleted just before the GET its pods are collected at once.
    */
   #wasMissedLately(created_ms: number, at_ms: number): boolean {
-    const { calm } = this.#history
+    const { faultFree } = this.#history
     // An informer's reports do not reveal a shorter delay.
     const observed_ms = Math.max(created_ms + reported_ms, hiddenUntil_ms(this.#history, "nodes", created_ms))
-    return !calm.isUntouched && !calm.wasWellFor(at_ms - created_ms, at_ms) && at_ms - created_ms >= absence_ms_min
+    return !faultFree.isSinceStart && !faultFree.hadLasted(at_ms - created_ms, at_ms)
+      && at_ms - created_ms >= absence_ms_min
       && unpaused_ms(this.#history, Math.min(observed_ms, at_ms), at_ms) <= lastQuarantine_ms
   }
 

@@ -14,7 +14,7 @@ import { quantity } from "#model/objects/quantity.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 
 const quotas = "/registry/resourcequotas/"
 const pods = "/registry/pods/"
@@ -55,7 +55,7 @@ class Charges {
     this.#history = history
   }
 
-  line(line: Line): Said {
+  line(line: Line): MonitorResult {
     const { actor, entity, event } = line
     switch (event.type) {
       case "kv.invoked": return this.#invoked(actor, event)
@@ -85,7 +85,8 @@ class Charges {
     if (!isSame) for (const [server] of this.#accounts) this.#accounts.take(server, line.entity)
   }
 
-  #invoked(actor: string, { expected, id, key, kind }: Extract<EventOf<"kv">, { readonly type: "kv.invoked" }>): Said {
+  #invoked(actor: string, { expected, id, key, kind }: Extract<EventOf<"kv">,
+    { readonly type: "kv.invoked" }>): MonitorResult {
     if (kind !== "put") return undefined
     if (key.startsWith(quotas)) {
       const isRequested = [...this.#requested.of(actor)].some(([, requested]) => requested === key)
@@ -93,18 +94,18 @@ class Charges {
       return undefined
     }
     if (expected !== 0 || !key.startsWith(pods)) return undefined
-    let said: Said
+    let said: MonitorResult
     const namespace = key.slice(pods.length, key.indexOf("/", pods.length))
     for (const [, account] of this.#accounts.of(serverOf(id))) {
       if (account.namespace !== namespace) continue
       account.spent++
       if (account.spent > account.charged) return `${actor} admitted ${key.slice(pods.length)} without a charge`
-      said = kept
+      said = satisfied
     }
     return said
   }
 
-  #returned({ id, outcome, revision }: Extract<EventOf<"kv">, { readonly type: "kv.returned" }>): Said {
+  #returned({ id, outcome, revision }: Extract<EventOf<"kv">, { readonly type: "kv.returned" }>): MonitorResult {
     const write = this.#writes.get(id)
     if (write === undefined) return undefined
     this.#writes.delete(id)
@@ -127,17 +128,17 @@ class Charges {
     const wrong = wrongCharge(before.status, now.status)
     if (wrong !== undefined) return `a charge of ${keyOf(quota)}: ${wrong}`
     if (now.status.hard?.["pods"] === undefined || (now.spec.scopes ?? []).length > 0
-      || now.spec.scopeSelector !== undefined) return kept
+      || now.spec.scopeSelector !== undefined) return satisfied
     const account = this.#accounts.get(serverOf(id), uid)
     if (account === undefined) this.#accounts.set(serverOf(id), uid, { namespace, charged: more, spent: 0 })
     else account.charged += more
-    return kept
+    return satisfied
   }
 }
 
 export const chargeEvents = ["kv.", "write.", "resourcequotas.", "process.crashed", "process.stopped"]
 /** An API server charges the quotas that it knows before it admits a pod. */
-export const chargesFirst = (history: History): ((line: Line) => Said) => {
+export const chargesFirst = (history: History): ((line: Line) => MonitorResult) => {
   const charges = new Charges(history)
   return (line) => charges.line(line)
 }

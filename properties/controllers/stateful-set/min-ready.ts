@@ -6,7 +6,7 @@
  * if it is the next step of the rolling update and comes within `lag_ms` after the previous pod became Ready.
  * Source: pkg/controller/statefulset/stateful_set_control.go processReplica, updateStatefulSet, v1.36.
  */
-import { isGoing } from "#model/api-server/life.ts"
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
 import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
 import type { Line } from "#model/events.ts"
@@ -19,7 +19,7 @@ import {
   isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
 } from "#properties/controllers/stateful-set/pods.ts"
 import { committed, type History } from "#properties/history.ts"
-import { kept, type Said } from "#properties/property.ts"
+import { satisfied, type MonitorResult } from "#properties/property.ts"
 
 const skew_ms = 2_000 // ASSUMED: timestamps are truncated to seconds, and clocks differ by less than another second.
 
@@ -40,17 +40,17 @@ const mayBeAvailable = (history: History, pod: Pod, seconds: number, at_ms: numb
 /** Checks that `earlier` was available, given its recent versions, before the controller did `step`. */
 const waited = (
   history: History, set: StatefulSet, step: string, earlier: Iterable<Pod | undefined>, at_ms: number
-): Said => {
+): MonitorResult => {
   const seconds = minReady_s(history, set, at_ms)
   const ready = [...earlier].filter((pod): pod is Pod => pod !== undefined && isUp(pod))
   if (seconds === 0 || ready.length === 0) return undefined
-  if (ready.some((pod) => mayBeAvailable(history, pod, seconds, at_ms))) return kept
+  if (ready.some((pod) => mayBeAvailable(history, pod, seconds, at_ms))) return satisfied
   const ready_s = Math.round(readyFor_ms(history, ready[0]!, at_ms) / 1_000)
   return `StatefulSet ${set.metadata.namespace}/${set.metadata.name} ${step} when ${ready[0]!.metadata.name} had been `
     + `Ready for ${ready_s} s; minReadySeconds is ${seconds}`
 }
 
-const createsAfterWait = (history: History, line: Line, pod: Pod, set: StatefulSet): Said => {
+const createsAfterWait = (history: History, line: Line, pod: Pod, set: StatefulSet): MonitorResult => {
   const ordinal = ordinalOf(pod, set) ?? 0
   const isInOrder = recentVersions(history.now.statefulsets, set, line.at_ms)
     .every((one) => isOrdered(one) && startOf(one) < ordinal)
@@ -61,11 +61,12 @@ const createsAfterWait = (history: History, line: Line, pod: Pod, set: StatefulS
 /** True if this version replaces both the pod with this ordinal and the one above it, one at a time. */
 const rollsThrough = (set: StatefulSet, ordinal: number): boolean => {
   const { rollingUpdate: { maxUnavailable = 1, partition = 0 } = {}, type } = set.spec.updateStrategy ?? {}
-  return type !== "OnDelete" && maxUnavailable === 1 && !isGoing(set) && ordinal >= startOf(set) + partition
+  return type !== "OnDelete" && maxUnavailable === 1 && !hasDeletionTimestamp(set)
+    && ordinal >= startOf(set) + partition
     && ordinal + 1 < startOf(set) + (set.spec.replicas ?? 1)
 }
 
-const deletesAfterWait = (history: History, { at_ms }: Line, pod: Pod, set: StatefulSet): Said => {
+const deletesAfterWait = (history: History, { at_ms }: Line, pod: Pod, set: StatefulSet): MonitorResult => {
   const { pods } = history.now
   const { updateRevision } = set.status
   const ordinal = ordinalOf(pod, set)
@@ -74,14 +75,14 @@ const deletesAfterWait = (history: History, { at_ms }: Line, pod: Pod, set: Stat
     || !recentVersions(history.now.statefulsets, set, at_ms).every((one) =>
       rollsThrough(one, ordinal))) return undefined
   const updated = pods.named(nameOf(set, ordinal + 1))
-  if (updated === undefined || isGoing(updated) || revisionOf(updated) !== updateRevision) return undefined
+  if (updated === undefined || hasDeletionTimestamp(updated) || revisionOf(updated) !== updateRevision) return undefined
   const said = waited(history, set, `deleted ${pod.metadata.name} for a rolling update`,
     lately(pods, updated.metadata.uid, at_ms), at_ms)
   const mayBeAnothers = typeof said === "string" && readyFor_ms(history, updated, at_ms) > lag_ms
   return mayBeAnothers ? { name: "deleted-by-another-client" } : said
 }
 
-const countsAfterWait = (history: History, line: Line, set: StatefulSet): Said => {
+const countsAfterWait = (history: History, line: Line, set: StatefulSet): MonitorResult => {
   const seconds = minReady_s(history, set, line.at_ms)
   if (seconds === 0 || mayBePredecessorsStatus(history, line)) return undefined
   const { metadata: { name, namespace, uid }, status: { availableReplicas = 0 } } = set
@@ -89,14 +90,14 @@ const countsAfterWait = (history: History, line: Line, set: StatefulSet): Said =
   for (const revision of revisionsLately(history, "pods", line)) {
     const pods = history.at(revision).pods.by("owner", uid)
     most = Math.max(most, pods.filter((pod) => mayBeAvailable(history, pod, seconds, line.at_ms)).length)
-    if (availableReplicas <= most) return kept
+    if (availableReplicas <= most) return satisfied
   }
   return `StatefulSet ${namespace}/${name} reports availableReplicas ${availableReplicas}; only ${most} of its pods `
     + `had been Ready for minReadySeconds (${seconds})`
 }
 
-export const respectsMinReady = (history: History) => (line: Line): Said => {
-  const unlessStale = (set: StatefulSet, said: Said, within_ms?: number): Said =>
+export const respectsMinReady = (history: History) => (line: Line): MonitorResult => {
+  const unlessStale = (set: StatefulSet, said: MonitorResult, within_ms?: number): MonitorResult =>
     typeof said === "string" ? staleSync(history, line, set.metadata.uid, within_ms) ?? said : said
   const report = committed(line, "statefulsets")
   if (report?.type === "object.updated") {
@@ -108,7 +109,7 @@ export const respectsMinReady = (history: History) => (line: Line): Said => {
   if (set === undefined) return undefined
   if (change!.type === "object.created") return unlessStale(set, createsAfterWait(history, line, change!.object, set))
   const { statefulsets } = history.now
-  if (change?.type !== "object.updated" || !isGoing(change.object) || isGoing(change.previous)
+  if (change?.type !== "object.updated" || !hasDeletionTimestamp(change.object) || hasDeletionTimestamp(change.previous)
     || statefulsets.get(set.metadata.uid) === undefined) return undefined
   // If the rollout began within the recording, its controller has no version of the set from before the recording.
   const beganEarlier = statefulsets.first(set.metadata.uid)?.object?.status.updateRevision === set.status.updateRevision

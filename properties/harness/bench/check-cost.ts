@@ -17,7 +17,7 @@ const named = 10
 
 const checkedBy = (properties: ReadonlyArray<Property>, batches: ReadonlyArray<ReadonlyArray<Line>>) => (): void => {
   const monitors = new Monitors(properties)
-  for (const lines of batches) monitors.hear(lines)
+  for (const lines of batches) monitors.onEvent(lines)
 }
 
 const judged = (batches: ReadonlyArray<ReadonlyArray<Line>>) => (): void => {

@@ -36,7 +36,7 @@ export const sized = (nodes: number): Sized => {
   let running = 0
   let heap_MB = 0
   let done_ms = 0
-  const hear = (line: Line): void => {
+  const onEvent = (line: Line): void => {
     const { event } = line
     if (event.type !== "object.updated" || event.resource !== "pods") return
     if ((event.object as Pod).status.phase !== "Running" || (event.previous as Pod).status.phase === "Running") return
@@ -45,7 +45,7 @@ export const sized = (nodes: number): Sized => {
     if (running === wanted) done_ms = line.at_ms
   }
   const cost = cost_ms(() => {
-    const one = new Run(inputOf(nodes), { properties: [], record: hear })
+    const one = new Run(inputOf(nodes), { properties: [], record: onEvent })
     while (done_ms === 0 && one.step()) { /* goes on */ }
   })
   heap_MB = Math.max(heap_MB, process.memoryUsage().heapUsed / 2 ** 20)

@@ -80,8 +80,8 @@ class Commits {
   /** Keyed by uid and revision. A deletion's response has no revision, so it is keyed by uid alone. */
   readonly #known = new Map<string, Moment>()
 
-  hear(line: Line): void {
-    this.names.hear(line)
+  onEvent(line: Line): void {
+    this.names.onEvent(line)
     const { entity, event } = line
     if (event.type !== "object.created" && event.type !== "object.updated" && event.type !== "object.deleted") return
     const moment = this.momentOf(line)
@@ -110,8 +110,8 @@ export const play = (input: RunInput, options: Options): Played => {
   const commits = new Commits()
   const writes = new Map<string, Array<Write>>()
   const record = (line: Line): void => {
-    endings.hear(line)
-    commits.hear(line)
+    endings.onEvent(line)
+    commits.onEvent(line)
     const { event } = line
     if (event.type !== "sync.wrote") return
     const [queue = "", of = ""] = split(commits.names.about(line))

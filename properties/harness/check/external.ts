@@ -2,12 +2,12 @@
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
-import { foreign } from "#properties/foreign.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
 import { everything, type Need, sourceOf as needOf } from "#properties/required-events.ts"
 import { isChange } from "#properties/history.ts"
 import { type Allowance, allows, readAllowances } from "#properties/harness/check/external/allow.ts"
 import { earlyRestriction, isEarlyRun } from "#properties/harness/check/external/early-traces.ts"
-import { ForeignJudge } from "#properties/harness/check/external/checker.ts"
+import { ExternalChecker } from "#properties/harness/check/external/checker.ts"
 import { withinOneNamespace } from "#properties/harness/check/external/namespace.ts"
 import { needsHistory } from "#properties/harness/check/external/needs.ts"
 import { ofStreams } from "#properties/harness/check/external/streams.ts"
@@ -58,7 +58,7 @@ export interface Judged {
 
 /** The sources that recordings, watches and audit logs can have. */
 const inRecordings: ReadonlySet<Need> = new Set<Need>(["objects", "times", "versions", "requests"])
-const allProperties = [...properties, ...foreign]
+const allProperties = [...properties, ...recordedOnly]
 
 /** The needs that the input met in full, and the resources that it has in part. */
 interface Met {
@@ -68,7 +68,7 @@ interface Met {
   readonly recorded?: string
 }
 
-const checkTrace = async (source: Source, facts: Facts, judge: ForeignJudge, isRun: boolean): Promise<Met> => {
+const checkTrace = async (source: Source, facts: Facts, judge: ExternalChecker, isRun: boolean): Promise<Met> => {
   // A simulated run records everything, so an absent event did not happen.
   const heard = new Set<Need>(isRun ? everything : ["times"])
   const { broke } = await judgeOwn(source, facts, judge, ({ event }: Line) => {
@@ -79,25 +79,25 @@ const checkTrace = async (source: Source, facts: Facts, judge: ForeignJudge, isR
 }
 
 const checkCluster = async (
-  sources: ReadonlyArray<Source>, facts: Facts, judge: ForeignJudge, given: Given & { readonly sortsAudit: boolean }
+  sources: ReadonlyArray<Source>, facts: Facts, judge: ExternalChecker, given: Given & { readonly sortsAudit: boolean }
 ): Promise<Met> => {
-  const course = new Segmenter(judge)
-  for await (const piece of historyIn(sources, facts, given)) for (const heard of piece) course.hear(heard)
-  course.end()
+  const segments = new Segmenter(judge)
+  for await (const piece of historyIn(sources, facts, given)) for (const heard of piece) segments.onEvent(heard)
+  segments.end()
   await readSnapshots(sources, facts, (lists) => {
-    for (const listed of lists) course.hear(listed)
-    course.end()
+    for (const listed of lists) segments.onEvent(listed)
+    segments.end()
   })
-  facts.shortfalls.push(...course.shortfalls.values())
+  facts.shortfalls.push(...segments.shortfalls.values())
   if (facts.audited !== undefined) {
     facts.notes.push(`requests were checked from ${stampOf(facts.audited[0])} to ${stampOf(facts.audited[1])}, ` +
       "the period of the audit log")
   }
-  const isPartial = (resource: string): boolean => course.partial.has(resource) || facts.partial.has(resource)
+  const isPartial = (resource: string): boolean => segments.partial.has(resource) || facts.partial.has(resource)
   return {
     heard: new Set(["objects", ...facts.hasVersions ? ["versions"] : [], ...facts.hasTimes ? ["times"] : [],
-      ...facts.sources, ...[...course.resources].filter((resource) => !isPartial(resource))] as Array<Need>),
-    partial: new Set([...course.resources].filter(isPartial))
+      ...facts.sources, ...[...segments.resources].filter((resource) => !isPartial(resource))] as Array<Need>),
+    partial: new Set([...segments.resources].filter(isPartial))
   }
 }
 
@@ -116,7 +116,7 @@ const check = async (
   const flags = (given.flags ?? []).map(givenFlag)
   const onBatch = (): void => given.onProgress?.(files.reduce((sum, { input }) => sum + input.bytes.read, 0),
     files.reduce((sum, { input }) => sum + input.bytes.size, 0))
-  const judge = new ForeignJudge({ charts, properties: all.filter(({ id }) => ids.has(id)), allowances, onBatch,
+  const judge = new ExternalChecker({ charts, properties: all.filter(({ id }) => ids.has(id)), allowances, onBatch,
     hasRequestsAt: (at_ms) => !facts.hasTimes || facts.audited === undefined ||
       (at_ms >= facts.audited[0] && at_ms <= facts.audited[1]),
     limits: () => limitsOf(facts.flags, flags), ...isRun ? { isOwn: true } : trace ? {} : { told: inRecordings },

@@ -35,11 +35,11 @@ const hasOpen = (monitors) => [...monitors.pending(0, 0, "healed")].length > 0
 describe("monitors", () => {
   it("report a violation with its event, once", () => {
     const monitors = new Monitors([once])
-    expect(monitors.hear([line(0, 1, "process.started", "a"), line(1, 2, "process.stopped", "a")])).toEqual([])
-    expect(monitors.hear([line(2, 3, "process.started", "a"), line(3, 4, "process.started", "a")])).toMatchObject([{
+    expect(monitors.onEvent([line(0, 1, "process.started", "a"), line(1, 2, "process.stopped", "a")])).toEqual([])
+    expect(monitors.onEvent([line(2, 3, "process.started", "a"), line(3, 4, "process.started", "a")])).toMatchObject([{
       kind: "safety", property: "a process starts once", invariants: [1], message: "a again", at_ms: 3, line: { seq: 2 }
     }])
-    expect(monitors.hear([line(4, 5, "process.started", "a")])).toEqual([])
+    expect(monitors.onEvent([line(4, 5, "process.started", "a")])).toEqual([])
   })
 
   it("report the earliest violation first, then in the order of the properties", () => {
@@ -48,7 +48,7 @@ describe("monitors", () => {
       never("nothing stops", ["process.stopped"]), never("nothing happens"), never("nothing is", ["process."]),
       never("no")
     ])
-    const said = monitors.hear([line(0, 1, "process.started", "a"), line(1, 2, "process.stopped", "a")])
+    const said = monitors.onEvent([line(0, 1, "process.started", "a"), line(1, 2, "process.stopped", "a")])
     expect(said.map(({ property, line: { seq } }) => [property, seq])).toEqual([
       ["nothing happens", 0], ["nothing is", 0], ["no", 0], ["nothing stops", 1]
     ])
@@ -59,24 +59,24 @@ describe("monitors", () => {
       if (seq === 1) throw new Error("two?")
       return undefined
     })
-    const [broken] = new Monitors([fails]).hear([0, 1, 2].map((seq) => line(seq, seq, "process.started", "a")))
+    const [broken] = new Monitors([fails]).onEvent([0, 1, 2].map((seq) => line(seq, seq, "process.started", "a")))
     expect(broken).toMatchObject({ kind: "crash", property: "a monitor failed", line: { seq: 1 } })
     expect(broken!.message).toContain("test.can-count: Error: two?")
   })
 
   it("counts an obligation from the later of its premise and the healing", () => {
     const monitors = new Monitors([stops()])
-    monitors.hear([line(0, 10, "process.started", "a")])
+    monitors.onEvent([line(0, 10, "process.started", "a")])
     expect([hasOpen(monitors), monitors.overdue(499, 400, "healed")]).toEqual([true, undefined])
     expect(monitors.overdue(500, 400, "healed")).toMatchObject({ kind: "liveness", property: "what starts stops" })
-    monitors.hear([line(1, 450, "process.stopped", "a")])
+    monitors.onEvent([line(1, 450, "process.stopped", "a")])
     expect([hasOpen(monitors), monitors.overdue(900, 400, "healed")]).toEqual([false, undefined])
   })
 
   it("check in the core phase only the properties that apply there", () => {
     for (const [property, found] of [[stops(), false], [stops(true), true]] as const) {
       const monitors = new Monitors([property])
-      monitors.hear([line(0, 10, "process.started", "a")])
+      monitors.onEvent([line(0, 10, "process.started", "a")])
       expect(monitors.overdue(900, 400, "core") !== undefined).toBe(found)
     }
   })
@@ -91,9 +91,9 @@ describe("monitors", () => {
       .toMatchObject({ kind: "liveness", property: "calm", message: "not yet" })
     text = undefined
     expect(monitors.firstViolationAtQuiescence(6)).toBeUndefined()
-    monitors.hear([line(0, 1, "process.started", "a")])
+    monitors.onEvent([line(0, 1, "process.started", "a")])
     expect([...monitors.reached]).toEqual([])
-    monitors.hear([line(1, 2, "process.stopped", "a")])
+    monitors.onEvent([line(1, 2, "process.stopped", "a")])
     expect([...monitors.reached]).toEqual(["test.something-stops"])
   })
 })

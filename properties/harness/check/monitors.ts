@@ -12,7 +12,7 @@ import { type Group, Subscriptions } from "#properties/harness/check/subscriptio
 import { type Broken, type BrokenAt, textOf } from "#properties/harness/check/violation.ts"
 import { History } from "#properties/history.ts"
 import type { Limits } from "#properties/history/limits.ts"
-import type { Exemption, Obligation, Property, Said } from "#properties/property.ts"
+import type { Exemption, Obligation, Property, MonitorResult } from "#properties/property.ts"
 import { type Deadline, deadlineOf } from "#properties/property/deadline.ts"
 
 interface Monitor {
@@ -20,9 +20,9 @@ interface Monitor {
   /** Its index in the list of properties. */
   readonly place: number
   /** True means that a `sometimes` property was reached. */
-  hear: (line: Line) => Said | boolean | void
+  onEvent: (line: Line) => MonitorResult | boolean | void
   open: () => Iterable<Obligation>
-  holds: () => Said
+  holds: () => MonitorResult
   isDone: boolean
   /** The cases that held; for `leadsTo`, the obligations that were opened. */
   cases: number
@@ -67,13 +67,13 @@ export class Monitors {
   }
 
   #make(property: Property, place: number): Monitor {
-    const monitor: Monitor = { property, place, hear: () => undefined, open: () => [], holds: () => undefined,
+    const monitor: Monitor = { property, place, onEvent: () => undefined, open: () => [], holds: () => undefined,
       isDone: false, cases: 0, exempted: new Map(), counted: new Set() }
     const made = property.make(this.#history, (what) => this.undecided.push(`${property.id}: ${what}`),
       (exemption) => count(monitor, exemption))
-    const hear = typeof made === "function" ? made : made.line?.bind(made)
-    if (hear !== undefined) {
-      monitor.hear = hear
+    const onEvent = typeof made === "function" ? made : made.line?.bind(made)
+    if (onEvent !== undefined) {
+      monitor.onEvent = onEvent
       this.#subscriptions.add(monitor, property.hears)
     }
     if ("open" in made) monitor.open = () => made.open()
@@ -82,11 +82,11 @@ export class Monitors {
   }
 
   /** Returns the violations at these events: the earliest first, then in the order of the properties. */
-  hear(lines: ReadonlyArray<Line>): ReadonlyArray<BrokenAt> {
+  onEvent(lines: ReadonlyArray<Line>): ReadonlyArray<BrokenAt> {
     if (this.#all.length === 0) return []
     this.#history.settle()
     for (let i = 0; i < lines.length; i++) {
-      this.#history.hear(lines[i]!)
+      this.#history.onEvent(lines[i]!)
       this.#subscriptions.route(lines[i]!.event, i)
     }
     const found: Array<readonly [place: number, broken: BrokenAt]> = []
@@ -107,7 +107,7 @@ export class Monitors {
       const line = lines[group.indexes[i]!]!
       try {
         this.#history.asOf(line)
-        const said = monitor.hear(line)
+        const said = monitor.onEvent(line)
         if (said === undefined || said === false) continue
         if (typeof said === "number") monitor.cases += said
         else if (typeof said === "object" && property.kind === "always") count(monitor, said)
@@ -203,11 +203,11 @@ export class Monitors {
   }
 
   /** At the end of external input: the overdue obligations, and the properties that do not hold at quiescence. */
-  atEnd(now_ms: number, { calmSince_ms, isAtRest }: {
-    readonly calmSince_ms: number; readonly isAtRest: boolean
+  atEnd(now_ms: number, { faultFreeSince_ms, isAtRest }: {
+    readonly faultFreeSince_ms: number; readonly isAtRest: boolean
   }): ReadonlyArray<Broken> {
     this.#history.end_ms = now_ms
-    return [...this.#leadsTo.flatMap((monitor) => [...this.#overdue(monitor, now_ms, calmSince_ms)]),
+    return [...this.#leadsTo.flatMap((monitor) => [...this.#overdue(monitor, now_ms, faultFreeSince_ms)]),
       ...isAtRest ? this.#eventually.flatMap((monitor) => this.#evaluate(monitor, now_ms) ?? []) : []]
   }
 

@@ -41,7 +41,7 @@ const convert = (saved: SavedInput, { file, seconds }: AimFlags): Converted => {
   const violates: Reproduces = (input) => run(input, narrowed(options, broke)).broken?.id === broke.id
   const reachesAll: Reproduces = (input) => {
     const sights = new ExpectedEvents(reaches)
-    const { broken } = run(input, { ...options, record: (line) => sights.hear(line) })
+    const { broken } = run(input, { ...options, record: (line) => sights.onEvent(line) })
     return broken === undefined && sights.missing === undefined
   }
   const reproduces = reaches.length === 0 ? violates : reachesAll

@@ -7,7 +7,7 @@ import type { Why } from "#traces/why.ts"
 /** Names for the uids in a trace. Objects keep the names that the violation's message uses. */
 export const namesIn = (lines: ReadonlyArray<Line>): Names => {
   const names = new Names({ keepsGenerated: true })
-  for (const line of lines) names.hear(line)
+  for (const line of lines) names.onEvent(line)
   return names
 }
 

@@ -2,7 +2,7 @@
 import { Chance } from "#impl/sim/draws.ts"
 import { charts } from "#model/cluster.ts"
 import { properties } from "#properties/all.ts"
-import { foreign } from "#properties/foreign.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
 import { BadInput, exitCodes, readText } from "#properties/harness/cli/outcome.ts"
 import type { TeethFlags } from "#properties/harness/cli/teeth-flags.ts"
 import { percent } from "#properties/harness/cli/terminal.ts"
@@ -80,7 +80,7 @@ const jsonOf = (outcome: RecordedResult): string => JSON.stringify({
 /** Returns the exit code. */
 export const mutateRecordings = (files: ReadonlyArray<string>, flags: TeethFlags): number => {
   const chance = new Chance(flags.seed)
-  const outcome = mutationTestRecordings(files.map(recordingIn), { charts, properties: [...properties, ...foreign],
+  const outcome = mutationTestRecordings(files.map(recordingIn), { charts, properties: [...properties, ...recordedOnly],
     perKind: flags.perKind, pick: (n) => chance.stream("teeth", "mutant").below(n) })
   const total = totalOf(outcome)
   console.log(flags.json ? jsonOf(outcome) : `${textOfRecorded(outcome, flags.survivors)}\n` +

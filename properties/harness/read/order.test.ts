@@ -14,7 +14,7 @@ const brief = (all: ReadonlyArray<Observation>): ReadonlyArray<string> => all.fi
 
 const play = (heard: ReadonlyArray<Observation>, order = new Order({ ahead_ms: 1_000 })) => {
   const out: Array<Observation> = []
-  for (const one of heard) order.hear(one, out)
+  for (const one of heard) order.onEvent(one, out)
   order.end(out)
   return { out, order }
 }

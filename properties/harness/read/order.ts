@@ -77,7 +77,7 @@ export class Order {
   }
 
   /** Appends to `into`, in order, whatever this arrival releases. */
-  hear(heard: Observation, into: Array<Observation>): void {
+  onEvent(heard: Observation, into: Array<Observation>): void {
     this.#now_ms = Math.max(this.#now_ms, heard.at_ms)
     this.#begins_ms ??= heard.at_ms + this.#ahead_ms
     const one = this.#note(heard)

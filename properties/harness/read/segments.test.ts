@@ -14,15 +14,15 @@ const updated = (resource: string, revision: number): Observation =>
 /** The events of Leases in the last segment. */
 const lastSegment = (...all: ReadonlyArray<Observation>): ReadonlyArray<string> => {
   let events: Array<string> = []
-  const course = new Segmenter({
+  const segments = new Segmenter({
     begin: () => { events = [] }, end: () => {}, forget: () => {}, disturbed: () => {},
     line: ({ event }: any) => {
       if (event.resource !== "leases") return
       events.push(`${event.type} ${event.object.metadata.resourceVersion} at ${event.revision}`)
     }
   })
-  for (const heard of all) course.hear(heard)
-  course.end()
+  for (const heard of all) segments.onEvent(heard)
+  segments.end()
   return events
 }
 const leases = listed("leases", 7, object("leases", 5))

@@ -78,7 +78,7 @@ export class Segmenter {
     this.#sink = sink
   }
 
-  hear(heard: Observation): void {
+  onEvent(heard: Observation): void {
     // An audit log has the clock of another machine, and may cover a longer period than a recording.
     if (heard.what === "told") return this.#tell(heard)
     if (heard.what === "incomplete") {

@@ -33,7 +33,7 @@ export class Streams {
   /** The first violation for each object. */
   readonly breaches = new Map<string, StreamBreach>()
 
-  hear(heard: Observation): void {
+  onEvent(heard: Observation): void {
     if (!("resource" in heard)) return
     let stream = this.#streams.get(heard.resource)
     if (stream === undefined) this.#streams.set(heard.resource, stream = { revision: 0, present: undefined })

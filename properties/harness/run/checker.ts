@@ -54,7 +54,7 @@ export class Checker {
     if (lines.length === 0) return
     this.unchecked = []
     if (this.isDecided) return
-    const broken = this.monitors.hear(lines)
+    const broken = this.monitors.onEvent(lines)
     let next = 0
     for (let i = 0; i < lines.length && !this.isDecided; i++) {
       const line = lines[i]!

@@ -71,7 +71,7 @@ export class EndStateTracker {
   last_ms = 0
 
   /** Receives committed changes. An object that is first observed counts as present but not as created. */
-  readonly hear = ({ at_ms, event }: Line): void => {
+  readonly onEvent = ({ at_ms, event }: Line): void => {
     if (!("object" in event) || !("resource" in event) || heartbeats.has(event.resource)) return
     const { resource, type } = event
     const object = event.object as Stored

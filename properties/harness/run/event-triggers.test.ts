@@ -17,7 +17,7 @@ describe("an event trigger", () => {
     const times: Array<number> = []
     const moments = new EventTriggers()
     moments.wait(moment, from_ms, ({ at_ms }) => times.push(at_ms))
-    for (const one of lines) moments.hear(one)
+    for (const one of lines) moments.onEvent(one)
     return times
   }
   it("fires once, at the nth event of its type by its actor or by any instance of its component", () => {

@@ -37,8 +37,8 @@ export class EventTriggers {
     else same.push(one)
   }
 
-  hear(line: Line): void {
-    this.#names?.hear(line, this.#asksOf(line.event.type))
+  onEvent(line: Line): void {
+    this.#names?.onEvent(line, this.#asksOf(line.event.type))
     const waiting = this.#waiting.get(line.event.type)
     if (waiting === undefined) return
     for (const one of waiting) if (this.#isMeant(one, line) && ++one.seen === one.upon.nth) one.reached(line)

@@ -6,21 +6,21 @@ import { machineOf } from "#properties/faults.ts"
 export class RunObservations {
   readonly faults: Record<string, number> = {}
   /** Machines that went down or hung, and have not booted since. */
-  readonly dark = new Set<string>()
+  readonly down = new Set<string>()
   /** Machines that no longer exist. */
   readonly gone = new Set<string>()
 
-  hear({ actor, event }: Line): void {
+  onEvent({ actor, event }: Line): void {
     switch (event.type) {
       case "machine.powerLost": case "machine.panicked": case "machine.hung": case "machine.reset":
       case "machine.poweredOff":
-        this.dark.add(machineOf(actor))
+        this.down.add(machineOf(actor))
         break
       case "machine.unitsStarted":
-        this.dark.delete(machineOf(actor))
+        this.down.delete(machineOf(actor))
         break
       case "machine.vanished":
-        this.dark.delete(machineOf(actor))
+        this.down.delete(machineOf(actor))
         this.gone.add(machineOf(actor))
         break
       case "fault.injected":
@@ -36,7 +36,7 @@ export class Membership {
   /** Machines whose etcd member has a log. A member that stopped before it had one must first ask all its peers. */
   readonly #begun = new Set<string>()
 
-  hear({ actor, event }: Line): void {
+  onEvent({ actor, event }: Line): void {
     switch (event.type) {
       case "fault.injected":
         if (event.fault.type === "disk.lose") this.#lost.add(event.fault.machine)

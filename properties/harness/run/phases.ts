@@ -44,9 +44,9 @@ export class Phases {
   }
 
   /** Receives each event after it has been checked. */
-  hear(line: Line): void {
-    const wasDown = this.noted.dark.size > 0 && this.noted.dark.has(machineOf(line.actor))
-    this.noted.hear(line)
+  onEvent(line: Line): void {
+    const wasDown = this.noted.down.size > 0 && this.noted.down.has(machineOf(line.actor))
+    this.noted.onEvent(line)
     const { type } = line.event
     if (type === "member.dataLost" && this.phase === "core" && this.#core.has(machineOf(line.actor))) {
       this.#coreLostMember = true
@@ -103,7 +103,7 @@ export class Phases {
   /** Deadlines count from the last boot of a healed machine, so none is overdue while one boots. */
   #overdue(now_ms: number, phase: "core" | "healed"): Broken | undefined {
     const isBooting = now_ms <= this.#began_ms + longestBoot_ms
-      && [...this.noted.dark].some((machine) => phase === "healed" || this.#core.has(machine))
+      && [...this.noted.down].some((machine) => phase === "healed" || this.#core.has(machine))
     const overdue = isBooting ? undefined : this.#checker.monitors.overdue(now_ms, this.#healed_ms, phase)
     if (overdue !== undefined) this.#checker.add(overdue)
     return overdue

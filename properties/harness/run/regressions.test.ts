@@ -19,7 +19,7 @@ describe("regressions", () => {
       options.properties.some(({ id }) => id === broke.id)
     expect(isKnown ? undefined : `there is no property ${broke.id}`).toBeUndefined()
     const sights = new ExpectedEvents(reaches)
-    const { broken } = run(decodeRunInput(input), { ...options, record: (line) => sights.hear(line) })
+    const { broken } = run(decodeRunInput(input), { ...options, record: (line) => sights.onEvent(line) })
     expect(broken === undefined ? undefined : `${broken.property}: ${broken.message}`).toBeUndefined()
     expect(sights.missing).toBeUndefined()
   })

@@ -18,7 +18,7 @@ export class Shells {
     this.#outside = outside
   }
 
-  hear({ event }: Line): void {
+  onEvent({ event }: Line): void {
     if (!("resource" in event) || event.resource !== "services" || !("object" in event)) return
     const service = event.object as Service
     const name = `${service.metadata.namespace}/${service.metadata.name}`

@@ -44,10 +44,10 @@ export class Workload {
   }
 
   /** Receives each event as it is written. */
-  hear(line: Line): void {
-    if (this.#hasTraffic) this.#shells.hear(line)
-    if (this.isActive) this.#triggers.hear(line)
-    this.membership.hear(line)
+  onEvent(line: Line): void {
+    if (this.#hasTraffic) this.#shells.onEvent(line)
+    if (this.isActive) this.#triggers.onEvent(line)
+    this.membership.onEvent(line)
   }
 
   start(): void {

@@ -43,7 +43,7 @@ const triggersBefore = (input: RunInput, id: number, options: Options): Readonly
   let at_ms: number | undefined
   run(input, { ...options, record: (line) => {
     if (at_ms !== undefined) return
-    names.hear(line)
+    names.onEvent(line)
     const { type } = line.event
     if ((type === "fault.injected" || type === "operation.invoked") && line.entity === String(id)) {
       at_ms = line.at_ms

@@ -56,7 +56,7 @@ const batch = 500 // ASSUMED: most mutants are caught early.
 const byProperties = (lines: ReadonlyArray<Line>, { properties }: Options): string | undefined => {
   const monitors = new Monitors(properties)
   for (let from = 0; from < lines.length; from += batch) {
-    const [broken] = monitors.hear(lines.slice(from, from + batch))
+    const [broken] = monitors.onEvent(lines.slice(from, from + batch))
     if (broken !== undefined) return broken.message
   }
   const healed = lines.findLast(({ event }) => event.type === "phase.began" && event.phase === "healed")

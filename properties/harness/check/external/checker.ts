@@ -6,7 +6,7 @@
 import type { AnyStateMachine } from "xstate"
 import type { Line } from "#model/events.ts"
 import { chartOf } from "#model/observed.ts"
-import { isHeartbeat } from "#properties/cluster/rest.ts"
+import { isHeartbeat } from "#properties/cluster/quiescence.ts"
 import { withCompleteObjects } from "#properties/harness/read/zero-values.ts"
 import { isSource, type Need, needsOf, sourceOf } from "#properties/required-events.ts"
 import { committed, isChange } from "#properties/history.ts"
@@ -86,7 +86,7 @@ interface Checked {
   isUndecided: boolean
 }
 
-export class ForeignJudge implements Sink {
+export class ExternalChecker implements Sink {
   readonly #options: Options
   readonly #checked: ReadonlyArray<Checked>
   readonly #charts: ReadonlyMap<string, Findings>
@@ -100,7 +100,7 @@ export class ForeignJudge implements Sink {
   #forgot_ms = -Infinity
   /** An object of the current segment made a chart throw. */
   #hasMalformed = false
-  #calmSince_ms = 0
+  #faultFreeSince_ms = 0
   #restSince_ms = 0
   lines = 0
   /** Why one segment ended before another began. */
@@ -123,7 +123,7 @@ export class ForeignJudge implements Sink {
     this.#conformance = new Conformance({ charts, ...(given === undefined ? {} : { limits: chartLimits(given) }) })
     this.#monitors = new Monitors(this.#checked.map(({ property }) => property), given, { keepsGoing: true })
     this.#hasMalformed = false
-    this.#calmSince_ms = at_ms
+    this.#faultFreeSince_ms = at_ms
     this.#restSince_ms = at_ms
     for (const checked of this.#checked) {
       const lacked = resources && checked.needs.find((need) => !isSource(need) && !resources.has(need))
@@ -132,7 +132,7 @@ export class ForeignJudge implements Sink {
     }
   }
   disturbed(at_ms: number): void {
-    this.#calmSince_ms = at_ms
+    this.#faultFreeSince_ms = at_ms
   }
   forget(resource: string, uid: string): void {
     this.#conformance.forget("etcd", chartOf(resource), uid)
@@ -141,7 +141,7 @@ export class ForeignJudge implements Sink {
     const isAffected = ({ needs, property }: Checked): boolean =>
       [...needs, ...property.optional ?? []].includes(need as Need) && !isLocal(property)
     if (!this.#checked.some((checked) => checked.isActive && isAffected(checked))) return
-    this.#hear()
+    this.#onEvent()
     for (const [place, checked] of this.#checked.entries()) {
       if (!isAffected(checked)) continue
       this.#deactivate(checked, place)
@@ -160,7 +160,7 @@ export class ForeignJudge implements Sink {
     this.#step(line, where)
     this.#lines.push(this.#withState(line))
     this.#wheres.push(where)
-    if (this.#lines.length >= batch) this.#hear()
+    if (this.#lines.length >= batch) this.#onEvent()
   }
 
   /** An external trace may omit the states; the charts supply them. No property reads the states of a recording. */
@@ -196,12 +196,12 @@ export class ForeignJudge implements Sink {
     else if (!this.unknownCharts.has(chart)) this.unknownCharts.set(chart, breach)
   }
 
-  #hear(): void {
+  #onEvent(): void {
     const [lines, wheres] = [this.#lines, this.#wheres]
     this.#lines = []
     this.#wheres = []
     try {
-      for (const broken of this.#monitors.hear(lines)) {
+      for (const broken of this.#monitors.onEvent(lines)) {
         const breach = breachOf(broken, wheres[lines.indexOf(broken.line)])
         const checked = this.#active(broken)
         const isUnsupported = isChange(broken.line.event) && checked?.needs.includes("requests") === true &&
@@ -249,7 +249,7 @@ export class ForeignJudge implements Sink {
   }
 
   end(at_ms: number, why: string | undefined, isLast = why === undefined): void {
-    this.#hear()
+    this.#onEvent()
     if (why !== undefined) this.gaps.push({ at_ms, why })
     if (isLast) this.#checkLiveness(at_ms)
     // A chart's deadlines also hold under faults.
@@ -264,9 +264,9 @@ export class ForeignJudge implements Sink {
   }
 
   #checkLiveness(at_ms: number): void {
-    const isAtRest = at_ms - Math.max(this.#restSince_ms, this.#calmSince_ms) >= (this.#options.rest_ms ?? rest_ms)
+    const isAtRest = at_ms - Math.max(this.#restSince_ms, this.#faultFreeSince_ms) >= (this.#options.rest_ms ?? rest_ms)
     let subjects: Subjects | undefined
-    for (const broken of this.#monitors.atEnd(at_ms, { calmSince_ms: this.#calmSince_ms, isAtRest })) {
+    for (const broken of this.#monitors.atEnd(at_ms, { faultFreeSince_ms: this.#faultFreeSince_ms, isAtRest })) {
       const checked = this.#active(broken)
       if (checked !== undefined) this.#addLiveness(checked, broken, subjects ??= new Subjects(this.#monitors.store))
     }

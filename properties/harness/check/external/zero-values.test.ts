@@ -5,7 +5,7 @@ import { charts } from "#model/cluster.ts"
 import { resolved } from "#model/objects/zero-values.ts"
 import { kindOf } from "#model/observed.ts"
 import { properties } from "#properties/all.ts"
-import { foreign } from "#properties/foreign.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
 import { withCompleteObjects } from "#properties/harness/read/zero-values.ts"
 import { compile } from "#properties/harness/check/conformance/compile.ts"
 import { isSource, needsOf } from "#properties/required-events.ts"
@@ -14,7 +14,8 @@ import { recordedLines } from "#properties/testing/recordings.ts"
 import { recordings } from "#traces/fixtures/real.ts"
 
 const numRuns = Number(process.env["PLIMSOLL_CASES"] ?? 15)
-const checkable = [...properties, ...foreign].filter((property) => property.kind !== "sometimes" && !property.isOurs
+const checkable =
+  [...properties, ...recordedOnly].filter((property) => property.kind !== "sometimes" && !property.isOurs
   && needsOf(property).every((need) => !isSource(need) || ["objects", "times", "versions"].includes(need)))
 
 const hears = ({ hears }, { event }) => hears === undefined || hears.some((prefix) =>
@@ -35,7 +36,7 @@ const exceptions = (lines) => {
   const instances = new Map()
   for (const line of lines.map(withCompleteObjects)) {
     history.settle()
-    attempt("history", () => history.hear(line))
+    attempt("history", () => history.onEvent(line))
     for (const { monitor, property } of monitors) {
       if (!hears(property, line)) continue
       attempt(property.id, () => typeof monitor === "function" ? monitor(line) : monitor.line?.(line))

@@ -48,7 +48,7 @@ export class RecordingReader {
     const heard = this.#read(line, where)
     if (heard === undefined) return undefined
     if (heard.what !== "change" && heard.what !== "listed") this.#account.skip("control", where)
-    this.#streams.hear(heard)
+    this.#streams.onEvent(heard)
     return heard
   }
   #read(line: RecordedLine, where: string): Observation | undefined {

@@ -13,7 +13,7 @@ import { isEarlyLine, migrateLine } from "#traces/early-shape.ts"
 import { BadTrace, type Header, TraceReader } from "#traces/format.ts"
 
 export const judgeOwn = async (
-  { account, input }: Source, facts: Facts, sink: Sink, hear: (line: Line) => void
+  { account, input }: Source, facts: Facts, sink: Sink, onEvent: (line: Line) => void
 ): Promise<Header> => {
   let reader: TraceReader | undefined
   let last_ms = 0
@@ -35,7 +35,7 @@ export const judgeOwn = async (
     isEarly ||= reader.header.format === 1 && isEarlyLine(stored)
     const line = isEarly ? migrateLine(stored) : stored
     if (line === undefined) return void account.skip("early-event", where)
-    hear(line)
+    onEvent(line)
     sink.line(line, where)
     if (line.event.type !== "phase.began" || line.event.phase !== "healed") return
     isHealed = true

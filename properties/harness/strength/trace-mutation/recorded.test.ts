@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { Chance } from "#impl/sim/draws.ts"
 import { charts } from "#model/cluster.ts"
 import { properties as all } from "#properties/all.ts"
-import { foreign } from "#properties/foreign.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
 import { mutators, rejected, mutationTestRecordings } from "#properties/harness/strength/trace-mutation/recorded.ts"
 import { whyEquivalent } from "#properties/harness/strength/trace-mutation/recorded-equivalence.ts"
 import {
@@ -11,7 +11,7 @@ import {
 } from "#properties/harness/strength/trace-mutation/recorded-history.ts"
 import { realRecords, recordings } from "#traces/fixtures/real.ts"
 
-const judging = { charts, properties: [...all, ...foreign] }
+const judging = { charts, properties: [...all, ...recordedOnly] }
 const at = (second: number): string => new Date(Date.UTC(2026, 0, 1, 0, 0, second)).toISOString()
 const map = (revision: number, data: string, second: number, type: string): RecordedLine => ({ at: at(second), type,
   resource: "configmaps", object: { kind: "ConfigMap", apiVersion: "v1", data: { key: data }, metadata: { name: "one",

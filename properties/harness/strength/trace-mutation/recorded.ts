@@ -3,7 +3,7 @@
  * checks them.
  */
 import type { AnyStateMachine } from "xstate"
-import { ForeignJudge } from "#properties/harness/check/external/checker.ts"
+import { ExternalChecker } from "#properties/harness/check/external/checker.ts"
 import { ofStreams } from "#properties/harness/check/external/streams.ts"
 import { newFacts } from "#properties/harness/read.ts"
 import { Segmenter } from "#properties/harness/read/segments.ts"
@@ -56,26 +56,26 @@ export const rejected = (
   lines: Recorded, { charts, properties }: Judging
 ): Rejected | undefined => {
   const facts = newFacts()
-  const judge = new ForeignJudge({ charts, properties, limits: () => limitsOf(facts.flags) })
-  const course = new Segmenter(judge)
+  const judge = new ExternalChecker({ charts, properties, limits: () => limitsOf(facts.flags) })
+  const segments = new Segmenter(judge)
   const order = new Order()
   const reader = new RecordingReader(facts)
   let into: Array<Observation> = []
   const flush = (): void => {
-    for (const one of into) course.hear(one)
+    for (const one of into) segments.onEvent(one)
     into = []
   }
   for (const [at, line] of lines.entries()) {
     const heard = reader.read(line as never, String(at + 1))
-    if (heard !== undefined) order.hear(heard, into)
+    if (heard !== undefined) order.onEvent(heard, into)
     flush()
   }
   order.end(into)
   flush()
-  course.end()
+  segments.end()
   const heard = new Set<Need>(["objects", "versions", "times"])
   for (const source of facts.sources) heard.add(source as Need)
-  for (const resource of course.resources) if (!course.partial.has(resource)) heard.add(resource as Need)
+  for (const resource of segments.resources) if (!segments.partial.has(resource)) heard.add(resource as Need)
   const broken = [...judge.verdicts(heard), ...ofStreams(facts.streams)].filter(({ verdict }) => verdict === "broken")
   const [first] = broken.toSorted((a, b) => (a.kind === "chart" ? 0 : 1) - (b.kind === "chart" ? 0 : 1))
   if (first === undefined) return undefined

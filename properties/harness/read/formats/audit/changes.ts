@@ -202,12 +202,12 @@ export class AuditChanges {
       (verb !== "create" || resource === "events" || this.#hasHole(named))
     const replaces = isReplaced ? { replaces: named.object.metadata.uid } : {}
     if (verb === "create") return [{ ...this.#change(write, "created", object), ...replaces }]
-    const isGoing = isGone(resource, object)
-    if (isGoing && verb !== "delete") return this.#remove(write, known)
+    const hasDeletionTimestamp = isGone(resource, object)
+    if (hasDeletionTimestamp && verb !== "delete") return this.#remove(write, known)
     if (known === undefined) this.#coverage.unknownObject(write)
     const isStep = known !== undefined && this.#isStep(write, object, known)
     const sight = isStep ? replaces : { ...replaces, isAfterHole: true } as const
-    if (isGoing) {
+    if (hasDeletionTimestamp) {
       // The server first writes the deletionTimestamp, or a shorter grace period, and answers only with the removal.
       const { account: _account, ...marked } = this.#change(write, "updated", atRevision(object, revision - 0.5))
       return [{ ...marked, ...sight }, this.#change(write, "deleted", object)]
