@@ -17,6 +17,7 @@ import { failureOf, narrowed, pinned } from "#properties/harness/shrink/countere
 import { Shrinker, type Outcome } from "#properties/harness/shrink.ts"
 import { run, type Broken, type Options } from "#properties/harness/run.ts"
 import { identified, type UserProperty } from "#properties/property.ts"
+import { currentParts } from "#properties/harness/campaign/released-parts.ts"
 
 /** The violation that `holds` found for each input, and the violation that each candidate must reproduce. */
 const broke = new WeakMap<RunInput, Broken>()
@@ -137,7 +138,8 @@ export const runInput = (options: GeneratorOptions = {}): fc.Arbitrary<RunInput>
 export const holds = (
   of: ReadonlyArray<UserProperty>, options: Omit<Options, "properties"> = {}
 ) => (input: RunInput): void => {
-  const all: Options = { ...options, properties: of.map(identified) }
+  const all: Options = { ...options, properties: of.map(identified),
+    ...options.parts === undefined ? {} : { parts: currentParts(options.parts) } }
   const same = wanted.get(input)
   const { broken, undecided } = run(input, same === undefined ? all : narrowed(all, same))
   if (broken === undefined && undecided.length > 0 && same === undefined) throw new Error(undecided.join("\n"))

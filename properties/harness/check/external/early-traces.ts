@@ -7,12 +7,13 @@
  */
 import ids from "#properties/harness/check/external/early-checks.json" with { type: "json" }
 import type { Restriction } from "#properties/harness/check/external/needs.ts"
+import { storedId } from "#properties/harness/check/stored-id.ts"
 
 /** Every simulated run begins with its machines joining, and today that event has a `machineId`. */
 export const isEarlyRun = (head: string): boolean => /"format": ?1,/.test(head.slice(0, 200)) &&
   /\{"type": ?"machine\.joined", ?"bootId": ?"[^"]*"\}/.test(head)
 
 export const earlyRestriction: Restriction = {
-  ids: new Set(ids),
+  ids: new Set(ids.map((id) => storedId({ id }))),
   skip: { lacks: "events of the current trace shape", reason: "the trace has the early shape of format 1" }
 }
