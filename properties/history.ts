@@ -138,7 +138,7 @@ export class History {
     this.#store.forget(before_ms)
   }
 
-  /** Starts a batch. No monitor will process an earlier event again. */
+  /** Starts a batch. No monitor will process an earlier event again, so parts may drop what only those needed. */
   settle(): void {
     for (const part of this.#parts) part.settle?.()
   }

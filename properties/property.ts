@@ -1,14 +1,18 @@
 /**
- * The constructors of the four kinds of property. docs/writing-properties.md teaches them.
+ * The constructors of the four kinds of property. See docs/writing-properties.md.
  *
- * always: violated if it is false at one event.
- * leadsTo: a premise opens an obligation, which must close within its bound once faults have stopped.
- * eventually: holds at quiescence and keeps holding.
- * sometimes: at least one run of the campaign reaches it.
+ * always: a safety property, violated if it is false at one event.
+ * leadsTo: whenever a premise is true, a consequence follows within a time bound, counted once faults have stopped.
+ * eventually: true of the state that the cluster settles in ("eventually always" in temporal logic).
+ * sometimes: true in at least one run of a campaign (reachability).
  *
- * Each takes a declaration, or the parts of a hand-written monitor as separate arguments. A monitor takes amortised
- * O(1) per event, imports nothing from impl/, and is created for each run. Each monitor processes a batch of some
- * hundred events before the next monitor does. All share one history, which answers queries as of the current event.
+ * Each takes a declaration, or a hand-written monitor as separate arguments: the id, the sentence, the numbers of the
+ * invariants in model/invariants.ts that it covers, the function that creates the monitor, and the prefixes of the event
+ * types that it subscribes to. property/kinds.ts describes them, and `inCore`.
+ *
+ * A monitor takes amortised O(1) per event, imports nothing from impl/, and is created for each run. Each monitor
+ * processes a batch of a few hundred events before the next monitor does. All share one history, which answers queries
+ * as of the current event.
  */
 import type { Line } from "#model/events.ts"
 import type { KeptResource } from "#model/observed.ts"
@@ -36,6 +40,7 @@ export type {
 /** A hand-written monitor's result for one case in which the premise and the claim both held. */
 export const satisfied = 1
 
+/** Gives a property of release 0.1.0, which has only a `name`, its `id` and `says`. */
 export const identified = (property: UserProperty): Property =>
   ({ ...property, id: property.id ?? property.name, says: property.says ?? property.name })
 
@@ -52,7 +57,7 @@ export const alone = ({ make }: Always): (line: Line) => string | undefined => {
 }
 
 type Prefixes = ReadonlyArray<string>
-const named = (id: string, says: string, invariants: Invariants, hears: Prefixes | undefined): Named =>
+const metadata = (id: string, says: string, invariants: Invariants, hears: Prefixes | undefined): Named =>
   ({ id, says, name: releasedName(id) ?? says, invariants, ...(hears === undefined ? {} : { hears }) })
 
 export function always<const E extends Each>(declaration: AlwaysDeclaration<E>): Always
@@ -60,7 +65,7 @@ export function always(id: string, says: string, invariants: Invariants, make: A
 export function always(
   id: string | AlwaysDeclaration<Each>, says = "", invariants: Invariants = [], make?: Always["make"], hears?: Prefixes
 ): Always {
-  return typeof id === "string" ? { kind: "always", ...named(id, says, invariants, hears), make: make! }
+  return typeof id === "string" ? { kind: "always", ...metadata(id, says, invariants, hears), make: make! }
     : declaredAlways(id)
 }
 
@@ -74,7 +79,7 @@ export function leadsTo(
   invariants: Invariants = [], make?: LeadsTo["make"], hears?: Prefixes, inCore?: true
 ): LeadsTo {
   if (typeof id !== "string") return declaredLeadsTo(id)
-  return { kind: "leadsTo", ...named(id, says, invariants, hears), make: make!, ...(inCore === true ? { inCore } : {}) }
+  return { kind: "leadsTo", ...metadata(id, says, invariants, hears), make: make!, ...(inCore === true ? { inCore } : {}) }
 }
 
 export function eventually<const R extends KeptResource>(declaration: EventuallyDeclaration<R>): Eventually
@@ -85,7 +90,7 @@ export function eventually(
   id: string | EventuallyDeclaration<KeptResource>, says = "", invariants: Invariants = [], make?: Eventually["make"],
   hears?: Prefixes
 ): Eventually {
-  return typeof id === "string" ? { kind: "eventually", ...named(id, says, invariants, hears), make: make! }
+  return typeof id === "string" ? { kind: "eventually", ...metadata(id, says, invariants, hears), make: make! }
     : declaredEventually(id)
 }
 
@@ -94,13 +99,13 @@ export function sometimes(id: string, says: string, make: Sometimes["make"], hea
 export function sometimes(
   id: string | SometimesDeclaration<Each>, says = "", make?: Sometimes["make"], hears?: Prefixes
 ): Sometimes {
-  return typeof id === "string" ? { kind: "sometimes", ...named(id, says, [], hears), make: make! }
+  return typeof id === "string" ? { kind: "sometimes", ...metadata(id, says, [], hears), make: make! }
     : declaredSometimes(id)
 }
 
 /** Returns the property with the inputs that are required to check it. */
 export const needing = <P extends Property>(needs: ReadonlyArray<Need>, property: P): P => ({ ...property, needs })
-/** Returns the property with the kinds that it reads but can do without. */
+/** Returns the property with its optional inputs. */
 export const alsoReading = <P extends Property>(optional: ReadonlyArray<Need>, property: P): P =>
   ({ ...property, optional })
 /** Returns the property, marked to be checked on simulated traces only. */

@@ -26,7 +26,7 @@ const parted = (asked: ReadonlyArray<Asked>): ReadonlyArray<string> =>
   }))).flatMap(({ differs, recorded, sameWords }) => [
     ...(sameWords === false ? [`${recorded.path}: other words`] : []),
     // Compare only the fields that the expectation lists.
-    ...differs.filter((text) => !text.includes("theirs nothing")).map((text) => `${recorded.path} ${text}`)
+    ...differs.filter((text) => !text.includes("real nothing")).map((text) => `${recorded.path} ${text}`)
   ])
 
 const account = ask("POST", "serviceaccounts", { apiVersion: "v1", kind: "ServiceAccount",

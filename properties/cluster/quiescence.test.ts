@@ -97,7 +97,7 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
     [without(of("schedulerCache.", pod)), /pod .* has differed from the API/],
     [without(of("schedulerNode.", "worker-2")), /node worker-2 has differed from the API/]],
   "replica-set.converges": [
-    [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, readyReplicas: 1 } })), /1 ready/],
+    [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, readyReplicas: 1 } })), /status.readyReplicas 1, expected 2/],
     [without(ofPod), /has 1 active dependents, expected 2/]],
   "node-lifecycle.node-view-converges": [
     [without(of("nodeHealth.", "worker-2")), /worker-2 is Ready=True, but .* has recorded no such node/],
@@ -186,27 +186,27 @@ const liesOfOthers: typeof lies = {
   "volume-protection.unused-claim-removed": [
     [without(named("pods", "writer-0")), /data-0 is terminating and unused, but/]],
   "kubelet.node-registered": [
-    [without(of("kubelet.synced")), /completed only \[kubelet.registered\]/]],
+    [without(of("kubelet.synced")), /has not synced/]],
   "kubelet.dead-containers-collected": [
     [(told) => told.flatMap((line) => line.event.type !== "container.created" ? [line]
-      : ["", "a", "b", "c"].map((more) => ({ ...line, entity: line.entity + more }))), /keeps 4 records of/]],
+      : ["", "a", "b", "c"].map((more) => ({ ...line, entity: line.entity + more }))), /has 4 records of/]],
   "kubelet.no-leftover-sidecar": [
     [(told) => altered(named("pods", "own-0"), (one) => ({ ...one, status: { ...one.status, phase: "Running" } }))(
-      without(of("container.exited", aside))(told)), /own-0 .* has finished, but its sidecars still run/]],
+      without(of("container.exited", aside))(told)), /own-0 has finished, but its sidecars still run/]],
   "kubelet.sidecars-running-or-waiting": [
     [altered(named("pods", "own-0"), (one) => ({ ...one, status: { ...one.status, phase: "Running",
       containerStatuses: one.status.containerStatuses.map((main: {}) => ({ ...main, state: { running: {} } })) } })),
-      /own-0\/aside is due to run/]],
+      /own-0 has container aside due to run/]],
   "deployment.converges": [
-    [altered(change("deployments"), (one) => ({ ...one, status: { ...one.status, replicas: 7 } })), /has replicas 7/],
+    [altered(change("deployments"), (one) => ({ ...one, status: { ...one.status, replicas: 7 } })), /has status.replicas 7/],
     [altered(change("deployments"), (one) => ({ ...one, spec: { ...one.spec, replicas: 3 } })), /expected at least 3/]],
   "job.converges": [
-    [altered(change("jobs"), (one) => ({ ...one, status: { ...one.status, active: 5 } })), /has status.active 5/],
+    [altered(change("jobs"), (one) => ({ ...one, status: { ...one.status, active: 5 } })), /reports 5 active/],
     [altered(change("jobs"), (one) => ({ ...one, spec: { ...one.spec, suspend: true } })),
       /is suspended but has the active pod/]],
   "job.finite-job-finishes": [
     [altered(ofBatch, (one) => ({ ...one, spec: { ...one.spec, containers: [{ name: "main", image: "job" }] } })),
-      /main of batch-0-.* is still running/]],
+      /still runs container main of batch-0-/]],
   "disruption.status-converges": [
     [altered(change("poddisruptionbudgets"), (one) => ({ ...one, status: { ...one.status, expectedPods: 7 } })), /7/]],
   "endpoint-slice.converges": [

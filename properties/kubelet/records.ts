@@ -9,6 +9,7 @@ import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { always, eventually, satisfied, needing, type Property } from "#properties/property.ts"
+import { machineOf } from "#properties/faults.ts"
 
 const lastIsKept = always({
   id: "kubelet.last-state-preserved", uses: [Runs], needs: ["faults", "pods"],
@@ -37,19 +38,19 @@ const othersAreCollected = eventually({
 const nothingIsLeft = eventually("kubelet.removed-pods-cleaned-up",
   "at quiescence in a fault-free run, no sandbox or container of a removed pod remains", [], (history) => {
     const [kubelets, faults] = [history.part(Kubelets), history.part(NodeFaults)]
-    /** Sandboxes, containers and directories, with the uid of their pod. */
-    const left = new Map<string, string>()
+    /** Sandboxes, containers and directories, with the uid of their pod and the actor that created them. */
+    const left = new Map<string, readonly [uid: string, actor: string]>()
     return {
-      line: ({ entity, event }) => {
-        if (event.type === "sandbox.created" || event.type === "container.created") left.set(entity, event.podUid)
+      line: ({ actor, entity, event }) => {
+        if (event.type === "sandbox.created" || event.type === "container.created") left.set(entity, [event.podUid, actor])
         else if (event.type !== "directory.written") left.delete(entity)
-        else if (entity.includes(`/${event.podUid}/`)) left.set(entity, event.podUid)
+        else if (entity.includes(`/${event.podUid}/`)) left.set(entity, [event.podUid, actor])
       },
       holds: () => {
         if (!faults.areOnly()) return undefined
-        for (const [what, uid] of left) {
+        for (const [what, [uid, actor]] of left) {
           if (history.now.pods.get(uid) !== undefined || kubelets.isStatic(uid)) continue
-          return `${what} remains on ${history.now.pods.known(uid)?.spec.nodeName} after pod ${uid} was removed`
+          return `${what} remains on ${machineOf(actor)} after pod ${uid} was removed`
         }
         return satisfied
       }

@@ -29,8 +29,8 @@ describe("a crash after each write", () => {
     expect(all.flatMap(({ parted }) => parted)).toEqual([])
   })
   it("exposes a controller that treats partial work as done", () => {
-    const looks = skipsBegunWork((_, owned) => owned.length > 0)
-    const [first] = crashes({ properties: [], parts: { replicaSet: { looks } } })
+    const reconciles = skipsBegunWork((_, owned) => owned.length > 0)
+    const [first] = crashes({ properties: [], parts: { replicaSet: { reconciles } } })
     expect(first!.parted).toContain("created pods in default of ReplicaSet web-0: 1, not 3")
   })
 })

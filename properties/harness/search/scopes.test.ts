@@ -24,7 +24,7 @@ const counts: Readonly<Record<string, readonly [states: number, transitions: num
   "pod-termination-stubborn": [387, 1_216, 0],
   "machine-power": [844, 3_373, 0],
   "pod-probing": [1_933, 6_085, 0],
-  "service-endpoints": [930, 3_197, 0],
+  "service-endpoints": [944, 3_240, 0],
   "garbage-collection": [11_933, 51_100, 0],
   "volume-attachment": [763, 2_459, 0],
   "job-tracking": [6_456, 12_464, 0],
