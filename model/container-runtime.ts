@@ -115,6 +115,13 @@ const endsByForce = (context: ContainerContext, event: Exited): boolean => event
   ? event.exitCode === defaults.unknownExitCode
   : event.exitCode === defaults.sigkillExitCode && (event.reason === "killed" || endsByMemory(context, event))
 
+/** An exit after SIGTERM: as the program specifies, in response to the signal, or by force. */
+const endsWhileStopping = (context: ContainerContext, event: Exited): boolean =>
+  event.finished_ms <= event.clock_ms + rounding_ms && (event.reason === "exited"
+    ? endsBySigterm(context, event.exitCode, event.finished_ms)
+      || endsByItself(context, event.exitCode, event.finished_ms)
+    : endsByForce(context, event))
+
 const container = setup({
   types: {} as {
     context: ContainerContext
@@ -131,12 +138,10 @@ const container = setup({
       && event.finished_ms <= event.clock_ms + rounding_ms
       && (event.reason === "exited" ? endsByItself(context, event.exitCode, event.finished_ms)
         : endsByForce(context, event)),
-    endIsLawfulStopping: ({ context, event }) => event.type === "container.exited"
-      && event.finished_ms <= event.clock_ms + rounding_ms
-      && (event.reason === "exited"
-        ? endsBySigterm(context, event.exitCode, event.finished_ms)
-          || endsByItself(context, event.exitCode, event.finished_ms)
-        : endsByForce(context, event)),
+    endIsLawfulStopping: ({ context, event }) => event.type === "container.exited" && endsWhileStopping(context, event),
+    /** The container exited for another valid reason before SIGKILL reached it. containerd reports that exit. */
+    endPrecedesKill: ({ context, event }) =>
+      event.type === "container.exited" && event.reason !== "killed" && endsWhileStopping(context, event),
     endIsByKill: ({ event }) => event.type === "container.exited" && event.reason === "killed"
       && event.exitCode === defaults.sigkillExitCode && event.signal === 9,
     endIsUnknown: ({ event }) => event.type === "container.exited" && isUnknown(event),
@@ -209,8 +214,11 @@ const container = setup({
       }
     },
     killed: {
-      description: "SIGKILL was sent.",
-      on: { ...survives, "container.exited": { target: "exited", guard: "endIsByKill" } }
+      description: "SIGKILL was sent. The program may still exit by itself before the signal arrives.",
+      on: {
+        ...survives,
+        "container.exited": [{ target: "exited", guard: "endIsByKill" }, { target: "exited", guard: "endPrecedesKill" }]
+      }
     },
     exited: {
       description: "The container has exited and never runs again. Its record is kept.",

@@ -47,3 +47,16 @@ it("a container whose start fails exits with 128", () => {
     { type: "container.exited", reason: "exited", exitCode, finished_ms: 0 })
   expect([exits(128), exits(0)]).toEqual(["exited", 1])
 })
+it("a container may exit by itself while SIGKILL is under way, but only as its program does", () => {
+  const exits = (program: object, exit: object) => after(runtime["container-runtime.container"],
+    { type: "container.created", program }, { type: "container.started" },
+    { type: "container.stopping", grace_ms: 2_000 }, { type: "container.killed", clock_ms: 3_000 },
+    { type: "container.exited", reason: "exited", finished_ms: 3_000, clock_ms: 3_000, ...exit })
+  expect(exits({ kind: "server", stop_ms: 2_000 }, { exitCode: 0 })).toBe("exited")
+  expect(exits({ kind: "job", run_ms: 2_000, exitCode: 3 }, { exitCode: 3 })).toBe("exited")
+  expect(exits({ kind: "stubborn" }, { reason: "killed", exitCode: 137, signal: 9 })).toBe("exited")
+  expect(exits({ kind: "server", stop_ms: 2_000 }, { exitCode: 1 })).toBe(4)
+  expect(exits({ kind: "server", stop_ms: 5_000 }, { exitCode: 0 })).toBe(4)
+  expect(exits({ kind: "stubborn" }, { exitCode: 0 })).toBe(4)
+  expect(exits({ kind: "stubborn" }, { reason: "killed", exitCode: 137, signal: 15 })).toBe(4)
+})

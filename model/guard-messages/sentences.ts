@@ -59,6 +59,7 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
       ["endIsLawfulStopping"],
     "the container was sent SIGKILL, but its exit does not report SIGKILL's reason, signal and exit code":
       ["endIsByKill"],
+    "the exit does not fit the container's program, SIGTERM or an OOM kill before SIGKILL arrived": ["endPrecedesKill"],
     "the exit was not observed, so it must report the reason and exit code of an unknown exit": ["endIsUnknown"],
     "the container never ran, so its exit must be a failed start or an unknown exit": ["endsUnstarted"]
   },
