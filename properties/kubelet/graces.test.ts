@@ -4,11 +4,12 @@ import { broken, Commits, type Given, named, podOf } from "#properties/testing/h
 import { graces } from "#properties/kubelet/graces.ts"
 
 const property = named(graces, "kubelet.grace-period-enforced")
+const shortened = named(graces, "kubelet.shortened-grace-period-enforced")
 const terminating = (seconds: number) => podOf("web", "u", { nodeName: "n" }, {},
   { deletionTimestamp: "2026-01-01T00:01:00Z", deletionGracePeriodSeconds: seconds })
 const machine = (at_ms: number, type: string, process: string): Given => [at_ms, "machine/n", { type, process }]
 const runtime = (at_ms: number, type: string): Given => [at_ms, "container-runtime/n", { type: `container.${type}`,
-  podUid: "u", namespace: "default", pod: "web", name: "c" }, "c1"]
+  podUid: "u", namespace: "default", pod: "web", name: "c", program: { kind: "stubborn" } }, "c1"]
 const shown = (at_ms: number, resourceVersion: number): Given => [at_ms, "kubelet/n",
   { type: "reflector.reported", resource: "pods", resourceVersion }, "pods?spec.nodeName=n"]
 
@@ -25,13 +26,25 @@ describe("a pod's grace period", () => {
     expect(broken(property, history(tick(46_000)))).toContain("u still runs on n")
     expect(broken(property, history(runtime(36_000, "exited"), tick(46_000)))).toBeUndefined()
   })
-  it("expires sooner when it is shortened", () => {
+  it("expires sooner when it is shortened, but only in the simulator", () => {
     const commits = new Commits()
     const lines = [machine(0, "process.started", "kubelet/n"), commits.put(0, "pods", podOf("web", "u",
       { nodeName: "n" })), runtime(1, "started"), commits.put(1_000, "pods", terminating(30)), shown(5_000, 3),
     commits.put(6_000, "pods", terminating(1)), shown(10_000, 4)]
-    expect(broken(property, [...lines, tick(21_000)])).toBeUndefined()
-    expect(broken(property, [...lines, tick(23_000)])).toContain("grace period of 2000 ms")
+    expect(broken(shortened, [...lines, tick(21_000)])).toBeUndefined()
+    expect(broken(shortened, [...lines, tick(23_000)])).toContain("grace period of 2000 ms")
+    expect(broken(property, [...lines, tick(44_000)])).toBeUndefined()
+    expect(broken(property, [...lines, tick(46_000)])).toContain("grace period of 30000 ms")
+  })
+  it("begins after a stop that was in progress", () => {
+    const commits = new Commits()
+    const [, actor, event, id] = runtime(0, "stopping")
+    const lines: Array<Given> = [machine(0, "process.started", "kubelet/n"),
+      commits.put(0, "pods", podOf("web", "u", { nodeName: "n" })), runtime(1, "created"), runtime(1, "started"),
+      [1_000, actor, { ...event, grace_ms: 30_000 }, id], commits.put(2_000, "pods", terminating(2)), shown(2_000, 3)]
+    expect(broken(property, [...lines, tick(42_000)])).toBeUndefined()
+    expect(broken(property, [...lines, tick(44_000)])).toContain("still runs")
+    expect(broken(shortened, [...lines, tick(15_000)])).toContain("still runs")
   })
   it("starts again after a kubelet restart, and still expires", () => {
     const again = [machine(20_000, "process.crashed", "kubelet/n"), machine(25_000, "process.started", "kubelet/n"),

@@ -1,19 +1,24 @@
 /**
- * Once a kubelet has observed a pod's deletion, no container of the pod runs past the grace period. A
- * shortened grace period counts from when the kubelet observed it. A restarted kubelet lists again and restarts the
- * grace period. container-runtime.ts checks that the grace period is not cut short.
+ * Once a kubelet has observed a pod's deletion, no container of the pod runs past the grace period. A restarted kubelet
+ * lists again and restarts the grace period. container-runtime.ts checks that the grace period is not cut short.
  *
  * The grace period comes from the committed pod, the kubelet's view from its informer, and the running containers from
  * the machine. If the kubelet or runtime was down, paused or slow, the time counts again from the end of that fault.
- * Stricter than upstream in one respect: there a stop in progress keeps its grace period when a shorter one is observed
- * (SyncTerminatingPod does not pass on the context that UpdatePod cancels, TODO 113606).
+ *
+ * In Kubernetes a stop in progress keeps its grace period, because SyncPod and SyncTerminatingPod do not pass on the
+ * context that UpdatePod cancels. A shortened grace period therefore need not take effect, and a deletion waits for an
+ * earlier stop. The simulated kubelet cancels that stop, which a second property checks.
  * Source: SyncTerminatingPod in pkg/kubelet/kubelet.go, pod_workers.go calculateEffectiveGracePeriod, v1.36.
  */
+import { terminationGracePeriod_s } from "#model/limits.ts"
 import { runtimeRequestTimeout_ms, stopGrace_min_s, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { lastingOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
-import { always, needing, type Property } from "#properties/property.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
+import { always, needing, type Property, simulatorOnly } from "#properties/property.ts"
 
 /** A failed call is retried, and a call to a slow runtime is not abandoned before its timeout. */
 const recovers_ms = 2 * syncErrorBackOff_ms + runtimeRequestTimeout_ms
@@ -26,8 +31,15 @@ const faultyUntil_ms = (history: History, machine: string): number => Math.max(-
   ...history.part(NodeFaults).of(machine).filter(({ fault }) => fault.type === "runtime.slow")
 ].map(({ to_ms }) => to_ms))
 
+/** How long a stop that began before `from_ms` may still occupy the pod's worker. No event shows a preStop hook. */
+const occupied_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms: number): number => Math.max(
+  lastingOf(spec).some(({ lifecycle }) => lifecycle?.preStop !== undefined)
+    ? (spec.terminationGracePeriodSeconds ?? terminationGracePeriod_s) * 1_000 : 0,
+  ...history.part(Runs).ofPod(uid).flatMap(({ exits, stops }) => stops.filter(({ at_ms }) => at_ms < from_ms)
+    .map(({ at_ms, event }) => Math.min(at_ms + event.grace_ms, exits[0]?.at_ms ?? Infinity) - from_ms)))
+
 /** Describes a grace period of the pod that should have ended, if any. An operation in progress finishes first. */
-const expired = (history: History, uid: string, machine: string): string | undefined => {
+const expired = (history: History, uid: string, machine: string, cancelsStops: boolean): string | undefined => {
   const { at_ms, faultFree, informers, now } = history
   for (const { object, revision } of now.pods.versions(uid)) {
     if (object?.metadata.deletionTimestamp === undefined) continue
@@ -36,20 +48,22 @@ const expired = (history: History, uid: string, machine: string): string | undef
     if (report === undefined || history.at(report.revision).pods.get(uid) === undefined) continue
     const observed_ms = report.at_ms
     const grace_ms = Math.max(stopGrace_min_s, object.metadata.deletionGracePeriodSeconds ?? 0) * 1_000
-    const within_ms = faultFree.doClocksAgree ? grace_ms + sync_ms : slow(grace_ms + sync_ms)
-    if (at_ms - observed_ms <= within_ms) continue
-    if (at_ms - faultyUntil_ms(history, machine) <= within_ms + slow(recovers_ms)) continue
-    return `pod ${uid} still runs on ${machine} at ${at_ms} ms; its grace period of ${grace_ms} ms began at ` +
-      `${Math.round(observed_ms)} ms`
+    const allowed_ms = grace_ms + sync_ms + (cancelsStops ? 0 : occupied_ms(history, object, observed_ms))
+    const within_ms = faultFree.doClocksAgree ? allowed_ms : slow(allowed_ms)
+    if (at_ms - observed_ms > within_ms && at_ms - faultyUntil_ms(history, machine) > within_ms + slow(recovers_ms)) {
+      return `pod ${uid} still runs on ${machine} at ${at_ms} ms; its grace period of ${grace_ms} ms began at ` +
+        `${Math.round(observed_ms)} ms`
+    }
+    if (!cancelsStops) break
   }
   return undefined
 }
 
-export const graces: ReadonlyArray<Property> = [
-  needing(["pods", "runtimes", "informers", "processes", ...NodeFaults.needs], always("kubelet.grace-period-enforced",
-    "no container outlives its pod's grace period, counted from when the kubelet observed the deletion", [46, 47],
+const enforced = (id: string, says: string, cancelsStops: boolean): Property =>
+  needing(["pods", "runtimes", "informers", "processes", ...NodeFaults.needs], always(id, says, [46, 47],
     (history) => {
       history.part(NodeFaults)
+      history.part(Runs)
       /** The terminating pods that may be running. */
       const terminating = new Set<string>()
       return (line) => {
@@ -63,11 +77,17 @@ export const graces: ReadonlyArray<Property> = [
             terminating.delete(one)
             stopped += Number(event.type === "container.exited")
           } else {
-            const wrong = expired(history, one, running.node)
+            const wrong = expired(history, one, running.node, cancelsStops)
             if (wrong !== undefined) return wrong
           }
         }
         return stopped || undefined
       }
     }, ["pods.updated", "container.", "leases."]))
+
+export const graces: ReadonlyArray<Property> = [
+  enforced("kubelet.grace-period-enforced",
+    "no container outlives its pod's grace period, counted from when the kubelet observed the deletion", false),
+  simulatorOnly(enforced("kubelet.shortened-grace-period-enforced",
+    "a shorter grace period also applies to containers that are already being stopped", true))
 ]

@@ -46,6 +46,7 @@ export const words: Words = {
       + "and at quiescence no static pod runs without a manifest",
     "kubelet.no-start-in-terminal-pod": shown,
     "kubelet.grace-period-enforced": shown,
+    "kubelet.shortened-grace-period-enforced": shown,
     "pod.ready-needs-readiness-gates": shown,
     "pod.phase-monotonic": renewed,
     "kubelet.restart-count-monotonic": renewed,
