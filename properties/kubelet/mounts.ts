@@ -1,6 +1,6 @@
 /**
  * Before any fault, a container has every volume that it mounts, and runs only when the volumes'
- * sources exist: ConfigMaps with the required keys, and claims that are bound and not terminating.
+ * sources exist: ConfigMaps with the required keys, and claims that are bound and, if terminating, still protected.
  * Source: pkg/kubelet/volumemanager/volume_manager.go WaitForAttachAndMount; populator/
  * desired_state_of_world_populator.go getPVCExtractPV; pkg/volume/{configmap,projected}, v1.36.
  */
@@ -8,7 +8,8 @@ import type { Line } from "#model/events.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { containerNamed } from "#model/objects/pod/roles.ts"
+import { containerNamed, containersOf } from "#model/objects/pod/roles.ts"
+import { claimProtection } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import { always, type Context, satisfied, type LineOf, type Property } from "#properties/property.ts"
 
@@ -46,7 +47,10 @@ const findsAll = (history: History) => {
     return owner === undefined || owner === uid ? undefined
       : `emptyDir ${directory} of pod ${uid} was already used by pod ${owner}`
   }
-  const lacks = ({ metadata: { name, namespace }, spec: { volumes = [] } }: Pod): string | undefined => {
+  const lacks = ({ metadata: { name, namespace }, spec }: Pod): string | undefined => {
+    // The kubelet ignores a volume that no container mounts (processPodVolumes).
+    const mounted = containersOf(spec).flatMap(({ volumeMounts = [] }) => volumeMounts.map((one) => one.name))
+    const volumes = (spec.volumes ?? []).filter((one) => mounted.includes(one.name))
     const maps = volumes.filter((one) => !isToken(one)).flatMap(({ configMap, projected }) =>
       [configMap, ...projected?.sources?.map((source) => source.configMap) ?? []])
     for (const wanted of maps) {
@@ -98,7 +102,7 @@ const claimOf = ({ podUid, volume }: LineOf<"volume.mounted">["event"], { now }:
 
 const mountsBoundClaim = always({
   id: "kubelet.mounts-only-bound-claims", invariants: [60], needs: ["pods", "persistentvolumeclaims", "faults"],
-  says: "before any fault, a pod mounts a claim only if it is bound and was not terminating when the pod was created",
+  says: "before any fault, a pod mounts a claim only if it is bound, and not terminating without its finalizer",
   each: "volume.mounted",
   while: (event, context) => context.history.faultFree.isSinceStart && claimOf(event, context) !== undefined,
   check: (event, context) => {
@@ -106,9 +110,10 @@ const mountsBoundClaim = always({
     const { persistentvolumeclaims, pods } = context.now
     const mounted = `mounted claim ${name} for pod ${event.podUid}`
     if (phase !== "Bound") return `${mounted} in phase ${phase}; expected Bound`
-    const terminating = persistentvolumeclaims.versions(uid).find(({ object }) => object?.metadata.deletionTimestamp)
+    const terminating = persistentvolumeclaims.versions(uid).find(({ object }) =>
+      object?.metadata.deletionTimestamp !== undefined && !object.metadata.finalizers?.includes(claimProtection))
     return terminating === undefined || terminating.at_ms >= pods.first(event.podUid)!.at_ms
-      || `${mounted}, although it was terminating before the pod was created`
+      || `${mounted}, although it was terminating without ${claimProtection} before the pod was created`
   }
 })
 

@@ -12,10 +12,16 @@ import { always, eventually, satisfied, needing, type Property } from "#properti
 import { machineOf } from "#properties/faults.ts"
 
 const lastIsKept = always({
-  id: "kubelet.last-state-preserved", uses: [Runs], needs: ["faults", "pods"],
+  id: "kubelet.last-state-preserved", uses: [Kubelets, Runs], needs: ["faults", "pods"],
   says: "before any fault, the record of a container's last termination is kept",
   each: "container.removed",
-  while: ({ podUid }, { history, now }) => history.faultFree.isSinceStart && now.pods.get(podUid) !== undefined,
+  while: ({ podUid }, { actor, history, now }) => {
+    const pod = now.pods.get(podUid)
+    if (!history.faultFree.isSinceStart || pod === undefined) return false
+    // An evicted pod, or a deleted one that has stopped, keeps no records (ShouldPodContentBeRemoved).
+    return !history.part(Kubelets).worker(actor, podUid)?.evictions.length
+      && (pod.metadata.deletionTimestamp === undefined || [...history.containers.ofUid(podUid)].length > 0)
+  },
   check: ({ pod, podUid }, { entity, history }) => {
     const runs = history.part(Runs)
     return runs.ofPod(podUid, runs.get(entity)?.name).findLast(({ exits }) => exits.length > 0)?.id !== entity

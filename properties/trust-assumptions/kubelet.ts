@@ -39,6 +39,7 @@ export const words: Words = {
       `${isStatic}; at quiescence none runs without a manifest`,
     "kubelet.removed-pods-cleaned-up":
       `${isStatic}; what a static pod leaves behind is not checked`,
+    "kubelet.last-state-preserved": "that it evicted the pod: the pressure, shutdown or preemptor must be real",
     "kubelet.static-pod-waits-for-predecessor":
       "that it is static: any other pod must be bound to its node",
     "kubelet.no-start-after-termination":
