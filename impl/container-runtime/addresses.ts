@@ -1,6 +1,8 @@
 /**
  * container-runtime/addresses: allocates the IP of a new sandbox from the Node's podCIDR.
- * Source: whereabouts pkg/allocate/allocate.go IterateForAssignment; host-local uses round-robin instead.
+ * Source: whereabouts pkg/allocate/allocate.go IterateForAssignment.
+ * Deviates: A sandbox gets the lowest free address. The host-local plugin continues after the address that it last
+ * reserved, so it reuses an address much later.
  */
 import { parseRange, type Range, showAddress, sizeOf } from "#model/objects/ip.ts"
 

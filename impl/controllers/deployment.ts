@@ -8,6 +8,8 @@
  * an old ReplicaSet fails the sync; Kubernetes ignores that failure.
  * Deviates: A sync continues from the response to each status write; Kubernetes keeps its cached copy, so its next
  * write conflicts and is retried. A Recreate Deployment syncs after each pod's removal, not only after the last one.
+ * Deviates: When creating the new ReplicaSet fails with AlreadyExists and the cached one is the Deployment's own, the
+ * Deployment gets its revision annotation in the next sync; getNewReplicaSet sets it in the same one.
  */
 import { Effect, Result } from "effect"
 import { byController, controller as make, controllerOf, type Seen, type Services } from "#impl/controller.ts"

@@ -4,6 +4,8 @@
  * Deviates: Disk usage is not measured, so image garbage collection has no 85% threshold; it runs when disk pressure is
  * signalled.
  * Source: pkg/kubelet/images/image_gc_manager.go detectImages, DeleteUnusedImages, GetImageList, v1.36.
+ * Deviates: Unused images are removed in the order of their detection, and a failed removal ends the pass; Kubernetes
+ * removes the least recently used first and continues after a failure.
  */
 import { Effect } from "effect"
 import type { RuntimeClient } from "#impl/kubelet/runtime-client.ts"

@@ -4,6 +4,9 @@
  * Deviates: A failed Node status update waits for the next check; Kubernetes tries five times at once. Removed os and
  * arch labels return only when the kubelet restarts. Allocatable resources equal the capacity.
  * Source: pkg/kubelet/kubelet_node_status.go, component-helpers/apimachinery/lease, v1.36.
+ * Deviates: After any failed Lease renewal the kubelet backs off and reads the Lease again; Kubernetes retries an
+ * update at once, and reads again only after a conflict or five failures. A Lease that lost its owner does not get it
+ * back. Without a Node, the Lease's creation is retried with a backoff instead of every 10 s.
  */
 import { Effect, Semaphore } from "effect"
 import { nextBackoff_ms } from "#impl/backoff.ts"
