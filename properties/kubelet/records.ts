@@ -48,8 +48,9 @@ const nothingIsLeft = eventually("kubelet.removed-pods-cleaned-up",
     const left = new Map<string, readonly [uid: string, actor: string]>()
     return {
       line: ({ actor, entity, event }) => {
-        if (event.type === "sandbox.created" || event.type === "container.created") left.set(entity, [event.podUid, actor])
-        else if (event.type !== "directory.written") left.delete(entity)
+        if (event.type === "sandbox.created" || event.type === "container.created") {
+          left.set(entity, [event.podUid, actor])
+        } else if (event.type !== "directory.written") left.delete(entity)
         else if (entity.includes(`/${event.podUid}/`)) left.set(entity, [event.podUid, actor])
       },
       holds: () => {
