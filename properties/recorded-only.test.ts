@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { ExternalChecker } from "#properties/harness/check/external/checker.ts"
 import type { Verdict } from "#properties/harness/check/external/verdict.ts"
-import { heardIn, newFacts } from "#properties/harness/read.ts"
+import { historyInFiles, newFacts } from "#properties/harness/read.ts"
 import { Segmenter, type Sink } from "#properties/harness/read/segments.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { everything } from "#properties/required-events.ts"
@@ -13,7 +13,8 @@ import { realFile, recordings } from "#traces/fixtures/real.ts"
 
 const onEvent = async (file: string, sink: Sink): Promise<void> => {
   const segments = new Segmenter(sink)
-  for await (const piece of heardIn([realFile(file)], newFacts())) for (const heard of piece) segments.onEvent(heard)
+  for await (const piece of historyInFiles([realFile(file)],
+    newFacts())) for (const heard of piece) segments.onEvent(heard)
   segments.end()
 }
 const times = new Map<string, number>()

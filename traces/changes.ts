@@ -20,9 +20,9 @@ const changes = (path: string, before: unknown, after: unknown): ReadonlyArray<C
   if (!isObject(before) || !isObject(after) || (isListOfScalars(before) && isListOfScalars(after))) {
     return JSON.stringify(before) === JSON.stringify(after) ? [] : [[path, before, after]]
   }
-  const [old, now] = [fieldsOf(before), fieldsOf(after)]
-  return [...new Set([...now.keys(), ...old.keys()])].filter((field) => !isBookkeeping(field))
-    .flatMap((field) => changes(path === "" ? field : `${path}.${field}`, old.get(field), now.get(field)))
+  const [oldFields, newFields] = [fieldsOf(before), fieldsOf(after)]
+  return [...new Set([...newFields.keys(), ...oldFields.keys()])].filter((field) => !isBookkeeping(field))
+    .flatMap((field) => changes(path === "" ? field : `${path}.${field}`, oldFields.get(field), newFields.get(field)))
 }
 
 const changeText = ([path, before, after]: Change): string => {

@@ -50,7 +50,7 @@ const requestText = ({ event }: Line): string | undefined => {
 }
 
 /** The number of recent requests whose names are kept. A request lasts a minute at most. */
-const remembered_max = 50_000 // ASSUMED: some minutes of a large cluster
+const recentRequests_max = 50_000 // ASSUMED: some minutes of a large cluster
 
 export class Names {
   /** Objects, containers and sandboxes by uid or id. */
@@ -58,9 +58,9 @@ export class Names {
   /** Stable names by generated name. */
   readonly #generated = new Map<string, string>()
   /** Only recent requests are kept. Watches are long-lived, so all of them are kept. */
-  readonly #requests = new Latest<string, string>(remembered_max)
+  readonly #requests = new Latest<string, string>(recentRequests_max)
   readonly #watches = new Map<string, string>()
-  readonly #made = new Map<string, number>()
+  readonly #countsByName = new Map<string, number>()
   readonly #keepsGenerated: boolean
 
   /** `keepsGenerated` leaves generated names as they are, to match a message about this one run. */
@@ -75,10 +75,10 @@ export class Names {
     else if (event.type === "container.created") this.#byUid.set(entity, `${this.of(event.podUid)}/${event.name}`)
     else if (event.type === "sandbox.created") this.#byUid.set(entity, `${this.of(event.podUid)}/sandbox`)
     else if (ofRequests) {
-      const what = requestText(line)
-      if (what === undefined) return
+      const description = requestText(line)
+      if (description === undefined) return
       const names = event.type.endsWith("Watch.opened") ? this.#watches : this.#requests
-      names.set(requestOf(line), this.of(what))
+      names.set(requestOf(line), this.of(description))
     }
   }
 
@@ -104,19 +104,19 @@ export class Names {
   #name(resource: string, { metadata }: Created): void {
     const { name, namespace = "", ownerReferences = [] } = metadata
     const generateName = this.#keepsGenerated ? "" : metadata.generateName ?? ""
-    const place = namespace === "" ? resource : `${resource}/${namespace}`
+    const scope = namespace === "" ? resource : `${resource}/${namespace}`
     const owner = ownerReferences.find(({ controller }) => controller === true)
     const stem = generateName === "" ? name : owner === undefined ? generateName
-      : generateName.replace(owner.name, this.#lastOf(owner.uid) ?? owner.name)
-    const nth = 1 + (this.#made.get(`${place}/${stem}`) ?? 0)
-    this.#made.set(`${place}/${stem}`, nth)
+      : generateName.replace(owner.name, this.#shortNameOf(owner.uid) ?? owner.name)
+    const nth = 1 + (this.#countsByName.get(`${scope}/${stem}`) ?? 0)
+    this.#countsByName.set(`${scope}/${stem}`, nth)
     const stable = generateName === "" && nth === 1 ? stem : `${stem}#${nth}`
     if (generateName !== "") this.#generated.set(name, stable)
-    this.#byUid.set(metadata.uid, `${place}/${stable}`)
+    this.#byUid.set(metadata.uid, `${scope}/${stable}`)
   }
 
   /** "web-0" of "replicasets/default/web-0". */
-  #lastOf(owner: string): string | undefined {
+  #shortNameOf(owner: string): string | undefined {
     return this.#byUid.get(owner)?.split("/").at(-1)
   }
 }

@@ -79,18 +79,18 @@ export const encodeRegression = (regression: Regression & { readonly broke: { re
       : ["reaches", "operations", "faults"].includes(key) && Array.isArray(value) ? block(value, `${indent}  `)
       : JSON.stringify(value)}`).join(",\n")}\n${indent}}`
   const { aim, broke: { id, invariants, kind }, bug, found, input, plimsoll, reaches, shrunk, why } = regression
-  const said = {
+  const stored = {
     plimsoll, format: regressionFormat, bug, why, found, broke: { kind, id, invariants }, shrunk, aim, reaches, input
   }
-  return `${fields(Object.fromEntries(Object.entries(said).filter(([, value]) => value !== undefined)), "")}\n`
+  return `${fields(Object.fromEntries(Object.entries(stored).filter(([, value]) => value !== undefined)), "")}\n`
 }
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value)
 /** Matches only the named fields of an object, at any depth. */
-const has = (said: unknown, named: unknown): boolean => isRecord(said) && isRecord(named)
-  ? Object.entries(named).every(([field, value]) => has(said[field], value))
-  : JSON.stringify(said) === JSON.stringify(named)
+const matches = (actual: unknown, pattern: unknown): boolean => isRecord(actual) && isRecord(pattern)
+  ? Object.entries(pattern).every(([field, value]) => matches(actual[field], value))
+  : JSON.stringify(actual) === JSON.stringify(pattern)
 
 /** Receives the events of a run. Afterwards `missing` is the first expected event that did not occur, if any. */
 export class ExpectedEvents {
@@ -115,8 +115,8 @@ export class ExpectedEvents {
     if (actor !== line.actor && !line.actor.startsWith(`${actor}/`)) return false
     if (of !== undefined && of !== this.#names.about(line)) return false
     return Object.entries(event).every(([field, value]) => {
-      const said = line.event[field as keyof typeof line.event] as unknown
-      return typeof said === "string" ? this.#names.of(said) === value : has(said, value)
+      const actual = line.event[field as keyof typeof line.event] as unknown
+      return typeof actual === "string" ? this.#names.of(actual) === value : matches(actual, value)
     })
   }
 }

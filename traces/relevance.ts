@@ -27,7 +27,7 @@ const points = {
   responsible: 10, closeness: 20, repetition: 12
 }
 const shortRun_steps = 8
-/** Until then processes start and leaders are elected as a matter of course. */
+/** Process starts and leader elections before this time are part of start-up, and do not count as restarts. */
 const startUp_ms = 5_000
 
 const isStep = ({ event }: Line): boolean => event.type === "operation.invoked" || event.type === "fault.injected"
@@ -94,7 +94,7 @@ const scorer = ({ actors, isDeadline, seq, text }: Focus, lines: ReadonlyArray<L
     (chart === "hardware.process" ? isResponsible(entity)
       : isResponsible(actor) && (event.type === "elector.lost" || event.type === "elector.acquired"))
 
-  const ofChange = (line: Line): number => {
+  const changeScore = (line: Line): number => {
     const { entity, event } = line
     const isNamed = "revision" in event && revisions.has(Number(event.revision))
     if (isNamed && !line.chart.endsWith(".lease")) return points.namedRevision
@@ -103,7 +103,7 @@ const scorer = ({ actors, isDeadline, seq, text }: Focus, lines: ReadonlyArray<L
     if (causes.has(line.seq)) return points.cause
     return related(own) !== undefined ? points.relatedChange : nodes(own) !== undefined ? points.nodeEvent : 0
   }
-  const ofAction = (line: Line): number => {
+  const actionScore = (line: Line): number => {
     if (isTransport(line)) return hasMain || !causes.has(line.seq) ? 0 : points.mention
     if (causes.has(line.seq)) return points.cause
     if (line.actor === marked.actor && line.chart === marked.chart && line.entity === marked.entity) {
@@ -125,8 +125,8 @@ const scorer = ({ actors, isDeadline, seq, text }: Focus, lines: ReadonlyArray<L
     }
     if (line.event.type === "fault.ended") return points.step
     if (isRestart(line)) return points.restart
-    if (isChange(line)) return ofChange(line)
-    const score = ofAction(line)
+    if (isChange(line)) return changeScore(line)
+    const score = actionScore(line)
     return score > 0 && isResponsible(line.actor) ? score + points.responsible : score
   }
 }
@@ -142,12 +142,12 @@ export const relevantEvents = (focus: Focus, all: ReadonlyArray<Line>, max = rel
   const ranked = lines.filter((line) => line !== marked).map((line) => ({ line, score: scoreOf(line) }))
     .filter(({ score }) => score > 0)
     .sort((a, b) => distance(a.line) - distance(b.line))
-    .map(({ line, score }, place) => {
+    .map(({ line, score }, rank) => {
       const kind = isStep(line) ? String(line.seq) : `${isChange(line) ? line.entity : line.actor} ${line.event.type}`
       const before = repetitions.get(kind) ?? 0
       repetitions.set(kind, before + 1)
       const penalty = before * points.repetition / (isChange(line) ? 3 : 1)
-      return { line, score: score - penalty + points.closeness * max / (max + place) }
+      return { line, score: score - penalty + points.closeness * max / (max + rank) }
     })
     .filter(({ score }) => score >= points.nodeEvent)
     .sort((a, b) => b.score - a.score)

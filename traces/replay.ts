@@ -10,11 +10,11 @@ export type Replay =
 /** `run` returns the encoded events of the run that the header describes. This file does not know the cluster. */
 export const replay = (trace: Trace, run: (header: Header) => ReadonlyArray<string>): Replay => {
   const replayed = run(trace.header)
-  const most = Math.max(replayed.length, trace.text.length)
-  for (let seq = 0; seq < most; seq++) {
+  const length = Math.max(replayed.length, trace.text.length)
+  for (let seq = 0; seq < length; seq++) {
     if (replayed[seq] !== trace.text[seq]) {
       return { same: false, seq, recorded: trace.text[seq], replayed: replayed[seq] }
     }
   }
-  return { same: true, lines: most }
+  return { same: true, lines: length }
 }

@@ -11,7 +11,7 @@ const stateText = (state: StateValue): string => {
   return keys.map((key) => `${key}: ${stateText(state[key]!)}`).join(", ")
 }
 
-const short = (value: unknown): string => {
+const abbreviate = (value: unknown): string => {
   if (typeof value === "string") return value
   if (typeof value !== "object" || value === null) return String(value)
   const object = value as { metadata?: { namespace?: string; name?: string }; kind?: string }
@@ -24,13 +24,14 @@ const short = (value: unknown): string => {
 }
 
 const fieldsText = (fields: object, omitted: ReadonlyArray<string>, isShown = (_value: string) => true): string =>
-  Object.entries(fields).filter(([key]) => !omitted.includes(key)).map(([key, value]) => [key, short(value)] as const)
+  Object.entries(fields).filter(([key]) => !omitted.includes(key)).map(([key, value]) =>
+    [key, abbreviate(value)] as const)
     .filter(([, value]) => isShown(value)).map(([key, value]) => `${key} ${value}`).join(", ")
 
 /** An event's fields without its type. */
 const detailsOf = (event: Line["event"]): string => fieldsText(event, ["type", "previous", "key"])
 
-/** The same for an explanation: operations and faults are spelled out, and an update lists the changed fields. */
+/** An event's details in an explanation: operations and faults are spelled out, and an update lists its changes. */
 const explainedDetailsOf = ({ event }: Line, subject: string, names: Names): string => {
   const step = event.type === "operation.invoked" ? event.operation
     : event.type === "fault.injected" || event.type === "fault.ended" ? event.fault : undefined
@@ -60,16 +61,16 @@ export const causalPast = (lines: ReadonlyArray<Line>, seq: number): ReadonlyArr
     before.set(instance(line), line.seq)
     return found
   })
-  const wanted = new Set<number>()
+  const past = new Set<number>()
   const todo = [seq]
   for (let at = todo.pop(); at !== undefined; at = todo.pop()) {
-    if (wanted.has(at) || lines[at] === undefined) continue
-    wanted.add(at)
+    if (past.has(at) || lines[at] === undefined) continue
+    past.add(at)
     const { cause } = lines[at]!
     if (cause !== undefined) todo.push(cause)
     if (previous[at] !== undefined) todo.push(previous[at]!)
   }
-  return lines.filter((line) => wanted.has(line.seq))
+  return lines.filter((line) => past.has(line.seq))
 }
 
 const clip = (text: string, width: number): string => (text.length > width ? `${text.slice(0, width - 1)}…` : text)
@@ -99,7 +100,7 @@ export const rows = (
 
 const explainedDetails_max = 100
 
-/** The same for an explanation: each event with its subject, and names in place of uids. */
+/** The header and the rows of an explanation: each event with its subject, and names in place of uids. */
 export const explainedRows = (
   lines: ReadonlyArray<Line>, mark: number | undefined, names: Names
 ): ReadonlyArray<string> => {

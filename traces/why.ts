@@ -41,12 +41,12 @@ const startOf = (
   if (seq !== undefined) return lines[seq]
   const words = new Set(wordsOf(property))
   const before = lines.filter(({ at_ms }) => at_ms <= since_ms)
-  const then = before.filter(({ at_ms }) => at_ms === since_ms)
-  const near = ["own", "mentioned"].map((kind) => then.filter((line) => reference(line) === kind))
+  const atStart = before.filter(({ at_ms }) => at_ms === since_ms)
+  const candidates = ["own", "mentioned"].map((kind) => atStart.filter((line) => reference(line) === kind))
     .find(({ length }) => length > 0)
-  const shared = ({ event }: Line) => wordsOf(event.type).filter((word) => words.has(word)).length
-  return near?.reduce((best, line) => shared(line) > shared(best) ? line : best) ??
-    before.findLast((line) => reference(line) === "own") ?? then[0] ?? before.at(-1)
+  const sharedWordCount = ({ event }: Line) => wordsOf(event.type).filter((word) => words.has(word)).length
+  return candidates?.reduce((best, line) => sharedWordCount(line) > sharedWordCount(best) ? line : best) ??
+    before.findLast((line) => reference(line) === "own") ?? atStart[0] ?? before.at(-1)
 }
 
 /** True of faults, phases, and the actors' starts, stops and elections. */
@@ -58,7 +58,8 @@ const isLifecycleEvent = ({ actor, chart, entity, event }: Line, actors: Readonl
 const resourcesOf = (line: Line | undefined): ReadonlyArray<string> =>
   line !== undefined && "resource" in line.event && typeof line.event.resource === "string" ? [line.event.resource] : []
 
-const ofDeadline = (obligation: Obligation, property: string, lines: ReadonlyArray<Line>): Explanation | undefined => {
+const explainDeadline =
+  (obligation: Obligation, property: string, lines: ReadonlyArray<Line>): Explanation | undefined => {
   const { actor, entity } = obligation
   const words = entity.split(/[\s,()]+/)
   const objects = objectsNamedIn(entity, objectsIn(lines))
@@ -67,20 +68,20 @@ const ofDeadline = (obligation: Obligation, property: string, lines: ReadonlyArr
     line.entity === entity || (objects.length === 0 && words.includes(line.entity)) ? "own" : toObjects(line)
   const start = startOf(obligation, property, lines, reference)
   if (start === undefined) return undefined
-  const known = new Set(lines.map(({ actor }) => actor))
-  const named = [...(actor === undefined ? [] : [actor]), ...words].filter((word) => known.has(word))
+  const allActors = new Set(lines.map(({ actor }) => actor))
+  const named = [...(actor === undefined ? [] : [actor]), ...words].filter((word) => allActors.has(word))
   const involved = lines.filter((line) => !isBystander(line.actor) && reference(line) !== undefined)
   const actors = new Set(named.length > 0 ? named : involved.map(({ actor }) => actor))
   const past = new Set(causalPast(lines, start.seq).slice(-8).map(({ seq }) => seq))
   // Of etcd and the API servers only the committed history counts, unless the deadline is theirs.
-  const counts = ({ actor }: Line) => actor === "etcd" || !isBystander(actor) || actors.has(actor)
-  const shown = lines.filter((line) => past.has(line.seq) || (line.seq >= start.seq &&
-    ((reference(line) !== undefined && counts(line)) || isLifecycleEvent(line, actors))))
-  return { seq: start.seq, lines: shown, actors: [...actors],
+  const isIncluded = ({ actor }: Line) => actor === "etcd" || !isBystander(actor) || actors.has(actor)
+  const selected = lines.filter((line) => past.has(line.seq) || (line.seq >= start.seq &&
+    ((reference(line) !== undefined && isIncluded(line)) || isLifecycleEvent(line, actors))))
+  return { seq: start.seq, lines: selected, actors: [...actors],
     seen: seenBy([...actors], lines, new Set([...objects.map(({ resource }) => resource), ...resourcesOf(start)])) }
 }
 
-const ofEvent = (seq: number, lines: ReadonlyArray<Line>): Explanation => {
+const explainEvent = (seq: number, lines: ReadonlyArray<Line>): Explanation => {
   const past = causalPast(lines, seq)
   // The actor of the event, or the client that requested it. No client requests what an etcd member does.
   const actors = lines[seq]?.actor.startsWith("etcd/") ? []
@@ -116,16 +117,17 @@ export const seenBy = (
     if (!changes.has(event.resource)) changes.set(event.resource, [])
     changes.get(event.resource)!.push({ revision: event.revision, line })
   }
-  return actors.flatMap((actor) => [...cachesOf(actor, lines)].flatMap(([what, { resource, revision, line }]) => {
+  return actors.flatMap((actor) => [...cachesOf(actor, lines)].flatMap(([reflector, { resource, revision, line }]) => {
     if (resources.size > 0 ? !resources.has(resource) : resource === "leases") return []
     const missing = (changes.get(resource) ?? []).filter((change) => change.revision > revision)
     if (missing.length === 0 && resources.size === 0) return []
     const last = missing.at(-1)
-    return [`${actor} had observed ${what} up to revision ${revision} (event ${line.seq}, ${seconds(line.at_ms)}); ` +
+    return [`${actor} had observed ${reflector} up to revision ${revision} ` +
+      `(event ${line.seq}, ${seconds(line.at_ms)}); ` +
       (last === undefined ? `no change to ${resource} was committed later`
         : `${missing.length === 1 ? "1 change" : `${missing.length} changes`} to ${resource} followed, the last at ` +
           `revision ${last.revision} (event ${last.line.seq}, ${seconds(last.line.at_ms)})` +
-          (what.includes("?") ? ", counting those outside its selector" : ""))]
+          (reflector.includes("?") ? ", counting those outside its selector" : ""))]
   }))
 }
 
@@ -134,8 +136,8 @@ type Violation = Pick<NonNullable<Header["broke"]>, "obligation" | "property" | 
 /** `at`: an event to explain instead of the violation. */
 export const why = (violation: Violation | undefined, lines: ReadonlyArray<Line>, at?: number): Why => {
   const { message = "", obligation, property = "", seq } = at === undefined ? violation ?? {} : {} as Partial<Violation>
-  const deadline = obligation === undefined ? undefined : ofDeadline(obligation, property, lines)
-  const explanation = deadline ?? ofEvent(at ?? seq ?? lines.length - 1, lines)
+  const deadline = obligation === undefined ? undefined : explainDeadline(obligation, property, lines)
+  const explanation = deadline ?? explainEvent(at ?? seq ?? lines.length - 1, lines)
   const text = `${message} ${obligation?.entity ?? ""}`
   const relevant = relevantEvents({ ...explanation, isDeadline: deadline !== undefined, text }, lines)
   return { ...explanation, relevant }

@@ -7,7 +7,7 @@ import { AuditReader } from "#properties/harness/read/formats/audit.ts"
 import { Timeline } from "#properties/harness/read/formats/audit/timeline.ts"
 import { BadInputFile, type Observation, type Listed } from "#properties/harness/read/observations.ts"
 import type { Facts } from "#properties/harness/read/facts.ts"
-import { merged, type Pieces } from "#properties/harness/read/merge.ts"
+import { mergeByRevision, type ObservationBatches } from "#properties/harness/read/merge.ts"
 import { Order } from "#properties/harness/read/order.ts"
 import { RecordingReader } from "#properties/harness/read/formats/recording.ts"
 import { SnapshotReader } from "#properties/harness/read/formats/snapshot.ts"
@@ -33,7 +33,7 @@ const skipUnreadable = ({ account }: Source, { line, problem }: Unreadable): str
   return where
 }
 
-const rest = (order: Order, name: string, facts: Facts): ReadonlyArray<Observation> => {
+const flushOrder = (order: Order, name: string, facts: Facts): ReadonlyArray<Observation> => {
   const last: Array<Observation> = []
   order.end(last)
   if (order.stragglers > 0) {
@@ -42,25 +42,25 @@ const rest = (order: Order, name: string, facts: Facts): ReadonlyArray<Observati
   return last
 }
 
-async function* ofRecording(source: Source, facts: Facts, options: Options): Pieces {
+async function* readRecording(source: Source, facts: Facts, options: Options): ObservationBatches {
   const { account } = source
   const [reader, order] = [new RecordingReader(facts, account), new Order(options)]
   for await (const records of recordsOfSource(source, facts)) {
     const into: Array<Observation> = []
     for (const record of records) {
       if (record.problem === undefined) {
-        const heard = reader.read(record.value, `${account.file}:${record.line}`)
-        if (heard !== undefined) order.onEvent(heard, into)
+        const observation = reader.read(record.value, `${account.file}:${record.line}`)
+        if (observation !== undefined) order.onEvent(observation, into)
       } else if (record.problem === "cut") skipUnreadable(source, record)
       // The lost line may be a change of any resource, and no list follows it.
       else throw new BadInputFile(`${account.file}:${record.line} ${record.why}: the recording is damaged`)
     }
     yield into
   }
-  yield rest(order, account.file, facts)
+  yield flushOrder(order, account.file, facts)
 }
 
-async function* ofWatch(source: Source, facts: Facts): Pieces {
+async function* readWatch(source: Source, facts: Facts): ObservationBatches {
   const reader = new WatchReader(source.account)
   for await (const records of recordsOfSource(source, facts)) {
     yield records.flatMap((record) => {
@@ -72,31 +72,35 @@ async function* ofWatch(source: Source, facts: Facts): Pieces {
   yield reader.end()
 }
 
-async function* ofAudit(sources: ReadonlyArray<Source>, facts: Facts, isBeside: boolean, options: Options): Pieces {
-  const [reader, order] = [new AuditReader(facts, isBeside), new Order({ ...options, isUnsorted: true })]
-  for await (const moments of new Timeline(sources, facts, options.sortsAudit === true).moments()) {
+async function* readAudit(sources: ReadonlyArray<Source>, facts: Facts, isBesideWatches: boolean,
+  options: Options): ObservationBatches {
+  const [reader, order] = [new AuditReader(facts, isBesideWatches), new Order({ ...options, isUnsorted: true })]
+  for await (const entries of new Timeline(sources, facts, options.sortsAudit === true).moments()) {
     const into: Array<Observation> = []
-    for (const moment of moments) for (const heard of reader.read(moment)) order.onEvent(heard, into)
+    for (const entry of entries) for (const observation of reader.read(entry)) order.onEvent(observation, into)
     yield into
   }
   reader.end()
-  yield rest(order, sources.length === 1 ? sources[0]!.account.file : "the audit logs", facts)
+  yield flushOrder(order, sources.length === 1 ? sources[0]!.account.file : "the audit logs", facts)
 }
 
 /** The recordings, watches and audit logs among the sources, as one history. Throws BadInput. */
-export async function* historyIn(sources: ReadonlyArray<Source>, facts: Facts, options: Options = {}): Pieces {
+export async function* historyIn(sources: ReadonlyArray<Source>, facts: Facts,
+  options: Options = {}): ObservationBatches {
   const audits = sources.filter(({ form }) => form === "audit log")
-  const watches = sources.flatMap((source) => source.form === "recording" ? [ofRecording(source, facts, options)]
-    : source.form === "watch" ? [ofWatch(source, facts)] : [])
+  const watches = sources.flatMap((source) => source.form === "recording" ? [readRecording(source, facts, options)]
+    : source.form === "watch" ? [readWatch(source, facts)] : [])
   facts.hasVersions = watches.length > 0
   facts.hasTimes = watches.length + audits.length > 0 && !sources.some(({ form }) => form === "watch")
-  if (watches.length === 0 && audits.length > 0) return yield* ofAudit(audits, facts, false, options)
+  if (watches.length === 0 && audits.length > 0) return yield* readAudit(audits, facts, false, options)
   if (watches.length === 1 && audits.length === 0) return yield* watches[0]!
-  yield* merged(watches, audits.length === 0 ? undefined : ofAudit(audits, facts, true, options), facts.hasTimes)
+  yield* mergeByRevision(watches, audits.length === 0 ? undefined : readAudit(audits, facts, true, options),
+    facts.hasTimes)
 }
 
-/** `historyIn` for paths. */
-export async function* heardIn(files: ReadonlyArray<string>, facts: Facts, options: Options = {}): Pieces {
+/** Opens the files and reads them as one history, like `historyIn`. */
+export async function* historyInFiles(files: ReadonlyArray<string>, facts: Facts,
+  options: Options = {}): ObservationBatches {
   yield* historyIn((await openFiles(files)).map((opened) => sourceOf(opened, facts)), facts, options)
 }
 

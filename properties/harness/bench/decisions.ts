@@ -11,8 +11,8 @@ export const decisionsBench = (print: (line: string) => void): ReadonlyArray<Mea
   const all = decisions()
   const measure = (by: Decider, whose: string): ReadonlyArray<Measured> => {
     const compared = all.map((one) => compare(one, by)).filter((one) => one !== undefined)
-    for (const { n, ours, theirs } of compared.filter((one) => !agrees(one))) {
-      print(`${whose}, decision ${n}: ${ours.join(" or ")}; a kube-scheduler: ${theirs}`)
+    for (const { n, predicted, real } of compared.filter((one) => !agrees(one))) {
+      print(`${whose}, decision ${n}: ${predicted.join(" or ")}; a kube-scheduler: ${real}`)
     }
     return ([["placed", "chosen nodes among the best-scored"], ["refused", "refusals with the same reasons and counts"]
     ] as const).map(([kind, name]) => {

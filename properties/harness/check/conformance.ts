@@ -11,9 +11,9 @@ import type { Line, StateValue } from "#model/events.ts"
 import {
   compile, type CompiledChart, type Configuration, type Instance
 } from "#properties/harness/check/conformance/compile.ts"
-import { type ChartCoverage, Coverage, mark } from "#properties/harness/check/conformance/coverage.ts"
+import { type ChartCoverage, Coverage, countStep } from "#properties/harness/check/conformance/coverage.ts"
 import { type Emitted, Obligations } from "#properties/harness/check/conformance/obligations.ts"
-import { reasonOf, sidesOf } from "#properties/harness/check/conformance/failure-message.ts"
+import { reasonOf, describeContextAndEvent } from "#properties/harness/check/conformance/failure-message.ts"
 
 export type Charts = Readonly<Record<string, AnyStateMachine>>
 
@@ -36,7 +36,7 @@ export interface Disagreement {
   readonly message: string
 }
 
-interface Judge {
+interface ChartChecker {
   readonly name: string
   readonly chart: CompiledChart
   readonly counts: ChartCoverage
@@ -46,17 +46,17 @@ interface Judge {
 /** The live instances of one actor: by chart, by entity. */
 type Instances = Map<string, Map<string, Instance>>
 
-const gone = "gone"
+const goneTag = "gone"
 /** Events of the run itself, such as faults and operations, belong to no component. */
 const isOfTheRun = (chart: string): boolean => chart.startsWith("run.")
 
 export class Conformance {
   readonly coverage: Coverage
-  readonly #judges = new Map<string, Judge>()
+  readonly #checkers = new Map<string, ChartChecker>()
   readonly #actors = new Map<string, Instances>()
   readonly #obligations = new Obligations()
   #judged = 0
-  #came: StateValue | undefined
+  #lastState: StateValue | undefined
 
   constructor(options: {
     readonly charts: Charts
@@ -69,7 +69,7 @@ export class Conformance {
     for (const [name, machine] of Object.entries(options.charts)) {
       const limits = options.limits?.[name]
       const chart = compile(machine, limits === undefined ? undefined : { limits })
-      this.#judges.set(name, { name, chart, counts: this.coverage.register(name, chart), judged: 0 })
+      this.#checkers.set(name, { name, chart, counts: this.coverage.register(name, chart), judged: 0 })
     }
   }
 
@@ -78,12 +78,12 @@ export class Conformance {
     return this.#judged
   }
   /** The state that the last accepted event led to. */
-  get came(): StateValue | undefined {
-    return this.#came
+  get lastState(): StateValue | undefined {
+    return this.#lastState
   }
   /** The number of checked events, by chart. */
   get judgedBy(): ReadonlyMap<string, number> {
-    return new Map([...this.#judges].map(([name, { judged }]) => [name, judged]))
+    return new Map([...this.#checkers].map(([name, { judged }]) => [name, judged]))
   }
   get liveInstances(): number {
     let count = 0
@@ -92,34 +92,34 @@ export class Conformance {
   }
 
   line(line: Line): Disagreement | undefined {
-    const late = this.#obligations.next_ms < line.at_ms ? this.#overdue(line) : undefined
-    if (late !== undefined || isOfTheRun(line.chart)) return late
-    const judge = this.#judges.get(line.chart)
-    if (judge === undefined) {
+    const missed = this.#obligations.next_ms < line.at_ms ? this.#overdue(line) : undefined
+    if (missed !== undefined || isOfTheRun(line.chart)) return missed
+    const checker = this.#checkers.get(line.chart)
+    if (checker === undefined) {
       return { line, chart: line.chart, actor: line.actor, entity: line.entity, why: "unknown chart",
         stateBefore: undefined, context: undefined, allowed: [],
         message: `event ${line.seq}: ${line.actor} names the chart "${line.chart}", which the model does not have` }
     }
     this.#judged++
-    judge.judged++
+    checker.judged++
     this.#obligations.discharge(line.actor, line.chart, line.entity, line.event.type)
     const byEntity = this.#instancesOf(line.actor, line.chart)
     let instance = byEntity.get(line.entity)
-    if (instance === undefined) byEntity.set(line.entity, instance = judge.chart.start())
+    if (instance === undefined) byEntity.set(line.entity, instance = checker.chart.start())
     const before = instance.configuration
     // The envelope's fields come first, because V8 copies a trailing spread of many shapes faster.
     const event = { seq: line.seq, at_ms: line.at_ms, clock_ms: line.clock_ms, actor: line.actor, entity: line.entity,
       ...line.event }
-    if (!judge.chart.step(instance, event)) return this.#refused(line, judge, instance)
-    this.#stepped(judge, line.seq, line.at_ms, line.actor)
+    if (!checker.chart.step(instance, event)) return this.#rejection(line, checker, instance)
+    this.#recordStep(checker, line.seq, line.at_ms, line.actor)
     const after = instance.configuration
-    this.#came = after.value
+    this.#lastState = after.value
     if (line.state !== undefined && !equal(after.value, line.state)) {
-      return this.#parted(line, judge, instance, "wrong state", before,
+      return this.#disagreement(line, checker, instance, "wrong state", before,
         `moves from ${show(before.value)} to ${show(after.value)}, but the event reports the state ${show(line.state)}`)
     }
-    if (after.tags.has(gone)) byEntity.delete(line.entity)
-    if (line.chart === "hardware.process") this.#process(line)
+    if (after.tags.has(goneTag)) byEntity.delete(line.entity)
+    if (line.chart === "hardware.process") this.#deliverProcessEvent(line)
     return undefined
   }
 
@@ -141,9 +141,9 @@ export class Conformance {
     return byEntity
   }
 
-  #stepped(judge: Judge, seq: number, at_ms: number, actor: string): void {
-    const chart = judge.chart
-    mark(judge.counts, chart.taken!)
+  #recordStep(checker: ChartChecker, seq: number, at_ms: number, actor: string): void {
+    const chart = checker.chart
+    countStep(checker.counts, chart.taken!)
     for (let i = 0; i < chart.outputs.length; i++) {
       const output = chart.outputs[i] as Emitted
       this.#obligations.owe({ type: output.type, entity: output.entity, chart: output.chart,
@@ -153,7 +153,7 @@ export class Conformance {
   }
 
   /** Delivers the start, end or pause of a process to the chart instances of that process. */
-  #process(line: Line): void {
+  #deliverProcessEvent(line: Line): void {
     const actor = line.entity
     const { type } = line.event
     const ended = type === "process.crashed" || type === "process.stopped"
@@ -164,48 +164,51 @@ export class Conformance {
     const instances = this.#actors.get(actor)
     if (instances === undefined) return
     for (const [name, byEntity] of instances) {
-      const judge = this.#judges.get(name)!
+      const checker = this.#checkers.get(name)!
       for (const [entity, instance] of byEntity) {
         const event = { ...line.event, seq: line.seq, at_ms: line.at_ms, clock_ms: line.clock_ms, actor, entity }
-        if (judge.chart.step(instance, event)) {
-          this.#stepped(judge, line.seq, line.at_ms, actor)
-          if (instance.configuration.tags.has(gone)) byEntity.delete(entity)
+        if (checker.chart.step(instance, event)) {
+          this.#recordStep(checker, line.seq, line.at_ms, actor)
+          if (instance.configuration.tags.has(goneTag)) byEntity.delete(entity)
         } else if (ended) byEntity.delete(entity)
       }
     }
   }
 
   #overdue(line: Line): Disagreement | undefined {
-    const late = this.#obligations.overdue(line.at_ms)
-    if (late === undefined) return undefined
-    const judge = this.#judges.get(late.chart)
-    const instance = this.#actors.get(late.actor)?.get(late.chart)?.get(late.entity)
+    const missed = this.#obligations.overdue(line.at_ms)
+    if (missed === undefined) return undefined
+    const checker = this.#checkers.get(missed.chart)
+    const instance = this.#actors.get(missed.actor)?.get(missed.chart)?.get(missed.entity)
     const configuration = instance?.configuration
-    return { line, chart: late.chart, actor: late.actor, entity: late.entity, why: "obligation overdue",
-      obligation: { entity: late.entity, since_ms: late.due_ms - late.within_ms, actor: late.actor, seq: late.since },
+    return { line, chart: missed.chart, actor: missed.actor, entity: missed.entity, why: "obligation overdue",
+      obligation: { entity: missed.entity, since_ms: missed.due_ms - missed.within_ms, actor: missed.actor,
+        seq: missed.since },
       stateBefore: configuration?.value, context: instance?.context,
-      allowed: configuration === undefined || judge === undefined ? [] : judge.chart.allowed(configuration),
-      message: `${late.actor} did not record ${late.type} (${late.chart} ${late.entity}) within ${late.within_ms} ms ` +
-        `of event ${late.since}: the deadline was ${late.due_ms} ms, and event ${line.seq} is at ${line.at_ms} ms` }
+      allowed: configuration === undefined || checker === undefined ? [] : checker.chart.allowed(configuration),
+      message: `${missed.actor} did not record ${missed.type} (${missed.chart} ${missed.entity}) ` +
+        `within ${missed.within_ms} ms of event ${missed.since}: the deadline was ${missed.due_ms} ms, ` +
+        `and event ${line.seq} is at ${line.at_ms} ms` }
   }
 
-  #refused(line: Line, judge: Judge, instance: Instance): Disagreement {
+  #rejection(line: Line, checker: ChartChecker, instance: Instance): Disagreement {
     const { configuration, context } = instance
     const { clock_ms, event } = line
-    const guards = judge.chart.explain(configuration, event.type)
+    const guards = checker.chart.explain(configuration, event.type)
     const envelope = { seq: line.seq, at_ms: line.at_ms, clock_ms, actor: line.actor, entity: line.entity }
     const state = show(configuration.value)
     const what = guards.length === 0
       ? `has no transition for ${event.type} in state ${state}; it accepts ${
-        judge.chart.allowed(configuration).join(", ") || "no event"}`
-      : `rejects ${event.type} in state ${state}: ${reasonOf(judge.name, guards, context, { ...envelope, ...event })}`
-    return this.#parted(line, judge, instance, "refused", configuration, what + sidesOf(context, event, clock_ms))
+        checker.chart.allowed(configuration).join(", ") || "no event"}`
+      : `rejects ${event.type} in state ${state}: ${reasonOf(checker.name, guards, context, { ...envelope, ...event })}`
+    return this.#disagreement(line, checker, instance, "refused", configuration,
+      what + describeContextAndEvent(context, event, clock_ms))
   }
 
-  #parted(line: Line, judge: Judge, instance: Instance, why: Disagreement["why"], before: Configuration,
+  #disagreement(line: Line, checker: ChartChecker, instance: Instance, why: Disagreement["why"], before: Configuration,
     what: string): Disagreement {
     return { line, chart: line.chart, actor: line.actor, entity: line.entity, why, stateBefore: before.value,
-      context: instance.context, allowed: judge.chart.allowed(before),
+      context: instance.context, allowed: checker.chart.allowed(before),
       message: `event ${line.seq}: chart ${line.chart} (${line.actor} ${line.entity}) ${what}` }
   }
 }

@@ -11,15 +11,15 @@ import { ExternalChecker } from "#properties/harness/check/external/checker.ts"
 import { withinOneNamespace } from "#properties/harness/check/external/namespace.ts"
 import { needsHistory } from "#properties/harness/check/external/needs.ts"
 import { ofStreams } from "#properties/harness/check/external/streams.ts"
-import { type Breach, stampOf, type Verdict } from "#properties/harness/check/external/verdict.ts"
+import { type Breach, timestampOf, type Verdict } from "#properties/harness/check/external/verdict.ts"
 import { historyIn, newFacts, readSnapshots } from "#properties/harness/read.ts"
 import type { Accounted } from "#properties/harness/read/account.ts"
 import { UnsortedLog } from "#properties/harness/read/formats/audit/timeline.ts"
 import { Segmenter } from "#properties/harness/read/segments.ts"
-import { givenFlag, limitsOf } from "#properties/harness/read/flags.ts"
+import { parseFlagOverride, limitsOf } from "#properties/harness/read/flags.ts"
 import { BadInputFile } from "#properties/harness/read/observations.ts"
 import type { Facts, Shortfall } from "#properties/harness/read/facts.ts"
-import { judgeOwn } from "#properties/harness/read/formats/trace.ts"
+import { readTraceInto } from "#properties/harness/read/formats/trace.ts"
 import { type Opened, openFiles, type Source, sourceOf } from "#properties/harness/read/source.ts"
 import { watchOrder } from "#properties/harness/read/streams.ts"
 import { storedId } from "#properties/harness/check/stored-id.ts"
@@ -61,28 +61,30 @@ const inRecordings: ReadonlySet<Need> = new Set<Need>(["objects", "times", "vers
 const allProperties = [...properties, ...recordedOnly]
 
 /** The needs that the input met in full, and the resources that it has in part. */
-interface Met {
-  readonly heard: ReadonlySet<Need>
+interface InputCoverage {
+  readonly metNeeds: ReadonlySet<Need>
   readonly partial: ReadonlySet<string>
   /** The id of the violation that a trace's header records. */
   readonly recorded?: string
 }
 
-const checkTrace = async (source: Source, facts: Facts, judge: ExternalChecker, isRun: boolean): Promise<Met> => {
+const checkTrace =
+  async (source: Source, facts: Facts, checker: ExternalChecker, isSimulatedRun: boolean): Promise<InputCoverage> => {
   // A simulated run records everything, so an absent event did not happen.
-  const heard = new Set<Need>(isRun ? everything : ["times"])
-  const { broke } = await judgeOwn(source, facts, judge, ({ event }: Line) => {
-    if (isChange(event)) heard.add("objects").add(event.resource as Need)
-    else heard.add(needOf(event.type))
+  const metNeeds = new Set<Need>(isSimulatedRun ? everything : ["times"])
+  const { broke } = await readTraceInto(source, facts, checker, ({ event }: Line) => {
+    if (isChange(event)) metNeeds.add("objects").add(event.resource as Need)
+    else metNeeds.add(needOf(event.type))
   })
-  return { heard, partial: new Set(), ...broke === undefined ? {} : { recorded: storedId(broke) } }
+  return { metNeeds, partial: new Set(), ...broke === undefined ? {} : { recorded: storedId(broke) } }
 }
 
 const checkCluster = async (
-  sources: ReadonlyArray<Source>, facts: Facts, judge: ExternalChecker, given: Given & { readonly sortsAudit: boolean }
-): Promise<Met> => {
-  const segments = new Segmenter(judge)
-  for await (const piece of historyIn(sources, facts, given)) for (const heard of piece) segments.onEvent(heard)
+  sources: ReadonlyArray<Source>, facts: Facts, checker: ExternalChecker,
+  options: Given & { readonly sortsAudit: boolean }
+): Promise<InputCoverage> => {
+  const segments = new Segmenter(checker)
+  for await (const batch of historyIn(sources, facts, options)) for (const one of batch) segments.onEvent(one)
   segments.end()
   await readSnapshots(sources, facts, (lists) => {
     for (const listed of lists) segments.onEvent(listed)
@@ -90,12 +92,12 @@ const checkCluster = async (
   })
   facts.shortfalls.push(...segments.shortfalls.values())
   if (facts.audited !== undefined) {
-    facts.notes.push(`requests were checked from ${stampOf(facts.audited[0])} to ${stampOf(facts.audited[1])}, ` +
-      "the period of the audit log")
+    facts.notes.push(`requests were checked from ${timestampOf(facts.audited[0])} ` +
+      `to ${timestampOf(facts.audited[1])}, the period of the audit log`)
   }
   const isPartial = (resource: string): boolean => segments.partial.has(resource) || facts.partial.has(resource)
   return {
-    heard: new Set(["objects", ...facts.hasVersions ? ["versions"] : [], ...facts.hasTimes ? ["times"] : [],
+    metNeeds: new Set(["objects", ...facts.hasVersions ? ["versions"] : [], ...facts.hasTimes ? ["times"] : [],
       ...facts.sources, ...[...segments.resources].filter((resource) => !isPartial(resource))] as Array<Need>),
     partial: new Set([...segments.resources].filter(isPartial))
   }
@@ -103,7 +105,7 @@ const checkCluster = async (
 
 const check = async (
   files: ReadonlyArray<Opened>, allowances: ReadonlyArray<Allowance>, { all, ids, isNarrowed }: Selection,
-  given: Given & { readonly sortsAudit: boolean }
+  options: Given & { readonly sortsAudit: boolean }
 ): Promise<Judged> => {
   const facts = newFacts()
   const sources = files.map((opened) => sourceOf(opened, facts))
@@ -112,20 +114,22 @@ const check = async (
   if (trace !== undefined && used.length > 1) {
     throw new BadInputFile(`${trace.input.name} is a trace, which cannot be checked together with other files`)
   }
-  const isRun = trace !== undefined && /^[^\n]*"input"\s*:/.test(trace.input.head.trimStart())
-  const flags = (given.flags ?? []).map(givenFlag)
-  const onBatch = (): void => given.onProgress?.(files.reduce((sum, { input }) => sum + input.bytes.read, 0),
+  const isSimulatedRun = trace !== undefined && /^[^\n]*"input"\s*:/.test(trace.input.head.trimStart())
+  const flags = (options.flags ?? []).map(parseFlagOverride)
+  const onBatch = (): void => options.onProgress?.(files.reduce((sum, { input }) => sum + input.bytes.read, 0),
     files.reduce((sum, { input }) => sum + input.bytes.size, 0))
-  const judge = new ExternalChecker({ charts, properties: all.filter(({ id }) => ids.has(id)), allowances, onBatch,
+  const checker = new ExternalChecker({ charts, properties: all.filter(({ id }) => ids.has(id)), allowances, onBatch,
     hasRequestsAt: (at_ms) => !facts.hasTimes || facts.audited === undefined ||
       (at_ms >= facts.audited[0] && at_ms <= facts.audited[1]),
-    limits: () => limitsOf(facts.flags, flags), ...isRun ? { isOwn: true } : trace ? {} : { told: inRecordings },
-    ...isRun && isEarlyRun(trace.input.head) ? { restriction: earlyRestriction } : {},
-    ...given.rest_ms === undefined ? {} : { rest_ms: given.rest_ms } })
-  const { heard, partial, recorded } = await (trace === undefined ? checkCluster(sources, facts, judge, given)
-    : checkTrace(trace, facts, judge, isRun))
+    limits: () => limitsOf(facts.flags, flags),
+    ...isSimulatedRun ? { isOwn: true } : trace ? {} : { possibleSources: inRecordings },
+    ...isSimulatedRun && isEarlyRun(trace.input.head) ? { restriction: earlyRestriction } : {},
+    ...options.rest_ms === undefined ? {} : { rest_ms: options.rest_ms } })
+  const { metNeeds, partial, recorded } = await (trace === undefined ? checkCluster(sources, facts, checker, options)
+    : checkTrace(trace, facts, checker, isSimulatedRun))
   const isSnapshot = used.every(({ form }) => form === "snapshot")
-  const verdicts = [...judge.verdicts(heard, partial), ...ofStreams(facts.streams, allowances)].map((one): Verdict =>
+  const verdicts =
+    [...checker.verdicts(metNeeds, partial), ...ofStreams(facts.streams, allowances)].map((one): Verdict =>
     isSnapshot && one.verdict === "held" && (one.times === 0 || one.kind === "eventually")
       ? { ...one, times: 0, verdict: "not judged", ...needsHistory } : one)
     .map((one) => facts.namespace === undefined ? one : withinOneNamespace(one))
@@ -135,9 +139,9 @@ const check = async (
   const unconfirmed = isConfirmed ? []
     : [`${recorded}: the trace records a violation that its events alone do not show; \`plimsoll replay\` reruns it`]
   return {
-    verdicts, lines: judge.lines, notes: facts.notes, undecided: [...judge.undecided(heard), ...unconfirmed],
-    gaps: judge.gaps.map(({ at_ms, why }) => ({ at: stampOf(at_ms), why })),
-    unknownCharts: [...judge.unknownCharts.values()], inputs: facts.accounts.map(({ accounted }) => accounted),
+    verdicts, lines: checker.lines, notes: facts.notes, undecided: [...checker.undecided(metNeeds), ...unconfirmed],
+    gaps: checker.gaps.map(({ at_ms, why }) => ({ at: timestampOf(at_ms), why })),
+    unknownCharts: [...checker.unknownCharts.values()], inputs: facts.accounts.map(({ accounted }) => accounted),
     incomplete: facts.shortfalls, ...isNarrowed ? { isNarrowed } : {},
     unusedAllowances: allowances.filter((allowance) => !verdicts.some(({ allowed = [], id }) =>
       allowed.some(({ object }) => allows(allowance, id, object))))
@@ -145,15 +149,15 @@ const check = async (
 }
 
 /** `paths` may be files, directories, glob patterns or "-". Throws BadInput. */
-export const judgeFiles = async (paths: ReadonlyArray<string>, given: Given = {}): Promise<Judged> => {
-  const selection = select(allProperties, given, [watchOrder.id])
+export const judgeFiles = async (paths: ReadonlyArray<string>, options: Given = {}): Promise<Judged> => {
+  const selection = select(allProperties, options, [watchOrder.id])
   const ids = new Set([...Object.keys(charts), ...selection.all.map(({ id }) => id), watchOrder.id])
-  const allowances = given.allow === undefined ? [] : readAllowances(given.allow, ids)
+  const allowances = options.allow === undefined ? [] : readAllowances(options.allow, ids)
   const files = await openFiles(paths)
   try {
-    return await check(files, allowances, selection, { ...given, sortsAudit: false })
+    return await check(files, allowances, selection, { ...options, sortsAudit: false })
   } catch (error) {
     if (!(error instanceof UnsortedLog) || files.some(({ input }) => !input.isRereadable)) throw error
-    return check(files, allowances, selection, { ...given, sortsAudit: true })
+    return check(files, allowances, selection, { ...options, sortsAudit: true })
   }
 }

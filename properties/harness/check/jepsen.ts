@@ -5,7 +5,7 @@
 import { search, type Operation, type Verdict } from "#properties/cluster/linearizability/any-model.ts"
 import { Transactions } from "#properties/cluster/linearizability/transactions.ts"
 import { groupBy } from "#properties/group-by.ts"
-import { describeOperation, withoutAnswer, type History, type HistoryOperation }
+import { describeOperation, withoutCompletion, type History, type HistoryOperation }
   from "#properties/harness/read/jepsen/operations.ts"
 
 /** The most configurations to search for one object: a few seconds, and less than 1 GB. */
@@ -38,76 +38,78 @@ export interface JudgedObjects {
 
 /** Groups the operations by object, with a union-find over their keys. */
 const objectsOf = (operations: ReadonlyArray<HistoryOperation>): ReadonlyArray<ReadonlyArray<HistoryOperation>> => {
-  const above = new Map<string, string>()
-  const top = (key: string): string => {
+  const parents = new Map<string, string>()
+  const rootOf = (key: string): string => {
     let at = key
-    while ((above.get(at) ?? at) !== at) at = above.get(at)!
-    above.set(key, at)
+    while ((parents.get(at) ?? at) !== at) at = parents.get(at)!
+    parents.set(key, at)
     return at
   }
-  for (const { steps } of operations) for (const { key } of steps) above.set(top(key), top(steps[0]!.key))
-  return [...groupBy(operations, ({ steps }) => top(steps[0]!.key)).values()]
+  for (const { steps } of operations) for (const { key } of steps) parents.set(rootOf(key), rootOf(steps[0]!.key))
+  return [...groupBy(operations, ({ steps }) => rootOf(steps[0]!.key)).values()]
 }
 
-interface Searched { readonly model: Transactions; readonly verdict: Verdict<Operation & { op: HistoryOperation }> }
+interface SearchResult { readonly model: Transactions; readonly verdict: Verdict<Operation & { op: HistoryOperation }> }
 
-const searchOf = (operations: ReadonlyArray<HistoryOperation>, initial: string | undefined, most: number): Searched => {
+const searchOf =
+  (operations: ReadonlyArray<HistoryOperation>, initial: string | undefined, searchBudget: number): SearchResult => {
   const model = new Transactions(operations.map(({ steps }) => steps), initial)
-  const given = operations.map((op) => ({ op, what: model.whatOf(op.steps), invoked: op.invoked,
+  const searchOperations = operations.map((op) => ({ op, what: model.whatOf(op.steps), invoked: op.invoked,
     answered: op.answered }))
-  return { model, verdict: search(model, given, most) }
+  return { model, verdict: search(model, searchOperations, searchBudget) }
 }
 
 /** The prefix of the history that ends with the completion at `last`. */
-const until = (operations: ReadonlyArray<HistoryOperation>, last: number): ReadonlyArray<HistoryOperation> =>
+const prefixUntil = (operations: ReadonlyArray<HistoryOperation>, last: number): ReadonlyArray<HistoryOperation> =>
   operations.flatMap((op) => op.invoked > last ? []
-    : op.answered === undefined || op.answered <= last ? [op] : withoutAnswer(op) ?? [])
+    : op.answered === undefined || op.answered <= last ? [op] : withoutCompletion(op) ?? [])
 
 interface Breach { readonly last: number; readonly isShortest: boolean; readonly unwritten?: string }
 
 /** Bisects for the shortest invalid prefix. It may end after `first`, since the full search knows later results. */
-const shortest = (
-  operations: ReadonlyArray<HistoryOperation>, first: number, initial: string | undefined, most: number
+const shortestInvalidPrefix = (
+  operations: ReadonlyArray<HistoryOperation>, first: number, initial: string | undefined, searchBudget: number
 ): Breach => {
-  const answers = operations.map(({ answered }) => answered).filter((at) => at !== undefined && at >= first)
+  const completions = operations.map(({ answered }) => answered).filter((at) => at !== undefined && at >= first)
     .sort((a, b) => a! - b!) as ReadonlyArray<number>
-  let [from, to, isShortest] = [0, answers.length - 1, true]
+  let [from, to, isShortest] = [0, completions.length - 1, true]
   while (from < to) {
     const middle = (from + to) >> 1
-    const { verdict: { type } } = searchOf(until(operations, answers[middle]!), initial, most)
+    const { verdict: { type } } = searchOf(prefixUntil(operations, completions[middle]!), initial, searchBudget)
     if (type === "outOfBudget") isShortest = false
     if (type === "violation") to = middle
     else from = middle + 1
   }
-  return { last: answers[to]!, isShortest }
+  return { last: completions[to]!, isShortest }
 }
 
 /** The first read of a value that no operation invoked by then writes. Finding it needs no search. */
 const unwrittenIn = (operations: ReadonlyArray<HistoryOperation>, initial: string | undefined) => {
-  const since = new Map<string, number>()
+  const firstWriteAt = new Map<string, number>()
   for (const { invoked, steps } of operations) {
     for (const step of steps) {
       const value = step.type === "write" ? step.value : step.type === "cas" ? step.to : undefined
       const name = `${step.key} ${value}`
-      if (value !== undefined) since.set(name, Math.min(invoked, since.get(name) ?? Infinity))
+      if (value !== undefined) firstWriteAt.set(name, Math.min(invoked, firstWriteAt.get(name) ?? Infinity))
     }
   }
   const found = operations.flatMap(({ answered, steps }) => answered === undefined ? [] : steps.flatMap((step) => {
     if (step.type !== "read" || step.holds === undefined || step.holds === initial) return []
-    const isWritten = (since.get(`${step.key} ${step.holds}`) ?? Infinity) < answered
+    const isWritten = (firstWriteAt.get(`${step.key} ${step.holds}`) ?? Infinity) < answered
     return isWritten ? [] : [{ last: answered, value: step.holds }]
   }))
   return found.sort((a, b) => a.last - b.last)[0]
 }
 
 /** The first violation in the object's history, "undecided", or undefined if the history is valid. */
-const breach = (
-  object: ReadonlyArray<HistoryOperation>, initial: string | undefined, most: number
+const findViolation = (
+  object: ReadonlyArray<HistoryOperation>, initial: string | undefined, searchBudget: number
 ): Breach | "undecided" | undefined => {
   const unwritten = unwrittenIn(object, initial)
-  const there = unwritten === undefined ? object : until(object, unwritten.last - 1)
-  const { verdict } = searchOf(there, initial, most)
-  if (verdict.type === "violation") return shortest(there, verdict.answer.answered!, initial, most)
+  const prefix = unwritten === undefined ? object : prefixUntil(object, unwritten.last - 1)
+  const { verdict } = searchOf(prefix, initial, searchBudget)
+  if (verdict.type === "violation") return shortestInvalidPrefix(prefix, verdict.answer.answered!, initial,
+    searchBudget)
   if (unwritten !== undefined) {
     return { last: unwritten.last, isShortest: verdict.type === "linearizable", unwritten: unwritten.value }
   }
@@ -116,21 +118,21 @@ const breach = (
 
 const listed_max = 8
 
-const explained = (
+const explain = (
   keys: ReadonlyArray<string>, operations: ReadonlyArray<HistoryOperation>,
-  { isShortest, last, unwritten }: Breach, initial: string | undefined, most: number
+  { isShortest, last, unwritten }: Breach, initial: string | undefined, searchBudget: number
 ): Broken => {
-  const there = until(operations, last)
-  const { model, verdict } = searchOf(there, initial, unwritten === undefined ? most : 0)
-  const answer = there.find(({ answered }) => answered === last)!
+  const prefix = prefixUntil(operations, last)
+  const { model, verdict } = searchOf(prefix, initial, unwritten === undefined ? searchBudget : 0)
+  const answer = prefix.find(({ answered }) => answered === last)!
   const later = new Set(operations.filter(({ answered }) => answered !== undefined && answered > last)
     .map(({ invoked }) => invoked))
-  const [answers, others] = [there.filter(({ answered }) => answered !== undefined && answered < last),
-    there.filter(({ answered }) => answered === undefined)]
+  const [completions, others] = [prefix.filter(({ answered }) => answered !== undefined && answered < last),
+    prefix.filter(({ answered }) => answered === undefined)]
   return {
     keys, answer: describeOperation(answer), begun: answer.begun.where, isShortest, unwritten,
     held: verdict.type === "violation" ? verdict.states.map((state) => model.text(state)).sort() : [],
-    before: answers.sort((a, b) => a.answered! - b.answered!).slice(-listed_max).map(describeOperation),
+    before: completions.sort((a, b) => a.answered! - b.answered!).slice(-listed_max).map(describeOperation),
     underWay: others.filter(({ invoked }) => later.has(invoked)).map(describeOperation),
     unknown: others.filter(({ invoked }) => !later.has(invoked)).map(describeOperation)
   }
@@ -138,16 +140,16 @@ const explained = (
 
 /** `initial` is the canonical text of every register's first value; undefined means nil. */
 export const judgeObjects = (
-  { operations }: Pick<History, "operations">, initial?: string, most: number = budget
+  { operations }: Pick<History, "operations">, initial?: string, searchBudget: number = budget
 ): JudgedObjects => {
   const broken: Array<Broken> = []
   const undecided: Array<ReadonlyArray<string>> = []
   const objects = objectsOf(operations)
   for (const object of objects) {
     const keys = [...new Set(object.flatMap(({ steps }) => steps.map(({ key }) => key)))].sort()
-    const found = breach(object, initial, most)
+    const found = findViolation(object, initial, searchBudget)
     if (found === "undecided") undecided.push(keys)
-    else if (found !== undefined) broken.push(explained(keys, object, found, initial, most))
+    else if (found !== undefined) broken.push(explain(keys, object, found, initial, searchBudget))
   }
   return { objects: objects.length, broken, undecided }
 }

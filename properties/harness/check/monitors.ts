@@ -18,7 +18,7 @@ import { type Deadline, deadlineOf } from "#properties/property/deadline.ts"
 interface Monitor {
   readonly property: Property
   /** Its index in the list of properties. */
-  readonly place: number
+  readonly index: number
   /** True means that a `sometimes` property was reached. */
   onEvent: (line: Line) => MonitorResult | boolean | void
   open: () => Iterable<Obligation>
@@ -35,14 +35,14 @@ type Phase = "core" | "healed"
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
-const count = ({ exempted }: Monitor, { name }: Exemption): void =>
+const countExemption = ({ exempted }: Monitor, { name }: Exemption): void =>
   void exempted.set(name, (exempted.get(name) ?? 0) + 1)
 
 const brokenOf = (
   kind: Broken["kind"], { id, says, name, invariants }: Property, message: string, at_ms: number
 ): Broken => ({ kind, id, says, property: name, invariants, message, at_ms })
 
-const threw = ({ property: { id } }: Monitor, error: unknown, at_ms: number): Broken =>
+const exceptionFailure = ({ property: { id } }: Monitor, error: unknown, at_ms: number): Broken =>
   internalFailure("plimsoll.monitor-threw", `${id}: ${textOf(error)}`, at_ms)
 
 export class Monitors {
@@ -61,23 +61,23 @@ export class Monitors {
   constructor(properties: ReadonlyArray<Property>, limits?: Readonly<Limits>, { keepsGoing = false } = {}) {
     this.#keepsGoing = keepsGoing
     this.#history = new History(limits)
-    this.#all = properties.map((property, place) => this.#make(property, place))
+    this.#all = properties.map((property, index) => this.#make(property, index))
     this.#leadsTo = this.#all.filter(({ property }) => property.kind === "leadsTo")
     this.#eventually = this.#all.filter(({ property }) => property.kind === "eventually")
   }
 
-  #make(property: Property, place: number): Monitor {
-    const monitor: Monitor = { property, place, onEvent: () => undefined, open: () => [], holds: () => undefined,
+  #make(property: Property, index: number): Monitor {
+    const monitor: Monitor = { property, index, onEvent: () => undefined, open: () => [], holds: () => undefined,
       isDone: false, cases: 0, exempted: new Map(), counted: new Set() }
-    const made = property.make(this.#history, (what) => this.undecided.push(`${property.id}: ${what}`),
-      (exemption) => count(monitor, exemption))
-    const onEvent = typeof made === "function" ? made : made.line?.bind(made)
+    const instance = property.make(this.#history, (what) => this.undecided.push(`${property.id}: ${what}`),
+      (exemption) => countExemption(monitor, exemption))
+    const onEvent = typeof instance === "function" ? instance : instance.line?.bind(instance)
     if (onEvent !== undefined) {
       monitor.onEvent = onEvent
       this.#subscriptions.add(monitor, property.hears)
     }
-    if ("open" in made) monitor.open = () => made.open()
-    if ("holds" in made) monitor.holds = () => made.holds()
+    if ("open" in instance) monitor.open = () => instance.open()
+    if ("holds" in instance) monitor.holds = () => instance.holds()
     return monitor
   }
 
@@ -89,7 +89,7 @@ export class Monitors {
       this.#history.onEvent(lines[i]!)
       this.#subscriptions.route(lines[i]!.event, i)
     }
-    const found: Array<readonly [place: number, broken: BrokenAt]> = []
+    const found: Array<readonly [index: number, broken: BrokenAt]> = []
     for (const group of this.#subscriptions.groups) {
       if (group.count === 0) continue
       for (const monitor of group.members) if (!monitor.isDone) this.#feed(monitor, group, lines, found)
@@ -102,31 +102,31 @@ export class Monitors {
   #feed(
     monitor: Monitor, group: Group<Monitor>, lines: ReadonlyArray<Line>, into: Array<readonly [number, BrokenAt]>
   ): void {
-    const { place, property } = monitor
+    const { index, property } = monitor
     for (let i = 0; i < group.count && !monitor.isDone; i++) {
       const line = lines[group.indexes[i]!]!
       try {
         this.#history.asOf(line)
-        const said = monitor.onEvent(line)
-        if (said === undefined || said === false) continue
-        if (typeof said === "number") monitor.cases += said
-        else if (typeof said === "object" && property.kind === "always") count(monitor, said)
-        else if (said === true && property.kind === "sometimes") {
+        const result = monitor.onEvent(line)
+        if (result === undefined || result === false) continue
+        if (typeof result === "number") monitor.cases += result
+        else if (typeof result === "object" && property.kind === "always") countExemption(monitor, result)
+        else if (result === true && property.kind === "sometimes") {
           monitor.isDone = true
           this.reached.add(property.id)
-        } else if (typeof said === "string") {
+        } else if (typeof result === "string") {
           monitor.isDone = !this.#keepsGoing
-          into.push([place, { ...brokenOf("safety", property, said, line.at_ms), line }])
+          into.push([index, { ...brokenOf("safety", property, result, line.at_ms), line }])
         }
       } catch (error) {
         monitor.isDone = !this.#keepsGoing
-        into.push([place, { ...threw(monitor, error, line.at_ms), line }])
+        into.push([index, { ...exceptionFailure(monitor, error, line.at_ms), line }])
       }
     }
   }
 
   /** The `leadsTo` monitors of the phase. In the core phase only those for a part of the cluster are checked. */
-  #of(phase: Phase): ReadonlyArray<Monitor> {
+  #leadsToMonitorsOf(phase: Phase): ReadonlyArray<Monitor> {
     return phase === "healed" ? this.#leadsTo : this.#leadsTo.filter(({ property }) => "inCore" in property)
   }
 
@@ -136,14 +136,14 @@ export class Monitors {
     const key = exemptions.length === 0 ? undefined : `${obligation.entity} ${obligation.seq ?? obligation.since_ms}`
     if (key !== undefined && !monitor.counted.has(key)) {
       monitor.counted.add(key)
-      count(monitor, exemptions[0]!)
+      countExemption(monitor, exemptions[0]!)
     }
     return state
   }
 
   /** The first obligation that is overdue at `now_ms`, when the faults ended at `healed_ms`. */
   overdue(now_ms: number, healed_ms: number, phase: Phase): Broken | undefined {
-    for (const monitor of this.#of(phase)) {
+    for (const monitor of this.#leadsToMonitorsOf(phase)) {
       const [broken] = this.#overdue(monitor, now_ms, healed_ms)
       if (broken !== undefined) return broken
     }
@@ -164,13 +164,13 @@ export class Monitors {
         if (!this.#keepsGoing) return
       }
     } catch (error) {
-      yield threw(monitor, error, now_ms)
+      yield exceptionFailure(monitor, error, now_ms)
     }
   }
 
   /** Yields the obligations that are still waited for, with the ids of their properties. */
   *pending(now_ms: number, healed_ms: number, phase: Phase): Generator<readonly [id: string, obligation: Obligation]> {
-    for (const monitor of this.#of(phase)) {
+    for (const monitor of this.#leadsToMonitorsOf(phase)) {
       try {
         for (const obligation of monitor.open()) {
           const state = this.#stateOf(monitor, obligation, now_ms, healed_ms)
@@ -184,12 +184,12 @@ export class Monitors {
   #evaluate(monitor: Monitor, now_ms: number): Broken | undefined {
     monitor.exempted.clear()
     try {
-      const said = monitor.holds()
-      monitor.cases = typeof said === "number" ? said : 0
-      if (typeof said === "object") count(monitor, said)
-      return typeof said === "string" ? brokenOf("liveness", monitor.property, said, now_ms) : undefined
+      const result = monitor.holds()
+      monitor.cases = typeof result === "number" ? result : 0
+      if (typeof result === "object") countExemption(monitor, result)
+      return typeof result === "string" ? brokenOf("liveness", monitor.property, result, now_ms) : undefined
     } catch (error) {
-      return threw(monitor, error, now_ms)
+      return exceptionFailure(monitor, error, now_ms)
     }
   }
 

@@ -28,9 +28,9 @@ const matching = (flag: string, pattern: string, ids: ReadonlyArray<string>): Re
   const found = pattern.endsWith("*") ? ids.filter((id) => id.startsWith(pattern.slice(0, -1)))
     : ids.filter((id) => id === pattern || id === storedId({ property: pattern }))
   if (found.length > 0) return found
-  const near = ids.filter((id) => id.includes(pattern.replace("*", ""))).slice(0, 3)
+  const similar = ids.filter((id) => id.includes(pattern.replace("*", ""))).slice(0, 3)
   throw new BadInput({ message: `${flag} ${pattern}: no property or chart that this command checks has this id` +
-    (near.length === 0 ? "" : `; similar ids are ${near.join(", ")}`) })
+    (similar.length === 0 ? "" : `; similar ids are ${similar.join(", ")}`) })
 }
 
 /** `otherIds` can be selected too. Throws BadInput. */
@@ -40,11 +40,11 @@ export const select = (
 ): Selection => {
   const own = properties.map(identified).filter((property) => !builtIn.some(({ make }) => make === property.make))
   const all = [...builtIn, ...own]
-  const known = [...Object.keys(charts), ...otherIds, ...all.map(({ id }) => id)]
-  const twice = own.find(({ id }) => known.indexOf(id) !== known.lastIndexOf(id))
-  if (twice !== undefined) throw new BadInput({ message: `two properties have the id "${twice.id}"` })
-  const ids = new Set(only.length === 0 ? known : only.flatMap((pattern) => matching("--only", pattern, known)))
-  for (const id of skip.flatMap((pattern) => matching("--skip", pattern, known))) ids.delete(id)
+  const knownIds = [...Object.keys(charts), ...otherIds, ...all.map(({ id }) => id)]
+  const duplicate = own.find(({ id }) => knownIds.indexOf(id) !== knownIds.lastIndexOf(id))
+  if (duplicate !== undefined) throw new BadInput({ message: `two properties have the id "${duplicate.id}"` })
+  const ids = new Set(only.length === 0 ? knownIds : only.flatMap((pattern) => matching("--only", pattern, knownIds)))
+  for (const id of skip.flatMap((pattern) => matching("--skip", pattern, knownIds))) ids.delete(id)
   if (ids.size === 0) throw new BadInput({ message: "--only and --skip leave nothing to check" })
   return { all, own, ids, isNarrowed: only.length + skip.length > 0 }
 }

@@ -22,12 +22,12 @@ export class Subscriptions<Member> {
     const key = prefixes.length === 0 ? "none" : prefixes.join()
     const group = this.#groups.get(key)
     if (group !== undefined) return void group.members.push(member)
-    const made: Group<Member> = { members: [member], indexes: [], count: 0 }
-    this.#groups.set(key, made)
+    const newGroup: Group<Member> = { members: [member], indexes: [], count: 0 }
+    this.#groups.set(key, newGroup)
     for (const prefix of prefixes) {
       const others = this.#byPrefix.get(prefix)
-      if (others === undefined) this.#byPrefix.set(prefix, [made])
-      else others.push(made)
+      if (others === undefined) this.#byPrefix.set(prefix, [newGroup])
+      else others.push(newGroup)
     }
   }
 
@@ -46,8 +46,8 @@ export class Subscriptions<Member> {
 
   #groupsOf(event: Line["event"]): ReadonlyArray<Group<Member>> {
     const { type } = event
-    const known = this.#byType.get(type)
-    if (known !== undefined) return known
+    const cached = this.#byType.get(type)
+    if (cached !== undefined) return cached
     if (!isChange(event)) return this.#find(this.#byType, type, [type])
     const { resource } = event
     let byType = this.#byResource.get(resource)

@@ -2,7 +2,7 @@
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
 import { Schema } from "effect"
-import { BadInput, because } from "#properties/harness/read/files/bad-input.ts"
+import { BadInput, describeFileError } from "#properties/harness/read/files/bad-input.ts"
 import { readText } from "#properties/harness/read/files/text.ts"
 import { packageFile, version } from "#properties/harness/package-files.ts"
 
@@ -20,7 +20,7 @@ export const writeText = (file: string, text: string): void => {
     mkdirSync(dirname(file), { recursive: true })
     writeFileSync(file, text)
   } catch (error) {
-    throw new BadInput({ message: `cannot write ${file}: ${because(error)}` })
+    throw new BadInput({ message: `cannot write ${file}: ${describeFileError(error)}` })
   }
 }
 
@@ -31,7 +31,8 @@ export const probeDirectory = (directory: string): void => {
     writeFileSync(`${directory}/.plimsoll`, "")
     rmSync(`${directory}/.plimsoll`)
   } catch (error) {
-    throw new BadInput({ message: `cannot write to ${directory}: ${because(error)}; choose another with --out DIR` })
+    throw new BadInput({
+      message: `cannot write to ${directory}: ${describeFileError(error)}; choose another with --out DIR` })
   }
 }
 
@@ -45,7 +46,7 @@ export const probeFile = (file: string): void => {
     closeSync(openSync(file, "a"))
     if (isNew) rmSync(file)
   } catch (error) {
-    throw new BadInput({ message: `cannot write ${file}: ${because(error)}` })
+    throw new BadInput({ message: `cannot write ${file}: ${describeFileError(error)}` })
   }
 }
 

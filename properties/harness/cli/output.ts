@@ -5,7 +5,7 @@
 import { writeSync } from "node:fs"
 import { format } from "node:util"
 import { splitColoured } from "#properties/harness/cli/terminal.ts"
-import { because, errorCode } from "#properties/harness/read/files/bad-input.ts"
+import { describeFileError, errorCode } from "#properties/harness/read/files/bad-input.ts"
 
 /** All control characters but newline and tab, and the characters that reorder or break a line. */
 const unsafe = /(?![\n\t])[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu
@@ -17,7 +17,7 @@ export const escapeControls = (text: string): string => splitColoured(text).map(
 /** A reader that closes the pipe, as `head` does, is no error: the command still ends with its verdict. */
 const onWriteError = (error: unknown): void => {
   if (errorCode(error) === "EPIPE") return
-  console.error(`plimsoll: cannot write to standard output: ${because(error)}`)
+  console.error(`plimsoll: cannot write to standard output: ${describeFileError(error)}`)
   process.exit(64)
 }
 

@@ -1,6 +1,6 @@
 /** The text that `plimsoll record` prints: progress on stderr, and the summary on stdout. */
 import { count, duration, plural, row } from "#properties/harness/cli/terminal.ts"
-import type { Missing } from "#properties/harness/read/record/kinds.ts"
+import type { MissingResource } from "#properties/harness/read/record/kinds.ts"
 import type { Progress, Recorded } from "#properties/harness/read/record/recorder.ts"
 import type { Tally } from "#properties/harness/read/record/watch.ts"
 
@@ -8,7 +8,7 @@ import type { Tally } from "#properties/harness/read/record/watch.ts"
 const forbidden = /^.* is forbidden: (User ".*" cannot \w+) resource "\w+" in API group "[^"]*"/
 
 /** One line per reason. */
-const byReason = (items: ReadonlyArray<Missing>): ReadonlyArray<string> => {
+const byReason = (items: ReadonlyArray<MissingResource>): ReadonlyArray<string> => {
   const resources = new Map<string, ReadonlyArray<string>>()
   for (const { resource, why } of items) {
     const reason = why.replace(forbidden, "$1 them")

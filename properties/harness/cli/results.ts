@@ -8,10 +8,10 @@ import { join } from "node:path"
 import { BadInput, readText, version } from "#properties/harness/cli/outcome.ts"
 import type { Plan, Worker } from "#properties/harness/cli/workers.ts"
 import type { Weights } from "#properties/harness/generators/swarm.ts"
-import { because } from "#properties/harness/read/files/bad-input.ts"
+import { describeFileError } from "#properties/harness/read/files/bad-input.ts"
 import { findFiles } from "#properties/harness/read/files/paths.ts"
 import { checkLimit } from "#properties/harness/read/files/run-limits.ts"
-import { sortOf, wrongSort } from "#properties/harness/read/files/file-kind.ts"
+import { fileKindOf, wrongFileKindError } from "#properties/harness/read/files/file-kind.ts"
 import type { CoverageCounts } from "#properties/harness/check/conformance/coverage.ts"
 import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 import { Tally, type Ran, type Summary } from "#properties/harness/campaign/tally.ts"
@@ -85,15 +85,15 @@ export class Writer {
     try {
       writeSync(this.#file, `${JSON.stringify(line)}\n`)
     } catch (error) {
-      throw new BadInput({ message: `cannot write ${this.#path}: ${because(error)}` })
+      throw new BadInput({ message: `cannot write ${this.#path}: ${describeFileError(error)}` })
     }
   }
 }
 
 const readResults = (file: string): Results => {
   const text = readText(file)
-  const sort = sortOf(text)
-  if (sort !== "results" && sort !== "json") throw wrongSort(file, sort, "the results of a campaign")
+  const sort = fileKindOf(text)
+  if (sort !== "results" && sort !== "json") throw wrongFileKindError(file, sort, "the results of a campaign")
   const results = decodeResults(text, file)
   checkLimit("shards", results.header.shards, file)
   checkLimit("jobs", results.header.every / results.header.shards, file)

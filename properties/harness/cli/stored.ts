@@ -3,7 +3,7 @@ import { decodeRunInput, type RunInput } from "#properties/harness/generators/ru
 import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
 import { isTooDeep, overLimit } from "#properties/harness/read/files/limits.ts"
 import { checkRunSize } from "#properties/harness/read/files/run-limits.ts"
-import { sortOf, wrongSort } from "#properties/harness/read/files/file-kind.ts"
+import { fileKindOf, wrongFileKindError } from "#properties/harness/read/files/file-kind.ts"
 import { readText } from "#properties/harness/read/files/text.ts"
 import { storedId } from "#properties/harness/check/stored-id.ts"
 import { migrateInput } from "#traces/early-shape.ts"
@@ -42,9 +42,9 @@ const savedInputIn = (text: string, name: string): SavedInput => {
 /** Throws BadInput, as the other functions here do. */
 export const readTrace = (file: string): StoredTrace => {
   const text = readText(file)
-  const sort = sortOf(text)
+  const sort = fileKindOf(text)
   // The trace reader names the line at which JSON is damaged.
-  if (sort !== "trace" && sort !== "json") throw wrongSort(nameOf(file), sort, "a trace")
+  if (sort !== "trace" && sort !== "json") throw wrongFileKindError(nameOf(file), sort, "a trace")
   return traceIn(text, nameOf(file))
 }
 
@@ -53,10 +53,10 @@ export const readKept = (file: string, name = nameOf(file)): SavedInput => saved
 /** A trace or a saved input, distinguished by content. */
 export const readStored = (file: string): StoredTrace | SavedInput => {
   const text = readText(file)
-  const sort = sortOf(text)
+  const sort = fileKindOf(text)
   if (sort === "saved input" || (sort === "json" && file.endsWith(".json"))) return savedInputIn(text, nameOf(file))
   if (sort === "trace" || sort === "json") return traceIn(text, nameOf(file))
-  throw wrongSort(nameOf(file), sort, "a trace or a saved input")
+  throw wrongFileKindError(nameOf(file), sort, "a trace or a saved input")
 }
 
 /** Decodes the `input` of a stored file. */

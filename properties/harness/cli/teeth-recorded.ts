@@ -7,7 +7,7 @@ import { BadInput, exitCodes, readText } from "#properties/harness/cli/outcome.t
 import type { TeethFlags } from "#properties/harness/cli/teeth-flags.ts"
 import { percent } from "#properties/harness/cli/terminal.ts"
 import { recordsIn } from "#properties/harness/read/files/records.ts"
-import { sortOf } from "#properties/harness/read/files/file-kind.ts"
+import { fileKindOf } from "#properties/harness/read/files/file-kind.ts"
 import { type RecordedResult, mutationTestRecordings } from "#properties/harness/strength/trace-mutation/recorded.ts"
 import type { Recorded } from "#properties/harness/strength/trace-mutation/recorded-history.ts"
 import releasedReasons from "#properties/harness/strength/trace-mutation/released-reasons.json" with { type: "json" }
@@ -37,7 +37,7 @@ export const totalOf = ({ scores }: RecordedResult): Total => {
 
 /** Throws BadInput if only some of the files are recordings. */
 export const areRecordings = (files: ReadonlyArray<string>): boolean => {
-  const others = files.filter((file) => sortOf(readText(file)) !== "recording")
+  const others = files.filter((file) => fileKindOf(readText(file)) !== "recording")
   if (others.length === files.length) return false
   if (others.length === 0) return true
   throw new BadInput({ message: `${others[0]} is not a recording; give either recordings or traces` })

@@ -7,14 +7,15 @@ it("docs/deviations.md is up to date", () => {
 })
 
 it.each([
-  ["a label", "/**\n * Intro. Deviates: one\n * two.\n * Source: x.go\n */", ["One two."]],
+  ["the next header label, such as Source:", "/**\n * Intro. Deviates: one\n * two.\n * Source: x.go\n */",
+    ["One two."]],
   ["an empty line", "/**\n * Deviates: One.\n *\n * More.\n */", ["One."]],
   ["the end of a block comment", "/** Deviates: One. */\n// Other.\n/**\n * Deviates: Two.\n */", ["One.", "Two."]],
-  ["code", "  // Deviates: One\n  // two.\n  run()\n  // Other.", ["One two."]]
-])("a note ends at %s", (_, source, notes) => {
+  ["the next line of code", "  // Deviates: One\n  // two.\n  run()\n  // Other.", ["One two."]]
+])("the text of a deviation note ends at %s", (_, source, notes) => {
   expect(notesIn(source)).toEqual(notes)
 })
 
-it("the marker in a string is no note", () => {
+it("ignores the marker inside a string literal", () => {
   expect(notesIn("const marker = \"Deviates: x\"")).toEqual([])
 })

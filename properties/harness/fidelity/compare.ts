@@ -4,42 +4,43 @@ import type { Json } from "#properties/harness/fidelity/recorded-requests.ts"
 import type { Names } from "#properties/harness/fidelity/names.ts"
 
 /** Server-set fields that cannot agree. */
-const ignored: ReadonlySet<string> = new Set(["managedFields", "resourceVersion", "selfLink"])
-const stamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
+const ignoredFields: ReadonlySet<string> = new Set(["managedFields", "resourceVersion", "selfLink"])
+const timestampPattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
 /** Both clocks start at the same instant, but a response may fall into the next second. */
-const stampTolerance_ms = 1_000
+const timestampTolerance_ms = 1_000
 
 const isRecord = (value: unknown): value is Json => typeof value === "object" && value !== null && !Array.isArray(value)
-const short = (value: unknown): string => (JSON.stringify(value) ?? "nothing").slice(0, 160)
+const abbreviate = (value: unknown): string => (JSON.stringify(value) ?? "nothing").slice(0, 160)
 
-const sameText = (theirs: string, ours: string, names: Names): boolean => {
-  if (names.match(theirs, ours)) return true
-  if (stamp.test(theirs) && stamp.test(ours)) {
-    return Math.abs(Date.parse(theirs) - Date.parse(ours)) <= stampTolerance_ms
+const sameText = (real: string, simulated: string, names: Names): boolean => {
+  if (names.match(real, simulated)) return true
+  if (timestampPattern.test(real) && timestampPattern.test(simulated)) {
+    return Math.abs(Date.parse(real) - Date.parse(simulated)) <= timestampTolerance_ms
   }
-  return names.text(theirs) === ours
+  return names.text(real) === simulated
 }
 
 /** The differing fields: "spec.x: real …, simulated …". */
-const differences = (theirs: unknown, ours: unknown, names: Names, path = ""): ReadonlyArray<string> => {
-  if (typeof theirs === "string" && typeof ours === "string") {
-    return sameText(theirs, ours, names) ? [] : [`${path}: real ${short(theirs)}, simulated ${short(ours)}`]
+const differences = (real: unknown, simulated: unknown, names: Names, path = ""): ReadonlyArray<string> => {
+  if (typeof real === "string" && typeof simulated === "string") {
+    return sameText(real, simulated, names) ? []
+      : [`${path}: real ${abbreviate(real)}, simulated ${abbreviate(simulated)}`]
   }
-  if (Array.isArray(theirs) && Array.isArray(ours) && theirs.length === ours.length) {
-    return theirs.flatMap((one, i) => differences(one, ours[i], names, `${path}[${i}]`))
+  if (Array.isArray(real) && Array.isArray(simulated) && real.length === simulated.length) {
+    return real.flatMap((one, i) => differences(one, simulated[i], names, `${path}[${i}]`))
   }
-  if (isRecord(theirs) && isRecord(ours)) {
-    // A key may be the name of a pod.
-    const keys = new Map([...Object.keys(ours).map((key) => [key, key] as const),
-      ...Object.keys(theirs).map((key) => [names.text(key), key] as const)])
-    return [...keys].filter(([, key]) => !ignored.has(key)).flatMap(([own, key]) =>
-      differences(theirs[key], ours[own], names, path === "" ? key : `${path}.${key}`))
+  if (isRecord(real) && isRecord(simulated)) {
+    // Keys are translated too, because a key may be the generated name of a pod.
+    const keys = new Map([...Object.keys(simulated).map((key) => [key, key] as const),
+      ...Object.keys(real).map((key) => [names.text(key), key] as const)])
+    return [...keys].filter(([, key]) => !ignoredFields.has(key)).flatMap(([simulatedKey, key]) =>
+      differences(real[key], simulated[simulatedKey], names, path === "" ? key : `${path}.${key}`))
   }
-  return theirs === ours || (path.endsWith(".nodePort") && names.matchPort(theirs, ours)) ? []
-    : [`${path}: real ${short(theirs)}, simulated ${short(ours)}`]
+  return real === simulated || (path.endsWith(".nodePort") && names.matchPort(real, simulated)) ? []
+    : [`${path}: real ${abbreviate(real)}, simulated ${abbreviate(simulated)}`]
 }
 
-interface Answered {
+interface ComparableResponse {
   readonly code: number
   readonly reason: string
   readonly causes: ReadonlyArray<string>
@@ -47,7 +48,7 @@ interface Answered {
   readonly message: string
 }
 
-const ofStatus = (status: Json, code: number): Answered => {
+const statusResponse = (status: Json, code: number): ComparableResponse => {
   const { causes = [] } = (status["details"] ?? {}) as { readonly causes?: ReadonlyArray<Json> }
   return {
     code, reason: String(status["reason"] ?? ""), object: undefined, message: String(status["message"] ?? ""),
@@ -55,46 +56,50 @@ const ofStatus = (status: Json, code: number): Answered => {
   }
 }
 /** Reorders the simulated items like the real ones, because generated names sort differently. */
-const aligned = (theirs: unknown, ours: unknown, names: Names): unknown => {
-  if (!Array.isArray(theirs) || !Array.isArray(ours)) return ours
+const inRealOrder = (real: unknown, simulated: unknown, names: Names): unknown => {
+  if (!Array.isArray(real) || !Array.isArray(simulated)) return simulated
   const nameOf = (item: unknown): string => String((item as { readonly metadata?: Json }).metadata?.["name"])
-  const place = (item: unknown): number => theirs.findIndex((one) => names.text(nameOf(one)) === nameOf(item))
-  return ours.toSorted((a, b) => place(a) - place(b))
+  const realIndex = (item: unknown): number => real.findIndex((one) => names.text(nameOf(one)) === nameOf(item))
+  return simulated.toSorted((a, b) => realIndex(a) - realIndex(b))
 }
 
-/** The items of a list have no kind and no apiVersion. */
-const ofList = (items: ReadonlyArray<Json>): unknown =>
+/** Drops kind and apiVersion, which a real server omits from the items of a list. */
+const withoutTypeMeta = (items: ReadonlyArray<Json>): unknown =>
   items.map(({ apiVersion: _version, kind: _kind, ...rest }) => rest)
 
 /** This form of response is not simulated, so only the metadata is compared. */
 const metadataOnly = "PartialObjectMetadata"
 
-export const realResponse = (code: number, answer: unknown): Answered => {
-  const json = (isRecord(answer) ? answer : {}) as Json
-  if (json["kind"] === "Status") return ofStatus(json, code)
-  const object = Array.isArray(json["items"]) ? ofList(json["items"] as ReadonlyArray<Json>)
-    : json["kind"] === metadataOnly ? { metadata: json["metadata"] } : answer
+export const realResponse = (code: number, response: unknown): ComparableResponse => {
+  const json = (isRecord(response) ? response : {}) as Json
+  if (json["kind"] === "Status") return statusResponse(json, code)
+  const object = Array.isArray(json["items"]) ? withoutTypeMeta(json["items"] as ReadonlyArray<Json>)
+    : json["kind"] === metadataOnly ? { metadata: json["metadata"] } : response
   return { code, reason: "", causes: [], object, message: "" }
 }
 
-type Answer = Extract<ServerFrame, { readonly type: "object" | "list" | "status" }>
-export const simulatedResponse = (answer: Answer): Answered => {
-  if (answer.type === "status") return ofStatus(answer.status as unknown as Json, answer.status.code)
-  const object = answer.type === "list" ? ofList(answer.items as unknown as ReadonlyArray<Json>) : answer.object
-  return { code: answer.type === "list" ? 200 : answer.code, reason: "", causes: [], object, message: "" }
+type ResponseFrame = Extract<ServerFrame, { readonly type: "object" | "list" | "status" }>
+export const simulatedResponse = (response: ResponseFrame): ComparableResponse => {
+  if (response.type === "status") return statusResponse(response.status as unknown as Json, response.status.code)
+  const object = response.type === "list" ? withoutTypeMeta(response.items as unknown as ReadonlyArray<Json>)
+    : response.object
+  return { code: response.type === "list" ? 200 : response.code, reason: "", causes: [], object, message: "" }
 }
 
-const asTheirs = (theirs: unknown, ours: unknown, names: Names): unknown => {
-  const isBare = isRecord(theirs) && Object.keys(theirs).join() === "metadata" && isRecord(ours)
-  return isBare ? { metadata: ours["metadata"] } : aligned(theirs, ours, names)
+const inRealShape = (real: unknown, simulated: unknown, names: Names): unknown => {
+  const isMetadataOnly = isRecord(real) && Object.keys(real).join() === "metadata" && isRecord(simulated)
+  return isMetadataOnly ? { metadata: simulated["metadata"] } : inRealOrder(real, simulated, names)
 }
 
 /** The differences between the real and the simulated response. */
-export const compare = (theirs: Answered, ours: Answered, names: Names): ReadonlyArray<string> => [
-  ...(theirs.code === ours.code ? []
-    : [`code: real ${theirs.code} ${short(theirs.message)}, simulated ${ours.code} ${short(ours.message)}`]),
-  ...(theirs.reason === ours.reason ? [] : [`reason: real ${theirs.reason}, simulated ${ours.reason}`]),
-  ...(theirs.causes.join() === ours.causes.join() ? []
-    : [`causes: real ${theirs.causes.join(", ")}; simulated ${ours.causes.join(", ")}`]),
-  ...(theirs.code !== ours.code ? [] : differences(theirs.object, asTheirs(theirs.object, ours.object, names), names))
+export const compare = (real: ComparableResponse, simulated: ComparableResponse, names: Names): ReadonlyArray<string> =>
+  [
+  ...(real.code === simulated.code ? []
+    : [`code: real ${real.code} ${abbreviate(real.message)}, ` +
+      `simulated ${simulated.code} ${abbreviate(simulated.message)}`]),
+  ...(real.reason === simulated.reason ? [] : [`reason: real ${real.reason}, simulated ${simulated.reason}`]),
+  ...(real.causes.join() === simulated.causes.join() ? []
+    : [`causes: real ${real.causes.join(", ")}; simulated ${simulated.causes.join(", ")}`]),
+  ...(real.code !== simulated.code ? []
+    : differences(real.object, inRealShape(real.object, simulated.object, names), names))
 ]

@@ -8,74 +8,75 @@ const generatedName = /^(.*-)[bcdfghjklmnpqrstvwxz2456789]{5}$/
 const uid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 /** An address in the Service CIDR of both servers. */
 const clusterIP = /^10\.96\.\d+\.\d+$/
-const stamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
-const isUnused = (text: string): boolean => text === ""
+const timestampPattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
+const isEmpty = (text: string): boolean => text === ""
 
 export class Names {
-  readonly #ours = new Map<string, string>()
+  readonly #simulatedValues = new Map<string, string>()
   readonly #revisions = new Map<string, string>()
-  /** Keyed by the object's uid and the real timestamp. */
-  readonly #stamps = new Map<string, string>()
+  /** The simulated timestamps, keyed by the object's uid and the real timestamp. */
+  readonly #timestamps = new Map<string, string>()
   readonly #ports = new Map<number, number>()
 
   /** Pairs a real generated name or uid with a simulated one. Returns false if they cannot correspond. */
-  match(theirs: string, ours: string): boolean {
-    if (theirs === ours) return true
-    if (isUnused(theirs) || isUnused(ours)) return false
-    const known = this.#ours.get(theirs)
-    if (known !== undefined) return known === ours
-    const stem = generatedName.exec(theirs)?.[1]
-    const isPair = uid.test(theirs) ? uid.test(ours) : clusterIP.test(theirs) ? clusterIP.test(ours)
-      : stem !== undefined && generatedName.exec(ours)?.[1] === stem
-    if (isPair) this.#ours.set(theirs, ours)
+  match(real: string, simulated: string): boolean {
+    if (real === simulated) return true
+    if (isEmpty(real) || isEmpty(simulated)) return false
+    const counterpart = this.#simulatedValues.get(real)
+    if (counterpart !== undefined) return counterpart === simulated
+    const stem = generatedName.exec(real)?.[1]
+    const isPair = uid.test(real) ? uid.test(simulated) : clusterIP.test(real) ? clusterIP.test(simulated)
+      : stem !== undefined && generatedName.exec(simulated)?.[1] === stem
+    if (isPair) this.#simulatedValues.set(real, simulated)
     return isPair
   }
 
-  /** The same for a node port. */
-  matchPort(theirs: unknown, ours: unknown): boolean {
-    if (typeof theirs !== "number" || typeof ours !== "number") return false
-    const known = this.#ports.get(theirs)
-    if (known === undefined) this.#ports.set(theirs, ours)
-    return known === undefined || known === ours
+  /** Pairs a real node port with a simulated one. Returns false if the real port is paired with another already. */
+  matchPort(real: unknown, simulated: unknown): boolean {
+    if (typeof real !== "number" || typeof simulated !== "number") return false
+    const counterpart = this.#ports.get(real)
+    if (counterpart === undefined) this.#ports.set(real, simulated)
+    return counterpart === undefined || counterpart === simulated
   }
 
   /** Learns the pairs from an object that both servers returned. */
-  learn(theirs: unknown, ours: unknown): void {
-    const a = (theirs as { readonly metadata?: Json } | undefined)?.metadata
-    const b = (ours as { readonly metadata?: Json } | undefined)?.metadata
+  learn(real: unknown, simulated: unknown): void {
+    const a = (real as { readonly metadata?: Json } | undefined)?.metadata
+    const b = (simulated as { readonly metadata?: Json } | undefined)?.metadata
     if (a === undefined || b === undefined) return
     const pair = (field: string): readonly [string, string] | undefined =>
       typeof a[field] === "string" && typeof b[field] === "string" ? [a[field], b[field]] : undefined
     for (const field of ["uid", "name"]) {
-      const both = pair(field)
-      if (both !== undefined) this.match(...both)
+      const values = pair(field)
+      if (values !== undefined) this.match(...values)
     }
     const revision = pair("resourceVersion")
     if (revision !== undefined) this.#revisions.set(...revision)
     for (const field of ["creationTimestamp", "deletionTimestamp"]) {
-      const both = pair(field)
-      if (both !== undefined) this.#stamps.set(`${String(a["uid"])}/${both[0]}`, both[1])
+      const values = pair(field)
+      if (values !== undefined) this.#timestamps.set(`${String(a["uid"])}/${values[0]}`, values[1])
     }
   }
 
   /** Translates a string from real to simulated values. */
-  text(theirs: string): string {
-    const known = this.#ours.get(theirs)
-    if (known !== undefined) return known
-    for (const [name, own] of this.#ours) if (uid.test(name) && theirs.includes(name)) return theirs.replace(name, own)
-    return theirs
+  text(real: string): string {
+    const counterpart = this.#simulatedValues.get(real)
+    if (counterpart !== undefined) return counterpart
+    for (const [name, translated] of this.#simulatedValues) if (uid.test(name)
+      && real.includes(name)) return real.replace(name, translated)
+    return real
   }
 
-  path(theirs: string): string {
-    const [path = "", query] = theirs.split("?")
-    const own = path.split("/").map((part) => this.#ours.get(part) ?? part).join("/")
-    return query === undefined ? own : `${own}?${query}`
+  path(real: string): string {
+    const [path = "", query] = real.split("?")
+    const translated = path.split("/").map((part) => this.#simulatedValues.get(part) ?? part).join("/")
+    return query === undefined ? translated : `${translated}?${query}`
   }
 
   /** Translates a request body from real to simulated values. */
-  body(theirs: unknown): unknown {
-    const of = (theirs as { readonly metadata?: Json } | null)?.metadata
-    const owner = String(of?.["uid"] ?? "")
+  body(real: unknown): unknown {
+    const metadata = (real as { readonly metadata?: Json } | null)?.metadata
+    const owner = String(metadata?.["uid"] ?? "")
     const walk = (value: unknown, field: string): unknown => {
       if (Array.isArray(value)) return value.map((one) => walk(one, field))
       if (typeof value === "object" && value !== null) {
@@ -84,9 +85,9 @@ export class Names {
       if (typeof value === "number" && field === "nodePort") return this.#ports.get(value) ?? value
       if (typeof value !== "string") return value
       if (field === "resourceVersion") return this.#revisions.get(value) ?? value
-      if (stamp.test(value)) return this.#stamps.get(`${owner}/${value}`) ?? value
+      if (timestampPattern.test(value)) return this.#timestamps.get(`${owner}/${value}`) ?? value
       return this.text(value)
     }
-    return walk(theirs, "")
+    return walk(real, "")
   }
 }

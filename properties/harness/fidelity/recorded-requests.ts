@@ -10,7 +10,7 @@ export interface Recorded {
   readonly at_ms: number
   readonly why: string
   readonly method: string
-  /** With the query. */
+  /** The URL path, including the query. */
   readonly path: string
   readonly type: string
   readonly accept: string
@@ -22,7 +22,7 @@ export interface Recorded {
   readonly by: string
 }
 
-interface AnswerLine {
+interface ResponseLine {
   readonly at: string
   readonly why: string
   readonly method: string
@@ -34,7 +34,7 @@ interface AnswerLine {
   readonly warning?: string
   readonly answer: unknown
 }
-export const answers = (): ReadonlyArray<Recorded> => realRecords<AnswerLine>("answers.ndjson.gz").map((line) => {
+export const answers = (): ReadonlyArray<Recorded> => realRecords<ResponseLine>("answers.ndjson.gz").map((line) => {
   const { answer, at, body, code, headers = {}, method, path, type = "", warning = "", why } = line
   return { at_ms: Date.parse(at), why, method, path, type, accept: headers["Accept"] ?? "", body, code, warning, answer,
     by: "" }
@@ -57,15 +57,15 @@ const methods: Readonly<Record<string, string>> = {
 const patchType = (body: unknown): string => Array.isArray(body) ? "application/json-patch+json"
   : "application/strategic-merge-patch+json"
 
-interface Permits { readonly disruptedPods?: Json }
-/** Moves each eviction before the server's own write for it, which the log has first. */
+interface BudgetStatus { readonly disruptedPods?: Json }
+/** Moves each eviction before the server's own write to the PodDisruptionBudget, which the log has first. */
 const evictionsFirst = (recorded: ReadonlyArray<Recorded>): ReadonlyArray<Recorded> => {
   const ordered: Array<Recorded> = []
   for (const one of recorded) {
     const pod = /\/pods\/([^/]+)\/eviction$/.exec(one.path)?.[1]
-    const permit = pod === undefined ? -1 : ordered.findLastIndex(({ body, by }) => by === "system:apiserver"
-      && Object.hasOwn((body as { readonly status?: Permits }).status?.disruptedPods ?? {}, pod))
-    ordered.splice(permit < 0 ? ordered.length : permit, 0, one)
+    const budgetWriteIndex = pod === undefined ? -1 : ordered.findLastIndex(({ body, by }) => by === "system:apiserver"
+      && Object.hasOwn((body as { readonly status?: BudgetStatus }).status?.disruptedPods ?? {}, pod))
+    ordered.splice(budgetWriteIndex < 0 ? ordered.length : budgetWriteIndex, 0, one)
   }
   return ordered
 }

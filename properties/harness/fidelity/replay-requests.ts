@@ -14,7 +14,7 @@ import { type GivenObject, isResource, type Resource } from "#model/kinds.ts"
 import { compare, simulatedResponse, realResponse } from "#properties/harness/fidelity/compare.ts"
 import { Names } from "#properties/harness/fidelity/names.ts"
 import type { Json, Recorded } from "#properties/harness/fidelity/recorded-requests.ts"
-import { translate, type Place, placeOf } from "#properties/harness/fidelity/request.ts"
+import { translate, type RequestTarget, targetOf } from "#properties/harness/fidelity/request.ts"
 
 export interface Verdict {
   readonly recorded: Recorded
@@ -37,17 +37,20 @@ const verbOf = (request: Request): string => {
   return `${request.verb}${subresource}${request.verb === "patch" ? ` (${request.type ?? "merge"})` : ""}`
 }
 /** True of the real server's own writes. The simulated server makes them too, so the object is only read. */
-const isOwn = ({ answer, by, method, path }: Recorded): boolean => {
-  const { resource } = placeOf(path)
+const isServersOwnWrite = ({ answer: response, by, method, path }: Recorded): boolean => {
+  const { resource } = targetOf(path)
   if (by === "system:apiserver" && resource === "poddisruptionbudgets") return true
   if (by !== "system:apiserver" || method !== "POST") return false
   return resource === "namespaces" || resource === "servicecidrs"
-    || nameOf(answer) === (resource === "services" ? "kubernetes" : "10.96.0.1")
+    || nameOf(response) === (resource === "services" ? "kubernetes" : "10.96.0.1")
 }
 
-/** The simulated server creates its system objects before the first request, so they are older and already ready. */
-const isEarlier = (difference: string, own: boolean, resource: Resource): boolean =>
-  ((own || resource === "servicecidrs") && difference.startsWith("metadata.creationTimestamp"))
+/**
+ * True of a difference that is ignored: the simulated server creates its system objects before the first request, so
+ * they are older and already ready.
+ */
+const isStartUpDifference = (difference: string, isServerWrite: boolean, resource: Resource): boolean =>
+  ((isServerWrite || resource === "servicecidrs") && difference.startsWith("metadata.creationTimestamp"))
     || (resource === "servicecidrs"
       && /^status\.conditions(\[0\]\.lastTransitionTime|: real nothing)/.test(difference))
 
@@ -56,7 +59,7 @@ class Player {
   readonly verdicts: Array<Verdict> = []
   readonly #names = new Names()
   /** Objects that were created through a feature that is not simulated. */
-  readonly #absent = new Set<string>()
+  readonly #missingObjects = new Set<string>()
   readonly #transport: Transport
   #id = 0
 
@@ -69,35 +72,35 @@ class Player {
   }
 
   /** Overwrites the simulated object with the real response. */
-  #overwrite(resource: Resource, { name, namespace }: Place, theirs: unknown): Effect.Effect<void> {
+  #overwrite(resource: Resource, { name, namespace }: RequestTarget, real: unknown): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const found = yield* this.#call({ verb: "get", resource, namespace, name })
       if (found.type !== "object") return
-      const made = this.#names.body(theirs) as { readonly metadata: Json }
+      const translated = this.#names.body(real) as { readonly metadata: Json }
       const { resourceVersion } = found.object.metadata
-      const answer = yield* this.#call({ verb: "update", resource, namespace, name,
-        object: { ...made, metadata: { ...made.metadata, resourceVersion } } as GivenObject })
-      if (answer.type === "object") this.#names.learn(theirs, answer.object)
+      const response = yield* this.#call({ verb: "update", resource, namespace, name,
+        object: { ...translated, metadata: { ...translated.metadata, resourceVersion } } as GivenObject })
+      if (response.type === "object") this.#names.learn(real, response.object)
     })
   }
 
   /** Approximates the effect of a request that cannot be replayed, so that later requests find their objects. */
   #catchUp(recorded: Recorded): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
-      const place = placeOf(this.#names.path(recorded.path))
-      const { name, resource, subresource } = place
+      const target = targetOf(this.#names.path(recorded.path))
+      const { name, resource, subresource } = target
       if (recorded.code >= 300 || recorded.method === "GET" || name === "" || !isResource(resource)) return
       const kind = (recorded.answer as { readonly kind?: string } | undefined)?.kind
       if (subresource === "" && kind !== undefined && kind !== "Status") {
-        yield* this.#overwrite(resource, place, recorded.answer)
+        yield* this.#overwrite(resource, target, recorded.answer)
       }
     })
   }
 
-  #later(recorded: Recorded, resource: string, feature: string): Effect.Effect<void> {
-    const place = placeOf(recorded.path)
-    if (recorded.method === "POST" && recorded.code < 300 && place.subresource === "" && isResource(place.resource)) {
-      this.#absent.add(keyOf({ ...place, name: place.name === "" ? nameOf(recorded.answer) : place.name }))
+  #skipUnsupported(recorded: Recorded, resource: string, feature: string): Effect.Effect<void> {
+    const target = targetOf(recorded.path)
+    if (recorded.method === "POST" && recorded.code < 300 && target.subresource === "" && isResource(target.resource)) {
+      this.#missingObjects.add(keyOf({ ...target, name: target.name === "" ? nameOf(recorded.answer) : target.name }))
     }
     this.verdicts.push({
       recorded, resource, verb: recorded.method, later: feature, differs: [], sameWords: undefined
@@ -105,85 +108,88 @@ class Player {
     return this.#catchUp(recorded)
   }
 
-  #judge(recorded: Recorded, resource: Resource, request: Request, answer: Answer): void {
+  #compareResponses(recorded: Recorded, resource: Resource, request: Request, response: Answer): void {
     const verdict = { recorded, resource, verb: verbOf(request), later: undefined }
-    if (answer.type !== "object" && answer.type !== "list" && answer.type !== "status") {
-      this.verdicts.push({ ...verdict, differs: [`no answer: ${answer.type}`], sameWords: undefined })
+    if (response.type !== "object" && response.type !== "list" && response.type !== "status") {
+      this.verdicts.push({ ...verdict, differs: [`no answer: ${response.type}`], sameWords: undefined })
       return
     }
-    const own = isOwn(recorded)
-    const theirs = realResponse(own ? 200 : recorded.code, recorded.answer)
-    const ours = simulatedResponse(answer)
-    if (theirs.code < 300 && answer.type === "object") this.#names.learn(recorded.answer, answer.object)
-    if (answer.type === "list") learnItems(this.#names, theirs.object, ours.object)
-    const differs = compare(theirs, ours, this.#names)
+    const isServerWrite = isServersOwnWrite(recorded)
+    const real = realResponse(isServerWrite ? 200 : recorded.code, recorded.answer)
+    const simulated = simulatedResponse(response)
+    if (real.code < 300 && response.type === "object") this.#names.learn(recorded.answer, response.object)
+    if (response.type === "list") learnItems(this.#names, real.object, simulated.object)
+    const differs = compare(real, simulated, this.#names)
     this.verdicts.push({
-      ...verdict, sameWords: theirs.message === "" ? undefined : theirs.message === ours.message,
-      differs: differs.filter((text) => !isEarlier(text, own, resource))
+      ...verdict, sameWords: real.message === "" ? undefined : real.message === simulated.message,
+      differs: differs.filter((text) => !isStartUpDifference(text, isServerWrite, resource))
     })
   }
 
-  ask(recorded: Recorded): Effect.Effect<void> {
+  send(recorded: Recorded): Effect.Effect<void> {
     return Effect.suspend(() => {
-      const place = placeOf(recorded.path)
-      if (this.#absent.has(keyOf(place))) return this.#later(recorded, place.resource, ofAbsent)
-      const asking = translate({
+      const target = targetOf(recorded.path)
+      if (this.#missingObjects.has(keyOf(target))) return this.#skipUnsupported(recorded, target.resource,
+        missingObjectFeature)
+      const translation = translate({
         ...recorded, path: this.#names.path(recorded.path), body: this.#names.body(recorded.body)
       })
-      if (asking.type === "later") return this.#later(recorded, asking.resource, asking.feature)
-      const { resource } = asking
-      const request: Request = isOwn(recorded)
-        ? { verb: "get", resource, namespace: place.namespace, name: nameOf(recorded.answer) }
-        : asking.request
-      return Effect.map(this.#call(request), (answer) => this.#judge(recorded, resource, request, answer))
+      if (translation.type === "later") return this.#skipUnsupported(recorded, translation.resource,
+        translation.feature)
+      const { resource } = translation
+      const request: Request = isServersOwnWrite(recorded)
+        ? { verb: "get", resource, namespace: target.namespace, name: nameOf(recorded.answer) }
+        : translation.request
+      return Effect.map(this.#call(request), (response) =>
+        this.#compareResponses(recorded, resource, request, response))
     })
   }
 }
 
 export const play = (recordedList: ReadonlyArray<Recorded>): ReadonlyArray<Verdict> => {
-  const began_ms = recordedList[0]!.at_ms
+  const start_ms = recordedList[0]!.at_ms
   let verdicts: ReadonlyArray<Verdict> = []
   const driver = Effect.gen(function* () {
     const process = yield* Process
     const player = new Player(process, yield* Network)
     verdicts = player.verdicts
     for (const recorded of recordedList) {
-      const wait_ms = recorded.at_ms - began_ms + warmUp_ms - process.monotonic_ms()
+      const wait_ms = recorded.at_ms - start_ms + warmUp_ms - process.monotonic_ms()
       if (wait_ms > 0) yield* Effect.sleep(wait_ms)
-      yield* player.ask(recorded)
+      yield* player.send(recorded)
     }
     // The process must not end, or it would be restarted.
     yield* Effect.never
   })
-  run(driver, began_ms, recordedList.at(-1)!.at_ms)
+  run(driver, start_ms, recordedList.at(-1)!.at_ms)
   if (verdicts.length !== recordedList.length) {
     throw new Error(`${verdicts.length} of ${recordedList.length} requests were answered`)
   }
   return verdicts
 }
 
-const ofAbsent = "an object that is not here"
-const keyOf = ({ name, namespace, resource }: Place): string => `${resource}/${namespace}/${name}`
+const missingObjectFeature = "an object that is not here"
+const keyOf = ({ name, namespace, resource }: RequestTarget): string => `${resource}/${namespace}/${name}`
 
 const nameOf = (object: unknown): string =>
   String((object as { readonly metadata?: Json } | undefined)?.metadata?.["name"] ?? "")
 
-const learnItems = (names: Names, theirs: unknown, ours: unknown): void => {
-  if (!Array.isArray(theirs) || !Array.isArray(ours)) return
-  theirs.forEach((one, i) => names.learn(one, ours[i]))
+const learnItems = (names: Names, real: unknown, simulated: unknown): void => {
+  if (!Array.isArray(real) || !Array.isArray(simulated)) return
+  real.forEach((one, i) => names.learn(one, simulated[i]))
 }
 
-const run = (driver: Effect.Effect<void, never, Process | Network>, began_ms: number, ended_ms: number): void => {
+const run = (driver: Effect.Effect<void, never, Process | Network>, start_ms: number, end_ms: number): void => {
   const world = new World({ seed: 1, freeze: true })
   world.addMachine({ name: machine, role: "control-plane", capacity: {}, labels: {} })
-  world.machines.get(machine)!.jumpClock(began_ms - warmUp_ms - epoch_ms)
+  world.machines.get(machine)!.jumpClock(start_ms - warmUp_ms - epoch_ms)
   world.addProcess({ name: "etcd/0", machine, program: etcd.program({ members: ["etcd/0"], id: "etcd/0" }) })
   world.addProcess({ name: "api-server/0", machine, program: apiServer.program(
     { id: 0, etcdEndpoints: ["etcd/0"], serviceRange: "10.96.0.0/16", securePort: 18_010 }) })
   world.addBalancer("api-server", ["api-server/0"])
   world.addProcess({ name: "driver/0", machine, program: driver })
   world.start()
-  world.run(warmUp_ms + ended_ms - began_ms + 2 * requestTimeout_ms)
+  world.run(warmUp_ms + end_ms - start_ms + 2 * requestTimeout_ms)
   const [panic] = world.panics
   if (panic !== undefined) throw panic.error
 }

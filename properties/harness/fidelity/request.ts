@@ -3,19 +3,20 @@ import type { FieldValidation, PatchType, PropagationPolicy, Request } from "#im
 import type { Json, Recorded } from "#properties/harness/fidelity/recorded-requests.ts"
 import { kinds, isResource, type Resource } from "#model/kinds.ts"
 
-export interface Place {
+export interface RequestTarget {
   readonly resource: string
   readonly namespace: string
   readonly name: string
   readonly subresource: string
 }
-/** What a path names. */
-export const placeOf = (path: string): Place => {
+/** Parses a URL path into resource, namespace, name and subresource. */
+export const targetOf = (path: string): RequestTarget => {
   const parts = path.split("?")[0]!.split("/").filter((part) => part !== "")
-  const own = parts.slice(parts[0] === "api" ? 2 : 3)
-  const isWithin = own[0] === "namespaces" && own.length > 2 && !["status", "finalize", "scale"].includes(own[2]!)
-  const [resource = "", name = "", subresource = ""] = isWithin ? own.slice(2) : own
-  return { resource, name, subresource, namespace: isWithin ? own[1]! : "" }
+  const segments = parts.slice(parts[0] === "api" ? 2 : 3)
+  const isNamespaced = segments[0] === "namespaces" && segments.length > 2
+    && !["status", "finalize", "scale"].includes(segments[2]!)
+  const [resource = "", name = "", subresource = ""] = isNamespaced ? segments.slice(2) : segments
+  return { resource, name, subresource, namespace: isNamespaced ? segments[1]! : "" }
 }
 
 export type Translation =
@@ -29,8 +30,8 @@ const patchTypes: Readonly<Record<string, PatchType>> = {
 }
 
 /** The missing feature that the request needs, if any. */
-const missing = (
-  { accept, body, path, type }: Recorded, { resource, subresource }: Place
+const missingFeature = (
+  { accept, body, path, type }: Recorded, { resource, subresource }: RequestTarget
 ): string | undefined => {
   const query = new URLSearchParams(path.split("?")[1] ?? "")
   if (!isResource(resource)) return "kind"
@@ -43,12 +44,12 @@ const missing = (
     return `subresource ${subresource}`
   }
   if (subresource === "status" && !kinds[resource].subresources.includes("status")) return "wire: path"
-  if (typeof body === "string" && parsed(body) === undefined) return "wire: body"
+  if (typeof body === "string" && parseBody(body) === undefined) return "wire: body"
   return undefined
 }
 
 /** Parses a body that was sent verbatim. Returns undefined if it is not JSON. */
-const parsed = (text: string): unknown => {
+const parseBody = (text: string): unknown => {
   try {
     return JSON.parse(text) as unknown
   } catch {
@@ -56,7 +57,7 @@ const parsed = (text: string): unknown => {
   }
 }
 
-const without = <T extends object>(object: T): T =>
+const withoutUndefined = <T extends object>(object: T): T =>
   Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as T
 
 /** The simulated server serves no request, not even its own, before the system namespaces exist. */
@@ -64,12 +65,12 @@ const isTooEarly = ({ answer, by, code }: Recorded): boolean => by === "system:a
   && (answer as { readonly details?: Json }).details?.["kind"] === "namespaces"
 
 export const translate = (recorded: Recorded): Translation => {
-  const place = placeOf(recorded.path)
-  const feature = isTooEarly(recorded) ? "before the system's namespaces" : missing(recorded, place)
-  const { name, namespace, resource, subresource } = place
+  const target = targetOf(recorded.path)
+  const feature = isTooEarly(recorded) ? "before the system's namespaces" : missingFeature(recorded, target)
+  const { name, namespace, resource, subresource } = target
   if (feature !== undefined) return { type: "later", resource, feature }
   const query = new URLSearchParams(recorded.path.split("?")[1] ?? "")
-  const body = (typeof recorded.body === "string" ? parsed(recorded.body) : recorded.body) as Json | undefined
+  const body = (typeof recorded.body === "string" ? parseBody(recorded.body) : recorded.body) as Json | undefined
   const options = {
     dryRun: query.has("dryRun") || undefined,
     fieldValidation: (query.get("fieldValidation") ?? undefined) as FieldValidation | undefined
@@ -85,7 +86,7 @@ export const translate = (recorded: Recorded): Translation => {
   }
   const deletion = { dryRun: options.dryRun, gracePeriodSeconds, preconditions,
     propagationPolicy: propagationPolicy ?? query.get("propagationPolicy") ?? undefined }
-  const make = (): object => {
+  const buildRequest = (): object => {
     switch (recorded.method) {
       case "GET":
         return name === "" ? { verb: "list", resource, ...selection, resourceVersion: query.get("resourceVersion")
@@ -106,5 +107,5 @@ export const translate = (recorded: Recorded): Translation => {
           : { verb: "delete", resource, namespace, name, ...deletion }
     }
   }
-  return { type: "now", resource: resource as Resource, request: without(make()) as Request }
+  return { type: "now", resource: resource as Resource, request: withoutUndefined(buildRequest()) as Request }
 }

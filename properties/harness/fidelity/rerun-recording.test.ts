@@ -9,35 +9,35 @@ import { differences } from "#properties/harness/run/end-state.ts"
 import { endStateOf, rerun, scenarioOf } from "#properties/testing/rerun-recording.ts"
 import { recordedLines, recordedSteps } from "#properties/testing/recordings.ts"
 
-interface Story {
+interface Scenario {
   readonly name: string
   /** The differences that are expected. */
-  readonly mayPart?: RegExp
+  readonly expectedDifferences?: RegExp
 }
-const stories: ReadonlyArray<Story> = [
+const scenarios: ReadonlyArray<Scenario> = [
   { name: "adoption" }, { name: "scale" }, { name: "grace" }, { name: "gates" }, { name: "kcm-failover" },
   { name: "unschedulable" }, { name: "finalizers" }, { name: "namespace" }, { name: "job" },
   // The simulated kubelet removes a pod once its containers stop, but the recording ends before the pod's grace period
   // does. The number of pods on the dead nodes is random.
-  { name: "node-dead-default", mayPart: /^(created|removed) pods|terminating|readyReplicas 8 replicas 8/ },
+  { name: "node-dead-default", expectedDifferences: /^(created|removed) pods|terminating|readyReplicas 8 replicas 8/ },
   { name: "cascade" }, { name: "rolling-update" }, { name: "recreate" }, { name: "pdb-drain" }, { name: "preemption" },
   { name: "deploy-5" }
 ]
 
 describe("the scenario of a real cluster", () => {
-  it.each(stories)("reaches the same end state: $name", ({ name, mayPart }) => {
+  it.each(scenarios)("reaches the same end state: $name", ({ name, expectedDifferences }) => {
     const file = `${name}.ndjson.gz`
-    const story = scenarioOf(recordedSteps(file))
-    const judge = new Conformance({ charts })
-    const refused: Array<string> = []
-    const told = rerun(story, (line) => {
-      const disagreement = judge.line(line)
-      if (disagreement !== undefined) refused.push(disagreement.message)
+    const steps = scenarioOf(recordedSteps(file))
+    const conformance = new Conformance({ charts })
+    const conformanceFailures: Array<string> = []
+    const result = rerun(steps, (line) => {
+      const disagreement = conformance.line(line)
+      if (disagreement !== undefined) conformanceFailures.push(disagreement.message)
     })
-    expect(told.lacks).toBeUndefined()
-    expect([...told.surprises, ...refused]).toEqual([])
-    const parted = differences(endStateOf(recordedLines(file), story[0]!.at_ms), told.ending)
-    expect(parted.filter((sentence) => mayPart?.test(sentence) !== true)).toEqual([])
-    expect(told.ending.created.size).toBeGreaterThan(0)
+    expect(result.lacks).toBeUndefined()
+    expect([...result.surprises, ...conformanceFailures]).toEqual([])
+    const endStateDifferences = differences(endStateOf(recordedLines(file), steps[0]!.at_ms), result.ending)
+    expect(endStateDifferences.filter((sentence) => expectedDifferences?.test(sentence) !== true)).toEqual([])
+    expect(result.ending.created.size).toBeGreaterThan(0)
   })
 })

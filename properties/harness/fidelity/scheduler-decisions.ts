@@ -42,27 +42,27 @@ export const scheduler: Decider = ({ nodes, pod, pods }) => {
 
 export const byProperties: Decider = ({ nodes, pod, pods }) => {
   const { reasons, scores } = ideal(pod, nodes, pods)
-  const most = Math.max(...scores.values())
-  if (scores.size > 0) return [...scores].filter(([, score]) => score === most).map(([name]) => name)
-  const told = [...reasons].map(([reason, count]) => `${count} ${reason}`).toSorted()
-  return [`0/${nodes.length} nodes are available: ${told.join(", ")}.`]
+  const bestScore = Math.max(...scores.values())
+  if (scores.size > 0) return [...scores].filter(([, score]) => score === bestScore).map(([name]) => name)
+  const reasonCounts = [...reasons].map(([reason, count]) => `${count} ${reason}`).toSorted()
+  return [`0/${nodes.length} nodes are available: ${reasonCounts.join(", ")}.`]
 }
 
 export interface Compared {
   readonly n: number
   readonly kind: "placed" | "refused"
-  readonly theirs: string
-  readonly ours: ReadonlyArray<string>
+  readonly real: string
+  readonly predicted: ReadonlyArray<string>
 }
-export const agrees = ({ ours, theirs }: Compared): boolean => ours.includes(theirs)
+export const agrees = ({ predicted, real }: Compared): boolean => predicted.includes(real)
 
 /** Returns undefined for a pod that validation rejected. */
-export const compare = (decision: Decision, by: Decider): Compared | undefined => {
+export const compare = (decision: Decision, decide: Decider): Compared | undefined => {
   const { n, outcome } = decision
   if ("refused" in outcome) return undefined
-  const ours = by(decision)
-  if ("node" in outcome) return { n, kind: "placed", theirs: outcome.node, ours }
+  const predicted = decide(decision)
+  if ("node" in outcome) return { n, kind: "placed", real: outcome.node, predicted }
   // The properties do not compute the part of the message about preemption.
-  const theirs = by === byProperties ? outcome.message.replace(/ no new claims.*/, "") : outcome.message
-  return { n, kind: "refused", theirs, ours }
+  const real = decide === byProperties ? outcome.message.replace(/ no new claims.*/, "") : outcome.message
+  return { n, kind: "refused", real, predicted }
 }

@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import { type DecimalMark, decimalMarkOf, readingsOf } from "#properties/harness/generators/openb-numbers.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { inputLimits, overLimit } from "#properties/harness/read/files/limits.ts"
-import { sortOf, wrongSort } from "#properties/harness/read/files/file-kind.ts"
+import { fileKindOf, wrongFileKindError } from "#properties/harness/read/files/file-kind.ts"
 
 /** An invalid row: its place, and what was expected there. */
 export class BadRow extends Schema.TaggedError<BadRow>()("BadRow", {
@@ -116,7 +116,7 @@ const missingIn = (header: Header | undefined, { required }: Layout): string | u
 
 /** Names the file's sort if it is not a table, or if it is the `other` table. */
 const wrongHeader = ({ file, text }: Table, layout: Layout, other: Layout): Error => {
-  const [sort, header] = [sortOf(text), headerOf(text, layout)]
+  const [sort, header] = [fileKindOf(text), headerOf(text, layout)]
   const expected = `a CSV table of ${layout.of}`
   if (missingIn(headerOf(text, other), other) === undefined) {
     return new BadInput({ message: `${file}: this is a table of ${other.of}, for --${other.of}; expected ${expected}` })
@@ -124,7 +124,8 @@ const wrongHeader = ({ file, text }: Table, layout: Layout, other: Layout): Erro
   if (sort === "archive" && /\[Content_Types\]\.xml|xl\/|opendocument/.test(text.slice(0, 1 << 12))) {
     return new BadInput({ message: `${file}: this is a spreadsheet; expected ${expected}. Hint: save it as CSV` })
   }
-  if (sort !== "csv" && sort !== "text" && (header?.columns.length ?? 0) < 2) return wrongSort(file, sort, expected)
+  if (sort !== "csv" && sort !== "text" && (header?.columns.length ?? 0) < 2) return wrongFileKindError(file, sort,
+    expected)
   const line = header?.line ?? 1
   return new BadRow({ file, line, column: missingIn(header, layout)!, found: text.split("\n", line).at(-1)!,
     expected: `a header with the columns ${layout.required.join(", ")}` })

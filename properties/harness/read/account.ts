@@ -32,7 +32,7 @@ export type SkipReason = keyof typeof skipReasons
 
 export type Form = "trace" | "recording" | "watch" | "snapshot" | "audit log" | "other"
 
-/** In JSON output. `records` is `checked` plus the counts of `skipped`. */
+/** The summary of one file in the JSON output. `records` is `checked` plus the counts of `skipped`. */
 export interface Accounted {
   readonly file: string
   readonly form: Form
@@ -78,7 +78,7 @@ export class Account {
   get accounted(): Accounted {
     const skipped = [...this.#skipped].map(([reason, { count, first }]) => ({ reason, count, first }))
       .sort((a, b) => b.count - a.count)
-    const total = (some: typeof skipped): number => some.reduce((sum, { count }) => sum + count, 0)
+    const total = (entries: typeof skipped): number => entries.reduce((sum, { count }) => sum + count, 0)
     return {
       file: this.file, form: this.form, records: this.#records, checked: this.#records - total(skipped), skipped,
       hidden: total(skipped.filter(({ reason }) => skipReasons[reason][0] === "hidden")) + this.alsoHidden,

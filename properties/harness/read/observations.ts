@@ -80,8 +80,8 @@ export type Observation =
   Change | Listed | Opened | Passed | Closed | Gap | Incomplete | Expired | Disturbed | RequestSeen | Straggled | Ticked
 
 export const revisionOf = ({ metadata }: ForeignObject): number => Number(metadata.resourceVersion)
-export const positionOf = (heard: Observation & { readonly revision: number }): number =>
-  heard.position ?? heard.revision
+export const positionOf = (observation: Observation & { readonly revision: number }): number =>
+  observation.position ?? observation.revision
 
 /** A number just above a revision. 65,535 of them fit between two revisions below 2^36. */
 export const justAfter = (revision: number): number => revision + Math.max(2 ** -16, revision * Number.EPSILON)
@@ -99,8 +99,8 @@ export const isStored = (value: any): value is ForeignObject => {
 
 /** The items of a list. An API server omits their kind and apiVersion. */
 export const itemsOf = ({ apiVersion, items, kind }: any): ReadonlyArray<any> => {
-  const own = typeof kind !== "string" || kind === "List" ? {} : { kind: kind.replace(/List$/, "") }
-  const shared = typeof apiVersion === "string" ? { ...own, apiVersion } : own
+  const itemKind = typeof kind !== "string" || kind === "List" ? {} : { kind: kind.replace(/List$/, "") }
+  const shared = typeof apiVersion === "string" ? { ...itemKind, apiVersion } : itemKind
   return Array.isArray(items) ? items.map((item) => ({ ...shared, ...item })) : []
 }
 

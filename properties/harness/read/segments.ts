@@ -28,7 +28,7 @@ export interface Sink {
   disturbed(at_ms: number, why: string): void
 }
 
-interface Known {
+interface LocatedObject {
   readonly object: ForeignObject
   readonly where: string
 }
@@ -40,7 +40,7 @@ const keyOf = (resource: string, { metadata: { name, namespace } }: ForeignObjec
 const createdAt = ({ metadata }: ForeignObject): string =>
   (metadata as { readonly creationTimestamp?: string | null }).creationTimestamp ?? ""
 /** Owners are older than their dependents. */
-const byAge = ({ object: a }: Known, { object: b }: Known): number =>
+const byAge = ({ object: a }: LocatedObject, { object: b }: LocatedObject): number =>
   createdAt(a) < createdAt(b) ? -1 : createdAt(a) > createdAt(b) ? 1 : revisionOf(a) - revisionOf(b)
 
 const skipInGap = ({ account, where, wheres }: Listed): void => {
@@ -50,16 +50,16 @@ const skipInGap = ({ account, where, wheres }: Listed): void => {
 export class Segmenter {
   readonly #sink: Sink
   /** By resource, then by uid. */
-  readonly #present = new Map<string, Map<string, Known>>()
+  readonly #present = new Map<string, Map<string, LocatedObject>>()
   /** Resources whose next list the next segment waits for. */
-  readonly #lost = new Set<string>()
+  readonly #awaitingList = new Set<string>()
   /** Resources that are left out until they are listed again. */
   readonly #dropped = new Set<string>()
   readonly #incomplete = new Set<string>()
   /** Lists that no segment has begun with yet. */
-  readonly #unseen = new Map<string, Listed>()
+  readonly #pendingLists = new Map<string, Listed>()
   /** Requests without a response so far. */
-  readonly #asked = new Set<string>()
+  readonly #pendingRequests = new Set<string>()
   #hasLists = false
   #isRunning = false
   #seq = 0
@@ -78,136 +78,138 @@ export class Segmenter {
     this.#sink = sink
   }
 
-  onEvent(heard: Observation): void {
+  onEvent(observation: Observation): void {
     // An audit log has the clock of another machine, and may cover a longer period than a recording.
-    if (heard.what === "told") return this.#tell(heard)
-    if (heard.what === "incomplete") {
-      this.#incomplete.add(heard.need)
-      return this.#isRunning ? this.#sink.incomplete?.(heard.need) : undefined
+    if (observation.what === "told") return this.#onRequest(observation)
+    if (observation.what === "incomplete") {
+      this.#incomplete.add(observation.need)
+      return this.#isRunning ? this.#sink.incomplete?.(observation.need) : undefined
     }
-    this.#now_ms = Math.max(this.#now_ms, heard.at_ms)
+    this.#now_ms = Math.max(this.#now_ms, observation.at_ms)
     // A change has the time at which it arrived, not the time at which it was released in order.
-    if ("revision" in heard) this.#at_ms = Math.max(this.#at_ms, heard.at_ms)
-    switch (heard.what) {
+    if ("revision" in observation) this.#at_ms = Math.max(this.#at_ms, observation.at_ms)
+    switch (observation.what) {
       case "change":
-        return this.#change(heard)
+        return this.#change(observation)
       case "listed":
-        return this.#list(heard)
+        return this.#list(observation)
       case "gap":
-        return this.#lose(heard)
+        return this.#onGap(observation)
       case "straggled":
-        return this.#stop(heard.why)
+        return this.#stop(observation.why)
       case "expired":
-        this.#present.get("events")?.delete(heard.uid)
-        return this.#sink.forget("events", heard.uid)
+        this.#present.get("events")?.delete(observation.uid)
+        return this.#sink.forget("events", observation.uid)
       case "disturbed":
-        return this.#sink.disturbed(heard.at_ms, heard.why)
+        return this.#sink.disturbed(observation.at_ms, observation.why)
       default:
     }
   }
   /** Ends the input. Anything received afterwards is an independent input, such as a snapshot. */
   end(): void {
-    if (!this.#isRunning && this.#present.size > 0 && this.#lost.size === 0) this.#start()
+    if (!this.#isRunning && this.#present.size > 0 && this.#awaitingList.size === 0) this.#start()
     this.#at_ms = this.#now_ms
     this.#stop(undefined, true)
-    for (const listed of this.#unseen.values()) skipInGap(listed)
-    for (const one of [this.#unseen, this.#present, this.#lost, this.#dropped, this.#incomplete]) one.clear()
+    for (const listed of this.#pendingLists.values()) skipInGap(listed)
+    for (const one of [this.#pendingLists, this.#present, this.#awaitingList, this.#dropped,
+      this.#incomplete]) one.clear()
     this.#at_ms = this.#now_ms = -Infinity
   }
 
-  /** The response to a request from before the segment is left out too. */
-  #tell({ account, isBeside, line, revision, where }: RequestSeen): void {
+  /** Emits a request or its response. Both are left out if the request came before the segment began. */
+  #onRequest({ account, isBeside, line, revision, where }: RequestSeen): void {
     const isRequest = line.event.type === "write.requested"
     if (isBeside !== true) this.#now_ms = this.#at_ms = Math.max(this.#at_ms, line.at_ms)
-    if (isRequest && !this.#isRunning && this.#lost.size === 0 && (isBeside !== true || this.#hasLists)) this.#start()
+    if (isRequest && !this.#isRunning && this.#awaitingList.size === 0
+      && (isBeside !== true || this.#hasLists)) this.#start()
     if (!this.#isRunning) return void account?.skip("outside", where)
     this.#revision = Math.max(this.#revision, Math.floor(revision))
-    if (isRequest) this.#asked.add(line.entity)
-    else if (!this.#asked.delete(line.entity)) return
-    this.#say({ ...line, at_ms: this.#at_ms, seq: this.#seq }, where)
+    if (isRequest) this.#pendingRequests.add(line.entity)
+    else if (!this.#pendingRequests.delete(line.entity)) return
+    this.#emit({ ...line, at_ms: this.#at_ms, seq: this.#seq }, where)
   }
 
-  #of(resource: string): Map<string, Known> {
+  #objectsOf(resource: string): Map<string, LocatedObject> {
     let objects = this.#present.get(resource)
     if (objects === undefined) this.#present.set(resource, objects = new Map())
     return objects
   }
-  #fallShort(resource: string, why: string, where: string): void {
+  #noteShortfall(resource: string, why: string, where: string): void {
     if (!this.shortfalls.has(resource)) this.shortfalls.set(resource, { resource: displayName(resource), why, where })
   }
 
-  #lose({ isForGood, resource, where, why }: Gap): void {
+  #onGap({ isForGood, resource, where, why }: Gap): void {
     if (resource === "events") {
       this.#dropped.add(resource)
-      return this.#fallShort(resource, why, where)
+      return this.#noteShortfall(resource, why, where)
     }
     if (this.#dropped.has(resource)) return
     this.#stop(this.#present.has(resource) ? `${displayName(resource)}: ${why}` : undefined)
     if (isForGood === true) this.#drop(resource, why, where)
-    else this.#lost.add(resource)
+    else this.#awaitingList.add(resource)
   }
   #drop(resource: string, why: string, where: string): void {
-    this.#lost.delete(resource)
+    this.#awaitingList.delete(resource)
     this.#present.delete(resource)
     this.#dropped.add(resource)
-    this.#fallShort(resource, why, where)
+    this.#noteShortfall(resource, why, where)
   }
 
   #list(listed: Listed): void {
     const { objects, resource, revision, where, wheres } = listed
-    const isAgain = !this.#lost.delete(resource) && this.#present.has(resource)
+    const isRelist = !this.#awaitingList.delete(resource) && this.#present.has(resource)
     const why = `${displayName(resource)}: the watch began again with a list`
     this.#dropped.delete(resource)
     this.#hasLists = true
     if (resource !== "events") {
       // The segment also ends for a new resource, so that the properties that read it start with all of it.
-      this.#stop(isAgain ? why : undefined)
+      this.#stop(isRelist ? why : undefined)
       this.#revision = Math.max(this.#revision, revision)
-    } else if (isAgain) this.#fallShort(resource, "the watch began again with a list", where)
-    const present = this.#of(resource)
+    } else if (isRelist) this.#noteShortfall(resource, "the watch began again with a list", where)
+    const present = this.#objectsOf(resource)
     if (this.#isRunning) for (const uid of present.keys()) this.#sink.forget(resource, uid)
     present.clear()
     for (const object of objects) present.set(object.metadata.uid, { object, where: wheres?.get(object) ?? where })
     if (this.#isRunning) {
       this.resources.add(resource)
-      for (const known of present.values()) this.#see(resource, known)
+      for (const located of present.values()) this.#emitInitialObservation(resource, located)
       return
     }
-    const superseded = this.#unseen.get(resource)
+    const superseded = this.#pendingLists.get(resource)
     if (superseded !== undefined) skipInGap(superseded)
-    this.#unseen.set(resource, listed)
+    this.#pendingLists.set(resource, listed)
   }
 
   #start(): void {
     this.#isRunning = true
     this.#startRevision = this.#revision
-    for (const [resource, listed] of this.#unseen) if (!this.#present.has(resource)) skipInGap(listed)
-    this.#unseen.clear()
+    for (const [resource, listed] of this.#pendingLists) if (!this.#present.has(resource)) skipInGap(listed)
+    this.#pendingLists.clear()
     this.#sink.begin(this.#at_ms, this.#hasLists ? new Set(this.#present.keys()) : undefined)
     for (const need of this.#incomplete) this.#sink.incomplete?.(need)
     const all = [...this.#present].flatMap(([resource, objects]) => {
       this.resources.add(resource)
-      return [...objects.values()].map((known) => ({ ...known, resource }))
+      return [...objects.values()].map((located) => ({ ...located, resource }))
     })
-    for (const known of all.sort(byAge)) this.#see(known.resource, known)
+    for (const located of all.sort(byAge)) this.#emitInitialObservation(located.resource, located)
   }
   #stop(why: string | undefined, isLast = false): void {
     if (this.#isRunning) this.#sink.end(this.#at_ms, why, isLast)
     this.#isRunning = false
-    this.#asked.clear()
+    this.#pendingRequests.clear()
   }
 
-  #see(resource: string, known: Known): void {
-    const revision = Math.max(resource === "events" ? 0 : this.#revision, revisionOf(known.object))
-    this.#committed({ type: "object.seen", revision }, resource, known)
+  #emitInitialObservation(resource: string, located: LocatedObject): void {
+    const revision = Math.max(resource === "events" ? 0 : this.#revision, revisionOf(located.object))
+    this.#emitChange({ type: "object.seen", revision }, resource, located)
   }
 
   #change(change: Change): void {
     const { account, object, replaces, resource, revision, type, where } = change
     // The other resources need not wait for a list that did not come.
-    if (this.#lost.has(resource)) this.#drop(resource, "its watch went on without a list", where)
+    if (this.#awaitingList.has(resource)) this.#drop(resource, "its watch went on without a list", where)
     if (this.#dropped.has(resource)) return void account?.skip("gap", where)
-    const present = this.#of(resource)
+    const present = this.#objectsOf(resource)
     const before = present.get(object.metadata.uid)?.object
     if (type === "deleted" ? before === undefined : before !== undefined && revisionOf(before) >= revision) {
       return void account?.skip("duplicate", where)
@@ -216,45 +218,47 @@ export class Segmenter {
       if (resource === "events") this.#sink.forget(resource, replaces)
       else this.#stop(`${displayName(resource)}: the removal of an earlier ${object.metadata.name} is not in the input`)
     }
-    const isApart = resource === "events"
+    const isEventResource = resource === "events"
     // A list has the revision of the latest write to any resource, and may arrive before that write's event.
-    const isEarly = this.#hasLists && !isApart && type !== "deleted" &&
+    const isEarly = this.#hasLists && !isEventResource && type !== "deleted" &&
       revision <= (this.#isRunning ? this.#startRevision : this.#revision)
     if (isEarly) this.#stop(undefined)
-    else if (!this.#isRunning && this.#lost.size === 0) this.#start()
-    const isBehind = type === "deleted" && revision <= (isApart ? revisionOf(before!) : this.#revision)
-    const known = { where,
-      object: isBehind ? atRevision(object, justAfter(isApart ? revisionOf(before!) : this.#revision)) : object }
+    else if (!this.#isRunning && this.#awaitingList.size === 0) this.#start()
+    const isBehind = type === "deleted" && revision <= (isEventResource ? revisionOf(before!) : this.#revision)
+    const located = { where,
+      object: isBehind ? atRevision(object, justAfter(isEventResource ? revisionOf(before!) : this.#revision))
+        : object }
     if (type === "deleted") present.delete(object.metadata.uid)
-    else present.set(object.metadata.uid, known)
-    if (!isApart) this.#revision = Math.max(this.#revision, revisionOf(known.object))
+    else present.set(object.metadata.uid, located)
+    if (!isEventResource) this.#revision = Math.max(this.#revision, revisionOf(located.object))
     // The next initial observation includes an early change.
-    if (!this.#isRunning) return isEarly && this.#lost.size === 0 ? undefined : void account?.skip("gap", where)
+    if (!this.#isRunning) return isEarly && this.#awaitingList.size === 0 ? undefined : void account?.skip("gap", where)
     this.resources.add(resource)
-    this.#step(change, known, before)
+    this.#step(change, located, before)
   }
-  #step({ isAfterHole, resource, revision, type }: Change, known: Known, previous: ForeignObject | undefined): void {
+  #step({ isAfterHole, resource, revision, type }: Change, located: LocatedObject,
+    previous: ForeignObject | undefined): void {
     if (type === "deleted") {
-      return this.#committed({ type: "object.deleted", revision: revisionOf(known.object) }, resource, known)
+      return this.#emitChange({ type: "object.deleted", revision: revisionOf(located.object) }, resource, located)
     }
     if (previous === undefined && type === "created") {
-      return this.#committed({ type: "object.created", revision }, resource, known)
+      return this.#emitChange({ type: "object.created", revision }, resource, located)
     }
     if (previous !== undefined && isAfterHole !== true) {
-      return this.#committed({ type: "object.updated", revision, previous }, resource, known)
+      return this.#emitChange({ type: "object.updated", revision, previous }, resource, located)
     }
-    if (previous !== undefined) this.#sink.forget(resource, known.object.metadata.uid)
+    if (previous !== undefined) this.#sink.forget(resource, located.object.metadata.uid)
     else if (!this.#hasLists) this.partial.add(resource)
-    this.#see(resource, known)
+    this.#emitInitialObservation(resource, located)
   }
 
-  #committed(event: object, resource: string, { object, where }: Known): void {
-    this.#say({
+  #emitChange(event: object, resource: string, { object, where }: LocatedObject): void {
+    this.#emit({
       seq: this.#seq, at_ms: this.#at_ms, clock_ms: this.#at_ms, actor: "etcd", chart: chartOf(resource),
       entity: object.metadata.uid, event: { ...event, resource, key: keyOf(resource, object), object } as Line["event"]
     }, where)
   }
-  #say(line: Line, where: string): void {
+  #emit(line: Line, where: string): void {
     this.#seq++
     this.#sink.line(line, where)
   }

@@ -3,7 +3,9 @@ import { headLength, type Input, openInput } from "#properties/harness/read/file
 import { findFiles } from "#properties/harness/read/files/paths.ts"
 import type { InputRecord, Parsed } from "#properties/harness/read/files/record.ts"
 import { firstRecordsOf, recordsOf } from "#properties/harness/read/files/records.ts"
-import { describeSort, type Sort, sortOf, wrongSort } from "#properties/harness/read/files/file-kind.ts"
+import {
+  describeFileKind, type FileKind, fileKindOf, wrongFileKindError
+} from "#properties/harness/read/files/file-kind.ts"
 import { Account, type Form } from "#properties/harness/read/account.ts"
 import { unwrap } from "#properties/harness/read/formats/audit/envelopes.ts"
 import { BadInputFile, isStored } from "#properties/harness/read/observations.ts"
@@ -14,7 +16,7 @@ import { isWatchEvent } from "#properties/harness/read/formats/watch.ts"
 export interface Opened {
   readonly input: Input
   readonly form: Form
-  readonly sort: Sort
+  readonly fileKind: FileKind
   readonly isInDirectory: boolean
   /** The first few records, if they are complete within the head of the file. */
   readonly firstRecords: ReadonlyArray<Parsed>
@@ -24,7 +26,7 @@ export interface Source extends Opened {
 }
 
 const expected = "a recording, an audit log, the JSON or YAML output of kubectl get, or a trace"
-const formsBySort: ReadonlyMap<Sort, Form> = new Map([
+const formsByFileKind: ReadonlyMap<FileKind, Form> = new Map([
   ["trace", "trace"], ["recording", "recording"], ["audit log", "audit log"], ["watch", "watch"],
   ["objects", "snapshot"]
 ])
@@ -48,50 +50,50 @@ const formOfLongRecord = (head: string): Form | undefined => {
   return /^items:|"items":/m.test(start) ? "snapshot" : "watch"
 }
 
-/** The content of an object can look like anything, so the structure is better evidence than the file's sort. */
-const formOf = ({ head }: Input, records: ReadonlyArray<Parsed>, sort: Sort): Form => {
+/** The content of an object can look like anything, so the structure is better evidence than `fileKindOf`. */
+const formOf = ({ head }: Input, records: ReadonlyArray<Parsed>, fileKind: FileKind): Form => {
   const forms = records.map(({ value }) => formOfRecord(value)).filter((form) => form !== undefined)
   if (forms[0] === "snapshot" && forms.includes("watch")) return "watch"
-  const isLong = records.length === 0 && head.length >= headLength && sort !== "kubeconfig"
-  return forms[0] ?? (isLong ? formOfLongRecord(head) : undefined) ?? formsBySort.get(sort) ?? "other"
+  const isLong = records.length === 0 && head.length >= headLength && fileKind !== "kubeconfig"
+  return forms[0] ?? (isLong ? formOfLongRecord(head) : undefined) ?? formsByFileKind.get(fileKind) ?? "other"
 }
 
-/** Throws BadInput for a file of the wrong sort, unless it merely lies in a directory that has usable files. */
+/** Throws BadInput for a file of the wrong kind, unless it merely lies in a directory that has usable files. */
 export const openFiles = async (paths: ReadonlyArray<string>): Promise<ReadonlyArray<Opened>> => {
   const files: Array<Opened> = []
   for (const { isInDirectory, path } of findFiles(paths)) {
     const input = await openInput(path)
-    const sort = sortOf(input.head)
-    const records = sort === "binary" || sort === "archive" ? [] : firstRecordsOf(input)
-    const form = formOf(input, records, sort)
-    if (form === "other" && !isInDirectory && sort !== "empty") await refuse(input, sort)
-    files.push({ input, form, sort, isInDirectory, firstRecords: records.slice(0, 5) })
+    const fileKind = fileKindOf(input.head)
+    const records = fileKind === "binary" || fileKind === "archive" ? [] : firstRecordsOf(input)
+    const form = formOf(input, records, fileKind)
+    if (form === "other" && !isInDirectory && fileKind !== "empty") await rejectFile(input, fileKind)
+    files.push({ input, form, fileKind, isInDirectory, firstRecords: records.slice(0, 5) })
   }
   const [first] = files
-  if (first !== undefined && files.every(({ form }) => form === "other")) await refuse(first.input, first.sort)
+  if (first !== undefined && files.every(({ form }) => form === "other")) await rejectFile(first.input, first.fileKind)
   return files
 }
 
-/** Reads a little of plain text first, since an exceeded limit or a syntax error says more than the sort does. */
-const refuse = async (input: Input, sort: Sort): Promise<never> => {
-  if (sort === "text" || sort === "json" || sort === "yaml" || sort === "empty") {
+/** Reads a little of plain text first, since an exceeded limit or a syntax error says more than the file's kind. */
+const rejectFile = async (input: Input, fileKind: FileKind): Promise<never> => {
+  if (fileKind === "text" || fileKind === "json" || fileKind === "yaml" || fileKind === "empty") {
     for await (const records of recordsOf(input)) {
       const problem = records.find((record) => record.problem === "damaged" || record.problem === "cut")
       if (problem?.problem !== undefined) throw new BadInputFile(`${input.name}:${problem.line} ${problem.why}`)
       if (records.some((record) => record.problem === undefined)) break
     }
   }
-  throw wrongSort(input.name, sort, expected)
+  throw wrongFileKindError(input.name, fileKind, expected)
 }
 
 /** Opens an account for the file. */
 export const sourceOf = (opened: Opened, facts: Facts): Source => {
-  const { form, input, isInDirectory, sort } = opened
+  const { form, input, isInDirectory, fileKind } = opened
   const account = new Account(input.name, form, isInDirectory)
   facts.accounts.push(account)
-  if (form === "other" && sort !== "empty") {
+  if (form === "other" && fileKind !== "empty") {
     account.read()
-    account.skip("other-file", `${input.name} (${describeSort(sort)})`)
+    account.skip("other-file", `${input.name} (${describeFileKind(fileKind)})`)
   }
   return { ...opened, account }
 }

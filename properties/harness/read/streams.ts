@@ -33,18 +33,18 @@ export class Streams {
   /** The first violation for each object. */
   readonly breaches = new Map<string, StreamBreach>()
 
-  onEvent(heard: Observation): void {
-    if (!("resource" in heard)) return
-    let stream = this.#streams.get(heard.resource)
-    if (stream === undefined) this.#streams.set(heard.resource, stream = { revision: 0, present: undefined })
-    if (heard.what === "listed") {
-      stream.revision = heard.revision
-      stream.present = new Set(heard.objects.map(({ metadata }) => metadata.uid))
-    } else if (heard.what === "opened") {
+  onEvent(observation: Observation): void {
+    if (!("resource" in observation)) return
+    let stream = this.#streams.get(observation.resource)
+    if (stream === undefined) this.#streams.set(observation.resource, stream = { revision: 0, present: undefined })
+    if (observation.what === "listed") {
+      stream.revision = observation.revision
+      stream.present = new Set(observation.objects.map(({ metadata }) => metadata.uid))
+    } else if (observation.what === "opened") {
       // A watch that resumes from an earlier revision repeats events.
-      if (heard.revision > 0) stream.revision = Math.min(stream.revision, heard.revision)
-    } else if (heard.what === "gap") stream.present = undefined
-    else if (heard.what === "change") this.#change(heard, stream)
+      if (observation.revision > 0) stream.revision = Math.min(stream.revision, observation.revision)
+    } else if (observation.what === "gap") stream.present = undefined
+    else if (observation.what === "change") this.#change(observation, stream)
   }
 
   #change({ at_ms, object: { metadata }, resource, revision, type, where }: Change, stream: Stream): void {

@@ -5,11 +5,11 @@ import { kindOf } from "#model/observed.ts"
 import { isChange } from "#properties/history.ts"
 
 /** An object is completed once, although it occurs again as the `previous` of the next change. */
-const done = new WeakMap<object, object>()
-const completed = <T extends object>(schema: string, object: T): T => {
-  let whole = done.get(object)
-  if (whole === undefined) done.set(object, whole = withZeroValues(schema, object))
-  return whole as T
+const cache = new WeakMap<object, object>()
+const complete = <T extends object>(schema: string, object: T): T => {
+  let completeObject = cache.get(object)
+  if (completeObject === undefined) cache.set(object, completeObject = withZeroValues(schema, object))
+  return completeObject as T
 }
 
 /** Returns the same line if its objects lack nothing. */
@@ -18,9 +18,9 @@ export const withCompleteObjects = (line: Line): Line => {
   // Events have two schemas, and only their metadata is read.
   const schema = isChange(event) && event.resource !== "events" ? kindOf(event.resource)?.schema : undefined
   if (schema === undefined || !isChange(event)) return line
-  const object = completed(schema, event.object)
+  const object = complete(schema, event.object)
   if (event.type !== "object.updated") return object === event.object ? line : { ...line, event: { ...event, object } }
-  const previous = completed(schema, event.previous)
+  const previous = complete(schema, event.previous)
   return object === event.object && previous === event.previous ? line
     : { ...line, event: { ...event, object, previous } }
 }

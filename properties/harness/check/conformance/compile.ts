@@ -150,8 +150,8 @@ export class CompiledChart {
 
   #plan(configuration: Configuration, selected: ReadonlyArray<Transition>): Plan {
     const key = selected.map((transition) => transition.index).join()
-    const known = configuration.plans.get(key)
-    if (known !== undefined) return known
+    const cached = configuration.plans.get(key)
+    if (cached !== undefined) return cached
     // Transitions of different regions are independent, because none leaves its region.
     const nodes = new Set(configuration.nodes)
     for (const transition of selected) {

@@ -7,7 +7,7 @@ import type { Transition } from "#properties/harness/check/conformance/structure
 
 /** Events that occur only in recordings that start midway. No simulated run has them, so they are not counted. */
 const onlyExternal: ReadonlySet<string> = new Set(["object.seen"])
-const isOwn = ({ descriptor }: { readonly descriptor: string }): boolean => !onlyExternal.has(descriptor)
+const isSimulated = ({ descriptor }: { readonly descriptor: string }): boolean => !onlyExternal.has(descriptor)
 
 export interface ChartCoverage {
   readonly triples: Uint32Array
@@ -21,7 +21,7 @@ export class Coverage {
   readonly #charts = new Map<string, CompiledChart>()
   readonly #counts = new Map<string, ChartCoverage>()
   /** By chart: the counts at the last call of `rarity`, and the number of calls in which each transition was taken. */
-  readonly #asked = new Map<string, { readonly before: Uint32Array; readonly times: Uint32Array }>()
+  readonly #usageByChart = new Map<string, { readonly before: Uint32Array; readonly times: Uint32Array }>()
 
   /** Adds the chart's triples to the total. */
   register(name: string, chart: CompiledChart): ChartCoverage {
@@ -36,27 +36,27 @@ export class Coverage {
   }
 
   get reachable(): number {
-    return sum(this.#charts, (chart) => chart.structure.triples.filter(isOwn).length)
+    return sum(this.#charts, (chart) => chart.structure.triples.filter(isSimulated).length)
   }
   get reached(): number {
     return sum(this.#counts, (counts) => counts.triples.filter((n) => n > 0).length)
   }
   get transitions(): { readonly reached: number; readonly reachable: number } {
     return { reached: sum(this.#counts, (counts) => counts.transitions.filter((n) => n > 0).length),
-      reachable: sum(this.#charts, (chart) => chart.structure.transitions.filter(isOwn).length) }
+      reachable: sum(this.#charts, (chart) => chart.structure.transitions.filter(isSimulated).length) }
   }
 
   /** "chart  state  event" of each triple never reached, in the charts' order. */
   unreached(): ReadonlyArray<string> {
     return [...this.#counts].flatMap(([name, { triples }]) =>
       this.#charts.get(name)!.structure.triples.flatMap(({ leaf, descriptor }, i) =>
-        triples[i] === 0 && isOwn({ descriptor }) ? `${name}  ${leaf.path}  ${descriptor}` : []))
+        triples[i] === 0 && isSimulated({ descriptor }) ? `${name}  ${leaf.path}  ${descriptor}` : []))
   }
 
   /** "chart  state --event [guard]--> target" of each transition, and how often it was taken, in the charts' order. */
   taken(): ReadonlyArray<{ readonly name: string; readonly count: number }> {
     return [...this.#counts].flatMap(([name, { transitions }]) =>
-      this.#charts.get(name)!.structure.transitions.flatMap((transition, i) => isOwn(transition)
+      this.#charts.get(name)!.structure.transitions.flatMap((transition, i) => isSimulated(transition)
         ? [{ name: `${name}  ${transitionText(transition)}`, count: transitions[i]! }] : []))
   }
 
@@ -64,15 +64,15 @@ export class Coverage {
   rarity(): number {
     let sum = 0
     for (const [name, { transitions }] of this.#counts) {
-      let asked = this.#asked.get(name)
-      if (asked === undefined) {
-        asked = { before: new Uint32Array(transitions.length), times: new Uint32Array(transitions.length) }
-        this.#asked.set(name, asked)
+      let usage = this.#usageByChart.get(name)
+      if (usage === undefined) {
+        usage = { before: new Uint32Array(transitions.length), times: new Uint32Array(transitions.length) }
+        this.#usageByChart.set(name, usage)
       }
       for (let i = 0; i < transitions.length; i++) {
-        if (transitions[i] === asked.before[i]) continue
-        asked.before[i] = transitions[i]!
-        sum += 1 / ++asked.times[i]!
+        if (transitions[i] === usage.before[i]) continue
+        usage.before[i] = transitions[i]!
+        sum += 1 / ++usage.times[i]!
       }
     }
     return sum
@@ -87,16 +87,16 @@ export class Coverage {
       [name, { triples: [...triples], transitions: [...transitions] }]))
   }
   add(counts: CoverageCounts): void {
-    for (const [name, theirs] of Object.entries(counts)) {
-      const ours = this.#counts.get(name)
-      if (ours === undefined) throw new Error(`coverage of a chart that is not registered: ${name}`)
-      for (const [i, n] of theirs.triples.entries()) ours.triples[i]! += n
-      for (const [i, n] of theirs.transitions.entries()) ours.transitions[i]! += n
+    for (const [name, added] of Object.entries(counts)) {
+      const totals = this.#counts.get(name)
+      if (totals === undefined) throw new Error(`coverage of a chart that is not registered: ${name}`)
+      for (const [i, n] of added.triples.entries()) totals.triples[i]! += n
+      for (const [i, n] of added.transitions.entries()) totals.transitions[i]! += n
     }
   }
 }
 
-export const mark = (counts: ChartCoverage, plan: Plan): void => {
+export const countStep = (counts: ChartCoverage, plan: Plan): void => {
   for (const triple of plan.triples) counts.triples[triple]!++
   for (const transition of plan.transitions) counts.transitions[transition.index]!++
 }
@@ -105,8 +105,8 @@ const transitionText = ({ source, descriptor, target, guard }: Transition): stri
   `${source.path || "(root)"} --${descriptor}${guard === undefined ? "" : ` [${String(guard)}]`}--> ` +
     ((target ?? source).path || "(root)")
 
-const sum = <A>(all: ReadonlyMap<string, A>, of: (one: A) => number): number => {
+const sum = <A>(all: ReadonlyMap<string, A>, amountOf: (one: A) => number): number => {
   let total = 0
-  for (const one of all.values()) total += of(one)
+  for (const one of all.values()) total += amountOf(one)
   return total
 }

@@ -6,7 +6,9 @@ import { sentences } from "#model/guard-messages/sentences.ts"
 import { generateRun } from "#properties/harness/generators.ts"
 import { run } from "#properties/harness/run.ts"
 import { compile, type Instance } from "#properties/harness/check/conformance/compile.ts"
-import { changesOf, reasonOf, sidesOf, wordsOf } from "#properties/harness/check/conformance/failure-message.ts"
+import {
+  changesOf, reasonOf, describeContextAndEvent, wordsOf
+} from "#properties/harness/check/conformance/failure-message.ts"
 import { draws, sampleEvent } from "#properties/testing/sample-events.ts"
 
 const guardsOf = (chart: string): Readonly<Record<string, (args: { context: unknown; event: unknown }) => boolean>> =>
@@ -94,12 +96,12 @@ describe("a conformance failure", () => {
     expect(reasonOf("a chart of the user's own", ["isHeld"], {}, {})).toBe('its guard "is held" is false')
   })
   it("shows small differing fields, never a whole object", () => {
-    expect(sidesOf(raft, recovered, 5)).toBe("; chart context: appliedEver 12; " +
+    expect(describeContextAndEvent(raft, recovered, 5)).toBe("; chart context: appliedEver 12; " +
       "event: lastIndex 10, applied 9, appliedTerm 3, revision 4")
     const object = (replicas: number, generation: number) => ({
       metadata: { uid: "u", generation, resourceVersion: "7" },
       spec: { replicas, template: { deep: ["x".repeat(900)] } } })
-    const said = sidesOf({ uid: "u", generation: 1, quiet_ms: 2, limits: { timeout_ms: 9 } },
+    const said = describeContextAndEvent({ uid: "u", generation: 1, quiet_ms: 2, limits: { timeout_ms: 9 } },
       { type: "object.updated", key: "k", object: object(5, 3), previous: object(3, 1) }, 40)
     expect(said).toBe("; chart context: generation 1, quiet_ms 2, timeout_ms 9; event: key k, " +
       "resourceVersion 7, generation 3, clock_ms 40; changes: metadata.generation 1 → 3, spec.replicas 3 → 5")

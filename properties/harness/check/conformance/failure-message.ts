@@ -15,13 +15,13 @@ export const wordsOf = (guard: string): string => guard.replace(/[A-Z]/g, (lette
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** The event may be damaged, which is then what the rejection is about. */
+/** Returns undefined if `explain` throws, which it may when the chart rejected the event for being malformed. */
 const attempt = <T>(explain: () => T): T | undefined => {
   try { return explain() } catch { return undefined }
 }
 
-/** The rules that hold for an update of any object. */
-const faultOfChange = (context: unknown, event: Fields): string | undefined => {
+/** Returns a message if the event breaks a rule that holds for an update of any object. */
+const checkGenericUpdate = (context: unknown, event: Fields): string | undefined => {
   const change = event as unknown as ObjectEvent
   if (change.type !== "object.updated") return undefined
   const changes = partsChanged(change)
@@ -34,23 +34,23 @@ const faultOfChange = (context: unknown, event: Fields): string | undefined => {
  * answer of a guard that explains itself (model/api-server/rules.ts), the guards' sentences, a rule for all objects.
  */
 export const reasonOf = (chart: string, guards: ReadonlyArray<string>, context: unknown, event: Fields): string => {
-  const known = [...new Set(guards.flatMap((guard): Reasons => refusals[chart]?.[guard] ?? []))]
-  const reason = known.find(([, when]) => attempt(() => when(context, event)))
+  const candidates = [...new Set(guards.flatMap((guard): Reasons => refusals[chart]?.[guard] ?? []))]
+  const reason = candidates.find(([, when]) => attempt(() => when(context, event)))
   if (reason !== undefined) return reason[0]
   const implemented = charts[chart]?.implementations?.guards as Record<string, Partial<Explained<object>>> | undefined
   for (const guard of guards) {
     const cause = attempt(() => implemented?.[guard]?.why?.({ context, event }))
     if (cause !== undefined) return cause
   }
-  const said = [...new Set(guards.flatMap((guard) => sentences[chart]?.[guard] ?? []))]
-  if (said.length > 0) return said.join("; ")
-  return (known.length > 0 ? attempt(() => faultOfChange(context, event)) : undefined)
+  const guardSentences = [...new Set(guards.flatMap((guard) => sentences[chart]?.[guard] ?? []))]
+  if (guardSentences.length > 0) return guardSentences.join("; ")
+  return (candidates.length > 0 ? attempt(() => checkGenericUpdate(context, event)) : undefined)
     ?? (guards.length === 1 ? `its guard "${wordsOf(guards[0]!)}" is false` : "no transition of this state accepts it")
 }
 
-const longest = 60
+const stringLength_max = 60
 const isSmall = (value: unknown): boolean => value === null || typeof value === "number" ||
-  typeof value === "boolean" || (typeof value === "string" && value.length <= longest) ||
+  typeof value === "boolean" || (typeof value === "string" && value.length <= stringLength_max) ||
   (Array.isArray(value) && value.length <= 5 && value.every((one) => typeof one !== "object" && isSmall(one)))
 const text = (value: unknown): string => typeof value === "string" && /^[\w./:-]+$/.test(value) ? value
   : JSON.stringify(value) ?? "nothing"
@@ -59,7 +59,7 @@ const childOf = (value: unknown, key: string): Fields =>
   typeof value === "object" && value !== null ? ((value as Fields)[key] ?? {}) as Fields : {}
 
 /** The fields of a committed object that charts keep in their context, under the charts' names for them. */
-const ofObject = (object: unknown): Fields => {
+const contextFieldsOf = (object: unknown): Fields => {
   const metadata = childOf(object, "metadata")
   const { creationTimestamp, deletionGracePeriodSeconds: grace_s, deletionTimestamp, finalizers, generation,
     resourceVersion, uid } = metadata
@@ -68,31 +68,32 @@ const ofObject = (object: unknown): Fields => {
 }
 
 /** Where two objects differ: "spec.replicas 3 → 5". */
-export const changesOf = (before: unknown, now: unknown, path = ""): ReadonlyArray<string> => {
-  if (JSON.stringify(before) === JSON.stringify(now)) return []
-  const isInner = (value: unknown) => typeof value === "object" && value !== null
-  if (!isInner(before) || !isInner(now) || Array.isArray(before) || Array.isArray(now)) {
-    return [isSmall(before ?? null) && isSmall(now ?? null) ? `${path} ${text(before)} → ${text(now)}` : path]
+export const changesOf = (before: unknown, after: unknown, path = ""): ReadonlyArray<string> => {
+  if (JSON.stringify(before) === JSON.stringify(after)) return []
+  const isComposite = (value: unknown) => typeof value === "object" && value !== null
+  if (!isComposite(before) || !isComposite(after) || Array.isArray(before) || Array.isArray(after)) {
+    return [isSmall(before ?? null) && isSmall(after ?? null) ? `${path} ${text(before)} → ${text(after)}` : path]
   }
-  const keys = [...new Set([...Object.keys(before as object), ...Object.keys(now as object)])]
+  const keys = [...new Set([...Object.keys(before as object), ...Object.keys(after as object)])]
   return keys.flatMap((key) =>
-    changesOf((before as Fields)[key], (now as Fields)[key], path === "" ? key : `${path}.${key}`))
+    changesOf((before as Fields)[key], (after as Fields)[key], path === "" ? key : `${path}.${key}`))
 }
 
-const list = (fields: Fields, other: Fields): string => Object.entries(fields)
+const differingFields = (fields: Fields, other: Fields): string => Object.entries(fields)
   .filter(([key, value]) => isSmall(value) && value !== "" && JSON.stringify(value) !== JSON.stringify(other[key]))
   .map(([key, value]) => `${key} ${text(value)}`).join(", ") || "no other field"
 
 /** The fields in which the chart's context and the event differ. */
-export const sidesOf = (context: unknown, event: Fields, clock_ms: number): string => {
+export const describeContextAndEvent = (context: unknown, event: Fields, clock_ms: number): string => {
   const { limits, ...memory } = (context ?? {}) as Fields
-  const { object, previous, type: _, ...said } = event
+  const { object, previous, type: _, ...eventFields } = event
   const isTimed = Object.keys(memory).some((key) => key.endsWith("_ms"))
-  const line = { ...said, ...(object === undefined ? {} : ofObject(object)), ...(isTimed ? { clock_ms } : {}) }
+  const line = { ...eventFields, ...(object === undefined ? {} : contextFieldsOf(object)),
+    ...(isTimed ? { clock_ms } : {}) }
   const remembered = { ...memory, ...(isTimed ? limits as Fields | undefined : undefined) }
   const changes = previous === undefined ? [] : changesOf(previous, object)
     .filter((one) => !one.startsWith("metadata.resourceVersion"))
   const more = changes.length > 6 ? `, and ${changes.length - 6} more` : ""
-  return `; chart context: ${list(remembered, line)}; event: ${list(line, remembered)}` +
+  return `; chart context: ${differingFields(remembered, line)}; event: ${differingFields(line, remembered)}` +
     (changes.length === 0 ? "" : `; changes: ${changes.slice(0, 6).join(", ")}${more}`)
 }

@@ -16,7 +16,7 @@ export interface Node {
   readonly path: string
   readonly parent: Node | undefined
   readonly children: Array<Node>
-  /** Strictly below `ancestor`. */
+  /** True if this state is a proper descendant of `ancestor`. */
   readonly isWithin: (ancestor: Node) => boolean
 }
 export interface Transition {
@@ -57,35 +57,36 @@ export class Structure {
     }
   }
 
-  #refuse(node: Node, what: string): never {
+  #reject(node: Node, what: string): never {
     throw new UnsupportedChart(`${this.machine.id}: state "${node.path}" ${what}`)
   }
 
   #add(state: StateNode, parent: Node | undefined): Node {
     const node: Node = { state, order: state.order, path: state.path.join("."), parent, children: [],
       isWithin: (ancestor) => {
-        for (let up = parent; up !== undefined; up = up.parent) if (up === ancestor) return true
+        for (let enclosing = parent; enclosing !== undefined; enclosing =
+          enclosing.parent) if (enclosing === ancestor) return true
         return false
       } }
-    if (state.type === "history") this.#refuse(node, "is a history state: its past is not part of the state value")
-    if (state.invoke.length > 0) this.#refuse(node, "invokes an actor")
-    if (state.after.length > 0) this.#refuse(node, "has a delayed transition: write the timeout as an event")
-    if (state.always !== undefined) this.#refuse(node, "has an eventless transition: every step needs an event")
-    if (state.output !== undefined) this.#refuse(node, "has an output")
+    if (state.type === "history") this.#reject(node, "is a history state: its past is not part of the state value")
+    if (state.invoke.length > 0) this.#reject(node, "invokes an actor")
+    if (state.after.length > 0) this.#reject(node, "has a delayed transition: write the timeout as an event")
+    if (state.always !== undefined) this.#reject(node, "has an eventless transition: every step needs an event")
+    if (state.output !== undefined) this.#reject(node, "has an output")
     if (state.type === "final" && (parent?.parent !== undefined || parent?.state.type !== "compound")) {
-      this.#refuse(node, "is final within the chart: only the whole chart ends")
+      this.#reject(node, "is final within the chart: only the whole chart ends")
     }
     if (state.entry.length + state.exit.length > 0) {
-      this.#refuse(node, "has entry or exit actions: put them on the transitions")
+      this.#reject(node, "has entry or exit actions: put them on the transitions")
     }
     this.nodes.push(node)
     this.#byState.set(state, node)
     for (const child of Object.values(state.states)) node.children.push(this.#add(child as StateNode, node))
     if (state.type === "compound") {
       const { actions, target } = state.initial
-      if (actions.length > 0) this.#refuse(node, "has actions on its initial transition")
-      const isOwn = node.children.some((child) => child.state === target?.[0])
-      if (!isOwn) this.#refuse(node, "has an initial state that is not its child")
+      if (actions.length > 0) this.#reject(node, "has actions on its initial transition")
+      const isChild = node.children.some((child) => child.state === target?.[0])
+      if (!isChild) this.#reject(node, "has an initial state that is not its child")
     }
     return node
   }
@@ -94,20 +95,20 @@ export class Structure {
     const own = new Map<string, Array<Transition>>()
     this.#bySource.set(node, own)
     for (const [descriptor, definitions] of node.state.transitions as Map<string, ReadonlyArray<any>>) {
-      if (descriptor.startsWith("xstate.")) this.#refuse(node, `listens to ${descriptor}: every step needs an event`)
-      if (descriptor.includes("*")) this.#refuse(node, `listens to ${descriptor}: name the events`)
+      if (descriptor.startsWith("xstate.")) this.#reject(node, `listens to ${descriptor}: every step needs an event`)
+      if (descriptor.includes("*")) this.#reject(node, `listens to ${descriptor}: name the events`)
       own.set(descriptor, definitions.map((definition) => {
         const on = `on ${descriptor}`
         const targets: ReadonlyArray<StateNode> = definition.target ?? []
         const target = targets.length === 0 ? undefined : this.#byState.get(targets[0]!)!
-        if (targets.length > 1) this.#refuse(node, `${on} goes to several states at once`)
-        if (definition.reenter) this.#refuse(node, `${on} re-enters a state, which has no effect without entry actions`)
+        if (targets.length > 1) this.#reject(node, `${on} goes to several states at once`)
+        if (definition.reenter) this.#reject(node, `${on} re-enters a state, which has no effect without entry actions`)
         if (target === undefined && definition.actions.length === 0) {
-          this.#refuse(node, `${on} does nothing: name an action to allow the event, or omit it to forbid it`)
+          this.#reject(node, `${on} does nothing: name an action to allow the event, or omit it to forbid it`)
         }
         const transition: Transition = { index: this.transitions.length, source: node, descriptor, target,
           guard: definition.guard, actions: definition.actions }
-        if (target !== undefined) this.#checkWay(transition, target)
+        if (target !== undefined) this.#checkRegionBoundaries(transition, target)
         this.transitions.push(transition)
         return transition
       }))
@@ -115,15 +116,16 @@ export class Structure {
   }
 
   /** Rejects a transition that crosses the boundary of a parallel region. */
-  #checkWay({ descriptor, source }: Transition, target: Node): void {
+  #checkRegionBoundaries({ descriptor, source }: Transition, target: Node): void {
     const domain = domainOf(source, target)
     const on = `on ${descriptor}`
-    if (domain.state.type === "parallel") this.#refuse(source, `${on} leaves a region, or enters one from outside`)
-    for (let up = target.parent; target !== domain && up !== undefined && up !== domain; up = up.parent) {
-      if (up.state.type === "parallel") this.#refuse(source, `${on} enters a region from outside`)
+    if (domain.state.type === "parallel") this.#reject(source, `${on} leaves a region, or enters one from outside`)
+    for (let enclosing = target.parent; target !== domain && enclosing !== undefined
+      && enclosing !== domain; enclosing = enclosing.parent) {
+      if (enclosing.state.type === "parallel") this.#reject(source, `${on} enters a region from outside`)
     }
     if (source === this.root && this.root.children.some(({ state }) => state.type === "final")) {
-      this.#refuse(source, `${on} would leave the final state`)
+      this.#reject(source, `${on} would leave the final state`)
     }
   }
 
@@ -152,9 +154,9 @@ export class Structure {
 /** The state that the transition stays within. */
 const domainOf = (source: Node, target: Node): Node => {
   if (target === source || target.isWithin(source)) return source
-  let up = target.parent!
-  while (!source.isWithin(up)) up = up.parent!
-  return up
+  let enclosing = target.parent!
+  while (!source.isWithin(enclosing)) enclosing = enclosing.parent!
+  return enclosing
 }
 
 /** The active states that the transition leaves. */
@@ -168,15 +170,15 @@ export const exits = ({ source, target }: Transition, active: ReadonlySet<Node>)
 export const entries = ({ source, target }: Transition): ReadonlyArray<Node> => {
   if (target === undefined) return []
   const domain = domainOf(source, target)
-  const entered = below(target)
-  for (let up = target; up !== domain; up = up.parent!) entered.push(up)
+  const entered = defaultDescendants(target)
+  for (let enclosing = target; enclosing !== domain; enclosing = enclosing.parent!) entered.push(enclosing)
   return entered
 }
 
 /** The descendants that are entered with a state: its initial child or all its regions, recursively. */
-const below = (node: Node): Array<Node> => {
+const defaultDescendants = (node: Node): Array<Node> => {
   const { state } = node
   const first = state.type === "parallel" ? node.children
     : node.children.filter((child) => child.state === state.initial.target![0])
-  return first.flatMap((child) => [child, ...below(child)])
+  return first.flatMap((child) => [child, ...defaultDescendants(child)])
 }

@@ -22,15 +22,15 @@ export const readAllowances = (file: string, ids: ReadonlySet<string>): Readonly
   recordsIn(readText(file), file).map(({ line, value }) => {
     const where = `${file}:${line}`
     const entry = value as Readonly<Record<string, unknown>>
-    const [given, object, reason] = fields.map((field) => {
+    const [rawId, object, reason] = fields.map((field) => {
       const text = field === "property" ? entry[field] ?? entry["id"] : entry[field]
       if (typeof text === "string" && text.trim() !== "") return text.trim()
       throw new BadInput({ message: `${where}: the entry has no "${field}"; --allow takes a list of entries such as ` +
         "{property: pod.pod, object: pods shop/web-1, reason: known defect}" })
     }) as [string, string, string]
-    const property = ids.has(given) ? given : given === watchOrder.name ? watchOrder.id : storedId({ property: given })
+    const property = ids.has(rawId) ? rawId : rawId === watchOrder.name ? watchOrder.id : storedId({ property: rawId })
     if (ids.has(property)) return { property, object, reason, where }
-    throw new BadInput({ message: `${where}: no property or chart has the id "${given}"; judge --verbose lists them` })
+    throw new BadInput({ message: `${where}: no property or chart has the id "${rawId}"; judge --verbose lists them` })
   })
 
 /** Matches without a regular expression, which a pattern with many stars would make exponential. */

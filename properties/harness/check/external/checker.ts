@@ -27,10 +27,10 @@ import type { Property } from "#properties/property.ts"
 
 /** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
 const rest_ms = 1_000 // ASSUMED: a sync and its write take milliseconds; in 26 recordings all was done by then.
-const batch = 500 // ASSUMED: as in a short run.
+const batchSize = 500 // ASSUMED: as in a short run.
 /** No property looks further back, except at an object's first version. */
-const remembered_ms = 3_600_000
-const malformed = "a malformed object stopped the check"
+const historyRetention_ms = 3_600_000
+const malformedMessage = "a malformed object stopped the check"
 
 export interface Options {
   readonly charts: Readonly<Record<string, AnyStateMachine>>
@@ -38,8 +38,8 @@ export interface Options {
   /** The cluster's timers. Called at the start of each segment, when a recording's header has been read. */
   readonly limits?: () => Readonly<Limits>
   readonly rest_ms?: number
-  /** The sources that this sort of input can have. A property that needs another one is not run. Absent: all. */
-  readonly told?: ReadonlySet<Need>
+  /** The sources that this kind of input can have. A property that needs another one is not run. Default: all. */
+  readonly possibleSources?: ReadonlySet<Need>
   /** The events come from the simulator, so the properties that hold only there are checked too. */
   readonly isOwn?: true
   readonly restriction?: Restriction
@@ -49,10 +49,10 @@ export interface Options {
   readonly onBatch?: () => void
 }
 
-const isRun = (property: Property, { isOwn, restriction, told }: Options): boolean =>
+const shouldRun = (property: Property, { isOwn, restriction, possibleSources }: Options): boolean =>
   property.kind !== "sometimes" && restriction?.ids.has(property.id) !== false
   && (isOwn === true || property.isOurs !== true)
-  && (told === undefined || needsOf(property).every((need) => !isSource(need) || told.has(need)))
+  && (possibleSources === undefined || needsOf(property).every((need) => !isSource(need) || possibleSources.has(need)))
 
 /** A safety property of a single resource, without times, compares the versions of one object at a time. */
 const isLocal = (property: Property): boolean => {
@@ -73,7 +73,7 @@ const needsOfChart = ({ events }: AnyStateMachine): ReadonlyArray<Need> =>
 const subjectOf = ({ object }: Breach, { actor, entity }: Pick<Line, "actor" | "entity">): string =>
   object ?? `${actor} ${entity}`
 
-interface Checked {
+interface PropertyCheck {
   readonly property: Property
   readonly needs: ReadonlyArray<Need>
   readonly findings: Findings
@@ -88,7 +88,7 @@ interface Checked {
 
 export class ExternalChecker implements Sink {
   readonly #options: Options
-  readonly #checked: ReadonlyArray<Checked>
+  readonly #checked: ReadonlyArray<PropertyCheck>
   readonly #charts: ReadonlyMap<string, Findings>
   /** The first event of each chart that the model does not have. */
   readonly unknownCharts = new Map<string, Breach>()
@@ -97,19 +97,19 @@ export class ExternalChecker implements Sink {
   #lines: Array<Line> = []
   #wheres: Array<string> = []
   #last: Line | undefined
-  #forgot_ms = -Infinity
+  #lastPruneAt_ms = -Infinity
   /** An object of the current segment made a chart throw. */
   #hasMalformed = false
   #faultFreeSince_ms = 0
-  #restSince_ms = 0
+  #quiescentSince_ms = 0
   lines = 0
   /** Why one segment ended before another began. */
   readonly gaps: Array<{ readonly at_ms: number; readonly why: string }> = []
-  readonly #undecided: Array<{ readonly checked: Checked; readonly text: string }> = []
+  readonly #undecided: Array<{ readonly checked: PropertyCheck; readonly text: string }> = []
 
   constructor(options: Options) {
     this.#options = options
-    this.#checked = options.properties.filter((property) => isRun(property, options)).map((property) => ({
+    this.#checked = options.properties.filter((property) => shouldRun(property, options)).map((property) => ({
       property, needs: needsOf(property), findings: new Findings(property.id, options.allowances), isActive: true,
       lacked: undefined, wasActiveAtEnd: false, isUndecided: false
     }))
@@ -124,7 +124,7 @@ export class ExternalChecker implements Sink {
     this.#monitors = new Monitors(this.#checked.map(({ property }) => property), given, { keepsGoing: true })
     this.#hasMalformed = false
     this.#faultFreeSince_ms = at_ms
-    this.#restSince_ms = at_ms
+    this.#quiescentSince_ms = at_ms
     for (const checked of this.#checked) {
       const lacked = resources && checked.needs.find((need) => !isSource(need) && !resources.has(need))
       checked.isActive = lacked === undefined
@@ -138,18 +138,18 @@ export class ExternalChecker implements Sink {
     this.#conformance.forget("etcd", chartOf(resource), uid)
   }
   incomplete(need: string): void {
-    const isAffected = ({ needs, property }: Checked): boolean =>
+    const isAffected = ({ needs, property }: PropertyCheck): boolean =>
       [...needs, ...property.optional ?? []].includes(need as Need) && !isLocal(property)
     if (!this.#checked.some((checked) => checked.isActive && isAffected(checked))) return
-    this.#onEvent()
-    for (const [place, checked] of this.#checked.entries()) {
+    this.#flushBatch()
+    for (const [index, checked] of this.#checked.entries()) {
       if (!isAffected(checked)) continue
-      this.#deactivate(checked, place)
+      this.#deactivate(checked, index)
       checked.lacked = need as Need
     }
   }
-  #deactivate(checked: Checked, place: number): void {
-    if (checked.isActive) checked.findings.times += this.#monitors.premises[place]!
+  #deactivate(checked: PropertyCheck, index: number): void {
+    if (checked.isActive) checked.findings.times += this.#monitors.premises[index]!
     checked.isActive = false
   }
 
@@ -160,22 +160,22 @@ export class ExternalChecker implements Sink {
     this.#step(line, where)
     this.#lines.push(this.#withState(line))
     this.#wheres.push(where)
-    if (this.#lines.length >= batch) this.#onEvent()
+    if (this.#lines.length >= batchSize) this.#flushBatch()
   }
 
   /** An external trace may omit the states; the charts supply them. No property reads the states of a recording. */
   #withState(line: Line): Line {
-    const { came } = this.#conformance
-    return this.#options.told !== undefined || line.state !== undefined || came === undefined ? line
-      : { ...line, state: came }
+    const { lastState } = this.#conformance
+    return this.#options.possibleSources !== undefined || line.state !== undefined || lastState === undefined ? line
+      : { ...line, state: lastState }
   }
   #step(line: Line, where: string): void {
     try {
-      if (endsQuiescence(line)) this.#restSince_ms = line.at_ms
+      if (endsQuiescence(line)) this.#quiescentSince_ms = line.at_ms
       if (this.#options.restriction?.ids.has(line.chart) === false) return
       for (;;) {
         const disagreement = this.#conformance.line(line)
-        if (disagreement !== undefined) this.#disagree(disagreement, where)
+        if (disagreement !== undefined) this.#recordDisagreement(disagreement, where)
         // An overdue obligation is reported instead of checking the event.
         if (disagreement?.why !== "obligation overdue") return
       }
@@ -188,7 +188,7 @@ export class ExternalChecker implements Sink {
       this.#charts.get(line.chart)?.add(breach, subjectOf(breach, line))
     }
   }
-  #disagree(disagreement: Disagreement, where: string): void {
+  #recordDisagreement(disagreement: Disagreement, where: string): void {
     const { chart, line, message } = disagreement
     const breach = breachOf({ kind: "conformance", at_ms: line.at_ms, line, message }, where)
     const findings = this.#charts.get(chart)
@@ -196,7 +196,7 @@ export class ExternalChecker implements Sink {
     else if (!this.unknownCharts.has(chart)) this.unknownCharts.set(chart, breach)
   }
 
-  #onEvent(): void {
+  #flushBatch(): void {
     const [lines, wheres] = [this.#lines, this.#wheres]
     this.#lines = []
     this.#wheres = []
@@ -213,67 +213,69 @@ export class ExternalChecker implements Sink {
       this.#abandonSegment()
     }
     this.#options.onBatch?.()
-    for (const text of this.#monitors.undecided.splice(0)) this.#giveUp(this.#activeNamedIn(text), text)
+    for (const text of this.#monitors.undecided.splice(0)) this.#markInconclusive(this.#activeNamedIn(text), text)
     const now_ms = lines.at(-1)?.at_ms ?? 0
-    if (this.#options.isOwn !== true && now_ms - this.#forgot_ms > remembered_ms / 4) {
-      this.#forgot_ms = now_ms
-      this.#monitors.forget(now_ms - remembered_ms)
+    if (this.#options.isOwn !== true && now_ms - this.#lastPruneAt_ms > historyRetention_ms / 4) {
+      this.#lastPruneAt_ms = now_ms
+      this.#monitors.forget(now_ms - historyRetention_ms)
     }
   }
   /** The history that all monitors share threw on a malformed object. */
   #abandonSegment(): void {
-    for (const [place, checked] of this.#checked.entries()) {
-      if (checked.isActive) this.#giveUp(checked, `${checked.property.id}: ${malformed}`)
-      this.#deactivate(checked, place)
+    for (const [index, checked] of this.#checked.entries()) {
+      if (checked.isActive) this.#markInconclusive(checked, `${checked.property.id}: ${malformedMessage}`)
+      this.#deactivate(checked, index)
     }
     this.#monitors = new Monitors([])
   }
 
   /** The property that the violation counts for, if any. */
-  #active({ id, kind, message }: Broken): Checked | undefined {
+  #active({ id, kind, message }: Broken): PropertyCheck | undefined {
     if (kind !== "crash") return this.#checked.find(({ isActive, property }) => isActive && property.id === id)
     const checked = this.#activeNamedIn(message)
     // An exception over a malformed object or timestamp is no fault of Plimsoll.
-    const badStamp = this.#options.isOwn === true ? undefined : /TypeError: (.*RFC 3339.*)/.exec(message)?.[1]
-    if (!this.#hasMalformed && badStamp === undefined) return checked
-    if (checked?.isUndecided === false) this.#giveUp(checked, `${checked.property.id}: ${badStamp ?? malformed}`)
+    const badTimestamp = this.#options.isOwn === true ? undefined : /TypeError: (.*RFC 3339.*)/.exec(message)?.[1]
+    if (!this.#hasMalformed && badTimestamp === undefined) return checked
+    if (checked?.isUndecided === false) this.#markInconclusive(checked,
+      `${checked.property.id}: ${badTimestamp ?? malformedMessage}`)
     return undefined
   }
-  #activeNamedIn(text: string): Checked | undefined {
+  #activeNamedIn(text: string): PropertyCheck | undefined {
     return this.#checked.find(({ isActive, property }) => isActive && text.startsWith(`${property.id}:`))
   }
-  #giveUp(checked: Checked | undefined, text: string): void {
+  #markInconclusive(checked: PropertyCheck | undefined, text: string): void {
     if (checked === undefined) return
     checked.isUndecided = true
     this.#undecided.push({ checked, text })
   }
 
   end(at_ms: number, why: string | undefined, isLast = why === undefined): void {
-    this.#onEvent()
+    this.#flushBatch()
     if (why !== undefined) this.gaps.push({ at_ms, why })
     if (isLast) this.#checkLiveness(at_ms)
     // A chart's deadlines also hold under faults.
-    for (let late; why === undefined && this.#last && (late = this.#conformance.end({ ...this.#last, at_ms }));) {
-      this.#disagree(late, "")
+    for (let overdue; why === undefined && this.#last && (overdue = this.#conformance.end({ ...this.#last, at_ms }));) {
+      this.#recordDisagreement(overdue, "")
     }
-    for (const [place, checked] of this.#checked.entries()) {
+    for (const [index, checked] of this.#checked.entries()) {
       checked.wasActiveAtEnd ||= isLast && checked.isActive
-      this.#deactivate(checked, place)
+      this.#deactivate(checked, index)
     }
     for (const [name, judged] of this.#conformance.judgedBy) this.#charts.get(name)!.times += judged
   }
 
   #checkLiveness(at_ms: number): void {
-    const isAtRest = at_ms - Math.max(this.#restSince_ms, this.#faultFreeSince_ms) >= (this.#options.rest_ms ?? rest_ms)
+    const isAtRest =
+      at_ms - Math.max(this.#quiescentSince_ms, this.#faultFreeSince_ms) >= (this.#options.rest_ms ?? rest_ms)
     let subjects: Subjects | undefined
     for (const broken of this.#monitors.atEnd(at_ms, { faultFreeSince_ms: this.#faultFreeSince_ms, isAtRest })) {
       const checked = this.#active(broken)
       if (checked !== undefined) this.#addLiveness(checked, broken, subjects ??= new Subjects(this.#monitors.store))
     }
-    for (const text of this.#monitors.undecided.splice(0)) this.#giveUp(this.#activeNamedIn(text), text)
+    for (const text of this.#monitors.undecided.splice(0)) this.#markInconclusive(this.#activeNamedIn(text), text)
   }
   /** An `eventually` property names only its first violation. Behind an allowed one there may be others. */
-  #addLiveness(checked: Checked, first: Broken, subjects: Subjects): void {
+  #addLiveness(checked: PropertyCheck, first: Broken, subjects: Subjects): void {
     const { findings, needs, property } = checked
     const allowed = new Set<string>()
     for (let broken: Broken | undefined = first; broken !== undefined;) {
@@ -283,28 +285,29 @@ export class ExternalChecker implements Sink {
       if (!findings.add(breach) || property.kind !== "eventually") return
       if (this.#options.allowances!.some((one) => one.property === property.id && one.object === "*")) return
       if (subject === undefined || allowed.has(subject.uid)) {
-        return this.#giveUp(checked, `${property.id}: an allowed violation hides the other objects`)
+        return this.#markInconclusive(checked, `${property.id}: an allowed violation hides the other objects`)
       }
       broken = this.#monitors.violationWithout(property.id, allowed.add(subject.uid), broken.at_ms)
     }
   }
 
-  /** What monitors could not decide, as "id: cause". `heard`: the needs that the input met. */
-  undecided(heard: ReadonlySet<Need>): ReadonlyArray<string> {
-    return this.#undecided.flatMap(({ checked, text }) => checked.needs.every((need) => heard.has(need)) ? [text] : [])
+  /** What monitors could not decide, as "id: cause". `metNeeds`: the needs that the input met. */
+  undecided(metNeeds: ReadonlySet<Need>): ReadonlyArray<string> {
+    return this.#undecided.flatMap(({ checked, text }) =>
+      checked.needs.every((need) => metNeeds.has(need)) ? [text] : [])
   }
 
-  /** `heard`: the needs that the input met. `partial`: the resources of which it has only some objects. */
-  verdicts(heard: ReadonlySet<Need>, partial: ReadonlySet<string> = new Set()): ReadonlyArray<Verdict> {
+  /** `metNeeds`: the needs that the input met. `partial`: the resources of which it has only some objects. */
+  verdicts(metNeeds: ReadonlySet<Need>, partial: ReadonlySet<string> = new Set()): ReadonlyArray<Verdict> {
     const ofCharts = [...this.#charts].map(([name, findings]): Verdict => {
       const about = { id: name, says: conformsTo(name), name, kind: "chart", invariants: [] } as const
       if (findings.times > 0 || !findings.isEmpty) return { ...about, ...findings.result }
-      const unmet = needsOfChart(this.#options.charts[name]!).filter((need) => !heard.has(need))
+      const unmet = needsOfChart(this.#options.charts[name]!).filter((need) => !metNeeds.has(need))
       return { ...about, times: 0, verdict: "not judged", ...skipFor(unmet) }
     })
     // A property can do without an optional resource, but a part of one would mislead it.
     const unmetBy = (property: Property): ReadonlyArray<Need> => [
-      ...needsOf(property).filter((need) => !heard.has(need) && !(partial.has(need) && isLocal(property))),
+      ...needsOf(property).filter((need) => !metNeeds.has(need) && !(partial.has(need) && isLocal(property))),
       ...(property.optional ?? []).filter((need) => partial.has(need))
     ]
     const { properties, restriction } = this.#options

@@ -12,15 +12,15 @@ export interface Conclusion {
   readonly doubts: ReadonlyArray<string>
 }
 
-const sum = <T>(items: ReadonlyArray<T>, of: (item: T) => number): number =>
-  items.reduce((total, item) => total + of(item), 0)
+const sum = <T>(items: ReadonlyArray<T>, amountOf: (item: T) => number): number =>
+  items.reduce((total, item) => total + amountOf(item), 0)
 
 /** A file without a checked record is suspect, unless it repeats another or merely lies in a given directory. */
 const isSuspect = ({ checked, isInDirectory, records, skipped }: Accounted): boolean => checked === 0 && (isInDirectory
   ? skipped.some(({ reason }) => skipReasons[reason][0] !== "irrelevant")
   : records === 0 || !skipped.some(({ reason }) => reason === "duplicate" || reason === "in-recording"))
 
-const whyNothing = ({ file, form, records, skipped }: Accounted): string => {
+const describeUncheckedFile = ({ file, form, records, skipped }: Accounted): string => {
   if (records === 0) return `${file} has no records`
   const isBodiless = skipped.some(({ reason }) => reason === "no-body")
   if (form === "audit log" && isBodiless) {
@@ -34,7 +34,7 @@ const whyNothing = ({ file, form, records, skipped }: Accounted): string => {
 const doubtsOf = ({ inputs, undecided, verdicts }: Judged): ReadonlyArray<string> => {
   const [checked, hidden] = [sum(inputs, (input) => input.checked), sum(inputs, (input) => input.hidden)]
   const doubts = [
-    ...inputs.filter(isSuspect).map(whyNothing),
+    ...inputs.filter(isSuspect).map(describeUncheckedFile),
     ...checked > 0 && hidden > checked ? [`gaps, missing bodies or unreadable records hide ${count(hidden)} of ` +
       `${plural(checked + hidden, "relevant record")}`] : [],
     ...undecided.length > 0 ? [`${plural(undecided.length, "check")} could not be completed`] : []

@@ -1,7 +1,7 @@
 /** The result of the check that read/streams.ts makes of each watch in a recording. */
 import type { Allowance } from "#properties/harness/check/external/allow.ts"
 import { Findings } from "#properties/harness/check/external/findings.ts"
-import { stampOf, type Verdict } from "#properties/harness/check/external/verdict.ts"
+import { timestampOf, type Verdict } from "#properties/harness/check/external/verdict.ts"
 import { type Streams, watchOrder } from "#properties/harness/read/streams.ts"
 
 /** Empty if the input has no recording. */
@@ -12,7 +12,7 @@ export const ofStreams = (
   for (const { breaches, times } of streams) {
     findings.times += times
     for (const { at_ms, ...breach } of breaches.values()) {
-      findings.add({ kind: "safety", at: stampOf(at_ms), ...breach })
+      findings.add({ kind: "safety", at: timestampOf(at_ms), ...breach })
     }
   }
   return streams.length === 0 ? [] : [{ ...watchOrder, kind: "always", invariants: [3, 4, 27], ...findings.result }]

@@ -48,7 +48,7 @@ export interface Verdict extends Identity {
   readonly reason?: string
 }
 
-export const stampOf = (at_ms: number): string => new Date(epoch_ms + at_ms).toISOString()
+export const timestampOf = (at_ms: number): string => new Date(epoch_ms + at_ms).toISOString()
 
 /** The object of an event about a committed object or a request. */
 const objectOf = ({ event }: Line): Pick<Breach, "object" | "revision"> => {
@@ -63,6 +63,6 @@ const objectOf = ({ event }: Line): Pick<Breach, "object" | "revision"> => {
 export const breachOf = (
   { at_ms, kind, line, message }: Pick<Broken, "kind" | "message" | "at_ms" | "line">, where: string | undefined
 ): Breach => ({
-  kind, at: stampOf(at_ms), ...(line === undefined ? {} : objectOf(line)),
+  kind, at: timestampOf(at_ms), ...(line === undefined ? {} : objectOf(line)),
   ...(where === undefined || where === "" ? {} : { where }), ...(line === undefined ? {} : { seq: line.seq }), message
 })

@@ -18,7 +18,7 @@ const reasons = new Map([
 ])
 
 /** The cause of a failed read or write, as a clause: "there is no such file". */
-export const because = (error: unknown): string => reasons.get(errorCode(error)) ?? errorCode(error)
+export const describeFileError = (error: unknown): string => reasons.get(errorCode(error)) ?? errorCode(error)
 
 export const cannotRead = (name: string, error: unknown): BadInput =>
-  error instanceof BadInput ? error : new BadInput({ message: `cannot read ${name}: ${because(error)}` })
+  error instanceof BadInput ? error : new BadInput({ message: `cannot read ${name}: ${describeFileError(error)}` })

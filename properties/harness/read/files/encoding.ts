@@ -9,7 +9,7 @@ export const encodingOf = ([a, b, c, d]: Uint8Array): "utf-8" | "utf-16le" | "ut
   return (a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0 && d !== 0) ? "utf-16be" : "utf-8"
 }
 
-/** Also for the doubled CR that a second conversion to CRLF leaves. */
+/** Converts CRLF and CR to LF, and also the CR CR LF that a second conversion to CRLF leaves. */
 export const withUnixLineEnds = (text: string): string =>
   text.includes("\r") ? text.replace(/\r\r?\n|\r/g, "\n") : text
 

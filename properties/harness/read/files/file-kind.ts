@@ -1,7 +1,7 @@
 /** Identifies the kind of a file from its first lines, so that a command can reject it and name the right command. */
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 
-const sorts = {
+const fileKinds = {
   trace: ["a trace", "`plimsoll show`, `replay` and `judge` take it"],
   "saved input": ["a saved input", "`plimsoll replay` takes it"],
   results: ["the results of a campaign", "`plimsoll merge` takes it"],
@@ -22,7 +22,7 @@ const sorts = {
   yaml: ["YAML of a shape that Plimsoll does not know", ""],
   text: ["text that is not JSON or YAML", ""]
 } as const
-export type Sort = keyof typeof sorts
+export type FileKind = keyof typeof fileKinds
 
 const firstLines = (head: string): ReadonlyArray<string> =>
   head.split("\n", 500).filter((line) => !/^\s*(?:#|$)/.test(line)).slice(0, 20)
@@ -36,24 +36,25 @@ export const isYaml = (head: string): boolean => {
 }
 
 /** Matches a key in JSON, in JSON within a JSON string, or in YAML. */
-const key = (name: string, value = ""): RegExp => new RegExp(`(?:^|[\\s"{,])(?:${name})\\\\?"?\\s*:\\s*"?${value}`)
+const keyPattern = (name: string, value = ""): RegExp =>
+  new RegExp(`(?:^|[\\s"{,])(?:${name})\\\\?"?\\s*:\\s*"?${value}`)
 
-/** The first entry whose patterns all match names the sort. */
-const signs: ReadonlyArray<readonly [Sort, ...ReadonlyArray<RegExp>]> = [
-  ["trace", key("plimsoll", "trace")],
-  ["saved input", key("plimsoll", "(?:regression|bug)")],
-  ["results", key("plimsoll", "results")],
-  ["recording", key("recording", "\\d")],
-  ["audit log", key("auditID|AuditId|protoPayload")],
-  ["audit log", key("apiVersion", "audit\\.k8s\\.io/"), key("kind", "Event")],
-  ["kubeconfig", key("clusters|contexts|current-context"), key("kind", "Config\\b")],
-  ["watch", key("type", "(?:ADDED|MODIFIED|DELETED|BOOKMARK)"), key("object")],
-  ["objects", key("apiVersion"), key("uid"), key("resourceVersion")],
-  ["objects", key("kind", "\\w*List"), key("items", "(?:\\[\\s*\\]|null)")],
-  ["manifest", key("apiVersion"), key("kind")],
+/** The first entry whose patterns all match names the kind of the file. */
+const signatures: ReadonlyArray<readonly [FileKind, ...ReadonlyArray<RegExp>]> = [
+  ["trace", keyPattern("plimsoll", "trace")],
+  ["saved input", keyPattern("plimsoll", "(?:regression|bug)")],
+  ["results", keyPattern("plimsoll", "results")],
+  ["recording", keyPattern("recording", "\\d")],
+  ["audit log", keyPattern("auditID|AuditId|protoPayload")],
+  ["audit log", keyPattern("apiVersion", "audit\\.k8s\\.io/"), keyPattern("kind", "Event")],
+  ["kubeconfig", keyPattern("clusters|contexts|current-context"), keyPattern("kind", "Config\\b")],
+  ["watch", keyPattern("type", "(?:ADDED|MODIFIED|DELETED|BOOKMARK)"), keyPattern("object")],
+  ["objects", keyPattern("apiVersion"), keyPattern("uid"), keyPattern("resourceVersion")],
+  ["objects", keyPattern("kind", "\\w*List"), keyPattern("items", "(?:\\[\\s*\\]|null)")],
+  ["manifest", keyPattern("apiVersion"), keyPattern("kind")],
   ["history", /:type\s+:(?:invoke|ok|fail|info)|\s:invoke\s/],
-  ["history", key("type", ":?(?:invoke|ok|fail|info)\\b"), key("process")],
-  ["saved input", key("seed"), key("operations"), key("topology")]
+  ["history", keyPattern("type", ":?(?:invoke|ok|fail|info)\\b"), keyPattern("process")],
+  ["saved input", keyPattern("seed"), keyPattern("operations"), keyPattern("topology")]
 ]
 
 /** zip, bzip2, xz, zstd and tar, as their first bytes look after decoding. */
@@ -67,26 +68,26 @@ const isCsv = ([first = "", ...others]: ReadonlyArray<string>): boolean => /^sep
   })
 
 /** `text` is `input.head`, or the whole text. Only its beginning counts: the result says nothing about validity. */
-export const sortOf = (text: string): Sort => {
+export const fileKindOf = (text: string): FileKind => {
   const head = text.slice(0, 1 << 16)
   if (!/\S/.test(head)) return "empty"
   if (isArchive(head)) return "archive"
   if ((head.slice(0, 1000).match(/[^\P{Cc}\s]|\ufffd/gu)?.length ?? 0) > Math.min(head.length, 1000) / 10) {
     return "binary"
   }
-  const signed = signs.find(([, ...patterns]) => patterns.every((pattern) => pattern.test(head)))
-  if (signed !== undefined) return signed[0]
+  const match = signatures.find(([, ...patterns]) => patterns.every((pattern) => pattern.test(head)))
+  if (match !== undefined) return match[0]
   if (/^(?:EVENT +)?(?:NAMESPACE +)?(?:NAME|LAST SEEN) {2,}[A-Z]/.test(head)) return "table"
   if (/^\s*[[{]/.test(head)) return "json"
   return isYaml(head) ? "yaml" : isCsv(firstLines(head)) ? "csv" : "text"
 }
 
-/** "a manifest". */
-export const describeSort = (sort: Sort): string => sorts[sort][0]
+/** Returns a phrase for messages, such as "a manifest". */
+export const describeFileKind = (kind: FileKind): string => fileKinds[kind][0]
 
 /** The error for a file that a command does not take. `expected` is for example "a trace or a saved input". */
-export const wrongSort = (name: string, sort: Sort, expected: string): BadInput => {
-  const [what, advice] = sorts[sort]
-  return new BadInput({ message: sort === "empty" ? `${name} is empty; expected ${expected}`
-    : `${name}: this is ${what}; expected ${expected}${advice === "" ? "" : `. Hint: ${advice}`}` })
+export const wrongFileKindError = (name: string, kind: FileKind, expected: string): BadInput => {
+  const [description, advice] = fileKinds[kind]
+  return new BadInput({ message: kind === "empty" ? `${name} is empty; expected ${expected}`
+    : `${name}: this is ${description}; expected ${expected}${advice === "" ? "" : `. Hint: ${advice}`}` })
 }

@@ -12,7 +12,7 @@ import { inputLimits } from "#properties/harness/read/files/limits.ts"
 import { linesOf } from "#properties/harness/read/files/lines.ts"
 import { findFiles } from "#properties/harness/read/files/paths.ts"
 import { recordsIn, recordsOf } from "#properties/harness/read/files/records.ts"
-import { sortOf, wrongSort } from "#properties/harness/read/files/file-kind.ts"
+import { fileKindOf, wrongFileKindError } from "#properties/harness/read/files/file-kind.ts"
 import { readText } from "#properties/harness/read/files/text.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 
@@ -171,16 +171,16 @@ describe("the sort of a file", () => {
       "watch-without-events.json": "objects"
     }).map(([file, sort]) => [`fixtures/inputs/${file}`, sort])
   ])("%s is %s", async (file, sort) => {
-    expect(sortOf((await openInput(packageFile(`traces/${file}`))).head)).toBe(sort)
+    expect(fileKindOf((await openInput(packageFile(`traces/${file}`))).head)).toBe(sort)
   })
   it.each([
     ["{\n \"plimsoll\": \"regression\"", "saved input"], ["{\"plimsoll\":\"results\"}", "results"], [" \n", "empty"],
     ["apiVersion: v1\nclusters: []\nkind: Config\n", "kubeconfig"], ["NAME   READY\nweb    1/1\n", "table"],
     ["PK\u0003\u0004", "archive"], ["\u007fELF\u0002\u0001\0\0\0", "binary"],
     ["{\"a\":1}", "json"], ["a: 1\n", "yaml"], ["hello\n", "text"]
-  ])("case %#", (text, sort) => expect(sortOf(text)).toBe(sort))
+  ])("case %#", (text, sort) => expect(fileKindOf(text)).toBe(sort))
   it("is named with the command that takes it", () => {
-    expect(wrongSort("f", "results", "a trace").message)
+    expect(wrongFileKindError("f", "results", "a trace").message)
       .toBe("f: this is the results of a campaign; expected a trace. Hint: `plimsoll merge` takes it")
   })
 })

@@ -7,7 +7,7 @@ import { ChunkDecoder, isGzip } from "#properties/harness/read/files/encoding.ts
 export interface Input {
   /** The path, or "standard input". */
   readonly name: string
-  /** The first 64 KiB of the text, for `sortOf`. */
+  /** The first 64 KiB of the text, for `fileKindOf`. */
   readonly head: string
   /** False for a pipe, whose `chunks` can be called only once. */
   readonly isRereadable: boolean
@@ -85,9 +85,9 @@ async function* gunzipped(bytes: Bytes, onCut: () => void): Bytes {
   }
 }
 
-async function* textOf(path: string, counted: { read: number }, onCut: () => void): AsyncGenerator<string> {
+async function* textOf(path: string, progress: { read: number }, onCut: () => void): AsyncGenerator<string> {
   try {
-    const [magic, raw] = await peek(bytesOf(path, counted), 2)
+    const [magic, raw] = await peek(bytesOf(path, progress), 2)
     const [first, bytes] = await peek(isGzip(Buffer.concat(magic, 2)) ? gunzipped(raw, onCut) : raw, 4)
     const decoder = new ChunkDecoder(Buffer.concat(first, 4))
     for await (const chunk of bytes) yield decoder.take(chunk)

@@ -15,7 +15,7 @@ const marker = "\0list"
 const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket] =
   [..."\"\\{}[]"].map((character) => character.charCodeAt(0))
 
-/** Undefined if the text is not JSON. */
+/** Returns the parsed value, or undefined if the text is not JSON. */
 export const parseJson = (text: string): unknown => {
   try {
     return JSON.parse(text)

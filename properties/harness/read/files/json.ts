@@ -10,9 +10,9 @@ import { type InputRecord, type RecordReader, type Unreadable, withoutContainerL
 
 /** A line up to this length goes to JSON.parse directly, which is the common case and the fast one. */
 const shortLine = 1 << 20
-/** Concatenated files leave byte order marks, which \s matches, between records. */
+/** Finds the next record. It also skips byte order marks (\s), which concatenated files have between records. */
 const significant = /[^\s,]/g
-/** Unlike the prefix "[pod/name]" of `kubectl logs --prefix`. */
+/** Matches the start of an array, but not the prefix "[pod/name]" of `kubectl logs --prefix`. */
 const arrayStart = /\[\s*(?:[{[\]]|$)/y
 
 export class JsonReader implements RecordReader {
@@ -20,7 +20,7 @@ export class JsonReader implements RecordReader {
   readonly #emit: (record: InputRecord) => void
   readonly #splitter: LineSplitter
   readonly #sinceLast: SinceLastRecord
-  #open: JsonValue | undefined
+  #openValue: JsonValue | undefined
   /** The open value must end on its first line, as the record before it did. */
   #isOneLine = false
   /** The last character of the previous line of the open value. */
@@ -28,7 +28,7 @@ export class JsonReader implements RecordReader {
   #isInArray = false
   #isAtLineStart = true
   /** The length so far of a line whose rest is being skipped. */
-  #skipped: number | undefined
+  #skippedLength: number | undefined
   /** Held back until more text follows: at the end of the input it means that the file was cut. */
   #damaged: Unreadable | undefined
   #line = 1
@@ -36,7 +36,7 @@ export class JsonReader implements RecordReader {
   constructor(name: string, emit: (record: InputRecord) => void) {
     this.#name = name
     this.#emit = emit
-    this.#splitter = new LineSplitter(shortLine, withoutContainerLogs(name, emit, this.#part.bind(this)))
+    this.#splitter = new LineSplitter(shortLine, withoutContainerLogs(name, emit, this.#takeLinePart.bind(this)))
     this.#sinceLast = new SinceLastRecord(name)
   }
   take(chunk: string): void {
@@ -44,28 +44,28 @@ export class JsonReader implements RecordReader {
   }
   end(): void {
     this.#splitter.end()
-    const line = this.#open?.line ?? this.#damaged?.line ?? (this.#isInArray ? this.#line : undefined)
+    const line = this.#openValue?.line ?? this.#damaged?.line ?? (this.#isInArray ? this.#line : undefined)
     if (line === undefined) return
     this.#emit({ line, problem: "cut", why: "is cut short: the file ends within a record",
-      start: this.#open?.start ?? this.#damaged?.start ?? "" })
+      start: this.#openValue?.start ?? this.#damaged?.start ?? "" })
   }
 
-  #part(text: string, line: number, isEnd: boolean): void {
+  #takeLinePart(text: string, line: number, isEnd: boolean): void {
     const isStart = this.#isAtLineStart
     this.#isAtLineStart = isEnd
     this.#line = line
-    if (this.#skipped !== undefined) return this.#skip(text.length, isEnd)
-    if (this.#open !== undefined && isStart && text.startsWith("{") && !"[,:".includes(this.#lastCharacter)) {
+    if (this.#skippedLength !== undefined) return this.#skip(text.length, isEnd)
+    if (this.#openValue !== undefined && isStart && text.startsWith("{") && !"[,:".includes(this.#lastCharacter)) {
       this.#abandon()
     }
-    if (this.#open === undefined) {
+    if (this.#openValue === undefined) {
       if (!/\S/.test(text)) return this.#sinceLast.add(text.length, line)
       this.#reportDamaged()
       if (isStart && isEnd && text.startsWith("{") && text.endsWith("}") && this.#parseLine(text)) return
     }
     this.#scan(text, isStart, isEnd)
-    if (this.#open === undefined || !isEnd) return
-    if (this.#open.isInString || (this.#isOneLine && text.trim() !== "{")) return this.#abandon()
+    if (this.#openValue === undefined || !isEnd) return
+    if (this.#openValue.isInString || (this.#isOneLine && text.trim() !== "{")) return this.#abandon()
     this.#isOneLine = false
     const last = text.trimEnd().at(-1)
     if (last === undefined) this.#sinceLast.add(text.length, line)
@@ -74,9 +74,9 @@ export class JsonReader implements RecordReader {
 
   #scan(text: string, isStart: boolean, isEnd: boolean): void {
     for (let at = 0; at >= 0;) {
-      if (this.#open !== undefined) {
-        at = this.#open.take(text, at, this.#line)
-        if (at >= 0) this.#close(this.#open)
+      if (this.#openValue !== undefined) {
+        at = this.#openValue.take(text, at, this.#line)
+        if (at >= 0) this.#close(this.#openValue)
         continue
       }
       significant.lastIndex = at
@@ -84,24 +84,25 @@ export class JsonReader implements RecordReader {
       if (next === null) return at === 0 ? this.#sinceLast.add(text.length, this.#line) : undefined
       const isFirst = isStart && at === 0
       arrayStart.lastIndex = at = next.index
-      if (next[0] === "{" || (next[0] === "[" && this.#isInArray)) this.#open = new JsonValue(this.#name, this.#line)
+      if (next[0] === "{" || (next[0] === "[" && this.#isInArray)) this.#openValue =
+        new JsonValue(this.#name, this.#line)
       else if (this.#isInArray ? next[0] === "]" : arrayStart.test(text)) {
         this.#isInArray = !this.#isInArray
         this.#isOneLine = false
         this.#sinceLast.add(1, this.#line)
         at++
-      } else at = this.#prefixed(text, isFirst ? text.indexOf("{\"") : -1, isEnd)
+      } else at = this.#scanPrefixedLine(text, isFirst ? text.indexOf("{\"") : -1, isEnd)
     }
   }
 
   /** Handles a line that begins with other text and may have a record at `start`. Returns where to scan on, or -1. */
-  #prefixed(text: string, start: number, isEnd: boolean): number {
+  #scanPrefixedLine(text: string, start: number, isEnd: boolean): number {
     if (start >= 0 && text.length > shortLine) {
       this.#isOneLine = true
       return start
     }
     if (start >= 0 && this.#parseLine(text.slice(start, text.lastIndexOf("}") + 1))) return -1
-    if (start >= 0) this.#damage(this.#line, text.slice(start))
+    if (start >= 0) this.#noteDamaged(this.#line, text.slice(start))
     else {
       this.#reportDamaged()
       this.#emit({ line: this.#line, problem: "text", why: "is not JSON" })
@@ -110,9 +111,9 @@ export class JsonReader implements RecordReader {
     return -1
   }
   #skip(length: number, isEnd: boolean): void {
-    const total = (this.#skipped ?? 0) + length
+    const total = (this.#skippedLength ?? 0) + length
     if (total > inputLimits.line) throw overLimit("line", `${this.#name}:${this.#line}`)
-    this.#skipped = isEnd ? undefined : total
+    this.#skippedLength = isEnd ? undefined : total
     if (isEnd) this.#sinceLast.add(total, this.#line)
   }
 
@@ -127,23 +128,23 @@ export class JsonReader implements RecordReader {
     this.#emit({ value: value as object, line: this.#line })
     return true
   }
-  #close(open: JsonValue): void {
-    this.#open = undefined
-    const parsed = open.parsed()
+  #close(jsonValue: JsonValue): void {
+    this.#openValue = undefined
+    const parsed = jsonValue.parsed()
     this.#reportDamaged()
     if (parsed === undefined) {
-      this.#sinceLast.add(0, open.line)
-      return this.#emit({ line: open.line, problem: "damaged", why: "is not JSON", start: open.start })
+      this.#sinceLast.add(0, jsonValue.line)
+      return this.#emit({ line: jsonValue.line, problem: "damaged", why: "is not JSON", start: jsonValue.start })
     }
     this.#sinceLast.reset()
     this.#emit(parsed)
   }
   #abandon(): void {
     this.#sinceLast.add(0, this.#line)
-    this.#damage(this.#open!.line, this.#open!.start)
-    this.#open = undefined
+    this.#noteDamaged(this.#openValue!.line, this.#openValue!.start)
+    this.#openValue = undefined
   }
-  #damage(line: number, start: string): void {
+  #noteDamaged(line: number, start: string): void {
     this.#reportDamaged()
     this.#damaged = { line, problem: "damaged", why: "is not JSON", start }
   }

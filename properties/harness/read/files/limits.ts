@@ -36,7 +36,7 @@ export const inputLimits = {
 const size = (limit: number): string => `${limit / MiB} MiB`
 const number = (limit: number): string => limit.toLocaleString("en-US")
 
-const exceeded: Readonly<Record<keyof typeof inputLimits, string>> = {
+const limitMessages: Readonly<Record<keyof typeof inputLimits, string>> = {
   line: `a line or record is longer than the limit of ${size(inputLimits.line)}`,
   recordLines: `a record has more lines than the limit of ${number(inputLimits.recordLines)}`,
   yamlDocument: `a YAML document is longer than the limit of ${size(inputLimits.yamlDocument)}; use JSON`,
@@ -57,7 +57,7 @@ const exceeded: Readonly<Record<keyof typeof inputLimits, string>> = {
 
 /** `where` is "FILE" or "FILE:LINE". */
 export const overLimit = (limit: keyof typeof inputLimits, where: string): BadInput =>
-  new BadInput({ message: `${where}: ${exceeded[limit]}` })
+  new BadInput({ message: `${where}: ${limitMessages[limit]}` })
 
 const isDeeperThan = (value: object, levels: number): boolean => {
   if (levels === 0) return true

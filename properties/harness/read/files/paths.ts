@@ -11,24 +11,24 @@ export interface FoundFile {
 }
 
 /** "audit-2.log" comes before "audit-10.log". */
-const sorted = (paths: ReadonlyArray<string>): ReadonlyArray<string> =>
+const sortNaturally = (paths: ReadonlyArray<string>): ReadonlyArray<string> =>
   paths.toSorted(new Intl.Collator("en", { numeric: true }).compare)
 
-const expand = (given: string, inDirectory: string): ReadonlyArray<FoundFile> => {
-  const exists = given !== "-" && existsSync(given)
-  if (exists && statSync(given).isDirectory()) {
-    const found = sorted(globSync(inDirectory, { cwd: given }))
+const expand = (argument: string, inDirectory: string): ReadonlyArray<FoundFile> => {
+  const exists = argument !== "-" && existsSync(argument)
+  if (exists && statSync(argument).isDirectory()) {
+    const found = sortNaturally(globSync(inDirectory, { cwd: argument }))
     if (found.length === 0) {
       const matching = inDirectory === "**" ? "" : ` that matches ${inDirectory}`
-      throw new BadInput({ message: `the directory ${given} has no file${matching}` })
+      throw new BadInput({ message: `the directory ${argument} has no file${matching}` })
     }
-    return found.map((path) => ({ path: join(given, path), isInDirectory: true }))
+    return found.map((path) => ({ path: join(argument, path), isInDirectory: true }))
   }
-  const pattern = process.platform === "win32" ? given.replaceAll("\\", "/") : given
+  const pattern = process.platform === "win32" ? argument.replaceAll("\\", "/") : argument
   // A missing file is reported when it is opened.
-  if (exists || given === "" || !isDynamicPattern(pattern)) return [{ path: given, isInDirectory: false }]
-  const found = sorted(globSync(pattern, { absolute: isAbsolute(given), expandDirectories: false }))
-  if (found.length === 0) throw new BadInput({ message: `no file matches ${given}` })
+  if (exists || argument === "" || !isDynamicPattern(pattern)) return [{ path: argument, isInDirectory: false }]
+  const found = sortNaturally(globSync(pattern, { absolute: isAbsolute(argument), expandDirectories: false }))
+  if (found.length === 0) throw new BadInput({ message: `no file matches ${argument}` })
   return found.map((path) => ({ path, isInDirectory: false }))
 }
 
@@ -44,9 +44,9 @@ const identityOf = (path: string): string => {
  * The files that the arguments name, each once, in the order of the arguments. A directory stands for the files below
  * it that match `inDirectory`, without hidden ones.
  */
-export const findFiles = (given: ReadonlyArray<string>, inDirectory = "**"): ReadonlyArray<FoundFile> => {
+export const findFiles = (args: ReadonlyArray<string>, inDirectory = "**"): ReadonlyArray<FoundFile> => {
   const files = new Map<string, FoundFile>()
-  for (const file of given.flatMap((one) => expand(one, inDirectory))) {
+  for (const file of args.flatMap((one) => expand(one, inDirectory))) {
     const identity = identityOf(file.path)
     if (!files.has(identity)) files.set(identity, file)
   }

@@ -17,8 +17,8 @@ export const runLimits = {
 /** `where` is a file or a flag. */
 export const checkLimit = (limit: keyof typeof runLimits, value: number, where: string): void => {
   if (value <= runLimits[limit]) return
-  const [given, most] = [value, runLimits[limit]].map((number) => Math.ceil(number).toLocaleString("en-US"))
-  throw new BadInput({ message: `${where}: ${given} ${limit} exceed the limit of ${most}` })
+  const [actual, maximum] = [value, runLimits[limit]].map((number) => Math.ceil(number).toLocaleString("en-US"))
+  throw new BadInput({ message: `${where}: ${actual} ${limit} exceed the limit of ${maximum}` })
 }
 
 const field = (value: unknown, name: string): unknown =>

@@ -7,15 +7,15 @@ import { cannotRead, errorCode, nameOf } from "#properties/harness/read/files/ba
 import { encodingOf, isGzip, withUnixLineEnds } from "#properties/harness/read/files/encoding.ts"
 import { inputLimits, overLimit } from "#properties/harness/read/files/limits.ts"
 
-/** What pipes delivered, by path: a second read returns the same text. */
-const piped = new Map<string, string>()
+/** The text of each pipe, by path. It is cached because a pipe can be read only once. */
+const pipeCache = new Map<string, string>()
 
-const readSome = (descriptor: number, into: Buffer): number => {
+const readChunk = (descriptor: number, into: Buffer): number => {
   for (;;) {
     try {
       return readSync(descriptor, into)
     } catch (error) {
-      // Windows reports the end of a pipe as an error. A non-blocking pipe has no data yet.
+      // Windows reports the end of a pipe as EOF. EAGAIN means that a non-blocking pipe is empty: wait and retry.
       if (errorCode(error) === "EOF") return 0
       if (errorCode(error) !== "EAGAIN") throw error
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)
@@ -27,7 +27,7 @@ const readAll = (descriptor: number, name: string): Buffer => {
   if (fstatSync(descriptor).size > inputLimits.wholeFile) throw overLimit("wholeFile", name)
   const chunks: Array<Buffer> = []
   const buffer = Buffer.allocUnsafe(1 << 18)
-  for (let total = 0, length; (length = readSome(descriptor, buffer)) > 0;) {
+  for (let total = 0, length; (length = readChunk(descriptor, buffer)) > 0;) {
     total += length
     if (total > inputLimits.wholeFile) throw overLimit("wholeFile", name)
     chunks.push(Buffer.from(buffer.subarray(0, length)))
@@ -35,14 +35,17 @@ const readAll = (descriptor: number, name: string): Buffer => {
   return Buffer.concat(chunks)
 }
 
-/** Spreadsheets save CSV in a single-byte encoding: such a file has no valid multi-byte character. */
-const decoded = (bytes: Buffer): string => {
+/**
+ * Decodes UTF-8 or UTF-16. Falls back to Latin-1 if the bytes are invalid UTF-8 and have no valid multi-byte character,
+ * because spreadsheets save CSV in a single-byte encoding.
+ */
+const decode = (bytes: Buffer): string => {
   const encoding = encodingOf(bytes)
   const text = new TextDecoder(encoding).decode(bytes)
   return encoding === "utf-8" && !isUtf8(bytes) && !/[\u0080-\ufffc]/.test(text) ? bytes.toString("latin1") : text
 }
 
-const checkLines = (text: string, name: string): void => {
+const checkLineLimits = (text: string, name: string): void => {
   for (let from = 0; text.length - from > inputLimits.line;) {
     const end = text.lastIndexOf("\n", from + inputLimits.line)
     if (end < from) throw overLimit("line", name)
@@ -51,26 +54,26 @@ const checkLines = (text: string, name: string): void => {
   if (text.includes("\n".repeat(inputLimits.linesWithoutRecord + 2))) throw overLimit("linesWithoutRecord", name)
 }
 
-const gunzipped = (raw: Buffer, name: string): Buffer => {
+const gunzip = (raw: Buffer, name: string): Buffer => {
   const options = { maxOutputLength: inputLimits.wholeFile, chunkSize: 1 << 20 }
   // The first 64 KiB expand to at most 64 MiB: enough to refuse a decompression bomb without unpacking all of it.
   const first = gunzipSync(raw.subarray(0, 1 << 16), { ...options, finishFlush: constants.Z_SYNC_FLUSH })
-  if (first.length > inputLimits.line) checkLines(first.toString("latin1"), name)
+  if (first.length > inputLimits.line) checkLineLimits(first.toString("latin1"), name)
   return gunzipSync(raw, options)
 }
 
 /** The text of a file, a pipe or `-`: decompressed, decoded, with "\n" line ends. Throws BadInput. */
 export const readText = (path: string): string => {
-  const known = piped.get(path)
-  if (known !== undefined) return known
+  const cached = pipeCache.get(path)
+  if (cached !== undefined) return cached
   const name = nameOf(path)
   let descriptor = 0
   try {
     if (path !== "-") descriptor = openSync(path, "r")
     const raw = readAll(descriptor, name)
-    const text = withUnixLineEnds(decoded(isGzip(raw) ? gunzipped(raw, name) : raw))
-    checkLines(text, name)
-    if (path === "-" || !fstatSync(descriptor).isFile()) piped.set(path, text)
+    const text = withUnixLineEnds(decode(isGzip(raw) ? gunzip(raw, name) : raw))
+    checkLineLimits(text, name)
+    if (path === "-" || !fstatSync(descriptor).isFile()) pipeCache.set(path, text)
     return text
   } catch (error) {
     throw errorCode(error) === "ERR_BUFFER_TOO_LARGE" ? overLimit("wholeFile", name) : cannotRead(name, error)

@@ -135,7 +135,7 @@ export class YamlReader implements RecordReader {
   }
 }
 
-/** Counts brackets in strings too: real text does not leave hundreds of them open. */
+/** True if brackets nest beyond the limit. Brackets in strings count too: real text does not leave hundreds open. */
 const flowDepthExceeds = (text: string): boolean => {
   let depth = 0
   for (const [bracket] of text.matchAll(/[[\]{}]/g)) {

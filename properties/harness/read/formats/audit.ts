@@ -4,7 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { AuditChanges } from "#properties/harness/read/formats/audit/changes.ts"
-import type { Moment } from "#properties/harness/read/formats/audit/timeline.ts"
+import type { TimelineEntry } from "#properties/harness/read/formats/audit/timeline.ts"
 import type { Write } from "#properties/harness/read/formats/audit/write.ts"
 import {
   type Change, type Observation, isStored, revisionOf, type RequestSeen
@@ -12,12 +12,12 @@ import {
 import type { Facts } from "#properties/harness/read/facts.ts"
 
 /** No property reads the requests for these resources, and they are most of a log. */
-const untold: ReadonlySet<string> = new Set(["leases", "events"])
+const ignoredResources: ReadonlySet<string> = new Set(["leases", "events"])
 /** A revision in the log that is older than this no longer places a request among a recording's changes. */
-const recent_ms = 5_000
+const revisionMaxAge_ms = 5_000
 
-/** The chart api-server.write takes deletions, and writes that carry a resourceVersion. */
-const isConditional = ({ expected, options, resource, verb }: Write): boolean => !untold.has(resource) &&
+/** True of the writes that the chart api-server.write checks: deletions, and writes with a resourceVersion. */
+const isConditional = ({ expected, options, resource, verb }: Write): boolean => !ignoredResources.has(resource) &&
   (verb === "delete" ? options !== undefined : (verb === "update" || verb === "patch") && expected > 0)
 
 /** True if the write may have forced the removal of a pod, without a request event that says so. */
@@ -28,7 +28,7 @@ const hidesForce = ({ agent, options, outcome, resource, subresource, verb }: Wr
 
 export class AuditReader {
   readonly #facts: Facts
-  /** Undefined beside a recording or a watch. */
+  /** Undefined if a recording or a watch supplies the changes. */
   readonly #changes: AuditChanges | undefined
   #revision = 0
   #revisionAt_ms = -Infinity
@@ -40,25 +40,27 @@ export class AuditReader {
     facts.sources.add("requests")
   }
 
-  read(moment: Moment): ReadonlyArray<Observation> {
-    if (moment.is === "damage") {
-      return this.#changes?.damage(moment.at_ms, moment.where) ?? this.#lackRequests(moment, "a record is damaged")
+  read(entry: TimelineEntry): ReadonlyArray<Observation> {
+    if (entry.is === "damage") {
+      return this.#changes?.damage(entry.at_ms, entry.where)
+        ?? this.#markRequestsIncomplete(entry, "a record is damaged")
     }
-    const { write } = moment
+    const { write } = entry
     if (this.#changes === undefined) {
-      const [from_ms, to_ms] = this.#facts.audited ?? [moment.at_ms, moment.at_ms]
-      this.#facts.audited = [Math.min(from_ms, moment.at_ms), Math.max(to_ms, moment.at_ms + recent_ms)]
+      const [from_ms, to_ms] = this.#facts.audited ?? [entry.at_ms, entry.at_ms]
+      this.#facts.audited = [Math.min(from_ms, entry.at_ms), Math.max(to_ms, entry.at_ms + revisionMaxAge_ms)]
     }
-    if (moment.is === "request") {
-      const heard = this.#changes?.request(write) ?? []
-      return !hidesForce(write) ? heard
-        : [...heard, ...this.#lackRequests(write, "the log does not show which pods were deleted by force")]
+    if (entry.is === "request") {
+      const observations = this.#changes?.request(write) ?? []
+      return !hidesForce(write) ? observations
+        : [...observations,
+          ...this.#markRequestsIncomplete(write, "the log does not show which pods were deleted by force")]
     }
     if (write.outcome !== "rejected" && this.#changes !== undefined) {
-      const heard = this.#changes.response(write)
+      const observations = this.#changes.response(write)
       this.#revision = this.#changes.revision
-      const last = heard.findLast((one) => one.what === "change")
-      return isConditional(write) ? this.#withRequest(write, heard, last, false) : heard
+      const last = observations.findLast((one) => one.what === "change")
+      return isConditional(write) ? this.#withRequest(write, observations, last, false) : observations
     }
     if (write.outcome === "done" && write.resource !== "events" && isStored(write.response) &&
       revisionOf(write.response) > this.#revision) {
@@ -75,41 +77,45 @@ export class AuditReader {
     this.#changes?.end()
   }
 
-  #lackRequests({ at_ms, where }: Pick<Write, "at_ms" | "where">, why: string): ReadonlyArray<Observation> {
+  #markRequestsIncomplete({ at_ms, where }: Pick<Write, "at_ms" | "where">, why: string): ReadonlyArray<Observation> {
     if (this.#hasHiddenForce) return []
     this.#hasHiddenForce = true
     this.#facts.shortfalls.push({ resource: "requests", why, where })
     return [{ what: "incomplete", at_ms, where, need: "requests", revision: this.#revision }]
   }
 
-  /** Puts the request before the write's changes and the response after them. `isAlone`: they stand for the record. */
+  /**
+   * Puts the request before the write's changes and the response after them. If `countsForRecord` is true, the request
+   * is accounted for as the audit record, because no change is.
+   */
   #withRequest(
-    write: Write, heard: ReadonlyArray<Observation>, change: Change | undefined, isAlone: boolean
+    write: Write, observations: ReadonlyArray<Observation>, change: Change | undefined, countsForRecord: boolean
   ): ReadonlyArray<Observation> {
     const { account, agent, at_ms, code, id, name, options, outcome, reason, resource, response, where } = write
     const isBeside = this.#changes === undefined
     const hasResult = outcome === "done" && isStored(response) && write.subresource !== "scale"
-    const own = change?.revision ?? (isBeside && hasResult ? revisionOf(response) : undefined)
+    const resultRevision = change?.revision ?? (isBeside && hasResult ? revisionOf(response) : undefined)
     // A write that changed nothing returns an old revision.
-    const revision = own === undefined || own === write.expected ? this.#revision : own
-    const isPlacedByTime = isBeside && own === undefined && at_ms - this.#revisionAt_ms > recent_ms
-    const told = (offset: number, event: object): RequestSeen => ({
+    const revision = resultRevision === undefined || resultRevision === write.expected ? this.#revision : resultRevision
+    const isPlacedByTime = isBeside && resultRevision === undefined && at_ms - this.#revisionAt_ms > revisionMaxAge_ms
+    const requestEvent = (offset: number, event: object): RequestSeen => ({
       what: "told", at_ms: isPlacedByTime ? write.received_ms : at_ms, where,
-      revision: own === revision ? revision + offset : revision,
+      revision: resultRevision === revision ? revision + offset : revision,
       line: { at_ms, clock_ms: at_ms, actor: "api-server/audit", chart: "api-server.write", entity: id,
         event: { ...event, resource, key: `/registry/${resource}/${name}` } as Line["event"] },
       ...isBeside ? { isBeside } : {}, ...isPlacedByTime ? { isPlacedByTime } : {}
     })
-    const request = told(-0.75, {
+    const request = requestEvent(-0.75, {
       type: "write.requested", agent, verb: write.verb, expected: options?.resourceVersion ?? write.expected,
       uid: options?.uid ?? "",
       ...options?.grace_s === undefined ? {} : { grace: options.grace_s }
     })
     // The response of a write that is not a step from the known version cannot be compared with that version.
-    const isComparable = hasResult && own !== undefined && !heard.some((one) => "isAfterHole" in one)
-    const answer = outcome === "rejected" ? { type: "write.refused", code, reason }
+    const isComparable = hasResult && resultRevision !== undefined && !observations.some((one) => "isAfterHole" in one)
+    const responseEvent = outcome === "rejected" ? { type: "write.refused", code, reason }
       : !isComparable ? { type: "write.outcomeUnknown" }
-        : { type: "write.done", uid: response.metadata.uid, revision: own, removed: change?.type === "deleted" }
-    return [isAlone ? { ...request, account } : request, ...heard, told(0, answer)]
+        : { type: "write.done", uid: response.metadata.uid, revision: resultRevision,
+          removed: change?.type === "deleted" }
+    return [countsForRecord ? { ...request, account } : request, ...observations, requestEvent(0, responseEvent)]
   }
 }

@@ -45,11 +45,11 @@ export class RecordingReader {
 
   read(line: RecordedLine, where: string): Observation | undefined {
     this.#account.read()
-    const heard = this.#read(line, where)
-    if (heard === undefined) return undefined
-    if (heard.what !== "change" && heard.what !== "listed") this.#account.skip("control", where)
-    this.#streams.onEvent(heard)
-    return heard
+    const observation = this.#read(line, where)
+    if (observation === undefined) return undefined
+    if (observation.what !== "change" && observation.what !== "listed") this.#account.skip("control", where)
+    this.#streams.onEvent(observation)
+    return observation
   }
   #read(line: RecordedLine, where: string): Observation | undefined {
     if (line.recording !== undefined) return this.#header(line, where)
@@ -64,7 +64,7 @@ export class RecordingReader {
     }
     const at_ms = this.#at_ms
     if (resource !== undefined) {
-      return this.#ofWatch(line, kindOf(resource) === undefined ? `${resource}@` : resource, { at_ms, where })
+      return this.#readWatchLine(line, kindOf(resource) === undefined ? `${resource}@` : resource, { at_ms, where })
     }
     if (changeTypes.has(type)) throw new BadInputFile(`${where}: the ${type} event has no "resource"`)
     return type === "FAULT" ? { what: "disturbed", at_ms, where, why: String(what) } : { what: "ticked", at_ms, where }
@@ -84,20 +84,20 @@ export class RecordingReader {
     this.#account.skip("control", where)
   }
 
-  #ofWatch(line: RecordedLine, resource: string, { at_ms, where }: Placed): Observation | undefined {
+  #readWatchLine(line: RecordedLine, resource: string, { at_ms, where }: Placed): Observation | undefined {
     const { object, type = "" } = line
     const account = this.#account
-    const changed = changeTypes.get(type)
-    if (changed !== undefined) {
-      if (!isStored(object)) throw notStored(where, `the object of the ${type} event`)
-      return { what: "change", at_ms, where, account, type: changed, resource, revision: revisionOf(object), object }
+    const changeType = changeTypes.get(type)
+    if (changeType !== undefined) {
+      if (!isStored(object)) throw notStoredError(where, `the object of the ${type} event`)
+      return { what: "change", at_ms, where, account, type: changeType, resource, revision: revisionOf(object), object }
     }
     const revision = Number((type === "OPENED" ? line : object?.metadata)?.resourceVersion ?? 0) || 0
     switch (type) {
       case "LIST": {
         const objects = itemsOf(object ?? {})
         if (revision === 0) throw new BadInputFile(`${where}: the list has no metadata.resourceVersion`)
-        if (!objects.every(isStored)) throw notStored(where, "an item of the list")
+        if (!objects.every(isStored)) throw notStoredError(where, "an item of the list")
         return { what: "listed", at_ms, where, account, resource, revision, objects }
       }
       case "OPENED":
@@ -116,5 +116,5 @@ export class RecordingReader {
   }
 }
 
-const notStored = (where: string, what: string): BadInputFile =>
+const notStoredError = (where: string, what: string): BadInputFile =>
   new BadInputFile(`${where}: ${what} needs metadata with a name, a uid and a numeric resourceVersion`)

@@ -7,17 +7,17 @@ import type { Account } from "#properties/harness/read/account.ts"
 import { type ForeignObject, isStored, itemsOf, type Listed, revisionOf } from
   "#properties/harness/read/observations.ts"
 import { resourceOf } from "#properties/harness/read/resource.ts"
-import { stamp_ms } from "#properties/harness/read/formats/watch.ts"
+import { newestTimestamp_ms } from "#properties/harness/read/formats/watch.ts"
 
 export const isList = (value: object): boolean =>
   "items" in value && (!("kind" in value) || String(value.kind).endsWith("List"))
 
 export class SnapshotReader {
   readonly #onSnapshot: (lists: ReadonlyArray<Listed>) => void
-  /** By resource: where each object stands. */
-  #wheres = new Map<string, Map<ForeignObject, string>>()
+  /** The file and line of each object, by resource. */
+  #locations = new Map<string, Map<ForeignObject, string>>()
   /** By resource and name: the revision, and the list that had the object. */
-  readonly #known = new Map<string, { readonly revision: number; readonly list: object }>()
+  readonly #lastSeen = new Map<string, { readonly revision: number; readonly list: object }>()
   #at_ms = -Infinity
 
   constructor(onSnapshot: (lists: ReadonlyArray<Listed>) => void) {
@@ -37,20 +37,20 @@ export class SnapshotReader {
   #add(object: ForeignObject, list: object, where: string, account: Account): void {
     const resource = resourceOf(object.apiVersion, object.kind!)
     const key = `${resource} ${object.metadata.namespace}/${object.metadata.name}`
-    const known = this.#known.get(key)
-    if (known?.revision === revisionOf(object)) return void account.skip("duplicate", where)
-    if (known !== undefined && known.list !== list) this.end()
-    this.#known.set(key, { revision: revisionOf(object), list })
-    this.#at_ms = Math.max(this.#at_ms, stamp_ms(object))
-    this.#wheres.set(resource, (this.#wheres.get(resource) ?? new Map()).set(object, where))
+    const previous = this.#lastSeen.get(key)
+    if (previous?.revision === revisionOf(object)) return void account.skip("duplicate", where)
+    if (previous !== undefined && previous.list !== list) this.end()
+    this.#lastSeen.set(key, { revision: revisionOf(object), list })
+    this.#at_ms = Math.max(this.#at_ms, newestTimestamp_ms(object))
+    this.#locations.set(resource, (this.#locations.get(resource) ?? new Map()).set(object, where))
   }
 
   end(): void {
     const at_ms = Number.isFinite(this.#at_ms) ? this.#at_ms : 0
-    const lists = [...this.#wheres].map(([resource, wheres]): Listed =>
+    const lists = [...this.#locations].map(([resource, wheres]): Listed =>
       ({ what: "listed", at_ms, where: "", resource, revision: 0, objects: [...wheres.keys()], wheres }))
     if (lists.length > 0) this.#onSnapshot(lists)
-    this.#wheres = new Map()
-    this.#known.clear()
+    this.#locations = new Map()
+    this.#lastSeen.clear()
   }
 }

@@ -12,7 +12,7 @@ import type { Source } from "#properties/harness/read/source.ts"
 import { isEarlyLine, migrateLine } from "#traces/early-shape.ts"
 import { BadTrace, type Header, TraceReader } from "#traces/format.ts"
 
-export const judgeOwn = async (
+export const readTraceInto = async (
   { account, input }: Source, facts: Facts, sink: Sink, onEvent: (line: Line) => void
 ): Promise<Header> => {
   let reader: TraceReader | undefined

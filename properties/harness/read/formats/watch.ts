@@ -20,10 +20,10 @@ export const isWatchEvent = (value: object): boolean =>
   "type" in value && "object" in value && !("at" in value) && !("resource" in value)
 
 /** The newest timestamp of the object; -Infinity if it has none. */
-export const stamp_ms = ({ metadata, spec }: any): number => {
+export const newestTimestamp_ms = ({ metadata, spec }: any): number => {
   const managed = Array.isArray(metadata.managedFields) ? metadata.managedFields : []
   return [metadata.creationTimestamp, spec?.renewTime, spec?.acquireTime, ...managed.map((entry: any) => entry?.time)]
-    .map((stamp) => typeof stamp === "string" ? Date.parse(stamp) - epoch_ms : NaN)
+    .map((timestamp) => typeof timestamp === "string" ? Date.parse(timestamp) - epoch_ms : NaN)
     .reduce((newest, at_ms) => at_ms > newest ? at_ms : newest, -Infinity)
 }
 
@@ -36,7 +36,7 @@ const looksNew = ({ kind, metadata, status }: any): boolean => (metadata.generat
  * namespace and name, and each creation has a higher revision than everything before it. A creation that continues the
  * order of names cannot be told from a listed object.
  */
-const listedAmong = (objects: ReadonlyArray<ForeignObject>): number => {
+const initialListLength = (objects: ReadonlyArray<ForeignObject>): number => {
   const sorted = objects.findIndex((object, i) => i > 0 && nameOf(object) <= nameOf(objects[i - 1]!))
   let newest = 0
   for (const [i, object] of objects.entries()) {
@@ -46,7 +46,10 @@ const listedAmong = (objects: ReadonlyArray<ForeignObject>): number => {
   return sorted < 0 || !objects.slice(sorted).every(looksNew) ? objects.length : sorted
 }
 
-/** Without event types a removal shows only as the last state again. An API server commits no other such write. */
+/**
+ * True if the object repeats its last state, which is how a removal shows in output without event types. An API server
+ * commits no other write that changes nothing.
+ */
 const isRemoval = (before: ForeignObject, object: any): boolean => {
   const { deletionGracePeriodSeconds = 0, deletionTimestamp, finalizers } = object.metadata
   return (deletionTimestamp === undefined ? !(finalizers?.length > 0) : deletionGracePeriodSeconds === 0) &&
@@ -57,7 +60,7 @@ interface Watch {
   /** The objects of the first ADDED events, with their places. Undefined once another event has come. */
   first: Map<ForeignObject, string> | undefined
   /** The last version of each object, by uid. */
-  readonly known: Map<string, ForeignObject>
+  readonly lastVersions: Map<string, ForeignObject>
   revision: number
 }
 
@@ -83,11 +86,11 @@ export class WatchReader {
       this.#account.skip("unrecognized", where)
       return type === undefined ? [] : this.lose("a watch event is unreadable", where)
     }
-    this.#at_ms = Math.max(this.#at_ms, stamp_ms(object))
+    this.#at_ms = Math.max(this.#at_ms, newestTimestamp_ms(object))
     const resource = resourceOf(object.apiVersion, object.kind)
-    const heard = this.#take(resource, changeTypes.get(type), object, where)
+    const observations = this.#take(resource, changeTypes.get(type), object, where)
     // No property relates an Event to another object, and its revision may be of another etcd.
-    return resource === "events" ? heard.map((one) => ({ ...one, position: Infinity })) : heard
+    return resource === "events" ? observations.map((one) => ({ ...one, position: Infinity })) : observations
   }
 
   end(): ReadonlyArray<Observation> {
@@ -109,34 +112,36 @@ export class WatchReader {
   #fail(status: any, where: string): ReadonlyArray<Observation> {
     this.#account.skip("control", where)
     if (!endsInLoss(status)) return []
-    const heard = this.lose(String(status?.message ?? "the watch failed"), where)
+    const observations = this.lose(String(status?.message ?? "the watch failed"), where)
     this.#watches.clear()
-    return heard
+    return observations
   }
 
-  #take(resource: string, given: Change["type"] | undefined, object: ForeignObject, where: string): Array<Observation> {
+  #take(resource: string, declaredType: Change["type"] | undefined, object: ForeignObject,
+    where: string): Array<Observation> {
     const { uid } = object.metadata
     let watch = this.#watches.get(resource)
-    const before = watch?.known.get(uid)
+    const before = watch?.lastVersions.get(uid)
     const isOld = revisionOf(object) <= (watch?.revision ?? 0)
     // A restarted kubectl lists again.
-    const isRestart = given === undefined ? watch?.first === undefined ? isOld
-      : before !== undefined && revisionOf(before) === revisionOf(object) : given === "created" && before !== undefined
-    const heard = watch !== undefined && isRestart ? this.#begin(resource, watch) : []
+    const isRestart = declaredType === undefined ? watch?.first === undefined ? isOld
+      : before !== undefined && revisionOf(before) === revisionOf(object) : declaredType === "created"
+        && before !== undefined
+    const observations = watch !== undefined && isRestart ? this.#begin(resource, watch) : []
     if (watch === undefined || isRestart) {
-      this.#watches.set(resource, watch = { first: new Map(), known: new Map(), revision: 0 })
+      this.#watches.set(resource, watch = { first: new Map(), lastVersions: new Map(), revision: 0 })
     }
-    const type = given ?? (before === undefined || isRestart ? "created" : isRemoval(before, object) ? "deleted"
+    const type = declaredType ?? (before === undefined || isRestart ? "created" : isRemoval(before, object) ? "deleted"
       : "updated")
     watch.revision = Math.max(watch.revision, revisionOf(object))
-    if (type === "deleted") watch.known.delete(uid)
-    else watch.known.set(uid, object)
+    if (type === "deleted") watch.lastVersions.delete(uid)
+    else watch.lastVersions.set(uid, object)
     if (type === "created" && watch.first !== undefined) {
       watch.first.set(object, where)
-      return heard
+      return observations
     }
     // kubectl hides managedFields of bare objects, so a write to them alone looks like no change or like a removal.
-    const isUnclear = given === undefined && type !== "deleted" &&
+    const isUnclear = declaredType === undefined && type !== "deleted" &&
       (before === undefined ? !looksNew(object) : equal(atRevision(before, 0), atRevision(object, 0)))
     return [...this.#begin(resource, watch), isUnclear
       ? { ...this.#change(resource, "updated", object, where), isAfterHole: true }
@@ -153,7 +158,7 @@ export class WatchReader {
     if (first === undefined) return []
     watch.first = undefined
     const all = [...first]
-    const created = all.splice(listedAmong([...first.keys()]))
+    const created = all.splice(initialListLength([...first.keys()]))
     const objects = all.map(([object]) => object)
     const revision = objects.reduce((newest, object) => Math.max(newest, revisionOf(object)), 0)
     return [

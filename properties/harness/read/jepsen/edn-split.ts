@@ -30,8 +30,8 @@ export class EdnSplitter {
   readonly #emit: (value: EdnText) => void
   readonly #unwraps: boolean
   /** The open brackets, with "#" for a tag that still waits for its value. */
-  readonly #open: Array<string> = []
-  /** The number of entries of #open that belong to the top-level vector. */
+  readonly #openBrackets: Array<string> = []
+  /** The number of entries of #openBrackets that belong to the top-level vector. */
   #base = 0
   #isInString = false
   #text = ""
@@ -68,7 +68,7 @@ export class EdnSplitter {
   }
 
   end(): void {
-    if (this.#isInString || this.#open.length > 0) {
+    if (this.#isInString || this.#openBrackets.length > 0) {
       throw new BadHistory(`line ${this.#line} is not valid EDN: it is cut short`)
     }
     this.#flush("", this.#line, "value")
@@ -99,31 +99,31 @@ export class EdnSplitter {
   }
 
   #push(entry: string, line: number): void {
-    if (this.#open.push(entry) > inputLimits.nesting) throw overLimit("nesting", `${this.#name}:${line}`)
+    if (this.#openBrackets.push(entry) > inputLimits.nesting) throw overLimit("nesting", `${this.#name}:${line}`)
   }
 
   #dropTags(): void {
-    while (this.#open.at(-1) === "#") this.#open.pop()
+    while (this.#openBrackets.at(-1) === "#") this.#openBrackets.pop()
   }
 
   /** Returns "tag" for the start of the top-level vector, before which only its tag may stand. */
   #opened(bracket: string, line: number): "tag" | undefined {
-    const isOutermost = this.#unwraps && bracket !== "{" && this.#open.every((entry) => entry === "#")
+    const isOutermost = this.#unwraps && bracket !== "{" && this.#openBrackets.every((entry) => entry === "#")
     this.#push(bracket, line)
     if (!isOutermost) return undefined
-    this.#base = this.#open.length
+    this.#base = this.#openBrackets.length
     this.#text = ""
     return "tag"
   }
 
   /** Returns what the bracket ends, if that is a whole value or the top-level vector. */
   #closed(bracket: string, line: number): "value" | "vector" | undefined {
-    if (this.#open.pop() !== opener.get(bracket)) {
+    if (this.#openBrackets.pop() !== opener.get(bracket)) {
       throw new BadHistory(`line ${line} is not valid EDN: unexpected ${bracket}`)
     }
-    const isVector = this.#open.length < this.#base
+    const isVector = this.#openBrackets.length < this.#base
     this.#dropTags()
-    return isVector ? "vector" : this.#open.length === this.#base ? "value" : undefined
+    return isVector ? "vector" : this.#openBrackets.length === this.#base ? "value" : undefined
   }
 
   #flush(last: string, line: number, end: "value" | "vector" | "tag"): void {

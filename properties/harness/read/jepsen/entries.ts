@@ -19,13 +19,13 @@ export const isType = (text: string | undefined): text is Entry["type"] => text 
 export const entryOf = (value: Edn, where: string): Entry | undefined => {
   const fields = fieldsOf(value)
   if (fields === undefined) throw new BadHistory(`${where}: expected a map with :process, :type, :f and :value`)
-  const [given = null, type, f = null] = [fields.get("process"), nameOf(fields.get("type")), fields.get("f")]
-  if (given === null) throw new BadHistory(`${where}: the entry has no :process`)
-  const process = typeof given === "string" ? given : textOf(given)
+  const [rawProcess = null, type, f = null] = [fields.get("process"), nameOf(fields.get("type")), fields.get("f")]
+  if (rawProcess === null) throw new BadHistory(`${where}: the entry has no :process`)
+  const process = typeof rawProcess === "string" ? rawProcess : textOf(rawProcess)
   if (!/^-?\d+$/.test(process)) {
     // Only clients complete operations with :ok. Skipping such an entry could hide a violation.
-    if (type !== "ok" || nameOf(given) === "nemesis") return undefined
-    throw new BadHistory(`${where}: the :process of a client must be an integer, found ${textOf(given)}`)
+    if (type !== "ok" || nameOf(rawProcess) === "nemesis") return undefined
+    throw new BadHistory(`${where}: the :process of a client must be an integer, found ${textOf(rawProcess)}`)
   }
   if (!isType(type)) throw new BadHistory(`${where}: expected :invoke, :ok, :fail or :info as :type`)
   const name = f === null ? "txn" : nameOf(f)

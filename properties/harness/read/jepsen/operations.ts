@@ -28,34 +28,34 @@ export interface History {
 interface Pair { readonly begun: Entry; readonly invoked: number; readonly answer: Entry | undefined
   readonly answered: number | undefined }
 
-const paired = (entries: ReadonlyArray<Entry>): ReadonlyArray<Pair> => {
-  const open = new Map<string, { readonly begun: Entry; readonly invoked: number }>()
+const pairEntries = (entries: ReadonlyArray<Entry>): ReadonlyArray<Pair> => {
+  const pending = new Map<string, { readonly begun: Entry; readonly invoked: number }>()
   const pairs: Array<Pair> = []
   entries.forEach((entry, at) => {
     const { process, type, where } = entry
-    const before = open.get(process)
+    const before = pending.get(process)
     if (type === "invoke") {
       if (before !== undefined) {
         throw new BadHistory(`${where}: process ${process} invokes an operation while that of ` +
           `${before.begun.where} is still open`)
       }
-      open.set(process, { begun: entry, invoked: at })
+      pending.set(process, { begun: entry, invoked: at })
       return
     }
     if (before === undefined) {
       throw new BadHistory(`${where}: process ${process} completes an operation that it did not invoke; ` +
         "the check needs the :invoke entries to know the real-time order")
     }
-    open.delete(process)
+    pending.delete(process)
     if (before.begun.f !== entry.f) {
       throw new BadHistory(`${where}: process ${process} completes :${entry.f}, but invoked :${before.begun.f}`)
     }
     pairs.push({ ...before, answer: entry, answered: at })
   })
-  return [...pairs, ...[...open.values()].map((one) => ({ ...one, answer: undefined, answered: undefined }))]
+  return [...pairs, ...[...pending.values()].map((one) => ({ ...one, answer: undefined, answered: undefined }))]
 }
 
-/** With jepsen.independent, every value is a pair of a key and the value for that key. */
+/** True if every value is a pair of a key and the value for that key, as with jepsen.independent. */
 const isKeyed = (pairs: ReadonlyArray<Pair>): boolean => pairs.every(({ begun: { f, value } }) => {
   const pair = vectorOf(value)
   return pair?.length === 2 && (f !== "cas" || vectorOf(pair[1])?.length === 2)
@@ -69,18 +69,18 @@ const listOf = (value: Edn | undefined, { where }: Entry): ReadonlyArray<string>
   return list.map(textOf)
 }
 
-/** One step of a transaction, or a whole operation. `asked` is its argument and `got` its result. */
+/** Converts one step of a transaction, or a whole operation. */
 const stepOf = (
-  f: string, key: string, asked: Edn | undefined, got: Edn | undefined, areLists: boolean, entry: Entry
+  f: string, key: string, argument: Edn | undefined, result: Edn | undefined, areLists: boolean, entry: Entry
 ): Step => {
   switch (f) {
     case "read": case "r":
-      return areLists ? { type: "readList", key, holds: listOf(got, entry) }
-        : { type: "read", key, holds: valueOf(got) }
-    case "write": case "w": return { type: "write", key, value: valueOf(asked) }
-    case "append": return { type: "append", key, element: textOf(asked ?? null) }
+      return areLists ? { type: "readList", key, holds: listOf(result, entry) }
+        : { type: "read", key, holds: valueOf(result) }
+    case "write": case "w": return { type: "write", key, value: valueOf(argument) }
+    case "append": return { type: "append", key, element: textOf(argument ?? null) }
     case "cas": {
-      const [from, to] = vectorOf(asked) ?? []
+      const [from, to] = vectorOf(argument) ?? []
       if (from === undefined || to === undefined) throw new BadHistory(`${entry.where}: :cas expects [old new]`)
       return { type: "cas", key, from: valueOf(from), to: valueOf(to) }
     }
@@ -113,7 +113,8 @@ const namesOf = (pairs: ReadonlyArray<Pair>): ReadonlySet<string> => new Set(pai
     : ["txn", ...(vectorOf(begun.value) ?? []).map((step) => nameOf(vectorOf(step)?.[0]) ?? "")]))
 
 /** True if all operations are transactions whose steps have vectors or nil as values. */
-const readLists = (pairs: ReadonlyArray<Pair>): boolean => pairs.every(({ answer, begun }) => isTransaction(begun) &&
+const readsOnlyLists = (pairs: ReadonlyArray<Pair>): boolean =>
+  pairs.every(({ answer, begun }) => isTransaction(begun) &&
   (vectorOf(answer?.value) ?? []).every((step) => {
     const value = vectorOf(step)?.[2]
     return value === undefined || value === null || vectorOf(value) !== undefined
@@ -121,28 +122,28 @@ const readLists = (pairs: ReadonlyArray<Pair>): boolean => pairs.every(({ answer
 
 /** `hasInitial` says that the user gave an initial value, which only registers have. */
 export const historyOf = (entries: ReadonlyArray<Entry>, hasInitial = false): History => {
-  const pairs = paired(entries)
+  const pairs = pairEntries(entries)
   const names = namesOf(pairs)
-  const writes = ["w", "write", "cas"].some((name) => names.has(name))
-  const areLists = names.has("append") || (!writes && !hasInitial && readLists(pairs))
-  if (areLists && writes) throw new BadHistory("a history with both appends and writes is not supported")
+  const hasWrites = ["w", "write", "cas"].some((name) => names.has(name))
+  const areLists = names.has("append") || (!hasWrites && !hasInitial && readsOnlyLists(pairs))
+  if (areLists && hasWrites) throw new BadHistory("a history with both appends and writes is not supported")
   if (areLists && hasInitial) throw new BadHistory("--initial applies to registers, and this history appends to lists")
-  const keyed = !names.has("txn") && isKeyed(pairs)
+  const hasKeys = !names.has("txn") && isKeyed(pairs)
   const stepsOf = (pair: Pair): ReadonlyArray<Step> => {
     const { answer, begun } = pair
     if (isTransaction(begun)) return stepsOfTransaction(pair, areLists)
-    const [key, asked] = keyed ? vectorOf(begun.value)! : [undefined, begun.value]
-    if (keyed && answer?.type === "ok" && /^r(ead)?$/.test(begun.f) && vectorOf(answer.value)?.length !== 2) {
+    const [key, argument] = hasKeys ? vectorOf(begun.value)! : [undefined, begun.value]
+    if (hasKeys && answer?.type === "ok" && /^r(ead)?$/.test(begun.f) && vectorOf(answer.value)?.length !== 2) {
       throw new BadHistory(`${answer.where}: expected [key value], as in the invocation`)
     }
-    const got = answer?.type !== "ok" ? undefined : keyed ? vectorOf(answer.value)?.[1] : answer.value
-    return [stepOf(begun.f, key === undefined ? "" : textOf(key), asked, got, areLists, begun)]
+    const result = answer?.type !== "ok" ? undefined : hasKeys ? vectorOf(answer.value)?.[1] : answer.value
+    return [stepOf(begun.f, key === undefined ? "" : textOf(key), argument, result, areLists, begun)]
   }
   const operations = pairs.filter(({ answer }) => answer?.type !== "fail").flatMap((pair): Array<HistoryOperation> => {
-    const isKnown = pair.answer?.type === "ok"
-    const steps = stepsOf(pair).filter((step) => isKnown || !isRead(step))
+    const isOk = pair.answer?.type === "ok"
+    const steps = stepsOf(pair).filter((step) => isOk || !isRead(step))
     return steps.length === 0 ? []
-      : [{ ...pair, answered: isKnown ? pair.answered : undefined, answer: isKnown ? pair.answer : undefined, steps }]
+      : [{ ...pair, answered: isOk ? pair.answered : undefined, answer: isOk ? pair.answer : undefined, steps }]
   })
   return {
     model: names.has("txn") ? "transactions" : areLists ? "append" : names.has("cas") ? "cas-register" : "register",
@@ -152,7 +153,7 @@ export const historyOf = (entries: ReadonlyArray<Entry>, hasInitial = false): Hi
 }
 
 /** The operation as it is known before it completes, or undefined if it only reads. */
-export const withoutAnswer = (op: HistoryOperation): HistoryOperation | undefined => {
+export const withoutCompletion = (op: HistoryOperation): HistoryOperation | undefined => {
   const steps = op.steps.filter((step) => !isRead(step))
   return steps.length === 0 ? undefined : { ...op, steps, answer: undefined, answered: undefined }
 }

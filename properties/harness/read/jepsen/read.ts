@@ -6,7 +6,7 @@ import type { Input } from "#properties/harness/read/files/input.ts"
 import { inputLimits, overLimit, SinceLastRecord } from "#properties/harness/read/files/limits.ts"
 import { linesOf, type TextLine } from "#properties/harness/read/files/lines.ts"
 import { recordsOf } from "#properties/harness/read/files/records.ts"
-import { sortOf, wrongSort } from "#properties/harness/read/files/file-kind.ts"
+import { fileKindOf, wrongFileKindError } from "#properties/harness/read/files/file-kind.ts"
 import { BadHistory, EdnSplitter, type EdnText } from "#properties/harness/read/jepsen/edn-split.ts"
 import { fromJson, parseChecked, valuesOf } from "#properties/harness/read/jepsen/edn.ts"
 import { type Entry, entryOf, isType } from "#properties/harness/read/jepsen/entries.ts"
@@ -19,7 +19,7 @@ export interface Entries {
 }
 
 /** Collects unparsed entries, so that a history beyond the limits is refused before the slow work begins. */
-class Collected<T> {
+class EntryCollector<T> {
   readonly items: Array<T> = []
   readonly #name: string
   #size = 0
@@ -35,10 +35,10 @@ class Collected<T> {
 }
 
 /** Undefined stands for an entry of the nemesis. */
-interface Read { readonly all: ReadonlyArray<Entry | undefined>; readonly otherLines?: number }
+interface ParsedEntries { readonly all: ReadonlyArray<Entry | undefined>; readonly otherLines?: number }
 
-const readEdn = async (input: Input): Promise<Read> => {
-  const texts = new Collected<EdnText>(input.name)
+const readEdn = async (input: Input): Promise<ParsedEntries> => {
+  const texts = new EntryCollector<EdnText>(input.name)
   const splitter = new EdnSplitter(input.name, true, (value) => texts.add(value, value.text.length, value.line))
   for await (const lines of linesOf(input)) for (const { number, text } of lines) splitter.take(text, number)
   splitter.end()
@@ -47,8 +47,8 @@ const readEdn = async (input: Input): Promise<Read> => {
     .map((value) => entryOf(value, isElement ? `entry ${index++}` : `line ${line}`))) }
 }
 
-const readJson = async (input: Input): Promise<Read> => {
-  const values = new Collected<{ readonly value: object; readonly line: number }>(input.name)
+const readJson = async (input: Input): Promise<ParsedEntries> => {
+  const values = new EntryCollector<{ readonly value: object; readonly line: number }>(input.name)
   for await (const records of recordsOf(input)) {
     for (const record of records) {
       if (record.problem !== undefined) throw new BadHistory(`line ${record.line} ${record.why}`)
@@ -61,12 +61,12 @@ const readJson = async (input: Input): Promise<Read> => {
 }
 
 /** The process, the type and :f, at the start of the line or after a logger's prefix. */
-const logged = /(?:^\s*|(?:\s-|[:\]])\s+)(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s+(?::([^\s,]+)|nil)/
+const logEntryPattern = /(?:^\s*|(?:\s-|[:\]])\s+)(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s+(?::([^\s,]+)|nil)/
 /** The prefix is short, so a long line need not be searched to its end. */
-const matchOf = (line: string): RegExpExecArray | null => logged.exec(line.slice(0, 1_000))
+const matchOf = (line: string): RegExpExecArray | null => logEntryPattern.exec(line.slice(0, 1_000))
 
-const readLog = async (input: Input): Promise<Read> => {
-  const matching = new Collected<TextLine>(input.name)
+const readLog = async (input: Input): Promise<ParsedEntries> => {
+  const matching = new EntryCollector<TextLine>(input.name)
   const sinceLast = new SinceLastRecord(input.name)
   let otherLines = 0
   for await (const lines of linesOf(input)) {
@@ -100,16 +100,18 @@ const formatOf = (head: string): Entries["format"] => {
 
 /** Throws BadInput or BadHistory. */
 export const readEntries = async (input: Input): Promise<Entries> => {
-  const sort = sortOf(input.head)
+  const fileKind = fileKindOf(input.head)
   // The first entry of a log may come after its head.
-  if (!["history", "json", "yaml", "csv", "text"].includes(sort)) throw wrongSort(input.name, sort, "a Jepsen history")
+  if (!["history", "json", "yaml", "csv", "text"].includes(fileKind)) throw wrongFileKindError(input.name, fileKind,
+    "a Jepsen history")
   const format = formatOf(input.head)
   const { all, otherLines = 0 } = await { edn: readEdn, json: readJson, log: readLog }[format](input)
   if (input.isCut) throw new BadHistory("the file is cut short: it ends within its compressed data")
   const entries = all.filter((entry) => entry !== undefined)
   if (all.length === 0 && format === "log") {
-    if (sort === "history") throw new BadHistory("the first line is neither EDN nor JSON; remove it")
-    throw wrongSort(input.name, sort, "a Jepsen history in EDN or JSON, or lines such as `0 :invoke :read nil`")
+    if (fileKind === "history") throw new BadHistory("the first line is neither EDN nor JSON; remove it")
+    throw wrongFileKindError(input.name, fileKind,
+      "a Jepsen history in EDN or JSON, or lines such as `0 :invoke :read nil`")
   }
   if (entries.length === 0) throw new BadHistory("the history has no operation of a client")
   return { format, entries, skipped: { nemesis: all.length - entries.length, otherLines } }

@@ -44,10 +44,10 @@ export interface Cluster {
 
 /** The server's URL without a trailing slash. A bare host:port gets https:// if there is any TLS setting. */
 const serverOf = ({ cluster, user }: Context): string => {
-  const given = cluster.text("server")
+  const configured = cluster.text("server")
   const usesTls = cluster.flag("insecure-skip-tls-verify") || [cluster, user].some((fields) =>
     Object.keys(fields.values).some((key) => key.includes("certificate") && fields.has(key)))
-  const address = given.includes("://") ? given : `${usesTls ? "https" : "http"}://${given}`
+  const address = configured.includes("://") ? configured : `${usesTls ? "https" : "http"}://${configured}`
   if (!/^https?:/i.test(address) || !URL.canParse(address)) {
     throw cluster.error("server", "expected a URL such as https://HOST:6443")
   }

@@ -6,7 +6,7 @@
  */
 import { existsSync, readFileSync } from "node:fs"
 import type { OutgoingHttpHeaders } from "node:http"
-import { because } from "#properties/harness/read/record/errors.ts"
+import { describeError } from "#properties/harness/read/record/errors.ts"
 import { execCredential } from "#properties/harness/read/record/exec-plugin.ts"
 import { Fields } from "#properties/harness/read/record/fields.ts"
 import type { Context } from "#properties/harness/read/record/kubeconfig.ts"
@@ -23,7 +23,7 @@ const tokenFileSource = (owner: Fields, key: string, token: string): Source => a
   try {
     token = readFileSync(file, "utf8").trim() || token
   } catch (error) {
-    if (token === "") throw owner.error(key, `cannot read ${file}: ${because(error)}`)
+    if (token === "") throw owner.error(key, `cannot read ${file}: ${describeError(error)}`)
   }
   if (token === "") throw owner.error(key, `${file} is empty`)
   return { authorization: `Bearer ${token}`, expires_ms: 0 }

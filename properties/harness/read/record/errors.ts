@@ -19,10 +19,10 @@ export const codeOf = (error: unknown): string | undefined =>
   error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined
 
 /** Describes an error in one line. */
-export const because = (error: unknown): string => {
-  if (error instanceof AggregateError && error.errors.length > 0) return because(error.errors[0])
+export const describeError = (error: unknown): string => {
+  if (error instanceof AggregateError && error.errors.length > 0) return describeError(error.errors[0])
   if (!(error instanceof Error)) return String(error)
-  if (error.name === "AbortError" && error.cause !== undefined) return because(error.cause)
+  if (error.name === "AbortError" && error.cause !== undefined) return describeError(error.cause)
   return reasons.get(codeOf(error) ?? error.name) ??
     error.message.split("\n").find((line) => line.trim() !== "") ?? error.name
 }

@@ -1,7 +1,7 @@
 /** Typed access to a mapping in a kubeconfig. An error names the field and never its value, which may be a secret. */
 import { readFileSync } from "node:fs"
 import { dirname, resolve } from "node:path"
-import { because, CannotRecord } from "#properties/harness/read/record/errors.ts"
+import { describeError, CannotRecord } from "#properties/harness/read/record/errors.ts"
 
 const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value)
@@ -66,7 +66,7 @@ export class Fields {
     try {
       return readFileSync(this.filePath(key))
     } catch (error) {
-      throw this.error(key, `cannot read ${this.filePath(key)}: ${because(error)}`)
+      throw this.error(key, `cannot read ${this.filePath(key)}: ${describeError(error)}`)
     }
   }
 

@@ -6,11 +6,11 @@
 import type { Cluster } from "#properties/harness/read/record/cluster.ts"
 import { CannotRecord } from "#properties/harness/read/record/errors.ts"
 
-/** By component, as on a command line: `--a=b --c=d`. */
+/** The flags of each component, written as on a command line: `--a=b --c=d`. */
 export type Flags = Readonly<Record<string, string>>
 
 /** component-base config/v1alpha1/defaults.go; client QPS of kube-controller-manager: its options, v1.36. */
-const election = {
+const leaderElectionDefaults = {
   "leader-elect": "true", "leader-elect-lease-duration": "15s", "leader-elect-renew-deadline": "10s",
   "leader-elect-retry-period": "2s", "feature-gates": ""
 }
@@ -18,13 +18,13 @@ const election = {
 const defaults: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   // pkg/controller/*/config/v1alpha1/defaults.go, cmd/kube-controller-manager/app/options
   "kube-controller-manager": {
-    ...election, controllers: "*", "node-monitor-period": "5s", "node-monitor-grace-period": "50s",
+    ...leaderElectionDefaults, controllers: "*", "node-monitor-period": "5s", "node-monitor-grace-period": "50s",
     "node-startup-grace-period": "60s", "node-eviction-rate": "0.1", "secondary-node-eviction-rate": "0.01",
     "unhealthy-zone-threshold": "0.55", "large-cluster-size-threshold": "50", "terminated-pod-gc-threshold": "12500",
     "min-resync-period": "12h", "kube-api-qps": "20", "kube-api-burst": "30", "enable-garbage-collector": "true"
   },
   // pkg/scheduler/apis/config/v1/defaults.go; the file that --config names cannot be read
-  "kube-scheduler": { ...election, config: "", "kube-api-qps": "50", "kube-api-burst": "100" },
+  "kube-scheduler": { ...leaderElectionDefaults, config: "", "kube-api-qps": "50", "kube-api-burst": "100" },
   // apiserver/pkg/server/{config,options}; pkg/controlplane/apiserver/options
   "kube-apiserver": {
     "feature-gates": "", "runtime-config": "", "enable-admission-plugins": "", "disable-admission-plugins": "",
@@ -67,10 +67,10 @@ const parse = (words: ReadonlyArray<string>): ReadonlyMap<string, string> => {
   return flags
 }
 
-const differing = (component: string, given: ReadonlyMap<string, string>): string =>
-  Object.entries(defaults[component]!).flatMap(([flag, usual]) => {
-    const value = given.get(flag)
-    return value === undefined || isSame(value, usual) ? [] : [`--${flag}=${value}`]
+const nonDefaultFlags = (component: string, actual: ReadonlyMap<string, string>): string =>
+  Object.entries(defaults[component]!).flatMap(([flag, defaultValue]) => {
+    const value = actual.get(flag)
+    return value === undefined || isSame(value, defaultValue) ? [] : [`--${flag}=${value}`]
   }).join(" ")
 
 interface PodList {
@@ -102,7 +102,7 @@ const componentOf = (words: ReadonlyArray<string>): string | undefined =>
   components.find((one) => one !== "kubelet" && words.slice(0, 3)
     .some((word) => word.split(/\s+/).some((part) => part === one || part.endsWith(`/${one}`))))
 
-const assumed = "default flags are assumed (override with --flag)"
+const assumptionNote = "default flags are assumed (override with --flag)"
 
 const inspectPods = (
   { items = [] }: PodList, into: Record<string, string>, versions: Record<string, string>
@@ -113,7 +113,7 @@ const inspectPods = (
     for (const { image = "", command = [], args = [] } of spec?.containers ?? []) {
       const component = componentOf([...command, ...args])
       if (component === undefined) continue
-      const flags = differing(component, parse([...command, ...args]))
+      const flags = nonDefaultFlags(component, parse([...command, ...args]))
       const before = first.get(component)
       if (before === undefined) {
         first.set(component, { pod: metadata.name, flags })
@@ -127,7 +127,7 @@ const inspectPods = (
   }
   const unseen = components.filter((one) => one !== "kubelet" && one !== "etcd" && !first.has(one))
   return unseen.length === 0 ? notes
-    : [...notes, `kube-system has no pod of ${unseen.join(", ")}; ${assumed}`]
+    : [...notes, `kube-system has no pod of ${unseen.join(", ")}; ${assumptionNote}`]
 }
 
 const kebab = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
@@ -140,9 +140,10 @@ const inspectKubelet = async (
   const response = await cluster.json<Configz>(`/api/v1/nodes/${encodeURIComponent(node)}/proxy/configz`, signal)
   const config = response.value?.kubeletconfig
   if (config === undefined) {
-    return [`cannot read the kubelet configuration of node ${node}; ${assumed}`]
+    return [`cannot read the kubelet configuration of node ${node}; ${assumptionNote}`]
   }
-  const flags = differing("kubelet", new Map(Object.entries(config).map(([name, one]) => [kebab(name), String(one)])))
+  const flags =
+    nonDefaultFlags("kubelet", new Map(Object.entries(config).map(([name, one]) => [kebab(name), String(one)])))
   if (flags !== "") into["kubelet"] = flags
   return []
 }
@@ -156,7 +157,7 @@ export const inspect = async (cluster: Cluster, version: string, signal: AbortSi
   const versions: Record<string, string> = { apiserver: version }
   const pods = await cluster.json<PodList>("/api/v1/namespaces/kube-system/pods?limit=500", signal)
   const notes = pods.value === undefined
-    ? [`cannot read the control plane's flags: ${pods.why}; ${assumed}`]
+    ? [`cannot read the control plane's flags: ${pods.why}; ${assumptionNote}`]
     : inspectPods(pods.value, flags, versions)
   const nodes = await cluster.json<NodeList>(`/api/v1/nodes?limit=${nodes_max}`, signal)
   const kubelets = new Map<string, number>()
@@ -164,17 +165,17 @@ export const inspect = async (cluster: Cluster, version: string, signal: AbortSi
     const kubelet = status?.nodeInfo?.kubeletVersion || "of unknown version"
     kubelets.set(kubelet, (kubelets.get(kubelet) ?? 0) + 1)
   }
-  const more = nodes.value === undefined ? [] : await inspectKubelet(cluster, nodes.value, flags, signal)
+  const kubeletNotes = nodes.value === undefined ? [] : await inspectKubelet(cluster, nodes.value, flags, signal)
   return {
-    flags, versions, notes: [...notes, ...more],
+    flags, versions, notes: [...notes, ...kubeletNotes],
     nodes: [...kubelets].map(([kubelet, count]) => `${count} kubelet ${kubelet}`).join(", ")
   }
 }
 
 /** Applies each `--flag COMPONENT.FLAG=VALUE`, which overrides what was read. */
-export const withGiven = (read: Flags, given: ReadonlyArray<string>): Flags => {
+export const withOverrides = (read: Flags, overrides: ReadonlyArray<string>): Flags => {
   const flags: Record<string, string> = { ...read }
-  for (const one of given) {
+  for (const one of overrides) {
     const [, component, name, value] = /^([a-z-]+)\.([a-z0-9-]+)=(.*)$/.exec(one) ?? []
     if (component === undefined || !components.includes(component)) {
       throw new CannotRecord(`--flag ${one}: expected COMPONENT.FLAG=VALUE, where COMPONENT is one of ` +

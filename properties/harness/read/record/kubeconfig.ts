@@ -11,7 +11,7 @@ import { isIPv6 } from "node:net"
 import { delimiter, join } from "node:path"
 import { type Document, LineCounter, parseDocument } from "yaml"
 import { encodingOf, withUnixLineEnds } from "#properties/harness/read/files/encoding.ts"
-import { because, CannotRecord, codeOf } from "#properties/harness/read/record/errors.ts"
+import { describeError, CannotRecord, codeOf } from "#properties/harness/read/record/errors.ts"
 import { Fields } from "#properties/harness/read/record/fields.ts"
 
 export type Variables = Readonly<Record<string, string | undefined>>
@@ -58,7 +58,7 @@ const read = (file: string, mayBeMissing: boolean): ReadonlyArray<Fields> => {
     value = parseKubeconfig(file).document.toJS()
   } catch (error) {
     if (mayBeMissing && codeOf(error) === "ENOENT") return []
-    throw new CannotRecord(`cannot read the kubeconfig ${file}: ${because(error)}`)
+    throw new CannotRecord(`cannot read the kubeconfig ${file}: ${describeError(error)}`)
   }
   const config = new Fields(value, file)
   if (config.has("kind") && config.text("kind") !== "Config") {

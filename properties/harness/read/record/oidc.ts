@@ -6,7 +6,7 @@
  */
 import { realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs"
 import type { OutgoingHttpHeaders } from "node:http"
-import { because, CannotRecord } from "#properties/harness/read/record/errors.ts"
+import { describeError, CannotRecord } from "#properties/harness/read/record/errors.ts"
 import { Fields } from "#properties/harness/read/record/fields.ts"
 import { parseKubeconfig } from "#properties/harness/read/record/kubeconfig.ts"
 import { textOf } from "#properties/harness/read/record/lines.ts"
@@ -62,14 +62,15 @@ const refresh = async (config: Fields, refreshToken: string, session: Session): 
 }
 
 /** Replaces the kubeconfig atomically, under the lock file that kubectl uses. Keeps comments and the file's mode. */
-const save = (config: Fields, used: string, tokens: Tokens): void => {
+const save = (config: Fields, usedRefreshToken: string, tokens: Tokens): void => {
   const lock = `${config.file}.lock`
   writeFileSync(lock, "", { flag: "wx" })
   const target = realpathSync(config.file)
   const temporary = `${target}.${process.pid}.tmp`
   try {
     const { document, text } = parseKubeconfig(target)
-    if (document.getIn([...config.path, "refresh-token"]) !== used) throw new Error("the file has changed meanwhile")
+    if (document.getIn([...config.path,
+      "refresh-token"]) !== usedRefreshToken) throw new Error("the file has changed meanwhile")
     for (const [key, value] of Object.entries(tokens)) document.setIn([...config.path, key], value)
     const updated = text.trimStart().startsWith("{") ? `${JSON.stringify(document.toJS(), null, 2)}\n`
       : document.toString({ lineWidth: 0, indentSeq: false })
@@ -81,12 +82,12 @@ const save = (config: Fields, used: string, tokens: Tokens): void => {
   }
 }
 
-/** `current` reads the provider's config again: kubectl may have refreshed the tokens since the last call. */
-export const oidcSource = (current: () => Fields, session: Session): (() => Promise<Credential>) => {
+/** `readConfig` reads the provider's config again: kubectl may have refreshed the tokens since the last call. */
+export const oidcSource = (readConfig: () => Fields, session: Session): (() => Promise<Credential>) => {
   /** Tokens that could not be saved, and the refresh token in the file that they replace. */
   let unsaved: { readonly replaces: string; readonly tokens: Tokens } | undefined
   return async () => {
-    const config = current()
+    const config = readConfig()
     const inFile = config.text("refresh-token")
     let tokens = unsaved?.replaces === inFile ? unsaved.tokens
       : { "id-token": config.text("id-token"), "refresh-token": inFile }
@@ -95,14 +96,15 @@ export const oidcSource = (current: () => Fields, session: Session): (() => Prom
         throw config.error("id-token", "it is missing or expired, and there is no refresh-token with an idp-issuer-url")
       }
       tokens = await refresh(config, tokens["refresh-token"], session).catch((error: unknown) => {
-        throw new CannotRecord(`cannot refresh the OIDC token at ${config.text("idp-issuer-url")}: ${because(error)}`)
+        throw new CannotRecord(
+          `cannot refresh the OIDC token at ${config.text("idp-issuer-url")}: ${describeError(error)}`)
       })
       try {
         save(config, inFile, tokens)
         unsaved = undefined
       } catch (error) {
         unsaved = { replaces: inFile, tokens }
-        session.warn(`cannot save the refreshed OIDC token in ${config.file}: ${because(error)}`)
+        session.warn(`cannot save the refreshed OIDC token in ${config.file}: ${describeError(error)}`)
       }
     }
     return { authorization: `Bearer ${tokens["id-token"]}`, expires_ms: expiryOf(tokens["id-token"]) }

@@ -1,6 +1,6 @@
 /** Runs a program that prints a credential as JSON. The program shares stderr, so that its prompts are visible. */
 import { spawn } from "node:child_process"
-import { because, CannotRecord, codeOf } from "#properties/harness/read/record/errors.ts"
+import { describeError, CannotRecord, codeOf } from "#properties/harness/read/record/errors.ts"
 import type { Host, Variables } from "#properties/harness/read/record/kubeconfig.ts"
 import type { ClientCertificate } from "#properties/harness/read/record/transport.ts"
 
@@ -63,7 +63,7 @@ export const runPlugin = (program: Program, { host, stop, timeout_ms }: Session)
       output += text
       if (output.length > output_max) fail("printed more than 1 MB")
     })
-    child.on("error", (error) => fail(codeOf(error) !== "ENOENT" ? `cannot be started: ${because(error)}`
+    child.on("error", (error) => fail(codeOf(error) !== "ENOENT" ? `cannot be started: ${describeError(error)}`
       : `was not found${installHint === "" ? "" : `. ${installHint.replace(/\s+/g, " ").trim()}`}`))
     child.on("close", (code, signal) => {
       if (code !== 0) return fail(code === null ? `was killed by ${signal}` : `failed with exit code ${code}`)

@@ -45,34 +45,34 @@ const afterValue = (text: string, at: number): number => {
 export const membersOf = (text: string): ReadonlyMap<string, string> | undefined => {
   const members = new Map<string, string>()
   let at = 0
-  const skip = (): string | undefined => {
+  const peekAfterSpace = (): string | undefined => {
     while (isSpace(text.charCodeAt(at))) at++
     return text[at]
   }
-  if (skip() !== "{") return undefined
+  if (peekAfterSpace() !== "{") return undefined
   at++
-  if (skip() === "}") at++
+  if (peekAfterSpace() === "}") at++
   else {
     for (;;) {
-      if (skip() !== "\"") return undefined
+      if (peekAfterSpace() !== "\"") return undefined
       const afterName = afterString(text, at)
       if (afterName === -1) return undefined
       const name = JSON.parse(text.slice(at, afterName)) as string
       at = afterName
-      if (skip() !== ":") return undefined
+      if (peekAfterSpace() !== ":") return undefined
       at++
-      skip()
+      peekAfterSpace()
       const after = afterValue(text, at)
       if (after <= at) return undefined
       members.set(name, text.slice(at, after).trimEnd())
       at = after
-      const next = skip()
+      const next = peekAfterSpace()
       at++
       if (next === "}") break
       if (next !== ",") return undefined
     }
   }
-  return skip() === undefined ? members : undefined
+  return peekAfterSpace() === undefined ? members : undefined
 }
 
 /** The value of a member, or undefined if it is absent or not a string. */
@@ -82,7 +82,7 @@ export const stringOf = (members: ReadonlyMap<string, string> | undefined, name:
 }
 
 /** metadata.resourceVersion of an object or a list. */
-export const revisionOf = (object: string): string | undefined =>
+export const resourceVersionOf = (object: string): string | undefined =>
   stringOf(membersOf(membersOf(object)?.get("metadata") ?? ""), "resourceVersion")
 
 /** Removes line breaks, which JSON allows only between tokens. */
@@ -102,7 +102,7 @@ export const rewriteStrings = (text: string, rewrite: (path: Path, json: string)
     else if (character === "}" || character === "]") path.pop()
     else if (character === "\"") {
       const end = afterString(text, at)
-      // The rest cannot be inspected, so it must not be passed on.
+      // The string is unterminated and may hold a value that `rewrite` would hide, so the rest is dropped.
       if (end === -1) return result + text.slice(copied, at)
       const json = text.slice(at, end)
       let next = end

@@ -9,7 +9,7 @@ import { parse } from "yaml"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { recordable } from "#properties/harness/read/record/kinds.ts"
 import { linesOf } from "#properties/harness/read/record/lines.ts"
-import { membersOf, revisionOf } from "#properties/harness/read/record/raw.ts"
+import { membersOf, resourceVersionOf } from "#properties/harness/read/record/raw.ts"
 import { record, type Progress, type Recorded } from "#properties/harness/read/record/recorder.ts"
 import { TestServer } from "#properties/testing/mock-api-server.ts"
 import { Writer } from "#properties/harness/read/record/writer.ts"
@@ -451,6 +451,6 @@ describe("text", () => {
     for (const text of ["", "[]", "{", "{\"a\":}", "{\"a\":1", "{\"a\":1,}", "{\"a\" 1}", "{\"a\":1}x", "{\"a\":\"}"]) {
       expect(membersOf(text), text).toBeUndefined()
     }
-    expect(revisionOf("{\"spec\":{\"metadata\":{}},\"metadata\":{\"resourceVersion\":\"7\"}}")).toBe("7")
+    expect(resourceVersionOf("{\"spec\":{\"metadata\":{}},\"metadata\":{\"resourceVersion\":\"7\"}}")).toBe("7")
   })
 })

@@ -3,9 +3,11 @@
  * stopped. Any error that prevents a start is reported before the file is created.
  */
 import { connect, type Cluster } from "#properties/harness/read/record/cluster.ts"
-import { because, CannotRecord } from "#properties/harness/read/record/errors.ts"
-import { inspect, withGiven } from "#properties/harness/read/record/flags.ts"
-import { collectionOf, discover, recordable, type Kind, type Missing } from "#properties/harness/read/record/kinds.ts"
+import { describeError, CannotRecord } from "#properties/harness/read/record/errors.ts"
+import { inspect, withOverrides } from "#properties/harness/read/record/flags.ts"
+import {
+  collectionUrl, discover, recordable, type ApiResource, type MissingResource
+} from "#properties/harness/read/record/kinds.ts"
 import type { Selection } from "#properties/harness/read/record/kubeconfig.ts"
 import type { Session } from "#properties/harness/read/record/plugin-process.ts"
 import { hashContents, keepContents } from "#properties/harness/read/record/redact.ts"
@@ -39,7 +41,7 @@ interface Subject {
   readonly server: string
   readonly version: string
   readonly namespace: string | undefined
-  readonly missing: ReadonlyArray<Missing>
+  readonly missing: ReadonlyArray<MissingResource>
   readonly notes: ReadonlyArray<string>
 }
 export interface Progress extends Subject {
@@ -55,19 +57,19 @@ export interface Recorded extends Subject {
   readonly failed: string | undefined
 }
 
-const wanted = (names: ReadonlyArray<string>): ReadonlyArray<Kind> => {
+const selectResources = (names: ReadonlyArray<string>): ReadonlyArray<ApiResource> => {
   if (names.includes("secrets")) {
     throw new CannotRecord("--resources secrets: Plimsoll never records Secrets; remove them from the list")
   }
   const unknown = names.filter((name) => !recordable.some(({ resource }) => resource === name))
   if (unknown.length > 0) {
-    const known = recordable.map(({ resource }) => resource).join(", ")
-    throw new CannotRecord(`--resources ${unknown.join(",")}: unknown resource; choose from ${known}`)
+    const choices = recordable.map(({ resource }) => resource).join(", ")
+    throw new CannotRecord(`--resources ${unknown.join(",")}: unknown resource; choose from ${choices}`)
   }
   return names.length === 0 ? recordable : recordable.filter(({ resource }) => names.includes(resource))
 }
 
-const inspection_ms = 60_000 // ASSUMED: a server that takes longer for the first requests is unreachable
+const inspectionTimeout_ms = 60_000 // ASSUMED: a server that takes longer for the first requests is unreachable
 
 /** The first request also shows whether this is an API server and whether it accepts the credentials. */
 const versionOf = async (cluster: Cluster, at: string, signal: AbortSignal): Promise<string> => {
@@ -86,10 +88,11 @@ const namespaceNotes = async (cluster: Cluster, namespace: string | undefined, s
   namespace !== undefined && (await cluster.json(`/api/v1/namespaces/${namespace}`, signal)).code === 404
     ? [`the namespace ${namespace} does not exist yet`] : []
 
-const inspectCluster = async (cluster: Cluster, kinds: ReadonlyArray<Kind>, options: Options, stop: AbortSignal) => {
+const inspectCluster =
+  async (cluster: Cluster, kinds: ReadonlyArray<ApiResource>, options: Options, stop: AbortSignal) => {
   const { context, proxy, server } = cluster
   const at = `${server} (context ${context}${proxy === undefined ? "" : `, through the proxy ${proxy}`})`
-  const signal = withTimeout(stop, inspection_ms)
+  const signal = withTimeout(stop, inspectionTimeout_ms)
   try {
     const version = await versionOf(cluster, at, signal)
     const { served, missing } = await discover(cluster, kinds, signal)
@@ -103,7 +106,7 @@ const inspectCluster = async (cluster: Cluster, kinds: ReadonlyArray<Kind>, opti
   } catch (error) {
     if (error instanceof CannotRecord) throw error
     throw new CannotRecord(stop.aborted ? `nothing was recorded: stopped while waiting for ${at}`
-      : `cannot reach ${at}: ${because(error)}`)
+      : `cannot reach ${at}: ${describeError(error)}`)
   }
 }
 
@@ -112,27 +115,28 @@ export const record = async (options: Options, runtime: Runtime): Promise<Record
   if (namespace !== undefined && !/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace)) {
     throw new CannotRecord(`--namespace ${namespace}: expected one name of lower-case letters, digits and "-"`)
   }
-  const kinds = wanted(options.resources)
+  const kinds = selectResources(options.resources)
   // Rejects a malformed --flag before a plugin prompts for a password.
-  withGiven({}, options.flags)
+  withOverrides({}, options.flags)
   const writeFailed = new AbortController()
   const signal = AbortSignal.any([runtime.stop, writeFailed.signal])
   const cluster = await connect(options, { ...runtime, stop: signal })
   const { flags, missing, nodes, notes, served, version, versions } =
     await inspectCluster(cluster, kinds, options, signal)
 
-  const began = runtime.now()
+  const start_ms = runtime.now()
   const writer = Writer.open(out, runtime.now, () => writeFailed.abort())
   writer.header({
     // Version 2 adds `namespace`, which changes the meaning of every list.
-    recording: namespace === undefined ? 1 : 2, namespace, began: new Date(began).toISOString(),
-    scenario: options.scenario || cluster.context, why: options.why, faults: "", flags: withGiven(flags, options.flags),
+    recording: namespace === undefined ? 1 : 2, namespace, began: new Date(start_ms).toISOString(),
+    scenario: options.scenario || cluster.context, why: options.why, faults: "",
+    flags: withOverrides(flags, options.flags),
     nodes, versions, by: options.by
   })
   const redact = options.keepContents === true ? keepContents : hashContents()
   const watches = served.map((kind) => new Watch(kind, {
     signal, redact, random: runtime.random, write: (mark, object) => writer.mark(mark, object),
-    get: (query, within) => cluster.get(collectionOf(kind, namespace) + query, within),
+    get: (query, within) => cluster.get(collectionUrl(kind, namespace) + query, within),
     wait: (ms) => runtime.wait(ms, signal)
   }))
   const subject: Subject = { context: cluster.context, server: cluster.server, version, namespace, missing, notes }
@@ -141,7 +145,7 @@ export const record = async (options: Options, runtime: Runtime): Promise<Record
   await writer.mark({ type: "END" })
   await writer.end()
   return {
-    out, ...subject, lines: writer.lines, lasted_ms: runtime.now() - began,
+    out, ...subject, lines: writer.lines, lasted_ms: runtime.now() - start_ms,
     kinds: Object.fromEntries(watches.map(({ kind, tally }) => [kind.resource, tally])), failed: writer.failed
   }
 }

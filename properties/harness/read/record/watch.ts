@@ -10,18 +10,19 @@
 import type { Readable } from "node:stream"
 import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import type { Cluster } from "#properties/harness/read/record/cluster.ts"
-import { because, statusOf } from "#properties/harness/read/record/errors.ts"
-import type { Kind } from "#properties/harness/read/record/kinds.ts"
+import { describeError, statusOf } from "#properties/harness/read/record/errors.ts"
+import type { ApiResource } from "#properties/harness/read/record/kinds.ts"
 import { linesOf, textOf } from "#properties/harness/read/record/lines.ts"
-import { membersOf, onOneLine, revisionOf, stringOf } from "#properties/harness/read/record/raw.ts"
+import { membersOf, onOneLine, resourceVersionOf, stringOf } from "#properties/harness/read/record/raw.ts"
 import type { Redact } from "#properties/harness/read/record/redact.ts"
 import { withTimeout } from "#properties/harness/read/record/transport.ts"
 import type { Mark } from "#properties/harness/read/record/writer.ts"
 
-const page = 500 // defaultPageSize; client-go tools/pager/pager.go, v0.37
-const request_ms = 120_000 // ASSUMED: twice --request-timeout of the API server, per page
-const watch_s = 300 // minWatchTimeout; client-go tools/cache/reflector.go, v0.37: a watch asks for 1 to 2 times this
-const overdue_ms = 30_000 // ASSUMED: a watch that lasts longer than it asked for is dead
+const pageSize = 500 // defaultPageSize; client-go tools/pager/pager.go, v0.37
+const listTimeout_ms = 120_000 // ASSUMED: twice --request-timeout of the API server, per page
+// minWatchTimeout; client-go tools/cache/reflector.go, v0.37: a watch asks for 1 to 2 times this
+const minWatchTimeout_s = 300
+const watchTimeoutMargin_ms = 30_000 // ASSUMED: a watch that lasts longer than it asked for is dead
 const backoff_ms = 500 // ASSUMED: below client-go's 800 ms, so that the recorder reconnects before the controllers
 const backoff_max_ms = 30_000 // client-go tools/cache/reflector.go, v0.37
 
@@ -63,7 +64,7 @@ const listing: State = { type: "listing" }
 const over: State = { type: "over" }
 
 /** Joins the pages of a list. All members but `items` come from the first page, without the paging fields. */
-const joined = (
+const joinPages = (
   pages: ReadonlyArray<ReadonlyMap<string, string>>, redact: (objects: string) => string
 ): ReadonlyArray<string> => {
   const first = pages[0]!
@@ -84,26 +85,26 @@ export class Watch {
     lists: 0, changes: 0, bookmarks: 0, resumed: 0, failures: 0, isOpen: false,
     trouble: undefined
   }
-  readonly kind: Kind
-  readonly #using: Dependencies
+  readonly kind: ApiResource
+  readonly #dependencies: Dependencies
   #failuresInARow = 0
   #isFirstSinceList = true
 
-  constructor(kind: Kind, using: Dependencies) {
+  constructor(kind: ApiResource, dependencies: Dependencies) {
     this.kind = kind
-    this.#using = using
+    this.#dependencies = dependencies
   }
 
   /** Returns when the recording ends, or when the resource is forbidden. */
   async run(): Promise<void> {
     let state = listing
-    while (state.type !== "over" && !this.#using.signal.aborted) {
+    while (state.type !== "over" && !this.#dependencies.signal.aborted) {
       try {
         state = await this.#step(state)
       } catch (error) {
         // There are no credentials, or the connection failed before the response was complete.
-        if (this.#using.signal.aborted) return
-        await this.#failed({ why: because(error) })
+        if (this.#dependencies.signal.aborted) return
+        await this.#recordFailure({ why: describeError(error) })
       }
     }
   }
@@ -120,15 +121,15 @@ export class Watch {
   async #list(): Promise<State> {
     const pages: Array<ReadonlyMap<string, string>> = []
     for (let next: string | undefined = ""; next !== undefined;) {
-      const more = next === "" ? "" : `&continue=${encodeURIComponent(next)}`
-      const { body, code, wait_ms } = await this.#get(`limit=${page}${more}`, request_ms)
+      const continueParameter = next === "" ? "" : `&continue=${encodeURIComponent(next)}`
+      const { body, code, wait_ms } = await this.#get(`limit=${pageSize}${continueParameter}`, listTimeout_ms)
       const text = await textOf(body)
       const members = code === 200 ? membersOf(text) : undefined
       if (members === undefined) {
         // The list restarts at its first page, which also handles an expired continue token.
         const why = code === 200 ? "the list is truncated" : statusOf(code, text)
         const isGivenUp = code === 403 && this.tally.lists === 0
-        await this.#failed({ why, code }, isGivenUp ? 0 : wait_ms)
+        await this.#recordFailure({ why, code }, isGivenUp ? 0 : wait_ms)
         return isGivenUp ? over : listing
       }
       pages.push(members)
@@ -136,19 +137,19 @@ export class Watch {
     }
     const from = stringOf(membersOf(pages[0]!.get("metadata") ?? ""), "resourceVersion")
     if (from === undefined) {
-      await this.#failed({ why: "the list has no resourceVersion", code: 200 })
+      await this.#recordFailure({ why: "the list has no resourceVersion", code: 200 })
       return listing
     }
     this.tally.lists++
     this.#isFirstSinceList = true
-    await this.#write({ type: "LIST" }, joined(pages, (objects) => this.#redact(objects)))
+    await this.#write({ type: "LIST" }, joinPages(pages, (objects) => this.#redact(objects)))
     return { type: "opening", from }
   }
 
   async #open(from: string): Promise<State> {
-    const timeout_s = Math.round(watch_s * (1 + this.#using.random()))
+    const timeout_s = Math.round(minWatchTimeout_s * (1 + this.#dependencies.random()))
     const query = `watch=true&allowWatchBookmarks=true&resourceVersion=${from}&timeoutSeconds=${timeout_s}`
-    const { body, code, wait_ms } = await this.#get(query, timeout_s * 1_000 + overdue_ms)
+    const { body, code, wait_ms } = await this.#get(query, timeout_s * 1_000 + watchTimeoutMargin_ms)
     if (code === 200) {
       const isResumed = !this.#isFirstSinceList
       this.#isFirstSinceList = false
@@ -159,11 +160,11 @@ export class Watch {
     }
     const why = statusOf(code, await textOf(body))
     if (code !== 410) {
-      await this.#failed({ resourceVersion: from, why, code }, wait_ms)
+      await this.#recordFailure({ resourceVersion: from, why, code }, wait_ms)
       return { type: "opening", from }
     }
-    await this.#failed({ resourceVersion: from, why, code }, 0)
-    return this.#tooOld()
+    await this.#recordFailure({ resourceVersion: from, why, code }, 0)
+    return this.#relistAfterExpiry()
   }
 
   async #listen({ body, from: begin, isResumed }: Watching): Promise<State> {
@@ -188,55 +189,55 @@ export class Watch {
           why = isTooOld ? why : `error: ${statusOf(Number(membersOf(object)?.get("code")), object)}`
           break
         }
-        from = revisionOf(object) ?? from
+        from = resourceVersionOf(object) ?? from
         this.#failuresInARow = 0
         received++
         if (type === "BOOKMARK") this.tally.bookmarks++
         else this.tally.changes++
       }
     } catch (error) {
-      why = because(error)
+      why = describeError(error)
     }
     body.destroy()
     this.tally.isOpen = false
     if (isResumed && !isTooOld) this.tally.resumed++
-    if (this.#using.signal.aborted) return over
+    if (this.#dependencies.signal.aborted) return over
     await this.#write({ type: "CLOSED", resourceVersion: from, why })
-    if (isTooOld) return this.#tooOld()
+    if (isTooOld) return this.#relistAfterExpiry()
     // Backs off after an empty or broken watch, so as not to overload the server.
-    if (received === 0 || why !== "end") await this.#pause(undefined)
+    if (received === 0 || why !== "end") await this.#backOff(undefined)
     return { type: "opening", from }
   }
 
   #redact(objects: string): string {
-    return this.#using.redact(this.kind.resource, objects)
+    return this.#dependencies.redact(this.kind.resource, objects)
   }
 
   #get(query: string, within_ms: number): ReturnType<Cluster["get"]> {
-    return this.#using.get(query, withTimeout(this.#using.signal, within_ms))
+    return this.#dependencies.get(query, withTimeout(this.#dependencies.signal, within_ms))
   }
 
   async #write(mark: Mark, object?: ReadonlyArray<string>): Promise<void> {
-    await this.#using.write({ resource: this.kind.resource, ...mark }, object)
+    await this.#dependencies.write({ resource: this.kind.resource, ...mark }, object)
   }
 
   /** `wait_ms` is the server's Retry-After; 0 means no backoff. */
-  async #failed(mark: Mark & { readonly why: string }, wait_ms?: number): Promise<void> {
+  async #recordFailure(mark: Mark & { readonly why: string }, wait_ms?: number): Promise<void> {
     this.tally.failures++
     this.tally.trouble = mark.why
     await this.#write({ type: "FAILED", ...mark })
-    if (wait_ms !== 0) await this.#pause(wait_ms)
+    if (wait_ms !== 0) await this.#backOff(wait_ms)
   }
 
   /** Lists again at once, but backs off if no event has arrived since the last 410. */
-  async #tooOld(): Promise<State> {
+  async #relistAfterExpiry(): Promise<State> {
     if (this.#failuresInARow === 0) this.#failuresInARow = 1
-    else await this.#pause(undefined)
+    else await this.#backOff(undefined)
     return listing
   }
 
-  async #pause(retryAfter_ms: number | undefined): Promise<void> {
-    const own_ms = exponentialBackoff_ms(backoff_ms, backoff_max_ms, this.#failuresInARow++)
-    await this.#using.wait(Math.max(own_ms, retryAfter_ms ?? 0))
+  async #backOff(retryAfter_ms: number | undefined): Promise<void> {
+    const delay_ms = exponentialBackoff_ms(backoff_ms, backoff_max_ms, this.#failuresInARow++)
+    await this.#dependencies.wait(Math.max(delay_ms, retryAfter_ms ?? 0))
   }
 }

@@ -5,9 +5,9 @@
 import { createWriteStream, fchmodSync, openSync, statSync } from "node:fs"
 import { finished, pipeline, type Writable } from "node:stream"
 import { constants, createGzip, type Gzip } from "node:zlib"
-import { because, CannotRecord } from "#properties/harness/read/record/errors.ts"
+import { describeError, CannotRecord } from "#properties/harness/read/record/errors.ts"
 
-const flush_ms = 1_000
+const flushInterval_ms = 1_000
 
 export type Mark = Readonly<Record<string, string | number>>
 
@@ -16,17 +16,17 @@ const ownerOnly = 0o600
 /** Opens a file that only its owner can read. Refuses a file that has content: it may be a recording. */
 const openFile = (file: string): number => {
   try {
-    const there = statSync(file, { throwIfNoEntry: false })
-    if (there?.isFile() === true && there.size > 0) {
+    const existing = statSync(file, { throwIfNoEntry: false })
+    if (existing?.isFile() === true && existing.size > 0) {
       throw new CannotRecord(`${file} already exists; choose another --out, or remove it`)
     }
     const descriptor = openSync(file, "w", ownerOnly)
     // The mode of open() applies to a new file only.
-    if (there?.isFile() === true) fchmodSync(descriptor, ownerOnly)
+    if (existing?.isFile() === true) fchmodSync(descriptor, ownerOnly)
     return descriptor
   } catch (error) {
     if (error instanceof CannotRecord) throw error
-    throw new CannotRecord(`cannot write ${file}: ${because(error)}`)
+    throw new CannotRecord(`cannot write ${file}: ${describeError(error)}`)
   }
 }
 
@@ -50,7 +50,7 @@ export class Writer {
     this.#sink = this.#gzip ?? file
     const fail = (error: Error | null | undefined): void => {
       if (!error || this.failed !== undefined) return
-      this.failed = because(error)
+      this.failed = describeError(error)
       onFailure()
     }
     if (this.#gzip !== undefined) pipeline(this.#gzip, file, fail)
@@ -58,7 +58,7 @@ export class Writer {
       fail(error)
       resolve()
     }))
-    if (this.#gzip !== undefined) this.#flushing = setInterval(() => this.#flush(), flush_ms).unref()
+    if (this.#gzip !== undefined) this.#flushing = setInterval(() => this.#flush(), flushInterval_ms).unref()
   }
 
   /** Compresses if the name ends in .gz. */

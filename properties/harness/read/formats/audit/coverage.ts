@@ -5,7 +5,7 @@ import type { Change, ForeignObject } from "#properties/harness/read/observation
 import type { Facts, Shortfall } from "#properties/harness/read/facts.ts"
 import { displayName } from "#properties/harness/read/resource.ts"
 
-interface Shown {
+interface ResourceCoverage {
   hasBodies: boolean
   hole: Omit<Shortfall, "resource"> | undefined
   /** How many writes of each file had no body. */
@@ -14,7 +14,7 @@ interface Shown {
 
 const noBodies = "the audit log has no response bodies (level Metadata or Request; RequestResponse is needed)"
 
-const whyHole = ({ isTruncated, outcome, response, subresource, verb }: Write): string =>
+const holeReason = ({ isTruncated, outcome, response, subresource, verb }: Write): string =>
   outcome === "unknown" ? "a write has an unknown outcome" : isTruncated ? "an audit event is truncated"
     : subresource === "eviction" || subresource === "scale" ? `a write to /${subresource} does not return the object`
       : response === undefined ? "some writes are logged without a response body"
@@ -23,7 +23,7 @@ const whyHole = ({ isTruncated, outcome, response, subresource, verb }: Write): 
 export class Coverage {
   readonly #facts: Facts
   readonly #find: (resource: string, name: string) => ForeignObject | undefined
-  readonly #shown = new Map<string, Shown>()
+  readonly #byResource = new Map<string, ResourceCoverage>()
   /** The first sign that the cluster had objects before the log began. */
   #startedLate: string | undefined
   #damaged: string | undefined
@@ -33,26 +33,26 @@ export class Coverage {
     this.#find = find
   }
 
-  #of(resource: string): Shown {
-    let shown = this.#shown.get(resource)
-    if (shown === undefined) {
-      this.#shown.set(resource, shown = { hasBodies: false, hole: undefined, bodiless: new Map() })
+  #coverageOf(resource: string): ResourceCoverage {
+    let coverage = this.#byResource.get(resource)
+    if (coverage === undefined) {
+      this.#byResource.set(resource, coverage = { hasBodies: false, hole: undefined, bodiless: new Map() })
     }
-    return shown
+    return coverage
   }
 
   hole(write: Write): void {
-    this.#of(write.resource).hole ??= { why: whyHole(write), where: write.where }
+    this.#coverageOf(write.resource).hole ??= { why: holeReason(write), where: write.where }
   }
   damage(where: string): void {
     this.#damaged ??= where
   }
   /** A write concerns an object that the log has not shown. Unless a hole explains that, the object is older. */
   unknownObject({ resource, where }: Pick<Write, "resource" | "where">): void {
-    if (this.#of(resource).hole === undefined && resource !== "events") this.#startedLate ??= where
+    if (this.#coverageOf(resource).hole === undefined && resource !== "events") this.#startedLate ??= where
   }
   change({ resource, where }: Write, type: Change["type"], object: any): void {
-    this.#of(resource).hasBodies = true
+    this.#coverageOf(resource).hasBodies = true
     const { namespace } = object.metadata
     if (type === "created" && namespace !== undefined && this.#find("namespaces", namespace) === undefined) {
       this.unknownObject({ resource: "namespaces", where })
@@ -62,14 +62,14 @@ export class Coverage {
   skipHidden({ account, isTruncated, outcome, resource, response, where }: Write): readonly [] {
     if (outcome === "unknown" || isTruncated) return account.skip(isTruncated ? "truncated" : "unknown-outcome", where)
     if (response !== undefined) return account.skip("unknown-object", where)
-    const { bodiless } = this.#of(resource)
+    const { bodiless } = this.#coverageOf(resource)
     bodiless.set(account, (bodiless.get(account) ?? 0) + 1)
     return account.skip("no-body", where)
   }
 
   end(): void {
     const { notes, partial, shortfalls } = this.#facts
-    for (const [resource, { bodiless, hasBodies, hole }] of [...this.#shown].sort(([a], [b]) => a < b ? -1 : 1)) {
+    for (const [resource, { bodiless, hasBodies, hole }] of [...this.#byResource].sort(([a], [b]) => a < b ? -1 : 1)) {
       // A policy that omits a whole resource is a choice. Missing bodies among others hide what is checked.
       if (hasBodies) for (const [account, count] of bodiless) account.alsoHidden += count
       if (hasBodies && this.#startedLate !== undefined) partial.add(resource)

@@ -19,7 +19,7 @@ const objectRefOf = (resourceName: string): AuditEvent["objectRef"] => {
     subresource }
 }
 
-/** Undefined for an entry of another service. */
+/** Returns undefined for an entry of a service other than Kubernetes. */
 export const fromGke = (entry: any): AuditEvent | undefined => {
   const { methodName, request, requestMetadata, resourceName, response, serviceName, status } = entry.protoPayload ?? {}
   if (serviceName !== "k8s.io" || typeof methodName !== "string") return undefined

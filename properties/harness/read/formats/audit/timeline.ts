@@ -3,7 +3,7 @@
  * Memory holds only a window of time, unless a file is not sorted.
  */
 import { checkHeap, type InputRecord } from "#properties/harness/read/files/record.ts"
-import { salvaged, unwrap, type Unwrapped } from "#properties/harness/read/formats/audit/envelopes.ts"
+import { salvageEvent, unwrap, type Unwrapped } from "#properties/harness/read/formats/audit/envelopes.ts"
 import { timeOfEvent, type Write, writeOf } from "#properties/harness/read/formats/audit/write.ts"
 import { KeyedQueue } from "#properties/harness/read/keyed-queue.ts"
 import { BadInputFile } from "#properties/harness/read/observations.ts"
@@ -14,7 +14,7 @@ import { recordsOfSource, type Source } from "#properties/harness/read/source.ts
 const window_ms = 65_000
 
 /** A write when it is received or answered, or a damaged record that may have been any write. */
-export type Moment =
+export type TimelineEntry =
   | { readonly is: "request" | "response"; readonly at_ms: number; readonly write: Write }
   | { readonly is: "damage"; readonly at_ms: number; readonly where: string }
 
@@ -50,7 +50,7 @@ export class Timeline {
   readonly #facts: Facts
   readonly #logs: ReadonlyArray<Log>
   readonly #window_ms: number
-  readonly #moments = new KeyedQueue<Moment>()
+  readonly #queue = new KeyedQueue<TimelineEntry>()
   #released_ms = -Infinity
   /** The writes released at `#released_ms`: overlapping files repeat them. */
   readonly #released = new Set<string>()
@@ -61,24 +61,24 @@ export class Timeline {
     this.#window_ms = isUnsorted ? Infinity : window_ms
   }
 
-  async *moments(): AsyncGenerator<ReadonlyArray<Moment>> {
-    const open = new KeyedQueue<Log>()
-    for (const log of this.#logs) open.add(log.at_ms, log)
+  async *moments(): AsyncGenerator<ReadonlyArray<TimelineEntry>> {
+    const unfinishedLogs = new KeyedQueue<Log>()
+    for (const log of this.#logs) unfinishedLogs.add(log.at_ms, log)
     try {
-      while (open.first !== undefined) {
-        const log = open.take()
+      while (unfinishedLogs.first !== undefined) {
+        const log = unfinishedLogs.take()
         const next = await (log.records ??= recordsOfSource(log.source, this.#facts)).next()
         if (next.done !== true) {
           for (const record of next.value) this.#read(record, log)
           checkHeap(log.source.account.file, "the audit events that wait to be sorted by time")
-          open.add(log.at_ms, log)
+          unfinishedLogs.add(log.at_ms, log)
         }
-        yield* this.#release(open.first === undefined ? Infinity : open.firstKey - this.#window_ms)
+        yield* this.#release(unfinishedLogs.first === undefined ? Infinity : unfinishedLogs.firstKey - this.#window_ms)
       }
     } finally {
       for (const { records } of this.#logs) await records?.return(undefined)
     }
-    this.#noteSilences()
+    this.#noteUncoveredPeriods()
   }
 
   #read(record: InputRecord, log: Log): void {
@@ -89,7 +89,7 @@ export class Timeline {
     }
     const where = `${account.file}:${record.line}`
     if (record.problem === "damaged" || record.problem === "cut") {
-      return this.#add(salvaged(record.start ?? "") ?? "unreadable", where, log)
+      return this.#add(salvageEvent(record.start ?? "") ?? "unreadable", where, log)
     }
     account.read()
     account.skip(record.problem === "log" ? "container-log" : "unreadable", where)
@@ -101,7 +101,7 @@ export class Timeline {
     const write = typeof event === "string" ? event : writeOf(event, where, account, log.at_ms)
     if (typeof write === "string") {
       account.skip(write, where)
-      if (write === "unreadable") this.#moments.add(log.at_ms, { is: "damage", at_ms: log.at_ms, where })
+      if (write === "unreadable") this.#queue.add(log.at_ms, { is: "damage", at_ms: log.at_ms, where })
       return
     }
     const { at_ms, received_ms } = write
@@ -109,18 +109,18 @@ export class Timeline {
     log.at_ms = at_ms
     log.first_ms = Math.min(log.first_ms, at_ms)
     log.last_ms = Math.max(log.last_ms, at_ms)
-    this.#moments.add(received_ms, { is: "request", at_ms: received_ms, write })
-    this.#moments.add(at_ms, { is: "response", at_ms, write })
+    this.#queue.add(received_ms, { is: "request", at_ms: received_ms, write })
+    this.#queue.add(at_ms, { is: "response", at_ms, write })
   }
 
-  *#release(before_ms: number): Generator<ReadonlyArray<Moment>> {
-    const moments: Array<Moment> = []
-    while (this.#moments.firstKey < before_ms) {
-      const moment = this.#moments.take()
-      if (moment.is !== "response" || !this.#isRepeated(moment.write)) moments.push(moment)
-      if (moments.length === 1_000) yield moments.splice(0)
+  *#release(before_ms: number): Generator<ReadonlyArray<TimelineEntry>> {
+    const entries: Array<TimelineEntry> = []
+    while (this.#queue.firstKey < before_ms) {
+      const timelineEntry = this.#queue.take()
+      if (timelineEntry.is !== "response" || !this.#isRepeated(timelineEntry.write)) entries.push(timelineEntry)
+      if (entries.length === 1_000) yield entries.splice(0)
     }
-    if (moments.length > 0) yield moments
+    if (entries.length > 0) yield entries
   }
   #isRepeated({ account, at_ms, id, name, resource, response, verb, where }: Write): boolean {
     if (at_ms > this.#released_ms) this.#released.clear()
@@ -132,7 +132,7 @@ export class Timeline {
   }
 
   /** A live cluster renews its Leases every few seconds, so a period that no file covers suggests a missing file. */
-  #noteSilences(): void {
+  #noteUncoveredPeriods(): void {
     let before: Log | undefined
     const logs = this.#logs.filter(({ first_ms }) => first_ms < Infinity).sort((a, b) => a.first_ms - b.first_ms)
     for (const log of logs) {

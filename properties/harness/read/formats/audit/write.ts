@@ -59,12 +59,12 @@ export interface Write {
   readonly response: any
 }
 
-const writes: ReadonlySet<unknown> = new Set(["create", "update", "patch", "delete", "deletecollection"])
+const writeVerbs: ReadonlySet<unknown> = new Set(["create", "update", "patch", "delete", "deletecollection"])
 /** These subresources and resources store nothing. */
-const unstored = /^(?:token|exec|attach|portforward|proxy|log)$|reviews@auth\w+\.k8s\.io$/
+const unstoredPattern = /^(?:token|exec|attach|portforward|proxy|log)$|reviews@auth\w+\.k8s\.io$/
 
 const text = (value: unknown): string => typeof value === "string" ? value : ""
-const timeOf = (stamp: unknown): number => Date.parse(text(stamp)) - epoch_ms
+const timeOf = (timestamp: unknown): number => Date.parse(text(timestamp)) - epoch_ms
 export const timeOfEvent = ({ stageTimestamp }: AuditEvent): number => timeOf(stageTimestamp)
 const bodyOf = (value: any): any => typeof value === "object" && value !== null ? value : undefined
 
@@ -92,16 +92,16 @@ export const writeOf = (
   event: AuditEvent, where: string, account: Account, previous_ms: number
 ): Write | SkipReason => {
   const { level, objectRef, stage = "ResponseComplete", verb } = event
-  if (!writes.has(verb)) return "read"
+  if (!writeVerbs.has(verb)) return "read"
   if (stage !== "ResponseComplete" && stage !== "Panic") return "stage"
   if (typeof objectRef?.resource !== "string") return "not-stored"
   const [resource, subresource] = [resourceOfEvent(event), text(objectRef.subresource)]
-  if (unstored.test(subresource) || unstored.test(resource)) return "not-stored"
+  if (unstoredPattern.test(subresource) || unstoredPattern.test(resource)) return "not-stored"
   const [request, response] = [bodyOf(event.requestObject), bodyOf(event.responseObject)]
   const query = Object.fromEntries(new URLSearchParams(text(event.requestURI).split("?")[1]))
   const isDeletion = verb === "delete" || verb === "deletecollection"
-  const given = subresource === "eviction" ? request?.deleteOptions : isDeletion ? request : undefined
-  if (query["dryRun"] === "All" || given?.dryRun?.length > 0) return "dry-run"
+  const deleteOptions = subresource === "eviction" ? request?.deleteOptions : isDeletion ? request : undefined
+  if (query["dryRun"] === "All" || deleteOptions?.dryRun?.length > 0) return "dry-run"
   const isTruncated = event.annotations?.[truncated] === "true"
   const code = Number(event.responseStatus?.code) || 0
   const outcome = outcomeOf(code, event)
@@ -119,6 +119,6 @@ export const writeOf = (
     reason: text(response?.reason ?? event.responseStatus?.reason),
     expected: isDeletion ? 0 : Number(request?.metadata?.resourceVersion) || 0,
     node: subresource === "binding" ? text(request?.target?.name) || undefined : undefined,
-    options: showsOptions && (isDeletion || subresource === "eviction") ? optionsOf(given ?? query) : undefined
+    options: showsOptions && (isDeletion || subresource === "eviction") ? optionsOf(deleteOptions ?? query) : undefined
   }
 }
