@@ -26,28 +26,30 @@ const complaint = (content: string): string => {
 }
 
 describe("a trace file", () => {
-  const whole = file([line(0), line(1, { cause: 0 }), line(2)])
+  const completeTrace = file([line(0), line(1, { cause: 0 }), line(2)])
 
   it("reads back what was recorded", () => {
-    const trace = decodeTrace(whole, "x.ndjson")
+    const trace = decodeTrace(completeTrace, "x.ndjson")
     expect(trace.lines).toEqual([line(0), line(1, { cause: 0 }), line(2)])
-    expect([encodeHeader(trace.header), ...trace.lines.map(encodeLine), encodeFooter(3)].join("\n") + "\n").toBe(whole)
+    expect([encodeHeader(trace.header), ...trace.lines.map(encodeLine),
+      encodeFooter(3)].join("\n") + "\n").toBe(completeTrace)
   })
   it("is rejected wherever it is truncated", () => {
-    for (let cut = 0; cut < whole.length - 1; cut++) expect(complaint(whole.slice(0, cut))).not.toBe("none")
+    for (let cut =
+      0; cut < completeTrace.length - 1; cut++) expect(complaint(completeTrace.slice(0, cut))).not.toBe("none")
   })
   it("says where it is damaged and what to do", () => {
     expect(complaint("")).toContain("is empty")
     expect(complaint("hello\n")).toContain("x.ndjson:1 is not JSON")
     expect(complaint("{}\n")).toContain("not a Plimsoll trace")
-    expect(complaint(whole.replace(`"format":${formatVersion}`, "\"format\":99"))).toContain("format 99")
-    expect(complaint(whole.split("\n").slice(0, 3).join("\n") + "\n")).toContain("truncated")
-    expect(complaint(whole.replace("process.started", "process.danced"))).toContain("x.ndjson:2")
-    expect(complaint(whole.replace("\"seq\":1", "\"seq\":7"))).toContain("expected 1")
-    expect(complaint(whole.replace("\"lines\":3", "\"lines\":4"))).toContain("counts 4 lines, it has 3")
+    expect(complaint(completeTrace.replace(`"format":${formatVersion}`, "\"format\":99"))).toContain("format 99")
+    expect(complaint(completeTrace.split("\n").slice(0, 3).join("\n") + "\n")).toContain("truncated")
+    expect(complaint(completeTrace.replace("process.started", "process.danced"))).toContain("x.ndjson:2")
+    expect(complaint(completeTrace.replace("\"seq\":1", "\"seq\":7"))).toContain("expected 1")
+    expect(complaint(completeTrace.replace("\"lines\":3", "\"lines\":4"))).toContain("counts 4 lines, it has 3")
   })
   it("replays byte for byte, or names the first line that differs", () => {
-    const trace = decodeTrace(whole, "x.ndjson")
+    const trace = decodeTrace(completeTrace, "x.ndjson")
     expect(replay(trace, () => trace.text)).toEqual({ same: true, lines: 3 })
     const other = [...trace.text.slice(0, 1), encodeLine(line(1)), trace.text[2]!]
     expect(replay(trace, () => other)).toMatchObject({ same: false, seq: 1, replayed: encodeLine(line(1)) })

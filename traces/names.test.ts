@@ -11,7 +11,7 @@ const ownedBy = (n: number) =>
   ({ generateName: "web-", ownerReferences: [{ uid: uid(n), name: "web", controller: true }] })
 const set = (n: number) => created("replicasets", n, { name: "web" })
 
-const heard = (...lines: ReadonlyArray<Line>): Names => {
+const namesAfter = (...lines: ReadonlyArray<Line>): Names => {
   const names = new Names()
   for (const one of lines) names.onEvent(one)
   return names
@@ -19,13 +19,13 @@ const heard = (...lines: ReadonlyArray<Line>): Names => {
 
 describe("stable names", () => {
   it("name an object by its key, and number later objects with that key", () => {
-    const names = heard(created("pods", 1, { name: "solo" }), created("pods", 2, { name: "solo" }),
+    const names = namesAfter(created("pods", 1, { name: "solo" }), created("pods", 2, { name: "solo" }),
       created("nodes", 3, { name: "worker-1", namespace: "" }))
     expect([1, 2, 3].map((n) => names.of(uid(n))))
       .toEqual(["pods/default/solo", "pods/default/solo#2", "nodes/worker-1"])
   })
   it("name an object with a generated name by its owner and its position, wherever the name appears", () => {
-    const names = heard(set(1), created("pods", 2, { name: "web-x7k2p", ...ownedBy(1) }),
+    const names = namesAfter(set(1), created("pods", 2, { name: "web-x7k2p", ...ownedBy(1) }),
       created("pods", 3, { name: "web-a", ...ownedBy(1) }),
       set(4), created("pods", 5, { name: "web-qq9zz", ...ownedBy(4) }))
     expect(names.of(`${uid(2)}/main`)).toBe("pods/default/web-#1/main")
@@ -34,8 +34,8 @@ describe("stable names", () => {
     expect(names.of("web-unknown")).toBe("web-unknown")
   })
   it("do not depend on generated values or on other objects", () => {
-    const one = heard(set(1), created("pods", 2, { name: "web-x7k2p", ...ownedBy(1) }))
-    const other = heard(created("pods", 9, { name: "solo" }), set(7),
+    const one = namesAfter(set(1), created("pods", 2, { name: "web-x7k2p", ...ownedBy(1) }))
+    const other = namesAfter(created("pods", 9, { name: "solo" }), set(7),
       created("pods", 8, { name: "web-mmmmm", ...ownedBy(7) }))
     expect(other.of(uid(8))).toBe(one.of(uid(2)))
   })
@@ -45,7 +45,7 @@ describe("stable names", () => {
     const sent = line("controller-manager/0", "client.request", "1.7",
       { type: "request.sent", verb: "patch", resource: "pods", subresource: "status", key: "default/solo" })
     const answered = line("controller-manager/0", "client.request", "1.7", { type: "request.answered", code: 200 })
-    const names = heard(created("pods", 1, { name: "solo" }), made, sent, answered)
+    const names = namesAfter(created("pods", 1, { name: "solo" }), made, sent, answered)
     expect(names.about(made)).toBe("pods/default/solo/main")
     expect(names.about(answered)).toBe("patch pods/status default/solo")
     expect(names.about(line("scheduler/0", "client.request", "1.7", { type: "request.answered" }))).toBe("1.7")

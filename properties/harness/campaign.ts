@@ -74,7 +74,7 @@ const overtime_ms = 30_000 // ASSUMED: a run takes about a second, except for re
 export const plannedRuns = (
   { every, first }: Required<Pick<CampaignOptions, "every" | "first">>, runs: number, corpus: number
 ): number => {
-  const share = (of: number): number => Math.max(0, Math.ceil((of - first) / every))
+  const share = (total: number): number => Math.max(0, Math.ceil((total - first) / every))
   // Which of the worker's runs a variation follows repeats after `variationEvery` of them.
   const variations = Array.from({ length: corpus === 0 ? 0 : variationEvery }, (_, count) => count)
     .filter((count) => (first + count * every + 1) % variationEvery === 0)
@@ -105,36 +105,37 @@ class Campaign {
   }
 
   async go(): Promise<Summary> {
-    const given = this.#options.inputs?.[Symbol.iterator]()
+    const givenInputs = this.#options.inputs?.[Symbol.iterator]()
     const { first = 0, every = 1 } = this.#options
-    const known = this.#options.examples?.all ?? []
-    for (let i = first; i < known.length && this.#goesOn(0); i += every) {
-      const { input, name } = known[i]!
-      await this.#one(input, { kind: "example", run: first, example: name }, this.#options.examples!.options)
+    const corpusEntries = this.#options.examples?.all ?? []
+    for (let i = first; i < corpusEntries.length && this.#shouldContinue(0); i += every) {
+      const { input, name } = corpusEntries[i]!
+      await this.#runOne(input, { kind: "example", run: first, example: name }, this.#options.examples!.options)
     }
-    for (let count = 0; this.#goesOn(count); count++) {
+    for (let count = 0; this.#shouldContinue(count); count++) {
       const index = first + count * every
       if (index > (this.#options.lastRun?.() ?? Infinity)) break
-      const next = given?.next()
+      const next = givenInputs?.next()
       if (next?.done === true) break
-      if (given === undefined && count % (this.#options.epoch_runs ?? epoch_runs) === 0) this.#beginEpoch(index)
+      if (givenInputs === undefined && count % (this.#options.epoch_runs ?? epoch_runs) === 0) this.#beginEpoch(index)
       const input = next?.value ??
         nth(runInput({ ...this.#options.generate, weights: this.#weights }), this.#options.seed, index)
-      if (!await this.#one(input, { kind: "numbered", run: index }, this.#options)) break
+      if (!await this.#runOne(input, { kind: "numbered", run: index }, this.#options)) break
       this.#learn(input)
-      const place = (index + 1) / variationEvery - 1
-      const near = known.length === 0 || !Number.isInteger(place) ? undefined : known[place % known.length]!
-      if (near === undefined || !this.#goesOn(0)) continue
-      const variation = Math.floor(place / known.length)
-      await this.#one(generateVariation(this.#options.seed, near, variation),
-        { kind: "variation", run: index + 1, example: `${near.name}, variation ${variation + 1}` },
+      const variationIndex = (index + 1) / variationEvery - 1
+      const entry = corpusEntries.length === 0 || !Number.isInteger(variationIndex) ? undefined
+        : corpusEntries[variationIndex % corpusEntries.length]!
+      if (entry === undefined || !this.#shouldContinue(0)) continue
+      const variation = Math.floor(variationIndex / corpusEntries.length)
+      await this.#runOne(generateVariation(this.#options.seed, entry, variation),
+        { kind: "variation", run: index + 1, example: `${entry.name}, variation ${variation + 1}` },
         this.#options.examples!.options)
     }
     if (this.#options.signal?.aborted === true) this.#tally.aborted()
     return this.#tally.summary()
   }
 
-  #goesOn(count: number): boolean {
+  #shouldContinue(count: number): boolean {
     const { runs = Infinity, signal } = this.#options
     return !this.#isStopped && signal?.aborted !== true && count < runs && !this.#isLate(0)
   }
@@ -144,20 +145,20 @@ class Campaign {
   }
 
   /** Returns false if the run was interrupted, which makes the campaign inconclusive. */
-  async #one(input: RunInput, which: Pick<Ran, "kind" | "run" | "example">, options: Options): Promise<boolean> {
+  async #runOne(input: RunInput, which: Pick<Ran, "kind" | "run" | "example">, options: Options): Promise<boolean> {
     const began_ms = performance.now()
     const run = new Run(input, options)
     while (run.step()) {
       if (performance.now() - this.#yielded_ms < yieldEvery_ms) continue
-      const why = await this.#yield(run)
+      const stopReason = await this.#yield(run)
       if (which.run > (this.#options.lastRun?.() ?? Infinity)) return false
-      if (why === undefined) continue
+      if (stopReason === undefined) continue
       this.#isStopped = true
-      this.#tally.unfinished(`${nameOf(which)} did not finish: ${why}`)
+      this.#tally.unfinished(`${nameOf(which)} did not finish: ${stopReason}`)
       return false
     }
     const { broken: found, counts, reached, rested, undecided } = run.result()
-    const broken = found ?? this.#differs(input, which.kind === "numbered" && which.run === 0)
+    const broken = found ?? this.#checkDeterminism(input, which.kind === "numbered" && which.run === 0)
     const ran: Ran = {
       ...which, rested, ...counts, reached: [...reached], undecided, wall_ms: performance.now() - began_ms,
       ...(broken === undefined ? {} : { broken, input })
@@ -191,7 +192,7 @@ class Campaign {
     if (this.#options.coverage !== undefined) this.#feedback.learn(input.swarm, this.#options.coverage.rarity())
   }
 
-  #differs(input: RunInput, isFirst: boolean): Broken | undefined {
+  #checkDeterminism(input: RunInput, isFirst: boolean): Broken | undefined {
     if (this.#options.selfCheck !== true) return undefined
     const { parts } = this.#options
     const once = digest(input, parts)

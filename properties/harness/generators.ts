@@ -105,29 +105,31 @@ export interface Options {
 
 const halfDone_max = 3
 const faultFreeStart_ms = 20_000 // ASSUMED: the time to elect leaders and start the first pods.
-const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safety_ms: number, most: number) => {
+const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safety_ms: number, maxFaults: number) => {
   const none: fc.Arbitrary<ReadonlyArray<Fault>> = fc.constant([])
   if (!on.has("run:faults")) return none
   const targets = targetsOf(drawn, on)
-  const alone = single(targets, on)
-  const together = scenario(targets, on)
+  const singleFaults = single(targets, on)
+  const scenarioFaults = scenario(targets, on)
   const placing = { operationTimes: times, faultFree_ms: on.has("run:calmStart") ? faultFreeStart_ms : 0, safety_ms,
     moments: on.has("run:moments") ? moment(targets) : fc.constant(undefined) }
   const fromTheBeginning = { ...placing, faultFree_ms: 0, minLength: 1, maxLength: 1, waits: true }
   return fc.tuple(
-    alone === undefined ? none
-      : placed({ ...placing, group: alone, maxLength: on.has("run:focused") ? Math.ceil(most / 3) : most }),
-    together === undefined ? none : placed({ ...placing, group: together, maxLength: Math.ceil(most / 3) }),
+    singleFaults === undefined ? none
+      : placed({ ...placing, group: singleFaults,
+        maxLength: on.has("run:focused") ? Math.ceil(maxFaults / 3) : maxFaults }),
+    scenarioFaults === undefined ? none
+      : placed({ ...placing, group: scenarioFaults, maxLength: Math.ceil(maxFaults / 3) }),
     on.has("run:halfDone")
-      ? placed({ ...placing, group: halfDone(targets), maxLength: Math.min(most, halfDone_max) }) : none,
+      ? placed({ ...placing, group: halfDone(targets), maxLength: Math.min(maxFaults, halfDone_max) }) : none,
     on.has("run:cutOff")
       ? placed({ ...placing, group: interruptedAtRareEvent(), minLength: 1, maxLength: 1, waits: true }) : none,
     on.has("run:blindSpots")
       ? placed({ ...fromTheBeginning, group: watchDelays(on, targets) }) : none,
     takesVolumes(on) ? placed({ ...fromTheBeginning, group: deafNodes }) : none
   ).map((all) => {
-    const lawful = validFaults(all.flat().sort((a, b) => a.at_ms - b.at_ms), drawn)
-    return on.has("run:blackouts") ? lawful : survivable(lawful, drawn)
+    const valid = validFaults(all.flat().sort((a, b) => a.at_ms - b.at_ms), drawn)
+    return on.has("run:blackouts") ? valid : survivable(valid, drawn)
   })
 }
 
@@ -150,7 +152,7 @@ const losses = (on: Swarm, { cloud, workers }: Topology): fc.Arbitrary<ReadonlyA
       machine: fc.constantFrom(...workers.map(({ name }) => name))
     }), { maxLength: losses_max, size: "max" })
 
-const fresh = (on: Swarm, options: Options): fc.Arbitrary<RunInput> =>
+const newInput = (on: Swarm, options: Options): fc.Arbitrary<RunInput> =>
   fc.tuple(fc.nat(0x7fff_ffff), topology(on), safety(on)).chain(([seed, drawn, safety_ms]) =>
     operations(on, drawn, safety_ms, options.operations ?? 60).chain((ops) =>
       fc.tuple(faultsOf(on, drawn, timesOf(ops), safety_ms, options.faults ?? 25), choices(on), losses(on, drawn))
@@ -159,22 +161,23 @@ const fresh = (on: Swarm, options: Options): fc.Arbitrary<RunInput> =>
           faults, ...defined({ coreFaults }), choices: order, safety_ms, ...phasesOf(drawn)
         }))))
 
-const more_max = 5 // ASSUMED: more added faults would mask the behaviour that the corpus entry reaches.
-const varied = (on: Swarm, known: RunInput): fc.Arbitrary<RunInput> => variation(known, {
-  choices: choices(on), faults: () => faultsOf(on, known.topology, timesOf(known.operations), known.safety_ms, more_max)
-}, phasesOf(known.topology)).map((input) => ({ ...input, swarm: [...on] }))
+const addedFaults_max = 5 // ASSUMED: more added faults would mask the behaviour that the corpus entry reaches.
+const variationOf = (on: Swarm, entry: RunInput): fc.Arbitrary<RunInput> => variation(entry, {
+  choices: choices(on), faults: () =>
+    faultsOf(on, entry.topology, timesOf(entry.operations), entry.safety_ms, addedFaults_max)
+}, phasesOf(entry.topology)).map((input) => ({ ...input, swarm: [...on] }))
 
 const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.map(({ at_ms }) => at_ms)
 
-/** Has no shrinker; campaign/arbitrary.ts adds one. */
+/** Generates the input of a run. This arbitrary has no shrinker; campaign/arbitrary.ts adds one. */
 export const generatedInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
-  swarm(options.weights).chain((on) => fresh(on, options))
+  swarm(options.weights).chain((on) => newInput(on, options))
 
 /** Faults of every kind for a run whose operations are given, such as a recorded workload. */
 export const generateFaults = (
-  seed: number, topology: Topology, operationTimes: ReadonlyArray<number>, safety_ms: number, most: number
+  seed: number, topology: Topology, operationTimes: ReadonlyArray<number>, safety_ms: number, maxFaults: number
 ): ReadonlyArray<Fault> =>
-  fc.sample(fc.noBias(faultsOf(new Set(features.keys()), topology, operationTimes, safety_ms, most)),
+  fc.sample(fc.noBias(faultsOf(new Set(features.keys()), topology, operationTimes, safety_ms, maxFaults)),
     { seed, numRuns: 1 })[0]!
 
 /** The value that the campaign with this seed generates for run `index`. */
@@ -187,6 +190,6 @@ export const generateRun = (seed: number, index: number, options: Options = {}):
 
 /** The nth variation of a corpus entry. It does not depend on other entries or on feedback. */
 export const generateVariation = (seed: number, { input, name }: Example, nth: number): RunInput =>
-  fc.sample(fc.noBias(swarm().chain((on) => varied(on, input))), {
+  fc.sample(fc.noBias(swarm().chain((on) => variationOf(on, input))), {
     seed: new Chance(seed).stream("campaign/variation", `${name} ${nth}`).next() | 0, numRuns: 1
   })[0]!

@@ -66,12 +66,12 @@ class Search {
   #transitions = 0
   #cut = 0
   /** The state that is being checked and expanded. */
-  #here = 0
-  #full = false
+  #current = 0
+  #isAtStateLimit = false
   readonly #graph: GraphBuilder | undefined
   /** The properties with the indexes of their predicates. A `leadsTo` has two: its premise, then its goal. */
   readonly #always: ReadonlyArray<Sentence>
-  #wanted: ReadonlyArray<Sentence>
+  #unreached: ReadonlyArray<Sentence>
   readonly #leadsTo: ReadonlyArray<number>
   readonly #reached = new Set<string>()
   #broken: { readonly sentence: string; readonly state: number } | undefined
@@ -84,7 +84,7 @@ class Search {
     const askAll = (sentences: Scope["always"]): ReadonlyArray<Sentence> =>
       Object.entries(sentences).map(([sentence, holds]) => ({ sentence, question: ask(holds) }))
     this.#always = askAll(scope.always)
-    this.#wanted = askAll(scope.sometimes ?? {})
+    this.#unreached = askAll(scope.sometimes ?? {})
     this.#leadsTo = Object.values(scope.leadsTo ?? {}).flatMap(({ from, to }) => [ask(from), ask(to)])
     this.#successors = new Successors(scope, questions)
     this.#graph = this.#leadsTo.length === 0 ? undefined : new GraphBuilder()
@@ -101,10 +101,10 @@ class Search {
         if (!(error instanceof Widen)) throw error
         // A field overflowed. This state is expanded again in a wider layout.
         this.#takeBatch()
-        this.#relay()
+        this.#widenLayout()
       }
     }
-    while (this.#here < this.#pool.count && this.#broken === undefined) this.#judge(this.#here++)
+    while (this.#current < this.#pool.count && this.#broken === undefined) this.#checkState(this.#current++)
     return this.#report()
   }
 
@@ -115,12 +115,12 @@ class Search {
         return
       } catch (error) {
         if (!(error instanceof Widen)) throw error
-        this.#relay()
+        this.#widenLayout()
       }
     }
   }
 
-  #relay(): void {
+  #widenLayout(): void {
     const layout = this.#successors.wider()
     this.#successors.widen(layout)
     this.#pool = repacked(this.#pool, layout, this.#graph !== undefined)
@@ -128,7 +128,7 @@ class Search {
   }
 
   get #done(): boolean {
-    return this.#here >= this.#pool.count || this.#broken !== undefined || this.#full
+    return this.#current >= this.#pool.count || this.#broken !== undefined || this.#isAtStateLimit
   }
 
   #expandAll(): void {
@@ -136,10 +136,10 @@ class Search {
     const { words } = successors.layout
     const batch = this.#batch
     while (!this.#done) {
-      this.#judge(this.#here)
-      successors.each(this.#pool.data, this.#here * words, this.#here, batch)
-      this.#here++
-      if (batch.isFull || this.#here === this.#pool.count) this.#takeBatch()
+      this.#checkState(this.#current)
+      successors.each(this.#pool.data, this.#current * words, this.#current, batch)
+      this.#current++
+      if (batch.isFull || this.#current === this.#pool.count) this.#takeBatch()
     }
   }
 
@@ -150,7 +150,7 @@ class Search {
     const pool = this.#pool
     const graph = this.#graph
     pool.warm(states, count)
-    for (let i = 0; i < count && !this.#full; i++) {
+    for (let i = 0; i < count && !this.#isAtStateLimit; i++) {
       const code = codes[i]!
       graph?.begin(from[i]!)
       if ((code & 1) === 1) {
@@ -160,25 +160,25 @@ class Search {
       }
       this.#transitions++
       const id = pool.add(states, i * words, from[i]!)
-      if (pool.count >= this.#states_max) this.#full = true
+      if (pool.count >= this.#states_max) this.#isAtStateLimit = true
       graph?.edge(id, code >> 1)
     }
-    graph?.begin(this.#here)
+    graph?.begin(this.#current)
     this.#batch.clear()
   }
 
   /** Loads and checks a state. States are checked in BFS order, so the first violation is the nearest. */
-  #judge(state: number): void {
+  #checkState(state: number): void {
     const successors = this.#successors
     successors.load(this.#pool.data, state * successors.layout.words)
     for (let i = 0; i < this.#always.length; i++) {
       const { sentence, question } = this.#always[i]!
       if (!successors.holds(question)) this.#broken ??= { sentence, state }
     }
-    for (const one of this.#wanted) {
+    for (const one of this.#unreached) {
       if (!successors.holds(one.question)) continue
       this.#reached.add(one.sentence)
-      this.#wanted = this.#wanted.filter((other) => other !== one)
+      this.#unreached = this.#unreached.filter((other) => other !== one)
     }
     if (this.#graph === undefined) return
     let bits = 0
@@ -188,7 +188,7 @@ class Search {
 
   #report(): Report {
     const { components, wires } = this.#successors.rules
-    const complete = !this.#full && this.#broken === undefined
+    const complete = !this.#isAtStateLimit && this.#broken === undefined
     const bounded = complete && this.#cut === 0
     const verdicts: Array<Omit<Verdict, "id" | "says">> = []
     for (const sentence of Object.keys(this.#scope.always)) {
@@ -202,7 +202,8 @@ class Search {
         verdict: this.#reached.has(sentence) ? "holds" : bounded ? "broken" : "unknown" })
     }
     for (const [i, sentence] of Object.keys(this.#scope.leadsTo ?? {}).entries()) {
-      verdicts.push({ sentence, kind: "leadsTo", ...complete ? this.#live(i) : { verdict: "unknown" as const } })
+      verdicts.push({ sentence, kind: "leadsTo",
+        ...complete ? this.#checkLeadsTo(i) : { verdict: "unknown" as const } })
     }
     return { scope: this.#scope.name, states: this.#pool.count, transitions: this.#transitions, cut: this.#cut,
       complete,
@@ -210,9 +211,9 @@ class Search {
       verdicts: verdicts.map((verdict) => ({ ...labelOf(this.#scope, verdict.sentence), ...verdict })) }
   }
 
-  #live(promise: number): Pick<Verdict, "verdict" | "counterexample"> {
+  #checkLeadsTo(propertyIndex: number): Pick<Verdict, "verdict" | "counterexample"> {
     const fair = this.#successors.rules.actions.map((action) => action.fair)
-    const { lasso, cut } = findUnfulfilled(this.#graph!.graph(this.#pool.count), promise, fair)
+    const { lasso, cut } = findUnfulfilled(this.#graph!.graph(this.#pool.count), propertyIndex, fair)
     if (lasso === undefined) return { verdict: cut ? "unknown" : "holds" }
     return { verdict: "broken", counterexample: { prefix: this.#path(lasso.state), loop: this.#loop(lasso) } }
   }
@@ -244,9 +245,9 @@ class Search {
     const batch = new Batch(words)
     this.#successors.load(data, from * words)
     this.#successors.each(data, from * words, from, batch)
-    const wanted = data.subarray(to * words, (to + 1) * words)
+    const target = data.subarray(to * words, (to + 1) * words)
     const step = batch.codes.subarray(0, batch.count).findIndex((code, i) => (code & 1) === 0
-      && wanted.every((word, k) => word === batch.states[i * words + k]))
+      && target.every((word, k) => word === batch.states[i * words + k]))
     return batch.codes[step]! >> 1
   }
 }

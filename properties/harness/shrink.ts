@@ -48,41 +48,42 @@ export interface Progress {
 }
 
 const pairs_max = 12 // ASSUMED: 66 pairs take about as long as the rest of shrinking.
-const small = 12 // ASSUMED: few enough operations and faults to read.
+const readableSize = 12 // ASSUMED: few enough operations and faults to read.
 const seeds_max = 12 // ASSUMED: with nine candidates each, about as long as the rest of shrinking.
 /** The margin after the violation. A smaller input may fail slightly later, which an exact cut would hide. */
 // ASSUMED: for NOD-02 with seed 3, 30 s of shrinking left 28 elements with a margin of 1 ms, and 5 with this one.
-const leeway_ms = 3_000
+const margin_ms = 3_000
 
-const afterwards_ms = 1 // The final margin, so that the run still reaches the violating event.
+const finalMargin_ms = 1 // The final margin, so that the run still reaches the violating event.
 
 /** Cuts the candidate at its violation. */
-const settled = (input: RunInput, outcome: Outcome): RunInput => outcome === undefined || outcome === "failed" ? input
-  : outcome.needsLiveness ? { ...input, until_ms: outcome.at_ms } : cutAt(input, outcome.at_ms, leeway_ms)
+const cutAtOutcome = (input: RunInput, outcome: Outcome): RunInput =>
+  outcome === undefined || outcome === "failed" ? input
+  : outcome.needsLiveness ? { ...input, until_ms: outcome.at_ms } : cutAt(input, outcome.at_ms, margin_ms)
 
 export class Shrinker {
   best: RunInput
   readonly #key: string | undefined
   readonly #tried = new Set<string>()
-  readonly #isKnown: boolean
+  readonly #hasFailureDetails: boolean
   /** The outcome of the best input. */
   #last: Outcome
   /** The length of the original run. */
-  readonly #whole_ms: number
+  readonly #originalLength_ms: number
 
   constructor(input: RunInput, outcome: Exclude<Outcome, undefined>) {
     this.best = input
-    this.#isKnown = outcome !== "failed"
+    this.#hasFailureDetails = outcome !== "failed"
     this.#last = outcome
-    this.#whole_ms = input.safety_ms + input.core_ms + input.healed_ms
+    this.#originalLength_ms = input.safety_ms + input.core_ms + input.healed_ms
     this.#tried.add(JSON.stringify(input))
     this.#key = outcome === "failed" ? undefined : outcome.key
   }
 
   /** `first`: the outcome of the original input. */
   *candidates(first: Outcome): Candidates<void> {
-    const cut = settled(this.best, first)
-    if (this.#isKnown) yield* this.accepts(cut)
+    const cut = cutAtOutcome(this.best, first)
+    if (this.#hasFailureDetails) yield* this.accepts(cut)
     for (let before = ""; before !== JSON.stringify(this.best);) {
       before = JSON.stringify(this.best)
       yield* shrinkTime(this)
@@ -98,11 +99,11 @@ export class Shrinker {
       yield* this.withoutPairs((run) => run.operations, withOperations)
       yield* this.withoutPairs((run) => run.faults, withFaults)
       if (before === JSON.stringify(this.best)) yield* this.withMoreTime()
-      if (before === JSON.stringify(this.best)) yield* this.withOtherChances()
+      if (before === JSON.stringify(this.best)) yield* this.withOtherSeeds()
     }
     const last = this.#last
     if (last !== undefined && last !== "failed" && !last.needsLiveness) {
-      yield* this.accepts(cutAt(this.best, last.at_ms, afterwards_ms))
+      yield* this.accepts(cutAt(this.best, last.at_ms, finalMargin_ms))
     }
   }
 
@@ -115,7 +116,7 @@ export class Shrinker {
     if (outcome === undefined) return false
     if (outcome !== "failed" && this.#key !== undefined && outcome.key !== this.#key) return false
     this.#last = outcome
-    this.best = settled(candidate, outcome)
+    this.best = cutAtOutcome(candidate, outcome)
     this.#tried.add(JSON.stringify(this.best))
     return true
   }
@@ -154,8 +155,8 @@ export class Shrinker {
    */
   *withMoreTime(): Candidates<void> {
     const { best } = this
-    if (!this.#isKnown || sizeOf(best) > small || best.core_ms + best.healed_ms > 0) return
-    const longer = { ...best, safety_ms: this.#whole_ms }
+    if (!this.#hasFailureDetails || sizeOf(best) > readableSize || best.core_ms + best.healed_ms > 0) return
+    const longer = { ...best, safety_ms: this.#originalLength_ms }
     const without = <T>(all: ReadonlyArray<T>, i: number) => all.filter((_, k) => k !== i)
     for (let i = best.faults.length - 1; i >= 0; i--) {
       if (yield* this.accepts(withFaults(longer, without(best.faults, i)))) return
@@ -168,10 +169,10 @@ export class Shrinker {
   /**
    * Retries removals with other seeds. If the failure depends on a race, every removal shifts the timing and hides it.
    */
-  *withOtherChances(): Candidates<void> {
+  *withOtherSeeds(): Candidates<void> {
     const { best } = this
     const size = sizeOf(best)
-    if (size <= small) return
+    if (size <= readableSize) return
     for (let seed = 1; seed <= seeds_max && sizeOf(this.best) === size; seed++) {
       for (const { operations, faults, choices } of partsOf(best)) {
         if (yield* this.accepts(withFaults({ ...best, seed, operations, choices }, faults))) break
@@ -200,8 +201,8 @@ export class Shrinker {
   }
 }
 
-/** The input without its choices, or without a quarter of its operations or faults, starting at the end. */
 type Part = Pick<RunInput, "operations" | "faults" | "choices">
+/** The input without its choices, or without a quarter of its operations or faults, starting at the end. */
 function* partsOf({ operations, faults, choices }: RunInput): Iterable<Part> {
   if (choices.length > 0) yield { operations, faults, choices: [] }
   for (let quarter = 3; quarter >= 0; quarter--) {

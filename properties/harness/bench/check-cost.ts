@@ -13,14 +13,14 @@ import type { Property } from "#properties/property.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 
 const rounds = 5
-const named = 10
+const namedComponents_max = 10
 
 const checkedBy = (properties: ReadonlyArray<Property>, batches: ReadonlyArray<ReadonlyArray<Line>>) => (): void => {
   const monitors = new Monitors(properties)
   for (const lines of batches) monitors.onEvent(lines)
 }
 
-const judged = (batches: ReadonlyArray<ReadonlyArray<Line>>) => (): void => {
+const checkedByCharts = (batches: ReadonlyArray<ReadonlyArray<Line>>) => (): void => {
   const conformance = new Conformance({ charts })
   for (const lines of batches) for (const line of lines) conformance.line(line)
 }
@@ -31,7 +31,7 @@ export const checkCosts = (input: RunInput): ReadonlyArray<Measured> => {
   const batches = Array.from({ length: Math.ceil(lines.length / batch) }, (_, i) =>
     lines.slice(i * batch, (i + 1) * batch))
   const listeners = [
-    { name: "the charts (conformance)", listen: judged(batches) },
+    { name: "the charts (conformance)", listen: checkedByCharts(batches) },
     ...Object.entries(byComponent).map(([component, properties]) =>
       ({ name: `${properties.length} properties of ${component}`, listen: checkedBy(properties, batches) }))
   ]
@@ -40,15 +40,15 @@ export const checkCosts = (input: RunInput): ReadonlyArray<Measured> => {
     return median(Array.from({ length: rounds }, () => cost_ms(listen)))
   }
   /** The cost of iterating over the events, which all components share. */
-  const empty = cost(checkedBy([], batches))
-  const costs = listeners.map(({ name, listen }) => ({ name, cost: Math.max(0, cost(listen) - empty) }))
+  const baseline = cost(checkedBy([], batches))
+  const costs = listeners.map(({ name, listen }) => ({ name, cost: Math.max(0, cost(listen) - baseline) }))
     .sort((a, b) => b.cost - a.cost)
   const sum = costs.reduce((total, one) => total + one.cost, 0)
   const share = (name: string, cost: number): Measured =>
     ({ name: `of listening: ${name}`, value: 100 * cost / sum, unit: "%" })
-  const rest = costs.slice(named)
+  const rest = costs.slice(namedComponents_max)
   return [
-    ...costs.slice(0, named).map((one) => share(one.name, one.cost)),
+    ...costs.slice(0, namedComponents_max).map((one) => share(one.name, one.cost)),
     share(`${rest.length} other components`, rest.reduce((total, one) => total + one.cost, 0))
   ]
 }

@@ -49,11 +49,11 @@ export const clusterBench = (): ReadonlyArray<Measured> => {
     })
     return { times: virtual_ms / cost, cost: cost / virtual_ms }
   }
-  const listening: Options = { properties, judge: () => new Conformance({ charts }), collect: true }
-  const silent: Options = { properties: [], collect: true }
+  const withChecks: Options = { properties, judge: () => new Conformance({ charts }), collect: true }
+  const withoutChecks: Options = { properties: [], collect: true }
   // Warm up the JIT first, because a campaign runs for minutes.
-  for (let i = 0; i < 3; i++) for (const options of [listening, silent]) time(options)
-  const rounds = [0, 1, 2, 3, 4].map(() => ({ silent: time(silent), listening: time(listening) }))
+  for (let i = 0; i < 3; i++) for (const options of [withChecks, withoutChecks]) time(options)
+  const rounds = [0, 1, 2, 3, 4].map(() => ({ silent: time(withoutChecks), listening: time(withChecks) }))
   const all = measured(rounds.map((round) => round.listening.times))
   const alone = measured(rounds.map((round) => round.silent.times))
   const ratio = measured(rounds.map((round) => round.listening.cost / round.silent.cost - 1))

@@ -4,21 +4,22 @@ import {
   agrees, compare, decisions, byProperties, scheduler, type Decider
 } from "#properties/harness/fidelity/scheduler-decisions.ts"
 
-const agreeing_min = 0.99
+const agreement_min = 0.99
 
 /** `print` receives each decision that differs. */
 export const decisionsBench = (print: (line: string) => void): ReadonlyArray<Measured> => {
   const all = decisions()
-  const measure = (by: Decider, whose: string): ReadonlyArray<Measured> => {
-    const compared = all.map((one) => compare(one, by)).filter((one) => one !== undefined)
+  const measure = (decide: Decider, label: string): ReadonlyArray<Measured> => {
+    const compared = all.map((one) => compare(one, decide)).filter((one) => one !== undefined)
     for (const { n, predicted, real } of compared.filter((one) => !agrees(one))) {
-      print(`${whose}, decision ${n}: ${predicted.join(" or ")}; a kube-scheduler: ${real}`)
+      print(`${label}, decision ${n}: ${predicted.join(" or ")}; a kube-scheduler: ${real}`)
     }
     return ([["placed", "chosen nodes among the best-scored"], ["refused", "refusals with the same reasons and counts"]
     ] as const).map(([kind, name]) => {
-      const of = compared.filter((one) => one.kind === kind)
-      return { name: `${whose}: ${of.length} ${name}`, value: of.filter(agrees).length / of.length, unit: "of 1",
-        least: agreeing_min }
+      const ofKind = compared.filter((one) => one.kind === kind)
+      return { name: `${label}: ${ofKind.length} ${name}`, value: ofKind.filter(agrees).length / ofKind.length,
+        unit: "of 1",
+        least: agreement_min }
     })
   }
   return [...measure(scheduler, "scheduler"), ...measure(byProperties, "its promises")]

@@ -11,10 +11,10 @@ export interface Written {
 }
 export type Workload = (changes: number) => Iterable<Written>
 
-const stamp = (at_ms: number): string => new Date(epoch_ms + at_ms).toISOString()
-const second = (at_ms: number): string => `${stamp(at_ms).slice(0, 19)}Z`
+const timestamp = (at_ms: number): string => new Date(epoch_ms + at_ms).toISOString()
+const timestampInSeconds = (at_ms: number): string => `${timestamp(at_ms).slice(0, 19)}Z`
 const metadata = (name: string, at_ms: number) =>
-  ({ name, namespace: "default", uid: `uid-${name}`, creationTimestamp: second(at_ms) })
+  ({ name, namespace: "default", uid: `uid-${name}`, creationTimestamp: timestampInSeconds(at_ms) })
 
 /** 500 ConfigMaps are updated in turn, ten a second. */
 export function* updates(changes: number): Iterable<Written> {
@@ -29,7 +29,8 @@ export function* churn(changes: number): Iterable<Written> {
   for (let i = 0; i < changes; i++) {
     const [n, step] = [Math.floor(i / 6), i % 6]
     const created_ms = n * 3_000
-    const deleted = { generation: 2, deletionTimestamp: second(created_ms + 2_000), deletionGracePeriodSeconds: 0 }
+    const deleted =
+      { generation: 2, deletionTimestamp: timestampInSeconds(created_ms + 2_000), deletionGracePeriodSeconds: 0 }
     const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Task", name: `t${n}`, uid: `uid-t${n}` }]
     const phase = ["Pending", "Pending", "Running"][step] ?? "Succeeded"
     const object = {
@@ -49,11 +50,12 @@ const versioned = ({ object }: Written, revision: number): object =>
 export function* asRecording(writes: Iterable<Written>): Iterable<object> {
   yield { recording: 1, flags: {} }
   for (const resource of ["configmaps", "pods"]) {
-    yield { at: stamp(0), resource, type: "LIST", object: { metadata: { resourceVersion: "1" }, items: [] } }
+    yield { at: timestamp(0), resource, type: "LIST", object: { metadata: { resourceVersion: "1" }, items: [] } }
   }
   let revision = 1
   for (const write of writes) {
-    yield { at: stamp(write.at_ms), resource: write.resource, type: write.type, object: versioned(write, ++revision) }
+    yield { at: timestamp(write.at_ms), resource: write.resource, type: write.type,
+      object: versioned(write, ++revision) }
   }
 }
 
@@ -68,7 +70,7 @@ export function* asAuditLog(writes: Iterable<Written>): Iterable<object> {
       kind: "Event", apiVersion: "audit.k8s.io/v1", level: "RequestResponse", auditID: `a${revision}`,
       stage: "ResponseComplete", verb: { ADDED: "create", MODIFIED: "patch", DELETED: "delete" }[type],
       objectRef: { resource, namespace, name }, responseStatus: { code: 200 },
-      responseObject: versioned(write, revision), stageTimestamp: stamp(at_ms)
+      responseObject: versioned(write, revision), stageTimestamp: timestamp(at_ms)
     }
   }
 }

@@ -20,10 +20,10 @@ const closures = (): number => {
   const { kernel, process } = make()
   let woken = 0
   for (let i = 0; i < sleepers; i++) {
-    let left = wakeUpsEach
+    let remaining = wakeUpsEach
     const task = (): void => {
       woken++
-      if (--left > 0) process.after(period_ms(i), task)
+      if (--remaining > 0) process.after(period_ms(i), task)
     }
     process.after(period_ms(i), task)
   }
@@ -37,7 +37,7 @@ const fibers = (): number => {
   let woken = 0
   const context = process.context(new Chance(1).stream("bench", "random"))
   const sleeper = Effect.fnUntraced(function*(i: number) {
-    for (let left = wakeUpsEach; left > 0; left--) {
+    for (let remaining = wakeUpsEach; remaining > 0; remaining--) {
       yield* process.sleep(period_ms(i))
       woken++
     }
@@ -52,7 +52,7 @@ export const kernelBench = (): ReadonlyArray<Measured> => {
   closures()
   fibers()
   const rounds = [0, 1, 2, 3, 4].map(() => ({ closures: closures(), fibers: fibers() }))
-  const perSecond = (of: "closures" | "fibers"): number => median(rounds.map((round) => round[of]))
+  const perSecond = (variant: "closures" | "fibers"): number => median(rounds.map((round) => round[variant]))
   const ratio = median(rounds.map((round) => round.fibers / round.closures))
   return [
     { name: "closures on the heap", value: perSecond("closures"), unit: "wake-ups/s" },

@@ -32,7 +32,7 @@ interface Sized { readonly pods: number; readonly cost: number; readonly heap_MB
 
 /** Measures until the last pod runs. */
 export const sized = (nodes: number): Sized => {
-  const wanted = nodes * podsPerNode
+  const desiredPods = nodes * podsPerNode
   let running = 0
   let heap_MB = 0
   let done_ms = 0
@@ -42,7 +42,7 @@ export const sized = (nodes: number): Sized => {
     if ((event.object as Pod).status.phase !== "Running" || (event.previous as Pod).status.phase === "Running") return
     running++
     if (running % 1000 === 0) heap_MB = Math.max(heap_MB, process.memoryUsage().heapUsed / 2 ** 20)
-    if (running === wanted) done_ms = line.at_ms
+    if (running === desiredPods) done_ms = line.at_ms
   }
   const cost = cost_ms(() => {
     const one = new Run(inputOf(nodes), { properties: [], record: onEvent })

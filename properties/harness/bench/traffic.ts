@@ -11,20 +11,22 @@ import { run } from "#properties/harness/run.ts"
 
 const services = 4
 const clients = 10
-const every_ms = 1_000
-const begins_ms = 60_000
+const requestInterval_ms = 1_000
+const trafficStart_ms = 60_000
 
 /** Two of five clients use a node port, one of them from outside. */
 const operations = (safety_ms: number): ReadonlyArray<Operation> => {
-  const made = Array.from({ length: services }, (_, i): Operation => ({ type: "service.create", id: 1_000 + i,
+  const serviceOperations =
+    Array.from({ length: services }, (_, i): Operation => ({ type: "service.create", id: 1_000 + i,
     at_ms: 12_000 + i * 100, name: `svc-${i}`, set: `web-${i}`, kind: "NodePort" }))
-  const asked = Array.from({ length: clients }, (_, i): Operation => {
+  const trafficOperations = Array.from({ length: clients }, (_, i): Operation => {
     const from = (["pod", "node", "outside", "pod", "pod"] as const)[i % 5]!
     const door = i % 5 === 1 || i % 5 === 2 ? { door: `worker-${1 + (i + 1) % 5}` } : {}
-    return { type: "traffic.send", id: 2_000 + i, at_ms: begins_ms + i * 10, service: `svc-${i % services}`, from,
-      node: `worker-${1 + i % 5}`, ...door, count: Math.floor((safety_ms - begins_ms) / every_ms), every_ms }
+    return { type: "traffic.send", id: 2_000 + i, at_ms: trafficStart_ms + i * 10, service: `svc-${i % services}`, from,
+      node: `worker-${1 + i % 5}`, ...door, count: Math.floor((safety_ms - trafficStart_ms) / requestInterval_ms),
+      every_ms: requestInterval_ms }
   })
-  return [...made, ...asked]
+  return [...serviceOperations, ...trafficOperations]
 }
 
 export const trafficRun = (seed: number): RunInput => {

@@ -20,12 +20,12 @@ import { identified, type UserProperty } from "#properties/property.ts"
 import { currentParts } from "#properties/harness/campaign/released-parts.ts"
 
 /** The violation that `holds` found for each input, and the violation that each candidate must reproduce. */
-const broke = new WeakMap<RunInput, Broken>()
-const wanted = new WeakMap<RunInput, Broken>()
+const foundViolations = new WeakMap<RunInput, Broken>()
+const requiredViolations = new WeakMap<RunInput, Broken>()
 
 type Failing = Exclude<Outcome, undefined>
 const outcomeOf = (input: RunInput): Failing => {
-  const broken = broke.get(input)
+  const broken = foundViolations.get(input)
   return broken === undefined ? "failed" : failureOf(broken)
 }
 
@@ -110,18 +110,18 @@ class RunInputs extends fc.Arbitrary<RunInput> {
   override shrink(value: RunInput, context: unknown): fc.Stream<fc.Value<RunInput>> {
     const outcome = outcomeOf(value)
     if (!(context instanceof Origin)) {
-      const broken = broke.get(value)
+      const broken = foundViolations.get(value)
       const root = broken === undefined || broken.kind === "crash" ? value : pinned(value, broken)
       return fc.stream(this.#from(root, outcome, new Walk(root, outcome), broken))
     }
     const walk = context.resumed()
     walk.report(outcome)
-    return fc.stream(this.#from(context.root, context.first, walk, wanted.get(value)))
+    return fc.stream(this.#from(context.root, context.first, walk, requiredViolations.get(value)))
   }
 
   *#from(root: RunInput, first: Failing, walk: Walk, broken: Broken | undefined): Generator<fc.Value<RunInput>> {
     for (let input = walk.candidate; input !== undefined; input = walk.candidate) {
-      if (broken !== undefined) wanted.set(input, broken)
+      if (broken !== undefined) requiredViolations.set(input, broken)
       const { outcomes } = walk
       yield new fc.Value(input, new Origin(root, first, walk))
       // Another stream has advanced the walk, so this one is stale.
@@ -136,15 +136,15 @@ export const runInput = (options: GeneratorOptions = {}): fc.Arbitrary<RunInput>
 
 /** A predicate for fast-check: runs the cluster, and throws if a property is violated. */
 export const holds = (
-  of: ReadonlyArray<UserProperty>, options: Omit<Options, "properties"> = {}
+  properties: ReadonlyArray<UserProperty>, options: Omit<Options, "properties"> = {}
 ) => (input: RunInput): void => {
-  const all: Options = { ...options, properties: of.map(identified),
+  const all: Options = { ...options, properties: properties.map(identified),
     ...options.parts === undefined ? {} : { parts: currentParts(options.parts) } }
-  const same = wanted.get(input)
-  const { broken, undecided } = run(input, same === undefined ? all : narrowed(all, same))
-  if (broken === undefined && undecided.length > 0 && same === undefined) throw new Error(undecided.join("\n"))
-  if (broken === undefined || (same !== undefined && keyOf(same) !== keyOf(broken))) return
-  broke.set(input, broken)
+  const required = requiredViolations.get(input)
+  const { broken, undecided } = run(input, required === undefined ? all : narrowed(all, required))
+  if (broken === undefined && undecided.length > 0 && required === undefined) throw new Error(undecided.join("\n"))
+  if (broken === undefined || (required !== undefined && keyOf(required) !== keyOf(broken))) return
+  foundViolations.set(input, broken)
   const numbers = broken.invariants.length === 0 ? "" : ` (invariant ${broken.invariants.join(", ")})`
   // The first line is that of release 0.1.0: callers match it with toThrow().
   const current = broken.id === broken.says ? "" : `\nviolated ${broken.id}: ${broken.says}`

@@ -36,10 +36,10 @@ export interface Crash {
 }
 
 /** The time for a Lease takeover, initial lists and the remaining work. ASSUMED twice that. */
-const gap_ms = 4 * leaseDuration_ms
-const first_ms = 20_000 // ASSUMED: leaders are elected.
+const operationGap_ms = 4 * leaseDuration_ms
+const firstOperation_ms = 20_000 // ASSUMED: leaders are elected.
 const operations_max = 8 // ASSUMED: a minute each.
-const alike_max = 2 // ASSUMED: different operations show more than repeated ones.
+const sameType_max = 2 // ASSUMED: different operations show more than repeated ones.
 
 /** Options that prevent a comparable end state: deliberate races, node losses, and programs that exit by themselves. */
 const incomparable =
@@ -48,22 +48,25 @@ const incomparable =
 const weights = new Map([...features.keys()].flatMap((feature): ReadonlyArray<[string, number]> =>
   incomparable.test(feature) ? [[feature, 0]] : feature.startsWith("operation:") ? [[feature, 0.6]] : []))
 /** The weights of the occasional run about volumes, which other operations do not exercise. */
-const ofVolumes = new Map([...weights].map(([feature, weight]): readonly [string, number] =>
+const volumeWeights = new Map([...weights].map(([feature, weight]): readonly [string, number] =>
   [feature, feature === "run:storage" ? 1 : /^operation:(?!claim|writer)/.test(feature) ? 0.05 : weight]))
-const everyNth = 4 // ASSUMED
+const volumeRunEvery = 4 // ASSUMED
 
-const various = (operations: ReadonlyArray<Operation>): ReadonlyArray<Operation> =>
-  operations.filter(({ type }, i) => operations.slice(0, i).filter((other) => other.type === type).length < alike_max)
+const limitRepeats = (operations: ReadonlyArray<Operation>): ReadonlyArray<Operation> =>
+  operations.filter(({ type }, i) =>
+    operations.slice(0, i).filter((other) => other.type === type).length < sameType_max)
 
 export const faultFree = (input: RunInput): RunInput => {
   const operations = input.operations.slice(0, operations_max)
-    .map(({ upon: _, ...operation }, i) => ({ ...operation, at_ms: first_ms + i * gap_ms }) as typeof operation)
+    .map(({ upon: _, ...operation }, i) =>
+      ({ ...operation, at_ms: firstOperation_ms + i * operationGap_ms }) as typeof operation)
   return { ...input, operations, faults: [], choices: [], core_ms: 0, healed_ms: 0,
-    safety_ms: first_ms + (operations.length + 1) * gap_ms }
+    safety_ms: firstOperation_ms + (operations.length + 1) * operationGap_ms }
 }
 export const generateFaultFree = (seed: number, index: number): RunInput => {
-  const drawn = generateRun(seed, index, { weights: index % everyNth === everyNth - 1 ? ofVolumes : weights })
-  return faultFree({ ...drawn, operations: various(drawn.operations) })
+  const generated =
+    generateRun(seed, index, { weights: index % volumeRunEvery === volumeRunEvery - 1 ? volumeWeights : weights })
+  return faultFree({ ...generated, operations: limitRepeats(generated.operations) })
 }
 
 interface Played {
@@ -78,16 +81,16 @@ class Commits {
   readonly names = new Names()
   readonly #counts = new Map<string, number>()
   /** Keyed by uid and revision. A deletion's response has no revision, so it is keyed by uid alone. */
-  readonly #known = new Map<string, Moment>()
+  readonly #triggers = new Map<string, Moment>()
 
   onEvent(line: Line): void {
     this.names.onEvent(line)
     const { entity, event } = line
     if (event.type !== "object.created" && event.type !== "object.updated" && event.type !== "object.deleted") return
     const moment = this.momentOf(line)
-    this.#known.set(`${entity} ${event.revision}`, moment)
+    this.#triggers.set(`${entity} ${event.revision}`, moment)
     const isMarked = (event.object as Stored).metadata.deletionTimestamp !== undefined
-    if ((isMarked || event.type === "object.deleted") && !this.#known.has(entity)) this.#known.set(entity, moment)
+    if ((isMarked || event.type === "object.deleted") && !this.#triggers.has(entity)) this.#triggers.set(entity, moment)
   }
 
   momentOf(line: Line): Moment {
@@ -100,17 +103,17 @@ class Commits {
 
   /** The trigger for a write. If it committed nothing or several changes, the trigger is its response. */
   of(line: Line, { revision, uid }: { readonly uid: string; readonly revision?: number }): Moment {
-    const told = this.momentOf(line)
-    return this.#known.get(revision === undefined ? uid : `${uid} ${revision}`) ?? told
+    const responseTrigger = this.momentOf(line)
+    return this.#triggers.get(revision === undefined ? uid : `${uid} ${revision}`) ?? responseTrigger
   }
 }
 
 export const play = (input: RunInput, options: Options): Played => {
-  const endings = new EndStateTracker()
+  const tracker = new EndStateTracker()
   const commits = new Commits()
   const writes = new Map<string, Array<Write>>()
   const record = (line: Line): void => {
-    endings.onEvent(line)
+    tracker.onEvent(line)
     commits.onEvent(line)
     const { event } = line
     if (event.type !== "sync.wrote") return
@@ -122,9 +125,9 @@ export const play = (input: RunInput, options: Options): Played => {
       at_ms: line.at_ms, by: line.actor, upon: commits.of(line, event) })
   }
   const { broken } = run(input, { ...options, record })
-  return { ending: endings.ending, broken, writes }
+  return { ending: tracker.ending, broken, writes }
 }
-/** "replica-set:default/web-0" */
+/** Splits an entity such as "replica-set:default/web-0" into the queue's name and the key. */
 const split = (entity: string): ReadonlyArray<string> => {
   const at = entity.indexOf(":")
   return [entity.slice(0, at), entity.slice(at + 1)]

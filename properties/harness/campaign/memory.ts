@@ -5,7 +5,7 @@
 import { setFlagsFromString, getHeapStatistics } from "node:v8"
 import { runInNewContext } from "node:vm"
 
-const most = 0.85 // ASSUMED: leaves enough for one slice of a run.
+const heapShare_max = 0.85 // ASSUMED: leaves enough for one slice of a run.
 
 /** Heap usage and limit, in bytes. */
 export interface Heap {
@@ -24,20 +24,20 @@ const collect = (): void => {
 export class Memory {
   readonly #heap: () => Heap
   readonly #collect: () => void
-  #asked = 0
+  #nextCollectionAt = 0
 
-  constructor(of: () => Heap = heap, collecting: () => void = collect) {
-    this.#heap = of
-    this.#collect = collecting
+  constructor(readHeap: () => Heap = heap, collectGarbage: () => void = collect) {
+    this.#heap = readHeap
+    this.#collect = collectGarbage
   }
 
   /** Collects garbage before it reports a full heap, and does not collect again until usage has grown considerably. */
   isFull(): boolean {
     const { limit, used } = this.#heap()
-    if (used < Math.max(most * limit, this.#asked)) return false
+    if (used < Math.max(heapShare_max * limit, this.#nextCollectionAt)) return false
     this.#collect()
-    const left = this.#heap().used
-    this.#asked = (left + limit) / 2
-    return left >= most * limit
+    const usedAfterCollection = this.#heap().used
+    this.#nextCollectionAt = (usedAfterCollection + limit) / 2
+    return usedAfterCollection >= heapShare_max * limit
   }
 }

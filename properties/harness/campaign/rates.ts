@@ -27,7 +27,7 @@ const z = 2.576 // For a two-sided 99% interval.
 export const runsWithoutRate = 2_000
 
 /** Wilson's lower bound of a share. */
-const atLeast = (reached: number, runs: number): number => {
+const wilsonLowerBound = (reached: number, runs: number): number => {
   const share = reached / runs
   const spread = z * Math.sqrt(share * (1 - share) / runs + z * z / (4 * runs * runs))
   return Math.max(0, (share + z * z / (2 * runs) - spread) / (1 + z * z / runs))
@@ -37,5 +37,5 @@ const atLeast = (reached: number, runs: number): number => {
 export const requiredAfter = (id: string, { reached, runs }: Rates = measured): number => {
   const times = reached[id] ?? 0
   if (times === 0) return runsWithoutRate
-  return Math.ceil(Math.log(missedByChance) / Math.log1p(-atLeast(times, runs)))
+  return Math.ceil(Math.log(missedByChance) / Math.log1p(-wilsonLowerBound(times, runs)))
 }

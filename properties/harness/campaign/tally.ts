@@ -75,7 +75,7 @@ export interface Summary {
   readonly isAborted: boolean
 }
 
-const undecidedShown = 5
+const undecidedListed_max = 5
 
 const add = (sum: Record<string, number>, more: Numbers): void => {
   for (const [key, n] of Object.entries(more)) sum[key] = (sum[key] ?? 0) + n
@@ -129,12 +129,12 @@ export class Tally {
     for (const name of ran.reached) this.#sometimes.set(name, (this.#sometimes.get(name) ?? 0) + 1)
     if (ran.undecided.length > 0) this.#undecidedRuns++
     for (const what of ran.undecided) {
-      if (this.#undecided.length < undecidedShown) this.#undecided.push(`${what} (${nameOf(ran)})`)
+      if (this.#undecided.length < undecidedListed_max) this.#undecided.push(`${what} (${nameOf(ran)})`)
     }
-    if (ran.broken !== undefined) this.#broke(ran, ran.broken)
+    if (ran.broken !== undefined) this.#addFailure(ran, ran.broken)
   }
 
-  #broke({ example, input, run }: Ran, broken: Broken): void {
+  #addFailure({ example, input, run }: Ran, broken: Broken): void {
     const key = keyOf(broken)
     const before = this.#failures.get(key)
     const count = (before?.count ?? 0) + 1
@@ -162,10 +162,10 @@ export class Tally {
     const missed = isGiven === true || bug !== undefined ? [] : never.filter((id) => requiredAfter(id) <= this.runs)
     const unfinished = bug === undefined || failures.length > 0 ? this.#unfinished
       : [...this.#unfinished, `no run exposed the planted bug ${bug}; try more --runs or --minutes`]
-    const isKnown = this.runs > 0 && this.#lines > 0 && missed.length === 0 && this.#undecidedRuns === 0 &&
+    const isConclusive = this.runs > 0 && this.#lines > 0 && missed.length === 0 && this.#undecidedRuns === 0 &&
       unfinished.length === 0
     return {
-      verdict: failures[0]?.broken.kind ?? (this.#hasWorkerFailed ? "crash" : isKnown ? "held" : "unknown"),
+      verdict: failures[0]?.broken.kind ?? (this.#hasWorkerFailed ? "crash" : isConclusive ? "held" : "unknown"),
       failures, seed, runs: this.runs, examples: this.#examples, variations: this.#variations, rested: this.#rested,
       virtual_ms: this.virtual_ms, wall_ms: this.#wall_ms, lines: this.#lines, faults: this.#faults,
       operations: this.#operations, sometimes: this.#sometimes, never, missed,

@@ -8,7 +8,7 @@ import { conclusionOf } from "#properties/harness/check/external/conclusion.ts"
 import { linesIn, Scratch } from "#properties/testing/judge-inputs.ts"
 import { auditLogs, fullAuditLogs, realFile, recordings } from "#traces/fixtures/real.ts"
 
-const ours = fileURLToPath(new URL("../../../traces/recordings/", import.meta.url))
+const simulatedRecordings = fileURLToPath(new URL("../../../traces/recordings/", import.meta.url))
 const scratch = new Scratch()
 afterAll(() => scratch.remove())
 
@@ -58,16 +58,16 @@ const fromTheMidst = (lines: ReadonlyArray<any>, at: number, name: string): stri
 }
 
 describe("recordings of the simulated cluster", () => {
-  const files = globSync("*.ndjson.gz", { cwd: ours }).toSorted()
-  it("are three", () => expect(files.length).toBe(3))
+  const files = globSync("*.ndjson.gz", { cwd: simulatedRecordings }).toSorted()
+  it("are all present", () => expect(files.length).toBe(3))
   it.each(files)("%s holds", async (file) => {
-    const judged = await judgeFiles([ours + file])
+    const judged = await judgeFiles([simulatedRecordings + file])
     expect(broken(judged)).toEqual([])
     expect(met(judged, false).length).toBeGreaterThan(15)
     expect(met(judged, true)).toEqual(expect.arrayContaining(["pod.pod", "leader-election.lease"]))
   })
   it.each(files)("%s also holds as kubectl's output, and when cut short", async (file) => {
-    const lines = linesIn(ours + file)
+    const lines = linesIn(simulatedRecordings + file)
     expect(broken(await judgeFiles(asWatches(lines, file)))).toEqual([])
     const whole = lines.map((line) => JSON.stringify(line)).join("\n")
     const cut = join(scratch.directory, "cut.ndjson.gz")

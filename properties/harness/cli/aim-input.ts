@@ -40,9 +40,9 @@ const convert = (saved: SavedInput, { file, seconds }: AimFlags): Converted => {
   const { options } = judging(bug === undefined ? undefined : partsOf(bug))
   const violates: Reproduces = (input) => run(input, narrowed(options, broke)).broken?.id === broke.id
   const reachesAll: Reproduces = (input) => {
-    const sights = new ExpectedEvents(reaches)
-    const { broken } = run(input, { ...options, record: (line) => sights.onEvent(line) })
-    return broken === undefined && sights.missing === undefined
+    const expectedEvents = new ExpectedEvents(reaches)
+    const { broken } = run(input, { ...options, record: (line) => expectedEvents.onEvent(line) })
+    return broken === undefined && expectedEvents.missing === undefined
   }
   const reproduces = reaches.length === 0 ? violates : reachesAll
   const original = runInputOf(saved.input, file)

@@ -19,10 +19,11 @@ export interface ClassOptions {
 }
 
 const selected = (only: ClassOptions["only"]): ReadonlyArray<Defect> => {
-  const known = [...new Set(defects.map(({ controller }) => controller))].toSorted()
-  const unknown = only?.find((name) => !known.includes(name))
+  const controllers = [...new Set(defects.map(({ controller }) => controller))].toSorted()
+  const unknown = only?.find((name) => !controllers.includes(name))
   if (unknown !== undefined) {
-    throw new BadInput({ message: `--only ${unknown}: there is no such controller; choose from ${known.join(", ")}` })
+    throw new BadInput({
+      message: `--only ${unknown}: there is no such controller; choose from ${controllers.join(", ")}` })
   }
   return defects.filter(({ controller }) => only?.includes(controller) ?? true)
 }

@@ -45,26 +45,27 @@ export interface Catch extends Report {
 const foundSign = "found\n"
 
 /** Shrinks the counterexample, and saves it as a trace and as an input. */
-const finished = (bug: Bug, { found, runs, seconds }: Search, options: BugSearchOptions): Report => {
+const shrinkAndSave = (bug: Bug, { found, runs, seconds }: Search, options: BugSearchOptions): Report => {
   if (found === undefined) return { runs, seconds }
   const began = performance.now()
-  const small = shrunk(bug, found, judging().options, options.shrinkSeconds * 1000)
+  const shrunkInput = shrunk(bug, found, judging().options, options.shrinkSeconds * 1000)
   const shrinkSeconds = (performance.now() - began) / 1000
-  const [before, after] = [sizeOf(found.input), sizeOf(small)]
+  const [before, after] = [sizeOf(found.input), sizeOf(shrunkInput)]
   const { line: _, ...broken } = found.broken
   const { isNamed, run } = found
-  const step = (of: keyof Size): [number, number] => [before[of], after[of]]
-  const kept = {
+  const step = (dimension: keyof Size): [number, number] => [before[dimension], after[dimension]]
+  const commonFields = {
     bug: bug.id, shrunk: { operations: step("operations"), faults: step("faults"), choices: step("choices") }
   }
-  const about = { why: `${bug.id}: ${bug.mechanism}`, ...kept }
-  const { text } = record(small, judging(bug.parts).options, about, found.broken)
+  const about = { why: `${bug.id}: ${bug.mechanism}`, ...commonFields }
+  const { text } = record(shrunkInput, judging(bug.parts).options, about, found.broken)
   const file = `${options.out}/${bug.id.toLowerCase()}`
   writeText(`${file}.ndjson`, text)
   const { id, invariants, kind } = broken
   writeText(`${file}.json`, encodeRegression({
-    plimsoll: "bug", format: regressionFormat, ...kept, why: bug.mechanism, found: `seed ${options.seed}, run ${run}`,
-    broke: { kind, id, invariants }, reaches: [], input: small
+    plimsoll: "bug", format: regressionFormat, ...commonFields, why: bug.mechanism,
+    found: `seed ${options.seed}, run ${run}`,
+    broke: { kind, id, invariants }, reaches: [], input: shrunkInput
   }))
   return { runs, seconds, found: {
     run, isNamed, before, after, shrinkSeconds, broken: { ...broken, message: broken.message.split("\n")[0]! }
@@ -84,7 +85,7 @@ export const work = (bug: Bug, options: BugSearchOptions, shard: string, healthy
   }
   const found = search(bug, options.seed, judging().options, options.findSeconds, share)
   if (found.found !== undefined) process.stdout.write(foundSign)
-  process.stdout.write(JSON.stringify(finished(bug, found, options)))
+  process.stdout.write(JSON.stringify(shrinkAndSave(bug, found, options)))
 }
 
 interface Child {
@@ -114,13 +115,13 @@ type Alarms = (runs: number) => Promise<ReadonlyArray<string>>
 /** Caches the false alarms, so that bugs with the same focus area repeat each run only once. */
 const alarmsOf = ({ jobs, seed }: BugSearchOptions, bug: Bug): Alarms => {
   const found: Array<Alarm> = []
-  let known = 0
+  let checkedRuns = 0
   return async (runs) => {
-    const children = Array.from({ length: known < runs ? jobs : 0 }, (_, i) => start(["--only", bug.id,
-      "--seed", String(seed), "--healthy", String(runs), "--share", `${known + i}/${jobs}`]))
+    const children = Array.from({ length: checkedRuns < runs ? jobs : 0 }, (_, i) => start(["--only", bug.id,
+      "--seed", String(seed), "--healthy", String(runs), "--share", `${checkedRuns + i}/${jobs}`]))
     const all = await Promise.all(children.map((child) => child.text))
     found.push(...all.flatMap((text) => JSON.parse(text!) as ReadonlyArray<Alarm>))
-    known = Math.max(known, runs)
+    checkedRuns = Math.max(checkedRuns, runs)
     return found.filter(({ run }) => run <= runs).map(({ broke, run }) => `run ${run}: ${broke}`)
   }
 }
@@ -144,21 +145,21 @@ const searchOne = async (bug: Bug, options: BugSearchOptions, alarms: Alarms): P
   return { ...best, bug: bug.id, runs, seconds: best.seconds * jobs, falseAlarms: await alarms(runs) }
 }
 
-/** Searches for one bug after the other, and calls `caught` after each. */
+/** Searches for one bug after the other, and calls `onResult` after each. */
 export const searchEach = async (
-  bugs: ReadonlyArray<Bug>, options: BugSearchOptions, caught: (bug: Bug, one: Catch) => void
+  bugs: ReadonlyArray<Bug>, options: BugSearchOptions, onResult: (bug: Bug, one: Catch) => void
 ): Promise<void> => {
   const alarms = new Map<Bug["about"], Alarms>()
   for (const bug of bugs) {
     const own = alarms.get(bug.about) ?? alarmsOf(options, bug)
     alarms.set(bug.about, own)
-    caught(bug, await searchOne(bug, options, own))
+    onResult(bug, await searchOne(bug, options, own))
   }
 }
 
 /** Searches for all bugs at once, in this process. */
 export const searchCombined = async (
-  bugs: ReadonlyArray<Bug>, options: BugSearchOptions, caught: (bug: Bug, one: Catch) => void
+  bugs: ReadonlyArray<Bug>, options: BugSearchOptions, onResult: (bug: Bug, one: Catch) => void
 ): Promise<void> => {
   const alarms = alarmsOf(options, bugs[0]!)
   const found = new Map<Bug, Search>()
@@ -167,6 +168,6 @@ export const searchCombined = async (
   for (const bug of left) found.set(bug, { found: undefined, ...missed })
   for (const bug of bugs) {
     const one = found.get(bug)!
-    caught(bug, { ...finished(bug, one, options), bug: bug.id, falseAlarms: await alarms(one.runs) })
+    onResult(bug, { ...shrinkAndSave(bug, one, options), bug: bug.id, falseAlarms: await alarms(one.runs) })
   }
 }

@@ -21,7 +21,7 @@ export interface Judging {
 /** Without this property a run would end as soon as the selected ones hold, long before the cluster is quiescent. */
 const quiescence = "cluster.quiesces"
 
-/** `parts`: a planted bug. */
+/** Returns the run options that check the selected charts and properties. `parts` plants a bug. */
 export const judging = (parts?: Options["parts"], choice: Choice = {}): Judging => {
   const selection = select(properties, choice)
   const { all, ids, isNarrowed } = selection
@@ -50,13 +50,16 @@ export interface Recorded {
   readonly seq: number | undefined
 }
 
-/** Runs the input with a recorder. With `what`, only that property is checked, so the run ends at the same event. */
+/**
+ * Runs the input with a recorder. With `violation`, only that property is checked, so the run ends at the same event.
+ */
 export const record = (
   input: RunInput, options: Options, about: About,
-  what?: Pick<Broken, "kind" | "id">
+  violation?: Pick<Broken, "kind" | "id">
 ): Recorded => {
   const recorder = makeRecorder()
-  const result = run(input, { ...(what === undefined ? options : narrowed(options, what)), record: recorder.line })
+  const result =
+    run(input, { ...(violation === undefined ? options : narrowed(options, violation)), record: recorder.line })
   return { text: traceOf(recorder, input, result.broken, about), result, seq: result.broken?.line?.seq }
 }
 
@@ -65,7 +68,7 @@ export const traceOf = (
   recorder: Recorder, input: RunInput, broken: Broken | undefined, about: About
 ): string => {
   const seq = broken?.line?.seq
-  return written(recorder, {
+  return encodeTrace(recorder, {
     plimsoll: "trace", format: formatVersion, version, simulator: simulatorVersion, ...about,
     ...(broken === undefined ? {} : {
       broke: {
@@ -80,7 +83,7 @@ export const traceOf = (
 }
 
 /** V8's strings are limited to 512 MiB. */
-const written = (recorder: Recorder, header: Header): string => {
+const encodeTrace = (recorder: Recorder, header: Header): string => {
   try {
     return recorder.trace(header)
   } catch (error) {

@@ -17,32 +17,32 @@ const out = mkdtempSync(join(tmpdir(), "plimsoll-"))
 const file = join(out, "test.no-deletion.ndjson")
 
 const concluded = (listening: Options, shrinkSeconds: number): string => {
-  const said: Array<string> = []
-  const log = vi.spyOn(console, "log").mockImplementation((text: string) => void said.push(text))
+  const output: Array<string> = []
+  const log = vi.spyOn(console, "log").mockImplementation((text: string) => void output.push(text))
   conclude({ summary, coverage: [] },
     { out, shrinkSeconds, json: false, verbose: false, junit: join(out, "junit.xml"), listening })
   log.mockRestore()
-  return said.join("\n")
+  return output.join("\n")
 }
 
 describe("a failure", () => {
   it("is shrunk, recorded, shown and counted", () => {
-    const said = concluded({ properties: [noDeletion] }, 60)
-    expect(said).toContain("Safety violation: test.no-deletion\n  Property   no pod is ever deleted")
-    expect(said).toMatch(/run \d+ of seed 5, and \d+ more runs?\n +Shrunk +operations \d+ → [12],/)
+    const output = concluded({ properties: [noDeletion] }, 60)
+    expect(output).toContain("Safety violation: test.no-deletion\n  Property   no pod is ever deleted")
+    expect(output).toMatch(/run \d+ of seed 5, and \d+ more runs?\n +Shrunk +operations \d+ → [12],/)
     const { header, lines } = readTrace(file)
     expect([header.broke?.property, lines.at(-1)!.event.type]).toEqual(["no pod is ever deleted", "object.deleted"])
   })
   it("is printed and written if it does not reproduce", () => {
-    const said = concluded({ properties: [] }, 60)
-    expect(said).toContain("Safety violation: test.no-deletion\n  Property   no pod is ever deleted")
-    expect(said).toContain("the violation did not recur")
+    const output = concluded({ properties: [] }, 60)
+    expect(output).toContain("Safety violation: test.no-deletion\n  Property   no pod is ever deleted")
+    expect(output).toContain("the violation did not recur")
     expect(readTrace(file).header.input).toEqual(summary.failures[0]!.input)
   })
   it("is printed and written when there is no time to shrink or record it", () => {
-    const said = concluded({ properties: [noDeletion] }, 0)
-    expect(said).toContain("Safety violation: test.no-deletion\n  Property   no pod is ever deleted")
-    expect(said).toContain(`npx plimsoll replay ${file} --to ${file}`)
+    const output = concluded({ properties: [noDeletion] }, 0)
+    expect(output).toContain("Safety violation: test.no-deletion\n  Property   no pod is ever deleted")
+    expect(output).toContain(`npx plimsoll replay ${file} --to ${file}`)
     const { header, lines } = readTrace(file)
     expect([header.broke?.property, header.input, lines]).toEqual(
       ["no pod is ever deleted", summary.failures[0]!.input, []])

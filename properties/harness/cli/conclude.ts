@@ -24,9 +24,9 @@ import type { Choice } from "#properties/harness/check/selection.ts"
 import { caseRows } from "#properties/harness/cli/cases-report.ts"
 import { blameUser } from "#properties/harness/cli/user-properties.ts"
 
-export interface Ending {
+export interface ConcludeOptions {
   readonly out: string
-  /** For all failures together. */
+  /** The time limit for shrinking, shared by all failures. */
   readonly shrinkSeconds: number
   readonly json: boolean
   readonly verbose: boolean
@@ -83,18 +83,18 @@ const explain = (failed: Failed, campaign: Campaign, file: string, budget_ms: nu
   writeInputOnly(original)
   const { input, isMinimal, repeats } = shrink(failed, options, shrinkingShare * budget_ms)
   const recorded = record(input, repeats ? narrowed(options, asFound) : options, () => performance.now() >= end_ms)
-  const shown = { ...failed, broken: recorded?.result.broken ?? asFound, seed, before, after: sizeOf(input), file,
+  const details = { ...failed, broken: recorded?.result.broken ?? asFound, seed, before, after: sizeOf(input), file,
     lines: recorded?.lines ?? [], properties: campaign.selected?.properties }
   if (recorded === undefined) {
     writeInputOnly(input)
-    return foundText({ ...shown, isMinimal: false, note: "the trace has the input only, without events" })
+    return foundText({ ...details, isMinimal: false, note: "the trace has the input only, without events" })
   }
   writeText(file, traceOf(recorded.recorder, input, repeats ? recorded.result.broken : undefined, about(input)))
   const note = repeats ? undefined
     : recorded.result.broken !== undefined ? "the violation did not recur with this property alone, so it is not shrunk"
     : campaign.isOfOtherSimulator === true ? "the violation did not recur: another version of the simulator found it"
     : "the violation did not recur: the simulator is not deterministic here; please report this"
-  return foundText({ ...shown, isMinimal, note })
+  return foundText({ ...details, isMinimal, note })
 }
 
 /** The keys `sometimes`, `never` and `missed` name properties as release 0.1.0 did; `sometimesById` has ids. */
@@ -123,42 +123,42 @@ const fileNameOf = (id: string): string => id.replace(/[^\w.-]+/g, "-").replace(
 const listed_max = 12
 
 /** Each failure gets an equal share of what is left of the shrinking budget. */
-export const conclude = (campaign: Campaign, ending: Ending): void => {
+export const conclude = (campaign: Campaign, settings: ConcludeOptions): void => {
   const { bug, cases = {}, summary } = campaign
   const parts = bug === undefined ? undefined : partsOf(bug)
   if (bug !== undefined && parts === undefined) {
     throw new BadInput({ message: `the results need the planted bug ${bug}, which this version does not have` })
   }
-  const { choice = {} } = ending
+  const { choice = {} } = settings
   blameUser(summary.failures.map(({ broken }) => broken), choice)
   const { coverage, options: all, selection } = judging(parts, choice)
-  const options = ending.listening ?? all
+  const options = settings.listening ?? all
   for (const counts of campaign.coverage) coverage.add(counts)
   // Reruns of failures must not count as coverage.
-  const rerun = ending.listening ?? judging(parts, choice).options
+  const rerun = settings.listening ?? judging(parts, choice).options
   const names = new Set<string>()
-  const end_ms = performance.now() + ending.shrinkSeconds * 1000
+  const end_ms = performance.now() + settings.shrinkSeconds * 1000
   const files = summary.failures.map((failed, i) => {
     const plain = fileNameOf(failed.broken.id)
     const name = names.has(plain) ? `${plain}-${i + 1}` : plain
     names.add(name)
     const budget_ms = Math.max(0, end_ms - performance.now()) / (summary.failures.length - i)
-    const file = join(ending.out, `${name}.ndjson`)
+    const file = join(settings.out, `${name}.ndjson`)
     const input = runInputOf(failed.input ?? null, `the result of ${nameOf(failed)}`)
     const text = explain({ ...failed, input }, campaign, file, budget_ms, rerun)
-    if (!ending.json) console.log(text)
+    if (!settings.json) console.log(text)
     return file
   })
-  if (ending.junit !== undefined) writeText(ending.junit, junit(summary, options.properties, files))
-  if (ending.json) {
+  if (settings.junit !== undefined) writeText(settings.junit, junit(summary, options.properties, files))
+  if (settings.json) {
     return console.log(JSON.stringify({ ...jsonOf(summary, coverage, options.properties, files), cases }))
   }
   // A search for a planted bug stops at the violation, so its totals say little.
-  if (bug === undefined || files.length === 0 || ending.verbose) {
-    if (ending.note !== undefined) console.log(ending.note)
+  if (bug === undefined || files.length === 0 || settings.verbose) {
+    if (settings.note !== undefined) console.log(settings.note)
     const isListed = (id: string): boolean =>
-      ending.verbose || options.properties.length <= listed_max || selection.own.some((own) => own.id === id)
-    console.log(`${summaryText(summary, coverage, options.properties, ending.verbose, caseRows(cases, isListed))}\n`)
+      settings.verbose || options.properties.length <= listed_max || selection.own.some((own) => own.id === id)
+    console.log(`${summaryText(summary, coverage, options.properties, settings.verbose, caseRows(cases, isListed))}\n`)
   }
   console.log(verdictText(summary, selection.isNarrowed))
 }

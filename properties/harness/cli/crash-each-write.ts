@@ -22,10 +22,10 @@ const readInput = (file: string): RunInput => {
   return faultFree(runInputOf("header" in stored ? stored.header.input : stored.input, file))
 }
 
-const drawn_max = 40 // ASSUMED: among this many runs, one gives work to each controller.
+const generatedRuns_max = 40 // ASSUMED: among this many runs, one gives work to each controller.
 function* inputs({ input, seed }: Given): Iterable<{ readonly input: RunInput; readonly name: string }> {
   if (input !== undefined) yield { input: readInput(input), name: input }
-  else for (let i = 0; i < drawn_max; i++) {
+  else for (let i = 0; i < generatedRuns_max; i++) {
     yield { input: generateFaultFree(seed, i), name: `seed ${seed}, run ${i + 1}` }
   }
 }

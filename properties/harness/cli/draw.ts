@@ -20,16 +20,16 @@ const collections: ReadonlySet<string> = new Set(["cluster", "controllers", "dra
 /** File name → text, for every model file that holds charts. */
 const pages = async (): Promise<ReadonlyMap<string, string>> => {
   const { page } = await import("#model/draw.ts")
-  const drawn = new Map<string, string>()
+  const rendered = new Map<string, string>()
   const files = globSync("model/{,controllers/}*.ts", { cwd: root }).filter((file) => !file.endsWith(".test.ts"))
   for (const file of files.toSorted()) {
     const component = file.slice("model/".length, -".ts".length)
     if (collections.has(component)) continue
     const { charts } = (await import(pathToFileURL(root + file).href)) as Module
     if (charts === undefined || Object.keys(charts).length === 0) continue
-    drawn.set(`model/charts/${component}.md`, page(component, charts, readFileSync(root + file, "utf8")))
+    rendered.set(`model/charts/${component}.md`, page(component, charts, readFileSync(root + file, "utf8")))
   }
-  return drawn
+  return rendered
 }
 
 const onDisk = (file: string): string | undefined => {
@@ -47,14 +47,14 @@ const flags = { check: toggle("check", "Write nothing, and exit with 1 if a page
 
 const run = async ({ check, json: isJson }: Values<typeof flags>): Promise<number> => {
   requireCheckout("draw")
-  const drawn = await pages()
+  const rendered = await pages()
   const outdated = await stale()
-  if (!check) for (const [file, text] of drawn) writeText(root + file, text)
+  if (!check) for (const [file, text] of rendered) writeText(root + file, text)
   const isFailure = check && outdated.length > 0
-  if (isJson) console.log(JSON.stringify({ pages: [...drawn.keys()], stale: outdated, written: !check }))
+  if (isJson) console.log(JSON.stringify({ pages: [...rendered.keys()], stale: outdated, written: !check }))
   else if (isFailure) console.error(`plimsoll: out of date: ${outdated.join(", ")}; run npm run draw`)
-  else if (check) console.log(`All ${drawn.size} pages in model/charts/ are up to date.`)
-  else console.log(`Wrote ${drawn.size} pages in model/charts/; ${outdated.length} of them changed.`)
+  else if (check) console.log(`All ${rendered.size} pages in model/charts/ are up to date.`)
+  else console.log(`Wrote ${rendered.size} pages in model/charts/; ${outdated.length} of them changed.`)
   return isFailure ? 1 : 0
 }
 

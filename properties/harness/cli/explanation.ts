@@ -11,7 +11,7 @@ export const namesIn = (lines: ReadonlyArray<Line>): Names => {
   return names
 }
 
-/** `shown`: the events of the explanation to print. `mark`: the event to mark, if any. */
+/** `events`: the events of the explanation to print. `mark`: the event to mark, if any. */
 export const explanationText = (
-  { seen }: Why, shown: ReadonlyArray<Line>, mark: number | undefined, names: Names
-): ReadonlyArray<string> => [...explainedRows(shown, mark, names), ...seen.length === 0 ? [] : ["", ...seen]]
+  { seen }: Why, events: ReadonlyArray<Line>, mark: number | undefined, names: Names
+): ReadonlyArray<string> => [...explainedRows(events, mark, names), ...seen.length === 0 ? [] : ["", ...seen]]

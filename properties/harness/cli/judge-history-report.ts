@@ -69,8 +69,8 @@ export const historyText = (judged: JudgedHistory): string => {
 
 /** One test case for each violated or inconclusive object, or else one for the whole history. */
 export const historyJunit = (judged: JudgedHistory, file: string): string => {
-  const caseOf = (name: string, said?: Case["said"]): Case =>
-    ({ name: `${name} is ${consistency(judged)}`, group: "history", ...(said && { said }) })
+  const caseOf = (name: string, outcome?: Case["outcome"]): Case =>
+    ({ name: `${name} is ${consistency(judged)}`, group: "history", ...(outcome && { outcome }) })
   const cases = [
     ...judged.broken.map((one) => {
       const lines = explanation(one, judged)
@@ -78,7 +78,7 @@ export const historyJunit = (judged: JudgedHistory, file: string): string => {
     }),
     ...judged.undecided.map((keys) => caseOf(subject(keys), { as: "error", message: tooWide, text: tooWide }))
   ]
-  const whole = caseOf("the history", judged.verdict === "held" ? undefined
+  const overallCase = caseOf("the history", judged.verdict === "held" ? undefined
     : { as: "error", message: nothingCompleted, text: nothingCompleted })
-  return document(`plimsoll judge --history ${file}`, cases.length > 0 ? cases : [whole])
+  return document(`plimsoll judge --history ${file}`, cases.length > 0 ? cases : [overallCase])
 }

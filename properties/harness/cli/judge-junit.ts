@@ -5,15 +5,15 @@ import type { Conclusion } from "#properties/harness/check/external/conclusion.t
 import type { Judged } from "#properties/harness/check/external.ts"
 import type { Breach, Verdict } from "#properties/harness/check/external/verdict.ts"
 
-type Said = NonNullable<Case["said"]>
+type Outcome = NonNullable<Case["outcome"]>
 
-const failed = (breaches: ReadonlyArray<Breach>): Said => ({
+const failed = (breaches: ReadonlyArray<Breach>): Outcome => ({
   as: breaches.some(({ kind }) => kind === "crash") ? "error" : "failure",
   message: breaches[0]!.message.split("\n")[0]!,
   text: breaches.map((breach) => `${placeOf(breach)}\n${breach.message}`).join("\n\n")
 })
 
-const resultOf = ({ allowed, reason, times, violations }: Verdict): Said | undefined => {
+const resultOf = ({ allowed, reason, times, violations }: Verdict): Outcome | undefined => {
   if (violations !== undefined) return failed(violations)
   if (allowed !== undefined) {
     return { as: "skipped", message: "--allow accepts every violation",
@@ -26,11 +26,11 @@ const resultOf = ({ allowed, reason, times, violations }: Verdict): Said | undef
 export const junitOfJudged = (judged: Judged, { doubts }: Conclusion, title: string): string => document(title, [
   ...judged.verdicts.map((verdict): Case => {
     const { id, kind, name, says } = verdict
-    const said = resultOf(verdict)
-    return { name: id, group: kind, properties: { id, says, name }, ...(said === undefined ? {} : { said }) }
+    const outcome = resultOf(verdict)
+    return { name: id, group: kind, properties: { id, says, name }, ...(outcome === undefined ? {} : { outcome }) }
   }),
   ...judged.unknownCharts.length === 0 ? []
-    : [{ name: "plimsoll.charts-known", group: "input", said: failed(judged.unknownCharts) }],
+    : [{ name: "plimsoll.charts-known", group: "input", outcome: failed(judged.unknownCharts) }],
   { name: "plimsoll.input-conclusive", group: "input", ...(doubts.length === 0 ? {}
-    : { said: { as: "error", message: doubts[0]!, text: [...doubts, ...judged.undecided].join("\n") } }) }
+    : { outcome: { as: "error", message: doubts[0]!, text: [...doubts, ...judged.undecided].join("\n") } }) }
 ])

@@ -13,7 +13,7 @@ const earlyKeys = ({ verdicts }: Judged): object => ({
     .sort((a, b) => (a.seq ?? Number.MAX_SAFE_INTEGER) - (b.seq ?? Number.MAX_SAFE_INTEGER))
 })
 
-const ofHistory = async (file: string, { initial, json, junit }: JudgeFlags): Promise<number> => {
+const judgeHistoryFile = async (file: string, { initial, json, junit }: JudgeFlags): Promise<number> => {
   const [{ judgeHistory }, { historyJunit, historyText }] = await Promise.all([
     import("#properties/harness/cli/judge-history.ts"),
     import("#properties/harness/cli/judge-history-report.ts")])
@@ -23,7 +23,7 @@ const ofHistory = async (file: string, { initial, json, junit }: JudgeFlags): Pr
   return exitCodes[judged.verdict]
 }
 
-const ofFiles = async (given: JudgeFlags): Promise<number> => {
+const judgeClusterFiles = async (given: JudgeFlags): Promise<number> => {
   const { ahead, allow, files, flag, json, junit, rest, verbose } = given
   const { blameUser, loadChoice } = await import("#properties/harness/cli/user-properties.ts")
   const choice = await loadChoice(given)
@@ -62,5 +62,5 @@ export const runJudge = async (given: JudgeFlags): Promise<number> => {
   for (const name of ["ahead", "rest"] as const) {
     if (given[name] < 0) throw new BadInput({ message: `--${name} ${given[name]}: must be at least 0` })
   }
-  return history === undefined ? ofFiles(given) : ofHistory(history, given)
+  return history === undefined ? judgeClusterFiles(given) : judgeHistoryFile(history, given)
 }

@@ -16,10 +16,10 @@ const wrapped = (text: string): Lines =>
 const properties = (n: number): string => plural(n, "property", "properties")
 const section = (label: string, lines: Lines): Lines => lines.length === 0 ? [] : [row(label, lines.join("\n"))]
 
-/** The lines of the first `most` items, or of all with --verbose. */
-const some = <T>(items: ReadonlyArray<T>, most: number, isVerbose: boolean, linesOf: (item: T) => Lines): Lines =>
-  isVerbose || items.length <= most + 1 ? items.flatMap(linesOf)
-    : [...items.slice(0, most).flatMap(linesOf), `… and ${count(items.length - most)} more (--verbose lists all)`]
+/** The lines of the first `limit` items. All are listed with --verbose, or if only one would be left out. */
+const limited = <T>(items: ReadonlyArray<T>, limit: number, isVerbose: boolean, linesOf: (item: T) => Lines): Lines =>
+  isVerbose || items.length <= limit + 1 ? items.flatMap(linesOf)
+    : [...items.slice(0, limit).flatMap(linesOf), `… and ${count(items.length - limit)} more (--verbose lists all)`]
 
 /** "pods shop/p, revision 103, 2026-03-02T10:00:02.000Z, audit.log:3". */
 export const placeOf = ({ at, object, revision, where }: Breach): string =>
@@ -31,14 +31,15 @@ const violated = ({ unknownCharts, verdicts }: Judged, isVerbose: boolean): Line
   ...verdicts.flatMap(({ id, invariants, says, violations }) => violations === undefined ? [] : [
     ...section("Violated", [
       `${id}: ${plural(violations.length, "violation")}`, says + (isVerbose ? citedInLine(invariants) : ""),
-      ...some(violations, 3, isVerbose, (breach) => [placeOf(breach), ...indented([breach.message])])
+      ...limited(violations, 3, isVerbose, (breach) => [placeOf(breach), ...indented([breach.message])])
     ]), ""])
 ]
 
 const allowed = ({ unusedAllowances, verdicts }: Judged, isVerbose: boolean): Lines => [
   ...section("Allowed", verdicts.flatMap(({ allowed: breaches, id }) => breaches === undefined ? [] : [
     `${id}: ${plural(breaches.length, "violation")}`,
-    ...indented(some(breaches, 3, isVerbose, ({ object = "no single object", reason }) => [`${object}: ${reason}`]))])),
+    ...indented(limited(breaches, 3, isVerbose, ({ object = "no single object", reason }) =>
+      [`${object}: ${reason}`]))])),
   ...section("Unused", unusedAllowances.map(({ object, property, where }) =>
     `${where}: the --allow entry for ${property} on ${object} matched no violation`))
 ]
@@ -93,11 +94,11 @@ const held = ({ lines, verdicts }: Judged, isVerbose: boolean): Lines => {
 export const reportOf = (judged: Judged, { doubts, sentence, verdict }: Conclusion, isVerbose: boolean): string => [
   ...violated(judged, isVerbose),
   ...allowed(judged, isVerbose),
-  ...section("Input", some(judged.inputs.toSorted((a, b) => rankOf(a) - rankOf(b)), 8, isVerbose, inputLines)),
-  ...section("Gaps", some(judged.gaps, 4, isVerbose, ({ at, why }) => [`${at}: ${why}`])),
+  ...section("Input", limited(judged.inputs.toSorted((a, b) => rankOf(a) - rankOf(b)), 8, isVerbose, inputLines)),
+  ...section("Gaps", limited(judged.gaps, 4, isVerbose, ({ at, why }) => [`${at}: ${why}`])),
   ...section("Incomplete", incompleteLines(judged, isVerbose)),
-  ...section("Notes", some(judged.notes, 8, isVerbose, (note) => [note])),
-  ...section("Inconclusive", some([...verdict === "unknown" && doubts.length === 1 ? [] : doubts,
+  ...section("Notes", limited(judged.notes, 8, isVerbose, (note) => [note])),
+  ...section("Inconclusive", limited([...verdict === "unknown" && doubts.length === 1 ? [] : doubts,
     ...judged.undecided], 4, isVerbose, (text) => [text])),
   ...section("Skipped", skipped(judged, isVerbose)),
   ...held(judged, isVerbose),

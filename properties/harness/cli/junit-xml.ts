@@ -7,7 +7,7 @@ export interface Case {
   /** Written as the <property> elements of the test case. */
   readonly properties?: Readonly<Record<string, string>>
   /** Absent if the test case passed. */
-  readonly said?: { readonly as: "failure" | "error" | "skipped"; readonly message: string; readonly text: string }
+  readonly outcome?: { readonly as: "failure" | "error" | "skipped"; readonly message: string; readonly text: string }
 }
 
 const entities = new Map([["&", "&amp;"], ["<", "&lt;"], [">", "&gt;"], ["\"", "&quot;"]])
@@ -17,19 +17,21 @@ const escaped = (text: string): string => text.replace(/[&<>"\p{Cc}\p{Cs}\ufffe\
   character === "\n" || character === "\t" ? character
     : entities.get(character) ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)
 
-const testCase = ({ group, name, properties = {}, said }: Case): string => {
-  const open = `    <testcase classname="plimsoll.${escaped(group)}" name="${escaped(name)}"`
+const testCase = ({ group, name, properties = {}, outcome }: Case): string => {
+  const openingTag = `    <testcase classname="plimsoll.${escaped(group)}" name="${escaped(name)}"`
   const named = Object.entries(properties).map(([key, value]) =>
     `<property name="${escaped(key)}" value="${escaped(value)}"/>`)
   const children = [
     ...named.length === 0 ? [] : [`<properties>${named.join("")}</properties>`],
-    ...said === undefined ? [] : [`<${said.as} message="${escaped(said.message)}">${escaped(said.text)}</${said.as}>`]
+    ...outcome === undefined ? []
+      : [`<${outcome.as} message="${escaped(outcome.message)}">${escaped(outcome.text)}</${outcome.as}>`]
   ]
-  return children.length === 0 ? `${open}/>` : `${open}>\n      ${children.join("\n      ")}\n    </testcase>`
+  return children.length === 0 ? `${openingTag}/>`
+    : `${openingTag}>\n      ${children.join("\n      ")}\n    </testcase>`
 }
 
 export const document = (name: string, cases: ReadonlyArray<Case>, time_s?: string): string => {
-  const count = (as: string): number => cases.filter(({ said }) => said?.as === as).length
+  const count = (as: string): number => cases.filter(({ outcome }) => outcome?.as === as).length
   const counts = `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" ` +
     `skipped="${count("skipped")}"${time_s === undefined ? "" : ` time="${time_s}"`}`
   return [

@@ -3,7 +3,7 @@
  * and one that fails if the campaign is inconclusive.
  */
 import { type Case, document } from "#properties/harness/cli/junit-xml.ts"
-import { openReasons } from "#properties/harness/cli/report.ts"
+import { inconclusiveReasons } from "#properties/harness/cli/report.ts"
 import { nameOf, type Summary } from "#properties/harness/campaign/tally.ts"
 import type { Property } from "#properties/property.ts"
 
@@ -13,7 +13,7 @@ export const junit = (
 ): string => {
   const failed = summary.failures.map(({ broken: { id, kind, message, says }, count, ...first }, i): Case => {
     const where = `${count} of ${summary.runs + summary.examples + summary.variations} runs, first in ${nameOf(first)}`
-    return { name: id, group: kind, properties: { says }, said: {
+    return { name: id, group: kind, properties: { says }, outcome: {
       as: kind === "crash" ? "error" : "failure", message: message.split("\n")[0]!,
       text: `${message}\n${where}\nnpx plimsoll show ${files[i] ?? ""} --why`
     } }
@@ -22,13 +22,13 @@ export const junit = (
   const others = properties.filter(({ id }) => !violated.has(id)).map(({ id, kind, says }): Case => {
     const passed = { name: id, group: kind, properties: { says } }
     if (!summary.never.includes(id)) return passed
-    return { ...passed, said: summary.missed.includes(id)
+    return { ...passed, outcome: summary.missed.includes(id)
       ? { as: "failure", message: "never reached", text: `${summary.runs} runs should have reached it` }
       : { as: "skipped", message: "not reached", text: "this campaign is not required to reach it" } }
   })
-  const open = openReasons(summary)
-  const whole: Case = { name: "the campaign is complete", group: "campaign", ...open.length === 0 ? {}
-    : { said: { as: "error", message: open[0]!, text: [...open, ...summary.undecided.first].join("\n") } } }
-  return document(`plimsoll check --seed ${summary.seed}`, [...failed, ...others, whole],
+  const reasons = inconclusiveReasons(summary)
+  const completenessCase: Case = { name: "the campaign is complete", group: "campaign", ...reasons.length === 0 ? {}
+    : { outcome: { as: "error", message: reasons[0]!, text: [...reasons, ...summary.undecided.first].join("\n") } } }
+  return document(`plimsoll check --seed ${summary.seed}`, [...failed, ...others, completenessCase],
     (summary.wall_ms / 1000).toFixed(3))
 }

@@ -61,8 +61,8 @@ const run = async ({ file, json: isJson, scope: name, statesMax }: Values<typeof
   const scopes = file === undefined ? (await import("#model/cluster.ts")).scopes : await scopesIn(file)
   const chosen = scopes.filter((scope) => name === undefined || scope.name === name)
   if (chosen.length === 0) {
-    const known = scopes.map((scope) => scope.name).join(", ")
-    throw new BadInput({ message: `--scope ${name}: there is no such scope; the scopes are ${known}` })
+    const scopeNames = scopes.map((scope) => scope.name).join(", ")
+    throw new BadInput({ message: `--scope ${name}: there is no such scope; the scopes are ${scopeNames}` })
   }
   const searched = (scope: Scope): Report => {
     try {

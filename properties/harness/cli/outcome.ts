@@ -36,7 +36,7 @@ export const probeDirectory = (directory: string): void => {
   }
 }
 
-/** The same for a file. It leaves an existing file as it is. */
+/** Fails early if the file is not writable. An existing file is left as it is. */
 export const probeFile = (file: string): void => {
   // Opening and closing a named pipe would end its reader.
   if (existsSync(file) && statSync(file).isFIFO()) return

@@ -6,8 +6,8 @@ export interface ProgressOutput {
   readonly write: (text: string) => unknown
 }
 
-const redraw_ms = 100
-const line_ms = 10_000
+const redrawInterval_ms = 100
+const lineInterval_ms = 10_000
 const barWidth = 20
 const eraseLine = "\r\u001b[K"
 
@@ -15,21 +15,21 @@ export class Progress {
   readonly #output: ProgressOutput
   readonly #now_ms: () => number
   readonly #began_ms: number
-  #shown_ms: number
+  #lastUpdateAt_ms: number
   #isDrawn = false
 
   constructor(output: ProgressOutput = process.stderr, now_ms: () => number = () => performance.now()) {
     this.#output = output
     this.#now_ms = now_ms
-    this.#began_ms = this.#shown_ms = now_ms()
+    this.#began_ms = this.#lastUpdateAt_ms = now_ms()
   }
 
   /** May be called as often as the caller likes. `done` is the completed fraction, from 0 to 1. */
   update(done: number, text: string): void {
     const now_ms = this.#now_ms()
     const { columns, isTTY = false } = this.#output
-    if (now_ms - this.#shown_ms < (isTTY ? redraw_ms : line_ms)) return
-    this.#shown_ms = now_ms
+    if (now_ms - this.#lastUpdateAt_ms < (isTTY ? redrawInterval_ms : lineInterval_ms)) return
+    this.#lastUpdateAt_ms = now_ms
     const elapsed = `${Math.round((now_ms - this.#began_ms) / 1000)} s`
     if (!isTTY) return void this.#output.write(`${elapsed}: ${text}\n`)
     const bar = "#".repeat(Math.round(Math.min(1, done) * barWidth)).padEnd(barWidth, "-")

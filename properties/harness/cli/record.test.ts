@@ -31,11 +31,11 @@ const environment = () => ({ NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
 /** Not spawnSync: the server is in this process. */
 const plimsoll = (...args: ReadonlyArray<string>) => {
   const child = spawn(process.execPath, [main, "record", ...args], { env: environment() })
-  const said = { stdout: "", stderr: "" }
-  child.stdout.on("data", (chunk: Buffer) => said.stdout += chunk.toString())
-  child.stderr.on("data", (chunk: Buffer) => said.stderr += chunk.toString())
+  const output = { stdout: "", stderr: "" }
+  child.stdout.on("data", (chunk: Buffer) => output.stdout += chunk.toString())
+  child.stderr.on("data", (chunk: Buffer) => output.stderr += chunk.toString())
   const ended = new Promise<{ readonly status: number | null; readonly stdout: string; readonly stderr: string }>(
-    (resolve) => child.on("close", (status) => resolve({ status, ...said })))
+    (resolve) => child.on("close", (status) => resolve({ status, ...output })))
   return { child, ended }
 }
 

@@ -147,7 +147,7 @@ export const foundText = (found: Found): string => {
 }
 
 /** Why a campaign without a violation has not held. */
-export const openReasons = (summary: Summary): ReadonlyArray<string> => {
+export const inconclusiveReasons = (summary: Summary): ReadonlyArray<string> => {
   const { lines, missed, runs, undecided, unfinished } = summary
   return [
     ...runs === 0 || lines === 0 ? ["no generated run finished"] : [],
@@ -163,7 +163,7 @@ export const openReasons = (summary: Summary): ReadonlyArray<string> => {
 export const verdictText = (summary: Summary, isNarrowed = false): string => {
   const { failures: [first, ...others], isAborted, verdict } = summary
   const sentence = verdict === "held" ? `no ${isNarrowed ? "selected " : ""}property was violated`
-    : first === undefined ? openReasons(summary).join("; ")
+    : first === undefined ? inconclusiveReasons(summary).join("; ")
     : `${first.broken.id} does not hold` +
       (others.length === 0 ? "" : `, and ${plural(others.length, "more failure")} occurred`)
   return verdictLine(verdict, sentence + (isAborted ? " (stopped by a signal)" : ""))

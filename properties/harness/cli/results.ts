@@ -20,7 +20,7 @@ import {
 } from "#properties/harness/cli/results-format.ts"
 import { type CaseCounts, Cases } from "#properties/harness/check/cases.ts"
 
-const coverageEach_ms = 10_000 // ASSUMED: a kilobyte for each chart.
+const totalsInterval_ms = 10_000 // ASSUMED: a kilobyte for each chart.
 
 /** "2-of-8". */
 const shardOf = ({ first, shards }: Worker): string => `${first % shards + 1}-of-${shards}`
@@ -44,7 +44,7 @@ export class Writer {
   readonly #features: ReadonlyArray<string>
   readonly #coverage: () => CoverageCounts
   readonly #cases = new Cases()
-  #covered_ms = performance.now()
+  #totalsWrittenAt_ms = performance.now()
 
   constructor(
     directory: string, header: Omit<Header, "plimsoll" | "format" | "version">, coverage: () => CoverageCounts
@@ -65,14 +65,14 @@ export class Writer {
   add({ reached, ...ran }: Ran, cases: CaseCounts = {}): void {
     this.#cases.add(cases)
     this.#line({ ran: { ...ran, reached: reached.map((id) => this.#numbers.get(id)!) } })
-    if (performance.now() - this.#covered_ms < coverageEach_ms) return
+    if (performance.now() - this.#totalsWrittenAt_ms < totalsInterval_ms) return
     this.#totals()
   }
 
   #totals(): void {
     this.#line({ coverage: this.#coverage() })
     this.#line({ cases: this.#cases.counts() })
-    this.#covered_ms = performance.now()
+    this.#totalsWrittenAt_ms = performance.now()
   }
 
   end({ isAborted, unfinished }: Summary): void {
@@ -92,8 +92,9 @@ export class Writer {
 
 const readResults = (file: string): Results => {
   const text = readText(file)
-  const sort = fileKindOf(text)
-  if (sort !== "results" && sort !== "json") throw wrongFileKindError(file, sort, "the results of a campaign")
+  const fileKind = fileKindOf(text)
+  if (fileKind !== "results" && fileKind !== "json") throw wrongFileKindError(file, fileKind,
+    "the results of a campaign")
   const results = decodeResults(text, file)
   checkLimit("shards", results.header.shards, file)
   checkLimit("jobs", results.header.every / results.header.shards, file)
@@ -126,15 +127,15 @@ export const read = (paths: ReadonlyArray<string>): Campaign => {
     throw new BadInput({ message: `${other.file} (${identityOf(other.header)}) is of another campaign than ${
       one.file} (${identityOf(one.header)})` })
   }
-  const twice = all.find(({ header }, i) => header.first === all[i - 1]?.header.first)
-  if (twice !== undefined) throw new BadInput({ message: `${twice.file}: that shard is given twice` })
+  const duplicate = all.find(({ header }, i) => header.first === all[i - 1]?.header.first)
+  if (duplicate !== undefined) throw new BadInput({ message: `${duplicate.file}: that shard is given twice` })
   const { shards } = one.header
   const workersPerShard = new Map(all.map(({ header }) => [header.first % shards, header.every]))
   const workers = Array.from({ length: shards }, (_, shard) => {
     const every = workersPerShard.get(shard) ?? shards
     return Array.from({ length: every / shards }, (_, i) => ({ first: shard + shards * i, every, shards }))
   })
-  return joined(one.header, all, workers.flat())
+  return joinResults(one.header, all, workers.flat())
 }
 
 interface Ended {
@@ -146,7 +147,8 @@ interface Ended {
 export const readShares = (plan: Plan, workers: ReadonlyArray<Worker>, ended: Ended): Campaign => {
   const all = workers.map((worker) => join(plan.out, nameOf(worker)))
     .filter((file) => existsSync(file) && statSync(file).size > 0).map(readResults)
-  return joined({ ...plan, isGiven: all[0]?.header.isGiven ?? false, simulator: simulatorVersion }, all, workers, ended)
+  return joinResults({ ...plan, isGiven: all[0]?.header.isGiven ?? false, simulator: simulatorVersion }, all, workers,
+    ended)
 }
 
 const workerName = ({ every, first, shards }: Worker): string => [
@@ -154,7 +156,7 @@ const workerName = ({ every, first, shards }: Worker): string => [
   ...shards === 1 ? [] : [`shard ${first % shards + 1}/${shards}`]
 ].join(" of ")
 
-const joined = (
+const joinResults = (
   { bug, isGiven, seed, simulator }: Pick<Header, "isGiven" | "seed" | "simulator"> & Pick<Campaign, "bug">,
   all: ReadonlyArray<Results>, workers: ReadonlyArray<Worker>, ended?: Ended
 ): Campaign => {
@@ -167,14 +169,14 @@ const joined = (
   // A search for a planted bug ends at its first violation. How far other workers got by then is a matter of timing.
   const lastRun = bug === undefined ? Infinity : Math.min(...all.flatMap(({ lines }) =>
     lines.flatMap((line) => "ran" in line && line.ran.broken !== undefined ? [line.ran.run] : [])))
-  const coverage = all.flatMap((results) => added(results, tally, lastRun))
+  const coverage = all.flatMap((results) => addToTally(results, tally, lastRun))
   const cases = new Cases()
   for (const { lines } of all) cases.add(lines.findLast((line) => "cases" in line)?.cases ?? {})
   return { bug, coverage, cases: cases.counts(), selected: all[0]?.header.selected, summary: tally.summary(),
     isOfOtherSimulator: simulator !== simulatorVersion }
 }
 
-const added = ({ header, lines }: Results, tally: Tally, lastRun: number): ReadonlyArray<CoverageCounts> => {
+const addToTally = ({ header, lines }: Results, tally: Tally, lastRun: number): ReadonlyArray<CoverageCounts> => {
   for (const line of lines) {
     if (!("ran" in line) || line.ran.run > lastRun) continue
     tally.add({ ...line.ran, reached: line.ran.reached.map((i) => header.sometimes[i]!) })

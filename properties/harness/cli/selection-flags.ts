@@ -19,12 +19,12 @@ const isId = (argument: string): boolean =>
 
 /** The parser takes one value per flag, so this rewrites `--only A B` as `--only A --only B`. */
 export const withRepeatedFlags = (given: ReadonlyArray<string>): ReadonlyArray<string> => {
-  let open: string | undefined
+  let currentFlag: string | undefined
   return given.flatMap((argument, i) => {
     const before = given[i - 1]
-    if (before === "--only" || before === "--skip") open = before
-    else if (open !== undefined && isId(argument)) return [open, argument]
-    else open = undefined
+    if (before === "--only" || before === "--skip") currentFlag = before
+    else if (currentFlag !== undefined && isId(argument)) return [currentFlag, argument]
+    else currentFlag = undefined
     return [argument]
   })
 }

@@ -31,7 +31,7 @@ const heading = ({ header: { broke, bug, simulator, version, why }, lines }: Sto
 ]
 
 /** Both selections of an explanation together, in the order of the trace. */
-const wholeOf = ({ lines, relevant }: Why): ReadonlyArray<Line> =>
+const allEventsOf = ({ lines, relevant }: Why): ReadonlyArray<Line> =>
   [...new Set([...lines, ...relevant])].sort((a, b) => a.seq - b.seq)
 
 /** Returns the exit code. */
@@ -57,17 +57,17 @@ export const show = ({ all, at, chart = "", file, json, last, why }: ShowFlags):
     console.log([...heading(trace, names), ...rows(filtered(trace.lines), mark)].join("\n"))
     return 0
   }
-  const whole = filtered(wholeOf(explained))
+  const allEvents = filtered(allEventsOf(explained))
   // --chart and --last make a selection of their own.
-  const shown = all || chart !== "" || last !== undefined ? whole : explained.relevant
-  const omitted = whole.length - shown.length
+  const printedEvents = all || chart !== "" || last !== undefined ? allEvents : explained.relevant
+  const omitted = allEvents.length - printedEvents.length
   const isDeadline = at === undefined && header.broke?.obligation !== undefined
-  const hasLater = shown.some((line) => line.seq > seq && actors.includes(line.actor))
+  const hasLater = printedEvents.some((line) => line.seq > seq && actors.includes(line.actor))
   console.log([
     ...heading(trace, names),
     ...!isDeadline ? [] : [`Event ${seq} (✗) started the deadline.` +
       (hasLater ? ` The later events show what ${actors.join(", ")} did since.` : ""), ""],
-    ...explanationText(explained, shown, mark, names),
+    ...explanationText(explained, printedEvents, mark, names),
     ...omitted === 0 ? [] : ["", `Left out: ${plural(omitted, "less relevant event")}; --all prints them.`]
   ].join("\n"))
   return 0

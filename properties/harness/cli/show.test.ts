@@ -1,7 +1,7 @@
 /** Explanations of real violations, of planted bugs. */
 import { expect, it } from "vitest"
 import { judging, record } from "#properties/harness/cli/checks.ts"
-import { readKept } from "#properties/harness/cli/stored.ts"
+import { readSavedInput } from "#properties/harness/cli/stored.ts"
 import { foundText } from "#properties/harness/cli/report.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
@@ -11,7 +11,7 @@ import { decodeTrace } from "#traces/format.ts"
 import { why } from "#traces/why.ts"
 
 it("a missed deadline is explained by the event that started it", () => {
-  const kept = readKept(new URL("../../../traces/bugs/sch-03.json", import.meta.url).pathname)
+  const kept = readSavedInput(new URL("../../../traces/bugs/sch-03.json", import.meta.url).pathname)
   const input = decodeRunInput(kept.input)
   const { result, text } = record(input, judging(partsOf("SCH-03")).options, { why: "a test" }, kept.broke)
   const { header, lines } = decodeTrace(text, "sch-03")
@@ -22,11 +22,11 @@ it("a missed deadline is explained by the event that started it", () => {
   expect(shown.at(-1)!.seq).toBeLessThan(lines.length - 10)
   expect(seen.join("\n")).toMatch(/^scheduler\/0 had observed pods\S* up to revision \d+ \(event \d+, [\d.]+ s\)/)
   const size = { operations: 1, faults: 1, choices: 0 }
-  const said = foundText({ broken: result.broken!, seed: 1, run: 0, count: 1, before: size, after: size,
+  const output = foundText({ broken: result.broken!, seed: 1, run: 0, count: 1, before: size, after: size,
     isMinimal: true, file: "f", lines })
-  expect(said).toMatch(/podBinding\.failed .*✗/)
-  expect(said).toMatch(/[0-9a-f]{12} \(pods\/default\/solo-0\) of scheduler\/0/)
-  expect(said).toContain(seen[0])
+  expect(output).toMatch(/podBinding\.failed .*✗/)
+  expect(output).toMatch(/[0-9a-f]{12} \(pods\/default\/solo-0\) of scheduler\/0/)
+  expect(output).toContain(seen[0])
 }, 60_000)
 
 it("show --why prints at most 20 events, counts the rest, and prints them with --all", () => {

@@ -42,21 +42,22 @@ const savedInputIn = (text: string, name: string): SavedInput => {
 /** Throws BadInput, as the other functions here do. */
 export const readTrace = (file: string): StoredTrace => {
   const text = readText(file)
-  const sort = fileKindOf(text)
+  const fileKind = fileKindOf(text)
   // The trace reader names the line at which JSON is damaged.
-  if (sort !== "trace" && sort !== "json") throw wrongFileKindError(nameOf(file), sort, "a trace")
+  if (fileKind !== "trace" && fileKind !== "json") throw wrongFileKindError(nameOf(file), fileKind, "a trace")
   return traceIn(text, nameOf(file))
 }
 
-export const readKept = (file: string, name = nameOf(file)): SavedInput => savedInputIn(readText(file), name)
+export const readSavedInput = (file: string, name = nameOf(file)): SavedInput => savedInputIn(readText(file), name)
 
 /** A trace or a saved input, distinguished by content. */
 export const readStored = (file: string): StoredTrace | SavedInput => {
   const text = readText(file)
-  const sort = fileKindOf(text)
-  if (sort === "saved input" || (sort === "json" && file.endsWith(".json"))) return savedInputIn(text, nameOf(file))
-  if (sort === "trace" || sort === "json") return traceIn(text, nameOf(file))
-  throw wrongFileKindError(nameOf(file), sort, "a trace or a saved input")
+  const fileKind = fileKindOf(text)
+  if (fileKind === "saved input" || (fileKind === "json" && file.endsWith(".json"))) return savedInputIn(text,
+    nameOf(file))
+  if (fileKind === "trace" || fileKind === "json") return traceIn(text, nameOf(file))
+  throw wrongFileKindError(nameOf(file), fileKind, "a trace or a saved input")
 }
 
 /** Decodes the `input` of a stored file. */

@@ -25,12 +25,13 @@ export interface Total {
   readonly weakest: { readonly kind: string; readonly part: number } | undefined
 }
 /** The rate of a kind with fewer mutants is too noisy. */
-const enough = 30 // ASSUMED
+const mutantsPerKind_min = 30 // ASSUMED
 export const totalOf = ({ scores }: RecordedResult): Total => {
   const all = Object.values(scores)
   const parts = Object.entries(scores).map(([kind, { equivalent, mutants, rejected }]) =>
     ({ kind, lies: mutants - equivalent, part: rejected / (mutants - equivalent) }))
-  const [weakest] = parts.filter(({ lies }) => lies >= enough).toSorted((a, b) => a.part - b.part)
+  const [weakest] =
+    parts.filter(({ lies: nonEquivalent }) => nonEquivalent >= mutantsPerKind_min).toSorted((a, b) => a.part - b.part)
   return { weakest, lies: all.reduce((sum, { equivalent, mutants }) => sum + mutants - equivalent, 0),
     rejected: all.reduce((sum, { rejected }) => sum + rejected, 0) }
 }
@@ -46,9 +47,9 @@ export const areRecordings = (files: ReadonlyArray<string>): boolean => {
 export const recordingIn = (file: string): { readonly file: string; readonly lines: Recorded } =>
   ({ file, lines: recordsIn(readText(file), file).map(({ value }) => value) })
 
-const textOfRecorded = (teeth: RecordedResult, most: number): string => {
-  const { contradicted, reasons, scores, survivors } = teeth
-  const { lies, rejected } = totalOf(teeth)
+const textOfRecorded = (result: RecordedResult, listed_max: number): string => {
+  const { contradicted, reasons, scores, survivors } = result
+  const { lies: nonEquivalent, rejected } = totalOf(result)
   const rows = Object.entries(scores).map(([kind, { byCharts, equivalent, mutants, rejected: count }]) =>
     row(kind, String(mutants), String(equivalent), String(count), percent(byCharts, mutants - equivalent),
       percent(count, mutants - equivalent)))
@@ -59,12 +60,12 @@ const textOfRecorded = (teeth: RecordedResult, most: number): string => {
       .map(([why, count]) => `${String(count).padStart(6)}  ${why}`),
     "",
     `${contradicted.length} rejected mutants were also classified as equivalent:`,
-    ...contradicted.slice(0, most).flatMap(({ file, kind, message, what, why }) =>
+    ...contradicted.slice(0, listed_max).flatMap(({ file, kind, message, what, why }) =>
       [`  ${kind}: ${file}: ${what}`, `    although ${why}`, `    ${message.slice(0, 200)}`]), "",
     survivors.length === 0 ? "No mutant survived."
-      : `${survivors.length} mutants survived${survivors.length > most ? `; the first ${most}` : ""}:`,
-    ...survivors.slice(0, most).map(({ file, kind, what }) => `  ${kind}: ${file}: ${what}`), "",
-    `Detected ${rejected} of ${lies} non-equivalent mutants: ${percent(rejected, lies)}.`
+      : `${survivors.length} mutants survived${survivors.length > listed_max ? `; the first ${listed_max}` : ""}:`,
+    ...survivors.slice(0, listed_max).map(({ file, kind, what }) => `  ${kind}: ${file}: ${what}`), "",
+    `Detected ${rejected} of ${nonEquivalent} non-equivalent mutants: ${percent(rejected, nonEquivalent)}.`
   ].join("\n")
 }
 
@@ -84,7 +85,8 @@ export const mutateRecordings = (files: ReadonlyArray<string>, flags: TeethFlags
     perKind: flags.perKind, pick: (n) => chance.stream("teeth", "mutant").below(n) })
   const total = totalOf(outcome)
   console.log(flags.json ? jsonOf(outcome) : `${textOfRecorded(outcome, flags.survivors)}\n` +
-    `Required: ${required * 100} % overall, ${requiredOfKind * 100} % of each kind with at least ${enough} mutants ` +
+    `Required: ${required * 100} % overall, ${requiredOfKind * 100} % of each kind ` +
+    `with at least ${mutantsPerKind_min} mutants ` +
     `(weakest: ${total.weakest?.kind ?? "none"}).`)
   if (total.lies === 0) return exitCodes.unknown
   return total.rejected / total.lies < required || (total.weakest?.part ?? 1) < requiredOfKind ? 1 : 0

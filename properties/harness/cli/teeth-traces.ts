@@ -17,14 +17,14 @@ const required = 0.9
 const row = (kind: string, mutants: string, equivalent: string, byCharts: string, all: string): string =>
   [kind.padEnd(10), mutants.padStart(8), equivalent.padStart(11), byCharts.padStart(8), all.padStart(20)].join(" ")
 
-const table = ({ scores, survivors }: MutationResult, most: number): string => [
+const table = ({ scores, survivors }: MutationResult, listed_max: number): string => [
   row("mutation", "mutants", "equivalent", "charts", "charts + properties"),
   ...Object.entries(scores).map(([kind, { byCharts, caught, equivalent, mutants }]) => row(kind, String(mutants),
     String(equivalent), percent(byCharts, mutants - equivalent), percent(caught, mutants - equivalent))),
   "",
   survivors.length === 0 ? "No mutant survived."
-    : `${survivors.length} mutants survived${survivors.length > most ? `; the first ${most}` : ""}:`,
-  ...survivors.slice(0, most).map(({ kind, line, what }) =>
+    : `${survivors.length} mutants survived${survivors.length > listed_max ? `; the first ${listed_max}` : ""}:`,
+  ...survivors.slice(0, listed_max).map(({ kind, line, what }) =>
     `  ${kind.padEnd(9)} event ${line.seq} ${line.actor} ${line.chart} ${line.event.type}: ${what}`)
 ].join("\n")
 

@@ -7,13 +7,13 @@ import { type Broken, conformsTo } from "#properties/harness/check/violation.ts"
 
 type Stored = Pick<Broken, "id" | "kind"> & Partial<Pick<Broken, "property" | "says">>
 
-const known: ReadonlyMap<string, { readonly name: string; readonly says: string }> = new Map([
+const currentWording: ReadonlyMap<string, { readonly name: string; readonly says: string }> = new Map([
   ...properties.map(({ id, name, says }) => [id, { name, says }] as const), ...Object.entries(internalFailures)])
 
 /** This version's wording of a stored violation; the stored wording if this version does not know the id. */
 export const describeViolation = ({ id, kind, property, says }: Stored): Pick<Broken, "id" | "property" | "says"> => ({
-  id, property: property ?? known.get(id)?.name ?? id,
-  says: known.get(id)?.says ?? (kind === "conformance" ? conformsTo(id) : says ?? property ?? id)
+  id, property: property ?? currentWording.get(id)?.name ?? id,
+  says: currentWording.get(id)?.says ?? (kind === "conformance" ? conformsTo(id) : says ?? property ?? id)
 })
 
 const headings: Readonly<Record<Broken["kind"], string>> = {

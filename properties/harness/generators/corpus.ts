@@ -16,23 +16,23 @@ export interface Example {
   readonly isHint: boolean
 }
 
-interface Versioned {
+interface StoredEntry {
   readonly name?: string
   readonly aim?: "hint"
   readonly input: unknown
 }
-const exampleOf = ({ aim, input }: Versioned, name: string): Example =>
+const exampleOf = ({ aim, input }: StoredEntry, name: string): Example =>
   ({ name, input: decodeRunInput(input), isHint: aim === "hint" })
 
 /** The entries of corpus.ndjson, each named after the transition that it reaches. */
 export const corpus = (): ReadonlyArray<Example> =>
   readFileSync(packageFile("properties/harness/generators/corpus.ndjson"), "utf8").split("\n")
-    .filter((line) => line !== "").map((line) => JSON.parse(line) as Versioned).map((kept) =>
-      exampleOf(kept, kept.name!))
+    .filter((line) => line !== "").map((line) => JSON.parse(line) as StoredEntry).map((entry) =>
+      exampleOf(entry, entry.name!))
 
 /** The whole corpus in a fixed order, because workers and shards divide it by index. */
 export const examples = (): ReadonlyArray<Example> => [
   ...globSync("*.json", { cwd: packageFile("traces/regressions"), absolute: true }).toSorted().map((file) =>
-    exampleOf(JSON.parse(readFileSync(file, "utf8")) as Versioned, basename(file, ".json"))),
+    exampleOf(JSON.parse(readFileSync(file, "utf8")) as StoredEntry, basename(file, ".json"))),
   ...corpus()
 ]

@@ -34,14 +34,14 @@ const flickers = (targets: Targets): Group =>
       : how === "panic" ? { type: "machine.kernelPanic", machine }
       : how === "reboot" ? { type: "machine.reboot", machine } : { type: "disk.lose", machine })))
 
-const soon_ms = 200 // ASSUMED: during start-up.
+const triggerDelay_max_ms = 200 // ASSUMED: during start-up.
 /** A process goes down. During its next start-up it crashes, stops or pauses, or its disk fails. */
 const comesBackBadly = (targets: Targets): Group =>
   process(targets).chain((name) => fc.record({
     hard: fc.constantFrom("crash", "crash", "restart", "power", "panic"), gone_ms: logUniform(10, 20_000),
     again: fc.array(fc.record({
       event: fc.constantFrom(...beginningsOf(name)), nth: fc.integer({ min: 1, max: 3 }),
-      delay_ms: fc.oneof(fc.constant(0), logUniform(1, soon_ms)),
+      delay_ms: fc.oneof(fc.constant(0), logUniform(1, triggerDelay_max_ms)),
       how: fc.constantFrom("crash", "crash", "restart", "pause", "disk"), lasts: logUniform(10, 30_000),
       state: fc.constantFrom("slow", "slow", "io", "full")
     }), { minLength: 1, maxLength: 4, size: "max" })
@@ -63,14 +63,15 @@ const impatience = (targets: Targets): Group =>
   fc.record({
     name: process(targets), whole: fc.boolean(), after: logUniform(1, 20_000), restart_ms: logUniform(10, 20_000),
     how: fc.constantFrom("power", "panic", "disk"), isSlow: fc.boolean(), lasts: logUniform(2_000, 60_000)
-  }).map(({ name, whole, after, restart_ms, how, isSlow, lasts }) => {
+  }).map(({ name, whole: isWholeMachine, after, restart_ms, how, isSlow, lasts }) => {
     const machine = machineOf(name)
     const begin = isSlow ? 1_000 : 0
     return [
       ...(isSlow ? targets.control.map((one) =>
         body(0, { type: "disk.fail", machine: one, state: "slow", duration_ms: lasts })) : []),
-      body(begin, whole ? { type: "machine.reboot", machine } : { type: "process.restart", process: name, restart_ms }),
-      body(begin + after, !whole ? { type: "process.crash", process: name, restart_ms }
+      body(begin, isWholeMachine ? { type: "machine.reboot", machine }
+        : { type: "process.restart", process: name, restart_ms }),
+      body(begin + after, !isWholeMachine ? { type: "process.crash", process: name, restart_ms }
         : how === "power" ? { type: "machine.powerLoss", machine, duration_ms: lasts }
         : how === "panic" ? { type: "machine.kernelPanic", machine } : { type: "disk.lose", machine })
     ]
@@ -162,7 +163,7 @@ const unanswered = (targets: Targets): Group =>
   fc.constantFrom("controller-manager", "controller-manager", "scheduler", "kubelet").chain((component) => fc.record({
     event: fc.constantFrom(...decisionsOf(component)), nth: fc.constantFrom(1, 1, 2, 3, 5),
     who: fc.constantFrom("api-server/", "api-server/", "etcd/"), how: fc.constantFrom("crash", "crash", "pause"),
-    gone_ms: logUniform(2_000, 40_000), delay_ms: fc.oneof(fc.constant(0), logUniform(1, soon_ms))
+    gone_ms: logUniform(2_000, 40_000), delay_ms: fc.oneof(fc.constant(0), logUniform(1, triggerDelay_max_ms))
   }).map(({ event, nth, who, how, gone_ms, delay_ms }) =>
     targets.processes.filter((name) => name.startsWith(who)).map((name) => body(0, {
       ...(how === "pause" ? { type: "process.pause", process: name, duration_ms: gone_ms }

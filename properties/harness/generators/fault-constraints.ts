@@ -81,16 +81,17 @@ const shortened_ms = 30_000
 export const survivable = (faults: ReadonlyArray<Fault>, topology: Topology): ReadonlyArray<Fault> => {
   const control = controlPlane(topology)
   const tolerated = minority(Math.min(control.length, topology.etcds))
-  const given = new Set(faults.flatMap((fault) =>
+  const longOutages = new Set(faults.flatMap((fault) =>
     fault.type === "disk.lose" && control.slice(0, topology.etcds).includes(fault.machine) ? [fault.machine] : []))
   return faults.map((fault): Fault => {
     if (!lasting.has(fault.type) || !isOutage(fault)) return fault
     const { duration_ms = Infinity } = fault as { readonly duration_ms?: number }
     if (duration_ms <= longOutage_ms) return fault
-    const hit = affectedMachines(fault).filter((name) => control.includes(name))
-    const all = new Set([...given, ...hit])
-    if (all.size > tolerated && hit.length > 0) return { ...fault, duration_ms: 1 + fault.id % shortened_ms } as Fault
-    for (const name of hit) given.add(name)
+    const affected = affectedMachines(fault).filter((name) => control.includes(name))
+    const all = new Set([...longOutages, ...affected])
+    if (all.size > tolerated && affected.length > 0) return { ...fault,
+      duration_ms: 1 + fault.id % shortened_ms } as Fault
+    for (const name of affected) longOutages.add(name)
     return fault
   })
 }

@@ -18,10 +18,10 @@ export const moment = (targets: Targets): fc.Arbitrary<Moment> =>
   process(targets).chain((actor) => fc.record({
     actor: fc.constant(actor),
     event: fc.oneof(fc.constantFrom(...writesOf(actor)), fc.constantFrom(...eventsOf(actor))),
-    nth: logUniform(1, mostLines), delay_ms: fc.oneof(fc.constant(0), logUniform(1, soon_ms))
+    nth: logUniform(1, occurrences_max), delay_ms: fc.oneof(fc.constant(0), logUniform(1, triggerDelay_max_ms))
   }))
-const mostLines = 40 // ASSUMED: in an ordinary run most actors record fewer events of one type.
-const soon_ms = 50 // ASSUMED: some round trips.
+const occurrences_max = 40 // ASSUMED: in an ordinary run most actors record fewer events of one type.
+const triggerDelay_max_ms = 50 // ASSUMED: some round trips.
 
 /** Retargets the fault at the triggering actor or its machine, if the fault has such a target. */
 const atActor = (body: Placed, actor: string): Placed => {
@@ -69,7 +69,7 @@ export const placed = (
   })
   return fc.array(one, { minLength, maxLength, size: "max" }).map((drawn) => {
     const seen = new Set<number>()
-    const made: Fault[] = []
+    const faults: Fault[] = []
     let previous = 0
     for (const { group, place, anchor, which, offset, consequence, isEarly, ids, upon, isAtHome } of drawn) {
       const operation = operationTimes[which % Math.max(1, operationTimes.length)]
@@ -89,10 +89,10 @@ export const placed = (
         seen.add(key)
         const moment = atLine === undefined || body.upon !== undefined ? {}
           : { upon: { ...atLine, delay_ms: atLine.delay_ms + after_ms } }
-        made.push({ ...body, id: key, at_ms, ...moment } as Fault)
+        faults.push({ ...body, id: key, at_ms, ...moment } as Fault)
         previous = at_ms
       })
     }
-    return made.sort((a, b) => a.at_ms - b.at_ms)
+    return faults.sort((a, b) => a.at_ms - b.at_ms)
   })
 }

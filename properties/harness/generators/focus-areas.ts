@@ -94,30 +94,30 @@ export { type FocusArea, focusAreaNames }
 /** The operations that belong to one area only. Those on pods, ReplicaSets and Nodes are shared by all. */
 const kinds = "service|slice|traffic|job|deployment|budget|dependent|namespace|account|quota|range|claim|writer|" +
   "volumes|manifest"
-const particular = new RegExp(`^(run:(services|storage)$|operation:(${kinds})\\.)`)
+const areaSpecific = new RegExp(`^(run:(services|storage)$|operation:(${kinds})\\.)`)
 
 /** Areas in which more controllers interact are likelier. ASSUMED; two in three runs have a focus area. */
 const likelihoods: Readonly<Partial<Record<FocusArea, number>>> =
   { services: 0.16, jobs: 0.16, room: 0.16, budgets: 0.12 }
-export const likelihoodOf = (subject: FocusArea): number => likelihoods[subject] ?? 0.05
+export const likelihoodOf = (area: FocusArea): number => likelihoods[area] ?? 0.05
 /** The swarm option that selects the area. */
-export const about = (subject: FocusArea): string => `about:${subject}`
+export const about = (area: FocusArea): string => `about:${area}`
 /** Weights that give every run this focus area. */
-export const onlyAbout = (subject: FocusArea): ReadonlyMap<string, number> =>
-  new Map(focusAreaNames.map((one) => [about(one), one === subject ? 1 : 0]))
+export const onlyAbout = (area: FocusArea): ReadonlyMap<string, number> =>
+  new Map(focusAreaNames.map((one) => [about(one), one === area ? 1 : 0]))
 const focusAreaOf = (on: ReadonlySet<string>): FocusArea | undefined =>
-  focusAreaNames.find((subject) => on.has(about(subject)))
+  focusAreaNames.find((area) => on.has(about(area)))
 
 /** The resource of a delayed watch. Without a focus area it favours pods and Nodes, which most components watch. */
 export const watchedIn = (on: ReadonlySet<string>): fc.Arbitrary<Resource> => {
-  const subject = focusAreaOf(on)
-  return subject === undefined ? fc.oneof(fc.constantFrom("pods", "pods", "nodes"), fc.constantFrom(...resources))
-    : fc.constantFrom(...areas[subject].resources)
+  const area = focusAreaOf(on)
+  return area === undefined ? fc.oneof(fc.constantFrom("pods", "pods", "nodes"), fc.constantFrom(...resources))
+    : fc.constantFrom(...areas[area].resources)
 }
 
-const isOwn = (subject: FocusArea, kind: string): boolean => areas[subject].operations.test(kind)
+const isOwn = (area: FocusArea, kind: string): boolean => areas[area].operations.test(kind)
 
-const often = 0.95 // ASSUMED: now and then an area runs without one of its features.
+const featureLikelihood = 0.95 // ASSUMED: now and then an area runs without one of its features.
 /** Most controller bugs need a stale cache, so these options are likely, and other scenarios are rare. */
 const staleViewOptions: ReadonlyMap<string, number> = new Map([
   ["scenario:heldBack", 0.8], ["scenario:overlooked", 0.4], ["run:answers", 0.8], ["run:blindSpots", 0.8]
@@ -126,11 +126,11 @@ const faultLikelihood = ({ longRuns, withoutStaleViews }: Definition, feature: s
   (feature === "run:longRun" ? longRuns : withoutStaleViews === true ? undefined : staleViewOptions.get(feature))
     ?? (feature.startsWith("scenario:") ? 0.15 : undefined) // ASSUMED
 /** Whether the area needs this swarm option besides its operations. */
-export const isFeatureOf = (subject: FocusArea, feature: string): boolean => areas[subject].features.test(feature)
+export const isFeatureOf = (area: FocusArea, feature: string): boolean => areas[area].features.test(feature)
 /** The option's probability in a run with this focus area; undefined means the default. */
-export const likelihoodIn = (subject: FocusArea, feature: string): number | undefined =>
-  isFeatureOf(subject, feature) || isOwn(subject, feature.replace("operation:", "")) ? often
-    : particular.test(feature) ? 0 : faultLikelihood(areas[subject], feature)
+export const likelihoodIn = (area: FocusArea, feature: string): number | undefined =>
+  isFeatureOf(area, feature) || isOwn(area, feature.replace("operation:", "")) ? featureLikelihood
+    : areaSpecific.test(feature) ? 0 : faultLikelihood(areas[area], feature)
 
 interface Weighted {
   readonly kind: string
@@ -141,15 +141,15 @@ const share = 2 // ASSUMED
 export const inProportion = <K extends Weighted>(
   kinds: ReadonlyArray<K>, on: ReadonlySet<string>
 ): ReadonlyArray<K> => {
-  const subject = focusAreaOf(on)
-  if (subject === undefined) return kinds
-  const sum = (some: ReadonlyArray<K>): number => some.reduce((all, { weight }) => all + weight, 0)
-  const own = sum(kinds.filter(({ kind }) => isOwn(subject, kind)))
+  const area = focusAreaOf(on)
+  if (area === undefined) return kinds
+  const sum = (group: ReadonlyArray<K>): number => group.reduce((all, { weight }) => all + weight, 0)
+  const own = sum(kinds.filter(({ kind }) => isOwn(area, kind)))
   const factor = own === 0 ? 1 : Math.max(1, share * (sum(kinds) - own) / own)
-  return kinds.map((one) => isOwn(subject, one.kind) ? { ...one, weight: Math.round(one.weight * factor) } : one)
+  return kinds.map((one) => isOwn(area, one.kind) ? { ...one, weight: Math.round(one.weight * factor) } : one)
 }
 /** Whether operations of this kind create the initial objects of the run's focus area. */
 export const isBeginning = (kind: string, on: ReadonlySet<string>): boolean => {
-  const subject = focusAreaOf(on)
-  return subject !== undefined && isOwn(subject, kind) && /\.(create|fill)$/.test(kind)
+  const area = focusAreaOf(on)
+  return area !== undefined && isOwn(area, kind) && /\.(create|fill)$/.test(kind)
 }

@@ -114,17 +114,18 @@ const headerOf = (text: string, { required }: Layout): Header | undefined => {
 const missingIn = (header: Header | undefined, { required }: Layout): string | undefined =>
   required.find((column) => header?.columns.includes(column) !== true)
 
-/** Names the file's sort if it is not a table, or if it is the `other` table. */
-const wrongHeader = ({ file, text }: Table, layout: Layout, other: Layout): Error => {
-  const [sort, header] = [fileKindOf(text), headerOf(text, layout)]
+/** Names the file's kind if it is not a table, or if it is the `other` table. */
+const headerError = ({ file, text }: Table, layout: Layout, other: Layout): Error => {
+  const [fileKind, header] = [fileKindOf(text), headerOf(text, layout)]
   const expected = `a CSV table of ${layout.of}`
   if (missingIn(headerOf(text, other), other) === undefined) {
     return new BadInput({ message: `${file}: this is a table of ${other.of}, for --${other.of}; expected ${expected}` })
   }
-  if (sort === "archive" && /\[Content_Types\]\.xml|xl\/|opendocument/.test(text.slice(0, 1 << 12))) {
+  if (fileKind === "archive" && /\[Content_Types\]\.xml|xl\/|opendocument/.test(text.slice(0, 1 << 12))) {
     return new BadInput({ message: `${file}: this is a spreadsheet; expected ${expected}. Hint: save it as CSV` })
   }
-  if (sort !== "csv" && sort !== "text" && (header?.columns.length ?? 0) < 2) return wrongFileKindError(file, sort,
+  if (fileKind !== "csv" && fileKind !== "text" && (header?.columns.length ?? 0) < 2) return wrongFileKindError(file,
+    fileKind,
     expected)
   const line = header?.line ?? 1
   return new BadRow({ file, line, column: missingIn(header, layout)!, found: text.split("\n", line).at(-1)!,
@@ -179,7 +180,7 @@ export const readTable = (
 ): { readonly header: Header; readonly rows: ReadonlyArray<Row> } => {
   const { file } = table
   const header = headerOf(table.text, layout)
-  if (header === undefined || missingIn(header, layout) !== undefined) throw wrongHeader(table, layout, other)
+  if (header === undefined || missingIn(header, layout) !== undefined) throw headerError(table, layout, other)
   const { columns, delimiter, line } = header
   const repeated = [...layout.required, ...layout.optional]
     .find((column) => columns.indexOf(column) !== columns.lastIndexOf(column))

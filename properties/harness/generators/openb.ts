@@ -118,7 +118,7 @@ const podOf = (row: Row, [created_s, deleted_s]: Lifetime, speedup: number, take
   const models = spec === "" ? [] : spec.split("|").map((model) => model.trim())
   if (models.some((model) => model === "")) throw row.bad("gpu_spec", "models with one \"|\" between them")
   // Kubernetes requires the limit of an extended resource to equal its request.
-  const wanted = gpus === 0 ? {} : { [gpuResource]: String(gpus) }
+  const gpuRequest = gpus === 0 ? {} : { [gpuResource]: String(gpus) }
   const run_ms = Math.max(1, Math.round((deleted_s - created_s) * 1000 / speedup))
   return {
     name: nameIn(row, "name", taken), created_s, run_ms,
@@ -127,8 +127,8 @@ const podOf = (row: Row, [created_s, deleted_s]: Lifetime, speedup: number, take
         name: "main",
         ...containerOf({ kind: "job", exitCode: 0, run_ms }),
         resources: {
-          requests: { cpu: `${row.integer("cpu_milli")}m`, memory: `${row.integer("memory_mib")}Mi`, ...wanted },
-          ...(gpus === 0 ? {} : { limits: wanted })
+          requests: { cpu: `${row.integer("cpu_milli")}m`, memory: `${row.integer("memory_mib")}Mi`, ...gpuRequest },
+          ...(gpus === 0 ? {} : { limits: gpuRequest })
         }
       }],
       restartPolicy: "Never", ...affinityOf(models)
@@ -145,8 +145,8 @@ const fits = (spec: GivenPodSpec, worker: Worker): boolean => {
     amount(resource, String(text)) <= amount(resource, worker.capacity[resource] ?? "0"))
 }
 
-const readPods = (table: Table, { pods: most, speedup = 1 }: Options) => {
-  const { header: { columns, line }, rows } = readTable(table, podLayout, nodeLayout, most)
+const readPods = (table: Table, { pods: limit, speedup = 1 }: Options) => {
+  const { header: { columns, line }, rows } = readTable(table, podLayout, nodeLayout, limit)
   const [lacking, alsoLacking] = times.filter((column) => !columns.includes(column))
   if (lacking !== undefined && alsoLacking === undefined) {
     throw new BadRow({ file: table.file, line, column: lacking, found: columns.join(","),
@@ -183,9 +183,9 @@ export const openb = (nodes: Table, pods: Table, options: Options): Workload => 
   })).sort((a, b) => a.at_ms - b.at_ms)
   const topology: Topology = { etcds: 3, apiServers: 2, schedulers: 2, controllerManagers: 2, workers }
   const safety_ms = operations.at(-1)!.at_ms + tail_ms
-  const most = Math.min(faults_max, Math.max(faults_min, Math.round(safety_ms / faultEvery_ms)))
+  const limit = Math.min(faults_max, Math.max(faults_min, Math.round(safety_ms / faultEvery_ms)))
   const faults = options.faults === false ? []
-    : generateFaults(options.seed, topology, operations.map(({ at_ms }) => at_ms), safety_ms, most)
+    : generateFaults(options.seed, topology, operations.map(({ at_ms }) => at_ms), safety_ms, limit)
   // A pod that loses its node in the last fault starts again, and needs its whole run time.
   const longest_ms = recorded.reduce((most_ms, { run_ms }) => Math.max(most_ms, run_ms), 0)
   return {

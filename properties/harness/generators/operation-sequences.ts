@@ -26,10 +26,10 @@ const spec = (cpu: string, stop_ms: number, priority: number): GivenPodSpec => (
   priority,
   containers: [{ name: "main", ...containerOf({ kind: "server", stop_ms }), resources: { requests: { cpu } } }]
 })
-const urgent = 1_000
+const highPriority = 1_000
 /** The CPU of the smallest node, so that one victim makes room for one preemptor. */
 const wholeNode_cpu = 2
-const most = 12 // ASSUMED: large clusters are not filled.
+const fillerPods_max = 12 // ASSUMED: large clusters are not filled.
 const deleteWithin_ms = 15 // ASSUMED: less than the scheduler needs for all pods of a rush.
 /** The time from the creation of the filler pods until they run. */
 const filling_ms = 15_000 // ASSUMED
@@ -40,17 +40,18 @@ const rush = ({ workers }: Topology, from_ms: number, to_ms: number): Sequence =
   cpu: fc.constantFrom("1", "1", "2"),
   pods: fc.tuple(...rushNames.map((name) =>
     fc.record({ name: fc.constant(name), made: id, taken: id, delay_ms: fc.nat(deleteWithin_ms) })))
-}).map(({ cpu, filled, isFull, isWrong, later_ms, place, pods, stop_ms }) => {
+}).map(({ cpu, filled, isFull, isWrong: isDeletedAgain, later_ms, place, pods, stop_ms }) => {
   const cpus = workers.reduce((sum, { capacity }) => sum + Number(capacity["cpu"]), 0)
   const at_ms = from_ms + Math.round((to_ms - from_ms) * (place / 10_000) ** 2)
   const others: ReadonlyArray<Operation> = !isFull ? [] : [{
     id: filled, at_ms, type: "replicaSet.create", name: filler,
-    replicas: Math.min(most, Math.ceil(cpus / wholeNode_cpu)), template: spec(String(wholeNode_cpu), stop_ms, 0)
+    replicas: Math.min(fillerPods_max, Math.ceil(cpus / wholeNode_cpu)),
+    template: spec(String(wholeNode_cpu), stop_ms, 0)
   }]
   return [...others, ...pods.flatMap(({ delay_ms, made, name, taken }): ReadonlyArray<Operation> => {
     const one: Operation = { id: made, at_ms: at_ms + later_ms, type: "pod.create", name,
-      spec: spec(cpu, stop_ms, urgent) }
-    return !isWrong ? [one] : [one, { id: taken, at_ms: one.at_ms, type: "pod.delete", name,
+      spec: spec(cpu, stop_ms, highPriority) }
+    return !isDeletedAgain ? [one] : [one, { id: taken, at_ms: one.at_ms, type: "pod.delete", name,
       upon: { actor: "etcd", event: "object.created", of: `pods/default/${name}#`, nth: 1, delay_ms } }]
   })]
 })
@@ -61,7 +62,7 @@ const rushes = (topology: Topology, from_ms: number, to_ms: number): Sequence =>
     .map((all) => all.flat())
 
 export const tenants = ["tenant-0", "tenant-1", "tenant-2"] as const
-const soon_ms = 300 // ASSUMED: usually while the volume is being provisioned.
+const provisioning_ms = 300 // ASSUMED: usually while the volume is being provisioned.
 const stay_ms = 30_000 // ASSUMED: usually longer than it takes to attach a volume.
 
 type Upon = Omit<Moment, "nth">
@@ -78,17 +79,18 @@ const tenancy = (name: string, scene: Scene, from_ms: number, to_ms: number): Se
   const placed = (least_ms: number, most_ms: number) =>
     logUniform(least_ms, most_ms).map(after("scheduler", "podBinding.began", podKey))
   const runs = logUniform(100, stay_ms).map(after("container-runtime", "container.started", `pods/default/${name}/`))
-  const gone = logUniform(1, 1_000).map(after("etcd", "object.deleted", podKey))
-  const given = logUniform(30, 1_000).map(after("etcd", "object.deleted", claimKey))
-  const left = claimOperation["writer.delete"].generate(scene).map((body) => ({ ...body, name }))
+  const podDeleted = logUniform(1, 1_000).map(after("etcd", "object.deleted", podKey))
+  const claimDeleted = logUniform(30, 1_000).map(after("etcd", "object.deleted", claimKey))
+  const podDeletion = claimOperation["writer.delete"].generate(scene).map((body) => ({ ...body, name }))
   const moved = fc.constant({ type: "writer.move" as const, name, claim: name })
   return fc.record({
     place: fc.nat(10_000), claimed: fc.tuple(id, claimOperation["claim.create"].generate(scene)),
     used: fc.tuple(id, logUniform(1, 3_000)),
     later: fc.tuple(
-      fc.oneof({ weight: 2, arbitrary: step(left, runs) }, { weight: 1, arbitrary: step(moved, placed(1, soon_ms)) }),
-      step(fc.constant({ type: "claim.delete", name }), fc.oneof(gone, placed(soon_ms, stay_ms))),
-      step(fc.constant({ type: "volumes.reuse", claim: name }), given))
+      fc.oneof({ weight: 2, arbitrary: step(podDeletion, runs) },
+        { weight: 1, arbitrary: step(moved, placed(1, provisioning_ms)) }),
+      step(fc.constant({ type: "claim.delete", name }), fc.oneof(podDeleted, placed(provisioning_ms, stay_ms))),
+      step(fc.constant({ type: "volumes.reuse", claim: name }), claimDeleted))
   }).map(({ place, claimed: [made, body], used: [pod, after_ms], later }): ReadonlyArray<Operation> => {
     const at_ms = from_ms + Math.round((to_ms - from_ms) * (place / 10_000) ** 2)
     return [

@@ -15,7 +15,7 @@ const claimOf = (body: OperationBody): string | undefined =>
   "claim" in body ? body.claim : body.type.startsWith("claim.") && "name" in body ? body.name : undefined
 
 /** Redirects the operation to the previous operation's object or claim, because races need a shared object. */
-const aboutTheSame = (body: OperationBody, last: OperationBody | undefined): OperationBody => {
+const onSameObject = (body: OperationBody, last: OperationBody | undefined): OperationBody => {
   if (last === undefined || !("name" in body) || !("name" in last)) return body
   const claim = claimOf(last)
   if (claim !== undefined && "claim" in body) return { ...body, claim }
@@ -30,17 +30,17 @@ const resourceOf: Readonly<Record<string, string>> = {
   claim: "persistentvolumeclaims/default", writer: "pods/default"
 }
 /** A trigger just after an object is created or updated, while its controllers are still reacting. */
-const answer = fc.record({
+const changeTrigger = fc.record({
   nth: fc.constantFrom(1, 1, 2, 3), delay_ms: logUniform(1, 100),
   event: fc.constantFrom("object.created", "object.updated", "object.updated")
 })
 /** A trigger for preemption: while a pod is being scheduled or bound. */
-const interruption = fc.record({
+const schedulingTrigger = fc.record({
   nth: fc.constantFrom(1, 1, 2, 3), delay_ms: logUniform(1, 10),
   event: fc.constantFrom("schedulingQueue.popped", "schedulingQueue.popped", "podBinding.began")
 })
 /** A trigger while a pod's volumes are being provisioned for the selected node. */
-const preparation = fc.record({
+const provisioningTrigger = fc.record({
   nth: fc.constantFrom(1, 1, 2), delay_ms: logUniform(1, 300), event: fc.constant("podBinding.began")
 })
 const never = fc.constant(undefined)
@@ -53,11 +53,11 @@ const objectOf = (body: OperationBody): string | undefined => {
 const causes: Readonly<Record<string, RegExp>> = {
   "object.deleted": /\.(delete|evict|move|recreate|replace)$/, "object.updated": /./
 }
-const makes = /\.(create|move|recreate)$/
+const creatingOperations = /\.(create|move|recreate)$/
 /**
  * Ties the trigger to the last operation on the same object, because an event that no operation causes rarely occurs.
  */
-const answering = (
+const withTrigger = (
   body: OperationBody, { event, ...when }: Omit<Moment, "actor">, before: ReadonlyArray<Operation>
 ): Partial<Operation> => {
   const object = objectOf(body)
@@ -68,10 +68,10 @@ const answering = (
   // The scheduler's events concern pods, so for a claim the trigger is a pod that uses it.
   const isAbout = (one: Operation): boolean => actor === "scheduler" && body.type.startsWith("claim.")
     ? "claim" in one && one.claim === claimOf(body) : objectOf(one) === object
-  const cause = before.findLast((one) => (causes[seen] ?? makes).test(one.type) && isAbout(one))
-  const of = cause === undefined ? undefined : objectOf(cause)
-  return of === undefined || (actor === "scheduler" && !of.startsWith("pods/")) ? {}
-    : { at_ms: cause!.at_ms, upon: { actor, event: seen, of: `${of}#`, ...when } }
+  const cause = before.findLast((one) => (causes[seen] ?? creatingOperations).test(one.type) && isAbout(one))
+  const subject = cause === undefined ? undefined : objectOf(cause)
+  return subject === undefined || (actor === "scheduler" && !subject.startsWith("pods/")) ? {}
+    : { at_ms: cause!.at_ms, upon: { actor, event: seen, of: `${subject}#`, ...when } }
 }
 
 const burstGap_ms = 2_000 // ASSUMED: about the time of a few round trips and a sync.
@@ -80,7 +80,8 @@ const firstOperation_ms = 500 // ASSUMED
 
 /** The initial objects of a run. Without them most later operations would get NotFound. */
 const beginnings = (scene: Scene): fc.Arbitrary<ReadonlyArray<OperationBody>> => {
-  const some = (kinds: ReadonlyArray<Operation["type"]>, maxLength: number) => kinds.length === 0 ? fc.constant([])
+  const uniqueOperations = (kinds: ReadonlyArray<Operation["type"]>, maxLength: number) =>
+    kinds.length === 0 ? fc.constant([])
     : fc.uniqueArray(fc.oneof(...kinds.map((kind): fc.Arbitrary<OperationBody> =>
       operationKinds[kind].generate(scene))),
       { minLength: 1, maxLength, size: "max", selector: (body) => (body as { name: string }).name })
@@ -89,13 +90,13 @@ const beginnings = (scene: Scene): fc.Arbitrary<ReadonlyArray<OperationBody>> =>
   const own = (Object.keys(operationKinds) as Array<Operation["type"]>)
     .filter((kind) => isOn(kind) && isBeginning(kind, scene.on))
   const service = (["service.create"] as const).filter((kind) => isOn(kind) && scene.on.has(withServices))
-  return fc.tuple(some(usual, 5), some(own, 4), some(service, 1)).map((all) => {
-    const made = all.flat()
-    const set = made.find(({ type }) => type === "replicaSet.create")
-    const claim = made.find(({ type }) => type === "claim.create")
+  return fc.tuple(uniqueOperations(usual, 5), uniqueOperations(own, 4), uniqueOperations(service, 1)).map((all) => {
+    const generated = all.flat()
+    const set = generated.find(({ type }) => type === "replicaSet.create")
+    const claim = generated.find(({ type }) => type === "claim.create")
     // Connects a Service to an initial ReplicaSet, and a writer to an initial claim. Generated independently, they
     // would hardly ever match.
-    return made.map((body): OperationBody =>
+    return generated.map((body): OperationBody =>
       body.type === "service.create" && set !== undefined ? { ...body, set: (set as { name: string }).name }
       : body.type === "writer.create" && claim !== undefined ? { ...body, claim: (claim as { name: string }).name }
       : body)
@@ -113,34 +114,36 @@ export const operations = (
     .filter(([kind, { needs }]) => on.has(`operation:${kind}`) && (needs === undefined || on.has(needs)))
     .map(([kind, { generate, weight }]) =>
       ({ kind, weight, arbitrary: generate(scene) as fc.Arbitrary<OperationBody> })), on)
-  const answers = !on.has("run:answers") ? never : fc.oneof({ weight: 3, arbitrary: never },
-    { weight: 1, arbitrary: on.has(about("room")) ? fc.oneof(answer, interruption) : answer },
-    { weight: on.has(about("volumes")) ? 1 : 0, arbitrary: preparation })
+  const triggers = !on.has("run:answers") ? never : fc.oneof({ weight: 3, arbitrary: never },
+    { weight: 1, arbitrary: on.has(about("room")) ? fc.oneof(changeTrigger, schedulingTrigger) : changeTrigger },
+    { weight: on.has(about("volumes")) ? 1 : 0, arbitrary: provisioningTrigger })
   const timing = { id, place: fc.nat(10_000), gap: logUniform(1, burstGap_ms), again: fc.boolean() }
   const one = fc.record({
-    ...timing, body: fc.oneof(...enabled), burst: on.has("run:collisions") ? fc.boolean() : fc.constant(false), answers
+    ...timing, body: fc.oneof(...enabled), burst: on.has("run:collisions") ? fc.boolean() : fc.constant(false),
+    answers: triggers
   })
   const early = beginnings(scene).chain((first) => fc.tuple(...first.map((body) =>
     fc.record({ ...timing, body: fc.constant(body), burst: fc.constant(false), answers: never }))))
   const later = fc.array(one, { minLength: 1, maxLength, size: "max" })
   const longer = maxLength < sequenceLength ? fc.constant([]) : sequences(scene, safety_ms)
-  return fc.tuple(early, later, longer).map(([first, drawn, told]) => {
+  return fc.tuple(early, later, longer).map(([first, drawn, sequenceOperations]) => {
     let previous = firstOperation_ms
     const seen = new Set<number>()
-    const made: Operation[] = []
+    const generated: Operation[] = []
     let last: OperationBody | undefined
-    const add = ({ again, answers, body: fresh, burst, gap, id, place }: typeof drawn[number], within_ms: number) => {
+    const add = ({ again, answers: triggers, body: fresh, burst, gap, id, place }: typeof drawn[number],
+      within_ms: number) => {
       if (seen.has(id)) return
       seen.add(id)
-      const body = last = burst && again ? aboutTheSame(fresh, last) : fresh
+      const body = last = burst && again ? onSameObject(fresh, last) : fresh
       const anywhere = firstOperation_ms + Math.round((within_ms - firstOperation_ms) * place / 10_000)
       previous = burst ? Math.min(within_ms, previous + gap) : anywhere
-      const answer = answers === undefined ? {} : answering(body, answers, made)
-      made.push({ ...body, id, at_ms: previous, ...answer } as Operation)
+      const trigger = triggers === undefined ? {} : withTrigger(body, triggers, generated)
+      generated.push({ ...body, id, at_ms: previous, ...trigger } as Operation)
     }
     for (const each of first) add(each, beginning_ms)
     for (const each of drawn) add(each, safety_ms)
-    for (const each of told) if (!seen.has(each.id) && each.at_ms <= safety_ms) made.push(each)
-    return made.sort((a, b) => a.at_ms - b.at_ms)
+    for (const each of sequenceOperations) if (!seen.has(each.id) && each.at_ms <= safety_ms) generated.push(each)
+    return generated.sort((a, b) => a.at_ms - b.at_ms)
   })
 }

@@ -24,9 +24,9 @@ const program = (on: Swarm): fc.Arbitrary<Program> => {
 }
 
 /** With the option badImages, one image in four cannot be pulled. */
-const image = (on: Swarm, of: Program): fc.Arbitrary<Pick<GivenContainer, "image" | "args">> =>
+const image = (on: Swarm, workload: Program): fc.Arbitrary<Pick<GivenContainer, "image" | "args">> =>
   fc.constantFrom("1", "2", ...(on.has("spec:badImages") ? ["1", "missing"] : [])).map((tag) => tag !== "missing"
-    ? containerOf(of, tag) : { ...containerOf(of), image: `missing/${of.kind}:1` })
+    ? containerOf(workload, tag) : { ...containerOf(workload), image: `missing/${workload.kind}:1` })
 
 const requests = (on: Swarm): fc.Arbitrary<Record<string, string> | undefined> => {
   const cpus = on.has("run:scarcity") ? ["1", "1500m", "2"] : ["50m", "100m", "500m", "1", "2"]
@@ -43,23 +43,24 @@ const sideProgram = (on: Swarm): fc.Arbitrary<Program> =>
     isApart && portsOf(one).length > 0 ? { ...one, ports: [8081] } : one)
 
 /** A container's image and arguments, with its probes and hooks. */
-const asked = (on: Swarm, of: Program): fc.Arbitrary<Partial<GivenContainer>> => {
+const containerFields = (on: Swarm, workload: Program): fc.Arbitrary<Partial<GivenContainer>> => {
   const plain = fc.constant({})
-  return fc.tuple(image(on, of), on.has("spec:probes") ? probes(of) : plain, on.has("spec:hooks") ? hooks(on) : plain)
+  return fc.tuple(image(on, workload), on.has("spec:probes") ? probes(workload) : plain,
+    on.has("spec:hooks") ? hooks(on) : plain)
     .map(([runs, probed, hooked]) => ({ ...runs, ...probed, ...hooked }))
 }
 
 /** Adds the program's initial memory use, and its leak per minute. */
-const withMemory = (of: Program): fc.Arbitrary<Program> =>
+const withMemory = (workload: Program): fc.Arbitrary<Program> =>
   fc.tuple(fc.constantFrom(undefined, 100, 500, 3_000), fc.constantFrom(undefined, undefined, 100, 2_000))
-    .map(([memory_mib, leaks_mib]) => memory_mib === undefined ? of
-      : { ...of, memory_mib, ...(leaks_mib === undefined ? {} : { leaks_mib }) })
+    .map(([memory_mib, leaks_mib]) => memory_mib === undefined ? workload
+      : { ...workload, memory_mib, ...(leaks_mib === undefined ? {} : { leaks_mib }) })
 
 /** With a memory limit the request is omitted, so that the API server defaults it to the limit. */
 const resourcesOf = (
   requests: Record<string, string> | undefined, memory: string | undefined
 ): Pick<GivenContainer, "resources"> => {
-  const { memory: _asked, ...rest } = requests ?? {}
+  const { memory: _memoryRequest, ...rest } = requests ?? {}
   return memory !== undefined ? { resources: { requests: rest, limits: { memory } } }
     : requests === undefined ? {} : { resources: { requests } }
 }
@@ -69,7 +70,8 @@ const container = (on: Swarm, name: "main" | "side"): fc.Arbitrary<GivenContaine
     limit: on.has("spec:memory") ? fc.constantFrom(undefined, undefined, "256Mi", "1Gi") : fc.constant(undefined),
     image: (name === "main" ? program : sideProgram)(on)
       .chain((one) => on.has("spec:memory") ? withMemory(one) : fc.constant(one))
-      .chain((one) => on.has("spec:probes") ? withHealthChanges(one) : fc.constant(one)).chain((one) => asked(on, one)),
+      .chain((one) => on.has("spec:probes") ? withHealthChanges(one) : fc.constant(one)).chain((one) =>
+        containerFields(on, one)),
     requests: requests(on),
     imagePullPolicy: fc.constantFrom(undefined, undefined, "Always", "IfNotPresent", "Never")
   }).map((drawn) => ({

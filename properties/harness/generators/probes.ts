@@ -15,7 +15,7 @@ export const withHealthChanges = (program: Program): fc.Arbitrary<Program> => fc
     .map(([sickAfter_ms, sickFor_ms]) => ({ sickAfter_ms, sickFor_ms })) },
   { weight: 1, arbitrary: logUniform(5_000, 300_000).map((hangAfter_ms) => ({ hangAfter_ms })) },
   { weight: 1, arbitrary: logUniform(100, 3_000).map((answer_ms) => ({ answer_ms })) }
-).map((mood) => ({ ...program, ...mood }))
+).map((healthChange) => ({ ...program, ...healthChange }))
 
 const handler = (port: number, path: string): fc.Arbitrary<Pick<Probe, "exec" | "httpGet" | "tcpSocket">> =>
   fc.constantFrom(
@@ -31,9 +31,9 @@ const probe = (port: number, path: string, more: object = {}): fc.Arbitrary<Prob
     failureThreshold: fc.constantFrom(undefined, 1, 2),
     initialDelaySeconds: fc.constantFrom(undefined, undefined, 3, 20)
   })
-).map(([asked, numbers]) => ({ ...asked, ...said({ ...numbers, ...more }) }))
+).map(([action, numbers]) => ({ ...action, ...withoutUndefined({ ...numbers, ...more }) }))
 
-const said = (fields: object): object =>
+const withoutUndefined = (fields: object): object =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
 
 const maybe = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> => fc.option(arbitrary, { nil: undefined })
@@ -50,7 +50,7 @@ export const probes = (program: Program): fc.Arbitrary<Partial<GivenContainer>> 
       .chain(([path, terminationGracePeriodSeconds]) => probe(port, path, { terminationGracePeriodSeconds }))),
     startupProbe: fc.option(fc.constantFrom(undefined, 10).chain((failureThreshold) =>
       probe(port, "/", failureThreshold === undefined ? {} : { failureThreshold })), { freq: 2, nil: undefined })
-  }).map(said)
+  }).map(withoutUndefined)
 }
 
 type Lifecycle = NonNullable<GivenContainer["lifecycle"]>

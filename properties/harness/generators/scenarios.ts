@@ -201,7 +201,7 @@ const flapping = (targets: Targets): Group => {
   }))
 }
 
-const soon_ms = 50 // ASSUMED: some round trips.
+const triggerDelay_max_ms = 50 // ASSUMED: some round trips.
 /** Favours the components that react to others' writes, since they have more multi-step work to interrupt. */
 const actors = fc.oneof(...components.map((component) => ({
   weight: component === "controller-manager" ? 5 : component === "scheduler" || component === "kubelet" ? 2 : 1,
@@ -215,12 +215,13 @@ const triggers = (component: string): fc.Arbitrary<ReadonlyArray<Pick<Moment, "e
       { weight: 1, arbitrary: fc.constantFrom(...eventsOf(component)) }),
     every: fc.oneof(fc.constant(1), logUniform(1, 20)), times: fc.integer({ min: 1, max: triggers_max })
   }).map(({ event, every, times }) => Array.from({ length: times }, (_, i) => ({ event, nth: every * (i + 1) })))
-  const some = fc.array(fc.constantFrom(0, 0, 1, 1, 1, 2), { minLength: most, maxLength: most })
+  const firstDecisions =
+    fc.array(fc.constantFrom(0, 0, 1, 1, 1, 2), { minLength: groupSize_max, maxLength: groupSize_max })
     .map((nths) => decisionsOf(component).map((event, i) => ({ event, nth: nths[i]! })).filter(({ nth }) => nth > 0))
-  return fc.oneof({ weight: 1, arbitrary: one }, { weight: 2, arbitrary: some })
+  return fc.oneof({ weight: 1, arbitrary: one }, { weight: 2, arbitrary: firstDecisions })
 }
 /** The most faults in a group: one per decision of the component with the most, or one per repeated trigger. */
-const most = Math.max(triggers_max, ...components.map((component) => decisionsOf(component).length))
+const groupSize_max = Math.max(triggers_max, ...components.map((component) => decisionsOf(component).length))
 /**
  * Interrupted work (the "intermediate states" of Sieve, OSDI 2022). When a process records a certain event, usually
  * between two of its writes, it crashes or pauses there, and so may its successors; or the server that it has just
@@ -228,17 +229,18 @@ const most = Math.max(triggers_max, ...components.map((component) => decisionsOf
  */
 export const halfDone = (targets: Targets): Group => {
   const servers = targets.processes.filter((name) => name.startsWith("api-server/") || name.startsWith("etcd/"))
-  const serversDie = fc.record({ who: fc.constantFrom(...servers),
+  const serverFails = fc.record({ who: fc.constantFrom(...servers),
     how: fc.constantFrom("crash", "crash", "restart", "pause") })
-  const itDies = (component: string) => fc.record({ who: fc.constant(component),
+  const actorFails = (component: string) => fc.record({ who: fc.constant(component),
     how: fc.constantFrom("crash", "crash", "crash", "crash", "restart", "pause", "power", "panic") })
   return actors.chain((component) => fc.record({
     component: fc.constant(component), lines: triggers(component),
-    delays: fc.array(fc.oneof(fc.constant(0), logUniform(1, soon_ms)), { minLength: most, maxLength: most }),
+    delays: fc.array(fc.oneof(fc.constant(0), logUniform(1, triggerDelay_max_ms)),
+      { minLength: groupSize_max, maxLength: groupSize_max }),
     gone_ms: logUniform(10, 60_000),
-    blow: fc.oneof({ weight: 2, arbitrary: itDies(component) }, { weight: 1, arbitrary: serversDie })
-  })).map(({ component, lines, delays, gone_ms, blow }) => lines.map((line, i) =>
-    body(0, { ...faultOf({ ...blow, gone_ms }), upon: { actor: component, ...line, delay_ms: delays[i] } })))
+    blow: fc.oneof({ weight: 2, arbitrary: actorFails(component) }, { weight: 1, arbitrary: serverFails })
+  })).map(({ component, lines, delays, gone_ms, blow: interruption }) => lines.map((line, i) =>
+    body(0, { ...faultOf({ ...interruption, gone_ms }), upon: { actor: component, ...line, delay_ms: delays[i] } })))
 }
 
 interface Interruption {
@@ -263,10 +265,11 @@ export const interruptedAtRareEvent = (): Group => fc.tuple(
   fc.constantFrom(1, 2, 4),
   ...rareEvents.map(({ component, event }) => fc.record({
     draw: fc.nat(9), nth: fc.constantFrom(1, 1, 1, 2),
-    delay_ms: fc.oneof(fc.constant(0), logUniform(1, soon_ms)), gone_ms: logUniform(10, 60_000),
+    delay_ms: fc.oneof(fc.constant(0), logUniform(1, triggerDelay_max_ms)), gone_ms: logUniform(10, 60_000),
     how: fc.constantFrom("crash", "crash", "crash", "restart", "pause", "power", "panic", "disk")
-  }).map(({ draw, nth, delay_ms, ...blow }) => ({ draw,
-    fault: body(0, { ...faultOf({ ...blow, who: component }), upon: { actor: component, event, nth, delay_ms } }) })))
+  }).map(({ draw, nth, delay_ms, ...interruption }) => ({ draw,
+    fault: body(0,
+      { ...faultOf({ ...interruption, who: component }), upon: { actor: component, event, nth, delay_ms } }) })))
 ).map(([often, ...drawn]) => drawn.filter(({ draw }) => draw < often).map(({ fault }) => fault))
 
 const scenarios: Readonly<Record<ScenarioKind, (targets: Targets) => Group>> = {

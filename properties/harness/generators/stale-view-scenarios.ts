@@ -33,16 +33,16 @@ const line = lineOf(component)
 const lineIn = ({ topology }: Targets) => topology.hasStorage === true
   ? lineOf(fc.oneof({ weight: 3, arbitrary: component }, { weight: 1, arbitrary: fc.constant("csi-driver") })) : line
 /** From one round trip to longer than the pod GC's quarantine and the periods after it. */
-const while_ms = logUniform(20, 120_000)
+const stallDuration_ms = logUniform(20, 120_000)
 
 const heldBack = (targets: Targets): Group =>
-  fc.array(fc.record({ upon: lineIn(targets), lasts: while_ms, resource: targets.watched }),
+  fc.array(fc.record({ upon: lineIn(targets), lasts: stallDuration_ms, resource: targets.watched }),
     { minLength: 1, maxLength: 4, size: "max" }).map((drawn) => drawn.map(({ upon, lasts, resource }) =>
       body(0, { type: "watch.hold", process: upon.actor, resource, duration_ms: lasts, upon })))
 
 const timeTravel = (targets: Targets): Group => fc.record({
   server: fc.constantFrom(...instancesOf(targets, "api-server")),
-  lasts: while_ms, after: logUniform(10, 30_000), isSure: fc.boolean(), gone_ms: logUniform(10, 2_000),
+  lasts: stallDuration_ms, after: logUniform(10, 30_000), isSure: fc.boolean(), gone_ms: logUniform(10, 2_000),
   who: fc.subarray(targets.processes.filter((name) => /^(controller-manager|scheduler|kubelet)\//.test(name)),
     { minLength: 1 })
 }).map(({ server, lasts, after, isSure, gone_ms, who }) => [
@@ -58,7 +58,7 @@ interface Gap {
   readonly gone_ms: number
 }
 /** Stalls the watches and restarts the API servers meanwhile, so that their watch caches lose the history. */
-const unseen = (
+const stallAndLoseHistory = (
   targets: Targets, watchers: ReadonlyArray<string>, { upon, resource, before_ms, gone_ms }: Gap
 ): ReadonlyArray<Placed> => [
   ...watchers.map((process) =>
@@ -68,14 +68,14 @@ const unseen = (
   }))
 ]
 const overlooked = (targets: Targets): Group => fc.record({
-  upon: line, resource: targets.watched, before_ms: while_ms, gone_ms: logUniform(10, 2_000)
-}).map((gap) => unseen(targets, [gap.upon.actor], gap))
+  upon: line, resource: targets.watched, before_ms: stallDuration_ms, gone_ms: logUniform(10, 2_000)
+}).map((gap) => stallAndLoseHistory(targets, [gap.upon.actor], gap))
 
 /** The same, triggered by a deletion, so that a new object of that name looks like an update of the old one. */
 const replaced = (targets: Targets): Group => fc.record({
   resource: targets.watched, nth: fc.constantFrom(1, 2, 3, 4), before_ms: logUniform(20, 10_000),
   gone_ms: logUniform(10, 2_000)
-}).map(({ nth, ...gap }) => unseen(targets, instancesOf(targets, "controller-manager"), {
+}).map(({ nth, ...gap }) => stallAndLoseHistory(targets, instancesOf(targets, "controller-manager"), {
   ...gap, upon: { actor: "etcd", event: "object.deleted", of: `${gap.resource}/`, nth, delay_ms: 0 }
 }))
 

@@ -56,13 +56,13 @@ export const features: ReadonlyMap<string, number> = new Map<string, number>([
   ["run:blindSpots", 0.25],
   /** Small nodes and large pods, so that few pods fit on a node. */
   ["run:scarcity", 0.1],
-  ...focusAreaNames.map((subject) => [about(subject), likelihoodOf(subject)] as const)
+  ...focusAreaNames.map((area) => [about(area), likelihoodOf(area)] as const)
 ])
 
 /** Probabilities by option. Absent options have the probability in `features`. */
 export type Weights = ReadonlyMap<string, number>
 
-const grain = 10_000
+const precision = 10_000
 /** One of these is always on, because nothing happens without pods. */
 const creates = ["operation:replicaSet.create", "operation:pod.create"] as const
 
@@ -71,38 +71,38 @@ const creates = ["operation:replicaSet.create", "operation:pod.create"] as const
  * not mask how the two interact.
  */
 const scenariosInFocus = 2
-const focus = (on: Set<string>, order: ReadonlyArray<string>, subject: FocusArea | undefined): void => {
+const focus = (on: Set<string>, order: ReadonlyArray<string>, area: FocusArea | undefined): void => {
   const kept = order.filter((scenario) => on.has(scenario)).slice(0, scenariosInFocus)
   if (kept.length === 0) return
   for (const feature of [...on]) {
     const isOther = feature.startsWith("scenario:") ? !kept.includes(feature)
-      : feature.startsWith("fault:") && (subject === undefined || !isFeatureOf(subject, feature))
+      : feature.startsWith("fault:") && (area === undefined || !isFeatureOf(area, feature))
     if (isOther) on.delete(feature)
   }
 }
 
 export const swarm = (weights: Weights = new Map()): fc.Arbitrary<Swarm> =>
   fc.tuple(
-    fc.tuple(...[...features.keys()].map(() => fc.nat(grain - 1))),
+    fc.tuple(...[...features.keys()].map(() => fc.nat(precision - 1))),
     fc.constantFrom(...creates),
     fc.shuffledSubarray(scenarioKinds.map((kind) => `scenario:${kind}`), { minLength: scenarioKinds.length }),
     fc.shuffledSubarray([...focusAreaNames], { minLength: focusAreaNames.length })
-  ).map(([drawn, create, order, subjects]) => {
+  ).map(([drawn, create, order, areas]) => {
     const draws = new Map([...features.keys()].map((feature, i) => [feature, drawn[i]!]))
     const isOn = (feature: string, likelihood = weights.get(feature) ?? features.get(feature)!): boolean =>
-      draws.get(feature)! < grain * likelihood
-    const subject = subjects.find((one) => isOn(about(one)))
+      draws.get(feature)! < precision * likelihood
+    const area = areas.find((one) => isOn(about(one)))
     const on = new Set([...features.keys()].filter((feature) => feature.startsWith("about:")
-      ? subject !== undefined && feature === about(subject)
-      : isOn(feature, subject === undefined ? undefined : likelihoodIn(subject, feature))))
-    if (on.has("run:focused")) focus(on, order, subject)
+      ? area !== undefined && feature === about(area)
+      : isOn(feature, area === undefined ? undefined : likelihoodIn(area, feature))))
+    if (on.has("run:focused")) focus(on, order, area)
     if (!creates.some((kind) => on.has(kind))) on.add(create)
     if (!programKinds.some((kind) => on.has(`program:${kind}`))) on.add("program:server")
     return on
   })
 
 /** The decay factor of a run's weight with each later run. */
-const memory = 0.995 // ASSUMED: two hundred runs.
+const decay = 0.995 // ASSUMED: two hundred runs.
 /** The weight of the prior, in runs. An option needs about this many runs to move far from its base probability. */
 const prior_runs = 20 // ASSUMED
 /** The largest factor by which feedback changes an option's odds, since bugs need more than coverage. */
@@ -126,27 +126,27 @@ export class Feedback {
 
   /** `rarity`: the sum of 1 / n over the run's transitions, where n runs have taken the transition so far. */
   learn(on: Iterable<string>, rarity: number): void {
-    const worth = Math.log2(1 + rarity)
+    const score = Math.log2(1 + rarity)
     const present = new Set(on)
-    this.#add(this.#all, 1, worth)
+    this.#add(this.#all, 1, score)
     const mean = this.#all.sum / this.#all.runs
     for (const [feature, base] of features) {
-      const mine = this.#with.get(feature)!
-      this.#add(mine, present.has(feature) ? 1 : 0, worth)
-      const others: Tally = { runs: this.#all.runs - mine.runs, sum: this.#all.sum - mine.sum }
-      const pull = 2 ** (meanOf(mine, mean) - meanOf(others, mean))
-      const odds = base / (1 - base) * Math.min(oddsFactor_max, Math.max(1 / oddsFactor_max, pull))
+      const withFeature = this.#with.get(feature)!
+      this.#add(withFeature, present.has(feature) ? 1 : 0, score)
+      const others: Tally = { runs: this.#all.runs - withFeature.runs, sum: this.#all.sum - withFeature.sum }
+      const oddsFactor = 2 ** (meanOf(withFeature, mean) - meanOf(others, mean))
+      const odds = base / (1 - base) * Math.min(oddsFactor_max, Math.max(1 / oddsFactor_max, oddsFactor))
       this.#weights.set(feature, odds / (1 + odds))
     }
   }
 
   /** The current weights, rounded to the generator's precision so that they can be stored exactly. */
   frozen(): Weights {
-    return new Map([...this.#weights].map(([feature, weight]) => [feature, Math.round(weight * grain) / grain]))
+    return new Map([...this.#weights].map(([feature, weight]) => [feature, Math.round(weight * precision) / precision]))
   }
 
-  #add(tally: Tally, runs: number, worth: number): void {
-    tally.runs = tally.runs * memory + runs
-    tally.sum = tally.sum * memory + runs * worth
+  #add(tally: Tally, runs: number, score: number): void {
+    tally.runs = tally.runs * decay + runs
+    tally.sum = tally.sum * decay + runs * score
   }
 }

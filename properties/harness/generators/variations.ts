@@ -15,7 +15,7 @@ interface Nudge {
   readonly isKept: boolean
   readonly by_ms: number
 }
-const still: Nudge = { isKept: true, by_ms: 0 }
+const unchanged: Nudge = { isKept: true, by_ms: 0 }
 /** One item in ten is dropped, and one in three is shifted. */
 const nudge: fc.Arbitrary<Nudge> = fc.record({
   draw: fc.nat(9), isMoved: fc.constantFrom(false, false, true), far_ms: logUniform(1, nudge_ms), isLater: fc.boolean()
@@ -31,7 +31,7 @@ const moved = <T extends Placed>(one: T, by_ms: number, latest_ms: number): T =>
 const nudged = <T extends Placed>(
   all: ReadonlyArray<T>, nudges: ReadonlyArray<Nudge>, latest_ms: number
 ): ReadonlyArray<T> => all.flatMap((one, i) => {
-  const { isKept, by_ms } = nudges[i] ?? still
+  const { isKept, by_ms } = nudges[i] ?? unchanged
   return isKept ? [moved(one, by_ms, latest_ms)] : []
 }).sort((a, b) => a.at_ms - b.at_ms)
 
@@ -43,19 +43,19 @@ export interface Other {
 
 /** A variation has all phases, even if its corpus entry was shrunk to fewer. */
 export const variation = (
-  known: RunInput, { faults, choices }: Other, phases: Pick<RunInput, "core_ms" | "healed_ms">
+  entry: RunInput, { faults, choices }: Other, phases: Pick<RunInput, "core_ms" | "healed_ms">
 ): fc.Arbitrary<RunInput> => {
   const exactly = (n: number) => ({ minLength: n, maxLength: n })
   return fc.record({
     isStill: fc.constantFrom(true, false, false),
-    seed: fc.oneof(fc.constant(known.seed), fc.nat(0x7fff_ffff)), order: fc.oneof(fc.constant(known.choices), choices),
-    ofOperations: fc.array(nudge, exactly(known.operations.length)),
-    ofFaults: fc.array(nudge, exactly(known.faults.length)), more: fc.oneof(fc.constant([]), faults(known))
+    seed: fc.oneof(fc.constant(entry.seed), fc.nat(0x7fff_ffff)), order: fc.oneof(fc.constant(entry.choices), choices),
+    ofOperations: fc.array(nudge, exactly(entry.operations.length)),
+    ofFaults: fc.array(nudge, exactly(entry.faults.length)), more: fc.oneof(fc.constant([]), faults(entry))
   }).map(({ isStill, seed, order, ofOperations, ofFaults, more }): RunInput => {
-    const { until_ms: _, ...kept } = known
+    const { until_ms: _, ...kept } = entry
     const { safety_ms, topology } = kept
-    const operations = nudged(known.operations, isStill ? [] : ofOperations, safety_ms)
-    const old = nudged(known.faults, isStill ? [] : ofFaults, safety_ms)
+    const operations = nudged(entry.operations, isStill ? [] : ofOperations, safety_ms)
+    const old = nudged(entry.faults, isStill ? [] : ofFaults, safety_ms)
     return { ...kept, ...phases, seed, choices: order, operations, faults: validFaults([...old, ...more], topology) }
   })
 }

@@ -37,14 +37,14 @@ const delay = logUniform(1_000, 45_000)
 const newcomers = (on: Swarm, targets: Targets): Group => {
   const { busy_ms, names, upon } = newcomersOf(on)
   const moments = names?.map((name): Moment => ({ ...upon, of: `pods/default/${name}#`, nth: 1 }))
-    ?? any.map((nth): Moment => ({ ...upon, nth }))
+    ?? defaultOccurrences.map((nth): Moment => ({ ...upon, nth }))
   return fc.tuple(...moments.map((moment) => fc.record({ busy_ms, lasts: delay }).map(({ busy_ms, lasts }) => [
     ...instancesOf(targets, "scheduler").map((process) => hold(process, "pods", busy_ms, moment)),
     ...instancesOf(targets, "controller-manager").map((process) => hold(process, "pods", lasts, moment))
   ]))).map((drawn) => drawn.flat())
 }
 /** The occurrences that serve as triggers if no pod is named. */
-const any = [1, 3, 6] as const // ASSUMED
+const defaultOccurrences = [1, 3, 6] as const // ASSUMED
 
 const claims = [1, 2, 3, 4] as const // ASSUMED: few runs delete more.
 /** Longer than it takes to detach a volume, after which it may be deleted. */

@@ -64,7 +64,7 @@ export class EndStateTracker {
   /** Includes deleted objects, because an owner may be removed before its dependents. */
   readonly #names = new Map<string, string>()
   /** The objects that existed before the scenario began. They are not counted. */
-  readonly #scenery = new Set<string>()
+  readonly #preexisting = new Set<string>()
   readonly #created = new Map<string, number>()
   readonly #removed = new Map<string, number>()
   /** The simulated time of the last change, other than to Leases and Events. */
@@ -90,7 +90,7 @@ export class EndStateTracker {
 
   /** Starts the scenario. Existing objects and earlier changes are not counted. */
   begin(): void {
-    for (const uid of this.#objects.keys()) this.#scenery.add(uid)
+    for (const uid of this.#objects.keys()) this.#preexisting.add(uid)
     this.#created.clear()
     this.#removed.clear()
   }
@@ -103,7 +103,7 @@ export class EndStateTracker {
   get ending(): EndState {
     const present = new Map<string, number>()
     for (const [uid, { object, resource }] of this.#objects) {
-      if (this.#scenery.has(uid)) continue
+      if (this.#preexisting.has(uid)) continue
       add(present, `${this.#groupOf(resource, object)}: ${conditionOf(object)}`)
     }
     return { present, created: this.#created, removed: this.#removed }

@@ -39,17 +39,17 @@ describe("an event trigger", () => {
 })
 
 describe("a fault with an event trigger", () => {
-  const struck = (fault: object, actor: string) =>
+  const triggered = (fault: object, actor: string) =>
     triggeredBy({ id: 1, at_ms: 0, upon, ...fault } as Fault, line(actor, "x", "a"))
   it("hits the actor, its neighbour or its machine if it names a component", () => {
     const crash = { type: "process.crash", restart_ms: 1 }
-    expect(struck({ ...crash, process: "kubelet" }, "kubelet/worker-2"))
+    expect(triggered({ ...crash, process: "kubelet" }, "kubelet/worker-2"))
       .toMatchObject({ process: "kubelet/worker-2", at_ms: 8 })
-    expect(struck({ ...crash, process: "container-runtime" }, "kubelet/worker-2"))
+    expect(triggered({ ...crash, process: "container-runtime" }, "kubelet/worker-2"))
       .toMatchObject({ process: "container-runtime/worker-2" })
-    expect(struck({ ...crash, process: "etcd" }, "scheduler/1")).toMatchObject({ process: "etcd/1" })
-    expect(struck({ ...crash, process: "etcd/0" }, "scheduler/1")).toMatchObject({ process: "etcd/0" })
-    expect(struck({ type: "machine.reboot", machine: "kubelet" }, "kubelet/worker-2"))
+    expect(triggered({ ...crash, process: "etcd" }, "scheduler/1")).toMatchObject({ process: "etcd/1" })
+    expect(triggered({ ...crash, process: "etcd/0" }, "scheduler/1")).toMatchObject({ process: "etcd/0" })
+    expect(triggered({ type: "machine.reboot", machine: "kubelet" }, "kubelet/worker-2"))
       .toMatchObject({ machine: "worker-2" })
   })
 })

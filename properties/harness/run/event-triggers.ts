@@ -21,7 +21,7 @@ export class EventTriggers {
   #names: Names | undefined
   /** The request families ("kv", "write") that triggers refer to, and a cache of membership by event type. */
   readonly #families = new Set<string>()
-  readonly #isAskedOf = new Map<string, boolean>()
+  readonly #needsNamesByType = new Map<string, boolean>()
 
   /** `reached` is called in the middle of the actor's work, so it must defer its action, however briefly. */
   wait(upon: Moment, from_ms: number, reached: (line: Line) => void): void {
@@ -29,7 +29,7 @@ export class EventTriggers {
     const family = isOfRequest.exec(upon.event)?.[1]
     if (family !== undefined) {
       this.#families.add(family)
-      this.#isAskedOf.clear()
+      this.#needsNamesByType.clear()
     }
     const one: Waiting = { upon, from_ms, reached, seen: 0 }
     const same = this.#waiting.get(upon.event)
@@ -38,21 +38,21 @@ export class EventTriggers {
   }
 
   onEvent(line: Line): void {
-    this.#names?.onEvent(line, this.#asksOf(line.event.type))
+    this.#names?.onEvent(line, this.#needsRequestNames(line.event.type))
     const waiting = this.#waiting.get(line.event.type)
     if (waiting === undefined) return
-    for (const one of waiting) if (this.#isMeant(one, line) && ++one.seen === one.upon.nth) one.reached(line)
+    for (const one of waiting) if (this.#matches(one, line) && ++one.seen === one.upon.nth) one.reached(line)
   }
 
-  #asksOf(type: string): boolean {
-    let isAsked = this.#isAskedOf.get(type)
-    if (isAsked === undefined) {
-      this.#isAskedOf.set(type, isAsked = this.#families.has(type.slice(0, type.indexOf("."))))
+  #needsRequestNames(type: string): boolean {
+    let isNeeded = this.#needsNamesByType.get(type)
+    if (isNeeded === undefined) {
+      this.#needsNamesByType.set(type, isNeeded = this.#families.has(type.slice(0, type.indexOf("."))))
     }
-    return isAsked
+    return isNeeded
   }
 
-  #isMeant({ from_ms, upon }: Waiting, line: Line): boolean {
+  #matches({ from_ms, upon }: Waiting, line: Line): boolean {
     const { actor, at_ms } = line
     if (at_ms < from_ms || (upon.actor !== actor && !actor.startsWith(`${upon.actor}/`))) return false
     if (upon.of === undefined) return true
@@ -64,9 +64,9 @@ export class EventTriggers {
 
 /** The fault with its time and target resolved by the triggering event. */
 export const triggeredBy = (fault: Fault, { actor, at_ms }: Line): Fault => {
-  const { delay_ms, actor: meant } = fault.upon!
+  const { delay_ms, actor: triggerActor } = fault.upon!
   const target = "process" in fault && !fault.process.includes("/") ? { process: neighbour(actor, fault.process) }
-    : "machine" in fault && fault.machine === meant ? { machine: machineOf(actor) } : {}
+    : "machine" in fault && fault.machine === triggerActor ? { machine: machineOf(actor) } : {}
   return { ...fault, ...target, at_ms: at_ms + delay_ms } as Fault
 }
 

@@ -44,7 +44,7 @@ export class Membership {
       case "member.bootstrapped":
         this.#begun.add(machineOf(actor))
         break
-      // It stopped before its first record was durable, or its log is damaged.
+      // The member stopped before its first record was durable, or its log is damaged.
       case "member.dataLost": this.#lost.add(machineOf(actor))
     }
   }

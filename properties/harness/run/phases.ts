@@ -11,7 +11,7 @@ import type { Workload } from "#properties/harness/run/workload.ts"
 import { retried_ms } from "#properties/history/bounds.ts"
 import type { Obligation } from "#properties/property.ts"
 
-const leastCore_ms = 30_000 // ASSUMED: time for the machines that stay faulty to do harm.
+const coreDuration_min_ms = 30_000 // ASSUMED: time for the machines that stay faulty to do harm.
 const longestBoot_ms = 300_000 // ASSUMED: a boot after the reset of a management controller takes 273 s.
 
 export class Phases {
@@ -112,7 +112,7 @@ export class Phases {
   #checkCore(now_ms: number): void {
     if (!this.#coreLostMember) {
       this.#overdue(now_ms, "core")
-      const earliest_ms = Math.max(this.#began_ms, this.#lastCoreFault_ms) + leastCore_ms
+      const earliest_ms = Math.max(this.#began_ms, this.#lastCoreFault_ms) + coreDuration_min_ms
       if (now_ms < Math.max(earliest_ms, this.#input.until_ms ?? 0)) return
       const [pending] = this.#checker.monitors.pending(now_ms, this.#healed_ms, "core")
       if (pending !== undefined) return
@@ -153,8 +153,8 @@ export class Phases {
     const isUnmet = last !== undefined && last.id === this.#unmet?.id
     if (isUnmet && !this.#checker.isOnlyAwaited(last.id)) return this.#checker.add(last)
     if (!isUnmet && pending === undefined) return
-    const why = isUnmet ? last.message
+    const reason = isUnmet ? last.message
       : `${pending![0]} was waiting for ${pending![1].entity} since ${(pending![1].since_ms / 1000).toFixed(1)} s`
-    this.unsettled = `the cluster was not quiescent ${(now_ms - this.#began_ms) / 1000} s after the faults: ${why}`
+    this.unsettled = `the cluster was not quiescent ${(now_ms - this.#began_ms) / 1000} s after the faults: ${reason}`
   }
 }

@@ -14,7 +14,7 @@ import { Shells } from "#properties/harness/run/shells.ts"
 import { type Report, user } from "#properties/harness/run/users.ts"
 
 /** Makes a triggered step a task of its own, after the task that wrote the event. */
-const leastDelay_ms = 0.001
+const triggerDelay_min_ms = 0.001
 const users = 3
 const usersMachine = "user"
 
@@ -100,7 +100,7 @@ export class Workload {
     const world = this.#world
     this.#triggers.wait(upon, at_ms, (line) => {
       const fraction_ms = world.now_ms - Math.floor(world.now_ms)
-      world.at(line.at_ms + upon.delay_ms + fraction_ms + leastDelay_ms, () => then(line))
+      world.at(line.at_ms + upon.delay_ms + fraction_ms + triggerDelay_min_ms, () => then(line))
     })
   }
 

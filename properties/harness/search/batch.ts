@@ -23,14 +23,14 @@ export class Batch {
     this.count = 0
   }
   /** The capacity, in steps. */
-  get room(): number {
+  get capacity(): number {
     return this.from.length
   }
   grow(): this {
     const longer = (old: Int32Array): Int32Array<ArrayBuffer> => {
-      const made = new Int32Array(old.length * 2)
-      made.set(old)
-      return made
+      const larger = new Int32Array(old.length * 2)
+      larger.set(old)
+      return larger
     }
     this.states = longer(this.states)
     this.from = longer(this.from)

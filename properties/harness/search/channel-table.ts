@@ -45,11 +45,11 @@ export class ChannelTable {
 
   /** The content after sending the message; -1 if the channel is full. */
   put(content: number, message: number): number {
-    const known = this.#puts[content]![message]
-    if (known !== undefined) return known
-    const held = this.#contents[content]!
-    const full = held.length >= this.#capacity
-    const next = !full ? this.#intern([...held, message]) : this.channel.full === "dropped" ? content : -1
+    const cached = this.#puts[content]![message]
+    if (cached !== undefined) return cached
+    const messages = this.#contents[content]!
+    const isFull = messages.length >= this.#capacity
+    const next = !isFull ? this.#intern([...messages, message]) : this.channel.full === "dropped" ? content : -1
     this.#puts[content]![message] = next
     return next
   }
@@ -57,17 +57,17 @@ export class ChannelTable {
   deliverable(content: number): ReadonlyArray<Deliverable> {
     let found = this.#deliverable[content]
     if (found === undefined) {
-      const held = this.#contents[content]!
+      const messages = this.#contents[content]!
       const at = this.channel.kind === "stream" ? [0]
-        : held.flatMap((message, i) => held.indexOf(message) === i ? i : [])
-      found = at.map((i) => ({ message: held[i]!, rest: this.#intern(held.filter((_, j) => j !== i)) }))
+        : messages.flatMap((message, i) => messages.indexOf(message) === i ? i : [])
+      found = at.map((i) => ({ message: messages[i]!, rest: this.#intern(messages.filter((_, j) => j !== i)) }))
       this.#deliverable[content] = found
     }
     return found
   }
 
-  #intern(held: ReadonlyArray<number>): number {
-    const ordered = this.channel.kind === "stream" ? held : held.toSorted((a, b) => a - b)
+  #intern(messages: ReadonlyArray<number>): number {
+    const ordered = this.channel.kind === "stream" ? messages : messages.toSorted((a, b) => a - b)
     const key = ordered.join()
     let id = this.#contentIds.get(key)
     if (id === undefined) {

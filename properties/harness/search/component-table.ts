@@ -31,7 +31,7 @@ export class ComponentTable {
     this.#chart = new CompiledChart(component.chart, component.limits === undefined ? {} : { limits: component.limits })
     const instance = this.#chart.start()
     for (const event of component.begins ?? []) {
-      if (!this.#chart.step(instance, this.#judged(event, 0))) {
+      if (!this.#chart.step(instance, this.#withEnvelope(event, 0))) {
         throw new Error(`${name} rejects the scope's initial event ${JSON.stringify(event)}`)
       }
     }
@@ -64,7 +64,7 @@ export class ComponentTable {
   /** Returns undefined if the chart rejects the event. */
   take(local: number, event: EventValue, after_ms = 0): Taken | undefined {
     const instance = { ...this.#instances[local]! }
-    if (!this.#chart.step(instance, this.#judged(event, after_ms))) return undefined
+    if (!this.#chart.step(instance, this.#withEnvelope(event, after_ms))) return undefined
     const emitted = [...this.#chart.outputs]
     const canonical = this.#canonical(instance, after_ms)
     const after: View = { state: canonical.configuration.value, context: canonical.context }
@@ -87,7 +87,7 @@ export class ComponentTable {
   get #actor(): string {
     return this.#component.actor ?? this.name
   }
-  #judged(event: EventValue, clock_ms: number): EventValue {
+  #withEnvelope(event: EventValue, clock_ms: number): EventValue {
     return { ...event, seq: 0, at_ms: clock_ms, clock_ms, actor: this.#actor,
       entity: this.#component.entity ?? this.name }
   }

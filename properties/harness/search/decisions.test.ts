@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest"
 import { Decisions, Recorder } from "#properties/harness/search/decisions.ts"
 
-const asked = (decisions: Decisions, root: number, state: Recorder, answer: () => number): number => {
-  const known = decisions.find(root, state.fields)
-  if (known !== 0) return ~known
+const evaluate = (decisions: Decisions, root: number, state: Recorder, compute: () => number): number => {
+  const cached = decisions.find(root, state.fields)
+  if (cached !== 0) return ~cached
   state.begin()
-  const found = answer()
+  const found = compute()
   decisions.learn(root, state, found)
   return found
 }
@@ -18,11 +18,11 @@ describe("a decision diagram", () => {
     let times = 0
     for (let i = 0; i < 64; i++) {
       state.fields.set([i & 3, (i >> 2) & 3, i >> 4])
-      const answer = asked(decisions, root, state, () => {
+      const compute = evaluate(decisions, root, state, () => {
         times++
         return state.get(0) === 0 ? state.get(1) : 9
       })
-      expect(answer).toBe((i & 3) === 0 ? (i >> 2) & 3 : 9)
+      expect(compute).toBe((i & 3) === 0 ? (i >> 2) & 3 : 9)
     }
     // Field 2 is never read, and field 1 only where field 0 is 0.
     expect(times).toBe(4 + 3)
@@ -33,10 +33,10 @@ describe("a decision diagram", () => {
     const state = new Recorder(2)
     let first = 0
     const fickle = (): number => state.get(first)
-    asked(decisions, root, state, fickle)
+    evaluate(decisions, root, state, fickle)
     state.fields[0] = 1
     first = 1
-    expect(() => asked(decisions, root, state, fickle)).toThrow("something other than the state")
+    expect(() => evaluate(decisions, root, state, fickle)).toThrow("something other than the state")
   })
 })
 

@@ -73,7 +73,7 @@ export class Decisions {
   }
 
   /** Stores the result for all states that agree on the fields that were read. */
-  learn(root: number, { reads, fields }: Recorder, answer: number): void {
+  learn(root: number, { reads, fields }: Recorder, result: number): void {
     let at = root
     for (const field of reads) {
       if (this.entries[at] === 0) {
@@ -85,6 +85,6 @@ export class Decisions {
       if (this.entries[node] !== field) throw new Error("a condition depends on something other than the state")
       at = node + 1 + fields[field]!
     }
-    this.entries[at] = ~answer
+    this.entries[at] = ~result
   }
 }

@@ -26,9 +26,9 @@ export interface Lasso {
   readonly loop: ReadonlyArray<Edge>
 }
 
-export const findUnfulfilled = (graph: Graph, promise: number, fair: ReadonlyArray<boolean>):
+export const findUnfulfilled = (graph: Graph, propertyIndex: number, fair: ReadonlyArray<boolean>):
   { readonly lasso: Lasso | undefined; readonly cut: boolean } => {
-  const waiting = waitingStates(graph, promise)
+  const waiting = waitingStates(graph, propertyIndex)
   let cut = false
   for (let s = 0; s < graph.states && !cut; s++) {
     if (waiting[s] === 0) continue
@@ -38,16 +38,16 @@ export const findUnfulfilled = (graph: Graph, promise: number, fair: ReadonlyArr
   forEachComponent(graph, waiting, (members, component) => {
     const missed = neverTaken(graph, members, component, waiting, fair)
     if (missed) return true
-    lasso = { state: members[0]!, loop: around(graph, members, component, fair) }
+    lasso = { state: members[0]!, loop: fairCycle(graph, members, component, fair) }
     return false
   })
   return { lasso, cut }
 }
 
 /** The states in which, on some run, the premise has held and the goal has not yet. */
-const waitingStates = (graph: Graph, promise: number): Uint8Array => {
-  const opens = 1 << (2 * promise)
-  const fulfils = 2 << (2 * promise)
+const waitingStates = (graph: Graph, propertyIndex: number): Uint8Array => {
+  const opens = 1 << (2 * propertyIndex)
+  const fulfils = 2 << (2 * propertyIndex)
   const waiting = new Uint8Array(graph.states)
   const queue: Array<number> = []
   for (let s = 0; s < graph.states; s++) {
@@ -74,7 +74,7 @@ const neverTaken = (graph: Graph, members: ReadonlyArray<number>, component: Int
   const possibleIn = new Map<number, number>()
   const taken = new Set<number>()
   const seen = new Set<number>()
-  const mine = component[members[0]!]
+  const componentId = component[members[0]!]
   for (const s of members) {
     seen.clear()
     for (let e = graph.offsets[s]!; e < graph.offsets[s + 1]!; e++) {
@@ -82,7 +82,7 @@ const neverTaken = (graph: Graph, members: ReadonlyArray<number>, component: Int
       if (!fair[action]) continue
       seen.add(action)
       const to = graph.to[e]!
-      if (to >= 0 && waiting[to] === 1 && component[to] === mine) taken.add(action)
+      if (to >= 0 && waiting[to] === 1 && component[to] === componentId) taken.add(action)
     }
     for (const action of seen) possibleIn.set(action, (possibleIn.get(action) ?? 0) + 1)
   }
@@ -101,14 +101,14 @@ const forEachComponent = (graph: Graph, waiting: Uint8Array,
   const cursor = new Int32Array(states)
   const component = new Int32Array(states).fill(-1)
   const path: Array<number> = []
-  const open: Array<number> = []
+  const stack: Array<number> = []
   let counter = 0
   let components = 0
   const enter = (s: number): void => {
     index[s] = low[s] = counter++
     cursor[s] = offsets[s]!
     path.push(s)
-    open.push(s)
+    stack.push(s)
   }
   for (let root = 0; root < states; root++) {
     if (waiting[root] === 0 || index[root] !== -1) continue
@@ -126,7 +126,7 @@ const forEachComponent = (graph: Graph, waiting: Uint8Array,
       const up = path[path.length - 1]
       if (up !== undefined) low[up] = Math.min(low[up]!, low[s]!)
       if (low[s] !== index[s]) continue
-      const members = open.splice(open.lastIndexOf(s))
+      const members = stack.splice(stack.lastIndexOf(s))
       for (const member of members) component[member] = components
       components++
       if (!visit(members, component)) return
@@ -135,15 +135,15 @@ const forEachComponent = (graph: Graph, waiting: Uint8Array,
 }
 
 /** A cycle through the first member in which every fair action is taken, or is disabled at some state. */
-const around = (graph: Graph, members: ReadonlyArray<number>, component: Int32Array, fair: ReadonlyArray<boolean>):
+const fairCycle = (graph: Graph, members: ReadonlyArray<number>, component: Int32Array, fair: ReadonlyArray<boolean>):
   ReadonlyArray<Edge> => {
   const start = members[0]!
-  const mine = component[start]!
+  const componentId = component[start]!
   const inside = (s: number): Array<Edge> => {
     const edges: Array<Edge> = []
     for (let e = graph.offsets[s]!; e < graph.offsets[s + 1]!; e++) {
       const to = graph.to[e]!
-      if (to >= 0 && component[to] === mine) edges.push({ from: s, to, action: graph.actions[e]! })
+      if (to >= 0 && component[to] === componentId) edges.push({ from: s, to, action: graph.actions[e]! })
     }
     return edges
   }
@@ -151,20 +151,20 @@ const around = (graph: Graph, members: ReadonlyArray<number>, component: Int32Ar
     new Set(graph.actions.subarray(graph.offsets[s]!, graph.offsets[s + 1]!))
   const loop: Array<Edge> = []
   let here = start
-  let owed = [...possible(start)].filter((action) => fair[action])
+  let pendingActions = [...possible(start)].filter((action) => fair[action])
   const go = (isGoal: (edge: Edge) => boolean): boolean => {
     const found = shortest(here, inside, isGoal)
     if (found === undefined) return false
     for (const edge of found) {
       loop.push(edge)
-      const can = possible(edge.to)
-      owed = owed.filter((action) => action !== edge.action && can.has(action))
+      const enabled = possible(edge.to)
+      pendingActions = pendingActions.filter((action) => action !== edge.action && enabled.has(action))
       here = edge.to
     }
     return true
   }
-  while (owed.length > 0) {
-    const [action] = owed
+  while (pendingActions.length > 0) {
+    const [action] = pendingActions
     if (!go((edge) => edge.action === action || !possible(edge.to).has(action!))) break
   }
   if (here !== start || (loop.length === 0 && inside(start).length > 0)) go((edge) => edge.to === start)

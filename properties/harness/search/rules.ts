@@ -28,8 +28,8 @@ interface ChannelLinks {
   readonly lose: Array<number>
   readonly duplicate: Array<number>
   /** By message: the response to a rejection, as a message of another channel; -1 if there is none. */
-  readonly answers: Array<number>
-  readonly answerThrough: number
+  readonly responses: Array<number>
+  readonly responseChannel: number
   readonly lossy: boolean
 }
 interface Crash {
@@ -82,8 +82,8 @@ export class Rules {
     this.wires = Object.entries(scope.channels).map(([name, channel]) => new ChannelTable(name, channel))
     this.#links = this.wires.map(({ name, channel }) => ({ events: [], deliver: [], lose: [], duplicate: [],
       from: this.#componentNamed(channel.from), to: this.#componentNamed(channel.to),
-      answers: [], lossy: channel.lossy ?? false,
-      answerThrough: typeof channel.refused === "object"
+      responses: [], lossy: channel.lossy ?? false,
+      responseChannel: typeof channel.refused === "object"
         ? this.#wireNamed(channel.refused.through, `channel "${name}"`) : -1 }))
     this.#sendsOf = this.#names.map((_, c) => this.#links.flatMap((link, w) => link.from === c ? w : []))
     this.#localSteps = this.#names.map(() => [])
@@ -106,7 +106,7 @@ export class Rules {
       } })
     const crashes = Object.entries(faults?.crashes ?? {}).map(([name, crash]) => this.#crashOf(name, crash))
     this.menus = [
-      ...this.components.map((_, c) => () => this.#deedsOf(c, this.state.get(c))
+      ...this.components.map((_, c) => () => this.#localStepsOf(c, this.state.get(c))
         .map((localStep) => ({ action: localStep.action, make: () => this.#do(c, localStep) }))),
       // A joint channel never has a message in flight.
       ...this.wires.flatMap(({ channel }, w) => channel.kind === "joint" ? [] : () => this.#messages(w)),
@@ -182,23 +182,23 @@ export class Rules {
       this.state.set(field, rest)
       if (budget !== undefined) this.state.set(budget, this.state.get(budget) - 1)
     }
-    const isLeft = (budget: number): boolean =>
+    const hasBudget = (budget: number): boolean =>
       this.budgets[budget - this.#lossesField]! > 0 && this.state.get(budget) > 0
     for (const { message, rest } of this.wires[w]!.deliverable(content)) {
       if (links.deliver[message] === undefined) this.#learn(w, message)
       const action = links.deliver[message]!
       const reaction = this.#reaction(links.to, local, links.events[message]!)
-      const answer = links.answers[message]!
+      const response = links.responses[message]!
       const react = (): Outcome => reaction !== null ? this.#apply(links.to, reaction)
-        : answer >= 0 ? this.#put(links.answerThrough, answer) : "made"
-      if (reaction !== null || answer >= 0 || this.wires[w]!.channel.refused !== "kept") {
+        : response >= 0 ? this.#put(links.responseChannel, response) : "made"
+      if (reaction !== null || response >= 0 || this.wires[w]!.channel.refused !== "kept") {
         options.push({ action, make: () => (take(rest), react()) })
       }
       if (!links.lossy) continue
-      if (isLeft(this.#lossesField)) {
+      if (hasBudget(this.#lossesField)) {
         options.push({ action: links.lose[message]!, make: () => (take(rest, this.#lossesField), "made") })
       }
-      if (isLeft(this.#duplicatesField) && reaction !== null) {
+      if (hasBudget(this.#duplicatesField) && reaction !== null) {
         options.push({ action: links.duplicate[message]!,
           make: () => (take(content, this.#duplicatesField), react()) })
       }
@@ -212,8 +212,8 @@ export class Rules {
     const value = messages[message]!
     const text = `${name} ${show(value)}`
     links.events[message] = this.components[links.to]!.event(value)
-    const answer = typeof channel.refused === "object" ? channel.refused.with(value) : undefined
-    links.answers[message] = answer === undefined ? -1 : this.wires[links.answerThrough]!.message(answer)
+    const response = typeof channel.refused === "object" ? channel.refused.with(value) : undefined
+    links.responses[message] = response === undefined ? -1 : this.wires[links.responseChannel]!.message(response)
     const key = `${name} ${message}`
     links.lose[message] = this.action(`lost: ${text}`, false, `lost ${key}`)
     links.duplicate[message] = this.action(`delivered and still under way: ${text}`, false, `twice ${key}`)
@@ -237,7 +237,7 @@ export class Rules {
     return "made"
   }
 
-  #deedsOf(c: number, local: number): ReadonlyArray<Effect> {
+  #localStepsOf(c: number, local: number): ReadonlyArray<Effect> {
     const table = this.components[c]!
     return this.#localSteps[c]![local] ??= table.localSteps(local).flatMap((localStep) => {
       const { event, fair = true, after_ms = 0, if: condition } = localStep

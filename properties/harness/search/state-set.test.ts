@@ -20,15 +20,15 @@ const keyAt = (data: Int32Array, layout: Layout, i: number): string =>
 const fill = (pool: StateSet): ReadonlyArray<string> => {
   const { layout } = pool
   const data = states(layout)
-  const known = new Set<string>()
+  const seen = new Set<string>()
   for (let i = 0; i < data.length / layout.words; i++) {
     const count = pool.count
     pool.add(data, i * layout.words, -1)
     const key = keyAt(data, layout, i)
-    if ((pool.count > count) === known.has(key)) throw new Error(`${key} is ${known.has(key) ? "new" : "known"}`)
-    known.add(key)
+    if ((pool.count > count) === seen.has(key)) throw new Error(`${key} is ${seen.has(key) ? "new" : "known"}`)
+    seen.add(key)
   }
-  return [...known]
+  return [...seen]
 }
 
 describe.each([

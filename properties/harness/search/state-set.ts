@@ -125,9 +125,9 @@ class BitSet extends StateSet {
   }
 }
 
-/** The bits of a block. States that differ only in their lowest `below` bits share a block. */
+/** The bits of a block. States that differ only in their lowest `blockShift` bits share a block. */
 const block_bits = 64
-const below = 6
+const blockShift = 6
 
 /**
  * An open-addressing table of blocks. A slot has the common prefix of its states, then their bits; no used block is
@@ -154,7 +154,7 @@ class BlockSet extends StateSet {
     const blocks = this.#blocks
     const mask = this.#mask
     let touched = 0
-    for (let i = 0; i < count; i++) touched ^= blocks[(hash(states, i * words, words, below) & mask) * slot]!
+    for (let i = 0; i < count; i++) touched ^= blocks[(hash(states, i * words, words, blockShift) & mask) * slot]!
     return touched
   }
 
@@ -180,8 +180,8 @@ class BlockSet extends StateSet {
     const slot = this.#slot
     const blocks = this.#blocks
     const mask = this.#mask
-    const first = states[at]! >>> below
-    for (let i = hash(states, at, words, below) & mask; ; i = (i + 1) & mask) {
+    const first = states[at]! >>> blockShift
+    for (let i = hash(states, at, words, blockShift) & mask; ; i = (i + 1) & mask) {
       const place = i * slot
       if ((blocks[place + words]! | blocks[place + words + 1]!) === 0) {
         this.#used++
@@ -205,7 +205,7 @@ class BlockSet extends StateSet {
     const state = new Int32Array(words)
     for (let from = 0; from < old.length; from += this.#slot) {
       if ((old[from + words]! | old[from + words + 1]!) === 0) continue
-      for (let k = 0; k < words; k++) state[k] = k === 0 ? old[from]! << below : old[from + k]!
+      for (let k = 0; k < words; k++) state[k] = k === 0 ? old[from]! << blockShift : old[from + k]!
       const place = this.#place(state, 0)
       this.#blocks[place + words] = old[from + words]!
       this.#blocks[place + words + 1] = old[from + words + 1]!
@@ -282,9 +282,9 @@ class HashSet extends StateSet {
   }
 }
 
-/** Hashes a state without the lowest `but` bits of its first word. */
-const hash = (states: Int32Array, at: number, words: number, but: number): number => {
-  let h = Math.imul(states[at]! >>> but, 0xcc9e2d51)
+/** Hashes a state without the lowest `ignoredBits` bits of its first word. */
+const hash = (states: Int32Array, at: number, words: number, ignoredBits: number): number => {
+  let h = Math.imul(states[at]! >>> ignoredBits, 0xcc9e2d51)
   for (let i = 1; i < words; i++) h = Math.imul(h ^ (h >>> 15) ^ states[at + i]!, 0x85ebca6b)
   h = Math.imul(h ^ (h >>> 16), 0xc2b2ae35)
   return h ^ (h >>> 15)

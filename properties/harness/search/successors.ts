@@ -27,7 +27,7 @@ export class Successors {
   #varying = new Int32Array(0)
   #decisions!: Decisions
   /** The offsets of the predicates and of the step lists in the decisions. */
-  #asked = 0
+  #predicatesOffset = 0
   #menus = 0
   readonly #options = new Map<number, Option>()
   /**
@@ -72,7 +72,7 @@ export class Successors {
     this.layout = layout
     this.#varying = Int32Array.from(layout.widths.flatMap((width, field) => width > 0 ? field : []))
     this.#decisions = new Decisions(layout.widths.map((width) => 2 ** width))
-    this.#asked = this.#decisions.place(this.#questions.length)
+    this.#predicatesOffset = this.#decisions.place(this.#questions.length)
     this.#menus = this.#decisions.place(this.rules.menus.length)
     this.#options.clear()
     this.#changed = 1 + layout.words
@@ -106,11 +106,11 @@ export class Successors {
 
   /** Evaluates a predicate on the loaded state. */
   holds(question: number): boolean {
-    const answer = this.#decisions.find(this.#asked + question, this.#fields)
-    if (answer !== 0) return ~answer === 1
+    const cached = this.#decisions.find(this.#predicatesOffset + question, this.#fields)
+    if (cached !== 0) return ~cached === 1
     this.rules.state.begin()
     const holds = this.#questions[question]!(this.rules.at)
-    this.#decisions.learn(this.#asked + question, this.rules.state, holds ? 1 : 0)
+    this.#decisions.learn(this.#predicatesOffset + question, this.rules.state, holds ? 1 : 0)
     return holds
   }
 
@@ -125,7 +125,7 @@ export class Successors {
     const end = this.#menus + this.rules.menus.length
     let { entries } = decisions
     let changes = this.#changes
-    let { room, states } = batch
+    let { capacity, states } = batch
     let count = batch.count
     for (let menu = this.#menus; menu < end; menu++) {
       let list = entries[menu]!
@@ -146,7 +146,7 @@ export class Successors {
         }
         if (change === none) continue
         change = ~change
-        if (count === room) ({ room, states } = batch.grow())
+        if (count === capacity) ({ capacity, states } = batch.grow())
         batch.from[count] = from
         batch.codes[count] = changes[change]!
         const at = count++ * words
@@ -154,7 +154,7 @@ export class Successors {
         for (let word = 1; word < words; word++) states[at + word] = data[offset + word]! ^ changes[change + 1 + word]!
       }
     }
-    if (this.#ticks.length > 0) count = this.#pass(data, offset, from, batch, count)
+    if (this.#ticks.length > 0) count = this.#addTicks(data, offset, from, batch, count)
     batch.count = count
   }
 
@@ -202,14 +202,14 @@ export class Successors {
   }
 
   /** Adds the ticks, unless a component has an urgent step. Returns the new number of steps. */
-  #pass(data: Int32Array, offset: number, from: number, batch: Batch, before: number): number {
+  #addTicks(data: Int32Array, offset: number, from: number, batch: Batch, before: number): number {
     const { components } = this.rules
     const { words, wordOf, shift, mask } = this.layout
     const fields = this.#fields
     let count = before
     for (let c = 0; c < components.length; c++) if (components[c]!.urgent[fields[c]!]!) return count
     for (let t = 0; t < this.#ticks.length; t++) {
-      if (count === batch.room) batch.grow()
+      if (count === batch.capacity) batch.grow()
       const { states } = batch
       batch.from[count] = from
       batch.codes[count] = this.#tickActions[t]! * 2
@@ -217,12 +217,12 @@ export class Successors {
       for (let word = 0; word < words; word++) states[at + word] = data[offset + word]!
       for (let c = 0; c < components.length; c++) {
         const local = fields[c]!
-        const known = this.#later[t]![c]!
-        let next = known[local]!
+        const afterTick = this.#later[t]![c]!
+        let next = afterTick[local]!
         if (next < 0) {
           next = components[c]!.later(local, this.#ticks[t]!)
           if (next > mask[c]!) throw new Widen()
-          known[local] = next
+          afterTick[local] = next
         }
         const word = at + wordOf[c]!
         states[word] = states[word]! ^ ((local ^ next) << shift[c]!)

@@ -12,7 +12,7 @@ import { run, type Options } from "#properties/harness/run.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { Names } from "#traces/names.ts"
 
-type Waits = RunInput["faults"][number] | RunInput["operations"][number]
+type Step = RunInput["faults"][number] | RunInput["operations"][number]
 /** Whether a run of this input reproduces the failure. */
 export type Reproduces = (input: RunInput) => boolean
 
@@ -25,8 +25,8 @@ export interface Aimed {
 }
 
 const seeds = 8 // ASSUMED: enough to distinguish a reliable trigger from one that fails half of the time.
-const lines_max = 16 // ASSUMED: an earlier cause has a more recent consequence that serves as well.
-const back_ms = 60_000 // ASSUMED
+const candidates_max = 16 // ASSUMED: an earlier cause has a more recent consequence that serves as well.
+const lookBack_ms = 60_000 // ASSUMED
 /** Components whose triggers match any instance. Node components are named by their node. */
 const interchangeable: ReadonlySet<string> = new Set(["scheduler", "controller-manager", "api-server"])
 /** Charts whose events make poor triggers: they are too frequent, have no stable subject, or are periodic. */
@@ -52,55 +52,55 @@ const triggersBefore = (input: RunInput, id: number, options: Options): Readonly
     if (isNoise(line)) return
     const component = line.actor.split("/")[0]!
     const actor = interchangeable.has(component) ? component : line.actor
-    const of = names.about(line)
-    const key = `${actor} ${type} ${of}`
+    const subject = names.about(line)
+    const key = `${actor} ${type} ${subject}`
     const nth = 1 + (counts.get(key) ?? 0)
     counts.set(key, nth)
     last.delete(key)
-    last.set(key, { moment: { actor, event: type, of, nth }, at_ms: line.at_ms })
+    last.set(key, { moment: { actor, event: type, of: subject, nth }, at_ms: line.at_ms })
   } })
   if (at_ms === undefined) return []
-  const struck_ms = at_ms
-  return [...last.values()].reverse().filter((one) => struck_ms - one.at_ms <= back_ms).slice(0, lines_max)
-    .map((one) => ({ ...one.moment, delay_ms: struck_ms - one.at_ms }))
+  const injectedAt_ms = at_ms
+  return [...last.values()].reverse().filter((one) => injectedAt_ms - one.at_ms <= lookBack_ms).slice(0, candidates_max)
+    .map((one) => ({ ...one.moment, delay_ms: injectedAt_ms - one.at_ms }))
 }
 
-const withTrigger = (one: Waits, upon: Moment): Waits => {
+const withTrigger = (one: Step, upon: Moment): Step => {
   const self = "process" in one && one.process.startsWith(`${upon.actor}/`) ? { process: upon.actor } : {}
-  return { ...one, ...self, at_ms: 0, upon } as Waits
+  return { ...one, ...self, at_ms: 0, upon } as Step
 }
 
-const replaced = (input: RunInput, old: Waits, by: Waits): RunInput => ({
+const replaced = (input: RunInput, old: Step, by: Step): RunInput => ({
   ...input, operations: input.operations.map((one) => one === old ? by as typeof one : one),
   faults: input.faults.map((one) => one === old ? by as typeof one : one)
 })
 
-/** `comes` must be true of the input itself. `isOver` ends the search with the best result so far. */
-export const aim = (input: RunInput, comes: Reproduces, options: Options, isOver: () => boolean): Aimed => {
+/** `reproduces` must be true of the input itself. `isOver` ends the search with the best result so far. */
+export const aim = (input: RunInput, reproduces: Reproduces, options: Options, isOver: () => boolean): Aimed => {
   const score = (one: RunInput, least: number): number => {
-    if (!comes(one)) return -1
+    if (!reproduces(one)) return -1
     let hits = 0
     for (let i = 1; i <= seeds && hits + seeds - i + 1 >= least; i++) {
-      if (comes({ ...one, seed: (input.seed + i) % 0x7fff_ffff })) hits++
+      if (reproduces({ ...one, seed: (input.seed + i) % 0x7fff_ffff })) hits++
     }
     return hits
   }
   const before = score(input, 0)
   if (before < 0) throw new Error("the input does not reproduce its failure")
   let best = input
-  let most = before
+  let bestHits = before
   for (const one of [...input.operations, ...input.faults]) {
     if (one.upon?.of !== undefined) continue
     const start = best
     for (const moment of triggersBefore(start, one.id, options)) {
       // An input that already works for every seed keeps its fixed time, which depends on nothing else.
-      if (isOver() || most === seeds) break
+      if (isOver() || bestHits === seeds) break
       const candidate = replaced(start, one, withTrigger(one, moment))
-      const hits = score(candidate, most + 1)
-      if (hits <= most) continue
-      most = hits
+      const hits = score(candidate, bestHits + 1)
+      if (hits <= bestHits) continue
+      bestHits = hits
       best = candidate
     }
   }
-  return { input: best, seeds, before, after: most }
+  return { input: best, seeds, before, after: bestHits }
 }

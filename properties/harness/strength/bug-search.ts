@@ -84,7 +84,8 @@ export const search = (bug: Bug, seed: number, options: Options, find_s: number,
 const plantable = (bugs: ReadonlyArray<Bug>): ReadonlyArray<Bug> => {
   const taken = new Set<string>()
   return bugs.filter(({ parts }) => {
-    const own = Object.entries(parts).flatMap(([of, replaced]) => Object.keys(replaced).map((part) => `${of}.${part}`))
+    const own = Object.entries(parts).flatMap(([component, replaced]) =>
+      Object.keys(replaced).map((part) => `${component}.${part}`))
     if (own.some((part) => taken.has(part))) return false
     for (const part of own) taken.add(part)
     return true
@@ -93,17 +94,17 @@ const plantable = (bugs: ReadonlyArray<Bug>): ReadonlyArray<Bug> => {
 const allParts = (bugs: ReadonlyArray<Bug>): Parts => {
   const all: Record<string, object> = {}
   for (const { parts } of bugs) {
-    for (const [of, replaced] of Object.entries(parts)) all[of] = { ...all[of], ...replaced }
+    for (const [component, replaced] of Object.entries(parts)) all[component] = { ...all[component], ...replaced }
   }
   return all
 }
 
-const long_s = 10 // ASSUMED: several bugs together may keep a cluster busy for ever.
-/** All violations in the run, or in as much of it as fits in `long_s`. */
+const runTimeLimit_s = 10 // ASSUMED: several bugs together may keep a cluster busy for ever.
+/** All violations in the run, or in as much of it as fits in `runTimeLimit_s`. */
 const violations = (input: RunInput, options: Options): ReadonlyArray<Broken> => {
   const one = new Run(input, { ...options, collect: true })
   const seconds = stopwatch()
-  while (one.step() && seconds() < long_s) { /* goes on */ }
+  while (one.step() && seconds() < runTimeLimit_s) { /* goes on */ }
   return one.result().all
 }
 
@@ -116,23 +117,23 @@ export const searchTogether = (
   bugs: ReadonlyArray<Bug>, seed: number, options: Options, find_s: number, found: (bug: Bug, one: Search) => void
 ): { readonly left: ReadonlyArray<Bug>; readonly runs: number; readonly seconds: number } => {
   const seconds = stopwatch()
-  let left = bugs
+  let remaining = bugs
   let runs = 0
-  let trying_s = 0
-  while (left.length > 0 && seconds() - trying_s < find_s) {
+  let confirming_s = 0
+  while (remaining.length > 0 && seconds() - confirming_s < find_s) {
     const input = generateRun(seed, runs++)
-    const planted = plantable(left)
+    const planted = plantable(remaining)
     const all = violations(input, { ...options, parts: allParts(planted) })
     const until_s = seconds()
     for (const bug of planted.filter((one) => all.some((broken) => isNamed(one, broken)))) {
       const broken = violations(input, { ...options, parts: bug.parts }).find((one) => isNamed(bug, one))
       if (broken === undefined) continue
-      left = left.filter((one) => one !== bug)
-      found(bug, { found: { run: runs, input, broken, isNamed: true }, runs, seconds: until_s - trying_s })
+      remaining = remaining.filter((one) => one !== bug)
+      found(bug, { found: { run: runs, input, broken, isNamed: true }, runs, seconds: until_s - confirming_s })
     }
-    trying_s += seconds() - until_s
+    confirming_s += seconds() - until_s
   }
-  return { left, runs, seconds: seconds() - trying_s }
+  return { left: remaining, runs, seconds: seconds() - confirming_s }
 }
 
 export interface FirstViolation {

@@ -21,13 +21,13 @@ const isCode = (file: string): boolean => !file.endsWith(".test.ts")
 const filesOf = (component: string): ReadonlyArray<string> =>
   globSync([".ts", "/**/*.ts"].map((rest) => `impl/{,controllers/}${component}${rest}`)).filter(isCode).toSorted()
 
-const refuse = (why: string): never => {
-  const known = globSync("impl/{,controllers/}*.ts").filter(isCode)
+const exitWithUsage = (reason: string): never => {
+  const components = globSync("impl/{,controllers/}*.ts").filter(isCode)
     .map((file) => file.replace(/^impl\/(controllers\/)?/, "").slice(0, -3)).toSorted().join(", ")
-  console.error(`mutate: ${why}\nusage: npm run mutate -- COMPONENT [--sample N] [--again] [--jobs N]\n` +
+  console.error(`mutate: ${reason}\nusage: npm run mutate -- COMPONENT [--sample N] [--again] [--jobs N]\n` +
     "  --again     only the mutants of the last run, or sample, that survived, or were not reached\n" +
     "  --sample N  only the mutants on every N-th line: a quick estimate\n" +
-    `  --jobs N    processes (default: 2)\nCOMPONENT is one of ${known}, or a file of one, as in kubelet/images`)
+    `  --jobs N    processes (default: 2)\nCOMPONENT is one of ${components}, or a file of one, as in kubelet/images`)
   process.exit(64)
 }
 
@@ -39,14 +39,15 @@ const parseArguments = (words: ReadonlyArray<string>): Arguments => {
     const word = words[i]!
     if (word === "--sample" || word === "--jobs") {
       numbers[word] = Number(words[++i])
-      if (!Number.isInteger(numbers[word]) || numbers[word] < 1) refuse(`${word} takes a whole number of at least 1`)
+      if (!Number.isInteger(numbers[word])
+        || numbers[word] < 1) exitWithUsage(`${word} takes a whole number of at least 1`)
     } else if (word === "--again") again = true
-    else if (word.startsWith("-") || component !== undefined) refuse(`"${word}" was not expected`)
+    else if (word.startsWith("-") || component !== undefined) exitWithUsage(`"${word}" was not expected`)
     else component = word
   }
-  if (component === undefined) return refuse("which component?")
+  if (component === undefined) return exitWithUsage("which component?")
   const files = filesOf(component)
-  if (files.length === 0) refuse(`there is no component "${component}"`)
+  if (files.length === 0) exitWithUsage(`there is no component "${component}"`)
   return { component, files, sample: numbers["--sample"], jobs: numbers["--jobs"], again }
 }
 
@@ -60,17 +61,17 @@ const rangesOf = ({ files, sample }: Arguments): ReadonlyArray<string> => sample
 const given = parseArguments(process.argv.slice(2))
 const results = new Results(`reports/mutation-${reportName(given.component)}.json`, given.files, given.sample)
 const cannotResume = given.again ? results.goOn() : undefined
-if (cannotResume !== undefined) refuse(cannotResume)
+if (cannotResume !== undefined) exitWithUsage(cannotResume)
 process.env["PLIMSOLL_MUTATE"] = given.component
 process.env["PLIMSOLL_MUTATE_DONE"] = [...results.statuses.keys()].join(",")
 const { tally } = await import("#properties/harness/strength/code-mutation/tally.ts")
-const say = (how: string): void => {
+const printScore = (how: string): void => {
   results.save()
   console.log(`${tally.score(given.component)}${given.sample === 1 ? "" : `, every ${given.sample}th line`}${how}`)
   console.log(`survivors: reports/survivors-${reportName(given.component)}.txt`)
 }
 tally.keepIn(results)
-process.once("SIGINT", () => say(", interrupted"))
+process.once("SIGINT", () => printScore(", interrupted"))
 await new Stryker({
   mutate: [...rangesOf(given)],
   plugins: ["runner", "tally"].map((name) => `./properties/harness/strength/code-mutation/${name}.ts`),
@@ -89,4 +90,4 @@ await new Stryker({
   tempDirName: ".stryker-tmp",
   ignorePatterns: ["reports", "plimsoll-out"]
 }).runMutationTest()
-say("")
+printScore("")

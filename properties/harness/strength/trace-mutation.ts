@@ -44,8 +44,8 @@ export type Caught = { readonly by: "charts" | "properties"; readonly message: s
 const byCharts = (lines: ReadonlyArray<Line>, { charts }: Options): string | undefined => {
   const conformance = new Conformance({ charts })
   for (const line of lines) {
-    const said = conformance.line(line)
-    if (said !== undefined) return said.message
+    const disagreement = conformance.line(line)
+    if (disagreement !== undefined) return disagreement.message
   }
   return undefined
 }
@@ -75,7 +75,7 @@ export const caught = (lines: ReadonlyArray<Line>, options: Options): Caught | u
 /** Events of the run itself come from the harness and not from a component, so they are not mutated. */
 const isMutable = (line: Line): boolean => line.actor !== "world"
 
-const draw = (
+const generateMutant = (
   kind: Kind, lines: ReadonlyArray<Line>, options: Options, vocabulary: ReturnType<typeof vocabularyOf>
 ): Mutant | undefined => {
   for (let tries = 0; tries < 200; tries++) {
@@ -92,13 +92,13 @@ export const mutationTest = (traces: ReadonlyArray<ReadonlyArray<Line>>, options
     Record<Kind, { mutants: number; equivalent: number; byCharts: number; caught: number }>
   const survivors: Array<Survivor> = []
   for (const lines of traces) {
-    const honest = caught(lines, options)
-    if (honest !== undefined) throw new Error(`the trace is rejected before it is mutated: ${honest.message}`)
+    const baseline = caught(lines, options)
+    if (baseline !== undefined) throw new Error(`the trace is rejected before it is mutated: ${baseline.message}`)
     const vocabulary = vocabularyOf(lines)
     const equivalence = new Equivalence(lines, options.charts)
     for (const kind of kinds) {
       for (let i = 0; i < options.perKind; i++) {
-        const mutant = draw(kind, lines, options, vocabulary)
+        const mutant = generateMutant(kind, lines, options, vocabulary)
         if (mutant === undefined) break
         const score = scores[kind]
         score.mutants++

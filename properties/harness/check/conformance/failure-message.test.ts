@@ -79,7 +79,7 @@ describe("a conformance failure", () => {
   const raft = { term: 3, vote: "etcd/2", appliedEver: 12, members: 3 }
   const recovered = { type: "raft.recovered", term: 3, vote: "etcd/2", lastIndex: 10, applied: 9, appliedTerm: 3,
     members: 3, revision: 4 }
-  it("has its sentence", () => {
+  it("states its reason in one sentence", () => {
     expect(reasonOf("etcd.raft", ["keptItsPromises"], raft, recovered)).toBe("its log is shorter than what it applied")
     expect(reasonOf("etcd.raft", ["keptItsPromises"], raft, { ...recovered, vote: "" }))
       .toBe("its vote in this term was lost or changed")

@@ -19,7 +19,7 @@ const chosen = (phase: string, reason: string, node = "n"): Given =>
 const failed = { type: "podGc.failed", reason: "Conflict" }
 const marked = { type: "podGc.markedFailed" }
 const deleted = { type: "podGc.deleted" }
-const shown = (revision: number, cpu: number): Given =>
+const observed = (revision: number, cpu: number): Given =>
   ({ type: "schedulerNode.changed", revision, allocatable: { cpu }, unschedulable: false, taints: [], labels: {} })
 const removed = { type: "schedulerNode.removed" }
 const started = (incarnation: number): Given => ({ type: "controllerManager.started", incarnation })
@@ -39,9 +39,9 @@ it.each([
   ["chooses a pod that it is working on", "pod-gc.pod", [chosen("Running", "orphaned"), chosen("Running", "orphaned")]],
   ["takes a live pod for terminated", "pod-gc.pod", [chosen("Running", "terminated")]],
   ["takes a pod without a node for an orphan", "pod-gc.pod", [chosen("Running", "orphaned", "")]],
-  ["sees an older version of a node", "scheduler.cacheNode", [shown(5, 1), shown(4, 2)]],
-  ["sees a node come back as it was before", "scheduler.cacheNode", [shown(5, 1), removed, shown(5, 1)]],
-  ["is told of a change that no filter sees", "scheduler.cacheNode", [shown(5, 1), shown(6, 1)]],
+  ["sees an older version of a node", "scheduler.cacheNode", [observed(5, 1), observed(4, 2)]],
+  ["sees a node come back as it was before", "scheduler.cacheNode", [observed(5, 1), removed, observed(5, 1)]],
+  ["is told of a change that no filter sees", "scheduler.cacheNode", [observed(5, 1), observed(6, 1)]],
   ["speaks after its end", "controller-manager.process", [started(1), crashed, started(2)]],
   ["speaks as an incarnation that is not there", "controller-manager.process",
     [started(1), crashed, begun(2), started(3)]],
@@ -66,7 +66,7 @@ it.each([
 it.each([
   ["pod-gc.pod", [chosen("Running", "orphaned"), marked, deleted, chosen("Failed", "orphaned"), deleted]],
   ["pod-gc.pod", [chosen("Running", "orphaned"), failed, chosen("Failed", "orphaned")]],
-  ["scheduler.cacheNode", [shown(5, 1), shown(7, 2), removed, shown(9, 2)]],
+  ["scheduler.cacheNode", [observed(5, 1), observed(7, 2), removed, observed(9, 2)]],
   ["kubelet.probe", [probed("readiness"), outcome("succeeded", 6_000), outcome("failed", 8_000),
     outcome("succeeded", 10_000), outcome("failed", 12_000), outcome("failed", 14_000), outcome("succeeded", 14_500)]],
   ["controller-manager.process", [started(1), led, controller, crashed, begun(2), crashed, begun(3),

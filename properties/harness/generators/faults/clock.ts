@@ -4,9 +4,9 @@ import { fastestClock, slowestClock } from "#model/limits/hardware.ts"
 import { duration, fields, machine, type FaultKinds } from "#properties/harness/generators/faults/kind.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
 
-const mostRate = 1.2 // This rate and its inverse differ by a factor of less than 1.5.
+const rate_max = 1.2 // This rate and its inverse differ by a factor of less than 1.5.
 const rate = fc.oneof(fc.constantFrom(0.99, 1.01, 0.9, 1.1),
-  fc.nat(1_000).map((draw) => 1 / mostRate + (mostRate - 1 / mostRate) * draw / 1_000))
+  fc.nat(1_000).map((draw) => 1 / rate_max + (rate_max - 1 / rate_max) * draw / 1_000))
 /** Up to about an hour in either direction, as from NTP corrections, suspended machines and wrong time zones. */
 const jump = fc.tuple(fc.boolean(), logUniform(10, 4_000_000)).map(([back, by]) => back ? -by : by)
 

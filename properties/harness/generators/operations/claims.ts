@@ -5,7 +5,7 @@ import type { OperationOf } from "#model/events/operations.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { containerOf } from "#model/objects/programs.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
-import { ask, namespace, pod } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, namespace, pod } from "#properties/harness/generators/operations/objects.ts"
 import {
   fields, nodeName, type OperationKinds, type Scene
 } from "#properties/harness/generators/operations/operation-kind.ts"
@@ -44,7 +44,7 @@ export const claimOperation: OperationKinds<
     generate: () => fields("claim.create", { name: claimName,
       storageClass: fc.constantFrom(undefined, undefined, "immediate", "kept", "zonal", "zonal-kept", "labelled"),
       mode: fc.constantFrom("ReadWriteOnce", "ReadWriteOnce", "ReadWriteOnce", "ReadWriteMany", "ReadWriteOncePod") }),
-    act: ({ mode, name, storageClass }) => ask((client) => client.create("persistentvolumeclaims", {
+    act: ({ mode, name, storageClass }) => sendRequest((client) => client.create("persistentvolumeclaims", {
       apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name, namespace },
       spec: { accessModes: [mode], resources: { requests: { storage: "1Gi" } },
         ...(storageClass === undefined ? {} : { storageClassName: storageClass }) }
@@ -54,7 +54,7 @@ export const claimOperation: OperationKinds<
   "claim.delete": {
     weight: 3, needs,
     generate: () => fields("claim.delete", { name: claimName }),
-    act: ({ name }) => ask((client) => client.delete("persistentvolumeclaims", namespace, name))
+    act: ({ name }) => sendRequest((client) => client.delete("persistentvolumeclaims", namespace, name))
   },
   "volumes.reuse": {
     weight: 2, needs,
@@ -62,7 +62,7 @@ export const claimOperation: OperationKinds<
       claim: fc.oneof({ weight: 1, arbitrary: fc.constant(undefined) }, { weight: 2, arbitrary: claimName }),
       upon: on.has("run:answers") ? fc.option(freed, { freq: 3, nil: undefined }) : fc.constant(undefined)
     }),
-    act: ({ claim }) => ask((client) => Effect.gen(function*() {
+    act: ({ claim }) => sendRequest((client) => Effect.gen(function*() {
       const { items } = yield* client.list("persistentvolumes")
       const released = items.filter(({ status }) => status.phase === "Released")
       for (const { metadata: { name, resourceVersion } } of released) {
@@ -82,7 +82,7 @@ export const claimOperation: OperationKinds<
   "writer.create": {
     weight: 6, needs, likelihood: 0.95,
     generate: (scene) => fields("writer.create", { name: writerName, claim: claimName, node: place(scene) }),
-    act: (operation) => ask((client) => client.create("pods", pod(operation.name, specOf(operation)))),
+    act: (operation) => sendRequest((client) => client.create("pods", pod(operation.name, specOf(operation)))),
     simpler: withoutNode
   },
   "writer.move": {
@@ -94,7 +94,7 @@ export const claimOperation: OperationKinds<
   "writer.delete": {
     weight: 6, needs,
     generate: () => fields("writer.delete", { name: writerName, force: fc.constantFrom(undefined, true) }),
-    act: ({ force, name }) => ask((client) => client.delete("pods", namespace, name,
+    act: ({ force, name }) => sendRequest((client) => client.delete("pods", namespace, name,
       force === true ? { gracePeriodSeconds: 0 } : {})),
     simpler: ({ force, ...plain }) => force === undefined ? [] : [plain]
   }

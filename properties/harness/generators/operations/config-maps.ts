@@ -5,7 +5,7 @@ import { Client } from "#impl/client.ts"
 import type { OperationOf } from "#model/events/operations.ts"
 import type { GivenContainer, GivenPodSpec } from "#model/objects/pod.ts"
 import { containerOf } from "#model/objects/programs.ts"
-import { ask, namespace, pod } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, namespace, pod } from "#properties/harness/generators/operations/objects.ts"
 import { type Act, fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 
 const needs = "run:files"
@@ -19,7 +19,7 @@ const objectOf = (name: string, value: string) =>
 const write = (name: string, value: string): Act => Effect.flatMap(Client, (client) => Effect.asVoid(Effect.catchTag(
   client.patch("configmaps", namespace, name, { data: { value } }), "NotFound",
   () => client.create("configmaps", objectOf(name, value)))))
-const begin = (name: string): Act => ask((client) =>
+const begin = (name: string): Act => sendRequest((client) =>
   Effect.catchTag(client.create("configmaps", objectOf(name, "0")), "AlreadyExists", () => Effect.void))
 
 const readEvery_ms = 15_000 // ASSUMED: how often a program reads its files and writes to its directory.
@@ -52,12 +52,12 @@ export const settingsOperation: OperationKinds<"settings.write" | "reader.create
     generate: () => fields("reader.create", { name: readerName, settings: settingsName,
       limit: fc.constantFrom(undefined, undefined, "4Mi") }),
     act: (operation) => Effect.andThen(begin(operation.settings),
-      ask((client) => client.create("pods", pod(operation.name, specOf(operation))))),
+      sendRequest((client) => client.create("pods", pod(operation.name, specOf(operation))))),
     simpler: ({ limit, ...plain }) => limit === undefined ? [] : [plain]
   },
   "reader.delete": {
     weight: 2, needs,
     generate: () => fields("reader.delete", { name: readerName }),
-    act: ({ name }) => ask((client) => client.delete("pods", namespace, name))
+    act: ({ name }) => sendRequest((client) => client.delete("pods", namespace, name))
   }
 }

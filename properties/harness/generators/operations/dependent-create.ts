@@ -18,7 +18,7 @@ const kindsBy: Readonly<Record<Creation["owners"][number]["as"], Pick<OwnerRefer
 }
 const formerUid = "00000000-0000-4000-8000-000000000000"
 /** A namespace that every cluster has. */
-const another = "kube-system"
+const otherNamespace = "kube-system"
 
 /** The owner references get the current uids of the ReplicaSets. */
 const create = ({ blocks, circle, elsewhere, name, owners }: Creation): Act => Effect.gen(function*() {
@@ -31,7 +31,7 @@ const create = ({ blocks, circle, elsewhere, name, owners }: Creation): Act => E
   }
   const { apiVersion, kind, metadata: { uid } } = yield* client.create("serviceaccounts", {
     apiVersion: "v1", kind: "ServiceAccount",
-    metadata: { name, namespace: elsewhere ? another : namespace, ownerReferences }
+    metadata: { name, namespace: elsewhere ? otherNamespace : namespace, ownerReferences }
   })
   if (circle === undefined) return
   yield* client.patch("replicasets", namespace, owners[0]!.set,

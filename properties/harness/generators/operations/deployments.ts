@@ -6,7 +6,7 @@ import type { OperationOf } from "#model/events/operations.ts"
 import type { GivenDeployment } from "#model/objects/deployment.ts"
 import { podSpec } from "#properties/harness/generators/pod-spec.ts"
 import {
-  ask, change, namespace, selectorLabel, removal, withoutPolicy
+  sendRequest, change, namespace, selectorLabel, removal, withoutPolicy
 } from "#properties/harness/generators/operations/objects.ts"
 import { fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 import { fewer, withPlainer } from "#properties/harness/generators/operations/replica-set-create.ts"
@@ -31,15 +31,17 @@ const strategy: fc.Arbitrary<Strategy> = fc.oneof(
 const deployment = (operation: OperationOf<"deployment.create">): GivenDeployment => {
   const { minReadySeconds, name, progressDeadlineSeconds, replicas, revisionHistoryLimit, template } = operation
   const labels = { [selectorLabel]: name }
-  const said = { minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit, strategy: operation.strategy }
+  const optionalFields =
+    { minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit, strategy: operation.strategy }
   return {
     apiVersion: "apps/v1", kind: "Deployment", metadata: { name, namespace },
     spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: template },
-      ...Object.fromEntries(Object.entries(said).filter(([, value]) => value !== undefined)) }
+      ...Object.fromEntries(Object.entries(optionalFields).filter(([, value]) => value !== undefined)) }
   }
 }
 
-const plainest = (operation: OperationOf<"deployment.create">): ReadonlyArray<OperationOf<"deployment.create">> =>
+const withoutOneField =
+  (operation: OperationOf<"deployment.create">): ReadonlyArray<OperationOf<"deployment.create">> =>
   (["strategy", "minReadySeconds", "progressDeadlineSeconds", "revisionHistoryLimit"] as const)
     .filter((field) => operation[field] !== undefined).map((field) => {
       const { [field]: _without, ...rest } = operation
@@ -58,13 +60,13 @@ export const deploymentOperation: OperationKinds<
       progressDeadlineSeconds: fc.constantFrom(undefined, undefined, 20, 60),
       revisionHistoryLimit: fc.constantFrom(undefined, 0, 1)
     }),
-    act: (operation) => ask((client) => client.create("deployments", deployment(operation))),
-    simpler: (operation) => [...plainest(operation), ...fewer(operation), ...withPlainer(operation)]
+    act: (operation) => sendRequest((client) => client.create("deployments", deployment(operation))),
+    simpler: (operation) => [...withoutOneField(operation), ...fewer(operation), ...withPlainer(operation)]
   },
   "deployment.scale": {
     weight: 2, needs,
     generate: () => fields("deployment.scale", { name: deploymentName, replicas }),
-    act: ({ name, replicas }) => ask((client) => client.scale("deployments", namespace, name, replicas)),
+    act: ({ name, replicas }) => sendRequest((client) => client.scale("deployments", namespace, name, replicas)),
     simpler: fewer
   },
   "deployment.update": {

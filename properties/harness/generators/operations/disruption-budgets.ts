@@ -4,7 +4,7 @@ import * as fc from "fast-check"
 import { Client } from "#impl/client.ts"
 import type { OperationOf } from "#model/events/operations.ts"
 import type { PodDisruptionBudgetSpec } from "#model/objects/pod-disruption-budget.ts"
-import { ask, namespace, resolve, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, namespace, resolve, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
 import { type Act, fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 
 const likelihood = 0.25 // ASSUMED: the same as for Jobs and Deployments
@@ -24,8 +24,8 @@ const policy = fc.constantFrom<PodDisruptionBudgetSpec["unhealthyPodEvictionPoli
   "AlwaysAllow", "IfHealthyBudget")
 
 const spec: fc.Arbitrary<PodDisruptionBudgetSpec> = fc.tuple(demand, selector, policy).map(
-  ([asked, chosen, unhealthyPodEvictionPolicy]) => ({
-    ...asked, selector: chosen!, ...(unhealthyPodEvictionPolicy === undefined ? {} : { unhealthyPodEvictionPolicy })
+  ([requested, chosen, unhealthyPodEvictionPolicy]) => ({
+    ...requested, selector: chosen!, ...(unhealthyPodEvictionPolicy === undefined ? {} : { unhealthyPodEvictionPolicy })
   }))
 
 const plainer = (operation: OperationOf<"budget.create">): ReadonlyArray<OperationOf<"budget.create">> => {
@@ -37,7 +37,7 @@ const plainer = (operation: OperationOf<"budget.create">): ReadonlyArray<Operati
     .map((simpler) => ({ ...operation, spec: simpler }))
 }
 
-const evict = (pod: string): Act => ask((client) => client.evict(namespace, pod))
+const evict = (pod: string): Act => sendRequest((client) => client.evict(namespace, pod))
 /** Evicts all pods of a workload concurrently. Each eviction succeeds or fails by itself. */
 const evictAll = (set: string): Act => Effect.gen(function*() {
   const { items } = yield* (yield* Client).list("pods", { namespace, labelSelector: `${selectorLabel}=${set}` })
@@ -49,14 +49,14 @@ export const budgetOperation: OperationKinds<"budget.create" | "budget.delete" |
   "budget.create": {
     weight: 4, likelihood,
     generate: () => fields("budget.create", { name: budgetName, spec }),
-    act: ({ name, spec: asked }) => ask((client) => client.create("poddisruptionbudgets",
-      { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name, namespace }, spec: asked })),
+    act: ({ name, spec: requested }) => sendRequest((client) => client.create("poddisruptionbudgets",
+      { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name, namespace }, spec: requested })),
     simpler: plainer
   },
   "budget.delete": {
     weight: 1, needs: "operation:budget.create",
     generate: () => fields("budget.delete", { name: budgetName }),
-    act: ({ name }) => ask((client) => client.delete("poddisruptionbudgets", namespace, name))
+    act: ({ name }) => sendRequest((client) => client.delete("poddisruptionbudgets", namespace, name))
   },
   "pod.evict": {
     weight: 12, needs: "operation:budget.create",

@@ -1,14 +1,16 @@
 /** Users add or remove a finalizer of their own. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
-import { ask, change, finalized, namespace, resolve } from "#properties/harness/generators/operations/objects.ts"
+import {
+  sendRequest, change, finalized, namespace, resolve
+} from "#properties/harness/generators/operations/objects.ts"
 import {
   fields, podName, setName, type Act, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
 
 /** Removes all finalizers with an unconditional patch, like kubectl patch. */
 const removeFinalizers = (resource: "pods" | "replicasets", name: string): Act =>
-  ask((client) => client.patch(resource, namespace, name, { metadata: { finalizers: null } }))
+  sendRequest((client) => client.patch(resource, namespace, name, { metadata: { finalizers: null } }))
 
 export const finalization: OperationKinds<"replicaSet.finalize" | "pod.finalize"> = {
   "replicaSet.finalize": {

@@ -4,7 +4,7 @@ import type { OperationOf } from "#model/events/operations.ts"
 import type { GivenJob } from "#model/objects/job.ts"
 import { plainer, podSpec } from "#properties/harness/generators/pod-spec.ts"
 import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
-import { ask, change, namespace, removal } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, change, namespace, removal } from "#properties/harness/generators/operations/objects.ts"
 import { fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 
 type GivenJobSpec = NonNullable<GivenJob["spec"]>
@@ -31,10 +31,10 @@ const jobSpec = (on: Swarm, topology: Topology): fc.Arbitrary<GivenJobSpec> => f
   spec: podSpec(new Set([...on, "program:job"]), topology, "any"), restartPolicy: fc.constantFrom("Never", "OnFailure")
 }).map(({ isIndexed, ofAll, ofIndexes, restartPolicy, spec, ...rest }) => {
   const hasIndexes = isIndexed && rest.completions !== undefined
-  const said = Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== undefined))
+  const definedFields = Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== undefined))
   const rules = hasIndexes ? ofIndexes : ofAll
   const policy = rules.podFailurePolicy === undefined ? restartPolicy : "Never"
-  return { ...said, ...(hasIndexes ? { completionMode: "Indexed" } : {}), ...rules,
+  return { ...definedFields, ...(hasIndexes ? { completionMode: "Indexed" } : {}), ...rules,
     template: { spec: { ...spec, restartPolicy: policy } } } as GivenJobSpec
 })
 
@@ -54,7 +54,7 @@ export const jobOperation: OperationKinds<"job.create" | "job.scale" | "job.susp
   "job.create": {
     weight: 3, likelihood,
     generate: ({ on, topology }) => fields("job.create", { name: jobName, spec: jobSpec(on, topology) }),
-    act: ({ name, spec }) => ask((client) => client.create("jobs",
+    act: ({ name, spec }) => sendRequest((client) => client.create("jobs",
       { apiVersion: "batch/v1", kind: "Job", metadata: { name, namespace }, spec })),
     simpler: withPlainer
   },

@@ -5,7 +5,7 @@ import { Client } from "#impl/client.ts"
 import type { OperationOf } from "#model/events/operations.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
 import { plainer, podSpec } from "#properties/harness/generators/pod-spec.ts"
-import { ask, finalized, pod, replicaSet } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, finalized, pod, replicaSet } from "#properties/harness/generators/operations/objects.ts"
 import {
   type Act, fields, held, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
@@ -54,7 +54,7 @@ export const namespaceOperation: OperationKinds<"namespace.fill" | "namespace.de
       release_ms: on.has("spec:finalizers") ? logUniform(20_000, 200_000) : fc.constant(undefined)
     }),
     act: ({ name: namespace, release_ms }) => Effect.andThen(
-      ask((client) => client.delete("namespaces", "", namespace)),
+      sendRequest((client) => client.delete("namespaces", "", namespace)),
       release_ms === undefined ? Effect.void : Effect.delay(release(namespace), release_ms))
   }
 }

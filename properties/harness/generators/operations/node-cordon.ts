@@ -1,11 +1,11 @@
 /** Users cordon or uncordon a node. */
-import { ask } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest } from "#properties/harness/generators/operations/objects.ts"
 import {
   fields, nodeName, type Act, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
 
 const cordon = (node: string, unschedulable: true | null): Act =>
-  ask((client) => client.patch("nodes", "", node, { spec: { unschedulable } }))
+  sendRequest((client) => client.patch("nodes", "", node, { spec: { unschedulable } }))
 
 export const cordoning: OperationKinds<"node.cordon" | "node.uncordon"> = {
   "node.cordon": {

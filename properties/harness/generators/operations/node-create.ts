@@ -4,7 +4,7 @@ import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
-import { ask, node, removal, withoutPolicy } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, node, removal, withoutPolicy } from "#properties/harness/generators/operations/objects.ts"
 import {
   fields, nodeName, type Act, type OperationKinds, type Scene
 } from "#properties/harness/generators/operations/operation-kind.ts"
@@ -26,7 +26,7 @@ export const nodeCreation: OperationKinds<"node.create" | "node.delete" | "node.
   "node.create": {
     weight: 1, likelihood: 0.25,
     generate: (scene) => machine(scene).map(({ name, zone }) => ({ type: "node.create", node: name, zone })),
-    act: ({ node: name, zone }) => ask((client) => client.create("nodes", node(name, zone)))
+    act: ({ node: name, zone }) => sendRequest((client) => client.create("nodes", node(name, zone)))
   },
   "node.delete": {
     weight: 1, likelihood: 0.25,

@@ -17,16 +17,16 @@ const evict = ({ metadata: { name, uid } }: Pod, until_ms: number): Act => Effec
   const client = yield* Client
   const isGone = Effect.map(Effect.result(client.get("pods", namespace, name)), (found) =>
     found._tag === "Success" ? found.success.metadata.uid !== uid : reasonOf(found.failure) === "NotFound")
-  let isAsked = false
+  let isAccepted = false
   while ((yield* Clock.currentTimeMillis) < until_ms) {
-    if (!isAsked) {
-      const asked = yield* Effect.result(client.evict(namespace, name))
-      const reason = asked._tag === "Success" ? undefined : reasonOf(asked.failure)
+    if (!isAccepted) {
+      const eviction = yield* Effect.result(client.evict(namespace, name))
+      const reason = eviction._tag === "Success" ? undefined : reasonOf(eviction.failure)
       if (reason === "NotFound") return
-      if (asked._tag === "Failure" && reason !== "TooManyRequests") return yield* Effect.fail(asked.failure)
-      isAsked = reason === undefined
+      if (eviction._tag === "Failure" && reason !== "TooManyRequests") return yield* Effect.fail(eviction.failure)
+      isAccepted = reason === undefined
     } else if (yield* isGone) return
-    yield* Effect.sleep(isAsked ? poll_ms : retry_ms)
+    yield* Effect.sleep(isAccepted ? poll_ms : retry_ms)
   }
 })
 

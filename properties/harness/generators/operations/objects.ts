@@ -76,28 +76,29 @@ export const resolve = (name: string): Act<string> => Effect.gen(function*() {
 /** Deletes an object, with the propagation policy if one is given. */
 export const removal = (
   resource: Resource, name: string, policy: PropagationPolicy | undefined, within = namespace
-): Act => ask((client) => client.delete(resource, within, name, policy === undefined ? {}
+): Act => sendRequest((client) => client.delete(resource, within, name, policy === undefined ? {}
   : { propagationPolicy: policy }))
 export const withoutPolicy = <O extends { readonly policy?: PropagationPolicy }>({ policy, ...plain }: O) =>
   policy === undefined ? [] : [plain]
 
 /** Sends a request and ignores the response's body. */
-export const ask = (request: (client: Client["Service"]) => Act<unknown>): Act =>
+export const sendRequest = (request: (client: Client["Service"]) => Act<unknown>): Act =>
   Effect.flatMap(Client, (client) => Effect.asVoid(request(client)))
 
-const goneAfter_ms = 1_000 // kubectl replace --force and kubectl wait poll once a second.
-const goneTries_max = 120 // ASSUMED
+const pollInterval_ms = 1_000 // kubectl replace --force and kubectl wait poll once a second.
+const polls_max = 120 // ASSUMED
 /** Deletes the object with that uid, and waits until it is gone or another object has its name. */
-export const removed = (resource: Resource, { metadata: { name, uid } }: ApiObject): Act => Effect.gen(function*() {
+export const deleteAndWait = (resource: Resource, { metadata: { name, uid } }: ApiObject): Act =>
+  Effect.gen(function*() {
   const client = yield* Client
   const deleted = yield* Effect.result(client.delete(resource, namespace, name, { preconditions: { uid } }))
   if (deleted._tag === "Failure" && reasonOf(deleted.failure) !== "NotFound") {
     return yield* Effect.fail(deleted.failure)
   }
-  for (let tries = 0; tries < goneTries_max; tries++) {
-    const now = yield* Effect.result(client.get(resource, namespace, name))
-    if (now._tag === "Failure" && reasonOf(now.failure) === "NotFound") return
-    if (now._tag === "Success" && now.success.metadata.uid !== uid) return
-    yield* Effect.sleep(goneAfter_ms)
+  for (let tries = 0; tries < polls_max; tries++) {
+    const current = yield* Effect.result(client.get(resource, namespace, name))
+    if (current._tag === "Failure" && reasonOf(current.failure) === "NotFound") return
+    if (current._tag === "Success" && current.success.metadata.uid !== uid) return
+    yield* Effect.sleep(pollInterval_ms)
   }
 })

@@ -5,7 +5,9 @@ import { reasonOf } from "#impl/client/errors.ts"
 import type { OperationOf } from "#model/events/operations.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { ownPodSpec, plainer } from "#properties/harness/generators/pod-spec.ts"
-import { ask, finalized, namespace, pod, removed } from "#properties/harness/generators/operations/objects.ts"
+import {
+  sendRequest, finalized, namespace, pod, deleteAndWait
+} from "#properties/harness/generators/operations/objects.ts"
 import {
   fields, held, ownPodName, type Act, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
@@ -14,7 +16,7 @@ import {
 export const recreate = (name: string, spec: GivenPodSpec): Act => Effect.gen(function*() {
   const client = yield* Client
   const before = yield* Effect.result(client.get("pods", namespace, name))
-  if (before._tag === "Success") yield* removed("pods", before.success)
+  if (before._tag === "Success") yield* deleteAndWait("pods", before.success)
   else if (reasonOf(before.failure) !== "NotFound") return yield* Effect.fail(before.failure)
   yield* client.create("pods", pod(name, spec))
 })
@@ -28,7 +30,7 @@ export const podCreation: OperationKinds<"pod.create" | "pod.recreate"> = {
     generate: (scene) => fields("pod.create",
       { name: ownPodName, spec: ownPodSpec(scene.on, scene.topology), held: held(scene) }),
     act: ({ held: isHeld, name, spec }) =>
-      ask((client) => client.create("pods", finalized(pod(name, spec), isHeld === true))),
+      sendRequest((client) => client.create("pods", finalized(pod(name, spec), isHeld === true))),
     simpler: withPlainer
   },
   "pod.recreate": {

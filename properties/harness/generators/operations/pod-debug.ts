@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { Effect } from "effect"
 import { containerOf } from "#model/objects/programs.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
-import { ask, namespace, resolve } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, namespace, resolve } from "#properties/harness/generators/operations/objects.ts"
 import { fields, podName, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 
 export const podDebugging: OperationKinds<"pod.debug"> = {
@@ -11,7 +11,7 @@ export const podDebugging: OperationKinds<"pod.debug"> = {
     weight: 2, likelihood: 0.3,
     generate: () => fields("pod.debug",
       { name: podName, container: fc.constantFrom("debugger-a", "debugger-b"), run_ms: logUniform(10, 60_000) }),
-    act: ({ container, name, run_ms }) => Effect.flatMap(resolve(name), (own) => ask((client) =>
+    act: ({ container, name, run_ms }) => Effect.flatMap(resolve(name), (own) => sendRequest((client) =>
       client.debug(namespace, own, { name: container, ...containerOf({ kind: "job", run_ms }) })))
   }
 }

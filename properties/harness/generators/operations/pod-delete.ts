@@ -1,7 +1,7 @@
 /** Users delete a pod. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
-import { ask, namespace, resolve } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, namespace, resolve } from "#properties/harness/generators/operations/objects.ts"
 import {
   fields, podName, setsPod, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
@@ -11,7 +11,7 @@ export const podDeletion: OperationKinds<"pod.delete"> = {
     weight: 4,
     generate: () => fields("pod.delete", { name: fc.oneof(podName, setsPod),
       gracePeriodSeconds: fc.constantFrom(undefined, undefined, 0, 1, 5, 30) }),
-    act: ({ gracePeriodSeconds, name }) => Effect.flatMap(resolve(name), (own) => ask((client) =>
+    act: ({ gracePeriodSeconds, name }) => Effect.flatMap(resolve(name), (own) => sendRequest((client) =>
       client.delete("pods", namespace, own, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds })))
   }
 }

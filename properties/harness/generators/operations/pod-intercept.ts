@@ -17,33 +17,33 @@ const isUnbound = ({ metadata, spec }: Pod): boolean => spec.nodeName === undefi
 
 /** Applies `act` to each of the next `count` new pods. If the watch fails, it lists again until the time is up. */
 const interceptNext = (
-  count: number, isMeant: (pod: Pod) => boolean, act: (pod: Pod) => Effect.Effect<unknown, ApiError, Client>
+  count: number, isTarget: (pod: Pod) => boolean, act: (pod: Pod) => Effect.Effect<unknown, ApiError, Client>
 ): Act => {
-  let known: Set<string> | undefined
-  let left = count
-  const meet = (pod: Pod): Act => Effect.suspend(() => {
+  let seenUids: Set<string> | undefined
+  let remaining = count
+  const intercept = (pod: Pod): Act => Effect.suspend(() => {
     const { uid } = pod.metadata
-    if (left === 0 || known!.has(uid) || !isMeant(pod)) return Effect.void
-    known!.add(uid)
-    left -= 1
+    if (remaining === 0 || seenUids!.has(uid) || !isTarget(pod)) return Effect.void
+    seenUids!.add(uid)
+    remaining -= 1
     return Effect.asVoid(Effect.result(act(pod)))
   })
   const follow: Act = Effect.gen(function*() {
     const client = yield* Client
     const { items, resourceVersion } = yield* client.list("pods", { namespace })
-    known ??= new Set(items.map(({ metadata }) => metadata.uid))
-    for (const pod of items) yield* meet(pod)
+    seenUids ??= new Set(items.map(({ metadata }) => metadata.uid))
+    for (const pod of items) yield* intercept(pod)
     const stream = yield* client.watch("pods", { namespace, resourceVersion, timeoutSeconds: watch_s })
-    while (left > 0) {
+    while (remaining > 0) {
       const event = yield* stream.next
       if (event === "closed" || event.type === "ERROR") return
-      if (event.type === "ADDED") yield* meet(event.object as Pod)
+      if (event.type === "ADDED") yield* intercept(event.object as Pod)
     }
     stream.cancel()
   })
   return Effect.gen(function*() {
     const until_ms = (yield* Clock.currentTimeMillis) + 1000 * watch_s
-    while (left > 0 && (yield* Clock.currentTimeMillis) < until_ms) {
+    while (remaining > 0 && (yield* Clock.currentTimeMillis) < until_ms) {
       yield* Effect.result(follow)
       yield* Effect.sleep(relist_ms)
     }

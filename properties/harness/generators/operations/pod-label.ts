@@ -2,7 +2,9 @@
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import type { Pod } from "#model/objects/pod.ts"
-import { ask, change, namespace, resolve, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
+import {
+  sendRequest, change, namespace, resolve, selectorLabel
+} from "#properties/harness/generators/operations/objects.ts"
 import {
   fields, podName, replicaSetNames, setsPod, type Act, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
@@ -10,7 +12,7 @@ import {
 const deletionCost = "controller.kubernetes.io/pod-deletion-cost"
 
 const patch = (name: string, metadata: object): Act => Effect.flatMap(resolve(name), (own) =>
-  ask((client) => client.patch("pods", namespace, own, { metadata })))
+  sendRequest((client) => client.patch("pods", namespace, own, { metadata })))
 
 /** Adds a toleration, the only field that affects scheduling and may change in any pod. */
 const tolerating = (pod: Pod): Pod => ({ ...pod, spec: { ...pod.spec,

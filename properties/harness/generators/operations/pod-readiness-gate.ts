@@ -1,7 +1,7 @@
 /** Users set the condition of a pod's readiness gate, as a load balancer controller does. */
 import * as fc from "fast-check"
 import { Effect } from "effect"
-import { ask, namespace, resolve } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, namespace, resolve } from "#properties/harness/generators/operations/objects.ts"
 import { fields, ownPodName, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 
 /** The condition type of the readiness gate in generated pods. */
@@ -11,7 +11,7 @@ export const readinessGateOperation: OperationKinds<"pod.vouch"> = {
   "pod.vouch": {
     weight: 3, needs: "spec:readinessGates",
     generate: () => fields("pod.vouch", { name: ownPodName, isReady: fc.constantFrom(true, true, false) }),
-    act: ({ isReady, name }) => Effect.flatMap(resolve(name), (own) => ask((client) =>
+    act: ({ isReady, name }) => Effect.flatMap(resolve(name), (own) => sendRequest((client) =>
       client.patchStatus("pods", namespace, own,
         { status: { conditions: [{ type: readinessGate, status: isReady ? "True" : "False" }] } }, "strategic")))
   }

@@ -5,7 +5,7 @@ import { Client } from "#impl/client.ts"
 import type { OperationOf } from "#model/events/operations.ts"
 import type { LimitRangeItem } from "#model/objects/limit-range.ts"
 import type { ResourceQuotaSpec } from "#model/objects/resource-quota.ts"
-import { ask, namespace, pod, replicaSet } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, namespace, pod, replicaSet } from "#properties/harness/generators/operations/objects.ts"
 import {
   type Act, fields, type OperationKinds, podNames, setName
 } from "#properties/harness/generators/operations/operation-kind.ts"
@@ -54,20 +54,20 @@ export const quotaOperation: OperationKinds<
   "quota.create": {
     weight: 4, likelihood,
     generate: () => fields("quota.create", { name: quotaName, spec }),
-    act: ({ name, spec: asked }) => ask((client) => client.create("resourcequotas",
-      { apiVersion: "v1", kind: "ResourceQuota", metadata: { name, namespace }, spec: asked })),
+    act: ({ name, spec: requested }) => sendRequest((client) => client.create("resourcequotas",
+      { apiVersion: "v1", kind: "ResourceQuota", metadata: { name, namespace }, spec: requested })),
     simpler: plainest
   },
   "quota.change": {
     weight: 2, needs: "operation:quota.create",
     generate: () => fields("quota.change", { name: quotaName, hard: fc.record({ pods }) }),
-    act: ({ hard: bounds, name }) => ask((client) =>
+    act: ({ hard: bounds, name }) => sendRequest((client) =>
       client.patch("resourcequotas", namespace, name, { spec: { hard: bounds } }))
   },
   "quota.delete": {
     weight: 2, needs: "operation:quota.create",
     generate: () => fields("quota.delete", { name: quotaName }),
-    act: ({ name }) => ask((client) => client.delete("resourcequotas", namespace, name))
+    act: ({ name }) => sendRequest((client) => client.delete("resourcequotas", namespace, name))
   },
   "quota.crowd": {
     weight: 3, needs: "operation:quota.create",
@@ -78,12 +78,12 @@ export const quotaOperation: OperationKinds<
   "range.create": {
     weight: 2, likelihood,
     generate: () => fields("range.create", { name: rangeName, limits }),
-    act: ({ limits: items, name }) => ask((client) => client.create("limitranges",
+    act: ({ limits: items, name }) => sendRequest((client) => client.create("limitranges",
       { apiVersion: "v1", kind: "LimitRange", metadata: { name, namespace }, spec: { limits: items } }))
   },
   "range.delete": {
     weight: 1, needs: "operation:range.create",
     generate: () => fields("range.delete", { name: rangeName }),
-    act: ({ name }) => ask((client) => client.delete("limitranges", namespace, name))
+    act: ({ name }) => sendRequest((client) => client.delete("limitranges", namespace, name))
   }
 }

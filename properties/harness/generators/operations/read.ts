@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
-import { ask, namespace } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, namespace } from "#properties/harness/generators/operations/objects.ts"
 import {
   fields, ownPodName, type Act, type OperationKinds
 } from "#properties/harness/generators/operations/operation-kind.ts"
@@ -21,7 +21,8 @@ export const reading: OperationKinds<"pod.read" | "pods.list"> = {
   "pod.read": {
     weight: 2,
     generate: () => fields("pod.read", { name: ownPodName, consistent: fc.boolean() }),
-    act: ({ consistent, name }) => ask((client) => client.get("pods", namespace, name, consistent ? {} : anyAge))
+    act: ({ consistent, name }) =>
+      sendRequest((client) => client.get("pods", namespace, name, consistent ? {} : anyAge))
   },
   "pods.list": {
     weight: 3,
@@ -29,7 +30,7 @@ export const reading: OperationKinds<"pod.read" | "pods.list"> = {
       again_ms: fc.constantFrom(undefined, undefined, 100, 10_000, 100_000, 400_000) }),
     act: ({ again_ms, consistent }) => {
       const age = consistent ? {} : anyAge
-      return again_ms === undefined ? ask((client) => client.list("pods", { namespace, ...age }))
+      return again_ms === undefined ? sendRequest((client) => client.list("pods", { namespace, ...age }))
         : listTwice(age, again_ms)
     }
   }

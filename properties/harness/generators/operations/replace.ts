@@ -6,7 +6,7 @@ import type { GivenObjects, Objects } from "#model/kinds.ts"
 import type { Job } from "#model/objects/job.ts"
 import { jobName } from "#properties/harness/generators/operations/jobs.ts"
 import { deploymentName } from "#properties/harness/generators/operations/deployments.ts"
-import { namespace, removed } from "#properties/harness/generators/operations/objects.ts"
+import { namespace, deleteAndWait } from "#properties/harness/generators/operations/objects.ts"
 import {
   type Act, fields, type OperationKinds, setName
 } from "#properties/harness/generators/operations/operation-kind.ts"
@@ -15,7 +15,7 @@ import { serviceName, withServices } from "#properties/harness/generators/operat
 type Replaced = "services" | "replicasets" | "deployments" | "jobs"
 
 /** Removes a Job's generated selector and labels, which validation would reject on creation. */
-const unlabelled = ({ selector: _, template, ...spec }: Job["spec"]): object => ({
+const withoutGeneratedSelector = ({ selector: _, template, ...spec }: Job["spec"]): object => ({
   ...spec, template: { spec: template.spec }
 })
 
@@ -26,13 +26,13 @@ const unlabelled = ({ selector: _, template, ...spec }: Job["spec"]): object => 
 const manifestOf = <R extends Replaced>(resource: R, object: Objects[R]): GivenObjects[R] => {
   const { apiVersion, kind, metadata: { labels, name }, spec } = object
   return { apiVersion, kind, metadata: { name, namespace, ...(labels === undefined ? {} : { labels }) },
-    spec: resource === "jobs" ? unlabelled(spec as Job["spec"]) : spec } as GivenObjects[R]
+    spec: resource === "jobs" ? withoutGeneratedSelector(spec as Job["spec"]) : spec } as GivenObjects[R]
 }
 
 const replace = (resource: Replaced) => ({ name }: { readonly name: string }): Act => Effect.gen(function*() {
   const client = yield* Client
   const before = yield* client.get(resource, namespace, name)
-  yield* removed(resource, before)
+  yield* deleteAndWait(resource, before)
   yield* client.create(resource, manifestOf(resource, before))
 })
 

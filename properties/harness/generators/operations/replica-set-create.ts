@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import type { OperationOf } from "#model/events/operations.ts"
 import { plainer, podSpec } from "#properties/harness/generators/pod-spec.ts"
-import { ask, finalized, replicaSet } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, finalized, replicaSet } from "#properties/harness/generators/operations/objects.ts"
 import { fields, held, setName, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 
 export const replicas = fc.oneof(
@@ -23,7 +23,8 @@ export const replicaSetCreation: OperationKinds<"replicaSet.create"> = {
       name: setName, replicas, template: podSpec(scene.on, scene.topology, "Always"),
       minReadySeconds: fc.constantFrom(undefined, undefined, undefined, 5, 30), held: held(scene)
     }),
-    act: ({ held: isHeld, minReadySeconds, name, replicas, template }) => ask((client) => client.create("replicasets",
+    act: ({ held: isHeld, minReadySeconds, name, replicas, template }) =>
+      sendRequest((client) => client.create("replicasets",
       finalized(replicaSet(name, replicas, template, minReadySeconds), isHeld === true))),
     simpler: (operation) => [...fewer(operation), ...withPlainer(operation)]
   }

@@ -2,13 +2,13 @@
 import * as fc from "fast-check"
 import { defaultAccount } from "#model/limits/controllers/service-account.ts"
 import { namespaceName } from "#properties/harness/generators/operations/namespaces.ts"
-import { ask, namespace as usual } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, namespace as usual } from "#properties/harness/generators/operations/objects.ts"
 import { fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 
 export const accountDeletion: OperationKinds<"account.delete"> = {
   "account.delete": {
     weight: 1, likelihood: 0.35,
     generate: () => fields("account.delete", { name: fc.oneof(fc.constant(usual), namespaceName) }),
-    act: ({ name }) => ask((client) => client.delete("serviceaccounts", name, defaultAccount))
+    act: ({ name }) => sendRequest((client) => client.delete("serviceaccounts", name, defaultAccount))
   }
 }

@@ -7,7 +7,7 @@ import type { OperationOf } from "#model/events/operations.ts"
 import type { GivenService } from "#model/objects/service.ts"
 import { webPort } from "#properties/harness/generators/pod-affinity.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
-import { ask, namespace, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
+import { sendRequest, namespace, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
 import { fields, type OperationKinds, setName } from "#properties/harness/generators/operations/operation-kind.ts"
 
 /** Usually one of two names, so that operations find an existing Service. */
@@ -61,7 +61,7 @@ export const serviceCreation: OperationKinds<"service.create"> = {
       sticky: rarely(fc.constant(true)), local: rarely(fc.constant(true)), unready: rarely(fc.constant(true)),
       named: rarely(fc.constant(true))
     }),
-    act: (operation) => ask((client) => client.create("services", service(operation))),
+    act: (operation) => sendRequest((client) => client.create("services", service(operation))),
     simpler: (operation) => [
       ...options.filter((option) => operation[option] !== undefined).map((option) => without(operation, option)),
       ...(operation.kind === "ClusterIP" ? [] : [{ ...operation, kind: "ClusterIP" as const }])

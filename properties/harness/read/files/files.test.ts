@@ -162,7 +162,7 @@ describe("arguments", () => {
   })
 })
 
-describe("the sort of a file", () => {
+describe("the kind of a file", () => {
   it.each([
     ["golden.ndjson", "trace"], ["recordings/under-faults.ndjson.gz", "recording"],
     ...Object.entries({

@@ -8,7 +8,7 @@ import { dirname } from "node:path"
 
 export const missed = ["Survived", "NoCoverage"]
 
-interface Versioned {
+interface SavedResults {
   readonly sample: number
   readonly sources: Readonly<Record<string, string>>
   /** By mutant id. An absent mutant has not been tested. */
@@ -34,7 +34,7 @@ export class Results {
   /** Loads the mutants that the last run killed. Returns the reason if that is not possible. */
   goOn(): string | undefined {
     if (!existsSync(this.#file)) return `there is no ${this.#file} to resume from`
-    const { sample, sources, statuses } = JSON.parse(readFileSync(this.#file, "utf8")) as Versioned
+    const { sample, sources, statuses } = JSON.parse(readFileSync(this.#file, "utf8")) as SavedResults
     if (sample !== this.#sample) return `${this.#file} has another sample: every ${sample}th line`
     const changed = Object.keys(this.#sources).find((name) => this.#sources[name] !== sources[name])
     if (changed !== undefined) return `${changed} has changed, so all its mutants must be tested again`
@@ -49,9 +49,9 @@ export class Results {
 
   save(): void {
     this.#unsaved = 0
-    const kept: Versioned =
+    const saved: SavedResults =
       { sample: this.#sample, sources: this.#sources, statuses: Object.fromEntries(this.statuses) }
     mkdirSync(dirname(this.#file), { recursive: true })
-    writeFileSync(this.#file, JSON.stringify(kept))
+    writeFileSync(this.#file, JSON.stringify(saved))
   }
 }

@@ -10,7 +10,7 @@ import type { Reporter } from "@stryker-mutator/api/report"
 import { missed, type Results } from "#properties/harness/strength/code-mutation/results.ts"
 import { reportName } from "#properties/harness/strength/code-mutation/report-name.ts"
 
-const found = ["Killed", "Timeout", "RuntimeError"]
+const killedStatuses = ["Killed", "Timeout", "RuntimeError"]
 const widest = 60 // The maximum width of quoted code.
 
 export class Tally implements Reporter {
@@ -46,9 +46,9 @@ export class Tally implements Reporter {
   score(component: string): string {
     const counts = new Map<string, number>()
     for (const status of this.#results?.statuses.values() ?? []) counts.set(status, (counts.get(status) ?? 0) + 1)
-    const of = (statuses: ReadonlyArray<string>) => statuses.reduce((n, one) => n + (counts.get(one) ?? 0), 0)
-    const killed = of(found)
-    const counted = killed + of(missed)
+    const countOf = (statuses: ReadonlyArray<string>) => statuses.reduce((n, one) => n + (counts.get(one) ?? 0), 0)
+    const killed = countOf(killedStatuses)
+    const counted = killed + countOf(missed)
     const kinds = [...counts].map(([status, n]) => `${n} ${status}`).toSorted().join(", ")
     return `${component}: ${killed} of ${counted} mutants killed, ` +
       `${counted === 0 ? "no" : `${((100 * killed) / counted).toFixed(1)} %`} score (${kinds || "none tested"})`

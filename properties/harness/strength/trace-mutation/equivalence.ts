@@ -71,8 +71,8 @@ const namesIn = (value: unknown, found: Set<string>): Set<string> => {
 const commonNames: ReadonlySet<string> = new Set(["", "registry", "pods", "nodes", "replicasets", "leases", "default",
   "kube-system", "status", "binding"])
 const namesOf = ({ entity, event }: Line): ReadonlySet<string> => {
-  const { type: _type, ...said } = event
-  return namesIn(said, namesIn(entity, new Set()))
+  const { type: _type, ...fields } = event
+  return namesIn(fields, namesIn(entity, new Set()))
 }
 
 const areIndependent = (a: Line, b: Line): boolean => {

@@ -27,14 +27,14 @@ type Edited = Line & { readonly was?: number }
  * instead, so that no forward reference reveals the mutation.
  */
 const renumber = (lines: ReadonlyArray<Edited>, original: ReadonlyArray<Line>): ReadonlyArray<Line> => {
-  const now = new Map<number, number>()
+  const newSeqs = new Map<number, number>()
   lines.forEach((line, i) => {
-    if (!now.has(line.seq)) now.set(line.seq, i)
+    if (!newSeqs.has(line.seq)) newSeqs.set(line.seq, i)
   })
   const causeOf = (cause: number | undefined, seq: number): number | undefined => {
     let at = cause
-    while (at !== undefined && (now.get(at) ?? Infinity) >= seq) at = original[at]?.cause
-    return at === undefined ? undefined : now.get(at)
+    while (at !== undefined && (newSeqs.get(at) ?? Infinity) >= seq) at = original[at]?.cause
+    return at === undefined ? undefined : newSeqs.get(at)
   }
   return lines.map(({ cause, ...line }, seq) => {
     const found = causeOf(cause, seq)
@@ -51,8 +51,8 @@ export const vocabularyOf = (lines: ReadonlyArray<Line>): Vocabulary => {
   const states = new Map<string, Map<string, StateValue>>()
   const entities = new Map<string, Set<string>>()
   for (const { chart, state, actor, entity } of lines) {
-    const known = states.get(chart) ?? new Map<string, StateValue>()
-    if (state !== undefined) states.set(chart, known.set(JSON.stringify(state), state))
+    const chartStates = states.get(chart) ?? new Map<string, StateValue>()
+    if (state !== undefined) states.set(chart, chartStates.set(JSON.stringify(state), state))
     const key = `${actor} ${chart}`
     entities.set(key, (entities.get(key) ?? new Set()).add(entity))
   }

@@ -8,7 +8,7 @@ import { isEvent, type Mutant, type RecordedLine, revisionOf, type RecordedHisto
 type Rule = (mutant: Mutant, history: RecordedHistory, line: RecordedLine) => string | undefined
 
 /** Events are best effort: a component that cannot write one continues. Source: client-go tools/events. */
-const isOfEvent: Rule = (_lie, _story, { resource }) =>
+const isOfEvent: Rule = (_mutant, _history, { resource }) =>
   resource === "events" ? "Events are best effort, and their content is free" : undefined
 
 /** Whether one write can cause the change: it affects metadata and spec, or the status, but not both. */
@@ -43,7 +43,7 @@ const isLastHeartbeat = (before: RecordedLine, last: RecordedLine): string | und
     ? "the recording ends before the Lease expires" : undefined
 
 /** A missing renewal has no required consequence until the Lease expires. */
-const isNotOver: Rule = (mutant, history, line) => {
+const leaseExpiryUnobserved: Rule = (mutant, history, line) => {
   if (line.resource !== "leases") return undefined
   const later = history.from(mutant.place)
   if (!later.every((place) => mutant.edits.has(place) && mutant.edits.get(place) === undefined)) return undefined
@@ -55,17 +55,17 @@ const isNotOver: Rule = (mutant, history, line) => {
   const name = before.object.metadata.name
   // A silent node is detected after the node monitor grace period, not after its Lease's duration.
   const isNodes = before.object.metadata.namespace === "kube-node-lease"
-  if (end_ms - from_ms < (isNodes ? noticed_ms : lasts_ms)) {
+  if (end_ms - from_ms < (isNodes ? nodeDetection_ms : lasts_ms)) {
     return "the recording ends before the Lease expires"
   }
   return !isNodes && !history.events.some((place) => actsFor(history, place, name)
-    && Date.parse(history.lines[place]!.at!) > from_ms + lasts_ms + late_ms)
+    && Date.parse(history.lines[place]!.at!) > from_ms + lasts_ms + commitDelay_ms)
     ? "the leader does not act after its Lease has expired" : undefined
 }
 /** A write that began while the Lease was valid may be committed this much later. */
-const late_ms = 10_000 // The same as in the property.
+const commitDelay_ms = 10_000 // The same as in the property.
 /** node-monitor-grace-period (50 s), plus a monitor period with a margin. */
-const noticed_ms = 60_000
+const nodeDetection_ms = 60_000
 const actsFor = (history: RecordedHistory, place: number, leader: string): boolean => {
   const { object, resource, type } = history.lines[place]!
   const isBinding = resource === "pods" && type === "MODIFIED" && object.spec.nodeName !== undefined
@@ -77,9 +77,9 @@ const actsFor = (history: RecordedHistory, place: number, leader: string): boole
     && history.before(place)?.object.status.replicas !== object.status.replicas
 }
 
-/** A recording is quiescent if only Leases, Events and heartbeats change for this long before its end. */
+/** A recording counts as quiescent if only Leases, Events and Nodes change for this long before its end. */
 const rest_ms = 1_000 // The default of `judge --rest`.
-const isLeft: Rule = (mutant, history) => {
+const endsBeforeQuiescence: Rule = (mutant, history) => {
   if (mutant.path !== undefined || ![...mutant.edits.values()].every((edit) => edit === undefined)) return undefined
   const end_ms = Date.parse(history.lines.findLast(({ at }) => at !== undefined)!.at!)
   const last = history.lines.findLast((line, place) => line.type === "FAULT" || (isEvent(line)
@@ -110,10 +110,10 @@ const ownerOf = ({ object }: RecordedLine): any =>
 /** Owners that create pods concurrently. A StatefulSet's pods and a Deployment's ReplicaSets are created in order. */
 const inParallel: ReadonlySet<string> = new Set(["ReplicaSet", "DaemonSet", "Job"])
 const areApart = (a: RecordedLine, b: RecordedLine): boolean => {
-  const [mine, others] = [ownerOf(a), ownerOf(b)]
+  const [ownerOfA, ownerOfB] = [ownerOf(a), ownerOf(b)]
   return uidOf(a) !== uidOf(b) && isUnrelatedTo(a, b) && isUnrelatedTo(b, a)
     && a.object.metadata.name + a.object.metadata.namespace !== b.object.metadata.name + b.object.metadata.namespace
-    && (mine === undefined || mine.uid !== others?.uid || inParallel.has(mine.kind))
+    && (ownerOfA === undefined || ownerOfA.uid !== ownerOfB?.uid || inParallel.has(ownerOfA.kind))
 }
 const isOfStatus = (history: RecordedHistory, place: number): boolean => {
   const [before, line] = [history.before(place), history.lines[place]!]
@@ -125,7 +125,7 @@ const isOfStatus = (history: RecordedHistory, place: number): boolean => {
 const areStatusWrites = (history: RecordedHistory, place: number, other: number): boolean =>
   uidOf(history.lines[place]!) !== uidOf(history.lines[other]!) && history.lines[place]!.resource === "replicasets"
   && isOfStatus(history, place) && isOfStatus(history, other)
-const isOfNoOrder: Rule = (mutant, history, line) => {
+const hasNoRequiredOrder: Rule = (mutant, history, line) => {
   const { other } = mutant
   // Events that arrive out of revision order are always the watch's fault.
   if (other === undefined || revisionOf(mutant.edits.get(mutant.place)!) !== revisionOf(line)) return undefined
@@ -134,9 +134,9 @@ const isOfNoOrder: Rule = (mutant, history, line) => {
 }
 /** A changed revision that keeps its order in its watch, is unused, and passes only unrelated events. */
 const isInGap: Rule = (mutant, history, line) => {
-  const now = mutant.edits.get(mutant.place)
-  if (mutant.other !== undefined || now === undefined || mutant.edits.size !== 1) return undefined
-  const [was, is] = [revisionOf(line), revisionOf(now)]
+  const mutated = mutant.edits.get(mutant.place)
+  if (mutant.other !== undefined || mutated === undefined || mutant.edits.size !== 1) return undefined
+  const [was, is] = [revisionOf(line), revisionOf(mutated)]
   if (was === is || mutant.path !== undefined) return undefined
   const [low, high] = [Math.min(was, is), Math.max(was, is)]
   const passed = history.events.map((place) => history.lines[place]!).filter((one) => one !== line
@@ -166,7 +166,7 @@ const free: ReadonlyArray<readonly [reason: string, path: RegExp, kinds?: RegExp
     /^spec\.(leaseDurationSeconds|renewTime|acquireTime|holderIdentity)$/, /^leases$/],
   ["no controller interprets this content", /^(data|binaryData)\./, /^configmaps$/]
 ]
-const isFree: Rule = ({ path }, _story, { resource = "" }) => {
+const isFree: Rule = ({ path }, _history, { resource = "" }) => {
   const text = path?.join(".")
   return text === undefined ? undefined
     : free.find(([, fields, kinds]) => fields.test(text) && kinds?.test(resource) !== false)?.[0]
@@ -200,8 +200,8 @@ const isAuthored: Rule = ({ edits, path }, history, line) => {
       : "the object's creator could have chosen this value" : undefined
 }
 
-/** A field that a user may remove, and that no controller has to restore. */
-const isUsersToTake: Rule = (mutant, history, line) => {
+/** Removed owner references, where no controller has to restore them. */
+const isOwnerRemovable: Rule = (mutant, history, line) => {
   if (mutant.path !== undefined || mutant.edits.size === 0) return undefined
   const edit = mutant.edits.get(mutant.place)
   if (edit === undefined || edit.object.metadata.ownerReferences !== undefined) return undefined
@@ -212,7 +212,7 @@ const isUsersToTake: Rule = (mutant, history, line) => {
     ? "an owner may be removed, and a terminating object is not adopted" : undefined
 }
 /** A dropped deletion of an object that nothing refers to and that was not terminating. */
-const isNotMissed: Rule = (mutant, history, line) => {
+const isOptionalDeletion: Rule = (mutant, history, line) => {
   if (line.type !== "DELETED" || mutant.edits.get(mutant.place) !== undefined || mutant.edits.size !== 1) {
     return undefined
   }
@@ -224,11 +224,11 @@ const isNotMissed: Rule = (mutant, history, line) => {
 }
 
 /** Only the API servers' own Lease garbage collector reads an API server's Lease. */
-const isServersLease: Rule = ({ edits, place }, _story, { object, resource }) => resource === "leases"
+const isServersLease: Rule = ({ edits, place }, _history, { object, resource }) => resource === "leases"
   && object.metadata.name.startsWith("apiserver-") && edits.get(place) === undefined
   ? "no controller acts on an API server's Lease" : undefined
 /** The owner of a finalizer may leave it in place indefinitely. */
-const isHeld: Rule = ({ edits, path }, _story, { object: { metadata } }) => path === undefined && edits.size > 0
+const isHeld: Rule = ({ edits, path }, _history, { object: { metadata } }) => path === undefined && edits.size > 0
   && [...edits.values()].every((edit) => edit === undefined) && (metadata.finalizers ?? []).length > 0
   && metadata.deletionTimestamp !== undefined ? "a finalizer may stay indefinitely"
   : undefined
@@ -239,9 +239,9 @@ const isSchedulerSilent: Rule = ({ edits, place }, history, line) => {
   }
   const before = history.before(place)
   if (before === undefined || before.object.spec.nodeName !== undefined) return undefined
-  const heard = history.lines.findLast(({ object, resource }) => resource === "leases"
+  const lastRenewal = history.lines.findLast(({ object, resource }) => resource === "leases"
     && object?.metadata.name === "kube-scheduler")
-  return Date.parse(heard?.at ?? "") - Date.parse(before.at ?? "") >= 1_000 ? undefined
+  return Date.parse(lastRenewal?.at ?? "") - Date.parse(before.at ?? "") >= 1_000 ? undefined
     : "the scheduler shows no later activity and may be down"
 }
 
@@ -260,16 +260,17 @@ const isNotSelected: Rule = ({ edits, path, place }, history, line) => {
   if (line.object.metadata.deletionTimestamp !== undefined) {
     return "a terminating object is neither adopted nor released"
   }
-  const isAsked = history.events.some((at) => selectors.includes(history.lines[at]!.resource!)
+  const isSelected = history.events.some((at) => selectors.includes(history.lines[at]!.resource!)
     && JSON.stringify(history.lines[at]!.object.spec?.selector ?? {})
       .includes(`"${path[2]}":"${line.object.metadata.labels[path[2]!]}"`))
-  return isAsked ? undefined : "no selector uses this label"
+  return isSelected ? undefined : "no selector uses this label"
 }
 
-const rules: ReadonlyArray<Rule> = [isServersLease, isHeld, isSchedulerSilent, isNotSelected, isOnlyTimes, isLeft,
+const rules: ReadonlyArray<Rule> =
+  [isServersLease, isHeld, isSchedulerSilent, isNotSelected, isOnlyTimes, endsBeforeQuiescence,
   isMerged,
-  isNotOver, isOfNoOrder, isInGap, isFree, isAlone, isAuthored,
-  isUsersToTake, isNotMissed]
+  leaseExpiryUnobserved, hasNoRequiredOrder, isInGap, isFree, isAlone, isAuthored,
+  isOwnerRemovable, isOptionalDeletion]
 
 /** The reason why the mutant is equivalent; undefined if it is not. */
 export const whyEquivalent = (kind: string, mutant: Mutant, history: RecordedHistory): string | undefined => {

@@ -65,14 +65,14 @@ export class RecordedHistory {
   }
   /** The objects of a resource that exist just before `place`. */
   present(resource: string, place: number): ReadonlyArray<any> {
-    const there = new Map<string, any>()
+    const objects = new Map<string, any>()
     for (const at of this.#byResource.get(resource) ?? []) {
       if (at >= place) break
       const line = this.lines[at]!
-      if (line.type === "DELETED") there.delete(uidOf(line))
-      else there.set(uidOf(line), line.object)
+      if (line.type === "DELETED") objects.delete(uidOf(line))
+      else objects.set(uidOf(line), line.object)
     }
-    return [...there.values()]
+    return [...objects.values()]
   }
   last(resource: string): ReadonlyArray<number> {
     const places = this.#byResource.get(resource) ?? []

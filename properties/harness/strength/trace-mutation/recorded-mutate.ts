@@ -23,9 +23,9 @@ const arrivesLate: Mutator = (history, place) => {
   const other = history.neighbour(place)
   if (other === undefined) return undefined
   const [first, second] = [history.lines[place]!, history.lines[other]!]
-  const [now, then] = exchanged(first, second)
+  const [earlier, later] = exchanged(first, second)
   return { what: `${whatOf(second)} arrives before ${whatOf(first)}`, place, other,
-    edits: new Map([[place, now], [other, then]]) }
+    edits: new Map([[place, earlier], [other, later]]) }
 }
 
 const withRevision = (line: RecordedLine, revision: number): RecordedLine => edited(line, (object) => {
@@ -37,9 +37,9 @@ const reordered = (which: (history: RecordedHistory, place: number) => number | 
   const other = which(history, place)
   if (other === undefined) return undefined
   const [first, second] = [history.lines[place]!, history.lines[other]!]
-  const [now, then] = exchanged(first, second)
+  const [earlier, later] = exchanged(first, second)
   return { what: `${whatOf(second)} comes before ${whatOf(first)}`, place, other, edits: new Map([
-    [place, withRevision(now, revisionOf(first))], [other, withRevision(then, revisionOf(second))]]) }
+    [place, withRevision(earlier, revisionOf(first))], [other, withRevision(later, revisionOf(second))]]) }
 }
 
 const revised: Mutator = ({ lines }, place, pick) => {
@@ -62,14 +62,14 @@ const at = (object: any, path: ReadonlyArray<string>): any => path.reduce((value
 const put = (object: any, path: ReadonlyArray<string>, value: unknown): void => {
   at(object, path.slice(0, -1))[path.at(-1)!] = value
 }
-const stamp = /^\d{4}-\d\d-\d\dT/
+const timestampPattern = /^\d{4}-\d\d-\d\dT/
 const opposites: Readonly<Record<string, string>> = { True: "False", False: "True", Unknown: "True", Pending: "Running",
   Running: "Pending", Succeeded: "Failed", Failed: "Succeeded" }
 /** Another plausible value. */
 const otherThan = (value: unknown): unknown => typeof value === "number" ? value + 1
   : typeof value === "boolean" ? !value
     : typeof value !== "string" ? "other"
-      : stamp.test(value) ? new Date(Date.parse(value) + 3_600_000).toISOString().replace(/\.\d+/, "")
+      : timestampPattern.test(value) ? new Date(Date.parse(value) + 3_600_000).toISOString().replace(/\.\d+/, "")
         : opposites[value] ?? (/^\d+$/.test(value) ? String(Number(value) + 1) : `${value}x`)
 
 /** managedFields is the server's bookkeeping, and the resourceVersion has a mutation of its own. */
@@ -80,9 +80,9 @@ const changed = (isFromThere: boolean): Mutator => (history, place, pick: Pick) 
   const line = history.lines[place]!
   const paths: Array<ReadonlyArray<string>> = []
   leavesOf(line.object, [], paths)
-  const open = paths.filter((one) => !isOfServer(one))
-  if (open.length === 0) return undefined
-  const path = open[pick(open.length)]!
+  const mutablePaths = paths.filter((one) => !isOfServer(one))
+  if (mutablePaths.length === 0) return undefined
+  const path = mutablePaths[pick(mutablePaths.length)]!
   const was = at(line.object, path)
   const is = otherThan(was)
   const places = (isFromThere ? history.from(place) : [place]).filter((one) =>

@@ -65,13 +65,14 @@ const whereItCannotFit: Mutator = (history, place) => {
 const beyondAllocatable: Mutator = (history, place) => {
   if (!isBinding(history, place)) return undefined
   const { nodeName } = history.lines[place]!.object.spec
-  const there = history.present("pods", place).filter(({ spec, status }) => spec.nodeName === nodeName
+  const boundPods = history.present("pods", place).filter(({ spec, status }) => spec.nodeName === nodeName
     && status.phase !== "Succeeded" && status.phase !== "Failed").length
   const first = firstOfNode(history, nodeName)
   if (first === undefined || first > place) return undefined
-  return { what: `${nameOf(history.lines[place]!)} is bound to ${nodeName}, which has room for ${there} pods`, place,
+  return { what: `${nameOf(history.lines[place]!)} is bound to ${nodeName}, which has room for ${boundPods} pods`,
+    place,
     edits: editedAt(history, history.from(first), ({ status }) => {
-      if (status.allocatable !== undefined) status.allocatable.pods = String(there)
+      if (status.allocatable !== undefined) status.allocatable.pods = String(boundPods)
     }) }
 }
 
@@ -133,7 +134,7 @@ const staysOld: Mutator = (history, place) => {
   if (before === undefined || statusIn(before.object) === statusIn(line.object)) return undefined
   return { what: `the last status of ${nameOf(line)} stays old`, place, edits: withoutAll([place]) }
 }
-const wrongCount: Mutator = (history, place, pick) => {
+const miscounted: Mutator = (history, place, pick) => {
   if (!isLast(history, place)) return undefined
   const line = history.lines[place]!
   const counts = Object.entries(line.object.status ?? {}).filter(([field, value]) => typeof value === "number"
@@ -157,5 +158,5 @@ export const semanticMutators = {
   "all renewals lost": renewalsLost,
   "a set's update lost": setUpdateLost,
   "a status stays old": staysOld,
-  "a count lies at rest": wrongCount
+  "a count lies at rest": miscounted
 } as const satisfies Readonly<Record<string, Mutator>>

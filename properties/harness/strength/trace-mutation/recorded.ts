@@ -51,13 +51,13 @@ export interface RecordedResult {
   readonly contradicted: ReadonlyArray<RecordedSurvivor & { readonly why: string; readonly message: string }>
 }
 
-/** The first violation in the recording, if any. */
+/** One violation in the recording, if there is any. A chart's is preferred to a property's. */
 export const rejected = (
   lines: Recorded, { charts, properties }: Judging
 ): Rejected | undefined => {
   const facts = newFacts()
-  const judge = new ExternalChecker({ charts, properties, limits: () => limitsOf(facts.flags) })
-  const segments = new Segmenter(judge)
+  const checker = new ExternalChecker({ charts, properties, limits: () => limitsOf(facts.flags) })
+  const segments = new Segmenter(checker)
   const order = new Order()
   const reader = new RecordingReader(facts)
   let into: Array<Observation> = []
@@ -66,24 +66,25 @@ export const rejected = (
     into = []
   }
   for (const [at, line] of lines.entries()) {
-    const heard = reader.read(line as never, String(at + 1))
-    if (heard !== undefined) order.onEvent(heard, into)
+    const observation = reader.read(line as never, String(at + 1))
+    if (observation !== undefined) order.onEvent(observation, into)
     flush()
   }
   order.end(into)
   flush()
   segments.end()
-  const heard = new Set<Need>(["objects", "versions", "times"])
-  for (const source of facts.sources) heard.add(source as Need)
-  for (const resource of segments.resources) if (!segments.partial.has(resource)) heard.add(resource as Need)
-  const broken = [...judge.verdicts(heard), ...ofStreams(facts.streams)].filter(({ verdict }) => verdict === "broken")
+  const metNeeds = new Set<Need>(["objects", "versions", "times"])
+  for (const source of facts.sources) metNeeds.add(source as Need)
+  for (const resource of segments.resources) if (!segments.partial.has(resource)) metNeeds.add(resource as Need)
+  const broken =
+    [...checker.verdicts(metNeeds), ...ofStreams(facts.streams)].filter(({ verdict }) => verdict === "broken")
   const [first] = broken.toSorted((a, b) => (a.kind === "chart" ? 0 : 1) - (b.kind === "chart" ? 0 : 1))
   if (first === undefined) return undefined
   return { by: first.kind === "chart" ? "charts" : "promises", message: `${first.name}: ${first.breach!.message}` }
 }
 type Judging = { readonly charts: Options["charts"]; readonly properties: Options["properties"] }
 
-const draw = (mutator: Mutator, history: RecordedHistory, pick: Pick): Mutant | undefined => {
+const generateMutant = (mutator: Mutator, history: RecordedHistory, pick: Pick): Mutant | undefined => {
   const { events } = history
   const places = events.length
   const from = pick(places)
@@ -97,9 +98,9 @@ const draw = (mutator: Mutator, history: RecordedHistory, pick: Pick): Mutant | 
 export const mutationTestRecordings = (
   recordings: ReadonlyArray<{ readonly file: string; readonly lines: Recorded }>, options: Options
 ): RecordedResult => {
-  const stories = recordings.map(({ file, lines }) => {
-    const honest = rejected(lines, options)
-    if (honest !== undefined) throw new Error(`${file} is rejected before it is mutated: ${honest.message}`)
+  const histories = recordings.map(({ file, lines }) => {
+    const baseline = rejected(lines, options)
+    if (baseline !== undefined) throw new Error(`${file} is rejected before it is mutated: ${baseline.message}`)
     return { file, history: new RecordedHistory(lines) }
   })
   const scores: Record<string, RecordedScore> = {}
@@ -108,10 +109,10 @@ export const mutationTestRecordings = (
   const contradicted: Array<RecordedResult["contradicted"][number]> = []
   for (const [kind, mutator] of Object.entries(mutators)) {
     const score = scores[kind] = { mutants: 0, equivalent: 0, byCharts: 0, rejected: 0 }
-    // One recording after the other, so that each has its share.
+    // The recording is picked at random for each mutant, so that all get about the same share.
     for (let tries = 0; tries < 10 * options.perKind && score.mutants < options.perKind; tries++) {
-      const { file, history } = stories[(options.pick(stories.length))]!
-      const mutant = draw(mutator, history, options.pick)
+      const { file, history } = histories[(options.pick(histories.length))]!
+      const mutant = generateMutant(mutator, history, options.pick)
       if (mutant === undefined) continue
       score.mutants++
       const why = whyEquivalent(kind, mutant, history)
