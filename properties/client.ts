@@ -20,7 +20,7 @@ export const properties: ReadonlyArray<Property> = [
     until: ["request.answered", "request.postponed", "request.outcomeUnknown", "request.unreached"],
     within_ms: slow(requestTimeout_ms) + slack_ms }),
   ...responses,
-  sometimes({ id: "client.write-outcome-unknown", says: "a client never learns the outcome of a write",
+  sometimes({ id: "client.write-outcome-unknown", says: "a client never learns the outcome of a request",
     each: "request.outcomeUnknown" }),
   sometimes({ id: "client.write-conflict", says: "a write is rejected because of a concurrent write",
     each: "request.answered", while: ({ reason }) => reason === "Conflict" }),

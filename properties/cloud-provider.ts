@@ -70,7 +70,8 @@ export const properties: ReadonlyArray<Property> = [
     ["instance.", "instanceGroup."]),
   leadsTo("cloud-provider.new-machine-joins", "a new machine eventually joins the cluster", [], machinesJoin,
     ["instance.", "machine.vanished", "kubelet.registered"]),
-  sometimes("cloud-provider.machine-replaced", "a machine fails permanently and is replaced", () => {
+  sometimes("cloud-provider.machine-replaced", "a machine group loses a machine, and a machine starts afterwards",
+    () => {
     let isLost = false
     return ({ event }) => {
       if (event.type === "instanceGroup.lost") isLost = true
@@ -82,5 +83,6 @@ export const properties: ReadonlyArray<Property> = [
     each: "container.started", needs: ["cloud"], uses: [CloudMachines],
     while: (_, { actor, history }) => (history.part(CloudMachines).get(machineOf(actor))?.since_ms ?? 0) > 0 }),
   ...balancers,
-  sometimes({ id: "cloud-provider.out-of-capacity", says: "the cloud is out of capacity", each: "instance.failed" })
+  sometimes({ id: "cloud-provider.out-of-capacity", says: "the cloud fails to provision a machine",
+    each: "instance.failed" })
 ]

@@ -76,7 +76,7 @@ export const properties: ReadonlyArray<Property> = [
       : satisfied,
   ["process.crashed"]),
   leadsTo("cluster.core-available",
-    "an etcd majority with an API server, a scheduler, a controller manager and nodes works while the rest is faulty",
+    "once the core of the cluster is healed, its leaders and nodes renew their Leases while the rest stays faulty",
     [12],
     coreWorks, ["run.started", "phase.began", "machine.vanished", "nodes.", "leases.created", "leases.updated"], true),
   ...processes, ...knowledge, ...answers, ...ownWrites, ...hotLoops, ...machineLoss,

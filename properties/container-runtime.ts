@@ -195,13 +195,14 @@ export const properties: ReadonlyArray<Property> = [
   needing(["runtimes", "faults", "processes"], killsAfterGrace), restartsByPolicy,
   ...[givesFullGrace, waitsForBackOff].map((property) => needing(using(Kubelets, Runs).needs!, property)),
   pullsByPolicy, oneSandbox, takesTheLowest, ...exitProperties, ...images, ...memory, ...order,
-  sometimes({ id: "container-runtime.exit-while-runtime-down", says: "a container exits while its runtime is down",
+  sometimes({ id: "container-runtime.exit-while-runtime-down",
+    says: "a container runtime reports a container's exit late",
     each: "container.exited",
     while: ({ finished_ms, reason }, { line }) => reason !== "unknown" && finished_ms < line.clock_ms - request_ms }),
   sometimes({ id: "container-runtime.found-dead-after-reboot", says: "a container is found dead after a reboot",
     each: "container.exited", while: ({ reason }) => reason === "unknown" }),
   sometimes({ id: "container-runtime.restarted-on-failure",
-    says: "a container with restart policy OnFailure is restarted", each: "container.started",
+    says: "a container is restarted in a pod with restart policy OnFailure", each: "container.started",
     while: ({ attempt, podUid }, { now }) => attempt > 0
       && now.pods.known(podUid)?.spec.restartPolicy === "OnFailure" })
 ]

@@ -41,7 +41,7 @@ export const properties: ReadonlyArray<Property> = [
   }),
   sometimes({
     id: "controller.write-observed-before-response",
-    says: "a controller observes its own write before it receives the response",
+    says: "a controller's expectations are satisfied while its sync is still running",
     each: "expectations.met", recalls: ["sync.began", "sync.ended"],
     while: (_, { last }) => (last("sync.began")?.seq ?? -1) > (last("sync.ended")?.seq ?? -1)
   })

@@ -36,7 +36,8 @@ const revisions: ReadonlyArray<Property> = [
       }
     }, revisionEvents),
 
-  always("etcd.revision-atomic", "an etcd revision writes each of its keys once, on top of that key's previous value",
+  always("etcd.revision-atomic",
+    "an etcd revision changes a key at most once, creates only absent keys, and changes only existing ones",
     [9], () => {
       const exists = new Set<string>()
       let revision = 0
@@ -322,7 +323,7 @@ const progress: ReadonlyArray<Property> = [
 const reached: ReadonlyArray<Property> = [
   sometimes({ id: "etcd.leader-stepped-down", says: "an etcd leader loses its quorum and steps down",
     each: "raft.quorumLost" }),
-  sometimes({ id: "etcd.leader-changed", says: "the etcd leader changes",
+  sometimes({ id: "etcd.leader-changed", says: "an etcd leader is elected in a term after the first",
     each: "raft.elected", while: ({ term }) => term > 1 }),
   sometimes({ id: "etcd.member-restarted-with-log", says: "an etcd member restarts with entries in its log",
     each: "member.recovered", while: ({ lastIndex }) => lastIndex > 0 }),

@@ -243,13 +243,13 @@ export const properties: ReadonlyArray<Property> = [
       return event.type === "process.started" && killed.has(event.process)
     }
   }, ["process."]),
-  happens("hardware.machine-rebooted", "a machine reboots and comes up again", "machine.unitsStarted"),
-  happens("hardware.power-supply-lost", "a machine keeps running on one power supply", "machine.supplyChanged"),
+  happens("hardware.machine-rebooted", "a machine finishes a boot and starts its units", "machine.unitsStarted"),
+  happens("hardware.power-supply-lost", "a power supply of a machine fails or recovers", "machine.supplyChanged"),
   happens("hardware.graceful-power-off", "a machine powers off gracefully on request", "machine.poweredOff"),
   sometimes({ id: "hardware.forced-power-off",
-    says: "a machine that ignores a shutdown request is powered off by force",
+    says: "a machine's management controller cuts its power",
     each: "machine.powerLost", while: ({ by }) => by === "bmc" }),
-  sometimes("hardware.bmc-reset-needed", "a machine stays off until its management controller is reset", () => {
+  sometimes("hardware.bmc-reset-needed", "a machine's management controller is reset while the machine is off", () => {
     const off = new Set<string>()
     return ({ entity, event }) => {
       if (event.type === "machine.poweredOff" || event.type === "machine.powerLost") off.add(entity)
@@ -263,7 +263,7 @@ export const properties: ReadonlyArray<Property> = [
   sometimes({ id: "hardware.thermal-shutdown", says: "a machine overheats and powers off",
     each: "machine.powerLost", while: ({ by }) => by === "heat" }),
   sometimes("hardware.control-plane-survives-outage",
-    "the whole control plane loses power and later commits writes again", () => {
+    "the whole control plane loses power, and an object is created afterwards", () => {
       const machines = new Map<string, boolean>()
       let wasDown = false
       return ({ actor, event }) => {
@@ -275,7 +275,7 @@ export const properties: ReadonlyArray<Property> = [
         return false
       }
     }, ["machine.", "object.created"]),
-  happens("hardware.nic-flapped", "a network card flaps", "machine.carrierLost"),
+  happens("hardware.nic-flapped", "a network card loses its carrier", "machine.carrierLost"),
   happens("hardware.process-stopped-gracefully", "a process stops gracefully", "process.stopped"),
   happens("hardware.process-paused-and-resumed", "a process is paused and resumed", "process.resumed")
 ]

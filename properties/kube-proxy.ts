@@ -55,9 +55,10 @@ export const properties: ReadonlyArray<Property> = [
     while: (_, { line: { state } }) => typeof state === "object" && state["rules"] === "overtaken"
   }),
   sometimes("kube-proxy.rules-changed-under-connection",
-    "a node's rules change while a connection that used the old rules is open", syncsMidway,
+    "a kube-proxy writes its rules while a routed connection awaits its response", syncsMidway,
     ["proxier.synced", "connection.routed", "connection.answered", "connection.refused", "connection.reset",
       "connection.timedOut"]),
-  writes("kube-proxy.forwarding-rule-written", "a node forwards a Service's connections to endpoints", "backends"),
-  writes("kube-proxy.reject-rule-written", "a node rejects connections to a Service without endpoints", "reject")
+  writes("kube-proxy.forwarding-rule-written",
+    "kube-proxy writes a rule that forwards a Service's connections to endpoints", "backends"),
+  writes("kube-proxy.reject-rule-written", "kube-proxy writes a rule that rejects a Service's connections", "reject")
 ]

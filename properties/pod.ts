@@ -116,7 +116,7 @@ const kubeletDeletesByUid = always({
 /** A terminationGracePeriodSeconds of 0 counts as a force deletion. Unbound pods have no kubelet. */
 const removalIsJustified = always({
   id: "pod.immediate-removal-justified", invariants: [40], uses: [Forced], needs: ["requests"],
-  says: "a bound pod is removed without a grace period only if it is terminal or was force-deleted",
+  says: "a bound pod is removed only if it is terminal, was force-deleted or has a terminationGracePeriodSeconds of 0",
   each: "pods.deleted", while: (pod) => nodeOf(pod) !== "" && !isMirror(pod),
   check: (pod, { history }) =>
     isOver(pod) || history.part(Forced).has(pod.metadata.uid) || pod.spec.terminationGracePeriodSeconds === 0
@@ -136,7 +136,7 @@ export const properties: ReadonlyArray<Property> = [
     ({ status: { conditions = [] } }) =>
       conditions.some(({ reason, type }) => type === "Ready" && reason === "ReadinessGatesNotReady")),
   reached("pod.failed", "a pod fails", (pod) => pod.status.phase === "Failed"),
-  reached("pod.terminated-gracefully", "a pod terminates gracefully",
+  reached("pod.terminated-gracefully", "a pod is terminating with a grace period above 0",
     (pod) => (pod.metadata.deletionGracePeriodSeconds ?? 0) > 0),
   reached("pod.grace-period-shortened", "the grace period of a terminating pod is shortened",
     ({ metadata: now }, { metadata: before }) =>

@@ -30,7 +30,7 @@ import { podsWithClaimsAreRequeued } from "#properties/scheduler/waiting-claims.
 const decided = ["schedulerNode.", "schedulerCache.", "podNomination.", "scheduling.", ...ends]
 
 export const properties: ReadonlyArray<Property> = [
-  leadsTo("scheduler.feasible-pod-scheduled", "every pod that fits on a node is eventually scheduled",
+  leadsTo("scheduler.feasible-pod-scheduled", "every pod without claims that fits on a node is eventually scheduled",
     [68], fittingPodIsBound, ["pods.", "nodes."], true),
   boundPodRuns,
   always("scheduler.no-overcommit",
@@ -99,7 +99,8 @@ export const properties: ReadonlyArray<Property> = [
   ...reasons, ...assumptions, ...queue, ...order,
 
   sometimes({ id: "scheduler.pod-preempted", says: "a pod preempts other pods", each: "preemption.began" }),
-  sometimes({ id: "scheduler.bound-to-nominated-node", says: "a pod is bound to its nominated node",
+  sometimes({ id: "scheduler.bound-to-nominated-node",
+    says: "a scheduling cycle chooses the node to which the pod was nominated",
     each: "scheduling.placed", recalls: ["podNomination.began"],
     while: ({ node, uid }, { last }) => last("podNomination.began", uid)?.event.node === node }),
   ...([

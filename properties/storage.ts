@@ -18,5 +18,5 @@ export const properties: ReadonlyArray<Property> = [
       return event.type === "volume.read" && event.records > 0 && last.get(entity) !== event.node
     }
   }, ["volume.read", "volume.written"]),
-  sometimes({ id: "storage.volume-reclaimed", says: "a volume is deleted with its claim", each: "volume.deleted" })
+  sometimes({ id: "storage.volume-reclaimed", says: "the storage system deletes a volume", each: "volume.deleted" })
 ]

@@ -15,7 +15,7 @@ export const properties: ReadonlyArray<Property> = [
       return before === undefined || `took ${entity}, which a worker has been processing since ${before.at_ms} ms`
     } }),
   leadsTo({ id: "work-queue.added-key-processed", invariants: [107],
-    says: "a key that is added to a work queue is eventually processed from the start",
+    says: "a key that is added to a work queue is eventually taken by a worker",
     each: "key.added", until: "key.taken", within_ms: processed_ms }),
   leadsTo({ id: "work-queue.taken-key-done", invariants: [107],
     says: "a worker that takes a key eventually marks it done",
@@ -27,6 +27,6 @@ export const properties: ReadonlyArray<Property> = [
   sometimes({ id: "work-queue.key-added-while-processing",
     says: "a key is added to a work queue while it is being processed",
     each: "key.added", while: (_, { line }) => line.state === "dirty" }),
-  sometimes({ id: "work-queue.failed-key-retried", says: "a key whose processing failed is retried",
+  sometimes({ id: "work-queue.failed-key-retried", says: "the retry of a key whose processing failed becomes due",
     each: "retry.due" })
 ]

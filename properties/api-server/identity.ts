@@ -168,9 +168,11 @@ const conditionsOf = (object: unknown): ReadonlyArray<Condition> =>
   (object as { readonly status?: { readonly conditions?: ReadonlyArray<Condition> | null } }).status?.conditions ?? []
 
 export const identityProperties: ReadonlyArray<Property> = [
-  always("api-server.identity-immutable", "an object's name, UID and creationTimestamp never change",
+  always("api-server.identity-immutable",
+    "an object's name, namespace, generateName, UID and creationTimestamp never change",
     [], keepsItself, ["object.updated", "object.deleted"]),
-  always("api-server.kind-matches-resource", "an object's kind and API group match its resource",
+  always("api-server.kind-matches-resource",
+    "an object's kind and API group match its resource, and a new object has a creationTimestamp",
     [], isOfItsKind, ["object."]),
   always("api-server.immutable-fields-unchanged", "selectors and other immutable spec fields never change",
     [], keepsItsSelector, ["object.updated"]),

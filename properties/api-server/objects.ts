@@ -196,7 +196,8 @@ export const objectProperties: ReadonlyArray<Property> = [
         + `${before.deletionGracePeriodSeconds}) became ${now.deletionTimestamp} (${now.deletionGracePeriodSeconds})`
     }),
   finalizers,
-  ofUpdates("api-server.no-finalizer-added-while-terminating", "no finalizer is added to a terminating object",
+  ofUpdates("api-server.no-finalizer-added-while-terminating",
+    "no finalizer other than the garbage collector's is added to a terminating object",
     [22], (object, before, event) => {
       if (before.metadata.deletionTimestamp === undefined) return undefined
       const added = finalizersOf(object)

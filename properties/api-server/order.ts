@@ -8,7 +8,7 @@ import { always, satisfied, simulatorOnly, type Property } from "#properties/pro
 
 /** A custom monitor, for speed: etcd responses make up half of a run's events. */
 const answersFollowEtcd = simulatorOnly(always("api-server.write-response-matches-etcd",
-  "an API server responds to a write with the result that etcd has just returned", [], () => {
+  "an API server responds to a write only in an instant in which an etcd request has returned", [], () => {
     const returned_ms = new Map<string, number>()
     /** The processes that were paused in that instant, which continues when they resume. */
     const held = new Set<string>()
@@ -30,7 +30,8 @@ const conditional = (verb: string): boolean => verb === "update" || verb === "pa
 const isRecorded = (resource: string): boolean => resource !== "leases"
 /** The whole cluster is one home, because a server records only the user agent, not the requesting process. */
 const askedBeforeServed = after({
-  id: "api-server.write-served-once", says: "an API server handles only writes that a client sent, each at most once",
+  id: "api-server.write-served-once",
+  says: "an API server handles only conditional writes that a client sent, each at most once",
   home: anywhere, spends: true,
   stays: true,
   first: keyed("request.sent", ({ key, resource, verb }) =>
@@ -41,7 +42,7 @@ const askedBeforeServed = after({
 /** "<process>#<incarnation>.<number>". */
 const numberOf = (id: string): number => Number(id.slice(id.lastIndexOf(".") + 1))
 const numbersRise = always("api-server.etcd-requests-sequential",
-  "an API server numbers its etcd requests sequentially from process start", [], () => {
+  "an API server's process gives its etcd requests increasing numbers", [], () => {
     const last = new Map<string, number>()
     return ({ actor, event }) => {
       if (event.type === "process.crashed" || event.type === "process.stopped") last.delete(event.process)

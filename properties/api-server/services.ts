@@ -206,7 +206,7 @@ export const serviceProperties: ReadonlyArray<Property> = [
   needing(["services", "ipaddresses"], leadsTo("api-server.service-allocations-released",
     "the allocated cluster IPs and node ports eventually match those that Services have", [], isGivenBack, heard)),
   sometimes({ id: "api-server.service-allocation-conflict",
-    says: "a Service is rejected because another Service has its cluster IP or node port",
+    says: "the creation of a Service is rejected as invalid",
     each: "operation.completed",
     while: ({ operation, outcome }) => operation.type === "service.create" && outcome === "Invalid" }),
   sometimes("api-server.node-port-released", "a Service releases a node port", () => {
@@ -216,6 +216,7 @@ export const serviceProperties: ReadonlyArray<Property> = [
       return ports.freed_ms.size > 0
     }
   }, ["ranges."]),
-  sometimes({ id: "api-server.leaked-ip-address-repaired", says: "a leaked cluster IP is released",
+  sometimes({ id: "api-server.leaked-ip-address-repaired",
+    says: "an IPAddress is deleted whose Service has had at most one version",
     each: "ipaddresses.deleted", while: (address, { now }) => [...now.services.history(parentOf(address))].length < 2 })
 ]

@@ -12,7 +12,7 @@ import { always, satisfied, type Property } from "#properties/property.ts"
 const isRecorded = (verb: string, resource: string): boolean =>
   verb === "delete" || (verb === "update" && resource !== "endpointslices")
 const responsesWereSent = always("client.response-matches-server",
-  "every response that a client receives was sent by a server, and is received at most once", [], () => {
+  "each successful response to an update or delete was sent by a server, and is received at most once", [], () => {
     const sent = new ByActor<true>()
     const given = new Map<string, number>()
     return ({ actor, entity, event }) => {

@@ -220,7 +220,8 @@ export const ownWrites: ReadonlyArray<Property> = [
   always("cluster.writes-use-observed-version",
     "a component writes a pod or a status only on top of the version that it observed", [15], isConditional,
     [...hears, "write.requested", "write.done", "preemption.began"]),
-  sometimes({ id: "cluster.conditions-shared", says: "a component writes conditions beside those of another component",
+  sometimes({ id: "cluster.conditions-shared",
+    says: "a kubelet posts the status of a pod that has DisruptionTarget or a condition that the kubelet does not own",
     each: "podStatus.posted", while: (_, { entity, now }) => (now.pods.get(entity)?.status.conditions ?? [])
       .some(({ type }) => !own["kubelet"]!["pods"]!.includes(type) || type === "DisruptionTarget") })
 ]

@@ -205,7 +205,8 @@ export const properties: ReadonlyArray<Property> = [
     written),
   needing(["pods", "replicasets", "nodes", "times"],
     eventually("cluster.workloads-converge",
-      "at quiescence every ReplicaSet has its pods and no pod is still terminating", [112, 76], desiredIsActual,
+      "at quiescence every ReplicaSet has and reports its pods, and no pod that can be removed is still terminating",
+      [112, 76], desiredIsActual,
       ["object."])),
   sometimes({ id: "cluster.replica-set-running", says: "a ReplicaSet has running pods",
     each: "replicasets.updated", while: ({ status }) => (status.readyReplicas ?? 0) > 0 })

@@ -197,7 +197,7 @@ export const order: ReadonlyArray<Property> = [
     first: keyed("sandbox.created", ofPod),
     second: { ...keyed("sandbox.stopped", ofPod), ...keyed("sandbox.removed", ofPod) } }),
   after({ id: "container-runtime.container-identity-unchanged",
-    says: "a container keeps the identity with which it was created", stays: true,
+    says: "every event of a container names the pod for which the container was created", stays: true,
     first: keyed("container.created", ofPod),
     second: { ...keyed("container.started", ofPod), ...keyed("container.stopping", ofPod),
       ...keyed("container.killed", ofPod), ...keyed("container.exited", ofPod),

@@ -81,7 +81,7 @@ const observed_ms = 2 * request_ms
 /** A sync may fail without a failed write if a live read shows that its object was deleted. */
 export const syncFailureJustified = always({
   id: "controller.sync-failure-justified",
-  says: "before any fault, a sync fails only if one of its writes failed or its object changed",
+  says: "before any fault, a sync fails only if one of its writes failed or its object was deleted",
   invariants: [107], each: "sync.ended", recalls: ["sync.began", "sync.planned", "sync.failed"],
   needs: ["objects", "faults"],
   while: ({ outcome }, { history }) => outcome === "failed" && history.faultFree.isSinceStart,
@@ -150,7 +150,8 @@ const hasTrigger = (controller: Controller) => (history: History) => {
 export const noSpuriousSync = (controller: Controller): Always => {
   const { component, name, of, owns } = controller
   return needing([of, owns, "controllers", "queues", "faults"], always(`${component}.no-spurious-sync`,
-    `before any fault, ${name} is synced only after it or one of its ${kinds[owns].kind}s changed`, [107],
+    `before any fault, ${name} is synced only after it or one of its ${kinds[owns].kind}s changed, or a timer fired`,
+    [107],
     hasTrigger(controller),
     [`${of}.`, `${owns}.`, "key.added", "retry.postponed", "sync.ended", "controllerManager.controllerStarted"]))
 }

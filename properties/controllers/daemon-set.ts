@@ -170,7 +170,7 @@ const statusMatchesRecentState = always({
 })
 
 const converges = eventually({
-  id: "daemon-set.converges", says: "at quiescence a DaemonSet's status is correct and each eligible node has its pod",
+  id: "daemon-set.converges", says: "at quiescence a DaemonSet's status is correct, each eligible node has its pod, and no excluded node has one",
   each: "daemonsets", needs: ["pods", "nodes"], optional: ["controllerrevisions"], uses: [Restrictions],
   while: (set) => !hasDeletionTimestamp(set),
   check: (set, { history, now }) => {
@@ -216,7 +216,7 @@ export const situations: ReadonlyArray<Property> = [
     }
   }),
   sometimes({
-    id: "daemon-set.rolled-out", says: "a DaemonSet rolls out a new template", each: "daemonsets.updated",
+    id: "daemon-set.rolled-out", says: "a DaemonSet's updatedNumberScheduled decreases", each: "daemonsets.updated",
     while: ({ status }, { previous }) =>
       (status.updatedNumberScheduled ?? 0) < (previous.status.updatedNumberScheduled ?? 0)
   })

@@ -47,17 +47,19 @@ export const properties: ReadonlyArray<Property> = [
 
 export const situations: ReadonlyArray<Property> = [
   sometimes({
-    id: "deployment.rolled-out", says: "a Deployment rolls out a new template", each: "replicasets.created",
+    id: "deployment.rolled-out", says: "a RollingUpdate Deployment creates a ReplicaSet with a revision above 1",
+    each: "replicasets.created",
     while: (set, { history }) =>
       revisionOf(set) > 1 && deploymentOf(history, set)?.spec.strategy.type === "RollingUpdate"
   }),
   sometimes({
-    id: "deployment.recreate-waited", says: "a Recreate Deployment waits for its old pods", each: "deployments.updated",
+    id: "deployment.recreate-waited", says: "a Recreate Deployment reports terminating pods and no other replicas",
+    each: "deployments.updated",
     while: ({ spec, status: { replicas, terminatingReplicas = 0 } }) =>
       spec.strategy?.type === "Recreate" && terminatingReplicas > 0 && replicas === undefined
   }),
   sometimes({
-    id: "deployment.old-replica-set-scaled-down", says: "an old ReplicaSet is scaled down in several steps",
+    id: "deployment.old-replica-set-scaled-down", says: "a Deployment's ReplicaSet is scaled down to a size above 0",
     each: "replicasets.updated",
     while: (set, { previous }) => controllerOf(set)?.kind === "Deployment" && set.spec.replicas > 0
       && set.spec.replicas < previous.spec.replicas

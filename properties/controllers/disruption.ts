@@ -85,7 +85,7 @@ const evictionIsRecorded = (history: History) => {
 
 const statusMatchesRecentPods = always({
   id: "disruption.status-matches-recent-pods",
-  says: "a PodDisruptionBudget's currentHealthy matches its pods at some recent revision",
+  says: "a PodDisruptionBudget's currentHealthy and expectedPods match its pods at some recent revision",
   invariants: [103], each: "poddisruptionbudgets.updated", needs: ["pods", "leases", "times"],
   while: ({ metadata, status }, { previous }) => status.observedGeneration === metadata.generation
     && (status.currentHealthy !== previous.status.currentHealthy
@@ -252,7 +252,7 @@ export const situations: ReadonlyArray<Property> = [
       && (previous.status.disruptionsAllowed ?? 0) > 0 && Object.keys(status.disruptedPods ?? {}).length > 0
   }),
   sometimes({
-    id: "disruption.budget-recovered", says: "an exhausted PodDisruptionBudget allows evictions again",
+    id: "disruption.budget-recovered", says: "a PodDisruptionBudget's disruptionsAllowed rises from 0",
     each: "poddisruptionbudgets.updated", while: ({ status }, { previous }) => (status.disruptionsAllowed ?? 0) > 0
       && previous.status.observedGeneration !== undefined && previous.status.disruptionsAllowed === 0
   })

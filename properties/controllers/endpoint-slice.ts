@@ -187,7 +187,7 @@ const situations: ReadonlyArray<Property> = [
       .some((slice) => isManaged(slice) && serviceKeyOf(slice) === keyOf(service))
   }),
   sometimes("endpoint-slice.sync-with-stale-cache",
-    "a Service is synced before the informers have observed the controller's earlier writes", () => {
+    "the sync of a Service fails after its plan without having sent a write", () => {
       const waiting = new Set<string>()
       return ({ actor, entity, event }) => {
         if (event.type === "sync.planned") waiting.add(`${actor} ${entity}`)

@@ -28,6 +28,7 @@ export const situations: ReadonlyArray<Property> = [
     while: (job) => isTrue(job.status.conditions, "Complete") }),
   sometimes({ id: "job.failed", says: "a Job fails", each: "jobs.updated",
     while: (job) => isTrue(job.status.conditions, "Failed") }),
-  sometimes({ id: "job.uncounted-pods-recorded", says: "a Job lists pods in uncountedTerminatedPods",
+  sometimes({ id: "job.uncounted-pods-recorded",
+    says: "a Job lists more than one succeeded pod in uncountedTerminatedPods",
     each: "jobs.updated", while: (job) => uncountedOf(job, "succeeded").length > 1 })
 ]

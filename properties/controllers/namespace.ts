@@ -60,7 +60,8 @@ const isFinalize = ({ subresource }: { readonly subresource?: string }): boolean
 
 export const properties: ReadonlyArray<Property> = [
   needing(["namespaces", "pods", "times"], leadsTo("namespace.deletion-completes",
-    "a terminating namespace is eventually removed", [97], deletionCompletes, ["object."])),
+    "a terminating namespace is eventually finalized, unless it waits for terminating content", [97], deletionCompletes,
+    ["object."])),
   always({
     id: "namespace.content-deleted-in-order",
     says: "a namespace's content is removed before the namespace, and its pods before its other content",
@@ -87,7 +88,7 @@ export const properties: ReadonlyArray<Property> = [
     each: "namespaces.updated", while: ({ status }) => isTrue(status.conditions, "NamespaceDeletionContentFailure")
   }),
   sometimes({
-    id: "namespace.finalized-with-content", says: "a namespace is finalized after its content is deleted",
+    id: "namespace.finalized-with-content", says: "the namespace controller finalizes a namespace",
     each: "sync.wrote", while: isFinalize
   }),
   sometimes({

@@ -23,9 +23,9 @@ export const properties: ReadonlyArray<Property> = [
     }
   }),
   sometimes({ id: "node-group.scaled-up", says: "a node group scales up", each: "nodeGroup.accepted" }),
-  sometimes({ id: "node-group.backed-off", says: "a node group is backed off after a cloud failure",
+  sometimes({ id: "node-group.backed-off", says: "the autoscaler reports that a node group's scale-up failed",
     each: "nodeGroup.failed" }),
   sometimes({ id: "node-group.scaled-down", says: "an unneeded machine is removed", each: "idleNode.returned" }),
-  sometimes({ id: "node-group.machines-added-for-pending-pods", says: "machines are added for unschedulable pods",
+  sometimes({ id: "node-group.machines-added-for-pending-pods", says: "the scale-up of a node group completes",
     each: "nodeGroup.completed" })
 ]

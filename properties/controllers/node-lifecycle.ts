@@ -18,6 +18,6 @@ export const properties: ReadonlyArray<Property> = [
     each: "nodeTaint.added" }),
   sometimes({ id: "node-lifecycle.pod-evicted", says: "a toleration expires and its pod is evicted",
     each: "taintEviction.started", while: ({ why }) => why === "time over" }),
-  sometimes({ id: "node-lifecycle.node-recovered-before-eviction", says: "a node recovers before its pods are evicted",
+  sometimes({ id: "node-lifecycle.node-recovered-before-eviction", says: "a pod's pending taint eviction is cancelled",
     each: "taintEviction.cancelled" })
 ]

@@ -36,7 +36,7 @@ const claimOf = ({ now }: History, volume: PersistentVolume) => now.persistentvo
 
 const bindingIsBidirectional = eventually({
   id: "persistent-volume.binding-bidirectional",
-  says: "at quiescence a bound claim and its volume refer to each other, and both are in phase Bound",
+  says: "at quiescence a claim and a volume that refer to each other are both in phase Bound",
   invariants: [61], each: "persistentvolumes", needs: ["persistentvolumeclaims", "times"], unless: [awaitsResync],
   while: (volume, { history }) => claimOf(history, volume)?.spec.volumeName === volume.metadata.name,
   check: (volume, { history }) => {

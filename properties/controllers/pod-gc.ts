@@ -8,7 +8,8 @@ import { always, leadsTo, type Property, sometimes } from "#properties/property.
 
 export const properties: ReadonlyArray<Property> = [
   leadsTo({
-    id: "pod-gc.orphaned-pod-removed", says: "a pod whose Node was deleted is eventually removed", each: "pods",
+    id: "pod-gc.orphaned-pod-removed", says: "a pod without finalizers whose Node was deleted is eventually removed",
+    each: "pods",
     while: ({ metadata: { finalizers = [] }, spec: { nodeName = "" } }, { now }) =>
       nodeName !== "" && finalizers.length === 0 && now.nodes.named(nodeName) === undefined,
     related: { nodes: ({ metadata }, { now, previous }) => previous ? [] : now.pods.by("node", metadata.name) },

@@ -80,7 +80,7 @@ const becomesAvailable = ({ faultFree, now }: History) => {
 /** Source: pkg/controller/replicaset/replica_set.go getPodsRankedByRelatedPodsOnSameNode, v1.36. */
 const prefersCrowdedNodes = always({
   id: "replica-set.scale-down-prefers-crowded-nodes",
-  says: "a Deployment's ReplicaSet scales down first on the nodes with the most pods of that Deployment",
+  says: "a Deployment's ReplicaSet deletes pods in Kubernetes' order, which counts the Deployment's pods on each node",
   each: "sync.planned", recalls: ["sync.began", "sync.wrote", "sync.failed"], needs: ["informers"],
   while: ({ deletes }, { actor, entity, history }) => {
     const set = deletes.length > 0 ? history.view(actor, "replicasets").named(keyIn("replicaset", entity) ?? "")
@@ -147,7 +147,7 @@ export const properties: ReadonlyArray<Property> = [
     each: "replicasets.updated", while: (set, { previous }) => hasFailure(previous) && !hasFailure(set)
   }),
   sometimes({
-    id: "replica-set.waited-for-own-writes", says: "a ReplicaSet's sync waits for the controller's earlier writes",
+    id: "replica-set.waited-for-own-writes", says: "a ReplicaSet's sync ends with unsatisfied expectations",
     each: "sync.ended", uses: [Waits],
     while: (_, { actor, entity, history }) =>
       keyIn("replicaset", entity) !== undefined && history.part(Waits).since(actor, entity) !== undefined

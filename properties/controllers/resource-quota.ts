@@ -148,7 +148,8 @@ export const situations: ReadonlyArray<Property> = [
     while: (quota, { previous }) => isFull(previous) && !isFull(quota)
   }),
   sometimes({
-    id: "resource-quota.controller-create-rejected", says: "a ResourceQuota rejects a pod that a controller creates",
+    id: "resource-quota.controller-create-rejected",
+    says: "a controller's pod creation is forbidden in a namespace with an exhausted ResourceQuota",
     each: "sync.failed",
     while: ({ reason, resource, verb }, { entity, now }) => verb === "create" && resource === "pods"
       && reason === "Forbidden" && now.resourcequotas.by("namespace", entity.split(/[:/]/)[1]!).some(isFull)

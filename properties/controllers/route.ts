@@ -60,6 +60,6 @@ const nodesAreRouted = (history: History, _?: unknown, exempted?: CountExemption
 export const properties: ReadonlyArray<Property> = [
   eventually("route.routes-converge", "at quiescence each Node's podCIDR has a cloud route, and no stale route remains",
     [], nodesAreRouted, ["run.started", "route."]),
-  sometimes({ id: "route.route-deleted", says: "a route is deleted with its Node", each: "nodeRoute.removed" }),
+  sometimes({ id: "route.route-deleted", says: "the route controller removes a route", each: "nodeRoute.removed" }),
   sometimes({ id: "route.creation-failed", says: "the cloud fails to create a route", each: "nodeRoute.failed" })
 ]

@@ -69,7 +69,7 @@ export const properties: ReadonlyArray<Property> = [
     skipsFinalizedServices, needlessWorkEvents),
   sometimes({ id: "service.load-balancer-created", says: "a Service gets a load balancer", each: "balancer.ensured" }),
   sometimes({ id: "service.deletion-waited-for-load-balancer",
-    says: "the deletion of a Service waits for its load balancer to be deleted", each: "services.updated",
+    says: "a terminating Service still has the load balancer cleanup finalizer", each: "services.updated",
     while: ({ metadata }) => metadata.deletionTimestamp !== undefined
       && metadata.finalizers?.includes(cleanupFinalizer) === true })
 ]

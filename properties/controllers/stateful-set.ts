@@ -165,10 +165,11 @@ export const properties: ReadonlyArray<Property> = [
 ]
 
 export const situations: ReadonlyArray<Property> = [
-  sometimes({ id: "stateful-set.waited-for-predecessor", says: "a StatefulSet's pod waits for its predecessor",
+  sometimes({ id: "stateful-set.waited-for-predecessor",
+    says: "a StatefulSet creates a pod with an ordinal above its first",
     each: "pods.created", while: (pod, context) => hasPredecessor(pod, context) }),
   sometimes({
-    id: "stateful-set.rolled-out", says: "a StatefulSet rolls out a new revision", each: "statefulsets.updated",
+    id: "stateful-set.rolled-out", says: "a StatefulSet's currentRevision changes", each: "statefulsets.updated",
     while: ({ status }, { previous: { status: { currentRevision } } }) =>
       currentRevision !== undefined && currentRevision !== status.currentRevision
   })

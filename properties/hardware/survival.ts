@@ -110,7 +110,7 @@ const nodesReportIds = eventually("hardware.node-reports-boot-id",
 export const survival: ReadonlyArray<Property> = [
   machineIdFollowsDisk, migrationKeepsProcesses, nodesReportIds,
   sometimes({ id: "hardware.vm-live-migrated", each: "vm.resumed",
-    says: "a virtual machine is live-migrated while processes run on it" }),
+    says: "a virtual machine resumes after a live migration" }),
   sometimes({ id: "hardware.vm-restarted-on-other-host", each: "vm.restarted",
     says: "a virtual machine restarts on another host" }),
   sometimes({ id: "hardware.vm-reclaimed", each: "vm.reclaimed",

@@ -56,7 +56,8 @@ const listedFirst = (id: string, resource: string): Property => after({
 
 export const syncs: ReadonlyArray<Property> = [
   rulesMatchCache,
-  always("kube-proxy.min-sync-period-respected", "kube-proxy writes a node's rules at most once a second",
+  always("kube-proxy.min-sync-period-respected",
+    "kube-proxy writes a node's rules at most once a second, apart from its first sync and forced syncs",
     [], respectsMinSyncPeriod, ["proxier.syncBegan", "proxier.synced", "process.started"]),
   listedFirst("kube-proxy.no-rules-before-services-synced", "services"),
   listedFirst("kube-proxy.no-rules-before-slices-synced", "endpointslices")

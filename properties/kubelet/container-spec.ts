@@ -16,7 +16,8 @@ import { always, satisfied, type Property } from "#properties/property.ts"
 
 /** Any version of the pod counts, since the image may have changed after the kubelet's sync. */
 const matchesSpec = always({
-  id: "kubelet.container-matches-spec", says: "a container runs the image that its pod's spec requests",
+  id: "kubelet.container-matches-spec",
+  says: "a container is created with the image and program that some version of its pod's spec requests",
   each: "container.created", while: ({ podUid }, { now }) => now.pods.known(podUid) !== undefined,
   check: ({ attempt, image, name, pod, podUid, program }, { now }) => now.pods.versions(podUid).some(({ object }) => {
     const container = containerOf(object, name)

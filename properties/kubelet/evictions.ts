@@ -95,7 +95,8 @@ const checkRank = (history: History, { actor, at_ms, entity, event }: LineOf<"sh
 
 /** Checked only in runs whose only faults are resource pressure. */
 const evictsByRank = always("kubelet.eviction-rank-and-grace-period",
-  "a pod evicted for resource pressure is the first in the ranking and gets the eviction's grace period", [57],
+  "if pressure is the only fault, an evicted pod is the first in the ranking and gets the eviction's grace period",
+  [57],
   (history) => {
     const faults = history.part(NodeFaults)
     for (const part of [Kubelets, Runs, Directories]) history.part<Part>(part)
@@ -139,7 +140,7 @@ const oneAtATime = always({
 
 const evictedPodFails = ofPostedPods({
   id: "kubelet.evicted-pod-failed", ...using(Kubelets),
-  says: "a pod evicted for resource pressure fails with a reason, unless all of its containers exit with 0",
+  says: "an evicted pod that ends has a failure reason, unless all of its containers exit with 0",
   while: (pod, { actor, entity, event, history }) => isOver(pod) && event.shown === undefined
     && history.part(Kubelets).worker(actor, entity)?.evictions[0]?.event.type === "shortage.evicted",
   check: (pod) => (pod.status.phase === "Succeeded" ? haveSucceeded(pod) : pod.status.reason !== undefined)
@@ -174,13 +175,14 @@ export const evictions: ReadonlyArray<Property> = [
   evictsInOrder("kubelet.memory-eviction-order",
     "memory eviction takes pods that exceed their requests first, then pods with the lowest priority", "memory"),
   evictsInOrder("kubelet.disk-eviction-order",
-    "disk eviction takes pods that use local storage first, then pods with the lowest priority", "disk"),
+    "disk eviction takes pods that exceed their storage requests first, then pods with the lowest priority", "disk"),
   needing(using(Kubelets, Runs, Directories, NodeFaults).needs!, evictsByRank),
   oneAtATime, evictedPodFails, onlyOverLimit, overLimitIsEvicted,
   ...["memory", "disk", "pid"].map((resource) => sometimes({
     id: `kubelet.evicted-for-${resource}-pressure`, says: `a kubelet evicts a pod under ${resource} pressure`,
     each: "shortage.evicted", while: ({ volume }, { entity }) => volume === undefined && resourceOf(entity) === resource
   })),
-  sometimes({ id: "kubelet.evicted-for-storage-limit", says: "a pod is evicted for exceeding a local storage limit",
+  sometimes({ id: "kubelet.evicted-for-storage-limit",
+    says: "a pod is evicted because an emptyDir volume exceeds its sizeLimit",
     each: "shortage.evicted", while: ({ volume }) => volume !== undefined })
 ]

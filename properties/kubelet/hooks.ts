@@ -31,7 +31,7 @@ const hookedBefore = (uid: string, { entity, history }: EventContext<"container.
 
 const startsAfterHook = always({
   id: "kubelet.post-start-blocks-starts", uses: [Runs], needs: ["pods", "processes"],
-  says: "no container of a pod starts while another container's postStart hook runs",
+  says: "no container of a pod starts during the sleep of another container's postStart hook",
   each: "container.started",
   while: ({ podUid }, context) => hookedBefore(podUid, context) !== undefined,
   check: ({ name, pod, podUid }, context) => {
@@ -52,7 +52,7 @@ const startsAfterHook = always({
 /** A restarted kubelet does not know about the hook, so this holds only before any fault. */
 const waitsForPostStart = always({
   id: "kubelet.no-status-before-post-start", ...using(Kubelets, Runs, NodeFaults),
-  says: "before any fault, a container is not reported as started or ready until its postStart hook has finished",
+  says: "before any fault, a container is neither probed nor reported as running during its postStart sleep",
   each: ["podStatus.posted", "probe.began"],
   // A termination cancels the hook.
   while: (_, { actor, entity, history, now }) => {
@@ -93,7 +93,8 @@ const pausesFirst = always("kubelet.pre-stop-before-sigterm",
 export const hooks: ReadonlyArray<Property> = [
   startsAfterHook, waitsForPostStart, needing(["pods", "runtimes", "kubelets"], pausesFirst),
   sometimes({
-    id: "kubelet.post-start-failed", says: "a container is stopped because its postStart hook failed",
+    id: "kubelet.post-start-failed",
+    says: "a container whose program fails its postStart hook is stopped in a pod that is not terminating",
     each: "container.stopping", uses: [Runs],
     while: ({ podUid }, { entity, history, now }) => {
       const run = history.part(Runs).executed(entity)

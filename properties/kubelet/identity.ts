@@ -85,7 +85,7 @@ const noStartAfterTermination = always("kubelet.no-start-after-termination",
  */
 const noStartOnceObserved = always({
   id: "kubelet.no-start-in-terminal-pod", invariants: [43, 44], uses: [Runs], needs: ["pods", "informers", "processes"],
-  says: "no container starts after its kubelet has observed that the pod is terminal",
+  says: "no container is created and started once its kubelet has observed the pod terminal, terminating or removed",
   each: "container.started",
   check: ({ name, pod, podUid }, { actor, at_ms, entity, history, now }) => {
     const end = now.pods.versions(podUid).find(({ object }) => object === undefined || !isActive(object))

@@ -22,7 +22,7 @@ const initsIn = (pod: Pod | undefined): ReadonlyArray<Container> => pod === unde
 /** A restart within a sandbox does not wait for init containers, and neither does an ephemeral container. */
 const startsInOrder = always({
   id: "kubelet.init-containers-run-first", invariants: [48], uses: [Runs],
-  says: "a container starts only after the preceding init containers have completed, or started if they are sidecars",
+  says: "a container first starts in a sandbox only after earlier init containers succeeded, or started if sidecars",
   each: "container.started",
   while: ({ name, podUid }, { now }) =>
     initsIn(now.pods.known(podUid)).length > 0 && !isEphemeral(now.pods.known(podUid), name),
@@ -70,7 +70,7 @@ const stopsInOrder = always("kubelet.sidecars-stopped-last",
 /** Any sandbox counts: a late status may describe an earlier one. */
 const initializedIsJustified = always({
   id: "kubelet.initialized-condition-justified", uses: [Runs], needs: ["runtimes"],
-  says: "a pod's Initialized condition is True only after its init containers have done their work",
+  says: "a pod becomes Initialized only after its init containers have succeeded, or started if they are sidecars",
   each: "pods.updated",
   while: (pod, { previous }) => initsIn(pod).length > 0 && !isOver(pod)
     && hasCondition(pod.status, "Initialized") && !hasCondition(previous.status, "Initialized"),
@@ -99,10 +99,11 @@ const restarted = (id: string, says: string, asSidecar: boolean): Property => so
 
 export const initialisation: ReadonlyArray<Property> = [
   startsInOrder, needing(["pods", "runtimes", "kubelets"], stopsInOrder), initializedIsJustified, noLeftoverSidecar,
-  restarted("kubelet.init-container-retried", "an init container fails and is restarted", false),
-  restarted("kubelet.sidecar-restarted", "a sidecar exits and is restarted", true),
+  restarted("kubelet.init-container-retried",
+    "an init container that is not a sidecar starts with an attempt number above 0", false),
+  restarted("kubelet.sidecar-restarted", "a sidecar starts with an attempt number above 0", true),
   sometimes({
-    id: "kubelet.init-containers-rerun-after-reboot", says: "a pod reruns its init containers after its node reboots",
+    id: "kubelet.init-containers-rerun-after-reboot", says: "a pod's phase goes from Running back to Pending",
     each: "pods.updated",
     while: ({ status }, { previous }) => previous.status.phase === "Running" && status.phase === "Pending"
   }),

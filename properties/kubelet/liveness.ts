@@ -25,7 +25,7 @@ const nodeIsGone: ReadonlyArray<Unless<Pod>> = [
 
 const terminatingPodIsRemoved = leadsTo({
   id: "kubelet.terminating-pod-removed", uses: [CloudMachines], needs: ["nodes"],
-  says: "a terminating pod on a live node is eventually removed",
+  says: "a terminating pod without finalizers on a live node is eventually removed",
   each: "pods",
   // A finalizer keeps the object for as long as its owner wants.
   while: ({ metadata: { deletionTimestamp, finalizers = [] }, spec }) =>
@@ -42,7 +42,7 @@ const terminatingPodIsRemoved = leadsTo({
 /** The deadline is noticed between syncs, and a sync may wait for a volume, or without end for a postStart hook. */
 const deadlineIsEnforced = leadsTo({
   id: "kubelet.active-deadline-enforced", uses: [CloudMachines], needs: ["nodes"], isOurs: true,
-  says: "a pod with activeDeadlineSeconds ends once it has been on its node for that long",
+  says: "a pod with activeDeadlineSeconds eventually ends once that time has passed",
   each: "pods",
   while: (pod) => pod.spec.activeDeadlineSeconds !== undefined && Boolean(pod.status.startTime) && isActive(pod),
   unless: [...nodeIsGone, clockSkew, { ...blockedByHook, when: isHookedForEver }],
@@ -54,7 +54,8 @@ const deadlineIsEnforced = leadsTo({
 })
 
 const nothingElseRuns = needing(["pods", "runtimes", "kubelets"], eventually("kubelet.no-orphaned-containers",
-  "at quiescence every running container belongs to a pod that is bound to its node", [38, 40], (history) => {
+  "at quiescence every running container belongs to a static pod or to a pod that is bound to its node", [38, 40],
+  (history) => {
     const kubelets = history.part(Kubelets)
     return { holds: () => {
       const running = history.containers.all().filter(({ uid }) => !kubelets.isStatic(uid))
@@ -89,7 +90,7 @@ const knowsItsPods = needing(["pods", ...Kubelets.needs], eventually("kubelet.po
 export const liveness: ReadonlyArray<Property> = [
   terminatingPodIsRemoved, deadlineIsEnforced, nothingElseRuns, knowsItsPods,
   sometimes({ id: "kubelet.killed-after-grace-period", each: "container.killed",
-    says: "a container that ignores SIGTERM is killed after its grace period" }),
+    says: "a container runtime sends SIGKILL to a container" }),
   sometimes({ id: "kubelet.long-crash-loop-backoff", says: "a restart waits for a crash loop backoff of at least 40 s",
     each: "containerStatus.backedOff", while: ({ delay_ms }) => delay_ms >= 40_000 }),
   sometimes({ id: "kubelet.restarted-with-running-containers",
@@ -103,7 +104,7 @@ export const liveness: ReadonlyArray<Property> = [
   sometimes({ id: "kubelet.grace-period-shortened", says: "a grace period is shortened while the pod terminates",
     each: "podWorker.terminating", uses: [Kubelets],
     while: (_, { actor, entity, history }) => history.part(Kubelets).worker(actor, entity)!.terminations.length > 1 }),
-  sometimes({ id: "kubelet.sandbox-recreated-after-reboot", says: "a pod gets a new sandbox after its node reboots",
+  sometimes({ id: "kubelet.sandbox-recreated-after-reboot", says: "a pod gets a sandbox with an attempt number above 0",
     each: "sandbox.created", while: ({ attempt }) => attempt > 0 }),
   sometimes({ id: "kubelet.pod-succeeded", says: "a kubelet reports that a pod succeeded",
     each: "podStatus.posted", while: ({ phase }) => phase === "Succeeded" }),

@@ -71,7 +71,7 @@ const mirroredWithin = (
  * counts the static pod's resources as free.
  */
 const isCreatedPromptly = mirroredWithin("kubelet.mirror-pod-created-promptly",
-  "while no fault is active, a running static pod has a mirror pod within 10 s", sync_ms,
+  "while no fault is active, an admitted static pod whose Node exists has a mirror pod within 10 s", sync_ms,
   ({ now }, { spec: { nodeName = "" } }, mirror) => {
     const node = now.nodes.named(nodeName)
     return mirror !== undefined || node === undefined || node.metadata.deletionTimestamp !== undefined ? undefined

@@ -119,7 +119,7 @@ const mountsBoundClaim = always({
 
 export const mounts: ReadonlyArray<Property> = [
   always("kubelet.container-mounts-complete",
-    "before any fault, a running container has each of its volume mounts, with the expected content", [],
+    "before any fault, a container has each of its volume mounts, its required ConfigMaps and its own emptyDir", [],
     findsAll, ["container.", "directory.", "files.read", "volume.read", "leases."]),
   mountsBoundClaim
 ]

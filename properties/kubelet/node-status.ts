@@ -83,7 +83,7 @@ const isTooOften = (before: Node, after: Node, first: Node | undefined): boolean
 
 const reportsItsNode = always({
   id: "kubelet.node-status-correct", isOurs: true,
-  says: "a Node's status matches what its kubelet reports, with Kubernetes' reasons and messages",
+  says: "a Node's status has valid system info, addresses and timestamps, and Kubernetes' reasons and messages",
   each: "nodes",
   check: (node, { at_ms, entity, history: { faultFree }, now, previous }) => {
     if (!isDescribed(node)) return `has wrong system info, resources or addresses: ${JSON.stringify(node.status)}`
@@ -108,7 +108,7 @@ const becomesReady = eventually({
 })
 
 const renewsItsLease = always({
-  id: "kubelet.lease-renewed", isOurs: true, says: "a kubelet holds its own node Lease and renews it every 10 s",
+  id: "kubelet.lease-renewed", isOurs: true, says: "a kubelet holds its node Lease and, before any fault, renews it every 10 s and keeps its Node's status fresh",
   each: "leases", while: ({ metadata }) => metadata.namespace === "kube-node-lease",
   check: ({ metadata: { name, ownerReferences = [] }, spec }, { at_ms, history, now, previous }) => {
     // A Lease has no owner after its Node was deleted with --cascade=orphan.

@@ -95,7 +95,8 @@ const asBound = (event: { readonly isStatic?: true }, line: Line): string =>
 export const order: ReadonlyArray<Property> = [
   listsFirst,
   after({ id: "kubelet.works-only-on-bound-pods",
-    says: "a kubelet starts a worker only for a pod that is bound to its node", home: anywhere, stays: true,
+    says: "a kubelet admits, rejects or preempts for a pod only if the pod is bound to its node", home: anywhere,
+    stays: true,
     first: { ...boundAsCommitted, ...boundByDisk },
     second: { ...keyed("podWorker.started", asBound), ...keyed("podWorker.rejected", asBound),
       ...keyed("podWorker.preempted", asBound) } }),

@@ -28,7 +28,7 @@ const versionBefore = ({ metadata: { resourceVersion, uid } }: Pod, { now }: Con
 
 const leavesOthers = ofPostedPods({
   id: "kubelet.other-status-fields-preserved",
-  says: "a kubelet's status patch preserves the conditions and fields that other components own",
+  says: "a kubelet's status patch preserves the conditions that other components own",
   // A no-op patch is not written, and its response is the last write of another component.
   while: (pod, context) => !equal(ownStatusOf(versionBefore(pod, context) ?? pod), ownStatusOf(pod)),
   check: (pod, context) => {

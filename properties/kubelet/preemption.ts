@@ -16,7 +16,7 @@ const critical = 2_000_000_000
 
 const onlyForCriticalPod = always({
   id: "kubelet.preempts-only-for-critical-pod", ...using(Kubelets),
-  says: "a kubelet preempts pods only to admit a critical pod",
+  says: "a kubelet preempts only for a critical pod, and only lower-priority pods that request resources",
   each: "podWorker.preempted",
   check: ({ pod, victims }, { entity, history, now }) => {
     const priorityOf = (uid: string): number =>
@@ -65,7 +65,7 @@ const stayingBefore = ({ actor, history, line }: EventContext<"podWorker.preempt
 /** The admitted pods come from the kubelet's own events, which other properties check. */
 const choosesTheFewest = always({
   id: "kubelet.preemption-victims-minimal", ...using(Kubelets, Manifests, NodeFaults),
-  says: "while no fault is active, a kubelet preempts as few pods as suffice, lowest QoS class first",
+  says: "before any fault, a kubelet preempts the pods closest to the shortfall, lowest QoS class first",
   each: "podWorker.preempted",
   while: (_, { actor, history, now }) =>
     history.faultFree.isSinceStart && now.nodes.named(machineOf(actor))?.status.allocatable !== undefined,

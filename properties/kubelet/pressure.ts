@@ -138,7 +138,7 @@ class Response {
 }
 
 const relievesPressure = always("kubelet.pressure-relieved",
-  "a fault-free kubelet detects resource pressure and evicts pods until the pressure ends", [57], (history) => {
+  "if pressure is the only fault, a kubelet detects and reports it, and evicts pods until it ends", [57], (history) => {
     const faults = history.part(NodeFaults)
     for (const part of [Kubelets, Runs, Directories]) history.part<Part>(part)
     const responses = new Map<string, Response>()
@@ -157,7 +157,8 @@ const relievesPressure = always("kubelet.pressure-relieved",
 
 /** container-runtime/images.ts checks that no other image is removed. */
 const collectsUnusedImages = always("kubelet.unused-images-collected",
-  "a machine that is under disk pressure only keeps no unused image", [], (history) => {
+  "if pressure is the only fault, a machine that is short of disk but not of memory soon removes unused images", [],
+  (history) => {
     const [faults, kubelets, runs] = [history.part(NodeFaults), history.part(Kubelets), history.part(Runs)]
     /** By machine and image: the containers that use it, and since when it may be collected if there are none. */
     const images = new ByActor<{ readonly users: Set<string>; idleSince_ms: number }>()

@@ -77,7 +77,7 @@ const failureReasons = { exec: /^(timedOut|exit code [1-9]\d*)$/, other: /^(refu
 
 const probesRunningContainers = always({
   id: "kubelet.probe-target-valid", needs: ["pods"],
-  says: "a kubelet probes only a running container, and a named port only if the container has it",
+  says: "a kubelet probes only running containers and existing named ports, and a failure's reason fits the probe",
   each: ["probe.failed", "probe.succeeded"], recalls: ["containerStatus.exited"],
   check: (event, { entity, history, last, line }) => {
     // The prober uses the pod's status (worker.go doProbe), which lags behind the runtime.

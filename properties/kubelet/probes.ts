@@ -82,7 +82,7 @@ const isPodTerminating = (kubelets: Kubelets, { machine, podUid, started }: Star
 }
 
 const stopsForProbes = always("kubelet.probe-kill-justified",
-  "a container of a non-terminating pod is stopped only after its own probe failed failureThreshold times in a row",
+  "a non-terminating pod's container is stopped only if its postStart hook or failureThreshold probes failed",
   [51], (history) => {
     const [kubelets, runs] = [history.part(Kubelets), history.part(Runs)]
     history.part(NodeFaults)
@@ -208,7 +208,7 @@ export const probes: ReadonlyArray<Property> = [
     "livenessProbe", (passes) => !passes),
   failed("kubelet.liveness-probe-failed", "a container fails its liveness probe", "liveness", "condemned"),
   failed("kubelet.startup-probe-failed", "a container fails its startup probe", "startup", "condemned"),
-  failed("kubelet.readiness-lost", "a ready container becomes unready because its readiness probe fails", "readiness",
+  failed("kubelet.readiness-lost", "a readiness probe fails and its result is then failure", "readiness",
     "failure"),
   sometimes({ id: "kubelet.readiness-kept-across-restart", says: "a container stays ready across a kubelet restart",
     each: "probe.began", while: ({ kind, stays }) => kind === "readiness" && stays === true })

@@ -13,7 +13,7 @@ import { machineOf } from "#properties/faults.ts"
 
 const lastIsKept = always({
   id: "kubelet.last-state-preserved", uses: [Kubelets, Runs], needs: ["faults", "pods"],
-  says: "before any fault, the record of a container's last termination is kept",
+  says: "before any fault, a container's last termination record is kept unless its pod is evicted or deleted",
   each: "container.removed",
   while: ({ podUid }, { actor, history, now }) => {
     const pod = now.pods.get(podUid)
@@ -33,7 +33,7 @@ const lastIsKept = always({
 const records_max = 3
 const othersAreCollected = eventually({
   id: "kubelet.dead-containers-collected", uses: [Runs], needs: ["faults", "runtimes"],
-  says: "at quiescence in a fault-free run, only the latest dead containers of a pod remain",
+  says: "at quiescence in a fault-free run, the runtime keeps at most three records of each container of an active pod",
   each: "pods", while: (pod, { history }) => history.faultFree.isSinceStart && isActive(pod),
   check: ({ metadata: { uid }, spec }, { history }) => containersOf(spec).flatMap(({ name }) => {
     const { length } = history.part(Runs).ofPod(uid, name).filter(({ gone }) => gone === undefined)
@@ -42,7 +42,7 @@ const othersAreCollected = eventually({
 })
 
 const nothingIsLeft = eventually("kubelet.removed-pods-cleaned-up",
-  "at quiescence in a fault-free run, no sandbox or container of a removed pod remains", [], (history) => {
+  "at quiescence in a fault-free run, no sandbox, container or directory of a removed pod remains", [], (history) => {
     const [kubelets, faults] = [history.part(Kubelets), history.part(NodeFaults)]
     /** Sandboxes, containers and directories, with the uid of their pod and the actor that created them. */
     const left = new Map<string, readonly [uid: string, actor: string]>()

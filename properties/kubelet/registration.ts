@@ -58,7 +58,7 @@ const watchesItsOwn = always({
 /** Checks only running pods: they are admitted first, because they already use their resources. */
 const admitsByAge = always({
   id: "kubelet.readmission-in-creation-order", isOurs: true, uses: [Kubelets],
-  says: "a restarted kubelet readmits its pods in order of creation",
+  says: "a restarted kubelet readmits its running pods in order of creation",
   each: "podWorker.started",
   while: (_, { actor, entity, history, line, now }) => now.pods.get(entity) !== undefined
     && history.part(Kubelets).get(actor).synced?.clock_ms === line.clock_ms

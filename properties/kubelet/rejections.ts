@@ -119,7 +119,7 @@ const mismatchedSince = ({ now }: History, pod: Pod, seq: number): boolean => {
 /** The cached Node may be stale, so the kubelet reads it again before such a rejection (generalFilter). */
 const rereadsNode = always({
   id: "kubelet.node-affinity-rechecked", invariants: [53], ...using(NodeFaults),
-  says: "a kubelet that can reach the API rejects a pod for node affinity only if the current labels do not match",
+  says: "a kubelet that can reach the API rejects a pod for node affinity only if labels mismatched in its lifetime",
   each: "podWorker.rejected",
   // A held watch is the only fault that cannot make the read fail.
   while: ({ reason }, { entity, history, now }) =>
@@ -160,7 +160,7 @@ const failsForItsNode = always("kubelet.node-affinity-failure-justified",
   }, ["podWorker.rejected", "podWorker.terminated", "pods.updated"])
 
 const rejectsUnderPressure = always("kubelet.pressure-admission-correct",
-  "a kubelet under resource pressure rejects the pods that it would evict, and names the condition", [57],
+  "a kubelet admits no pod that its pressure conditions bar, and its rejection message names the conditions", [57],
   (history) => {
     const kubelets = history.part(Kubelets)
     /** By rejection: the end of its message. */

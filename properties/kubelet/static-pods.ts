@@ -120,7 +120,8 @@ const keepsRunning = always({
 export const staticPods: ReadonlyArray<Property> = [
   oneByName, runsItsManifests, keepsRunning,
   always("kubelet.static-pods-start-without-api",
-    "a healthy kubelet starts its static pods whether or not the control plane is available", [], startsWithoutApi,
+    "a healthy kubelet soon admits or rejects its static pods, whether or not the control plane is available", [],
+    startsWithoutApi,
     ["operation.completed", "process.", "fault.", "podWorker.", "leases.", "sandbox."]),
   sometimes({
     id: "kubelet.static-pod-replaced", says: "a static pod replaces another with the same name",

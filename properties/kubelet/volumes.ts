@@ -78,7 +78,7 @@ const nameOf = (handle: string): string => `kubernetes.io/csi/${driver}^${handle
 /** The attach/detach controller checks volumesInUse before it detaches a volume. */
 const listsVolumeInUse = always({
   id: "kubelet.volume-in-use-before-mount", invariants: [60], needs: ["nodes", "faults"],
-  says: "while no fault is active, a Node lists a volume in volumesInUse before the kubelet mounts it",
+  says: "before any fault, a Node lists a volume in volumesInUse before the kubelet mounts it",
   each: "volume.mounted",
   while: ({ node }, { history, now }) => history.faultFree.isSinceStart && now.nodes.named(node) !== undefined,
   // A Node that was just recreated has no status yet.
@@ -93,7 +93,7 @@ const listsVolumeInUse = always({
 
 const usesNoMore = eventually({
   id: "kubelet.volumes-in-use-converges", needs: ["pods", "processes"],
-  says: "at quiescence a Node has entries in volumesInUse only if one of its pods has volumes",
+  says: "at quiescence a Node has entries in volumesInUse only if one of its unfinished pods has a claim",
   each: "nodes",
   while: ({ metadata, status: { volumesInUse = [] } }, { history }) =>
     volumesInUse.length > 0 && isRunning(history, `kubelet/${metadata.name}`),
@@ -226,7 +226,7 @@ const mountsAtOnce = (history: History, deadlines: Deadlines) => {
 
 export const volumes: ReadonlyArray<Property> = [
   beforeAnyFault("kubelet.volumes-mounted-promptly",
-    "while no fault is active, a volume is mounted promptly once attached, and unmounted promptly once unused", [],
+    "before any fault, a volume is mounted promptly once attached, and unmounted promptly once unused", [],
     mountsAtOnce, ["volume.mounted", "volume.unmounted", "pods.", "nodes.", "container.started", "container.exited"]),
   filesMatchSources, listsVolumeInUse, usesNoMore, publishesVolumeLimit
 ]

@@ -103,7 +103,8 @@ export const overlap: ReadonlyArray<Property> = [
   always("leader-election.no-request-after-renew-deadline",
     "a leader sends no request after its renew deadline has passed, unless it was paused", [105], sendsInTime,
     ["request.sent", ...electorEvents, "process.started"]),
-  sometimes("leader-election.write-while-renewal-fails", "a leader keeps writing while it cannot renew its Lease",
+  sometimes("leader-election.write-while-renewal-fails",
+    "a leader sends a request more than two retry periods after it last renewed its Lease",
     withElectors(({ actor, event }, electors, history) => {
       const sender = event.type === "request.sent" ? electors.get(actor) : undefined
       return sender !== undefined && sender.state !== "standby" && !wasPaused(sender, history)

@@ -145,7 +145,7 @@ const losesNone: Always["make"] = (history) => {
 }
 
 const mayLose = sometimes("node-network.request-lost-without-pre-stop",
-  "deleting a pod without a preStop sleep loses a request", (history) => {
+  "a request that was routed to a pod fails while that pod is terminating", (history) => {
     const routes = new Routes(history)
     return (line) => {
       const route = routes.onEvent(line)
@@ -156,8 +156,9 @@ const mayLose = sometimes("node-network.request-lost-without-pre-stop",
 
 export const deletions = [
   always("node-network.graceful-deletion-loses-no-request",
-    "deleting a pod that has a preStop sleep and stops gracefully loses no request", [], losesNone, hears),
+    "deleting a ready pod that has a preStop sleep and stops gracefully loses no request if another endpoint is ready",
+    [], losesNone, hears),
   mayLose
 ]
 export const pauses = premiseOf("node-network.answered-during-pre-stop",
-  "a pod answers a request during its preStop sleep", losesNone, hears)
+  "a terminating pod that has a preStop sleep answers a request", losesNone, hears)

@@ -214,7 +214,7 @@ const isHeldUpByContainer = (pod: Pod): boolean => isHookedForEver(pod) ||
 /** A kubelet that rejects the pod marks it Failed. In the core phase a node may be ready although it stays broken. */
 export const boundPodRuns: LeadsTo = needing(["pods", "nodes"], { inCore: true, ...leadsTo({
   id: "scheduler.scheduled-pod-runs",
-  says: "every pod that is bound to a ready node eventually leaves the Pending phase",
+  says: "every pod without claims that is bound to a ready node eventually leaves the Pending phase",
   each: "pods", recalls: ["phase.began"],
   while: (pod, { now }) => {
     if (pod.status.phase !== "Pending" || pod.metadata.deletionTimestamp !== undefined || hasClaims(pod)) return false

@@ -59,7 +59,7 @@ const scheduling: ReadonlyArray<Property> = [
     first: keyed("scheduling.placed", ({ node, uid }) => `${uid} ${node}`),
     second: keyed("schedulerCache.assumed", ({ node }, { entity }) => `${entity} ${node}`) }),
   atOnce({ id: "scheduler.assumed-before-binding",
-    says: "the scheduler binds a pod only to the node on which it assumed the pod",
+    says: "the scheduler begins a binding exactly when it assumes a pod, and to the same node",
     first: keyed("schedulerCache.assumed", ({ node }, { entity }) => `${entity} ${node}`),
     second: keyed("podBinding.began", ({ node }, { entity }) => `${entity} ${node}`) }),
   failedAreRequeued,
@@ -103,7 +103,7 @@ const caching: ReadonlyArray<Property> = [
  * any delay: an uncommitted write waits in etcd's log until the next leader is elected.
  */
 const bindsSamePod = always("scheduler.binding-targets-same-pod",
-  "a pod is bound only by a binding that a scheduler began for that pod's UID", [36], ({ now }) => {
+  "a pod is bound only by a binding that a scheduler or a user began for that pod's UID", [36], ({ now }) => {
     const begun = new Set<string>()
     /** By uid, whatever the node. */
     const byUser = new Set<string>()

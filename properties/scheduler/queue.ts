@@ -94,7 +94,7 @@ const popped = ({ active, pods }: Queue, { actor, entity }: Line): MonitorResult
 }
 
 const popsByPriority = always("scheduler.queue-priority-order",
-  "a pod is in one scheduling sub-queue at a time, and the active pod with the highest priority is popped first",
+  "a pod is queued once, and pods are popped by priority and then age, from backoff only if none is active",
   [69], ({ now }) => {
     const queues = new Queues()
     const check = (line: Line): MonitorResult => {

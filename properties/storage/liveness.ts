@@ -102,7 +102,8 @@ class Claimers {
   }
 }
 
-const claimersRun = leadsTo("storage.pod-with-claims-runs", "a pod whose claims no other pod needs eventually runs",
+const claimersRun = leadsTo("storage.pod-with-claims-runs",
+  "a pod whose claims are usable and needed by no other pod eventually leaves the Pending phase",
   [], (history) => {
     const claimers = new Claimers(history)
     const since = new Since()

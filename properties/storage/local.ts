@@ -28,7 +28,7 @@ const directoriesOf = ({ spec }: Pod, container: string): ReadonlyArray<string> 
 
 /** A program accesses its volumes at the instant of its start, unless it exits at that instant. */
 const usesItsOwn = always("storage.local-volumes-present-at-start",
-  "before any fault, a program finds its pod's local volumes when it starts", [], ({ faultFree, now }) => {
+  "before any fault, a program finds its pod's emptyDir volumes when it starts", [], ({ faultFree, now }) => {
     const writers = new Set<string>()
     const open = new Map<string, { readonly at_ms: number; readonly left: Set<string> }>()
     return ({ at_ms, entity, event }) => {
@@ -54,7 +54,8 @@ const usesItsOwn = always("storage.local-volumes-present-at-start",
     }
   }, ["container.created", "container.started", "container.exited", "directory.", "leases."])
 
-const endsWithItsProgram = always("storage.no-write-after-exit", "a container that has exited writes to no volume",
+const endsWithItsProgram =
+  always("storage.no-write-after-exit", "a container that has exited writes to no local volume",
   [], () => {
     const ended = new Set<string>()
     return ({ entity, event }) => {
@@ -68,7 +69,7 @@ const endsWithItsProgram = always("storage.no-write-after-exit", "a container th
 const follow_ms = 300_000 // ASSUMED: allows for an API server outage.
 
 const filesFollow = leadsTo("storage.config-map-update-propagates",
-  "a running pod eventually reads the current content of its ConfigMap", [], ({ containers, now }) => {
+  "a ready pod eventually reads the current content of its ConfigMap", [], ({ containers, now }) => {
     const open = new Map<string, Obligation>()
     /** By pod: what each of its containers has read. */
     const read = new Map<string, Map<string, string>>()
@@ -121,7 +122,9 @@ export const local: ReadonlyArray<Property> = [
       return event.type === "directory.read" && event.records > 0 && before !== event.container
     }
   }, ["directory."]),
-  sometimes("storage.config-map-update-read", "a running container reads an updated ConfigMap", () => {
+  sometimes("storage.config-map-update-read",
+    "a container reads changed files in a ConfigMap, downward API or projected volume",
+    () => {
     const readers = new Set<string>()
     return ({ entity, event }) => event.type === "files.read" && readers.size === readers.add(entity).size
   }, ["files.read"])

@@ -16,7 +16,7 @@ import { Attachments, isForOneNode, type Mount, unfencedAttachment, volumeAt } f
 
 const oneNodeWrites = always({
   id: "storage.concurrent-writers-need-force-detach",
-  says: "two nodes write to a volume at once only after it was force-detached from one of them",
+  says: "a node writes to a single-node volume only if no other node has it both attached and mounted",
   invariants: [58], each: "volume.written", uses: [Attachments],
   check: ({ node }, { entity, history }) => {
     const { mounts, nodes } = history.part(Attachments).of(entity)

@@ -78,9 +78,9 @@ const placedThere = (history: History): (line: Line) => MonitorResult => {
 
 export const zones: ReadonlyArray<Property> = [
   always("scheduler.volume-topology-respected",
-    "the scheduler binds a pod only to a node from which its volumes are accessible", [], placedThere,
+    "the scheduler binds a pod only to a node in the zones of the pod's volumes", [], placedThere,
     ["podBinding.began", "request.sent"]),
-  sometimes({ id: "scheduler.zonal-volume-pod-bound", says: "a pod with a zonal volume is scheduled",
+  sometimes({ id: "scheduler.zonal-volume-pod-bound", says: "a pod with a zonal volume mounts a volume",
     each: "volume.mounted", while: ({ podUid }, context) => {
       const pod = context.now.pods.known(podUid)
       return pod !== undefined && zonesOf(context, pod).length > 0

@@ -75,7 +75,7 @@ const oldest_ms = ({ status }: Budget): number =>
 
 export const entryIsRemoved = leadsTo({
   id: "disruption.disrupted-pod-entry-removed",
-  says: "a disruptedPods entry is eventually removed once its pod is terminating or two minutes have passed",
+  says: "a disruptedPods entry is eventually removed, at the latest after its timeout of two minutes",
   invariants: [104], each: "poddisruptionbudgets", unless: [clockSkew],
   while: (budget) => !hasFailed(budget) && oldest_ms(budget) < Infinity,
   restarts: (budget, previous) => oldest_ms(budget) !== oldest_ms(previous),

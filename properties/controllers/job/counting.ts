@@ -42,7 +42,7 @@ const countedOnce = always({
 
 const listedOnlyIfTerminated = always({
   id: "job.uncounted-pod-terminal",
-  says: "a pod is added to a Job's uncountedTerminatedPods only after it has terminated",
+  says: "a pod enters uncountedTerminatedPods only if it has finished or is terminating, or its Job is failing",
   invariants: [88], each: "jobs.updated", needs: ["pods"],
   while: (job, { previous }) =>
     !isExternallyManaged(job) && outcomes.some((as) => onlyIn(job, previous, as).length > 0),
@@ -70,7 +70,7 @@ const listedOnlyIfTerminated = always({
 /** Removing the last finalizer may remove the pod in the same write. A deleted pod counts as failed. */
 const listedBeforeRelease = always({
   id: "job.finalizer-removed-after-recording",
-  says: "a terminated pod loses the job-tracking finalizer only after it was listed in uncountedTerminatedPods",
+  says: "a finished or terminating pod loses the job-tracking finalizer only after its Job's status has recorded it",
   invariants: [88], each: ["pods.updated", "pods.deleted"], needs: ["jobs", "leases", "times"],
   while: (pod, { history, previous }) => {
     const before = previous ?? pod

@@ -28,7 +28,7 @@ import { always, type Context, leadsTo, type Property } from "#properties/proper
 
 const podHasOwner = dependentHasOwner({
   id: "job.pod-has-owner-and-finalizer",
-  says: "a Job's pod is created for an existing Job and has the job-tracking finalizer",
+  says: "a Job's pod is created for an existing Job, matches its template and has the job-tracking finalizer",
   invariants: [81, 88], of: "jobs", owns: "pods",
   check: (pod, job, context) => {
     const { labels = {} } = pod.metadata

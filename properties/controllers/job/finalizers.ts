@@ -56,7 +56,7 @@ const removal = {
 export const finalizers: ReadonlyArray<Property> = [
   leadsTo({
     ...removal, id: "job.terminal-pod-counted",
-    says: "a Job's terminated pod is eventually counted and loses the job-tracking finalizer",
+    says: "a Job's terminated pod eventually loses the job-tracking finalizer",
     // With backoffLimitPerIndex a failed pod waits for its replacement. The pods of a deleted Job are orphans.
     while: (pod, { history }) => {
       const job = isTracked(pod) && isOver(pod) ? jobOf(history, pod) : undefined

@@ -159,7 +159,7 @@ const wrongCreation = (job: Job, pod: Pod, history: History): string | undefined
 
 const onePodPerIndex = always({
   id: "job.one-pod-per-index",
-  says: "an index of an Indexed Job has one pod at a time, annotated with the index's failure count",
+  says: "an unfinished index of an Indexed Job gets one pod at a time, with the index's failure count and backoff",
   each: "pods.created", needs: ["jobs", "leases", "times"],
   while: (pod, { history }) => jobOf(history, pod)?.spec.completionMode === "Indexed",
   check: (pod, context) => {

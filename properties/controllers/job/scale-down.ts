@@ -18,7 +18,7 @@ import { clockSkew } from "#properties/exemptions.ts"
 import { always, type Always, satisfied, type Property } from "#properties/property.ts"
 
 const order = always({
-  id: "job.scale-down-order", says: "a Job with too many pods deletes the least advanced pods first",
+  id: "job.scale-down-order", says: "a NonIndexed Job with too many pods deletes the least advanced pods first",
   each: "sync.planned", recalls: ["sync.began"], needs: ["informers"],
   while: ({ deletes }, { entity }) => deletes.length > 0 && keyIn("job", entity) !== undefined,
   unless: [clockSkew],
@@ -72,6 +72,7 @@ const releasesBeforeDeleting: Always["make"] = (history) => {
 export const scaleDown: ReadonlyArray<Property> = [
   order,
   always("job.deleted-pod-not-counted-failed",
-    "a pod that the controller deletes from a running Job is not counted as failed", [], releasesBeforeDeleting,
+    "the controller removes the job-tracking finalizer before it deletes a pod of a running Job", [],
+    releasesBeforeDeleting,
     ["sync.began", "sync.failed", "sync.wrote"])
 ]

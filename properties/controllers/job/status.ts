@@ -146,7 +146,8 @@ const converges = eventually({
 
 /** Only the simulated cluster knows what a program does. One that keeps failing does not run between its attempts. */
 const finiteJobFinishes = eventually({
-  id: "job.finite-job-finishes", says: "at quiescence no Job is still waiting for a program that exits by itself",
+  id: "job.finite-job-finishes",
+  says: "at quiescence no unfinished Job still runs a program that exits with 0 by itself",
   each: "jobs", isOurs: true,
   while: (job) => !isExternallyManaged(job),
   check: (job, { now }) => {

@@ -210,7 +210,8 @@ const machineOf = ({ entity, history }: Context & { readonly entity: string }): 
 
 export const drain: ReadonlyArray<Property> = [
   always({
-    id: "node-group.drained-before-removal", says: "a machine is removed only after its Node has been drained",
+    id: "node-group.drained-before-removal",
+    says: "a tainted Node's machine is removed only after the pods that were bound before the taint have ended",
     each: "instance.stopping", needs: ["nodes", "pods"], uses: [Account],
     // A machine without a Node is not drained. The pod garbage collector removes its pods.
     while: (_, context) => context.now.nodes.named(machineOf(context).name) !== undefined

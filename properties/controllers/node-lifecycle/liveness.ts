@@ -102,7 +102,7 @@ export const liveness: ReadonlyArray<Property> = [
   promptly({ id: "node-lifecycle.silent-node-marked-promptly", invariants: [71], duties: [duties.markUnknown],
     says: "while no fault is active, a node without heartbeats is marked Unknown soon after the grace period" }),
   promptly({ id: "node-lifecycle.taints-synced-promptly", invariants: [72], duties: [duties.syncNoScheduleTaints],
-    says: "while no fault is active, a node's taints soon match its conditions" }),
+    says: "while no fault is active, a node's NoSchedule taints soon match its conditions" }),
   promptly({ id: "node-lifecycle.stale-taint-removed-promptly", invariants: [72], duties: [duties.removeStaleTaint],
     says: "while no fault is active, a NoExecute taint that does not match the node's Ready condition is soon removed"
   }),
