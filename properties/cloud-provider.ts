@@ -16,29 +16,30 @@ const join_ms = boot_ms_max + noticed_ms + hardware.dialTimeout_ms + 2 * limits.
 
 /** Groups that hit the quota are exempt: the quota stays exhausted until a machine is deleted. */
 const groupsReachTargetSize = () => {
-  const short = new Map<string, Obligation>()
+  const belowTarget = new Map<string, Obligation>()
   const groups = new Map<string, string>()
-  const full = new Set<string>()
+  const atQuota = new Set<string>()
   return {
     line: ({ at_ms: since_ms, entity, event, seq, state }: Line): number | undefined => {
       if (event.type === "instance.requested") groups.set(entity, event.group)
-      else if (event.type === "instance.started") full.delete(groups.get(entity)!)
+      else if (event.type === "instance.started") atQuota.delete(groups.get(entity)!)
       else if (event.type === "instance.failed") {
-        if (event.reason === "QuotaExceeded") full.add(groups.get(entity)!)
+        if (event.reason === "QuotaExceeded") atQuota.add(groups.get(entity)!)
       } else if (event.type.startsWith("instanceGroup.")) {
         const detail = "has fewer instances than its target size"
-        if (state === "short") short.set(entity, { entity, detail, since_ms, seq, within_ms: try_ms })
-        else return short.delete(entity) ? 1 : undefined
+        if (state === "short") belowTarget.set(entity, { entity, detail, since_ms, seq, within_ms: try_ms })
+        else return belowTarget.delete(entity) ? 1 : undefined
       }
       return undefined
     },
-    open: (): Iterable<Obligation> => [...short.values()].map((one) =>
-      full.has(one.entity) ? { ...one, exempt: [{ exemption: { name: "quota-exceeded" }, until_ms: Infinity }] } : one)
+    open: (): Iterable<Obligation> => [...belowTarget.values()].map((one) =>
+      atQuota.has(one.entity) ? { ...one, exempt: [{ exemption: { name: "quota-exceeded" }, until_ms: Infinity }] }
+        : one)
   }
 }
 
 const machinesJoin = () => {
-  const coming = new Map<string, Obligation>()
+  const joining = new Map<string, Obligation>()
   const names = new Map<string, string>()
   return {
     line: ({ actor, at_ms: since_ms, entity, event, seq }: Line): number | undefined => {
@@ -48,19 +49,19 @@ const machinesJoin = () => {
           return undefined
         case "instance.started": {
           const name = names.get(entity)!
-          coming.set(name, { entity: name, detail: "has not registered a Node", since_ms, seq, within_ms: join_ms })
+          joining.set(name, { entity: name, detail: "has not registered a Node", since_ms, seq, within_ms: join_ms })
           return undefined
         }
         case "instance.stopping":
-          coming.delete(names.get(entity)!)
+          joining.delete(names.get(entity)!)
           return undefined
         case "machine.vanished":
         case "kubelet.registered":
-          return coming.delete(machineOf(actor)) ? 1 : undefined
+          return joining.delete(machineOf(actor)) ? 1 : undefined
         default: return undefined
       }
     },
-    open: () => coming.values()
+    open: () => joining.values()
   }
 }
 

@@ -16,7 +16,7 @@ import { pullsByPolicy } from "#properties/container-runtime/pulls.ts"
 import type { History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import {
-  isPlain, isProbed, kubeletOf, machineOf, policyOf, prompt_ms, rounding_ms, using
+  isPlain, isProbed, kubeletOf, machineOf, policyOf, prompt_ms, clockTolerance_ms, using
 } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts"
@@ -25,7 +25,7 @@ import { type Run, Runs, specOf, type StartedRun } from "#properties/kubelet/run
 import { always, satisfied, type LineOf, needing, type Property, sometimes } from "#properties/property.ts"
 
 /** Time for the runtime to notice that its caller has exited. */
-const withdrawn_ms = request_ms
+const cancellationDelay_ms = request_ms
 
 /** The runtime sends no SIGKILL for a call whose kubelet has exited. */
 const killsAfterGrace = always("container-runtime.sigkill-after-grace-period",
@@ -44,12 +44,13 @@ const killsAfterGrace = always("container-runtime.sigkill-after-grace-period",
       const exits = history.processes.periods(kubeletOf(actor), "over")
       // A repeated stop may have a longer grace period, but the first one still expires.
       const early_ms = Math.min(...(run?.stops ?? []).flatMap((stop) => {
-        const left_ms = stop.clock_ms + Math.max(stop.event.grace_ms, stopGrace_min_s * 1000) - clock_ms
+        const graceRemaining_ms = stop.clock_ms + Math.max(stop.event.grace_ms, stopGrace_min_s * 1000) - clock_ms
         const isCancelled =
-          exits.some(({ from_ms }) => from_ms > stop.at_ms && from_ms + withdrawn_ms < at_ms + left_ms)
-        return isCancelled ? [] : left_ms
+          exits.some(({ from_ms }) =>
+            from_ms > stop.at_ms && from_ms + cancellationDelay_ms < at_ms + graceRemaining_ms)
+        return isCancelled ? [] : graceRemaining_ms
       }))
-      return early_ms <= rounding_ms ? satisfied : `container ${entity} of pod ${event.pod} got SIGKILL ${
+      return early_ms <= clockTolerance_ms ? satisfied : `container ${entity} of pod ${event.pod} got SIGKILL ${
         early_ms === Infinity ? "without a pending stop request" : `${early_ms} ms too early`}`
     }
   }, ["container.killed", "container.exited"])
@@ -63,14 +64,14 @@ const isKilledByFault = (history: History, { created, machine }: Run): boolean =
 const givesFullGrace = always("container-runtime.full-grace-period-given",
   "the containers of a deleted pod are stopped with at least the pod's grace period", [46, 47], (history) => {
     const [kubelets, runs] = [history.part(Kubelets), history.part(Runs)]
-    const late = new LateStops(history)
+    const lateStops = new LateStops(history)
     /** Containers that were stopped at an earlier kubelet's request, which happens at most once. */
     const stoppedForEarlier = new Set<string>()
     return (line) => {
       const { actor, clock_ms, entity, event } = line
       if (event.type !== "container.stopping") return undefined
       const terminations = kubelets.terminations(actor, event.podUid)
-      if (terminations.length === 0) late.take(line)
+      if (terminations.length === 0) lateStops.take(line)
       const pod = history.now.pods.get(event.podUid)
       if (pod?.metadata.deletionTimestamp === undefined) return undefined
       const container = specOf(history, runs.get(entity))
@@ -83,7 +84,8 @@ const givesFullGrace = always("container-runtime.full-grace-period-given",
       // A preStop hook uses up part of the grace period, as does a sidecar's wait for its dependents.
       const doesWait = preStop !== undefined || sidecarsOf(pod.spec).includes(container!)
       const isGiven = (grace_s: number, began: Line | undefined): boolean => event.grace_ms >= Math.max(
-        stopGrace_min_s * 1000, grace_s * 1000 - (began && doesWait ? clock_ms - began.clock_ms + rounding_ms : 0))
+        stopGrace_min_s * 1000,
+        grace_s * 1000 - (began && doesWait ? clock_ms - began.clock_ms + clockTolerance_ms : 0))
       // An eviction or a node shutdown overrides the grace period (gracePeriodOverride of KillPodOptions).
       const { evictions = [], terminations: own = [] } = kubelets.worker(actor, event.podUid) ?? {}
       const least_s = Math.min(pod.metadata.deletionGracePeriodSeconds ?? Infinity,
@@ -93,7 +95,7 @@ const givesFullGrace = always("container-runtime.full-grace-period-given",
       // An earlier kubelet may have requested the stop, with its own override; its preStop hook then began earlier.
       const earlier_s = stoppedForEarlier.has(entity) ? []
         : terminations.flatMap((one) => own.includes(one) ? [] : one.event.grace_s)
-      if (late.take(line)) return lateStop
+      if (lateStops.take(line)) return lateStop
       stoppedForEarlier.add(entity)
       return isGiven(Math.min(least_s, ...earlier_s), terminations[0]) ? lateStop
         : `pod ${event.pod} (${event.podUid}) was stopped with ${event.grace_ms} ms, ` +
@@ -173,7 +175,7 @@ const waitsForBackOff = always("container-runtime.restart-backoff-respected",
       })
       // The worker's timer has jitter (completeWork, pod_workers.go v1.36).
       const late_ms_max = isPrompt ? Math.min(wait_ms, podResync_ms) * syncErrorJitter + prompt_ms : Infinity
-      return late_ms >= -rounding_ms && late_ms <= late_ms_max ? satisfied
+      return late_ms >= -clockTolerance_ms && late_ms <= late_ms_max ? satisfied
         : `container ${event.pod}/${event.name} restarted ${clock_ms - finished_ms} ms after its exit; ` +
           `expected ${wait_ms} to ${wait_ms + late_ms_max} ms`
     }

@@ -4,7 +4,7 @@
  * correct status at quiescence.
  */
 import { kinds, type Resource } from "#model/kinds.ts"
-import { saysSomethingNew } from "#properties/cluster/idle-writes.ts"
+import { changesStatus } from "#properties/cluster/idle-writes.ts"
 import { adoptsObservedObject } from "#properties/controller/adoptions.ts"
 import { batchIsConcurrent, expectationsComeFirst } from "#properties/controller/batches.ts"
 import { convergence, orphanAdopted } from "#properties/controller/converge.ts"
@@ -62,7 +62,7 @@ export const controllerProperties = <R extends Resource, W extends Resource>(
     ...convergence(controller), writesMatchCache(controller), noSpuriousSync(controller),
     ...controller.status.length === 0 ? [] : [always(`${component}.no-redundant-status-write`,
       `the controller writes the status of ${name} only to change it`, [],
-      saysSomethingNew("kube-controller-manager", of), ["write.", "request.", "process."])],
+      changesStatus("kube-controller-manager", of), ["write.", "request.", "process."])],
     ...hasReferences ? [...ownership(controller), orphanAdopted(controller), ...expectationsDeleted(controller),
       expectationsLowered(controller)] : [],
     write("dependent-created", "creates", "sync.wrote", "create"),

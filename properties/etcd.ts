@@ -85,10 +85,10 @@ const raft: ReadonlyArray<Property> = [
       if (event.type !== "raft.elected" && event.type !== "raft.followed") return undefined
       const leader = event.type === "raft.elected" ? actor : event.leader
       if (leader === "") return undefined
-      const known = leaders.get(event.term)
+      const recorded = leaders.get(event.term)
       leaders.set(event.term, leader)
-      return known === undefined || known === leader ? satisfied
-        : `${known} and ${leader} both lead term ${event.term}`
+      return recorded === undefined || recorded === leader ? satisfied
+        : `${recorded} and ${leader} both lead term ${event.term}`
     }
   }, ["raft."]),
 
@@ -106,14 +106,14 @@ const raft: ReadonlyArray<Property> = [
   }, ["vote.granted", "raft.campaigned"]),
 
   always("etcd.leader-has-majority", "an etcd leader was granted the votes of a majority", [10], () => {
-    const given = new Set<string>()
+    const grantedVotes = new Set<string>()
     let members = 0
     return ({ actor, event }) => {
       if (event.type === "raft.recovered") members = event.members
-      else if (event.type === "vote.granted") given.add(`${actor} ${event.term} ${event.candidate}`)
-      else if (event.type === "raft.campaigned") given.add(`${actor} ${event.term} ${actor}`)
+      else if (event.type === "vote.granted") grantedVotes.add(`${actor} ${event.term} ${event.candidate}`)
+      else if (event.type === "raft.campaigned") grantedVotes.add(`${actor} ${event.term} ${actor}`)
       else if (event.type === "raft.elected") {
-        const missing = event.voters.find((voter) => !given.has(`${voter} ${event.term} ${actor}`))
+        const missing = event.voters.find((voter) => !grantedVotes.has(`${voter} ${event.term} ${actor}`))
         if (missing !== undefined) return `${actor} leads term ${event.term} with a vote that ${missing} did not grant`
         if (event.voters.length * 2 <= members) {
           return `${actor} leads term ${event.term} with only the votes of ${event.voters} among ${members} members`
@@ -130,15 +130,15 @@ const raft: ReadonlyArray<Property> = [
       const proposals = new Set<string>()
       return ({ actor, event }) => {
         if (event.type === "raft.recovered" && event.applied > 0) {
-          const known = entries[event.applied - 1]
-          if (known === undefined) return undefined
-          if (known.term === event.appliedTerm && known.revision === event.revision) return undefined
+          const recorded = entries[event.applied - 1]
+          if (recorded === undefined) return undefined
+          if (recorded.term === event.appliedTerm && recorded.revision === event.revision) return undefined
           return `${actor} recovered revision ${event.revision} of term ${event.appliedTerm} at entry ${
-            event.applied}; before it was revision ${known.revision} of term ${known.term}`
+            event.applied}; before it was revision ${recorded.revision} of term ${recorded.term}`
         }
         if (event.type !== "entry.applied") return undefined
-        const known = entries[event.index - 1]
-        if (known === undefined) {
+        const recorded = entries[event.index - 1]
+        if (recorded === undefined) {
           const { proposal, revision, term } = event
           entries[event.index - 1] = { proposal, revision, term }
           const before = entries[event.index - 2]
@@ -151,9 +151,11 @@ const raft: ReadonlyArray<Property> = [
           proposals.add(proposal)
           return isRepeated ? `proposal ${proposal} took effect twice` : undefined
         }
-        return known.term === event.term && known.proposal === event.proposal && known.revision === event.revision
+        return recorded.term === event.term && recorded.proposal === event.proposal
+          && recorded.revision === event.revision
           ? satisfied : `${actor} applied entry ${event.index} as ${event.proposal} of term ${event.term} at revision ${
-            event.revision}; before it was ${known.proposal} of term ${known.term} at revision ${known.revision}`
+            event.revision}; before it was ${recorded.proposal} of term ${recorded.term} at revision ${
+            recorded.revision}`
       }
     }, ["raft.recovered", "entry.applied"]),
 

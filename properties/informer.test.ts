@@ -5,11 +5,11 @@ import { broken, Commits, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/informer.ts"
 
 it("a scheduler's informer holds the pods that have not finished", () => {
-  const promise = named(properties, "informer.cache-matches-revision")
+  const property = named(properties, "informer.cache-matches-revision")
   const commits = new Commits()
   const pods = [podOf("a", "a"), podOf("b", "b"), podOf("a", "a", {}, { phase: "Succeeded" })]
     .map((pod) => commits.put(0, "pods", pod))
-  const holds = (...versions: ReadonlyArray<number>) => broken(promise, [...pods, [1, "scheduler/0",
+  const holds = (...versions: ReadonlyArray<number>) => broken(property, [...pods, [1, "scheduler/0",
     { type: "reflector.reported", resourceVersion: commits.revision, digest: versions.reduce(digestPlus, 0) },
     "pods?status.phase!=Succeeded,status.phase!=Failed"]])
   expect(holds(3)).toBeUndefined()

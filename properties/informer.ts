@@ -27,17 +27,17 @@ const cacheMatches = always({ id: "informer.cache-matches-revision", invariants:
 const listIsFresh = always("informer.initial-list-fresh",
   "an informer's list reflects every write that was committed before the request", [25, 109], (history) => {
     const sets = history.part(CommittedSets)
-    const asked = new Map<string, { readonly revision: number; readonly at_ms: number }>()
+    const listRequests = new Map<string, { readonly revision: number; readonly at_ms: number }>()
     return (line: Line) => {
       const { actor, entity, event } = line
       if (event.type === "reflector.listStarted") {
         const committed = sets.get(event.resource)?.lastRevision ?? 0
-        asked.set(`${actor} ${entity}`,
+        listRequests.set(`${actor} ${entity}`,
           { revision: event.atLeast === 0 ? committed : event.atLeast, at_ms: line.at_ms })
         return undefined
       }
       if (event.type !== "reflector.listed") return undefined
-      const since = asked.get(`${actor} ${entity}`)
+      const since = listRequests.get(`${actor} ${entity}`)
       return since === undefined || event.resourceVersion >= since.revision ? satisfied
         : `${actor} listed ${entity} at stale revision ${event.resourceVersion}; expected at least revision ` +
           `${since.revision}, which was committed before the request at ${since.at_ms} ms`

@@ -9,9 +9,9 @@ const backendsOf = (verdict: Verdict): string =>
   verdict.type === "backends" ? verdict.backends.map(({ ip, port }) => `${ip}:${port}`).join() : verdict.type
 /** True if a Service that had endpoints now has different ones. */
 const differ = (was: ReadonlyArray<ServiceRule>, is: ReadonlyArray<ServiceRule>): boolean => was.some((rule) => {
-  const now = is.find(({ service }) => service === rule.service)
-  return now !== undefined && rule.internal.type === "backends"
-    && backendsOf(now.internal) !== backendsOf(rule.internal)
+  const current = is.find(({ service }) => service === rule.service)
+  return current !== undefined && rule.internal.type === "backends"
+    && backendsOf(current.internal) !== backendsOf(rule.internal)
 })
 
 /** Detects that the kernel's rules became stale while kube-proxy was down. */

@@ -22,9 +22,9 @@ const broken = (file: string, lie: Lie): ReadonlyArray<string> => {
   })
   const monitors = new Monitors([...recordedOnly,
     ...["deployment", "disruption", "job"].flatMap((name) => controllers[`${name}-controller`]!)])
-  const said = [...monitors.onEvent(lines),
+  const violations = [...monitors.onEvent(lines),
     ...monitors.atEnd(lines.at(-1)!.at_ms + 600_000, { faultFreeSince_ms: 0, isAtRest: true })]
-  return said.map(({ id }) => id)
+  return violations.map(({ id }) => id)
 }
 /** Mutates events of that type for objects of a kind with that name prefix: from the n-th on, or only the n-th. */
 const of = (

@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/node-network.ts"
 
-const said = (name: string, given: ReadonlyArray<Given>): string | undefined => broken(named(properties, name), given)
+const violationOf = (name: string, given: ReadonlyArray<Given>): string | undefined =>
+  broken(named(properties, name), given)
 const begin: Given = [0, "world", { type: "run.started", workers: ["a", "b"] }, "run"]
 const fault: Given = [1, "world", { type: "fault.injected", fault: { type: "network.reset" } }, "0"]
 
@@ -31,14 +32,17 @@ describe("a request", () => {
       commits.put(20_000, "endpointslices", slice()), ...more]
   }
   it("does not reach a pod that left the Service long ago", () => {
-    expect(said(reaches, left(routed(21_000, "1.0", "i"), arrived(21_001, "1.0", "i", "p")))).toBeUndefined()
-    expect(said(reaches, left(routed(25_000, "1.0", "i"), arrived(25_001, "1.0", "i", "p")))).toMatch(/not an endpoint/)
-    expect(said(reaches, left(routed(25_000, "1.0", "j"), arrived(25_001, "1.0", "j", "q")))).toMatch(/not an endpoint/)
+    expect(violationOf(reaches, left(routed(21_000, "1.0", "i"), arrived(21_001, "1.0", "i", "p")))).toBeUndefined()
+    expect(violationOf(reaches,
+      left(routed(25_000, "1.0", "i"), arrived(25_001, "1.0", "i", "p")))).toMatch(/not an endpoint/)
+    expect(violationOf(reaches,
+      left(routed(25_000, "1.0", "j"), arrived(25_001, "1.0", "j", "q")))).toMatch(/not an endpoint/)
   })
   it("may reach it during a fault, or if the last write of the rules failed", () => {
     const late = [routed(25_000, "1.0", "i"), arrived(25_001, "1.0", "i", "p")]
-    expect(said(reaches, left(fault, ...late))).toBeUndefined()
-    expect(said(reaches, left([24_000, "kube-proxy/a", { type: "proxier.syncFailed", reason: "" }, "a"], ...late)))
+    expect(violationOf(reaches, left(fault, ...late))).toBeUndefined()
+    expect(violationOf(reaches,
+      left([24_000, "kube-proxy/a", { type: "proxier.syncFailed", reason: "" }, "a"], ...late)))
       .toBeUndefined()
   })
 
@@ -46,16 +50,16 @@ describe("a request", () => {
   it("stays on its node if the Service has always had policy Local", () => {
     const way = [routed(50, "1.0", "i"), arrived(51, "1.0", "i", "p", "b")]
     const local = new Commits().put(10, "services", service({ internalTrafficPolicy: "Local" }))
-    expect(said(stays, [begin, local, ...way])).toMatch(/must stay on a/)
-    expect(said(stays, [begin, new Commits().put(10, "services", service()), ...way])).toBeUndefined()
+    expect(violationOf(stays, [begin, local, ...way])).toMatch(/must stay on a/)
+    expect(violationOf(stays, [begin, new Commits().put(10, "services", service()), ...way])).toBeUndefined()
     const changed = new Commits()
-    expect(said(stays, [begin, changed.put(9, "services", service()),
+    expect(violationOf(stays, [begin, changed.put(9, "services", service()),
       changed.put(10, "services", service({ internalTrafficPolicy: "Local" })), ...way])).toBeUndefined()
   })
   it("stays on its node soon after the policy became Local, unless the rules may be stale", () => {
     const play = (...more: ReadonlyArray<Given>) => {
       const commits = new Commits()
-      return said(stays, [begin, commits.put(0, "services", service()),
+      return violationOf(stays, [begin, commits.put(0, "services", service()),
         commits.put(1, "services", service({ internalTrafficPolicy: "Local" })), ...more,
         routed(60_000, "1.0", "i"), arrived(60_001, "1.0", "i", "p", "b")])
     }
@@ -66,7 +70,7 @@ describe("a request", () => {
   it("may leave its node after a Node's deletion only for an address that a slice listed on that node", () => {
     const play = (nodeName: string) => {
       const commits = new Commits()
-      return said(stays, [begin, commits.put(1, "services", service({ internalTrafficPolicy: "Local" })),
+      return violationOf(stays, [begin, commits.put(1, "services", service({ internalTrafficPolicy: "Local" })),
         commits.put(2, "nodes", nodeOf("a")), commits.put(3, "endpointslices", slice({ addresses: ["i"], nodeName })),
         commits.drop(4, "nodes", nodeOf("a")), routed(50, "1.0", "i"), arrived(51, "1.0", "i", "p", "b")])
     }
@@ -79,7 +83,7 @@ describe("a request", () => {
     const sticky = service({ sessionAffinity: "ClientIP", sessionAffinityConfig: { clientIP: { timeoutSeconds: 10 } } })
     const play = (second_ms: number, ...between: ReadonlyArray<Given>) => {
       const commits = new Commits()
-      return said(keeps, [begin, commits.put(5, "services", sticky),
+      return violationOf(keeps, [begin, commits.put(5, "services", sticky),
         commits.put(10, "endpointslices", slice(endpoint("i", "p"), endpoint("j", "q"))),
         routed(100, "1.0", "i"), ...between, routed(second_ms, "1.1", "j")])
     }
@@ -98,7 +102,7 @@ describe("a request", () => {
     const sticky = service({ sessionAffinity: "ClientIP", sessionAffinityConfig: { clientIP: { timeoutSeconds: 99 } } })
     const play = (first_ms: number) => {
       const commits = new Commits()
-      return said(keeps, [begin, commits.put(5, "services", sticky),
+      return violationOf(keeps, [begin, commits.put(5, "services", sticky),
         commits.put(10, "endpointslices", slice(endpoint("i", "p"), endpoint("j", "q"))),
         commits.put(1_000, "services", service()), commits.put(2_000, "services", sticky),
         routed(first_ms, "1.0", "i"), routed(60_000, "1.1", "j")].toSorted(([a], [b]) => a - b))
@@ -116,7 +120,7 @@ describe("a request", () => {
       const spec = { terminationGracePeriodSeconds: 30, containers: [
         { name: "main", image: "web:1", args, lifecycle: { preStop: { sleep: { seconds } } } }] }
       const conditions = [{ type: "Ready", status }]
-      return said(loses, [begin, commits.put(5, "pods", podOf("x", "p", spec, { conditions })),
+      return violationOf(loses, [begin, commits.put(5, "pods", podOf("x", "p", spec, { conditions })),
         commits.put(10, "endpointslices", slice(endpoint("i", "p"), ...others.map((ip) => endpoint(ip, ip)))),
         commits.put(9_000, "pods", podOf("x", "p", spec, {},
           { deletionTimestamp: "t", deletionGracePeriodSeconds: 30 })),
@@ -139,7 +143,7 @@ describe("an address", () => {
     const play = (range: string, ...between: ReadonlyArray<Given>) => {
       const commits = new Commits()
       const node = (name: string, podCIDR: string) => commits.put(1, "nodes", nodeOf(name, "True", { podCIDR }))
-      return said(alone, [begin, node("a", "10.244.1.0/24"), node("b", range), created(10, "a", "p"), ...between,
+      return violationOf(alone, [begin, node("a", "10.244.1.0/24"), node("b", range), created(10, "a", "p"), ...between,
         created(30, "b", "q")])
     }
     expect(play("10.244.1.0/24")).toMatch(/got IP 10.244.1.2, which sandbox p on a has/)

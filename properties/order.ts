@@ -81,9 +81,9 @@ export const atOnce = (rule: Rule & { readonly onlyBack?: true; readonly onlyFor
       else if (instant.at_ms !== line.at_ms) {
         instant.at_ms = line.at_ms
         if (instant.open.size > 0) {
-          const [left] = instant.open.values()
+          const [unmatched] = instant.open.values()
           instant.open.clear()
-          if (rule.onlyBack !== true) return unfollowed(rule, left!.line)
+          if (rule.onlyBack !== true) return unfollowed(rule, unmatched!.line)
         }
       }
       if (second !== undefined) {
@@ -95,9 +95,9 @@ export const atOnce = (rule: Rule & { readonly onlyBack?: true; readonly onlyFor
         } else if (--found.count === 0) instant.open.delete(second)
       }
       if (first !== undefined) {
-        const known = instant.open.get(first)
-        if (known === undefined) instant.open.set(first, { count: 1, line })
-        else known.count++
+        const existing = instant.open.get(first)
+        if (existing === undefined) instant.open.set(first, { count: 1, line })
+        else existing.count++
       }
       return second === undefined ? undefined : satisfied
     }
@@ -119,8 +119,8 @@ const hold = (instant: Instant | undefined, { at_ms, event }: Line): void => {
 /** Describes a first event whose instant has ended without the second, if there is one. */
 const firstUnfollowed = (rule: Rule, instants: ReadonlyMap<string, Instant>, now_ms: number): string | undefined => {
   for (const { at_ms, isHeld, open } of instants.values()) {
-    const [left] = open.values()
-    if (at_ms < now_ms && !isHeld && left !== undefined) return unfollowed(rule, left.line)
+    const [unmatched] = open.values()
+    if (at_ms < now_ms && !isHeld && unmatched !== undefined) return unfollowed(rule, unmatched.line)
   }
   return undefined
 }
@@ -204,9 +204,9 @@ export const inTime = (rule: InTime): Always => always(
       const { event } = line
       if (event.type === "process.crashed" || event.type === "process.stopped" || event.type === "process.paused") {
         const { process } = event
-        const mine = open.get(process)
-        if (mine !== undefined) {
-          for (const awaited of mine.values()) {
+        const awaitedByKey = open.get(process)
+        if (awaitedByKey !== undefined) {
+          for (const awaited of awaitedByKey.values()) {
             awaited.isOpen = false
             if (event.type === "process.paused") exempted?.({ name: "process-paused" })
           }
@@ -225,10 +225,10 @@ export const inTime = (rule: InTime): Always => always(
       }
       const first = rule.first[type]?.(line)
       if (first === undefined) return undefined
-      let mine = open.get(at)
-      if (mine === undefined) open.set(at, mine = new SmallMap())
+      let awaitedByKey = open.get(at)
+      if (awaitedByKey === undefined) open.set(at, awaitedByKey = new SmallMap())
       const awaited = { line, key: first, due_ms: line.at_ms + rule.within_ms(line), isOpen: true }
-      mine.set(first, awaited)
+      awaitedByKey.set(first, awaited)
       waiting.push(awaited)
       return satisfied
     }

@@ -8,7 +8,7 @@ import { initsOf } from "#model/objects/pod/roles.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { isOver, isReady, isTerminal } from "#model/pod/phase.ts"
 import { at } from "#properties/api-server/history.ts"
-import { wasLately } from "#properties/controller/recent.ts"
+import { wasRecently } from "#properties/controller/recent.ts"
 import { Collectable } from "#properties/controllers/pod-gc/collectable.ts"
 import { committed } from "#properties/history.ts"
 import { failedByPodGc } from "#properties/kubelet/facts.ts"
@@ -78,7 +78,8 @@ const terminalIsNotReady = needing(["pods", "nodes", "times"], always("pod.termi
       const ready = readyOf(pod)
       if (ready.length === 0) return satisfied
       const isByPodGc = ready.every((one) => readyOf(previous).includes(one))
-        && (isOver(previous) || (pod.status.phase === "Failed" && collectable.whyNot(pod, line.at_ms) === undefined))
+        && (isOver(previous)
+          || (pod.status.phase === "Failed" && collectable.checkCollectable(pod, line.at_ms) === undefined))
       return isByPodGc ? failedByPodGc
         : `${at(change)} is ${pod.status.phase} but has ${ready.join(", ")}; expected False`
     }
@@ -98,7 +99,7 @@ const readyNeedsGates = always({
     const cached = versions.slice(Math.max(0, versions.findLastIndex(({ revision }) => revision <= observed)))
     const unmet = readinessGates!.find(({ conditionType }) => {
       const isMet = (pod: Pod | undefined): boolean => pod !== undefined && hasCondition(pod.status, conditionType)
-      return !wasLately(now.pods, uid, at_ms, isMet) && !cached.some(({ object }) => isMet(object))
+      return !wasRecently(now.pods, uid, at_ms, isMet) && !cached.some(({ object }) => isMet(object))
     })
     return unmet === undefined || `became Ready, but its readiness gate ${unmet.conditionType} is not True`
   }
@@ -139,6 +140,6 @@ export const properties: ReadonlyArray<Property> = [
   reached("pod.terminated-gracefully", "a pod is terminating with a grace period above 0",
     (pod) => (pod.metadata.deletionGracePeriodSeconds ?? 0) > 0),
   reached("pod.grace-period-shortened", "the grace period of a terminating pod is shortened",
-    ({ metadata: now }, { metadata: before }) =>
-      before.deletionTimestamp !== undefined && now.deletionTimestamp! < before.deletionTimestamp)
+    ({ metadata: current }, { metadata: before }) =>
+      before.deletionTimestamp !== undefined && current.deletionTimestamp! < before.deletionTimestamp)
 ]

@@ -6,7 +6,7 @@
 import { identityProperties } from "#properties/api-server/identity.ts"
 import { claimProperties } from "#properties/controller/selectors.ts"
 import { properties as daemonSet, situations as daemonSets } from "#properties/controllers/daemon-set.ts"
-import { shown as endpointSlice } from "#properties/controllers/endpoint-slice.ts"
+import { watchProperties as endpointSlice } from "#properties/controllers/endpoint-slice.ts"
 import { properties as statefulSet, situations as statefulSets } from "#properties/controllers/stateful-set.ts"
 import type { Property } from "#properties/property.ts"
 import { boundProperties } from "#properties/scheduler/bound.ts"
@@ -18,6 +18,7 @@ export const recordedOnlyControllers: Readonly<Record<string, ReadonlyArray<Prop
 }
 
 /** Properties that a watch of any cluster can check. Simulated runs have equivalents that use more events. */
-const shown: ReadonlyArray<Property> = [...identityProperties, ...claimProperties, ...boundProperties]
+const watchProperties: ReadonlyArray<Property> = [...identityProperties, ...claimProperties, ...boundProperties]
 
-export const recordedOnly: ReadonlyArray<Property> = [...Object.values(recordedOnlyControllers).flat(), ...shown]
+export const recordedOnly: ReadonlyArray<Property> =
+  [...Object.values(recordedOnlyControllers).flat(), ...watchProperties]

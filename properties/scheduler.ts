@@ -2,7 +2,7 @@
  * Properties of kube-scheduler. Decisions are compared with the scheduler's own snapshot, and results with the
  * committed objects. properties/pod.ts checks that a terminating or gated pod is never bound (invariant 37).
  */
-import { saysSomethingNew } from "#properties/cluster/idle-writes.ts"
+import { changesStatus } from "#properties/cluster/idle-writes.ts"
 import { always, eventually, leadsTo, sometimes, type Property } from "#properties/property.ts"
 import { processEnds as ends } from "#properties/property/declaration.ts"
 import { assumptions } from "#properties/scheduler/assumptions.ts"
@@ -40,7 +40,7 @@ export const properties: ReadonlyArray<Property> = [
   ...cycleResults,
   victimsAreMinimal,
   always("scheduler.nomination-needs-victims",
-    "a pod is nominated to a node only while a lower-priority pod is due to leave that node", [67],
+    "an unschedulable pod is nominated to a node exactly while a lower-priority pod is due to leave that node", [67],
     nominatesWithVictims, [...decided, "preemption.", "phase.began"]),
   always("scheduler.deletes-only-victims",
     "the scheduler deletes only the victims that it selected, after setting their DisruptionTarget condition",
@@ -49,7 +49,7 @@ export const properties: ReadonlyArray<Property> = [
     "the scheduler does not set a DisruptionTarget condition again once it has observed it", [], marksVictimsOnce,
     ["preemption.began", "pods.updated"]),
   always("scheduler.preemption-complete",
-    "a successful preemption has deleted every victim and cleared lower-priority nominations to the node", [67],
+    "a preemptor waits for its preemption, which deletes every victim and clears lower-priority nominations", [67],
     preemptionIsComplete, ["schedulingQueue.popped", "podNomination.", "preemption.", ...ends]),
   always("scheduler.reported-failure-matches-request",
     "the scheduler reports a failed preemption or an unknown binding outcome only if a request ended that way", [67],
@@ -64,7 +64,8 @@ export const properties: ReadonlyArray<Property> = [
     [109], cacheConverges, cacheEvents),
   cachedNodeWasCommitted,
   always("scheduler.snapshot-pods-committed",
-    "the bound pods in the scheduler's snapshot match the committed pods at the cycle's revision", [64, 109],
+    "the bound pods in the scheduler's snapshot and their requests match the committed pods at the cycle's revision",
+    [64, 109],
     countsAsOfItsRevision,
     ["pods.", "schedulerCache.", "scheduling.began", "reflector.listed", "reflector.reported", ...ends]),
   always("scheduler.condition-matches-cycle",
@@ -74,11 +75,12 @@ export const properties: ReadonlyArray<Property> = [
     "an unschedulable pod's message describes one of its scheduling attempts, in Kubernetes' wording", [],
     messageIsCorrect, ["scheduling.failed", "pods.updated", "pods.deleted"]),
   always("scheduler.no-redundant-status-write", "the scheduler writes a pod's status only to change it", [],
-    saysSomethingNew("kube-scheduler", "pods"), ["write.", "request.", "process."]),
+    changesStatus("kube-scheduler", "pods"), ["write.", "request.", "process."]),
   leadsTo("scheduler.unschedulable-pod-reported",
     "an unschedulable pod eventually has a PodScheduled condition that gives the reason", [], reasonIsReported,
     ["pods.", "scheduling.failed"]),
-  always("scheduler.no-lost-wake-up", "an unschedulable pod is requeued when a node becomes feasible for it",
+  always("scheduler.no-lost-wake-up",
+    "an unschedulable pod without claims is requeued when a node becomes feasible for it",
     [70], noLostWakeUp,
     ["schedulerNode.", "schedulerCache.", "schedulingQueue.", "scheduling.began", "scheduling.placed", "podNomination.",
       "preemption.", "pods.updated", ...ends]),
@@ -90,7 +92,8 @@ export const properties: ReadonlyArray<Property> = [
     "a WaitForFirstConsumer claim is assigned to its pod's node, or to a volume that is usable there", [61],
     assignsUsableVolumes, ["podBinding.began", "persistentvolumeclaims.updated", "persistentvolumes.updated"]),
   always("scheduler.waits-for-volume-binding",
-    "the scheduler waits for a pod's volumes until they are bound, cannot be bound, or time out", [61], waitsForVolumes,
+    "before any fault, the scheduler waits for a pod's volumes until they are bound, cannot be bound, or time out",
+    [61], waitsForVolumes,
     ["podBinding.began", "podBinding.failed", "persistentvolumes.updated"]),
   always("scheduler.wake-up-justified",
     "an unschedulable pod is requeued only by an event that may make it schedulable", [70], wakeUpIsJustified,

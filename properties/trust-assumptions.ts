@@ -49,5 +49,5 @@ export const ownLines: Readonly<Record<string, ReadonlyArray<string>>> = {
   hardware: [], "cloud-provider": [], linearizability: [], rest: []
 }
 
-/** By area of the cluster. */
+/** The trust assumptions, grouped by area of the cluster. */
 export const words: ReadonlyArray<Words> = [store, scheduler, controllers, nodes, kubelet]

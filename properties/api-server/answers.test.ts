@@ -29,10 +29,10 @@ const onlyInLogs: ReadonlyArray<string> = ["ipaddresses", "servicecidrs"]
 
 const ofToday = (verdicts: ReadonlyArray<Verdict>): ReadonlyArray<Verdict> =>
   verdicts.filter(({ later }) => later === undefined)
-const told = ({ differs, recorded }: Verdict): string =>
+const describeVerdict = ({ differs, recorded }: Verdict): string =>
   `${recorded.method} ${recorded.path} (${recorded.why}): ${differs[0]}`
 const unexplained = (verdicts: ReadonlyArray<Verdict>): ReadonlyArray<string> =>
-  verdicts.filter((one) => !agrees(one) && !isExplained(one)).map(told)
+  verdicts.filter((one) => !agrees(one) && !isExplained(one)).map(describeVerdict)
 
 describe("the simulated API server responds like a real one", () => {
   it("to 3,245 requests over all kinds", () => {

@@ -12,29 +12,29 @@ import { anyResourceOf, kindOf, type ObservedResource } from "#model/observed.ts
 import { isChange } from "#properties/history.ts"
 import { always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
-interface Thing {
+interface ObjectLike {
   readonly apiVersion?: string
   readonly kind?: string
   readonly metadata: Readonly<Record<string, unknown>>
   readonly spec?: Readonly<Record<string, unknown>>
 }
-const fixed = ["name", "namespace", "uid", "creationTimestamp", "generateName"] as const
+const identityFields = ["name", "namespace", "uid", "creationTimestamp", "generateName"] as const
 
-const keepsItself = () => ({ event }: Line): MonitorResult => {
+const identityIsImmutable = () => ({ event }: Line): MonitorResult => {
   if (event.type !== "object.updated" && event.type !== "object.deleted") return undefined
-  const now = event.object as unknown as Thing
-  const before = event.type === "object.updated" ? event.previous as unknown as Thing : now
-  const lost = fixed.find((field) => now.metadata[field] !== before.metadata[field])
-  return lost === undefined ? satisfied
-    : `${event.key} at revision ${event.revision}: ${lost} ${String(before.metadata[lost])} became `
-      + String(now.metadata[lost])
+  const current = event.object as unknown as ObjectLike
+  const before = event.type === "object.updated" ? event.previous as unknown as ObjectLike : current
+  const changedField = identityFields.find((field) => current.metadata[field] !== before.metadata[field])
+  return changedField === undefined ? satisfied
+    : `${event.key} at revision ${event.revision}: ${changedField} ${String(before.metadata[changedField])} became `
+      + String(current.metadata[changedField])
 }
 
 /** An object may appear in another version of its group, but not as another kind. */
 const isOfItsKind = () => ({ event }: Line): MonitorResult => {
   if (!isChange(event)) return undefined
   const kind = kindOf(event.resource as ObservedResource)
-  const { apiVersion, kind: name, metadata } = event.object as unknown as Thing
+  const { apiVersion, kind: name, metadata } = event.object as unknown as ObjectLike
   if (kind === undefined || name === undefined || apiVersion === undefined) return undefined
   const isVersion = /(^|\/)v\d+((alpha|beta)\d+)?$/.test(apiVersion)
   // An Event is served in two groups.
@@ -77,37 +77,37 @@ const invalidIn = (value: unknown): string | undefined => {
 const isValid = () => ({ event }: Line): MonitorResult => {
   // The fields of a custom resource may have the same names and other values.
   if (!isChange(event) || kindOf(event.resource) === undefined) return undefined
-  const { spec } = event.object as unknown as Thing
+  const { spec } = event.object as unknown as ObjectLike
   if (spec === undefined) return undefined
   const wrong = invalidIn(spec)
   return wrong === undefined ? satisfied : `${event.key} was created with ${wrong}`
 }
 
 /** The immutable spec fields, by resource. */
-const frozen: Readonly<Record<string, ReadonlyArray<string>>> = {
+const immutableFields: Readonly<Record<string, ReadonlyArray<string>>> = {
   deployments: ["selector"], replicasets: ["selector"], daemonsets: ["selector"],
   statefulsets: ["selector", "serviceName", "podManagementPolicy", "volumeClaimTemplates"],
   jobs: ["selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex"],
   pods: ["containers.name", "restartPolicy", "serviceAccountName", "priority", "priorityClassName", "schedulerName",
     "hostNetwork", "preemptionPolicy", "enableServiceLinks", "volumes", "dnsPolicy", "serviceAccount"]
 }
-const of = (spec: Thing["spec"], path: string): unknown => {
+const valueAt = (spec: ObjectLike["spec"], path: string): unknown => {
   const [field = "", inner] = path.split(".")
   const value = spec?.[field]
   return inner === undefined ? value : (value as ReadonlyArray<Record<string, unknown>> | undefined)
     ?.map((one) => one[inner])
 }
-const keepsItsSelector = () => ({ event }: Line): MonitorResult => {
+const immutableFieldsAreKept = () => ({ event }: Line): MonitorResult => {
   if (event.type !== "object.updated") return undefined
-  const fields = frozen[event.resource]
+  const fields = immutableFields[event.resource]
   if (fields === undefined) return undefined
-  const [now, before] = [event.object as unknown as Thing, event.previous as unknown as Thing]
-  const changed = now.spec === before.spec ? undefined
-    : fields.find((field) => !equal(of(now.spec, field), of(before.spec, field)))
+  const [current, before] = [event.object as unknown as ObjectLike, event.previous as unknown as ObjectLike]
+  const changed = current.spec === before.spec ? undefined
+    : fields.find((field) => !equal(valueAt(current.spec, field), valueAt(before.spec, field)))
   return changed === undefined ? satisfied : `${event.key} at revision ${event.revision}: spec.${changed} changed`
 }
 
-const oneAtATime = () => {
+const revisionsAreUnique = () => {
   let last = -1
   return ({ event }: Line): MonitorResult => {
     if (!isChange(event) || event.type === "object.seen") return undefined
@@ -123,12 +123,12 @@ const oneAtATime = () => {
 /** Kinds whose conditions a controller writes. A kubelet, or a stand-in for one, may rewrite the time. */
 const timed: ReadonlySet<string> = new Set(["deployments", "replicasets", "statefulsets", "daemonsets", "jobs"])
 /** lastTransitionTime changes only with a transition. Source: the controllers' Set…Condition. */
-const turnsInTime = () => ({ event }: Line): MonitorResult => {
+const transitionTimeIsStable = () => ({ event }: Line): MonitorResult => {
   if (event.type !== "object.updated" || !timed.has(event.resource)) return undefined
-  const [now, before] = [conditionsOf(event.object), conditionsOf(event.previous)]
-  if (now === before) return undefined
+  const [current, before] = [conditionsOf(event.object), conditionsOf(event.previous)]
+  if (current === before) return undefined
   let count = 0
-  for (const one of now) {
+  for (const one of current) {
     const was = before.find(({ type }) => type === one.type)
     if (was === undefined || was.status !== one.status || one.lastTransitionTime === was.lastTransitionTime) continue
     // A time that was unset may be set now.
@@ -137,13 +137,13 @@ const turnsInTime = () => ({ event }: Line): MonitorResult => {
     return `${event.key} at revision ${event.revision}: ${one.type} stayed ${was.status}, `
       + `but its lastTransitionTime changed from ${was.lastTransitionTime} to ${one.lastTransitionTime}`
   }
-  for (const one of now) if (one.lastTransitionTime !== undefined) count++
+  for (const one of current) if (one.lastTransitionTime !== undefined) count++
   return count === 0 ? undefined : count
 }
 /** A node Lease has no owner but its Node. Source: kubelet util/nodelease.go (SetNodeOwnerFunc). */
-const isItsNodes = () => ({ event }: Line): MonitorResult => {
+const leaseIsOwnedByNode = () => ({ event }: Line): MonitorResult => {
   if (!isChange(event) || !event.key.startsWith("/registry/leases/kube-node-lease/")) return undefined
-  const { name, ownerReferences } = (event.object as unknown as Thing).metadata
+  const { name, ownerReferences } = (event.object as unknown as ObjectLike).metadata
   const owners = (ownerReferences ?? []) as ReadonlyArray<Readonly<Record<string, unknown>>>
   const other = owners.find(({ apiVersion, kind, name: owner }) => kind !== "Node" || owner !== name
     || apiVersion !== "v1")
@@ -151,12 +151,12 @@ const isItsNodes = () => ({ event }: Line): MonitorResult => {
 }
 
 /** Removing the last finalizer may remove the object in the same write, but only if it was terminating. */
-const goesWhenAsked = () => ({ event }: Line): MonitorResult => {
+const removalFollowsDeletion = () => ({ event }: Line): MonitorResult => {
   if (event.type !== "object.deleted") return undefined
-  const { deletionTimestamp, finalizers } = (event.object as unknown as Thing).metadata
-  const held = (finalizers ?? []) as ReadonlyArray<string>
-  return held.length === 0 ? undefined : deletionTimestamp !== undefined ? satisfied
-    : `${event.key} was removed with the finalizers ${held.join()} but without a deletionTimestamp`
+  const { deletionTimestamp, finalizers } = (event.object as unknown as ObjectLike).metadata
+  const remainingFinalizers = (finalizers ?? []) as ReadonlyArray<string>
+  return remainingFinalizers.length === 0 ? undefined : deletionTimestamp !== undefined ? satisfied
+    : `${event.key} was removed with the finalizers ${remainingFinalizers.join()} but without a deletionTimestamp`
 }
 interface Condition {
   readonly type: string
@@ -170,21 +170,22 @@ const conditionsOf = (object: unknown): ReadonlyArray<Condition> =>
 export const identityProperties: ReadonlyArray<Property> = [
   always("api-server.identity-immutable",
     "an object's name, namespace, generateName, UID and creationTimestamp never change",
-    [], keepsItself, ["object.updated", "object.deleted"]),
+    [], identityIsImmutable, ["object.updated", "object.deleted"]),
   always("api-server.kind-matches-resource",
     "an object's kind and API group match its resource, and a new object has a creationTimestamp",
     [], isOfItsKind, ["object."]),
   always("api-server.immutable-fields-unchanged", "selectors and other immutable spec fields never change",
-    [], keepsItsSelector, ["object.updated"]),
+    [], immutableFieldsAreKept, ["object.updated"]),
   always("api-server.created-object-valid", "a newly created object has only valid values in its enumerated fields",
     [], isValid, ["object.seen", "object.created"]),
   always("api-server.node-lease-owned-by-node", "a node Lease that has an owner is owned by its Node",
-    [], isItsNodes, ["leases."]),
-  always("api-server.revision-unique", "no two changes share a revision", [], oneAtATime, ["object."]),
+    [], leaseIsOwnedByNode, ["leases."]),
+  always("api-server.revision-unique", "no two changes share a revision", [], revisionsAreUnique, ["object."]),
   always("api-server.finalized-removal-needs-deletion",
-    "an object with finalizers is removed only after its deletion was requested", [21], goesWhenAsked,
+    "an object with finalizers is removed only after its deletion was requested", [21], removalFollowsDeletion,
     ["object.deleted"]),
   always("api-server.condition-transition-time-stable",
-    "a controller changes a condition's lastTransitionTime only together with its status or reason", [], turnsInTime,
+    "a controller changes a condition's lastTransitionTime only together with its status or reason", [],
+    transitionTimeIsStable,
     ["object.updated"])
 ]

@@ -6,12 +6,13 @@ import { equal } from "#model/objects/equality.ts"
 import { type KeptResource, keptResources } from "#model/observed.ts"
 import { always, type Property } from "#properties/property.ts"
 
-interface Thing {
+interface ObjectLike {
   readonly metadata: Readonly<Record<string, unknown>>
 }
 const isKept = (resource: string): resource is KeptResource =>
   (keptResources as ReadonlyArray<string>).includes(resource)
-const unversioned = (object: Thing): object => ({ ...object, metadata: { ...object.metadata, resourceVersion: "" } })
+const unversioned = (object: ObjectLike): object =>
+  ({ ...object, metadata: { ...object.metadata, resourceVersion: "" } })
 
 export const lastStateProperties: ReadonlyArray<Property> = [
   always({ id: "api-server.deleted-event-has-last-state",
@@ -20,7 +21,7 @@ export const lastStateProperties: ReadonlyArray<Property> = [
     while: ({ resource }, { line, now }) => isKept(resource) && now[resource].before(line)?.object !== undefined,
     check: ({ object, resource, revision }, { line, now }) => {
       const before = now[resource as KeptResource].before(line)!
-      return equal(unversioned(before.object as unknown as Thing), unversioned(object as unknown as Thing))
+      return equal(unversioned(before.object as unknown as ObjectLike), unversioned(object as unknown as ObjectLike))
         || `has a deletion event at revision ${revision} that differs from its state at revision ${before.revision}`
     } })
 ]

@@ -67,10 +67,10 @@ const versions = always("api-server.resource-version-increases",
     return ({ entity, event }: Line) => {
       if (!isObject(event)) return undefined
       const before = last.get(entity) ?? 0
-      const now = versionOf(event.object as ApiObject)
+      const current = versionOf(event.object as ApiObject)
       if (event.type === "object.deleted") last.delete(entity)
-      else last.set(entity, now)
-      if (now !== event.revision || now <= before) return `${at(event)}: version ${now} follows ${before}`
+      else last.set(entity, current)
+      if (current !== event.revision || current <= before) return `${at(event)}: version ${current} follows ${before}`
       return before === 0 ? undefined : satisfied
     }
   }, ["object."])
@@ -92,7 +92,7 @@ const names = always("api-server.name-unique", "at most one object of a resource
 
 const uids = always("api-server.uid-unique", "a UID is assigned only once, and an object keeps its UID", [18], () => {
   // The latest 50,000 at least: a recording may have any number.
-  const given = new Latest<string, true>(50_000)
+  const assignedUids = new Latest<string, true>(50_000)
   return ({ event }: Line) => {
     if (!isObject(event)) return undefined
     const { uid } = (event.object as ApiObject).metadata
@@ -101,8 +101,8 @@ const uids = always("api-server.uid-unique", "a UID is assigned only once, and a
       return before === uid ? satisfied : `${at(event)}: uid ${before} became ${uid}`
     }
     if (event.type === "object.deleted") return undefined
-    if (given.get(uid) === true || uid === "") return `${at(event)} got the uid "${uid}", which is not new`
-    given.set(uid, true)
+    if (assignedUids.get(uid) === true || uid === "") return `${at(event)} got the uid "${uid}", which is not new`
+    assignedUids.set(uid, true)
     return satisfied
   }
 }, ["object."])
@@ -111,7 +111,7 @@ const uids = always("api-server.uid-unique", "a UID is assigned only once, and a
  * The garbage collector's own finalizers follow the policy of the last DELETE: one that asks for none of them removes
  * the object as it stands. Source: apiserver registry/generic/registry/store.go deletionFinalizersForGarbageCollection.
  */
-const ofCollector: ReadonlyArray<string> = [orphanFinalizer, foregroundFinalizer]
+const collectorFinalizers: ReadonlyArray<string> = [orphanFinalizer, foregroundFinalizer]
 /** A request gets a response, or its server abandons it, within this time. */
 const abandoned_ms = slow(requestTimeout_ms) + slack_ms
 
@@ -120,14 +120,14 @@ const finalizers = needing(["objects", "requests", "servers"], always("api-serve
     /** By uid: the versions from which a server was about to remove the last finalizer. */
     const emptied = new Map<string, Set<number>>()
     const last = new Map<string, number>()
-    const asked_ms = new Map<string, number>()
+    const deleteRequested_ms = new Map<string, number>()
     const deletions = new ByActor<string>()
     /** The keys whose deletion a server abandoned or exited during. A paused etcd member may still commit it. */
     const doubtful = new Set<string>()
     return ({ actor, at_ms, entity, event }: Line) => {
       if (event.type === "write.requested") {
         if (event.verb === "delete") {
-          asked_ms.set(event.key, at_ms)
+          deleteRequested_ms.set(event.key, at_ms)
           deletions.set(actor, entity, event.key)
         }
         return undefined
@@ -158,8 +158,8 @@ const finalizers = needing(["objects", "requests", "servers"], always("api-serve
       emptied.delete(entity)
       last.delete(entity)
       const isDoubtful = doubtful.delete(event.key)
-      const isGivenUp = held.every((one) => ofCollector.includes(one))
-        && (isDoubtful || at_ms - (asked_ms.get(event.key) ?? -Infinity) <= abandoned_ms)
+      const isGivenUp = held.every((one) => collectorFinalizers.includes(one))
+        && (isDoubtful || at_ms - (deleteRequested_ms.get(event.key) ?? -Infinity) <= abandoned_ms)
       return held.length === 0 || isEmptied || isGivenUp ? satisfied
         : `${at(event)} was removed with the finalizers ${held.join(", ")}`
     }
@@ -185,15 +185,16 @@ export const objectProperties: ReadonlyArray<Property> = [
   preconditions,
   ofUpdates("api-server.deletion-irreversible",
     "a deletionTimestamp is never removed, and the grace period only shrinks", [20, 47],
-    ({ metadata: now }, { metadata: before }, event) => {
+    ({ metadata: current }, { metadata: before }, event) => {
       if (before.deletionTimestamp === undefined) return undefined
       const [graceNow = Infinity, graceBefore = Infinity] =
-        [now.deletionGracePeriodSeconds, before.deletionGracePeriodSeconds]
+        [current.deletionGracePeriodSeconds, before.deletionGracePeriodSeconds]
       // A shorter grace period that would already have ended ends now, which may be after the old timestamp.
-      const isKept = now.deletionTimestamp !== undefined && (graceNow < graceBefore ||
-        (graceNow === graceBefore && now.deletionTimestamp === before.deletionTimestamp))
+      const isKept = current.deletionTimestamp !== undefined && (graceNow < graceBefore ||
+        (graceNow === graceBefore && current.deletionTimestamp === before.deletionTimestamp))
       return isKept ? satisfied : `${at(event)}: deletion ${before.deletionTimestamp} (grace `
-        + `${before.deletionGracePeriodSeconds}) became ${now.deletionTimestamp} (${now.deletionGracePeriodSeconds})`
+        + `${before.deletionGracePeriodSeconds}) became ${current.deletionTimestamp} `
+        + `(${current.deletionGracePeriodSeconds})`
     }),
   finalizers,
   ofUpdates("api-server.no-finalizer-added-while-terminating",
@@ -201,7 +202,7 @@ export const objectProperties: ReadonlyArray<Property> = [
     [22], (object, before, event) => {
       if (before.metadata.deletionTimestamp === undefined) return undefined
       const added = finalizersOf(object)
-        .filter((finalizer) => !finalizersOf(before).includes(finalizer) && !ofCollector.includes(finalizer))
+        .filter((finalizer) => !finalizersOf(before).includes(finalizer) && !collectorFinalizers.includes(finalizer))
       return added.length === 0 ? satisfied : `${at(event)} gained the finalizers ${added.join(", ")} while terminating`
     }),
   ofUpdates("api-server.generation-tracks-spec",

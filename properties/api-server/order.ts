@@ -7,7 +7,7 @@ import { anywhere, clockLeeway, itself, processOf } from "#properties/order/keys
 import { always, satisfied, simulatorOnly, type Property } from "#properties/property.ts"
 
 /** A custom monitor, for speed: etcd responses make up half of a run's events. */
-const answersFollowEtcd = simulatorOnly(always("api-server.write-response-matches-etcd",
+const responsesFollowEtcd = simulatorOnly(always("api-server.write-response-matches-etcd",
   "an API server responds to a write only in an instant in which an etcd request has returned", [], () => {
     const returned_ms = new Map<string, number>()
     /** The processes that were paused in that instant, which continues when they resume. */
@@ -29,7 +29,7 @@ const answersFollowEtcd = simulatorOnly(always("api-server.write-response-matche
 const conditional = (verb: string): boolean => verb === "update" || verb === "patch" || verb === "delete"
 const isRecorded = (resource: string): boolean => resource !== "leases"
 /** The whole cluster is one home, because a server records only the user agent, not the requesting process. */
-const askedBeforeServed = after({
+const sentBeforeServed = after({
   id: "api-server.write-served-once",
   says: "an API server handles only conditional writes that a client sent, each at most once",
   home: anywhere, spends: true,
@@ -57,7 +57,7 @@ const numbersRise = always("api-server.etcd-requests-sequential",
 const bound = (): number => requestTimeout_ms * clockLeeway
 /** A list that learns its revision just before the timeout still waits for the watch cache. */
 const boundOfLists = (): number => (requestTimeout_ms + waitForRevision_ms) * clockLeeway
-const answersInTime: ReadonlyArray<Property> = [
+const responsesInTime: ReadonlyArray<Property> = [
   inTime({ id: "api-server.write-completes", says: "an API server completes every write that it begins",
     within_ms: bound, first: keyed("write.requested"),
     second: { ...keyed("write.done"), ...keyed("write.refused"), ...keyed("write.outcomeUnknown") } }),
@@ -92,5 +92,5 @@ export const order: ReadonlyArray<Property> = [
     first: keyed("apiServer.becameReady", itself),
     second: { ...keyed("serverWatch.opened", itself), ...keyed("serverWatch.refused", itself),
       ...keyed("read.requested", itself), ...keyed("write.requested", itself) } }),
-  answersFollowEtcd, askedBeforeServed, numbersRise, ...answersInTime
+  responsesFollowEtcd, sentBeforeServed, numbersRise, ...responsesInTime
 ]

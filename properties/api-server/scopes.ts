@@ -60,23 +60,23 @@ const fieldOf = (traits: Traits, field: string): string | undefined => field ===
 
 type Matches = (traits: Traits) => boolean
 const matching = ({ fieldSelector = "", labelSelector = "", namespace = "" }: Scope): Matches => {
-  const wanted: Array<Matches> = namespace === "" ? [] : [(traits) => traits.namespace === namespace]
+  const requirements: Array<Matches> = namespace === "" ? [] : [(traits) => traits.namespace === namespace]
   const read = (selector: string, of: (traits: Traits, key: string) => string | undefined): void => {
     for (const part of selector === "" ? [] : selector.split(",")) {
       if (!part.includes("=")) {
         const isAbsent = part.startsWith("!")
         const key = isAbsent ? part.slice(1) : part
-        wanted.push((traits) => (of(traits, key) === undefined) === isAbsent)
+        requirements.push((traits) => (of(traits, key) === undefined) === isAbsent)
         continue
       }
       const isNegated = part.includes("!=")
       const [key = "", value = ""] = part.split(isNegated ? "!=" : /==?/).map((side) => side.trim())
-      wanted.push((traits) => (of(traits, key) === value) !== isNegated)
+      requirements.push((traits) => (of(traits, key) === value) !== isNegated)
     }
   }
   read(fieldSelector, fieldOf)
   read(labelSelector, (traits, key) => ownValue(traits.labels, key))
-  return (traits) => wanted.every((holds) => holds(traits))
+  return (traits) => requirements.every((holds) => holds(traits))
 }
 
 /** Each kubelet's scope has its own log. Otherwise every kubelet's cursor would scan the changes of all others. */

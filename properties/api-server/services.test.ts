@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { serviceProperties } from "#properties/api-server/services.ts"
 import { broken, Commits, type Given, named } from "#properties/testing/history.ts"
 
-const promise = named(serviceProperties, "api-server.service-allocations-unique")
+const property = named(serviceProperties, "api-server.service-allocations-unique")
 const objectOf = (name: string, uid: string, spec: object) =>
   ({ kind: "Service", metadata: { name, namespace: "default", uid }, spec, status: {} })
 const late_ms = 600_000
@@ -21,20 +21,20 @@ describe.each([
     free: (commits: Commits) => commits.put(late_ms, "ranges", range()) }
 ])("$what", ({ free, spec, take }) => {
   /** "+a1" creates the Service a with the uid a1; "-a1" deletes it. */
-  const said = (...steps: ReadonlyArray<string>) => {
+  const violationOf = (...steps: ReadonlyArray<string>) => {
     const commits = new Commits()
-    return broken(promise, steps.map((step): Given => step === "taken" ? take(commits)
+    return broken(property, steps.map((step): Given => step === "taken" ? take(commits)
       : step === "freed" ? free(commits)
       : commits[step[0] === "+" ? "put" : "drop"](late_ms, "services", objectOf(step[1]!, step.slice(1), spec))))
   }
 
   it("that was freed before its Service committed may go to a second Service, and then to a third", () => {
-    expect(said("taken", "freed", "+b1", "+a1", "-b1", "+c1")).toBeUndefined()
+    expect(violationOf("taken", "freed", "+b1", "+a1", "-b1", "+c1")).toBeUndefined()
   })
   it("may be shared for one late write, but not forever", () => {
-    expect(said("taken", "freed", "+b1", "+a1", "-b1", "-a1", "+b2", "+a2")).toContain("both have")
+    expect(violationOf("taken", "freed", "+b1", "+a1", "-b1", "-a1", "+b2", "+a2")).toContain("both have")
   })
   it("that an earlier Service with that name held for long gives no exemption", () => {
-    expect(said("taken", "+a1", "-a1", "freed", "+b1", "+a2")).toContain("both have")
+    expect(violationOf("taken", "+a1", "-a1", "freed", "+b1", "+a2")).toContain("both have")
   })
 })

@@ -28,7 +28,7 @@ const portsIn = (range: unknown): ReadonlyArray<number> => (range as { readonly 
 const parentOf = ({ spec: { parentRef: { name, namespace } } }: IPAddress): string => `${namespace}/${name}`
 
 /** A Service's addresses and ports, each with its allocation key: the port number, or the address and its parent. */
-const holdingsOf = (service: Service): ReadonlyArray<readonly [what: string, taking: string]> => [
+const holdingsOf = (service: Service): ReadonlyArray<readonly [what: string, allocation: string]> => [
   ...addressesOf(service.spec).map((ip) => [`the address ${ip}`, `${ip} ${keyOf(service)}`] as const),
   ...portsOf(service.spec).map((port) => [`the port ${port} of the nodes`, String(port)] as const)
 ]
@@ -36,7 +36,7 @@ const holdingsOf = (service: Service): ReadonlyArray<readonly [what: string, tak
 /** Tracks allocations that were freed before their Service committed, which it still may. Each exempts one write. */
 class Leaks {
   readonly #history: History
-  readonly #left = new Map<string, number>()
+  readonly #exemptionsRemaining = new Map<string, number>()
   /** When each allocation was made; Infinity if a Service has used it since. */
   readonly #taken_ms = new Map<string, number>()
   #ports: ReadonlyArray<number> = []
@@ -49,9 +49,9 @@ class Leaks {
     const { at_ms, event } = line
     const address = committed(line, "ipaddresses")
     if (address !== undefined) {
-      const taking = `${address.object.metadata.name} ${parentOf(address.object)}`
-      if (address.type === "object.deleted") this.#free(taking, at_ms)
-      else this.#take(taking, at_ms)
+      const allocation = `${address.object.metadata.name} ${parentOf(address.object)}`
+      if (address.type === "object.deleted") this.#free(allocation, at_ms)
+      else this.#take(allocation, at_ms)
     } else if (isChange(event) && event.resource === "ranges") {
       const ports = event.type === "object.deleted" ? [] : portsIn(event.object)
       for (const port of ports) this.#take(String(port), at_ms)
@@ -59,26 +59,26 @@ class Leaks {
       this.#ports = ports
     }
   }
-  #take(taking: string, at_ms: number): void {
-    if (this.#taken_ms.has(taking)) return
+  #take(allocation: string, at_ms: number): void {
+    if (this.#taken_ms.has(allocation)) return
     // The repair loop also allocates what a Service already has.
-    const isHad = this.#history.now.services.all().flatMap(holdingsOf).some(([, one]) => one === taking)
-    this.#taken_ms.set(taking, isHad ? Infinity : at_ms)
+    const isHad = this.#history.now.services.all().flatMap(holdingsOf).some(([, one]) => one === allocation)
+    this.#taken_ms.set(allocation, isHad ? Infinity : at_ms)
   }
-  #free(taking: string, at_ms: number): void {
-    const isLeak = at_ms - (this.#taken_ms.get(taking) ?? Infinity) >= leakGrace_ms * slowestClock
-    if (isLeak) this.#left.set(taking, (this.#left.get(taking) ?? 0) + 1)
-    this.#taken_ms.delete(taking)
+  #free(allocation: string, at_ms: number): void {
+    const isLeak = at_ms - (this.#taken_ms.get(allocation) ?? Infinity) >= leakGrace_ms * slowestClock
+    if (isLeak) this.#exemptionsRemaining.set(allocation, (this.#exemptionsRemaining.get(allocation) ?? 0) + 1)
+    this.#taken_ms.delete(allocation)
   }
 
-  used(taking: string): void {
-    if (this.#taken_ms.has(taking)) this.#taken_ms.set(taking, Infinity)
+  used(allocation: string): void {
+    if (this.#taken_ms.has(allocation)) this.#taken_ms.set(allocation, Infinity)
   }
   /** Returns false if no exemption is left. */
-  spend(taking: string): boolean {
-    const left = this.#left.get(taking) ?? 0
-    if (left > 0) this.#left.set(taking, left - 1)
-    return left > 0
+  spend(allocation: string): boolean {
+    const exemptionsRemaining = this.#exemptionsRemaining.get(allocation) ?? 0
+    if (exemptionsRemaining > 0) this.#exemptionsRemaining.set(allocation, exemptionsRemaining - 1)
+    return exemptionsRemaining > 0
   }
 }
 
@@ -93,22 +93,22 @@ const belongsToOne = (history: History) => {
     if (change === undefined || change.type === "object.deleted") return undefined
     const { object } = change
     const holdings = holdingsOf(object)
-    let said: MonitorResult = holdings.length === 0 ? undefined : satisfied
-    for (const [what, taking] of holdings) {
-      leaks.used(taking)
+    let result: MonitorResult = holdings.length === 0 ? undefined : satisfied
+    for (const [what, allocation] of holdings) {
+      leaks.used(allocation)
       for (const other of history.now.services.all()) {
-        const theirs = other.metadata.uid === object.metadata.uid ? undefined
+        const otherHolding = other.metadata.uid === object.metadata.uid ? undefined
           : holdingsOf(other).find(([one]) => one === what)
-        if (theirs === undefined) continue
+        if (otherHolding === undefined) continue
         const both = [object, other].map(({ metadata: { uid } }) => `${uid} ${what}`)
-        if (!both.some((one) => sharers.has(one)) && !leaks.spend(taking) && !leaks.spend(theirs[1])) {
+        if (!both.some((one) => sharers.has(one)) && !leaks.spend(allocation) && !leaks.spend(otherHolding[1])) {
           return `${keyOf(object)} and ${keyOf(other)} both have ${what}`
         }
         for (const one of both) sharers.add(one)
-        said = { name: "late-commit" }
+        result = { name: "late-commit" }
       }
     }
-    return said
+    return result
   }
 }
 
@@ -133,7 +133,7 @@ class Ports {
  * A request for a node port is rejected only if the port was allocated while it was in flight. A request that also
  * names an address is skipped: it may be rejected for that, or for lack of a range.
  */
-const isRefusedRightly = () => {
+const rejectionIsJustified = () => {
   const ports = new Ports()
   const began_ms = new Map<number, number>()
   return (line: Line): MonitorResult => {
@@ -148,8 +148,8 @@ const isRefusedRightly = () => {
     }
     const { id, kind, name, nodePort } = operation
     if (event.outcome !== "Invalid") return undefined
-    const asksForPort = nodePort !== undefined && (kind === "NodePort" || kind === "LoadBalancer")
-    return asksForPort && ports.wereTakenSince(nodePort, began_ms.get(id) ?? at_ms)
+    const requestsPort = nodePort !== undefined && (kind === "NodePort" || kind === "LoadBalancer")
+    return requestsPort && ports.wereTakenSince(nodePort, began_ms.get(id) ?? at_ms)
       ? satisfied : `Service ${name} was rejected, although its node port (${nodePort ?? "any"}) was free`
   }
 }
@@ -158,7 +158,7 @@ const isRefusedRightly = () => {
 const repaired_ms = slow(leakGrace_ms + 2 * systemNamespaces_ms + requestTimeout_ms) + settled_ms
 
 /** The allocations eventually match what the Services have. */
-const isGivenBack = ({ now }: History) => {
+const allocationsAreReleased = ({ now }: History) => {
   const ports = new Ports()
   let open = new Map<string, Obligation>()
   /** Yields a description of each difference. */
@@ -195,16 +195,17 @@ const isGivenBack = ({ now }: History) => {
   }
 }
 
-const heard = ["services.", "ipaddresses.", "ranges."] as const
+const allocationEvents = ["services.", "ipaddresses.", "ranges."] as const
 
 export const serviceProperties: ReadonlyArray<Property> = [
   needing(["services", "ipaddresses", "times"], always("api-server.service-allocations-unique",
-    "no two Services share a cluster IP or a node port", [102], belongsToOne, heard)),
+    "no two Services share a cluster IP or a node port", [102], belongsToOne, allocationEvents)),
   always("api-server.node-port-rejection-justified",
-    "a Service is rejected for its node port only if that port is in use", [], isRefusedRightly,
+    "a Service is rejected for its node port only if that port is in use", [], rejectionIsJustified,
     ["ranges.", "operation."]),
   needing(["services", "ipaddresses"], leadsTo("api-server.service-allocations-released",
-    "the allocated cluster IPs and node ports eventually match those that Services have", [], isGivenBack, heard)),
+    "the allocated cluster IPs and node ports eventually match those that Services have", [], allocationsAreReleased,
+    allocationEvents)),
   sometimes({ id: "api-server.service-allocation-conflict",
     says: "the creation of a Service is rejected as invalid",
     each: "operation.completed",

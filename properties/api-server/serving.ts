@@ -83,15 +83,16 @@ const watches: ReadonlyArray<Property> = [
     [27, 28, 29], (history) => {
       const scopes = history.part(Scopes)
       /** Each watch has a cursor in the changes that it must deliver. */
-      const open = new ByActor<{ readonly agent: string; readonly resource: string; readonly cursor: Cursor }>()
+      const openWatches = new ByActor<{ readonly agent: string; readonly resource: string; readonly cursor: Cursor }>()
       return ({ actor, entity, event }) => {
-        if (event.type === "process.crashed" || event.type === "process.stopped") open.forget(event.process)
+        if (event.type === "process.crashed" || event.type === "process.stopped") openWatches.forget(event.process)
         else if (event.type === "serverWatch.opened") {
-          open.set(actor, entity, { ...event, cursor: scopes.cursor(event, event.from) })
+          openWatches.set(actor, entity, { ...event, cursor: scopes.cursor(event, event.from) })
         }
         if (event.type !== "serverWatch.synced" && event.type !== "serverWatch.bookmarked"
           && event.type !== "serverWatch.closed") return undefined
-        const watch = event.type === "serverWatch.closed" ? open.take(actor, entity) : open.get(actor, entity)
+        const watch = event.type === "serverWatch.closed" ? openWatches.take(actor, entity)
+          : openWatches.get(actor, entity)
         if (watch === undefined) return undefined
         const due = watch.cursor.advance(event.revision)
         return due.events === event.events && due.digest === event.digest ? satisfied

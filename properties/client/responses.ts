@@ -14,19 +14,19 @@ const isRecorded = (verb: string, resource: string): boolean =>
 const responsesWereSent = always("client.response-matches-server",
   "each successful response to an update or delete was sent by a server, and is received at most once", [], () => {
     const sent = new ByActor<true>()
-    const given = new Map<string, number>()
+    const serverResponses = new Map<string, number>()
     return ({ actor, entity, event }) => {
       if (event.type === "request.sent") {
         if (isRecorded(event.verb, event.resource)) sent.set(actor, entity, true)
       } else if (event.type === "write.done") {
-        const answer = `${event.uid} ${event.revision}`
-        given.set(answer, (given.get(answer) ?? 0) + 1)
+        const response = `${event.uid} ${event.revision}`
+        serverResponses.set(response, (serverResponses.get(response) ?? 0) + 1)
       } else if (event.type === "request.answered") {
         if (sent.take(actor, entity) === undefined || event.uid === undefined || event.code >= 300) return undefined
-        const answer = `${event.uid} ${event.revision}`
-        const left = given.get(answer) ?? 0
-        if (left === 0) return `${actor} received the response ${answer}, which no server sent`
-        given.set(answer, left - 1)
+        const response = `${event.uid} ${event.revision}`
+        const unreceived = serverResponses.get(response) ?? 0
+        if (unreceived === 0) return `${actor} received the response ${response}, which no server sent`
+        serverResponses.set(response, unreceived - 1)
         return satisfied
       }
       return undefined

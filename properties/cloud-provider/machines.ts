@@ -9,7 +9,7 @@ export interface Known {
   /** "4x8Gi": its processors and memory. */
   readonly type: string
   /** The provider believes that the machine exists. */
-  readonly isThere: boolean
+  readonly exists: boolean
   readonly since_ms: number
 }
 
@@ -39,11 +39,11 @@ export class CloudMachines {
         this.#names.set(entity, event.name)
         const values = this.#known.get(event.name) ?? new ValueHistory<Known | undefined>(undefined)
         this.#known.set(event.name, values)
-        return values.set(seq, { id: entity, ...this.#kinds.get(event.group)!, isThere: true, since_ms })
+        return values.set(seq, { id: entity, ...this.#kinds.get(event.group)!, exists: true, since_ms })
       }
       case "instance.terminated": {
         const values = this.#known.get(this.#names.get(entity)!)!
-        return values.set(seq, { ...values.newest!, isThere: false, since_ms })
+        return values.set(seq, { ...values.newest!, exists: false, since_ms })
       }
       case "machine.vanished":
         this.#gone.set(entity, { seq, at_ms: since_ms })

@@ -18,7 +18,10 @@ import { type History, isChange } from "#properties/history.ts"
 import { always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 import { relist_ms, request_ms } from "#properties/history/bounds.ts"
 
-/** Also the burst size. A key that keeps failing is tried 14 times in its first minute (5 ms, doubling). */
+/**
+ * The allowed rate, and also the burst size. A key that keeps failing is tried 14 times in its first minute (5 ms,
+ * doubling).
+ */
 const perMinute = 60 // ASSUMED: 100 runs keep to 24; an eviction whose writes fail is tried five times each 5 s.
 
 /** The cost of a Node conflict for the cloud controller manager, so that a first minute's 14 syncs fit the bound. */
@@ -26,7 +29,7 @@ const conflictOverNode = 1 / 5 // ASSUMED: 14 syncs of 20 attempts then count as
 
 /** A token bucket that is refilled by time and by changes to other objects. */
 interface Bucket {
-  left: number
+  tokens: number
   at_ms: number
   others: number
   /** The number of user operations so far. Each one refills all buckets. */
@@ -63,7 +66,7 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
   }
   /** By object: when a component without a watch last wrote it. */
   const writtenStale_ms = new Map<string, number>()
-  const answered = (actor: string, object: string): void => {
+  const countWrite = (actor: string, object: string): void => {
     const name = `${componentOf(actor)} ${object}`
     let writers = written.get(name)
     if (writers === undefined) written.set(name, writers = new Map())
@@ -81,13 +84,13 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
     else if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const memory of [buckets, sent]) memory.forget(event.process)
     } else if (event.type === "preemption.ended" && event.hasFailed) {
-      for (const [, bucket] of buckets.of(actor)) bucket.left++
+      for (const [, bucket] of buckets.of(actor)) bucket.tokens++
     } else if (event.type === "request.answered") {
       const object = sent.take(actor, entity)
       if (object === undefined) return undefined
-      if (event.revision !== undefined) answered(actor, object)
+      if (event.revision !== undefined) countWrite(actor, object)
       else if (event.code === 409 && object.startsWith("nodes/") && componentOf(actor) === "cloud-controller-manager") {
-        buckets.get(actor, object)!.left += 1 - conflictOverNode
+        buckets.get(actor, object)!.tokens += 1 - conflictOverNode
       }
     }
     if (event.type !== "request.sent" || event.verb === "create" || actor.startsWith("user/")) return undefined
@@ -96,14 +99,14 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
     const others = all - (changes.get(`/registry/${object}`) ?? 0) + byRivals(actor, object)
     const before = buckets.get(actor, object)
     const filled = before === undefined || before.operations !== operations ? perMinute
-      : before.left + (at_ms - before.at_ms) * perMinute / 60_000 + others - before.others
+      : before.tokens + (at_ms - before.at_ms) * perMinute / 60_000 + others - before.others
     const isStale = lacksWatch(history, actor)
       || (event.resource === "pods" && isForDeletedNode(history, actor, event.key))
     if (isStale) writtenStale_ms.set(object, at_ms)
     const isExempt = at_ms - (writtenStale_ms.get(object) ?? -Infinity) < relist_ms
-    const left = isExempt ? perMinute : Math.min(perMinute, filled) - 1
-    buckets.set(actor, object, { left, at_ms, others, operations })
-    return isExempt ? { name: "stale-cache" } : left >= 0 ? satisfied
+    const tokens = isExempt ? perMinute : Math.min(perMinute, filled) - 1
+    buckets.set(actor, object, { tokens, at_ms, others, operations })
+    return isExempt ? { name: "stale-cache" } : tokens >= 0 ? satisfied
       : `${actor} writes ${object} more than ${perMinute} times a minute, although nothing else changes`
   }
 }

@@ -24,13 +24,13 @@ interface Write {
  */
 const retry_ms = requestTimeout_ms
 
-export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: History) => {
+export const changesStatus = (userAgent: string, kind: Resource) => ({ now }: History) => {
   const requests = new ByActor<Write>()
   const sent = new ByActor<string>()
   const failedAt_ms = new Map<string, number>()
   const pausedAt_ms = new Map<string, number>()
   /** The sender and the API server. A paused server handles its pending requests when it resumes. */
-  const isBetween = (component: string): boolean => of.endsWith(component) || component === "api-server"
+  const isBetween = (component: string): boolean => userAgent.endsWith(component) || component === "api-server"
   /** The last revision of any object with the key; 0 if there never was one. */
   const latestOf = (key: string): number => {
     for (const { revision } of now[kind].history(key.slice(`/registry/${kind}/`.length))) return revision
@@ -65,7 +65,7 @@ export const saysSomethingNew = (of: string, kind: Resource) => ({ now }: Histor
       }
       case "write.requested": {
         const { agent, expected, key, resource, verb } = event
-        if (agent !== of || resource !== kind || verb === "delete" || expected === 0) return undefined
+        if (agent !== userAgent || resource !== kind || verb === "delete" || expected === 0) return undefined
         requests.set(actor, entity, { agent, key, latest: latestOf(key) })
         return undefined
       }

@@ -44,7 +44,7 @@ const kindOf = (op: Invoked, outcome: "ok" | "failed"): Known["kind"] => outcome
 /** Tracks pending operations. `done` receives each with its response, or undefined if there will be none. */
 const follow = (
   begun: (pending: Pending) => void,
-  done: (pending: Pending, answer: Returned | undefined, seq: number) => string | undefined
+  done: (pending: Pending, response: Returned | undefined, seq: number) => string | undefined
 ) => {
   const pending = new ByActor<Pending>()
   return (line: Line): MonitorResult => {
@@ -71,13 +71,13 @@ const follow = (
 const operationEvents = ["kv.", "process.crashed", "process.stopped"]
 
 const close = (
-  name: string, key: Key, known: ReadonlySet<number>, configurations_max: number, giveUp: GiveUp | undefined
+  name: string, key: Key, changeRevisions: ReadonlySet<number>, configurations_max: number, giveUp: GiveUp | undefined
 ): string | undefined => {
   if (key.window.length === 0) return undefined
   const unknown = key.unknown
   const start = unknown.length === 0 ? key.configurations
     : key.configurations.map((one) => ({ ...one, unknown: [...one.unknown, ...unknown] }))
-  const verdict = search(start, key.window, key.floor, known, configurations_max)
+  const verdict = search(start, key.window, key.floor, changeRevisions, configurations_max)
   if (verdict.type === "violation") return `${name}: ${verdict.reason}`
   if (verdict.type === "outOfBudget") {
     key.isGivenUp = true
@@ -89,13 +89,14 @@ const close = (
   return undefined
 }
 
-const answered = (
-  key: Key, known: Set<number>, { op, seq: invoked }: Pending, answer: Returned, returned: number
+const recordResponse = (
+  key: Key, changeRevisions: Set<number>, { op, seq: invoked }: Pending, response: Returned, returned: number
 ): void => {
-  const outcome = answer.outcome === "failed" ? "failed" : "ok"
+  const outcome = response.outcome === "failed" ? "failed" : "ok"
   const kind = kindOf(op, outcome)
-  if (kind === "write" || (kind === "delete" && (op.expected ?? 0) > 0)) known.add(answer.revision)
-  key.window.push({ kind, expected: op.expected, modRevision: answer.modRevision, revision: answer.revision, invoked,
+  if (kind === "write" || (kind === "delete" && (op.expected ?? 0) > 0)) changeRevisions.add(response.revision)
+  key.window.push({ kind, expected: op.expected, modRevision: response.modRevision, revision: response.revision,
+    invoked,
     returned })
 }
 
@@ -104,7 +105,7 @@ export const linearizable = (configurations_max: number): Always =>
   always("cluster.keys-linearizable", "operations on each etcd key are linearizable", [2], (_history, giveUp) => {
     const keys = new Map<string, Key>()
     /** The revisions of all known changes, across keys. Each revision changes one key. */
-    const known = new Set<number>()
+    const changeRevisions = new Set<number>()
     let ids = 0
     return follow(
       ({ op }) => {
@@ -112,17 +113,17 @@ export const linearizable = (configurations_max: number): Always =>
         if (key === undefined) keys.set(op.key, { ...makeKey(), under_way: 1 })
         else key.under_way++
       },
-      (pending, answer, seq) => {
+      (pending, response, seq) => {
         const { op } = pending
         const key = keys.get(op.key)!
         key.under_way--
         if (key.isGivenUp) return undefined
-        if (answer !== undefined) answered(key, known, pending, answer, seq)
+        if (response !== undefined) recordResponse(key, changeRevisions, pending, response, seq)
         else if (isWrite(op)) {
           key.unknown.push({ id: ids++, kind: op.kind === "delete" ? "delete" : "write", expected: op.expected,
             invoked: pending.seq })
         }
-        return key.under_way > 0 ? undefined : close(op.key, key, known, configurations_max, giveUp)
+        return key.under_way > 0 ? undefined : close(op.key, key, changeRevisions, configurations_max, giveUp)
       }
     )
   }, operationEvents)
@@ -136,17 +137,18 @@ export const properties: ReadonlyArray<Property> = [
       const floors = new SmallMap<Invoked, { readonly revision: number; readonly of: string }>()
       return follow(
         ({ op }) => void floors.set(op, { revision: latest, of: latestOf }),
-        ({ op }, answer) => {
+        ({ op }, response) => {
           const floor = floors.get(op)!
           floors.delete(op)
-          if (answer === undefined) return undefined
-          const isNew = isWrite(op) && answer.outcome === "ok" && op.kind !== "delete"
-          if (answer.revision > latest) {
-            latest = answer.revision
+          if (response === undefined) return undefined
+          const isNew = isWrite(op) && response.outcome === "ok" && op.kind !== "delete"
+          if (response.revision > latest) {
+            latest = response.revision
             latestOf = op.id
           }
-          return answer.revision < floor.revision || (isNew && answer.revision === floor.revision)
-            ? `${op.kind} ${op.key} (${op.id}) saw revision ${answer.revision}, after ${floor.of} saw ${floor.revision}`
+          return response.revision < floor.revision || (isNew && response.revision === floor.revision)
+            ? `${op.kind} ${op.key} (${op.id}) saw revision ${response.revision}, `
+              + `after ${floor.of} saw ${floor.revision}`
             : undefined
         }
       )

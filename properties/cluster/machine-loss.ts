@@ -17,7 +17,7 @@ import { isActive } from "#model/pod/phase.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { changesByItself } from "#properties/cluster/quiescence.ts"
 import { mayBeRejected, recovery_ms, Restrictions } from "#properties/controller/rejections.ts"
-import { unsatisfiedExpectations, Waits } from "#properties/controller/waiting.ts"
+import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
 import { Places } from "#properties/controllers/node-group/pending-pods.ts"
 import type { History, Part } from "#properties/history.ts"
 import { type Context, leadsTo, type Obligation, type Property } from "#properties/property.ts"
@@ -40,24 +40,26 @@ const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArra
   const { now } = history
   const machines = history.part(CloudMachines)
   /** Describes what the pod is waiting for, if some component must provide it. */
-  const lacks = (pod: Pod): string | undefined => {
-    const on = nodeOf(pod)
+  const describeWait = (pod: Pod): string | undefined => {
+    const nodeName = nodeOf(pod)
     const { name } = pod.metadata
     // An adopted pod may differ from the template.
-    if (on === "" && !mayBePlaced(pod.spec)) return undefined
-    if (on === "") return places.isOnNode(pod) || places.groupFor(pod) !== undefined ? `${name} is pending` : undefined
-    const node = now.nodes.named(on)
+    if (nodeName === "" && !mayBePlaced(pod.spec)) return undefined
+    if (nodeName === "") return places.isOnNode(pod) || places.groupFor(pod) !== undefined ? `${name} is pending`
+      : undefined
+    const node = now.nodes.named(nodeName)
     if (node === undefined
-      || machines.goneSince_ms(on) !== undefined) return `${name} is on ${on}, which no longer exists`
-    return pod.status.phase === "Running" || frozen().includes(on) || !isReady(node) || changesByItself(pod.spec, pod)
-      ? undefined : `${name} does not run on ${on}`
+      || machines.goneSince_ms(nodeName) !== undefined) return `${name} is on ${nodeName}, which no longer exists`
+    return pod.status.phase === "Running" || frozen().includes(nodeName) || !isReady(node)
+      || changesByItself(pod.spec, pod)
+      ? undefined : `${name} does not run on ${nodeName}`
   }
   return (set: ReplicaSet): string | undefined => {
     const pods = now.pods.by("owner", set.metadata.uid).filter(isActive)
     if (pods.some(hasClaims)) return undefined
     if (pods.length < set.spec.replicas) return `has ${pods.length} of ${set.spec.replicas} pods`
     for (const pod of pods) {
-      const what = lacks(pod)
+      const what = describeWait(pod)
       if (what !== undefined) return what
     }
     return undefined
@@ -67,9 +69,9 @@ const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArra
 const replicasRun = (history: History) => {
   const { now } = history
   const places = new Places(history)
-  for (const part of [Restrictions, Waits]) history.part<Part>(part)
+  for (const part of [Restrictions, PendingExpectations]) history.part<Part>(part)
   const expectations = unsatisfiedExpectations("replicaset")
-  /** By ReplicaSet uid. */
+  /** By ReplicaSet uid: the event since which it has lacked a running pod. */
   const since = new Map<string, Line>()
   let frozen: ReadonlyArray<string> = []
   let sampled_ms = -Infinity

@@ -80,10 +80,10 @@ describe("a status write", () => {
     }
     expect(late()).toBeUndefined()
     // Its server had no time left to retry it on this version, unless it had not started on it yet.
-    const another = (commits: Commits): Given => [150_000, ...commits.put(0, "pods",
+    const otherWrite = (commits: Commits): Given => [150_000, ...commits.put(0, "pods",
       pod(condition("Initialized", "False"), condition("Ready"))).slice(1)] as never
-    expect(late(another)).toContain("Initialized")
-    expect(late(another, () => [199_000, "machine/cp-0", { type: "process.resumed", process: "api-server/0" }]))
+    expect(late(otherWrite)).toContain("Initialized")
+    expect(late(otherWrite, () => [199_000, "machine/cp-0", { type: "process.resumed", process: "api-server/0" }]))
       .toBeUndefined()
   })
 })
@@ -119,12 +119,12 @@ describe("without users", () => {
     const { uid } = node.metadata
     const owned = { ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "n", uid }] }
     const begin = [commits.put(0, "nodes", node), commits.put(0, "pods", podOf("web", "u", {}, {}, owned))]
-    const shown = (resourceVersion: number): Given =>
+    const reportedRevision = (resourceVersion: number): Given =>
       [0, "kubelet/n", { type: "reflector.reported", resource: "nodes", resourceVersion }, "nodes?metadata.name=n"]
     const gone = commits.drop(0, "nodes", node)
-    expect(broken(noLoop, [...begin, shown(2), gone, ...writes(200, 100)])).toBeUndefined()
-    expect(broken(noLoop, [...begin, gone, shown(1_000), ...writes(200, 100)])).toContain("kubelet/n writes")
-    expect(broken(noLoop, [...begin, shown(2), ...writes(200, 100)])).toContain("kubelet/n writes")
+    expect(broken(noLoop, [...begin, reportedRevision(2), gone, ...writes(200, 100)])).toBeUndefined()
+    expect(broken(noLoop, [...begin, gone, reportedRevision(1_000), ...writes(200, 100)])).toContain("kubelet/n writes")
+    expect(broken(noLoop, [...begin, reportedRevision(2), ...writes(200, 100)])).toContain("kubelet/n writes")
   })
   it("the cloud controller manager may get twenty Node conflicts per sync, but backs off between syncs", () => {
     const conflicts = (actor: string, count: number) => Array.from({ length: count }, (_, i): ReadonlyArray<Given> => [

@@ -178,7 +178,7 @@ const isRelease = (
 const isConditional = (history: History): (line: Line) => MonitorResult => {
   const sent = new ByActor<Sent & { readonly seq: number }>()
   const conditional = new Set<string>()
-  /** By scheduler and uid. */
+  /** The uids of the pods that each scheduler chose as preemption victims. */
   const victims = new ByActor<true>()
   const writers = new Writers(history)
   let hasServerEvents = false

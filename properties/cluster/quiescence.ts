@@ -31,7 +31,7 @@ const written = ["object.", "run.started"] as const
 /** A deleted node's quarantine, plus a pod GC period before and after it, on a slow clock. */
 const collected_ms = slow(quarantine_ms + 2 * podGcPeriod_ms)
 
-const ends: ReadonlySet<string> = new Set(["crasher", "job"])
+const exitingKinds: ReadonlySet<string> = new Set(["crasher", "job"])
 
 /** True if the container's probe results may change later and restart it repeatedly. */
 const mayRestartLater = (container: Container): boolean => {
@@ -55,7 +55,7 @@ const hasPortConflict = (containers: ReadonlyArray<Container>): boolean => {
 
 /** True if the pod keeps changing by itself: it exits, crashes, or waits for an image that may never come. */
 export const changesByItself = (spec: PodSpec, pod?: Pod): boolean =>
-  lastingOf(spec).some((container) => ends.has(programOf(container)?.kind ?? "") || mayRestartLater(container)
+  lastingOf(spec).some((container) => exitingKinds.has(programOf(container)?.kind ?? "") || mayRestartLater(container)
     || failsItsHook(programOf(container) ?? { kind: "job" }, container)) || hasPortConflict(lastingOf(spec)) ||
   spec.activeDeadlineSeconds !== undefined ||
   initsOf(spec).some((container) => !isSidecar(container) && failsForEver(container)) ||
@@ -117,7 +117,7 @@ class MemoryUsers {
   }
 }
 
-const comesToRest = () => {
+const becomesQuiescent = () => {
   let now_ms = 0
   let exemptUntil_ms = -1
   let last: { readonly at_ms: number; readonly what: string } | undefined
@@ -201,7 +201,8 @@ const desiredIsActual = (history: History) => {
 
 export const properties: ReadonlyArray<Property> = [
   eventually("cluster.quiesces",
-    "without user operations and faults the cluster becomes quiescent: only Leases are written", [112], comesToRest,
+    "without user operations and faults the cluster becomes quiescent: only Leases are written", [112],
+    becomesQuiescent,
     written),
   needing(["pods", "replicasets", "nodes", "times"],
     eventually("cluster.workloads-converge",

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { properties } from "#properties/cluster/responses.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
-const told = named(properties,
+const property = named(properties,
   "cluster.reported-outcome-matches-response")
 
 it("a deletion may hit a later pod with the intended name, but no pod with another name", () => {
@@ -16,9 +16,9 @@ it("a deletion may hit a later pod with the intended name, but no pod with anoth
     [1, actor, { type: "request.sent", verb: "delete", resource: "pods", key: "default/web" }, "1.1"],
     [2, actor, { type: "request.answered", code: 200, uid: "next" }, "1.1"],
     [2, actor, { type: "sync.wrote", verb: "delete", resource: "pods", uid }, "replicaset:default/web"]]
-  expect(broken(told, deletes("next"))).toBeUndefined()
-  expect(broken(told, deletes("first"))).toBeUndefined()
-  expect(broken(told, deletes("other"))).toContain("without a matching response")
+  expect(broken(property, deletes("next"))).toBeUndefined()
+  expect(broken(property, deletes("first"))).toBeUndefined()
+  expect(broken(property, deletes("other"))).toContain("without a matching response")
 })
 
 const actor = "controller-manager/0"
@@ -37,18 +37,18 @@ describe("a failure", () => {
   const forbidden = answered(403, { reason: "Forbidden" })
   it("is reported with the reason that the client received", () => {
     const unknown = ends({ type: "request.outcomeUnknown", reason: "timeout" })
-    expect(broken(told, [creation, forbidden, failed("Forbidden"), goesOn])).toBeUndefined()
-    expect(broken(told, [creation, answered(500), failed("500"), goesOn])).toBeUndefined()
-    expect(broken(told, [creation, unknown, failed("unknown"), goesOn])).toBeUndefined()
-    expect(broken(told, [ends({ type: "request.unreached" }), failed("unreachable"), goesOn])).toBeUndefined()
-    expect(broken(told, [creation, forbidden, failed("unknown")])).toContain(unfounded)
+    expect(broken(property, [creation, forbidden, failed("Forbidden"), goesOn])).toBeUndefined()
+    expect(broken(property, [creation, answered(500), failed("500"), goesOn])).toBeUndefined()
+    expect(broken(property, [creation, unknown, failed("unknown"), goesOn])).toBeUndefined()
+    expect(broken(property, [ends({ type: "request.unreached" }), failed("unreachable"), goesOn])).toBeUndefined()
+    expect(broken(property, [creation, forbidden, failed("unknown")])).toContain(unfounded)
   })
   it("is neither invented nor omitted", () => {
-    expect(broken(told, [failed("unknown")])).toContain(unfounded)
-    expect(broken(told, [creation, forbidden, goesOn])).toContain("did not report its create pods")
+    expect(broken(property, [failed("unknown")])).toContain(unfounded)
+    expect(broken(property, [creation, forbidden, goesOn])).toContain("did not report its create pods")
   })
   it("is NamespaceTerminating only if the namespace is terminating", () => {
-    const refusedIn = (meta: object) => broken(told, [new Commits().put(0, "namespaces",
+    const refusedIn = (meta: object) => broken(property, [new Commits().put(0, "namespaces",
       { kind: "Namespace", metadata: { name: "default", uid: "n", ...meta }, spec: {}, status: {} }),
     creation, forbidden, failed("NamespaceTerminating")])
     expect(refusedIn({ deletionTimestamp: "1970-01-01T00:00:00Z" })).toBeUndefined()
@@ -59,7 +59,7 @@ describe("a failure", () => {
       const commits = new Commits()
       const of = (meta: object) => ({ kind: "Namespace", metadata: { name: "default", ...meta }, spec: {}, status: {} })
       const going = of({ uid: "n", deletionTimestamp: "1970-01-01T00:00:00Z" })
-      return broken(told, [[0, "world", { type: "fault.injected", fault: { type: "network.reset" } }],
+      return broken(property, [[0, "world", { type: "fault.injected", fault: { type: "network.reset" } }],
         commits.put(0, "namespaces", going), commits.drop(0, "namespaces", going),
         commits.put(0, "namespaces", of({ uid: "m" })), [0, "world", { type: "phase.began", phase: "healed" }],
         ...[creation, forbidden, failed("NamespaceTerminating")].map(([, ...line]): Given => [at_ms, ...line])])
@@ -70,7 +70,7 @@ describe("a failure", () => {
 })
 
 it("a write is reported as the request that it was", () => {
-  const as = (what: object) => broken(told, [sends("update", "namespaces", { subresource: "finalize" }),
+  const as = (what: object) => broken(property, [sends("update", "namespaces", { subresource: "finalize" }),
     answered(200, { uid: "n", revision: 3 }), says({ type: "sync.wrote", verb: "update", resource: "namespaces",
       subresource: "finalize", uid: "n", revision: 3, ...what })])
   expect(as({})).toBeUndefined()
@@ -83,15 +83,16 @@ describe("a deletion", () => {
   const deletes = (resource: string, id = "1.1") => [sends("delete", resource, {}, id), answered(200, {}, id)]
   const pod = (phase: string): Given => new Commits().put(0, "pods", podOf("web", "u", {}, { phase }))
   it("must be reported", () => {
-    expect(broken(told, [...deletes("jobs"), goesOn])).toContain("did not report its delete jobs")
-    expect(broken(told, [pod("Running"), ...deletes("pods"), goesOn])).toContain("did not report its delete pods")
+    expect(broken(property, [...deletes("jobs"), goesOn])).toContain("did not report its delete jobs")
+    expect(broken(property, [pod("Running"), ...deletes("pods"), goesOn])).toContain("did not report its delete pods")
   })
   it("need not be reported for a finished pod, nor once for a marked pod", () => {
     const marks = [sends("patch", "pods", { subresource: "status" }, "1.0"), answered(200, { uid: "u" }, "1.0")]
     const [mark, marked] = marks as [Given, Given]
     const [one, oneEnds, two, twoEnds] = [...deletes("pods"), ...deletes("pods", "1.2")] as [Given, Given, Given, Given]
-    expect(broken(told, [pod("Failed"), one, oneEnds, goesOn])).toBeUndefined()
-    expect(broken(told, [pod("Running"), mark, one, marked, oneEnds, goesOn])).toBeUndefined()
-    expect(broken(told, [pod("Running"), mark, one, two, marked, oneEnds, twoEnds, goesOn])).toContain("did not report")
+    expect(broken(property, [pod("Failed"), one, oneEnds, goesOn])).toBeUndefined()
+    expect(broken(property, [pod("Running"), mark, one, marked, oneEnds, goesOn])).toBeUndefined()
+    expect(broken(property,
+      [pod("Running"), mark, one, two, marked, oneEnds, twoEnds, goesOn])).toContain("did not report")
   })
 })

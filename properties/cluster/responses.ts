@@ -41,27 +41,28 @@ const reports = [...needsResponse]
 const isUnrecorded = (event: Event): boolean => (event.type === "sync.wrote" || event.type === "sync.failed")
   && event.resource === "leases" && !event.verb.startsWith("delete")
 
-interface Open {
+interface UnreportedRequest {
   readonly line: Line
   readonly ending: Ending
   /** Undefined if the request was never sent. */
   readonly sent: Sent | undefined
   readonly request: string
-  readonly said: Event["type"]
+  readonly reportType: Event["type"]
 }
 interface Requester {
   readonly sent: Map<string, Sent>
   /** By key: how often it has marked the pod. Controllers without syncs mark a pod before they delete it. */
   readonly marked: Map<string, number>
   /** The requests that ended in this instant and have not been reported yet. */
-  open: Array<Open>
+  open: Array<UnreportedRequest>
   /** Their instant, which does not advance while the process is paused. */
   at_ms: number
   isPaused: boolean
 }
 
-const fits = (history: History, { ending, said, sent }: Open, { at_ms, entity, event }: Line): boolean => {
-  if (said !== event.type) return false
+const fits = (history: History, { ending, reportType, sent }: UnreportedRequest,
+  { at_ms, entity, event }: Line): boolean => {
+  if (reportType !== event.type) return false
   if (event.type === "sync.wrote" || event.type === "sync.failed") return reportMatches(history, sent, ending, event,
     at_ms)
   return event.type !== "podStatus.posted" || (ending.type === "request.answered"
@@ -73,14 +74,14 @@ const end = ({ marked, open, sent: all }: Requester, line: Line, ending: Ending)
   const sent = all.get(line.entity)
   all.delete(line.entity)
   if (sent === undefined) {
-    if (ending.type === "request.unreached") open.push({ line, ending, sent, request: "", said: "sync.failed" })
+    if (ending.type === "request.unreached") open.push({ line, ending, sent, request: "", reportType: "sync.failed" })
     return
   }
   const [request, by] = [requestOf(sent), component(line.actor)]
-  const said = successEvents[by]?.(request)
+  const reportType = successEvents[by]?.(request)
   if (failureOf(ending) !== undefined) {
-    if (said === "sync.wrote") open.push({ line, ending, sent, request, said: "sync.failed" })
-  } else if (said !== undefined) open.push({ line, ending, sent, request, said })
+    if (reportType === "sync.wrote") open.push({ line, ending, sent, request, reportType: "sync.failed" })
+  } else if (reportType !== undefined) open.push({ line, ending, sent, request, reportType })
   else if (by === "controller-manager" && request === "patch pods/status") {
     marked.set(sent.key, (marked.get(sent.key) ?? 0) + 1)
   }
@@ -142,7 +143,8 @@ const outcomesAreReported = needing(["clients", "controllers", "kubelets", "sche
         || manifests.areNewerThan(pod, now.pods.first(uid)!.seq)
         || forgotten.has(pod.metadata.annotations?.[mirrorKey] ?? ""))
     }
-    const mayBeUnreported = (requester: Requester, { ending, line: { actor }, request, sent }: Open): boolean => {
+    const mayBeUnreported =
+      (requester: Requester, { ending, line: { actor }, request, sent }: UnreportedRequest): boolean => {
       // Node taint patches belong to no sync, although podCIDR patches do.
       if (sent === undefined || request === "patch nodes") return true
       if (request === "delete pods") return isSwept(history, requester, sent.key)
@@ -184,8 +186,8 @@ const outcomesAreReported = needing(["clients", "controllers", "kubelets", "sche
       else if (event.type === "podWorker.started") forgotten.delete(entity)
       else if (event.type === "request.sent") {
         requester.sent.set(entity, event)
-        const going = event.verb === "delete" && event.resource === "pods" ? now.pods.named(event.key) : undefined
-        if (going?.metadata.annotations?.[mirrorKey] !== undefined) unwanted.set(actor, going.metadata.uid, true)
+        const target = event.verb === "delete" && event.resource === "pods" ? now.pods.named(event.key) : undefined
+        if (target?.metadata.annotations?.[mirrorKey] !== undefined) unwanted.set(actor, target.metadata.uid, true)
       } else if (event.type === "request.answered" || event.type === "request.outcomeUnknown"
         || event.type === "request.unreached") end(requester, line, event)
       else if (needsResponse.has(event.type) && !isUnrecorded(event)) return take(history, requester, line) ?? satisfied
@@ -271,20 +273,20 @@ const requestsHaveReasons = always("cluster.requests-match-plan",
       }
       const rules = reasonsOf[component(actor)]
       if (rules === undefined) return undefined
-      let mine = reasons.get(actor)
-      if (mine === undefined) reasons.set(actor, mine = new Map())
+      let allowances = reasons.get(actor)
+      if (allowances === undefined) reasons.set(actor, allowances = new Map())
       if (event.type === "request.postponed") waiting.set(actor, entity, true)
       else if (event.type === "request.sent" && waiting.take(actor, entity) === undefined) {
         const reason = reasonFor(event, actor)
         if (reason === undefined) return undefined
-        const left = mine.get(reason) ?? 0
-        if (left < 1) return `${actor} sent ${requestOf(event)} for ${event.key} without having planned it`
-        mine.set(reason, left - 1)
+        const allowance = allowances.get(reason) ?? 0
+        if (allowance < 1) return `${actor} sent ${requestOf(event)} for ${event.key} without having planned it`
+        allowances.set(reason, allowance - 1)
         return satisfied
       } else {
         const { gives, takes } = rules(line, podOf)
-        if (gives !== undefined) mine.set(gives[0], Math.max(0, mine.get(gives[0]) ?? 0) + gives[1])
-        if (takes !== undefined) mine.delete(takes)
+        if (gives !== undefined) allowances.set(gives[0], Math.max(0, allowances.get(gives[0]) ?? 0) + gives[1])
+        if (takes !== undefined) allowances.delete(takes)
       }
       return undefined
     }

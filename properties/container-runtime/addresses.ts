@@ -10,7 +10,7 @@ const first = 2
 
 export const takesTheLowest = simulatorOnly(always("container-runtime.lowest-free-address-assigned",
   "a sandbox gets the lowest free IP address on its node", [], () => {
-    /** By machine, by sandbox. */
+    /** The IP address of each sandbox, by machine and sandbox id. */
     const used = new Map<string, Map<string, string>>()
     return ({ actor, entity, event }) => {
       const machine = machineOf(actor)

@@ -54,9 +54,9 @@ const endsBy_ms = (run: StartedRun): number => {
   const { created: { event: { memoryLimit } }, program: { leaks_mib = 0, memory_mib }, started } = run
   const own_ms = ownEnd(run)?.finished_ms ?? Infinity
   if (memory_mib === undefined || memoryLimit === undefined) return own_ms
-  const left_mib = memoryLimit / mib_bytes - memory_mib
+  const headroom_mib = memoryLimit / mib_bytes - memory_mib
   return Math.min(own_ms,
-    started.clock_ms + (left_mib < 0 ? 0 : leaks_mib === 0 ? Infinity : left_mib / leaks_mib * 60_000))
+    started.clock_ms + (headroom_mib < 0 ? 0 : leaks_mib === 0 ? Infinity : headroom_mib / leaks_mib * 60_000))
 }
 
 /**

@@ -9,7 +9,7 @@ import { containerNamed } from "#model/objects/pod/roles.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { request_ms } from "#properties/history/bounds.ts"
-import { memoryCapacity, rounding_ms } from "#properties/kubelet/facts.ts"
+import { memoryCapacity, clockTolerance_ms } from "#properties/kubelet/facts.ts"
 import { Runs, type StartedRun, usedBytes } from "#properties/kubelet/runs.ts"
 import { always, satisfied, type LineOf, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
 
@@ -25,7 +25,7 @@ const killsForMemory = always({
     if (run?.program.memory_mib === undefined) return `OOM-killed pod ${pod}, which uses no memory`
     const [used, limit] = [usedBytes([run], finished_ms), run.created.event.memoryLimit ?? Infinity]
     if (reason !== "oomKilled") {
-      return usedBytes([run], finished_ms - 2 * rounding_ms) <= limit
+      return usedBytes([run], finished_ms - 2 * clockTolerance_ms) <= limit
         || `did not OOM-kill pod ${pod} at ${used} bytes, above its limit of ${limit}`
     }
     if (byNode === undefined) return used >= limit || `OOM-killed pod ${pod} at ${used} bytes; its limit is ${limit}`
@@ -57,7 +57,7 @@ const killsPromptly = always({
 })
 
 /** Scores are integers, and the kernel counts in pages. */
-const near = 1 // ASSUMED
+const scoreTolerance = 1 // ASSUMED
 
 /** The container's oom_score_adj, from -997 to 1000. Higher values are killed first. */
 const adjustment = ({ spec, status: { qosClass } }: Pod, name: string, capacity_bytes: number): number => {
@@ -89,7 +89,7 @@ const killsHighestScore = always("container-runtime.oom-victim-has-highest-score
       // A program that exits on its own may have done so, and one that started at that instant may have come later.
       const worse = runs.memoryUsers(victim.machine).find((run) => /^(server|stubborn)$/.test(run.program.kind)
         && run.started.clock_ms < at_ms && (run.exits.at(-1)?.event.finished_ms ?? Infinity) > at_ms
-        && usedBytes([run], at_ms) > 0 && scoreOf(run) > scoreOf(victim) + near)
+        && usedBytes([run], at_ms) > 0 && scoreOf(run) > scoreOf(victim) + scoreTolerance)
       return worse === undefined ? satisfied : `${victim.name} of pod ${victim.podUid} was OOM-killed with score ${
         scoreOf(victim)}, but ${worse.name} of pod ${worse.podUid} has ${scoreOf(worse)}`
     }

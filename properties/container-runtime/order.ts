@@ -19,28 +19,28 @@ interface Attempts {
  */
 const attemptsRise = always("container-runtime.attempts-increase",
   "the attempt numbers of a pod's sandboxes and containers on a machine increase", [], () => {
-    const known = new Map<string, Attempts>()
+    const byKey = new Map<string, Attempts>()
     const ofSandbox = new Map<string, string>()
     const ofContainer = new Map<string, string>()
     /** Sandboxes whose records the disk may not have confirmed. The runtime lists them anyway. */
     const doubtful = new Set<string>()
     /** Machines under disk pressure, whose kubelets remove the containers of terminated pods. */
     const shortOfDisk = new Set<string>()
-    const ofMachine = (machine: string) => [...known].filter(([of]) => of.startsWith(`container-runtime/${machine} `))
-    const attemptsOf = (of: string): Attempts => {
-      let attempts = known.get(of)
-      if (attempts === undefined) known.set(of, attempts = { last: -1, least: -1, durable: -1 })
+    const ofMachine = (name: string) => [...byKey].filter(([key]) => key.startsWith(`container-runtime/${name} `))
+    const attemptsOf = (key: string): Attempts => {
+      let attempts = byKey.get(key)
+      if (attempts === undefined) byKey.set(key, attempts = { last: -1, least: -1, durable: -1 })
       return attempts
     }
     return ({ actor, entity, event }) => {
       switch (event.type) {
         case "machine.diskReplaced":
-          for (const [of] of ofMachine(entity)) known.delete(of)
+          for (const [key] of ofMachine(entity)) byKey.delete(key)
           return undefined
         // A static pod whose manifest returns after its termination may start over with the same uid.
         case "podWorker.started":
           if (event.isStatic === true) {
-            for (const [of, attempts] of known) if (of.includes(` ${entity}`)) attempts.least = attempts.durable = -1
+            for (const [key, attempts] of byKey) if (key.includes(` ${entity}`)) attempts.least = attempts.durable = -1
           }
           return undefined
         case "machine.powerLost":
@@ -50,9 +50,9 @@ const attemptsRise = always("container-runtime.attempts-increase",
           for (const [, attempts] of ofMachine(entity)) attempts.least = attempts.durable
           return undefined
         case "machine.diskChanged":
-          for (const [sandbox, of] of event.disk === "io" ? ofSandbox : []) {
-            const { durable, last } = attemptsOf(of)
-            if (durable < last && of.startsWith(`container-runtime/${entity} `)) doubtful.add(sandbox)
+          for (const [sandbox, key] of event.disk === "io" ? ofSandbox : []) {
+            const { durable, last } = attemptsOf(key)
+            if (durable < last && key.startsWith(`container-runtime/${entity} `)) doubtful.add(sandbox)
           }
           return undefined
         case "container.started":
@@ -61,23 +61,23 @@ const attemptsRise = always("container-runtime.attempts-increase",
         case "sandbox.created":
         case "container.created": {
           const isSandbox = event.type === "sandbox.created"
-          const of = `${actor} ${event.podUid}${isSandbox ? "" : `/${event.name}`}`
-          const attempts = attemptsOf(of)
+          const key = `${actor} ${event.podUid}${isSandbox ? "" : `/${event.name}`}`
+          const attempts = attemptsOf(key)
           const { last, least } = attempts
           attempts.last = attempts.least = event.attempt
-          if (isSandbox) ofSandbox.set(entity, of)
+          if (isSandbox) ofSandbox.set(entity, key)
           else {
-            ofContainer.set(entity, of)
+            ofContainer.set(entity, key)
             const sandbox = attemptsOf(ofSandbox.get(event.sandbox) ?? "")
             if (!doubtful.has(event.sandbox)) sandbox.durable = sandbox.last
           }
-          if (event.attempt <= least) return `${of} created attempt ${event.attempt} after attempt ${least}`
+          if (event.attempt <= least) return `${key} created attempt ${event.attempt} after attempt ${least}`
           return isSandbox && event.attempt > last + 1
-            ? `${of} created sandbox attempt ${event.attempt}; expected at most ${last + 1}` : satisfied
+            ? `${key} created sandbox attempt ${event.attempt}; expected at most ${last + 1}` : satisfied
         }
         // With no record left, an evicted pod starts over if a restarted kubelet does not know of the eviction.
         case "container.removed": {
-          const attempts = known.get(ofContainer.get(entity) ?? "")
+          const attempts = byKey.get(ofContainer.get(entity) ?? "")
           if (attempts !== undefined && shortOfDisk.has(machineOf(actor))) attempts.least = attempts.durable = -1
           return undefined
         }
@@ -168,17 +168,17 @@ const imagesArePulled = always("container-runtime.image-pulled-before-create",
         cutOff?.inFlight.clear()
         return undefined
       }
-      let mine = pulls.get(actor)
-      if (mine === undefined) pulls.set(actor, mine = { done: new Set(), inFlight: new Set() })
-      if (event.type === "image.pullBegan") mine.inFlight.add(entity)
+      let runtimePulls = pulls.get(actor)
+      if (runtimePulls === undefined) pulls.set(actor, runtimePulls = { done: new Set(), inFlight: new Set() })
+      if (event.type === "image.pullBegan") runtimePulls.inFlight.add(entity)
       else if (event.type === "image.pullFailed") {
-        if (!event.reason.startsWith("disk: ")) mine.inFlight.delete(entity)
-      } else if (event.type === "image.removed") mine.done.delete(entity)
+        if (!event.reason.startsWith("disk: ")) runtimePulls.inFlight.delete(entity)
+      } else if (event.type === "image.removed") runtimePulls.done.delete(entity)
       else if (event.type === "image.pulled") {
-        mine.inFlight.delete(entity)
-        mine.done.add(entity)
+        runtimePulls.inFlight.delete(entity)
+        runtimePulls.done.add(entity)
       } else if (event.type === "container.created") {
-        return mine.done.has(event.image) ? satisfied
+        return runtimePulls.done.has(event.image) ? satisfied
           : `${actor} created container ${entity} from image ${event.image}, which it has not pulled`
       }
       return undefined

@@ -60,10 +60,10 @@ export const batchIsConcurrent = ({ faultFree }: Pick<History, "faultFree">): (l
     if (event.type === "request.postponed") retries.set(actor, (retries.get(actor) ?? 0) + 1)
     if (event.type === "request.sent") {
       const number = Number(entity.slice(entity.indexOf(".") + 1))
-      const lately = spend(actor, at_ms, number + (retries.get(actor) ?? 0))
+      const recentRequests = spend(actor, at_ms, number + (retries.get(actor) ?? 0))
       if (batch?.at_ms === at_ms) {
         // The batch's first request reveals how much of the burst was left.
-        if (batch.sent === 0 && lately - 1 + batch.size > burst) {
+        if (batch.sent === 0 && recentRequests - 1 + batch.size > burst) {
           batches.delete(actor)
           return { name: "rate-limited" }
         }

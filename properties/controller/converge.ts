@@ -16,7 +16,7 @@ import { noExcessCreations } from "#properties/controller/overshoot.ts"
 import {
   creationRejected, mayBeRejected, onRestrictions, recovery_ms, restrictingKinds, Restrictions
 } from "#properties/controller/rejections.ts"
-import { unsatisfiedExpectations, Waits } from "#properties/controller/waiting.ts"
+import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { caughtUp_ms, retried_ms, sync_ms } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
@@ -89,7 +89,7 @@ const desiredCountReached = (controller: Controller, Counted: CountsPart): Prope
     { name: "pods-evicted", when: (owner, { history }) => history.part(Counted).of(owner).evicted_ms + retried_ms }
   return leadsTo({
     id: `${component}.desired-count-reached`, says: `${name} eventually has its desired number of ${kinds[owns].kind}s`,
-    invariants: [79], each: of, uses: [Counted, Restrictions, Waits],
+    invariants: [79], each: of, uses: [Counted, Restrictions, PendingExpectations],
     optional: restrictingKinds.filter((kind) => kind !== of && kind !== owns),
     while: (owner, { history }) => !hasDeletionTimestamp(owner) && lacking(owner, history) !== 0,
     related: { ...onRestrictions(of), [owns]: (_: unknown, { history, line }: { history: History; line: Line }) =>
@@ -114,9 +114,9 @@ interface Reported {
 const mismatch = (
   controller: Controller, owner: ApiObject, counts: Counts, isSettled: boolean, mayLack: () => boolean
 ): string | undefined => {
-  const wanted = controller.wants(owner)
-  if (counts.active > wanted || (counts.active < wanted && !mayLack())) {
-    return `has ${counts.active} active dependents, expected ${wanted}`
+  const desired = controller.wants(owner)
+  if (counts.active > desired || (counts.active < desired && !mayLack())) {
+    return `has ${counts.active} active dependents, expected ${desired}`
   }
   if (counts.unselected > 0) return `controls ${counts.unselected} dependents that do not match its selector`
   const { metadata: { generation }, status = {} } = owner as Reported
@@ -137,24 +137,24 @@ const convergesPromptly = (controller: Controller, Counted: CountsPart) => (hist
   /** After a rejected creation the controller may still be in backoff. */
   const mayLack = (owner: ApiObject): boolean => mayBeRejected(history, owner) || recovery_ms(history, owner, queue) > 0
   /** By the uid of an owner or orphan, oldest first. `find` describes the mismatch as it was at the last change. */
-  const open = new Map<string, { readonly since_ms: number; within_ms: number; find: () => string | undefined }>()
+  const mismatches = new Map<string, { readonly since_ms: number; within_ms: number; find: () => string | undefined }>()
   const track = (object: ApiObject, at_ms: number, within_ms: number, find: () => string | undefined): void => {
     const { uid } = object.metadata
-    if (find() === undefined) open.delete(uid)
-    else open.set(uid, { since_ms: open.get(uid)?.since_ms ?? at_ms, within_ms, find })
+    if (find() === undefined) mismatches.delete(uid)
+    else mismatches.set(uid, { since_ms: mismatches.get(uid)?.since_ms ?? at_ms, within_ms, find })
   }
   return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
-    for (const [uid, { find, since_ms, within_ms }] of open) {
+    for (const [uid, { find, since_ms, within_ms }] of mismatches) {
       if (at_ms - since_ms <= sync_ms) break
       if (at_ms - since_ms <= within_ms || !history.faultFree.hadLasted(caughtUp_ms, since_ms)) continue
       const found = find()
       if (found !== undefined) return `${found}, for ${Math.round(at_ms - since_ms)} ms`
-      open.delete(uid)
+      mismatches.delete(uid)
     }
     if (!isChange(event) || (event.resource !== of && event.resource !== owns)) return undefined
-    if (event.type === "object.deleted") open.delete(entity)
-    const before = open.size
+    if (event.type === "object.deleted") mismatches.delete(entity)
+    const before = mismatches.size
     for (const owner of ownersAffected(controller, history, line)) {
       const counts = counted.of(owner)
       track(owner, at_ms, sync_ms + perDependent_ms * Math.abs(counts.active - wants(owner)), () => {
@@ -169,7 +169,7 @@ const convergesPromptly = (controller: Controller, Counted: CountsPart) => (hist
       const adopter = adopterOf(controller, history, orphan)
       track(orphan, at_ms, sync_ms, () => adopter && `${keyOf(orphan)} has no controller, expected ${keyOf(adopter)}`)
     }
-    return open.size < before ? satisfied : undefined
+    return mismatches.size < before ? satisfied : undefined
   }
 }
 

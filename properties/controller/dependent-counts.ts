@@ -52,7 +52,7 @@ export const dependentCounts = (controller: Controller): new (moment: Moment) =>
     readonly hears = ["object.seen", "object.created", "object.updated", "object.deleted"] as const
     readonly #moment: Moment
     readonly #owners = new Map<string, Owner>()
-    /** By the uid of a dependent. */
+    /** The identity of each dependent's owner, by the dependent's uid. */
     readonly #identities = new Map<string, string>()
     readonly #changed = new Set<string>()
 

@@ -59,7 +59,7 @@ export const dependentHasOwner = <R extends KeptResource, W extends KeptResource
 })
 
 /** Describes the first field of the status that differs from its count. An absent field is 0. */
-export const wrongCount = (
+export const checkStatusCounts = (
   { status }: { readonly status: object }, counts: Readonly<Record<string, number>>
 ): string | undefined => {
   for (const [field, count] of Object.entries(counts)) {

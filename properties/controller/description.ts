@@ -16,7 +16,7 @@ export interface StatusCount<O, W> {
 export interface Controller<R extends Resource = Resource, W extends Resource = Resource> {
   /** The component in the ids of its properties: "replica-set". */
   readonly component: string
-  /** In a sentence: "a ReplicaSet". */
+  /** How the sentences of properties refer to the owner: "a ReplicaSet". */
   readonly name: string
   readonly queue: string
   readonly of: R

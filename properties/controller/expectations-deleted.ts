@@ -6,7 +6,7 @@ import { Iterable } from "effect"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type Controller, keyIn, objectsOf } from "#properties/controller/description.ts"
-import { Waits } from "#properties/controller/waiting.ts"
+import { PendingExpectations } from "#properties/controller/waiting.ts"
 import { retried_ms } from "#properties/history/bounds.ts"
 import {
   always, type Always, satisfied, leadsTo, type LeadsTo, needing, type Obligation, type Property
@@ -39,7 +39,7 @@ const keptUntilDeletion = ({ of, queue }: Controller): Always["make"] => ({ now 
 }
 
 const eventuallyDeleted = ({ of, queue }: Controller): LeadsTo["make"] => (history) => {
-  const waits = history.part(Waits)
+  const waits = history.part(PendingExpectations)
   const open = new Map<string, Obligation & { readonly isOpen: () => boolean }>()
   return {
     line: ({ at_ms, event, seq }) => {

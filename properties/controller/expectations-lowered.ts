@@ -97,13 +97,13 @@ class Lowered {
         this.#open.take(actor, entity)
         continue
       }
-      let isKnown = true
+      let isPredictable = true
       for (const [uid, createdAt] of expected.created) {
         if (createdAt > revision) continue
         const object = owned.get(uid)
         // If it was deleted, terminating or reassigned by now, the informer may never have observed its creation.
         if (object === undefined || hasDeletionTimestamp(object)
-          || controllerOf(object)?.uid !== expected.uid) isKnown = false
+          || controllerOf(object)?.uid !== expected.uid) isPredictable = false
         else expected.created.delete(uid)
       }
       for (const uid of expected.deleted) {
@@ -114,9 +114,9 @@ class Lowered {
         const final = object ?? owned.versions(uid).findLast((version) => version.object !== undefined)?.object
         const wasItsOwn = [last, final]
           .every((one) => one !== undefined && controllerOf(one)?.uid === expected.uid)
-        if (!wasItsOwn || this.#wasDeletedBy(uid, expected.since_ms)) isKnown = false
+        if (!wasItsOwn || this.#wasDeletedBy(uid, expected.since_ms)) isPredictable = false
       }
-      if (!isKnown) this.#open.take(actor, entity)
+      if (!isPredictable) this.#open.take(actor, entity)
       else if (expected.created.size + expected.deleted.size === 0) expected.due_ms = Math.min(expected.due_ms, at_ms)
     }
   }

@@ -6,9 +6,9 @@ import { type Always, satisfied } from "#properties/property.ts"
 
 export const needlessWorkEvents = ["sync.began", "sync.planned"]
 
-/** `why` returns the reason that the object needs no work, or undefined if it may need some. */
+/** `reasonToSkip` returns the reason that the object needs no work, or undefined if it may need some. */
 export const noNeedlessWork = <R extends Resource>(
-  queue: string, resource: R, why: (object: Objects[R]) => string | undefined
+  queue: string, resource: R, reasonToSkip: (object: Objects[R]) => string | undefined
 ): Always["make"] => (history) => {
   const began = new ByActor<{ readonly seq: number; readonly uid: string }>()
   return ({ actor, entity, event, seq }) => {
@@ -16,7 +16,7 @@ export const noNeedlessWork = <R extends Resource>(
     if (event.type === "sync.began") return void began.set(actor, entity, { seq, uid: event.uid })
     const sync = began.get(actor, entity)
     const object = sync && history.view(actor, resource, sync).get(sync.uid) as Objects[R] | undefined
-    const reason = object && why(object)
+    const reason = object && reasonToSkip(object)
     return reason === undefined ? satisfied : `${actor} planned work for ${entity}, which ${reason}`
   }
 }

@@ -10,7 +10,7 @@ import { createdAt_ms } from "#model/objects/time.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { dependentCounts } from "#properties/controller/dependent-counts.ts"
 import { type Controller, keyIn, objectsOf, ownerIn, ownerOf } from "#properties/controller/description.ts"
-import { lately, latelyNamed } from "#properties/controller/recent.ts"
+import { recentStates, recentStatesByName } from "#properties/controller/recent.ts"
 import { caughtUp_ms, slack_ms } from "#properties/history/bounds.ts"
 import type { View } from "#properties/history/versioned.ts"
 import type { History } from "#properties/history.ts"
@@ -75,7 +75,7 @@ const monitor = (controller: Controller, Counted: ReturnType<typeof dependentCou
   const doubts = new Map<string, { readonly exemption: Exemption; readonly at_ms: number }>()
 
   const limitOf = (identity: string, at_ms: number): number => Math.max(0, ...[
-    ...(controller.ownerOf === undefined ? lately : latelyNamed)(owners, identity, at_ms, caughtUp_ms),
+    ...(controller.ownerOf === undefined ? recentStates : recentStatesByName)(owners, identity, at_ms, caughtUp_ms),
     ...[...leaders].map((leader) => ownerIn(controller, history.view(leader, of) as View<ApiObject>, identity))
   ].map((owner) => owner === undefined ? 0 : wants(owner)))
 

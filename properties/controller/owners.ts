@@ -24,7 +24,7 @@ const faultSinceDeletion: Exemption = { name: "fault-since-deletion" }
  * A write adds or removes one ownerReference and preserves the others. The garbage collector may, in one write, remove
  * or unblock all references to owners that are deleted or terminating.
  */
-const wrongOwners = ({ of }: Controller, { now }: History, object: ApiObject, previous: ApiObject) => {
+const checkOwners = ({ of }: Controller, { now }: History, object: ApiObject, previous: ApiObject) => {
   const [before, after] = [ownersOf(previous), ownersOf(object)]
   const added = after.filter((owner) => !before.some((other) => equal(owner, other)))
   const removed = before.filter((owner) => !after.some((other) => equal(owner, other)))
@@ -118,7 +118,7 @@ export const ownership = (controller: Controller): ReadonlyArray<Property> => {
       says: `when ${name} adopts or releases a ${owned}, the ${owned}'s other ownerReferences are unchanged`,
       invariants: [81], each: `${owns}.updated`, needs: [of],
       while: (object, { previous }) => !equal(ownersOf(object), ownersOf(previous)),
-      check: (object, { history, previous }) => wrongOwners(controller, history, object, previous)
+      check: (object, { history, previous }) => checkOwners(controller, history, object, previous)
     }),
     leadsTo(`${component}.ownership-changed-by-controller`,
       `every adoption or release of a ${owned} by ${name} is a write that its controller reports`, [81],

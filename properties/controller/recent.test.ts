@@ -1,7 +1,7 @@
 /** Checks whether the state that a controller had observed when it wrote is known. */
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
-import { revisionsLately } from "#properties/controller/recent.ts"
+import { recentRevisions } from "#properties/controller/recent.ts"
 import { staleSync } from "#properties/controller/staleness.ts"
 import { Commits, type Given, podOf } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
@@ -57,7 +57,7 @@ describe("the recent states", () => {
       .map(([at_ms, by, event, entity], seq) => ({ at_ms, actor: by, event, entity, seq }) as unknown as Line)
     const history = new History()
     for (const line of lines) history.onEvent(line)
-    const counts = [...revisionsLately(history, "pods", lines.at(-1)!)]
+    const counts = [...recentRevisions(history, "pods", lines.at(-1)!)]
       .map((revision) => history.at(revision).pods.by("owner", "s").length)
     expect(counts).toContain(1)
     expect(counts).toContain(0)

@@ -12,7 +12,7 @@ import type { History } from "#properties/history.ts"
 export const lag_ms = sync_ms
 
 /** Yields the object's recent states, newest first. Undefined means that it did not exist. */
-export function* lately<T, By extends string>(
+export function* recentStates<T, By extends string>(
   view: View<T, By>, uid: string, at_ms: number, within_ms = lag_ms
 ): Generator<T | undefined> {
   const versions = view.versions(uid)
@@ -27,12 +27,12 @@ export function* lately<T, By extends string>(
 export const recentVersions = <T extends { readonly metadata: { readonly uid: string } }, By extends string>(
   view: View<T, By>, object: T, at_ms: number
 ): ReadonlyArray<T> => {
-  const versions = [...lately(view, object.metadata.uid, at_ms)].filter((one) => one !== undefined)
+  const versions = [...recentStates(view, object.metadata.uid, at_ms)].filter((one) => one !== undefined)
   return versions.length > 0 ? versions : [object]
 }
 
-/** Like `lately`, for every object that had the name. */
-export function* latelyNamed<T, By extends string>(
+/** Like `recentStates`, for every object that had the name. */
+export function* recentStatesByName<T, By extends string>(
   view: View<T, By>, key: string, at_ms: number, within_ms = lag_ms
 ): Generator<T | undefined> {
   for (const version of view.history(key)) {
@@ -42,10 +42,10 @@ export function* latelyNamed<T, By extends string>(
   yield undefined
 }
 
-export const wasLately = <T, By extends string>(
+export const wasRecently = <T, By extends string>(
   view: View<T, By>, uid: string, at_ms: number, is: (object: T) => boolean
 ): boolean => {
-  for (const object of lately(view, uid, at_ms)) if (object !== undefined && is(object)) return true
+  for (const object of recentStates(view, uid, at_ms)) if (object !== undefined && is(object)) return true
   return false
 }
 
@@ -54,7 +54,7 @@ export const wasLately = <T, By extends string>(
  * a resource's changes in order, so the cache matched one of them, usually the first. Includes dependents that were
  * both created and deleted in that period.
  */
-export function* revisionsLately(
+export function* recentRevisions(
   { now }: History, owns: "pods" | "replicasets", { at_ms, entity, event }: Line
 ): Generator<number> {
   const { revision: newest } = event as { readonly revision: number }
@@ -66,7 +66,7 @@ export function* revisionsLately(
 }
 
 /** Yields the revisions at and just before each recent change to any pod, newest first. */
-export function* latePods({ changes, now }: History, newest: number, at_ms: number): Generator<number> {
+export function* recentPodRevisions({ changes, now }: History, newest: number, at_ms: number): Generator<number> {
   yield newest
   for (let revision = newest; revision > 0; revision--) {
     const change = changes.at(revision)

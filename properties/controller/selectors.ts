@@ -17,7 +17,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
 import { mayBePredecessorsStatus, reusedName } from "#properties/controller/reused-names.ts"
-import { revisionsLately } from "#properties/controller/recent.ts"
+import { recentRevisions } from "#properties/controller/recent.ts"
 import { staleSync } from "#properties/controller/staleness.ts"
 import { isExternallyManaged } from "#properties/controllers/job/fields.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -108,7 +108,7 @@ const statusMatchesRecentPods = (history: History) => {
     if (exemption !== undefined) return exemption
     const last = views.get(line.entity) ?? 0
     let view = Infinity
-    for (const revision of [last, ...revisionsLately(history, "pods", line)]) {
+    for (const revision of [last, ...recentRevisions(history, "pods", line)]) {
       if (revision < last || revision >= view) continue
       const pods = history.at(revision).pods.by("owner", line.entity).filter((pod) => selects(object, pod))
       if (isReported(object, pods)) view = revision

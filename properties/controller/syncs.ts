@@ -12,7 +12,7 @@ import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { backoff_ms } from "#model/work-queue.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type Controller, isCollectors, keyIn, objectsOf, ownersAffected } from "#properties/controller/description.ts"
-import { Waits } from "#properties/controller/waiting.ts"
+import { PendingExpectations } from "#properties/controller/waiting.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { always, type Always, satisfied, needing, type MonitorResult } from "#properties/property.ts"
@@ -101,7 +101,7 @@ export const syncFailureJustified = always({
 /** An object is enqueued only after it or a dependent changed, or when a timer fires. */
 const hasTrigger = (controller: Controller) => (history: History) => {
   const { due_ms, of, owns, queue, selects } = controller
-  const waits = history.part(Waits)
+  const waits = history.part(PendingExpectations)
   /** By key: the last change, and the timers that may have been set. */
   const changed_ms = new Map<string, number>()
   const timers = new Map<string, Set<number>>()

@@ -19,7 +19,7 @@ interface Wait {
   readonly hasExpired: boolean
 }
 interface Key {
-  /** By process. */
+  /** The unsatisfied expectations of each process. */
   readonly waits: ReadonlyMap<string, Wait>
   readonly wasLastSyncBlocked: boolean
   /** When expectations last ended that had been unsatisfied for longer than a sync. */
@@ -28,7 +28,7 @@ interface Key {
 const idle: Key = { waits: new Map(), wasLastSyncBlocked: false, stalled_ms: -Infinity }
 
 /** Its queries take the entity of a sync: "<queue>:<key>". */
-export class Waits implements Part {
+export class PendingExpectations implements Part {
   readonly hears = ["expectations.set", "expectations.met", "expectations.expired", "expectations.forgotten",
     "sync.began", "process.crashed", "process.stopped"] as const
   readonly #moment: Moment
@@ -92,9 +92,9 @@ const end = (key: ValueHistory<Key>, process: string, { at_ms, seq }: Line): voi
 
 /**
  * An informer never observes an object that was created and deleted before a relist, so the controller waits until its
- * expectations expire. A property with this exemption lists `Waits` in `uses`.
+ * expectations expire. A property with this exemption lists `PendingExpectations` in `uses`.
  */
 export const unsatisfiedExpectations = (queue: string): Unless<ApiObject> => ({
   name: "unsatisfied-expectations", atMost_ms: slow(expectationsTimeout_ms),
-  when: (object, { at_ms, history }) => history.part(Waits).stalled_ms(`${queue}:${keyOf(object)}`, at_ms)
+  when: (object, { at_ms, history }) => history.part(PendingExpectations).stalled_ms(`${queue}:${keyOf(object)}`, at_ms)
 })

@@ -15,7 +15,7 @@ import { type Controller, identityOf, keyIn, objectsOf } from "#properties/contr
 
 type Response = Extract<EventOf<"sync">, { readonly type: "sync.wrote" | "sync.failed" }>
 
-interface Open {
+interface CurrentSync {
   readonly object: ApiObject
   readonly owned: Array<ApiObject>
   readonly ownedView: number
@@ -32,7 +32,7 @@ interface Own {
 class Syncs {
   readonly #controller: Controller
   readonly #history: History
-  readonly #syncs = new ByActor<Open>()
+  readonly #syncs = new ByActor<CurrentSync>()
   readonly #own = new ByActor<Own>()
   /** The uids that the process deleted for a key and expects to observe as deleted. */
   readonly #deleted = new ByActor<Set<string>>()
@@ -66,10 +66,10 @@ class Syncs {
         return event.creates + event.deletes.length === 0 ? undefined : this.#awaitsItsDeletions(actor, entity, key)
       case "sync.wrote":
       case "sync.failed": {
-        const open = this.#syncs.get(actor, entity)
-        if (open === undefined) return `${actor} wrote for ${key} outside a sync`
+        const sync = this.#syncs.get(actor, entity)
+        if (sync === undefined) return `${actor} wrote for ${key} outside a sync`
         const now_ms = this.#history.faultFree.doClocksAgree ? epoch_ms + at_ms : undefined
-        const what = this.#responded(actor, entity, open, event, now_ms)
+        const what = this.#responded(actor, entity, sync, event, now_ms)
         return what === undefined ? satisfied : `${actor}, syncing ${key}, ${what}`
       }
       case "sync.ended":
@@ -122,56 +122,56 @@ class Syncs {
 
   /** A controller plans more writes only after it has observed its deletions or its expectations have expired. */
   #awaitsItsDeletions(actor: string, entity: string, key: string): string | undefined {
-    const open = this.#syncs.get(actor, entity)
+    const sync = this.#syncs.get(actor, entity)
     const deleted = this.#deleted.take(actor, entity)
-    if (open === undefined || deleted === undefined) return undefined
-    const unobserved = open.owned.find((owned) => this.#controller.counts(owned) && deleted.has(owned.metadata.uid))
+    if (sync === undefined || deleted === undefined) return undefined
+    const unobserved = sync.owned.find((owned) => this.#controller.counts(owned) && deleted.has(owned.metadata.uid))
     return unobserved === undefined ? undefined
-      : `${actor} planned writes for ${key} at revision ${open.ownedView}, before observing its deletion of ` +
+      : `${actor} planned writes for ${key} at revision ${sync.ownedView}, before observing its deletion of ` +
         unobserved.metadata.name
   }
 
   #responded(
-    actor: string, entity: string, open: Open, event: Response, now_ms: number | undefined
+    actor: string, entity: string, sync: CurrentSync, event: Response, now_ms: number | undefined
   ): string | undefined {
     const { resource, subresource, verb } = event
-    if (verb === "create") open.creations++
-    if (verb === "delete" && event.uid !== undefined) open.deletions.add(event.uid)
+    if (verb === "create") sync.creations++
+    if (verb === "delete" && event.uid !== undefined) sync.deletions.add(event.uid)
     // NotFound is harmless for a deletion, but counts as a failure for a creation.
     if (event.type === "sync.failed" && (verb === "create" ? event.reason !== "NamespaceTerminating"
-      : verb === "delete" && event.reason !== "NotFound")) open.hasFailed = true
+      : verb === "delete" && event.reason !== "NotFound")) sync.hasFailed = true
     let committed: readonly [ApiObject, ApiObject | undefined] | undefined
     if (event.type === "sync.wrote") {
       if (event.revision !== undefined) {
         committed = this.#writtenAt(resource, event.uid, event.revision)
         if (committed === undefined) return `reported a write of ${event.uid} at ${event.revision} that never committed`
-        this.#note(actor, entity, open, event, committed[0])
+        this.#note(actor, entity, sync, event, committed[0])
       } else if (verb === "delete") {
         this.#deleted.set(actor, entity, (this.#deleted.get(actor, entity) ?? new Set()).add(event.uid))
       }
     }
     const written: Written<ApiObject> = {
-      creations: open.creations, deletions: open.deletions, hasFailed: open.hasFailed, now_ms,
+      creations: sync.creations, deletions: sync.deletions, hasFailed: sync.hasFailed, now_ms,
       last: {
         verb, resource, ...(subresource === undefined ? {} : { subresource }),
         ...(committed === undefined ? {} : { object: committed[0] }),
         ...(committed?.[1] === undefined ? {} : { previous: committed[1] })
       }
     }
-    const what = this.#controller.lawful(open.object, open.owned, written)
-    if (committed !== undefined && verb === "patch" && this.#isOwn(open, committed[0])) open.owned.push(committed[0])
+    const what = this.#controller.lawful(sync.object, sync.owned, written)
+    if (committed !== undefined && verb === "patch" && this.#isOwn(sync, committed[0])) sync.owned.push(committed[0])
     return what
   }
 
-  #isOwn({ object }: Open, owned: ApiObject): boolean {
+  #isOwn({ object }: CurrentSync, owned: ApiObject): boolean {
     return controllerOf(owned)?.uid === object.metadata.uid
   }
 
   /** Creations, adoptions and status writes must be observed before the next sync; releases need not be. */
-  #note(actor: string, entity: string, open: Open, event: Response, committed: ApiObject): void {
+  #note(actor: string, entity: string, sync: CurrentSync, event: Response, committed: ApiObject): void {
     if (event.type !== "sync.wrote" || event.revision === undefined) return
-    if (event.verb === "patch" && !this.#isOwn(open, committed)) return
-    const { uid } = open.object.metadata
+    if (event.verb === "patch" && !this.#isOwn(sync, committed)) return
+    const { uid } = sync.object.metadata
     let own = this.#own.get(actor, entity)
     if (own?.uid !== uid) this.#own.set(actor, entity, own = { uid, revisions: new Map() })
     const { revisions } = own

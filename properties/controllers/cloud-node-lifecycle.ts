@@ -64,7 +64,7 @@ export const properties: ReadonlyArray<Property> = [
       agent === "cloud-controller-manager" && verb === "delete" && key.startsWith(prefix),
     check: ({ key }, { at_ms, history, now }) => {
       const name = key.slice(prefix.length)
-      if (history.part(CloudMachines).get(name)?.isThere === true) {
+      if (history.part(CloudMachines).get(name)?.exists === true) {
         return `was asked to delete Node ${name}, whose machine still exists`
       }
       return Iterable.some(unexpired(history, now.nodes.history(name), at_ms), ({ object }) =>

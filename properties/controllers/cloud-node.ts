@@ -99,8 +99,8 @@ export const properties: ReadonlyArray<Property> = [
     says: "a Node loses the uninitialized taint only together with the cloud's data about its machine",
     each: "nodes.updated", needs: ["cloud"], uses: [CloudMachines], while: isInitialization,
     check: (node, { history, previous }) => {
-      const why = invalidInitialization(previous, node, history.part(CloudMachines).get(node.metadata.name))
-      return why === undefined || `lost the uninitialized taint, ${why}`
+      const reason = invalidInitialization(previous, node, history.part(CloudMachines).get(node.metadata.name))
+      return reason === undefined || `lost the uninitialized taint, ${reason}`
     }
   }),
   needing(["pods", "nodes"], always("cloud-node.no-pod-before-initialization",
@@ -112,7 +112,7 @@ export const properties: ReadonlyArray<Property> = [
     each: "nodes", needs: ["cloud"], uses: [CloudMachines],
     // A Node without a machine is deleted instead, once it is not ready.
     while: (node, { history }) => isUninitialised(node)
-      && history.part(CloudMachines).get(node.metadata.name)?.isThere === true
+      && history.part(CloudMachines).get(node.metadata.name)?.exists === true
       && history.part(CloudMachines).gone(node.metadata.name) === undefined,
     related: { "machine.vanished": uninitializedNodes, "instance.terminated": uninitializedNodes },
     by: "cloud-controller-manager", queue: "cloud_node",

@@ -18,9 +18,9 @@ import { toleratesTaint } from "#model/objects/taints.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import {
-  dependentHasOwner, generationNeverDecreases, generationObserved, wrongCount
+  dependentHasOwner, generationNeverDecreases, generationObserved, checkStatusCounts
 } from "#properties/controller/dependents.ts"
-import { lag_ms, revisionsLately } from "#properties/controller/recent.ts"
+import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
@@ -94,8 +94,9 @@ const tolerated = (hostNetwork: boolean): ReadonlyArray<Toleration> => [
     ...(hostNetwork ? ["network-unavailable"] : [])].map((key) => [key, "NoSchedule"])
 ].map(([key, effect]) => ({ key: `node.kubernetes.io/${key}`, operator: "Exists", effect }) as Toleration)
 
-/** `is`: the node should have a pod. `stays`: an existing pod may remain. */
-const runsOn = ({ spec: { template } }: DaemonSet, { metadata, spec }: Node): { is: boolean; stays: boolean } => {
+/** `shouldRun`: the node should have a pod. `mayKeepRunning`: an existing pod may remain. */
+const runsOn =
+  ({ spec: { template } }: DaemonSet, { metadata, spec }: Node): { shouldRun: boolean; mayKeepRunning: boolean } => {
   const { affinity, hostNetwork, nodeName, nodeSelector = {}, tolerations = [] } = template.spec ?? {}
   const { labels = {}, name } = metadata
   const { nodeSelectorTerms } = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? {}
@@ -106,8 +107,8 @@ const runsOn = ({ spec: { template } }: DaemonSet, { metadata, spec }: Node): { 
   const all = [...tolerations, ...tolerated(hostNetwork === true)]
   const untolerated = (spec.taints ?? []).filter((taint) => taint.effect !== "PreferNoSchedule"
     && !all.some((one) => toleratesTaint(one, taint)))
-  const stays = fits && !untolerated.some(({ effect }) => effect === "NoExecute")
-  return { is: fits && untolerated.length === 0, stays }
+  const mayKeepRunning = fits && !untolerated.some(({ effect }) => effect === "NoExecute")
+  return { shouldRun: fits && untolerated.length === 0, mayKeepRunning }
 }
 
 /** Tests whether a pod's labels match the newest ControllerRevision, which is the target of the rollout. */
@@ -127,15 +128,15 @@ const countsOf = (
   const counts = { desiredNumberScheduled: 0, currentNumberScheduled: 0, numberMisscheduled: 0, numberReady: 0 }
   let updated = 0
   for (const node of nodes) {
-    const { is } = runsOn(set, node)
-    const there = pods.filter((pod) => targetOf(pod) === node.metadata.name
+    const { shouldRun } = runsOn(set, node)
+    const podsOnNode = pods.filter((pod) => targetOf(pod) === node.metadata.name
       && !(isOver(pod) && pod.metadata.deletionTimestamp !== undefined))
-    if (is) counts.desiredNumberScheduled++
-    if (there.length === 0) continue
-    if (!is) counts.numberMisscheduled++
+    if (shouldRun) counts.desiredNumberScheduled++
+    if (podsOnNode.length === 0) continue
+    if (!shouldRun) counts.numberMisscheduled++
     else {
       counts.currentNumberScheduled++
-      const oldest = there.reduce((a, b) => b.metadata.creationTimestamp < a.metadata.creationTimestamp ? b : a)
+      const oldest = podsOnNode.reduce((a, b) => b.metadata.creationTimestamp < a.metadata.creationTimestamp ? b : a)
       if (isReady(oldest)) counts.numberReady++
       if (isCurrent?.(oldest) === true) updated++
     }
@@ -160,9 +161,10 @@ const statusMatchesRecentState = always({
     })
     const seen = [nodes.all(), ...[...new Set(earlier)].map((revision) => history.at(revision).nodes.all())]
     const isCurrent = isUpdated(history, set)
-    for (const revision of revisionsLately(history, "pods", line)) {
+    for (const revision of recentRevisions(history, "pods", line)) {
       const pods = history.at(revision).pods.by("owner", entity)
-      if (seen.some((there) => wrongCount(set, countsOf(set, there, pods, isCurrent)) === undefined)) return true
+      if (seen.some((nodeSet) =>
+        checkStatusCounts(set, countsOf(set, nodeSet, pods, isCurrent)) === undefined)) return true
     }
     return unlessStale(context, set,
       `has status ${JSON.stringify(set.status)}, matching no recent state of its pods and nodes`)
@@ -170,22 +172,23 @@ const statusMatchesRecentState = always({
 })
 
 const converges = eventually({
-  id: "daemon-set.converges", says: "at quiescence a DaemonSet's status is correct, each eligible node has its pod, and no excluded node has one",
+  id: "daemon-set.converges",
+  says: "at quiescence a DaemonSet's status is correct, eligible nodes have its pod and excluded nodes have none",
   each: "daemonsets", needs: ["pods", "nodes"], optional: ["controllerrevisions"], uses: [Restrictions],
   while: (set) => !hasDeletionTimestamp(set),
   check: (set, { history, now }) => {
     const owned = now.pods.by("owner", set.metadata.uid)
     for (const node of now.nodes.all()) {
       const { name } = node.metadata
-      const { is, stays } = runsOn(set, node)
-      const there = owned.filter((pod) => targetOf(pod) === name)
-      const active = there.filter(isActive)
+      const { shouldRun, mayKeepRunning } = runsOn(set, node)
+      const podsOnNode = owned.filter((pod) => targetOf(pod) === name)
+      const active = podsOnNode.filter(isActive)
       // The controller deletes a failed pod and recreates it after a backoff, and waits for a terminating pod.
-      if (is && there.length === 0 && !mayBeRejected(history, set)) return `has no pod for ${name}`
-      if (!stays && active.length > 0) return `still has ${active[0]!.metadata.name} on ${name}`
+      if (shouldRun && podsOnNode.length === 0 && !mayBeRejected(history, set)) return `has no pod for ${name}`
+      if (!mayKeepRunning && active.length > 0) return `still has ${active[0]!.metadata.name} on ${name}`
       if (active.length > 1 && !isSurging(set)) return `has ${active.length} pods on ${name}`
     }
-    return wrongCount(set, countsOf(set, now.nodes.all(), owned, isUpdated(history, set)))
+    return checkStatusCounts(set, countsOf(set, now.nodes.all(), owned, isUpdated(history, set)))
   }
 })
 

@@ -5,7 +5,7 @@ import { timeOf } from "#model/objects/time.ts"
 import { properties } from "#properties/controllers/disruption.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
-const promise = named(properties, "disruption.eviction-consumes-budget")
+const property = named(properties, "disruption.eviction-consumes-budget")
 const budgetOf = (status: object) => ({ kind: "PodDisruptionBudget",
   metadata: { name: "web", namespace: "default", uid: "b" }, spec: { selector: {} }, status })
 const pod = (...more: ReadonlyArray<object>) =>
@@ -15,7 +15,7 @@ const target = { type: "DisruptionTarget", status: "True", reason: "EvictionByEv
 it("an eviction needs a disruptedPods entry, however long ago the controller synced", () => {
   const evicted = (status: object) => {
     const commits = new Commits()
-    return broken(promise, [commits.put(0, "poddisruptionbudgets", budgetOf({})), commits.put(0, "pods", pod()),
+    return broken(property, [commits.put(0, "poddisruptionbudgets", budgetOf({})), commits.put(0, "pods", pod()),
       [1, "controller-manager/0", { type: "sync.began", uid: "b" }, "disruption:default/web"],
       commits.put(60_000, "poddisruptionbudgets", budgetOf(status)), commits.put(60_000, "pods", pod(target))])
   }
@@ -27,7 +27,7 @@ it("an unanswered eviction that predates the budget needs no entry until the exe
   const asked: Given = [0, "user", { type: "request.sent", subresource: "eviction", key: "default/web" }, "1.1"]
   const evicted = (at_ms: number) => {
     const commits = new Commits()
-    return broken(promise, [[0, "world", { type: "run.started" }], commits.put(0, "pods", pod()), asked,
+    return broken(property, [[0, "world", { type: "run.started" }], commits.put(0, "pods", pod()), asked,
       commits.put(1_000, "poddisruptionbudgets", budgetOf({})), commits.put(at_ms, "pods", pod(target))])
   }
   expect(evicted(60_000)).toBeUndefined()

@@ -19,7 +19,7 @@ import { isReady } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
 import { generationObserved } from "#properties/controller/dependents.ts"
-import { lag_ms, latePods, lately } from "#properties/controller/recent.ts"
+import { lag_ms, recentPodRevisions, recentStates } from "#properties/controller/recent.ts"
 import { staleSync, staleWrite } from "#properties/controller/staleness.ts"
 import { covers, entryIsRemoved, hasFailed, removedEntries } from "#properties/controllers/disruption/disrupted-pods.ts"
 import { conditionIsCleared, conditionIsNotClearedEarly } from "#properties/controllers/disruption/stale-condition.ts"
@@ -32,8 +32,8 @@ import {
 } from "#properties/property.ts"
 
 const isEvicted = ({ status }: Pod): boolean => {
-  const said = status.conditions?.find(({ type }) => type === "DisruptionTarget")
-  return said?.status === "True" && said.reason === "EvictionByEvictionAPI"
+  const condition = status.conditions?.find(({ type }) => type === "DisruptionTarget")
+  return condition?.status === "True" && condition.reason === "EvictionByEvictionAPI"
 }
 
 /**
@@ -42,20 +42,21 @@ const isEvicted = ({ status }: Pod): boolean => {
  */
 const evictionIsRecorded = (history: History) => {
   /** By request: the evictions without a response. */
-  const asked = new ByActor<{ readonly pod: string; readonly at_ms: number }>()
+  const pendingEvictions = new ByActor<{ readonly pod: string; readonly at_ms: number }>()
   const within_ms = (pod: string, at_ms: number): number => {
     // Not every trace shows when the eviction was requested.
     let first_ms = at_ms - request_ms
-    for (const [, , one] of asked) {
+    for (const [, , one] of pendingEvictions) {
       if (one.pod === pod && !isLongPast(history, one.at_ms, at_ms)) first_ms = Math.min(first_ms, one.at_ms)
     }
     return at_ms - first_ms
   }
   return (line: Line): MonitorResult => {
     const { event } = line
-    if (event.type === "request.answered") return void asked.take(line.actor, line.entity)
+    if (event.type === "request.answered") return void pendingEvictions.take(line.actor, line.entity)
     if (event.type === "request.sent") {
-      if (event.subresource === "eviction") asked.set(line.actor, line.entity, { pod: event.key, at_ms: line.at_ms })
+      if (event.subresource === "eviction") pendingEvictions.set(line.actor, line.entity,
+        { pod: event.key, at_ms: line.at_ms })
       return undefined
     }
     const change = committed(line, "pods")
@@ -73,11 +74,11 @@ const evictionIsRecorded = (history: History) => {
     const { poddisruptionbudgets } = history.now
     const since_ms = poddisruptionbudgets.first(budget.metadata.uid)?.at_ms ?? line.at_ms
     const long_ms = within_ms(`${namespace}/${name}`, line.at_ms)
-    const wasCovered = [...lately(history.now.pods, line.entity, line.at_ms, long_ms)]
+    const wasCovered = [...recentStates(history.now.pods, line.entity, line.at_ms, long_ms)]
       .every((pod) => pod !== undefined && covers(budget, pod))
     if (line.at_ms - since_ms < long_ms || !wasCovered) return { name: "newly-covered" }
     // A controller whose clock is far ahead expires the permit at once, before the pod is written.
-    const versions = [...lately(poddisruptionbudgets, budget.metadata.uid, line.at_ms, Math.max(lag_ms, long_ms))]
+    const versions = [...recentStates(poddisruptionbudgets, budget.metadata.uid, line.at_ms, Math.max(lag_ms, long_ms))]
     return versions.some((one) => ownValue(one?.status.disruptedPods, name) !== undefined) ? satisfied
       : `${name} was evicted without an entry in the disruptedPods of ${budget.metadata.name}`
   }
@@ -95,7 +96,7 @@ const statusMatchesRecentPods = always({
     // Invariant 104. A controller that removes a permit has observed the pod terminating, so its view is no older.
     const since = Math.max(0, ...[...removedEntries(history, { object, previous }, at_ms)]
       .map(({ goneSince = 0 }) => goneSince))
-    for (const revision of latePods(history, committed(line, "poddisruptionbudgets")!.revision, at_ms)) {
+    for (const revision of recentPodRevisions(history, committed(line, "poddisruptionbudgets")!.revision, at_ms)) {
       if (revision < since) continue
       const pods = coveredIn(history.at(revision), object)
       const ready = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined && isReady(pod))
@@ -176,7 +177,7 @@ const demandOf = (history: History, { spec }: Budget, pods: ReadonlyArray<Pod>) 
   return { expected, desired }
 }
 
-const wrongStatus = (history: History, budget: Budget): Checked => {
+const checkStatus = (history: History, budget: Budget): Checked => {
   const { conditions, currentHealthy = 0, desiredHealthy = 0, disruptedPods = {}, disruptionsAllowed = 0,
     expectedPods = 0, observedGeneration } = budget.status
   const { generation } = budget.metadata
@@ -233,7 +234,7 @@ const converges = eventually({
   optional: ["deployments", "replicasets", "statefulsets"],
   while: (budget) => budget.metadata.deletionTimestamp === undefined && !hasFailed(budget),
   check: (budget, { history }) =>
-    cannotBeCounted(history, budget) ? "synced successfully, but Jobs have no scale" : wrongStatus(history, budget)
+    cannotBeCounted(history, budget) ? "synced successfully, but Jobs have no scale" : checkStatus(history, budget)
 })
 
 export const properties: ReadonlyArray<Property> = [

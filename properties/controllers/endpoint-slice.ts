@@ -19,13 +19,13 @@ import { equal } from "#model/objects/equality.ts"
 import type { Service } from "#model/objects/service.ts"
 import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import { dependentHasOwner, namespaceTerminating } from "#properties/controller/dependents.ts"
-import { latelyNamed, wasLately } from "#properties/controller/recent.ts"
+import { recentStatesByName, wasRecently } from "#properties/controller/recent.ts"
 import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { staleSync } from "#properties/controller/staleness.ts"
 import { recentFault } from "#properties/exemptions.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/endpoint-slice/syncs.ts"
-import { isReconciled, wrongSlices } from "#properties/controllers/endpoint-slice/expected.ts"
+import { isReconciled, checkSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
 import {
@@ -42,19 +42,19 @@ const endpointsMatchRecentPods = always({
   says: "an endpoint's conditions, address and zone match a recent state of its pod",
   invariants: [98], each: "endpointslices", needs: ["services", "pods", "nodes", "leases", "times"],
   while: (slice, { at_ms, now, previous }) => isManaged(slice) && changedIn(slice, previous).length > 0
-    && wasLately(now.services, ownerOf(slice), at_ms, () => true),
+    && wasRecently(now.services, ownerOf(slice), at_ms, () => true),
   check: (slice, { at_ms, history, line, now, previous }) => {
     const stale = staleSync(history, line, ownerOf(slice))
     if (stale !== undefined) return stale
     for (const endpoint of changedIn(slice, previous)) {
       const { name, uid = "" } = endpoint.targetRef ?? {}
       if (now.pods.known(uid) === undefined) return `lists pod ${name}, which never existed`
-      if (!wasLately(now.services, ownerOf(slice), at_ms, (service) =>
-        wasLately(now.pods, uid, at_ms, (pod) => wrongEndpoint(endpoint, service, pod) === undefined))) {
+      if (!wasRecently(now.services, ownerOf(slice), at_ms, (service) =>
+        wasRecently(now.pods, uid, at_ms, (pod) => wrongEndpoint(endpoint, service, pod) === undefined))) {
         return `has conditions ${JSON.stringify(endpoint.conditions)} for pod ${name} at `
           + `${endpoint.addresses.join()}, matching no recent state of that pod`
       }
-      const nodes = [...latelyNamed(now.nodes, endpoint.nodeName ?? "", at_ms)]
+      const nodes = [...recentStatesByName(now.nodes, endpoint.nodeName ?? "", at_ms)]
       if (!nodes.some((node) => isInZone(endpoint, node))) return `has the wrong zone ${endpoint.zone} for pod ${name}`
     }
     return true
@@ -72,7 +72,7 @@ const isSmall = always({
 })
 
 /** Describes what is wrong with the Service's slices as of the current event. */
-const wrongNow = ({ now }: History, service: Service): string | undefined => {
+const checkCurrentSlices = ({ now }: History, service: Service): string | undefined => {
   const { namespace, uid } = service.metadata
   // Removing an ownerReference does not change the generation, so the controller does not notice it.
   const isDisowned = (slice: EndpointSlice): boolean => controllerOf(slice) === undefined
@@ -82,7 +82,7 @@ const wrongNow = ({ now }: History, service: Service): string | undefined => {
     ? serviceKeyOf(slice) === keyOf(service)
     : controllerOf(slice)?.uid === uid && !isManaged(now.endpointslices.first(slice.metadata.uid)!.object!))
   const foreign = slices.find((slice) => controllerOf(slice)?.uid !== uid && !isDisowned(slice))
-  return foreign === undefined ? wrongSlices(service, {
+  return foreign === undefined ? checkSlices(service, {
     slices, pods: now.pods.by("namespace", namespace), hasNode: (name) => now.nodes.named(name) !== undefined
   }) : `has ${foreign.metadata.name}, which was created for another owner`
 }
@@ -92,7 +92,7 @@ const converges = eventually({
   says: "at quiescence a Service's EndpointSlices list each of its pods once, and no other pod",
   invariants: [99], each: "services", needs: ["endpointslices", "pods", "nodes"], while: isReconciled,
   unless: [namespaceTerminating],
-  check: (service, { history }) => wrongNow(history, service)
+  check: (service, { history }) => checkCurrentSlices(history, service)
 })
 
 /**
@@ -112,7 +112,7 @@ const hasPodOnRecreatedNode = ({ now }: History, { metadata: { namespace } }: Se
 const convergesPromptly = (history: History, _: unknown, exempted?: CountExemption) => {
   const { faultFree, now } = history
   const relevant: ReadonlySet<string> = new Set(["services", "endpointslices", "pods", "nodes"])
-  /** By uid, oldest first. */
+  /** The current mismatch of each Service, by uid, oldest first. */
   const wrong = new Map<string, { readonly what: string; readonly since_ms: number }>()
   /** By the Service's key: when its backoff ends. */
   const waits = new Map<string, number>()
@@ -120,7 +120,7 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
   const compare = (service: Service, at_ms: number): number => {
     const { namespace, uid } = service.metadata
     const what = !isReconciled(service) || isNamespaceTerminating(history, namespace) ? undefined
-      : wrongNow(history, service)
+      : checkCurrentSlices(history, service)
     if (what === wrong.get(uid)?.what) return 0
     const hasEnded = wrong.delete(uid)
     if (what !== undefined) wrong.set(uid, { what, since_ms: at_ms })
@@ -131,7 +131,7 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
       if (at_ms - since_ms <= sync_ms) return undefined
       wrong.delete(uid)
       const service = now.services.get(uid)
-      if (service === undefined || wrongNow(history, service) !== what) continue
+      if (service === undefined || checkCurrentSlices(history, service) !== what) continue
       const exemption = !faultFree.hadLasted(caughtUp_ms, since_ms) ? recentFault
         : (waits.get(keyOf(service)) ?? 0) >= since_ms ? { name: "retry-backoff" }
         : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" } : undefined
@@ -202,7 +202,7 @@ const changes = ["services.", "endpointslices.", "pods.", "nodes."]
 
 export const properties: ReadonlyArray<Property> = [
   always("endpoint-slice.slices-match-cache",
-    "the EndpointSlices that a sync writes match the controller's informer caches and list each pod once",
+    "the EndpointSlices that a sync writes match its informer caches, list each pod once and need few writes",
     [98, 99, 100], slicesMatchCache, syncEvents),
   converges,
   needing(["services", "endpointslices", "pods", "nodes", "faults", "times"], always(
@@ -212,4 +212,4 @@ export const properties: ReadonlyArray<Property> = [
 ]
 
 /** Properties that a watch of any cluster can check. In simulated runs the first property above covers them. */
-export const shown: ReadonlyArray<Property> = [sliceHasOwner, endpointsMatchRecentPods]
+export const watchProperties: ReadonlyArray<Property> = [sliceHasOwner, endpointsMatchRecentPods]

@@ -70,13 +70,13 @@ export const properties: ReadonlyArray<Property> = [
       && (isFinalize(write) || (write.verb === "deletecollection" && write.resource !== "pods")),
     check: (write, context) => {
       const namespace = keyIn("namespace", context.entity)!
-      const left = contentOf(context.history, namespace, context.last("sync.began")?.seq ?? -1)
+      const leftover = contentOf(context.history, namespace, context.last("sync.began")?.seq ?? -1)
         .find(({ kind }) => isFinalize(write) || kind === "Pod")
-      if (left === undefined) return true
+      if (leftover === undefined) return true
       // If listing or deleting pods fails, the controller continues with the other content (deleteAllContent).
       if (!isFinalize(write) && recentFault.when(write, context)) return recentFault
       return `${isFinalize(write) ? `finalized ${namespace}` : `deleted ${write.resource} in ${namespace}`}, although `
-        + `${left.kind} ${keyOf(left)} existed throughout the sync`
+        + `${leftover.kind} ${keyOf(leftover)} existed throughout the sync`
     }
   }),
   sometimes({

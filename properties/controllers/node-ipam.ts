@@ -16,8 +16,8 @@ import { committed, type History } from "#properties/history.ts"
 import { always, satisfied, leadsTo, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 
-const whole = parseRange(clusterCidr)!
-const cidrs_max = 2 ** (nodeMaskSize - whole.prefix)
+const clusterRange = parseRange(clusterCidr)!
+const cidrs_max = 2 ** (nodeMaskSize - clusterRange.prefix)
 
 const cidrsOf = (node: Node): ReadonlyArray<Range> =>
   rangesOf(node).map(parseRange).filter((cidr) => cidr !== undefined)
@@ -67,7 +67,7 @@ const isDisjoint = (history: History) => {
     if (line.event.type === "object.updated" && late.gave(name, line.at_ms)) doubtful.add(uid)
     const cidrs = cidrsOf(node)
     const other = now.nodes.all().find((one) => one.metadata.uid !== uid && !doubtful.has(one.metadata.uid)
-      && cidrsOf(one).some((theirs) => cidrs.some((own) => overlap(own, theirs))))
+      && cidrsOf(one).some((otherCidr) => cidrs.some((own) => overlap(own, otherCidr))))
     return other === undefined ? satisfied : doubtful.has(uid) ? { name: "deposed-leader" }
       : `${name} gets ${rangesOf(node).join()}, while ${other.metadata.name} has ${rangesOf(other).join()}`
   }
@@ -84,7 +84,7 @@ export const properties: ReadonlyArray<Property> = [
     says: "a Node's podCIDR lies within the cluster CIDR and has the configured size",
     each: "nodes", needs: ["controllers"], while: isAssignment,
     check: (node) => (rangesOf(node).length === 1
-      && cidrsOf(node).some((own) => own.prefix === nodeMaskSize && overlap(own, whole)))
+      && cidrsOf(node).some((own) => own.prefix === nodeMaskSize && overlap(own, clusterRange)))
       || `gets ${rangesOf(node).join()}, expected one /${nodeMaskSize} within ${clusterCidr}`
   }),
   // A real cluster need not run this controller.

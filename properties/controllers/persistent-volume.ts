@@ -121,10 +121,10 @@ const phaseConverges = eventually({
   },
   check: (volume, { history }) => {
     const { metadata: { name }, status: { phase } } = volume
-    const wanted = holderOf(volume) === "" ? "Available"
+    const expectedPhase = holderOf(volume) === "" ? "Available"
       : claimOf(history, volume)?.spec.volumeName === name ? "Bound" : "Released"
     // A volume whose reclaim failed stays Failed.
-    return (phase === "Failed" ? "Released" : phase) === wanted || `is ${phase}, expected ${wanted}`
+    return (phase === "Failed" ? "Released" : phase) === expectedPhase || `is ${phase}, expected ${expectedPhase}`
   }
 })
 

@@ -25,11 +25,11 @@ export const properties: ReadonlyArray<Property> = [
     invariants: [40], each: "pods.updated", needs: ["nodes", "times"], uses: [MissingNodes],
     while: (_, { line }) => becomesMarked(line) !== undefined,
     check: (pod, { at_ms, history }) => {
-      const why = new Collectable(history).whyNot(pod, at_ms)
-      return why && `was collected: ${why}`
+      const violation = new Collectable(history).checkCollectable(pod, at_ms)
+      return violation && `was collected: ${violation}`
     }
   }),
-  // By user agent. Of the controller manager's controllers, only the pod garbage collector may.
+  // Requesters are identified by user agent. In the controller manager only the pod garbage collector may force-delete.
   always({
     id: "pod-gc.force-deletion-authorized",
     says: "only kubelets, users and the pod garbage collector force-delete a pod",
@@ -38,9 +38,9 @@ export const properties: ReadonlyArray<Property> = [
     check: ({ agent, key }, { at_ms, history }) => {
       // Kubelets, including stand-ins, and users (kubectl) have other user agents.
       if (!agent.startsWith("kube-")) return true
-      const why = agent !== "kube-controller-manager" ? "that component may never force-delete"
-        : new Collectable(history).whyNotNamed(key.slice("/registry/pods/".length), at_ms)
-      return why && `received a request in which ${agent} force deleted ${key}: ${why}`
+      const violation = agent !== "kube-controller-manager" ? "that component may never force-delete"
+        : new Collectable(history).checkCollectableByName(key.slice("/registry/pods/".length), at_ms)
+      return violation && `received a request in which ${agent} force deleted ${key}: ${violation}`
     }
   }),
   // The collector marks such a pod Failed even if it has a finalizer, so that nothing waits for it.

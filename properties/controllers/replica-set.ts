@@ -17,15 +17,15 @@ import { dependentHasOwner } from "#properties/controller/dependents.ts"
 import { type Controller, keyIn } from "#properties/controller/description.ts"
 import { recentVersions } from "#properties/controller/recent.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
-import { Waits } from "#properties/controller/waiting.ts"
+import { PendingExpectations } from "#properties/controller/waiting.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, satisfied, needing, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
 
 type Strings = Readonly<Record<string, string>>
-const includes = (strings: Strings = {}, wanted: Strings = {}): boolean =>
-  Object.entries(wanted).every(([key, value]) => strings[key] === value)
+const includes = (strings: Strings = {}, required: Strings = {}): boolean =>
+  Object.entries(required).every(([key, value]) => strings[key] === value)
 const isActiveAndReady = (pod: Pod): boolean => isActive(pod) && isReady(pod)
 const haveSameController = (a: Pod, b: Pod): boolean => controllerOf(a)?.uid === controllerOf(b)?.uid
 const hasMinReady = ({ spec }: ReplicaSet): boolean => (spec.minReadySeconds ?? 0) > 0
@@ -130,10 +130,10 @@ export const properties: ReadonlyArray<Property> = [
     says: "a ReplicaSet's pod is created for an existing ReplicaSet and matches its template",
     invariants: [81], of: "replicasets", owns: "pods",
     check: (pod, set, context) => {
-      const lacks = missingFromTemplate(pod, set)
-      return lacks === undefined || recentVersions(context.now.replicasets, set, context.at_ms)
+      const missingPart = missingFromTemplate(pod, set)
+      return missingPart === undefined || recentVersions(context.now.replicasets, set, context.at_ms)
         .some((one) => missingFromTemplate(pod, one) === undefined)
-        || unlessStale(context, set, `lacks ${lacks} of its ReplicaSet's template`)
+        || unlessStale(context, set, `lacks ${missingPart} of its ReplicaSet's template`)
     }
   }),
   sometimes({
@@ -148,8 +148,8 @@ export const properties: ReadonlyArray<Property> = [
   }),
   sometimes({
     id: "replica-set.waited-for-own-writes", says: "a ReplicaSet's sync ends with unsatisfied expectations",
-    each: "sync.ended", uses: [Waits],
+    each: "sync.ended", uses: [PendingExpectations],
     while: (_, { actor, entity, history }) =>
-      keyIn("replicaset", entity) !== undefined && history.part(Waits).since(actor, entity) !== undefined
+      keyIn("replicaset", entity) !== undefined && history.part(PendingExpectations).since(actor, entity) !== undefined
   })
 ]

@@ -27,7 +27,7 @@ import { always, eventually, leadsTo, needing, simulatorOnly, type Property, som
 const queue = "resourcequota_primary"
 
 /** Describes the first entry of status.used that is out of range. Unsupported resource names are skipped. */
-const wrongIn = (
+const checkUsage = (
   { status: { used = {} } }: ResourceQuota, rangeOf: (name: string) => Range | undefined
 ): string | undefined => {
   for (const [name, text] of Object.entries(used)) {
@@ -57,7 +57,7 @@ const statusMatchesCache = always({
       return `overwrote revision ${replaced} of ${keyOf(quota)}, which it had not observed`
     }
     const when = { at_ms: began.at_ms, late_ms: 0, doClocksAgree: history.faultFree.doClocksAgree }
-    const wrong = wrongIn(quota, (name) => usageIn(history.at(cached(countedResource(name))), quota, name, when))
+    const wrong = checkUsage(quota, (name) => usageIn(history.at(cached(countedResource(name))), quota, name, when))
     return wrong && `wrote a status of ${keyOf(quota)} that ${wrong} from its caches`
   }
 })
@@ -81,14 +81,14 @@ const usageConverges = eventually({
     const when = { at_ms, late_ms: 1.5 * syncPeriod_ms, doClocksAgree: history.faultFree.doClocksAgree }
     // The charge of a creation that then failed stays until the next resync.
     const mayBeOvercharged = changedBeforeEnd(history, now.resourcequotas, quota.metadata.uid, when.late_ms)
-    return wrongIn(quota, (name) => {
+    return checkUsage(quota, (name) => {
       const range = mayBeUnrecorded(history, name) ? undefined : usageIn(now, quota, name, when)
       return range !== undefined && mayBeOvercharged ? { ...range, most: Infinity } : range
     })
   }
 })
 
-const wrongPod = ({ spec }: Pod, { spec: { limits } }: LimitRange): string | undefined => {
+const checkPod = ({ spec }: Pod, { spec: { limits } }: LimitRange): string | undefined => {
   for (const { max = {}, min = {}, type } of limits) {
     if (type !== "Container") continue
     for (const { name: container, resources } of spec.containers) {
@@ -111,7 +111,7 @@ const limitRangeEnforced = always({
   check: (pod, context) => {
     const { at_ms, now: { limitranges } } = context
     for (const range of limitranges.by("namespace", pod.metadata.namespace)) {
-      const wrong = wrongPod(pod, range)
+      const wrong = checkPod(pod, range)
       if (wrong === undefined) continue
       if (at_ms - limitranges.versions(range.metadata.uid).at(-1)!.at_ms < reported_ms) return { name: "stale-cache" }
       return recentFault.when(pod, context) ? recentFault : `was admitted against ${range.metadata.name}: ${wrong}`
@@ -120,7 +120,7 @@ const limitRangeEnforced = always({
   }
 })
 
-const isFull = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
+const isExhausted = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
   Object.entries(hard).some(([name, bound]) => used[name] !== undefined && quantity(used[name]) >= quantity(bound))
 
 export const properties: ReadonlyArray<Property> = [
@@ -141,18 +141,18 @@ export const properties: ReadonlyArray<Property> = [
 export const situations: ReadonlyArray<Property> = [
   sometimes({
     id: "resource-quota.exhausted", says: "a ResourceQuota is exhausted", each: "resourcequotas.updated",
-    while: (quota, { previous }) => isFull(quota) && !isFull(previous) && previous.status.hard !== undefined
+    while: (quota, { previous }) => isExhausted(quota) && !isExhausted(previous) && previous.status.hard !== undefined
   }),
   sometimes({
     id: "resource-quota.freed", says: "an exhausted ResourceQuota has capacity again", each: "resourcequotas.updated",
-    while: (quota, { previous }) => isFull(previous) && !isFull(quota)
+    while: (quota, { previous }) => isExhausted(previous) && !isExhausted(quota)
   }),
   sometimes({
     id: "resource-quota.controller-create-rejected",
     says: "a controller's pod creation is forbidden in a namespace with an exhausted ResourceQuota",
     each: "sync.failed",
     while: ({ reason, resource, verb }, { entity, now }) => verb === "create" && resource === "pods"
-      && reason === "Forbidden" && now.resourcequotas.by("namespace", entity.split(/[:/]/)[1]!).some(isFull)
+      && reason === "Forbidden" && now.resourcequotas.by("namespace", entity.split(/[:/]/)[1]!).some(isExhausted)
   }),
   sometimes("resource-quota.concurrent-charge", "two API servers update a ResourceQuota concurrently", () => {
     const inFlight = new Map<string, { readonly actor: string; readonly key: string }>()

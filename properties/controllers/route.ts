@@ -34,13 +34,13 @@ const nodesAreRouted = (history: History, _?: unknown, exempted?: CountExemption
     },
     holds: (): string | number => {
       if (!hasCloud) return 0
-      const left = new Set(routes.keys())
+      const unmatchedRoutes = new Set(routes.keys())
       let count = 0
       for (const { metadata: { name, uid }, spec: { podCIDR }, status } of nodes.all()) {
-        if (podCIDR === undefined || machines.get(name)?.isThere !== true) continue
+        if (podCIDR === undefined || machines.get(name)?.exists !== true) continue
         // Accept a route made for any Node with this name: a recreated Node may get the same podCIDR.
         const route = [...routes].find(([, { node, range }]) => node === name && range === podCIDR)
-        if (route !== undefined) left.delete(route[0])
+        if (route !== undefined) unmatchedRoutes.delete(route[0])
         if (isRecent(uid)) {
           exempted?.({ name: "new-node", atMost_ms: routes_ms })
           continue
@@ -50,7 +50,7 @@ const nodesAreRouted = (history: History, _?: unknown, exempted?: CountExemption
         if (reported?.status !== "False") return `${name} has a route, but its ${condition} condition is not False`
         count++
       }
-      const leaked = [...left].find((uid) => !isRecent(uid))
+      const leaked = [...unmatchedRoutes].find((uid) => !isRecent(uid))
       return leaked === undefined ? count
         : `the stale route from ${routes.get(leaked)!.range} to ${routes.get(leaked)!.node} remains`
     }

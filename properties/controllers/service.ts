@@ -28,14 +28,14 @@ const balancersMatch = (history: History, _?: unknown, exempted?: CountExemption
     },
     holds: (): string | number => {
       if (!hasCloud) return 0
-      const left = new Set(balancers.keys())
+      const unmatchedBalancers = new Set(balancers.keys())
       const hosts = now.nodes.all().filter(isHost).map(({ metadata }) => metadata.name).toSorted()
       let count = 0
       for (const service of now.services.all()) {
         const { deletionTimestamp, name } = service.metadata
         if (!isBalanced(service) || deletionTimestamp !== undefined) continue
         const balancer = balancers.get(balancerOf(service))
-        left.delete(balancerOf(service))
+        unmatchedBalancers.delete(balancerOf(service))
         if (staleCalls.has(balancerOf(service))) {
           exempted?.(deposedLeader)
           continue
@@ -49,7 +49,7 @@ const balancersMatch = (history: History, _?: unknown, exempted?: CountExemption
         if (service.status.loadBalancer.ingress?.[0]?.ip !== balancer.ip) return `${name} lacks the IP ${balancer.ip}`
         count++
       }
-      const leaked = [...left].find((name) => !staleCalls.has(name))
+      const leaked = [...unmatchedBalancers].find((name) => !staleCalls.has(name))
       return leaked === undefined ? count : `${leaked} is a load balancer without a Service`
     }
   }

@@ -11,9 +11,9 @@ import { isSelected } from "#model/controller.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import {
-  dependentHasOwner, generationNeverDecreases, generationObserved, wrongCount
+  dependentHasOwner, generationNeverDecreases, generationObserved, checkStatusCounts
 } from "#properties/controller/dependents.ts"
-import { latelyNamed, recentVersions, revisionsLately } from "#properties/controller/recent.ts"
+import { recentStatesByName, recentVersions, recentRevisions } from "#properties/controller/recent.ts"
 import { creationRejected, mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
@@ -58,7 +58,7 @@ const orderedCreation = always({
       return { name: "spec-changed" }
     }
     for (let before = startOf(set); before < ordinalOf(pod, set)!; before++) {
-      const wasUp = [...latelyNamed(now.pods, nameOf(set, before), at_ms)]
+      const wasUp = [...recentStatesByName(now.pods, nameOf(set, before), at_ms)]
         .some((one) => one !== undefined && isUp(one) && !hasDeletionTimestamp(one))
       if (!wasUp) return unlessStale(context, set, `was created while ${nameOf(set, before)} was not Running and Ready`)
     }
@@ -98,36 +98,36 @@ const statusMatchesRecentPods = always({
   unless: [reusedName],
   check: (set, context) => {
     const { entity, history, line } = context
-    for (const revision of revisionsLately(history, "pods", line)) {
+    for (const revision of recentRevisions(history, "pods", line)) {
       const counts = countsOf(set, history.at(revision).pods.by("owner", entity))
       // A pod that the sync has just deleted no longer counts.
       if ([counts, { ...counts, currentReplicas: counts.currentReplicas - 1 }]
-        .some((one) => wrongCount(set, one) === undefined)) return true
+        .some((one) => checkStatusCounts(set, one) === undefined)) return true
     }
     return unlessStale(context, set, `has status ${JSON.stringify(set.status)}, matching no recent state of its pods`)
   }
 })
 
 /** An OrderedReady StatefulSet creates no further pods while one is not Running and Ready. */
-const wrongPods = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | undefined => {
-  const [start, wanted] = [startOf(set), set.spec.replicas ?? 1]
-  const there = new Map(pods.map((pod) => [ordinalOf(pod, set), pod]))
-  for (let ordinal = start; ordinal < start + wanted; ordinal++) {
-    const pod = there.get(ordinal)
+const checkPods = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | undefined => {
+  const [start, desired] = [startOf(set), set.spec.replicas ?? 1]
+  const podsByOrdinal = new Map(pods.map((pod) => [ordinalOf(pod, set), pod]))
+  for (let ordinal = start; ordinal < start + desired; ordinal++) {
+    const pod = podsByOrdinal.get(ordinal)
     if (pod === undefined) return `has no pod ${ordinal}`
     if (isOrdered(set) && !isUp(pod)) return undefined
   }
   const condemned = pods.filter((pod) => {
     const ordinal = ordinalOf(pod, set) ?? start
-    return ordinal < start || ordinal >= start + wanted
+    return ordinal < start || ordinal >= start + desired
   }).toSorted((a, b) => (ordinalOf(b, set) ?? 0) - (ordinalOf(a, set) ?? 0))
   const [surplus] = condemned
   // In order, a pod that is not up is deleted only if all lower ones are up (processCondemned).
   if (surplus !== undefined && isOrdered(set) && !isUp(surplus) && !condemned.slice(1).every(isUp)) return undefined
-  return surplus === undefined ? undefined : `still has ${surplus.metadata.name}, and wants ${wanted}`
+  return surplus === undefined ? undefined : `still has ${surplus.metadata.name}, and wants ${desired}`
 }
 /** Once all pods are ready, none has an older revision than the update strategy permits. */
-const wrongRevision = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | undefined => {
+const checkRevision = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | undefined => {
   const { type, rollingUpdate } = set.spec.updateStrategy ?? {}
   if (type === "OnDelete" || !pods.every(isUp)) return undefined
   // The partition counts from the first ordinal.
@@ -146,12 +146,12 @@ const converges = eventually({
   while: (set) => !hasDeletionTimestamp(set),
   check: (set, { history, now }) => {
     const pods = now.pods.by("owner", set.metadata.uid)
-    const wrong = wrongPods(set, pods) ?? wrongRevision(set, pods)
+    const wrong = checkPods(set, pods) ?? checkRevision(set, pods)
     const isWaiting = pods.some(hasDeletionTimestamp)
       || awaitsAvailability(history, set.metadata.uid, set.spec.minReadySeconds)
     const exemption = mayBeRejected(history, set) ? creationRejected
       : isWaiting ? { name: "recording-ended" } : undefined
-    return wrongCount(set, countsOf(set, pods)) ?? (wrong && (exemption ?? wrong))
+    return checkStatusCounts(set, countsOf(set, pods)) ?? (wrong && (exemption ?? wrong))
   }
 })
 

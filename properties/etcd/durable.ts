@@ -14,8 +14,8 @@ import { always, satisfied, type Property, sometimes } from "#properties/propert
  */
 type Disk = Array<number>
 const hasEntry = (disk: Disk | undefined, index: number, term: number): boolean => {
-  const known = disk?.[index]
-  return known !== undefined && Math.abs(known) === term
+  const storedTerm = disk?.[index]
+  return storedTerm !== undefined && Math.abs(storedTerm) === term
 }
 
 type Persisted = Extract<Line["event"], { readonly type: "entry.persisted" }>
@@ -57,9 +57,9 @@ class Disks {
     if (disk === undefined) this.#disks.set(actor, disk = [])
     let isOther = false
     for (let index = from; index <= to; index++) {
-      const known = disk[index]
-      if (known !== undefined && Math.abs(known) !== term) isOther = true
-      disk[index] = inTerm === undefined || known === term ? term : -term
+      const storedTerm = disk[index]
+      if (storedTerm !== undefined && Math.abs(storedTerm) !== term) isOther = true
+      disk[index] = inTerm === undefined || storedTerm === term ? term : -term
     }
     // A conflict truncates the later entries. Entries recovered after a crash are no conflict.
     if (isOther) disk.length = to + 1

@@ -17,11 +17,11 @@ export const healthy: ReadonlyArray<Property> = [
 
   always("etcd.vote-was-requested", "a vote that an etcd member recovers from its log was requested by a candidate",
     [10], () => {
-      const asked = new Set<string>()
+      const candidacies = new Set<string>()
       return ({ actor, event }) => {
-        if (event.type === "raft.campaigned") asked.add(`${event.term} ${actor}`)
+        if (event.type === "raft.campaigned") candidacies.add(`${event.term} ${actor}`)
         if (event.type !== "raft.recovered" || event.vote === "" || event.vote === actor) return undefined
-        return asked.has(`${event.term} ${event.vote}`) ? satisfied
+        return candidacies.has(`${event.term} ${event.vote}`) ? satisfied
           : `${actor} recovered a vote for ${event.vote} in term ${event.term}, in which that member was no candidate`
       }
     }, ["raft."]),
@@ -77,7 +77,7 @@ export const healthy: ReadonlyArray<Property> = [
   always("etcd.leaderless-watch-cancelled", "an etcd member without a leader cancels its watches within a bounded time",
     [5], () => {
       const leaderless_ms = new Map<string, number>()
-      const open = new Map<string, Set<string>>()
+      const openWatches = new Map<string, Set<string>>()
       return ({ actor, clock_ms, entity, event }) => {
         switch (event.type) {
           case "raft.electionTimedOut":
@@ -91,11 +91,11 @@ export const healthy: ReadonlyArray<Property> = [
             if (event.leader !== "") leaderless_ms.delete(actor)
             return undefined
           case "etcdWatch.opened":
-            open.set(actor, (open.get(actor) ?? new Set()).add(entity))
+            openWatches.set(actor, (openWatches.get(actor) ?? new Set()).add(entity))
             return undefined
           case "etcdWatch.canceled":
           case "etcdWatch.closed":
-            open.get(actor)?.delete(entity)
+            openWatches.get(actor)?.delete(entity)
             return undefined
           case "process.resumed":
             // Its timers were paused with it. It uses its machine's clock.
@@ -103,14 +103,14 @@ export const healthy: ReadonlyArray<Property> = [
             return undefined
           case "process.crashed":
           case "process.stopped":
-            for (const known of [leaderless_ms, open]) known.delete(event.process)
+            for (const byMember of [leaderless_ms, openWatches]) byMember.delete(event.process)
             return undefined
           default:
             return undefined
         }
         // Only a member that times out certainly has no leader: a new leader acts before its election is recorded.
         const lasts_ms = clock_ms - (leaderless_ms.get(actor) ?? clock_ms)
-        const watches = open.get(actor)?.size ?? 0
+        const watches = openWatches.get(actor)?.size ?? 0
         return watches === 0 || lasts_ms <= noLeaderWatchCancel_ms + request_ms ? satisfied
           : `${actor} has had no leader for ${Math.round(lasts_ms)} ms and still serves ${watches} watches`
       }

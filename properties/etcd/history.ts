@@ -134,10 +134,10 @@ export class Watches {
     const due = this.next(watch)
     if (due === undefined) return `revision ${revision}, which is not committed or was sent before`
     watch.at++
-    const wanted = due.keys.length === 1 ? due.keys : due.keys.filter((key) => key.startsWith(watch.prefix))
-    if (due.revision !== revision) return `revision ${revision} before ${due.revision} (${wanted.join(", ")})`
-    return wanted.length === keys.length && wanted.every((key) => keys.includes(key)) ? undefined
-      : `${keys.join(", ")} of revision ${due.revision}, which changed ${wanted.join(", ")}`
+    const expectedKeys = due.keys.length === 1 ? due.keys : due.keys.filter((key) => key.startsWith(watch.prefix))
+    if (due.revision !== revision) return `revision ${revision} before ${due.revision} (${expectedKeys.join(", ")})`
+    return expectedKeys.length === keys.length && expectedKeys.every((key) => keys.includes(key)) ? undefined
+      : `${keys.join(", ")} of revision ${due.revision}, which changed ${expectedKeys.join(", ")}`
   }
 }
 

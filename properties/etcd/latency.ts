@@ -23,12 +23,12 @@ const repaired_ms = 2 * heartbeat_ms + work_ms
 const copied_ms = 2 * repaired_ms
 
 /** Of this many consecutive operations, most must not need a heartbeat. */
-const row = 10 // ASSUMED
+const batchSize = 10 // ASSUMED
 /** Concurrent operations may all wait for one heartbeat by chance; waiting for this many is systematic. */
 const heartbeats_min = 3 // ASSUMED
 
 /** Counts the operations that needed a heartbeat. Reports a violation if most did, across several heartbeats. */
-class Row {
+class Batch {
   #count = 0
   #late = 0
   /** A lower bound on the distinct heartbeats: an operation that began after the previous one ended needed another. */
@@ -44,8 +44,8 @@ class Row {
         this.#last_ms = at_ms
       }
     }
-    if (this.#count < row) return false
-    const isBroken = this.#late * 2 > row && this.#heartbeats >= heartbeats_min
+    if (this.#count < batchSize) return false
+    const isBroken = this.#late * 2 > batchSize && this.#heartbeats >= heartbeats_min
     this.#count = 0
     this.#late = 0
     this.#heartbeats = 0
@@ -53,17 +53,17 @@ class Row {
   }
 }
 
-const rowOf = (rows: Map<string, Row>, name: string): Row => {
-  const known = rows.get(name) ?? new Row()
-  rows.set(name, known)
-  return known
+const batchOf = (batches: Map<string, Batch>, name: string): Batch => {
+  const batch = batches.get(name) ?? new Batch()
+  batches.set(name, batch)
+  return batch
 }
 
 const prompt: ReadonlyArray<Property> = [
   // Source: etcd.io/docs/v3.6/op-guide/performance: a request takes a round trip and a write, not a timer.
   always("etcd.healthy-response-prompt", "a healthy etcd responds without waiting for a heartbeat or timeout",
     [12, 114], ({ faultFree }) => {
-      const rows = new Map<string, Row>()
+      const batches = new Map<string, Batch>()
       const invoked = new ByActor<{ readonly at_ms: number; readonly key: string }>()
       return ({ actor, at_ms, event }) => {
         if (event.type === "kv.invoked") invoked.set(actor, event.id, { at_ms, key: event.key })
@@ -75,8 +75,8 @@ const prompt: ReadonlyArray<Property> = [
           return `a request for ${call.key} at ${actor} ended with outcome ${event.outcome} after ` +
             `${Math.round(took_ms)} ms; expected a response within ${repaired_ms} ms`
         }
-        return rowOf(rows, actor).isLate(call.at_ms, at_ms)
-          ? `most of the last ${row} responses at ${actor} waited for a heartbeat` : satisfied
+        return batchOf(batches, actor).isLate(call.at_ms, at_ms)
+          ? `most of the last ${batchSize} responses at ${actor} waited for a heartbeat` : satisfied
       }
     }, ["kv."]),
 
@@ -95,7 +95,7 @@ const prompt: ReadonlyArray<Property> = [
 
   always("etcd.apply-prompt", "a healthy etcd member applies committed entries without waiting for a heartbeat",
     [12], ({ faultFree }) => {
-      const rows = new Map<string, Row>()
+      const batches = new Map<string, Batch>()
       let newest = 0
       let newest_ms = 0
       return ({ actor, at_ms, event }) => {
@@ -112,8 +112,8 @@ const prompt: ReadonlyArray<Property> = [
           return `${actor} applied entry ${newest} ${Math.round(took_ms)} ms after the first member; ` +
             `expected at most ${repaired_ms} ms`
         }
-        return rowOf(rows, actor).isLate(newest_ms, at_ms)
-          ? `${actor} waited for a heartbeat with most of its last ${row} entries` : satisfied
+        return batchOf(batches, actor).isLate(newest_ms, at_ms)
+          ? `${actor} waited for a heartbeat with most of its last ${batchSize} entries` : satisfied
       }
     }, ["entry.applied"])
 ]

@@ -22,7 +22,7 @@ const concerns = (fault: Fault, a: string, b: string): boolean => {
 class Links {
   /** By id: whether the fault is active, and when it began or ended. */
   readonly #faults = new Map<number, { readonly fault: Fault; readonly isOn: boolean; readonly last_ms: number }>()
-  /** Processes. */
+  /** The names of the paused processes. */
   readonly #paused = new Set<string>()
 
   onEvent({ at_ms, event }: Line): void {
@@ -52,7 +52,7 @@ class Terms {
   /** A leader maps to itself. */
   readonly leaders = new Map<string, Following>()
   /** The first attempt in each term, since a response to an earlier attempt for the same term also counts. */
-  readonly #asked = new Map<string, Following & { readonly term: number }>()
+  readonly #preVotes = new Map<string, Following & { readonly term: number }>()
   readonly #links = new Links()
 
   onEvent(line: Line): string | undefined {
@@ -66,8 +66,8 @@ class Terms {
         this.leaders.set(actor, { leader: event.leader, seq, at_ms })
         return undefined
       case "raft.electionTimedOut":
-        if (this.#asked.get(actor)?.term !== event.term) {
-          this.#asked.set(actor, { leader: "", seq, at_ms, term: event.term })
+        if (this.#preVotes.get(actor)?.term !== event.term) {
+          this.#preVotes.set(actor, { leader: "", seq, at_ms, term: event.term })
         }
         this.leaders.delete(actor)
         return undefined
@@ -79,8 +79,8 @@ class Terms {
         this.leaders.delete(event.process)
         return undefined
       case "raft.campaigned": {
-        const asked = this.#asked.get(actor)
-        const wrong = asked === undefined ? undefined : event.voters.find((name) => this.#isBound(name, asked))
+        const preVote = this.#preVotes.get(actor)
+        const wrong = preVote === undefined ? undefined : event.voters.find((name) => this.#isBound(name, preVote))
         return wrong === undefined ? undefined
           : `${wrong} granted ${actor} a pre-vote for term ${event.term} while ${this.leaders.get(wrong)?.leader} ` +
             "was leader"
@@ -91,13 +91,13 @@ class Terms {
   }
 
   /** True if the voter has been the leader, or in fault-free contact with it, since before the request. */
-  #isBound(voter: string, asked: Following): boolean {
+  #isBound(voter: string, preVote: Following): boolean {
     const followed = this.leaders.get(voter)
     const leads = followed === undefined ? undefined : this.leaders.get(followed.leader)
     if (followed === undefined || leads === undefined || leads.leader !== followed.leader) return false
-    if (followed.seq > asked.seq || leads.seq > asked.seq) return false
+    if (followed.seq > preVote.seq || leads.seq > preVote.seq) return false
     return voter === followed.leader ||
-      this.#links.isSound(machineOf(voter), machineOf(leads.leader), asked.at_ms - recovered_ms)
+      this.#links.isSound(machineOf(voter), machineOf(leads.leader), preVote.at_ms - recovered_ms)
   }
 }
 

@@ -18,16 +18,16 @@ const machineIdFollowsDisk = always("hardware.machine-id-follows-disk",
       if (event.type !== "machine.kernelLoaded" && event.type !== "machine.joined") return undefined
       const before = ids.get(entity)
       ids.set(entity, event.machineId)
-      const isAnother = withNewDisk.delete(entity) && !virtual.has(entity)
-      return before === undefined || (before !== event.machineId) === isAnother ? satisfied
+      const hasNewIdentity = withNewDisk.delete(entity) && !virtual.has(entity)
+      return before === undefined || (before !== event.machineId) === hasNewIdentity ? satisfied
         : `${entity} has machine ID ${event.machineId} (previously ${before}) with ` +
-          `${isAnother ? "a new" : "its old"} disk`
+          `${hasNewIdentity ? "a new" : "its old"} disk`
     }
   }, ["machine.joined", "machine.kernelLoaded", "machine.diskReplaced", "vm.placed"])
 
 interface Migration {
   /** The processes that ran when the machine was paused. */
-  readonly left: Set<string>
+  readonly processes: Set<string>
   /** Another fault affected the machine during the migration. */
   hasOtherFault: boolean
 }
@@ -67,12 +67,12 @@ const migrationKeepsProcesses = always("hardware.migration-preserves-processes",
           leaving.delete(entity)
           return undefined
         case "vm.paused":
-          migrations.set(entity, { left: new Set(running.get(entity)), hasOtherFault: leaving.has(entity) })
+          migrations.set(entity, { processes: new Set(running.get(entity)), hasOtherFault: leaving.has(entity) })
           return undefined
         case "vm.resumed": {
-          const { hasOtherFault, left } = migrations.get(entity)!
+          const { hasOtherFault, processes } = migrations.get(entity)!
           migrations.delete(entity)
-          const lost = [...left].filter((process) => running.get(entity)?.has(process) !== true)
+          const lost = [...processes].filter((process) => running.get(entity)?.has(process) !== true)
           return lost.length === 0 ? satisfied : hasOtherFault ? { name: "other-fault" }
             : `${entity} migrated to ${event.host} and lost the processes ${lost.join()}`
         }

@@ -110,17 +110,17 @@ describe("kube-proxy and the model", () => {
 describe("a node's health check for load balancers", () => {
   const balanced = service({ type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort: 30_100 })
   const slices = [slice("a", [endpoint("a", node), endpoint("b", "n2"), endpoint("c", node, terminating)])]
-  const said = (of: Service, ...checks: ReadonlyArray<readonly [port: number, endpoints: number]>) =>
+  const violationOf = (of: Service, ...checks: ReadonlyArray<readonly [port: number, endpoints: number]>) =>
     wrongChecks(node, [of], slices, checks.map(([port, endpoints]) => ({ service: "default/web", port, endpoints })))
   it("reports the number of ready local endpoints", () => {
-    expect(said(balanced, [30_100, 1])).toBeUndefined()
-    expect(said(balanced, [30_100, 2])).toMatch(/2 local endpoints; expected 1/)
-    expect(said(balanced, [30_100, 0])).toMatch(/0 local endpoints; expected 1/)
-    expect(said(balanced, [30_101, 1])).toMatch(/port 30101; expected 30100/)
-    expect(said(balanced)).toMatch(/port undefined; expected 30100/)
+    expect(violationOf(balanced, [30_100, 1])).toBeUndefined()
+    expect(violationOf(balanced, [30_100, 2])).toMatch(/2 local endpoints; expected 1/)
+    expect(violationOf(balanced, [30_100, 0])).toMatch(/0 local endpoints; expected 1/)
+    expect(violationOf(balanced, [30_101, 1])).toMatch(/port 30101; expected 30100/)
+    expect(violationOf(balanced)).toMatch(/port undefined; expected 30100/)
   })
   it("is absent with externalTrafficPolicy Cluster", () => {
-    expect(said(service({ type: "LoadBalancer" }))).toBeUndefined()
-    expect(said(service({ type: "LoadBalancer" }), [30_100, 1])).toMatch(/needs none/)
+    expect(violationOf(service({ type: "LoadBalancer" }))).toBeUndefined()
+    expect(violationOf(service({ type: "LoadBalancer" }), [30_100, 1])).toMatch(/needs none/)
   })
 })

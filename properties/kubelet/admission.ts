@@ -37,9 +37,9 @@ const checkFit = ({ now }: History, node: string, uids: Iterable<string>): Check
   const pods = [...uids].flatMap((uid) => now.pods.get(uid) ?? [])
   for (const resource of new Set(pods.flatMap(({ spec }) => Object.keys(requestsOf(spec))))) {
     // The kubelet ignores an extended resource that its node lacks (removeMissingExtendedResources).
-    const has = amountsOf(reported)[resource] ?? (isExtended(resource) ? Infinity : 0)
+    const allocatable = amountsOf(reported)[resource] ?? (isExtended(resource) ? Infinity : 0)
     const used = sumOf(pods, resource)
-    if (used > has) return `has pods that request ${used} of ${resource}; expected at most ${has}`
+    if (used > allocatable) return `has pods that request ${used} of ${resource}; expected at most ${allocatable}`
   }
   return true
 }
@@ -81,20 +81,20 @@ const runningPodsFit = always("kubelet.running-pods-fit",
 /** Finds pods that are wrongly admitted or rejected. */
 const checksDecisions = (history: History) => {
   /** By pod: the valid endings of its rejection message, which give usage and capacity. */
-  const endings = new Map<string, ReadonlyArray<string>>()
+  const messageSuffixes = new Map<string, ReadonlyArray<string>>()
   const outOf = (pod: Pod, kubelet: string, resource: string): string | undefined => {
     const held = history.part(Kubelets).workers(kubelet).filter(isHeld).map(({ uid }) => history.now.pods.get(uid))
     // Static pods are not in the API, and a removed pod counts until the kubelet observes the removal.
     if (!held.every((one) => one !== undefined) || mayUseInitialNode(history, kubelet)) return undefined
     // A recreated Node has no resources until its first status.
-    const capacities = (of: string): ReadonlyArray<number> =>
-      nodeVersionsOf(history, kubelet).map(({ status }) => amountsOf(status.allocatable ?? {})[of] ?? 0)
+    const capacities = (resourceName: string): ReadonlyArray<number> =>
+      nodeVersionsOf(history, kubelet).map(({ status }) => amountsOf(status.allocatable ?? {})[resourceName] ?? 0)
     if (!capacities(resource).includes(0)) {
-      endings.set(pod.metadata.uid,
+      messageSuffixes.set(pod.metadata.uid,
         capacities(resource).map((one) => `used: ${sumOf(held, resource)}, capacity: ${one}`))
     }
-    const cannotFit = Object.entries(requestsOf(pod.spec)).some(([what, asked]) =>
-      asked > 0 && asked + sumOf(held.filter(isCritical), what) > Math.min(...capacities(what)))
+    const cannotFit = Object.entries(requestsOf(pod.spec)).some(([what, requested]) =>
+      requested > 0 && requested + sumOf(held.filter(isCritical), what) > Math.min(...capacities(what)))
     return !isCritical(pod) || cannotFit ? undefined
       : `${kubelet} rejected critical pod ${pod.metadata.name} for ${resource}; expected it to preempt other pods`
   }
@@ -112,7 +112,7 @@ const checksDecisions = (history: History) => {
       return outOf(pod, actor, event.reason.slice("OutOf".length))
     }
     const { message = "" } = pod.status
-    const expected = event.type === "podStatus.posted" ? endings.get(entity) : undefined
+    const expected = event.type === "podStatus.posted" ? messageSuffixes.get(entity) : undefined
     return expected === undefined || expected.some((one) => message.endsWith(`, ${one}`)) ? undefined
       : `pod ${pod.metadata.name} was rejected with "${message}"; expected it to end with "${expected[0]}"`
   }

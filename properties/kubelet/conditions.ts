@@ -14,9 +14,10 @@ import type { Property } from "#properties/property.ts"
 
 type Verdict = Pick<PodCondition, "status" | "reason" | "message">
 const isTrue: Verdict = { status: "True" }
-const not = (reason: string, message?: string): Verdict =>
+const falseWith = (reason: string, message?: string): Verdict =>
   ({ status: "False", reason, ...(message === undefined ? {} : { message }) })
-const isAs = (condition: PodCondition | undefined, verdict: Verdict): boolean => condition?.status === verdict.status
+const matchesVerdict = (condition: PodCondition | undefined, verdict: Verdict): boolean =>
+  condition?.status === verdict.status
   && condition.reason === verdict.reason && condition.message === verdict.message
 
 const conditionOf = ({ status }: Pod, type: string): PodCondition | undefined =>
@@ -29,13 +30,15 @@ const wasFailedByKubelet = ({ status }: Pod): boolean => status.phase === "Faile
 /** An evicted pod whose containers succeeded may have either reason, depending on whether they would restart. */
 const containersReady = (pod: Pod): Verdict => {
   const { spec, status: { phase } } = pod
-  if (phase === "Succeeded") return not("PodCompleted")
+  if (phase === "Succeeded") return falseWith("PodCompleted")
   if (phase === "Failed") {
     const reported = conditionOf(pod, "ContainersReady")?.reason
-    return not(wasFailedByKubelet(pod) && haveSucceeded(pod) && reported === "PodCompleted" ? reported : "PodFailed")
+    return falseWith(wasFailedByKubelet(pod) && haveSucceeded(pod) && reported === "PodCompleted" ? reported
+      : "PodFailed")
   }
-  const left = lastingOf(spec).filter(({ name }) => !statusesOf(pod).some((one) => one.name === name && one.ready))
-  return left.length === 0 ? isTrue : not("ContainersNotReady", `containers with unready status: ${namesOf(left)}`)
+  const pending = lastingOf(spec).filter(({ name }) => !statusesOf(pod).some((one) => one.name === name && one.ready))
+  return pending.length === 0 ? isTrue
+    : falseWith("ContainersNotReady", `containers with unready status: ${namesOf(pending)}`)
 }
 
 /** The valid values of Initialized. It stays True once set; initialisation.ts checks that it is justified. */
@@ -43,13 +46,13 @@ const initialized = (pod: Pod): ReadonlyArray<Verdict> => {
   const { containerStatuses = [], phase } = pod.status
   const completed: Verdict = { status: "True", reason: "PodCompleted" }
   if (phase === "Succeeded") return [completed]
-  const left = initsOf(pod.spec).filter((init) => {
+  const pending = initsOf(pod.spec).filter((init) => {
     const status = statusesOf(pod).find(({ name }) => name === init.name)
     return isSidecar(init) ? status?.started !== true : status?.ready !== true
   })
   const hasBegun = containerStatuses.some(({ state }) => state.waiting === undefined)
-  if (left.length === 0 || hasBegun) return wasFailedByKubelet(pod) ? [isTrue, completed] : [isTrue]
-  return [isTrue, not("ContainersNotInitialized", `containers with incomplete status: ${namesOf(left)}`)]
+  if (pending.length === 0 || hasBegun) return wasFailedByKubelet(pod) ? [isTrue, completed] : [isTrue]
+  return [isTrue, falseWith("ContainersNotInitialized", `containers with incomplete status: ${namesOf(pending)}`)]
 }
 
 /** The Ready condition that the readiness gates yield, given the conditions in `version`. */
@@ -60,19 +63,20 @@ const gated = ({ spec: { readinessGates = [] } }: Pod, version: Pod): Verdict =>
     return condition === undefined ? `corresponding condition of pod readiness gate "${conditionType}" does not exist.`
       : `the status of pod readiness gate "${conditionType}" is not "True", but ${condition.status}`
   })
-  return complaints.length === 0 ? isTrue : not("ReadinessGatesNotReady", complaints.join(", "))
+  return complaints.length === 0 ? isTrue : falseWith("ReadinessGatesNotReady", complaints.join(", "))
 }
 
-const wrongCondition = (
+const firstWrongCondition = (
   pod: Pod, versions: () => ReadonlyArray<Pod>, hadSandbox: boolean
 ): string | undefined => {
-  const own = containersReady(pod)
-  if (!isAs(conditionOf(pod, "ContainersReady"), own)) return "ContainersReady"
-  if (!initialized(pod).some((verdict) => isAs(conditionOf(pod, "Initialized"), verdict))) return "Initialized"
+  const expected = containersReady(pod)
+  if (!matchesVerdict(conditionOf(pod, "ContainersReady"), expected)) return "ContainersReady"
+  if (!initialized(pod).some((verdict) =>
+    matchesVerdict(conditionOf(pod, "Initialized"), verdict))) return "Initialized"
   const ready = conditionOf(pod, "Ready")
   // The kubelet may have evaluated the gates on an older version of the pod.
-  const isReadyRight = own.status === "False" ? isAs(ready, own)
-    : isAs(ready, gated(pod, pod)) || versions().some((version) => isAs(ready, gated(pod, version)))
+  const isReadyRight = expected.status === "False" ? matchesVerdict(ready, expected)
+    : matchesVerdict(ready, gated(pod, pod)) || versions().some((version) => matchesVerdict(ready, gated(pod, version)))
   if (!isReadyRight) return "Ready"
   const hasNetwork = conditionOf(pod, "PodReadyToStartContainers")
   const doesRun = statusesOf(pod).some(({ state }) => state.running !== undefined)
@@ -145,7 +149,7 @@ const followsContainers = ofPostedPods({
     const endsEarly = shown === undefined && mirror === undefined && endsByItself(pod, history.faultFree.isSinceStart)
       && pod.spec.containers.some(({ name }) => runs.ofPod(entity, name).length === 0)
     const wrong = (endsEarly ? "phase (terminal, but a container was never created)" : undefined)
-      ?? wrongCondition(pod, versions, runs.sandboxes(entity).length > 0)
+      ?? firstWrongCondition(pod, versions, runs.sandboxes(entity).length > 0)
       ?? (shown === undefined && isWrongPhase(pod, isBeforeRegulars(runs, entity, pod)) ? "phase" : undefined)
       ?? (!startTime || (isConstant && versions().some(({ status }) => (status.startTime ?? startTime) !== startTime))
         ? "startTime" : undefined)

@@ -14,7 +14,7 @@ import { containerOf } from "#properties/kubelet/programs.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
 
-/** Any version of the pod counts, since the image may have changed after the kubelet's sync. */
+/** The image may have changed after the kubelet's sync, so the check accepts any version of the pod. */
 const matchesSpec = always({
   id: "kubelet.container-matches-spec",
   says: "a container is created with the image and program that some version of its pod's spec requests",
@@ -39,7 +39,7 @@ const startsByPolicy = always({
 /** A reboot resets the initialization. A kubelet restart does not: an earlier kubelet's start may complete late. */
 const initializesFirst = always("kubelet.initialized-before-main-containers",
   "a pod's regular containers start only after the kubelet has finished initializing the pod", [], ({ now }) => {
-    /** By machine. */
+    /** The uids of the initialized pods, by machine. */
     const initialized = new ByActor<true>()
     return ({ actor, entity, event, state }) => {
       const machine = machineOf(actor)

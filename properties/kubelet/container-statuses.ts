@@ -29,19 +29,19 @@ const isTrueEnd = (end: Terminated, run: Run | undefined, doClocksAgree: boolean
   run?.exits.some(({ event: one }) => {
     // A power loss may drop the start time.
     const startedAt = end.startedAt ?? undefined
-    const isStamped = end.finishedAt === timeOf(epoch_ms + one.finished_ms)
+    const hasCorrectTimes = end.finishedAt === timeOf(epoch_ms + one.finished_ms)
       && (startedAt === startedAtOf(run) || (startedAt === undefined && one.reason === "unknown"))
     return end.exitCode === one.exitCode && end.signal === one.signal && end.reason === reasonOf(one)
-      && (isStamped || !doClocksAgree)
+      && (hasCorrectTimes || !doClocksAgree)
   }) === true
 
 /** Returns the name of the part of the status that is wrong, if any. */
-const wrongIn = (one: ContainerStatus, uid: string, runs: Runs, { doClocksAgree, isSinceStart }: FaultFree
+const firstWrongField = (one: ContainerStatus, uid: string, runs: Runs, { doClocksAgree, isSinceStart }: FaultFree
 ): string | undefined => {
   const { containerID, lastState: { terminated: before }, name, restartCount, state } = one
-  const isOfIt = (run: Run | undefined): run is Run => run?.podUid === uid && run.name === name
+  const isOfContainer = (run: Run | undefined): run is Run => run?.podUid === uid && run.name === name
   const run = runs.get(containerID)
-  if (containerID !== undefined && (!isOfIt(run) || run.attempt !== restartCount)) return "containerID"
+  if (containerID !== undefined && (!isOfContainer(run) || run.attempt !== restartCount)) return "containerID"
   if (Object.keys(state).length !== 1) return "state"
   const { running } = state
   if (running !== undefined && (run === undefined || (doClocksAgree && running.startedAt !== startedAtOf(run)))) {
@@ -55,7 +55,7 @@ const wrongIn = (one: ContainerStatus, uid: string, runs: Runs, { doClocksAgree,
       continue
     }
     const ended = runs.get(end.containerID)
-    if (!isOfIt(ended) || !isTrueEnd(end, ended, doClocksAgree)) return "terminated"
+    if (!isOfContainer(ended) || !isTrueEnd(end, ended, doClocksAgree)) return "terminated"
   }
   if (containerID === undefined || (state.terminated !== undefined && isUnknown(state.terminated))) return undefined
   // `state` describes the current run. `lastState` describes that run if the container waits, else an earlier one.
@@ -66,7 +66,7 @@ const wrongIn = (one: ContainerStatus, uid: string, runs: Runs, { doClocksAgree,
 }
 
 /** For each waiting reason, the condition under which it is valid. */
-const waits: Readonly<Record<string, (pod: Pod, one: ContainerStatus) => boolean>> = {
+const waitingReasons: Readonly<Record<string, (pod: Pod, one: ContainerStatus) => boolean>> = {
   ContainerCreating: ({ spec }, { containerID }) => initsOf(spec).length === 0 && containerID === undefined,
   PodInitializing: ({ spec }, { containerID }) => initsOf(spec).length > 0 && containerID === undefined,
   CrashLoopBackOff: (_, { lastState }) => lastState.terminated !== undefined,
@@ -107,10 +107,11 @@ const matchesRuntime = ofPostedPods({
     }
     for (const one of allOf(pod)) {
       const { image, name, state: { waiting } } = one
-      const wrong = wrongIn(one, entity, history.part(Runs), history.faultFree)
+      const wrong = firstWrongField(one, entity, history.part(Runs), history.faultFree)
         ?? (image !== containerNamed(pod.spec, name)?.image ? "image" : undefined)
         ?? (hasValidReadiness(pod, one) ? undefined : "ready")
-        ?? (waiting === undefined || waits[waiting.reason ?? ""]?.(pod, one) === true ? undefined : "state.waiting")
+        ?? (waiting === undefined || waitingReasons[waiting.reason ?? ""]?.(pod, one) === true ? undefined
+          : "state.waiting")
       if (wrong !== undefined) return `with a wrong ${wrong} for container ${name}: ${JSON.stringify(one)}`
     }
     return true

@@ -56,7 +56,7 @@ const evictsInOrder = (id: string, says: string, resource: Resource): Property =
 })
 
 /** How much memory a program may allocate between two clock readings. */
-const near_bytes = 2 ** 24 // ASSUMED
+const memoryTolerance_bytes = 2 ** 24 // ASSUMED
 
 /** Lower ranks are evicted first. Undefined if the kubelet may not have observed the pod's usage yet. */
 const rankOf = (history: History, pod: Pod, resource: Resource): ReadonlyArray<number> | undefined => {
@@ -64,13 +64,13 @@ const rankOf = (history: History, pod: Pod, resource: Resource): ReadonlyArray<n
   if (history.at_ms - history.part(Runs).changed_ms(uid) < request_ms) return undefined
   if (resource === "pid") return [priority, -history.containers.ofUid(uid).length]
   const excess = excessOf(history, pod, resource, history.at_ms)
-  if (resource === "memory" && excess !== 0 && Math.abs(excess) < near_bytes) return undefined
-  return [excess > 0 ? 0 : 1, priority, resource === "memory" ? -Math.round(excess / near_bytes) : -excess]
+  if (resource === "memory" && excess !== 0 && Math.abs(excess) < memoryTolerance_bytes) return undefined
+  return [excess > 0 ? 0 : 1, priority, resource === "memory" ? -Math.round(excess / memoryTolerance_bytes) : -excess]
 }
 const isBefore = (a: ReadonlyArray<number>, b: ReadonlyArray<number>): boolean => {
-  const differs = a.findIndex((value, i) => value !== b[i])
+  const firstDifference = a.findIndex((value, i) => value !== b[i])
   // The memory criterion is rounded, so it may be off by one.
-  return differs >= 0 && a[differs]! < b[differs]! - (differs === 2 ? 1 : 0)
+  return firstDifference >= 0 && a[firstDifference]! < b[firstDifference]! - (firstDifference === 2 ? 1 : 0)
 }
 
 const checkRank = (history: History, { actor, at_ms, entity, event }: LineOf<"shortage.evicted">): MonitorResult => {

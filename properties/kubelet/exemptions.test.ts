@@ -80,11 +80,11 @@ describe("a container may be stopped without a failed probe", () => {
       ofRuntime("container.stopping", "a", { podUid: "u" }),
       ofRuntime("container.exited", "a", { podUid: "u", finished_ms: 1 }, 1)])
     const run = [ofRuntime("container.created", "a", { podUid: "u", name: "c", program }), starts("a", "u")]
-    const ending = ofKubelet("podWorker.terminating", "u")
+    const terminating = ofKubelet("podWorker.terminating", "u")
     const next = [kubeletStarts(), ofKubelet("podWorker.started", "u")]
-    expect(stopped(...run, ending, ...next)).toBeUndefined()
-    expect(stopped(ending, ...next, ...run)).toContain("no probe had failed")
-    expect(stopped(ending, ...next, ...run, ending)).toBeUndefined()
+    expect(stopped(...run, terminating, ...next)).toBeUndefined()
+    expect(stopped(terminating, ...next, ...run)).toContain("no probe had failed")
+    expect(stopped(terminating, ...next, ...run, terminating)).toBeUndefined()
   })
   it("for a late postStart hook, if the runtime was slow during that run", () => {
     const lifecycle = { postStart: { exec: { command: ["get", "/"] } } }

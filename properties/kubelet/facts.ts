@@ -24,7 +24,7 @@ export const kubeletOf = (actor: string): string => actor.startsWith("kubelet/")
 export const podUidOf = (entity: string): string => entity.split("/")[0]!
 
 /** Two readings of one clock may differ by the rounding of a fraction. */
-export const rounding_ms = 1
+export const clockTolerance_ms = 1
 /** A few sequential requests and as many disk syncs. Shorter than any backoff. */
 export const prompt_ms = sync_ms / 2
 /** The longest wait before a kubelet retries a failed sync or status update. */

@@ -21,7 +21,7 @@ import { Runs } from "#properties/kubelet/runs.ts"
 import { always, needing, type Property, simulatorOnly } from "#properties/property.ts"
 
 /** A failed call is retried, and a call to a slow runtime is not abandoned before its timeout. */
-const recovers_ms = 2 * syncErrorBackOff_ms + runtimeRequestTimeout_ms
+const recoveryTime_ms = 2 * syncErrorBackOff_ms + runtimeRequestTimeout_ms
 
 /** When the machine's disk, kubelet and runtime were last faulty; Infinity if one of them is now. */
 const faultyUntil_ms = (history: History, machine: string): number => Math.max(-Infinity, ...[
@@ -39,7 +39,8 @@ const occupied_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms
     .map(({ at_ms, event }) => Math.min(at_ms + event.grace_ms, exits[0]?.at_ms ?? Infinity) - from_ms)))
 
 /** Describes a grace period of the pod that should have ended, if any. An operation in progress finishes first. */
-const expired = (history: History, uid: string, machine: string, cancelsStops: boolean): string | undefined => {
+const checkGracePeriods =
+  (history: History, uid: string, machine: string, cancelsStops: boolean): string | undefined => {
   const { at_ms, faultFree, informers, now } = history
   for (const { object, revision } of now.pods.versions(uid)) {
     if (object?.metadata.deletionTimestamp === undefined) continue
@@ -50,7 +51,8 @@ const expired = (history: History, uid: string, machine: string, cancelsStops: b
     const grace_ms = Math.max(stopGrace_min_s, object.metadata.deletionGracePeriodSeconds ?? 0) * 1_000
     const allowed_ms = grace_ms + sync_ms + (cancelsStops ? 0 : occupied_ms(history, object, observed_ms))
     const within_ms = faultFree.doClocksAgree ? allowed_ms : slow(allowed_ms)
-    if (at_ms - observed_ms > within_ms && at_ms - faultyUntil_ms(history, machine) > within_ms + slow(recovers_ms)) {
+    if (at_ms - observed_ms > within_ms
+      && at_ms - faultyUntil_ms(history, machine) > within_ms + slow(recoveryTime_ms)) {
       return `pod ${uid} still runs on ${machine} at ${at_ms} ms; its grace period of ${grace_ms} ms began at ` +
         `${Math.round(observed_ms)} ms`
     }
@@ -77,7 +79,7 @@ const enforced = (id: string, says: string, cancelsStops: boolean): Property =>
             terminating.delete(one)
             stopped += Number(event.type === "container.exited")
           } else {
-            const wrong = expired(history, one, running.node, cancelsStops)
+            const wrong = checkGracePeriods(history, one, running.node, cancelsStops)
             if (wrong !== undefined) return wrong
           }
         }

@@ -9,7 +9,7 @@ import { containersOf } from "#model/objects/pod/roles.ts"
 import { isActive } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import {
-  kubeletOf, podUidOf, postedPod, rounding_ms, runtimePaused, statusesOf, using, wasPaused
+  kubeletOf, podUidOf, postedPod, clockTolerance_ms, runtimePaused, statusesOf, using, wasPaused
 } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts"
@@ -38,7 +38,7 @@ const startsAfterHook = always({
     const { actor, history, line } = context
     const hooked = hookedBefore(podUid, context)!
     const early_ms = hookEnd_ms(history, hooked) - line.clock_ms
-    if (early_ms <= rounding_ms) return true
+    if (early_ms <= clockTolerance_ms) return true
     // If the runtime was paused during a start that the kubelet then abandoned, the hook never runs.
     if (wasPaused(history, actor, hooked.created.at_ms, hooked.started.at_ms)) return runtimePaused
     // A restarted kubelet does not know its predecessor's hooks, and a kubelet that lost its runtime syncs again.
@@ -65,7 +65,7 @@ const waitsForPostStart = always({
     const ids = event.type === "probe.began" ? [event.id] : statusesOf(postedPod(history, line))
       .flatMap(({ containerID, state }) => state.running === undefined ? [] : containerID ?? [])
     const early = ids.flatMap((id) => history.part(Runs).executed(id) ?? [])
-      .find((run) => line.clock_ms < hookEnd_ms(history, run) - rounding_ms)
+      .find((run) => line.clock_ms < hookEnd_ms(history, run) - clockTolerance_ms)
     return early === undefined || `emitted ${event.type} for ${early.started.event.pod}/${early.name} ${
       Math.round(line.clock_ms - early.started.clock_ms)} ms after its start, during its postStart hook`
   }
@@ -74,17 +74,17 @@ const waitsForPostStart = always({
 const pausesFirst = always("kubelet.pre-stop-before-sigterm",
   "a container with a preStop sleep receives SIGTERM only after the sleep", [46], (history) => {
     const [kubelets, runs] = [history.part(Kubelets), history.part(Runs)]
-    const late = new LateStops(history)
+    const lateStops = new LateStops(history)
     return (line) => {
       const { actor, clock_ms, entity, event } = line
       if (event.type !== "container.stopping") return undefined
       const [first] = kubelets.terminations(actor, event.podUid)
-      if (first === undefined) return void late.take(line)
+      if (first === undefined) return void lateStops.take(line)
       const sleep_s = specOf(history, runs.executed(entity))?.lifecycle?.preStop?.sleep?.seconds ?? 0
       // The minimum grace period remains after a hook that was cut short.
       if (sleep_s === 0 || event.grace_ms <= stopGrace_min_s * 1000) return undefined
-      const paused_ms = clock_ms - first.clock_ms + rounding_ms
-      return paused_ms >= sleep_s * 1000 ? satisfied : late.take(line) ? lateStop
+      const paused_ms = clock_ms - first.clock_ms + clockTolerance_ms
+      return paused_ms >= sleep_s * 1000 ? satisfied : lateStops.take(line) ? lateStop
         : `a container of pod ${event.pod} got SIGTERM after ${Math.round(paused_ms)} ms; ` +
           `expected a preStop sleep of ${sleep_s} s first`
     }

@@ -35,13 +35,13 @@ const waitsForImages = (history: History, deadlines: Deadlines, images: Images) 
     }
     // Other properties cover the other reasons to wait.
     if (!isPlain(pod)) return
-    const wanted = containers.filter(({ image, imagePullPolicy }) =>
+    const needingPull = containers.filter(({ image, imagePullPolicy }) =>
       imagePullPolicy === "Always" || !images.has(nodeName, image, at_ms))
     const isNever = ({ imagePullPolicy }: Container): boolean => imagePullPolicy === "Never"
-    const mustWait = images.pulledOn(nodeName) !== undefined || at_ms < backOffUntil_ms || wanted.some(isNever)
-    if (wanted.length > 0 && mustWait) return deadlines.close(uid, "run")
+    const mustWait = images.pulledOn(nodeName) !== undefined || at_ms < backOffUntil_ms || needingPull.some(isNever)
+    if (needingPull.length > 0 && mustWait) return deadlines.close(uid, "run")
     // With imagePullPolicy Never, only a retried sync finds the image.
-    deadlines.open(pod, "run", wanted.length > 0 ? "waits for an image that is not being pulled"
+    deadlines.open(pod, "run", needingPull.length > 0 ? "waits for an image that is not being pulled"
       : "has its images but has not started", containers.some(isNever) ? at_ms + syncRetry_ms : at_ms)
   }
   return (line: Line): void => {
@@ -112,7 +112,7 @@ const pullsInTurn = (history: History, deadlines: Deadlines) => {
   const failed = new Set<string>()
   /** By machine and image: the number of pulls minus the containers created with imagePullPolicy Always. */
   const spare = new Map<string, number>()
-  const wrongWith = (line: Line): string | undefined => {
+  const checkPull = (line: Line): string | undefined => {
     const { actor, at_ms, entity, event } = line
     const machine = machineOf(actor)
     demands.onEvent(line)
@@ -139,13 +139,13 @@ const pullsInTurn = (history: History, deadlines: Deadlines) => {
     if (event.type !== "container.created") return undefined
     const pod = history.now.pods.known(event.podUid)
     if (pod === undefined || containerNamed(pod.spec, event.name)?.imagePullPolicy !== "Always") return undefined
-    const left = (spare.get(`${machine} ${event.image}`) ?? 0) - 1
-    spare.set(`${machine} ${event.image}`, left)
-    return left >= 0 ? undefined
+    const sparePulls = (spare.get(`${machine} ${event.image}`) ?? 0) - 1
+    spare.set(`${machine} ${event.image}`, sparePulls)
+    return sparePulls >= 0 ? undefined
       : `pod ${event.pod} runs ${event.image} without a new pull, despite imagePullPolicy Always`
   }
   return (line: Line): MonitorResult => {
-    const wrong = wrongWith(line)
+    const wrong = checkPull(line)
     images.onEvent(line)
     waits(line)
     return wrong ?? (line.event.type === "image.pullBegan" ? satisfied : undefined)

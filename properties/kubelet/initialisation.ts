@@ -8,14 +8,15 @@ import { hasCondition } from "#model/objects/conditions.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { initsOf, isSidecar, sidecarsOf } from "#model/objects/pod/roles.ts"
 import { isActive, isOver } from "#model/pod/phase.ts"
-import { isEphemeral, rounding_ms } from "#properties/kubelet/facts.ts"
+import { isEphemeral, clockTolerance_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts"
 import { Runs, type StartedRun } from "#properties/kubelet/runs.ts"
 import { always, eventually, satisfied, needing, type Property, sometimes } from "#properties/property.ts"
 
 /** True if the init container no longer blocks later ones: it has succeeded, or is a sidecar and has started. */
-const isDone = (init: Container, runs: ReadonlyArray<StartedRun>): boolean => runs.some(({ exits, name }) =>
+const unblocksLaterContainers = (init: Container, runs: ReadonlyArray<StartedRun>): boolean =>
+  runs.some(({ exits, name }) =>
   name === init.name && (isSidecar(init) || exits.some(({ event }) => event.exitCode === 0)))
 const initsIn = (pod: Pod | undefined): ReadonlyArray<Container> => pod === undefined ? [] : initsOf(pod.spec)
 
@@ -28,13 +29,14 @@ const startsInOrder = always({
     initsIn(now.pods.known(podUid)).length > 0 && !isEphemeral(now.pods.known(podUid), name),
   check: ({ name, pod, podUid }, { entity, history, now }) => {
     const runs = history.part(Runs)
-    const before = runs.started(podUid).filter(({ created, id }) =>
+    const earlierRuns = runs.started(podUid).filter(({ created, id }) =>
       id !== entity && created.event.sandbox === runs.get(entity)?.created.event.sandbox)
     const inits = initsIn(now.pods.known(podUid))
-    const at = inits.findIndex((one) => one.name === name)
-    const left = inits.slice(0, at < 0 ? inits.length : at).find((one) => !isDone(one, before))
-    return left === undefined || before.some((run) => run.name === name)
-      || `started ${pod}/${name} before init container ${left.name} was done`
+    const position = inits.findIndex((one) => one.name === name)
+    const blocker =
+      inits.slice(0, position < 0 ? inits.length : position).find((one) => !unblocksLaterContainers(one, earlierRuns))
+    return blocker === undefined || earlierRuns.some((run) => run.name === name)
+      || `started ${pod}/${name} before init container ${blocker.name} was done`
   }
 })
 
@@ -43,31 +45,34 @@ const stopsInOrder = always("kubelet.sidecars-stopped-last",
   "a sidecar is stopped only after the containers that depend on it have exited or the grace period has ended", [],
   (history) => {
     const [kubelets, runs] = [history.part(Kubelets), history.part(Runs)]
-    const late = new LateStops(history)
+    const lateStops = new LateStops(history)
     return (line) => {
       const { actor, clock_ms, entity, event } = line
       if (event.type !== "container.stopping") return undefined
       const terminations = kubelets.terminations(actor, event.podUid)
       const last = terminations.at(-1)
-      if (last === undefined) return void late.take(line)
+      // A stop before any termination has no order to keep, but uses up the container's exemption for a late stop.
+      if (last === undefined) return void lateStops.take(line)
       const { spec } = history.now.pods.known(event.podUid) ?? {}
       const name = runs.get(entity)?.name
-      const at = spec === undefined ? -1 : sidecarsOf(spec).findIndex((one) => one.name === name)
-      if (spec === undefined || at < 0 || last.event.reason === "orphan") return undefined
-      const dependents = [...sidecarsOf(spec).slice(at + 1), ...spec.containers]
+      const position = spec === undefined ? -1 : sidecarsOf(spec).findIndex((one) => one.name === name)
+      if (spec === undefined || position < 0 || last.event.reason === "orphan") return undefined
+      const dependents = [...sidecarsOf(spec).slice(position + 1), ...spec.containers]
       // A container that a slow runtime started after the kubelet listed the containers is stopped later.
-      const left = history.containers.ofUid(event.podUid).find((one) =>
+      const blocker = history.containers.ofUid(event.podUid).find((one) =>
         dependents.some((other) => other.name === one.name) && runs.get(one.id)!.started!.clock_ms < last.clock_ms)
       const due_ms = Math.min(...terminations.map((one) => one.clock_ms + one.event.grace_s * 1000))
-      if (left === undefined || (event.grace_ms <= stopGrace_min_s * 1000 && clock_ms >= due_ms - rounding_ms)) {
+      if (blocker === undefined
+        || (event.grace_ms <= stopGrace_min_s * 1000 && clock_ms >= due_ms - clockTolerance_ms)) {
         return satisfied
       }
-      return late.take(line) ? lateStop
-        : `sidecar ${event.pod}/${name} got SIGTERM while ${left.name} was still running`
+      // A stop that the kubelet requested before the termination began ignores the order.
+      return lateStops.take(line) ? lateStop
+        : `sidecar ${event.pod}/${name} got SIGTERM while ${blocker.name} was still running`
     }
   }, ["container.stopping"])
 
-/** Any sandbox counts: a late status may describe an earlier one. */
+/** A late status may describe an earlier sandbox, so the check accepts init containers that ran in any sandbox. */
 const initializedIsJustified = always({
   id: "kubelet.initialized-condition-justified", uses: [Runs], needs: ["runtimes"],
   says: "a pod becomes Initialized only after its init containers have succeeded, or started if they are sidecars",
@@ -75,8 +80,9 @@ const initializedIsJustified = always({
   while: (pod, { previous }) => initsIn(pod).length > 0 && !isOver(pod)
     && hasCondition(pod.status, "Initialized") && !hasCondition(previous.status, "Initialized"),
   check: (pod, { history }) => {
-    const left = initsIn(pod).find((one) => !isDone(one, history.part(Runs).started(pod.metadata.uid)))
-    return left === undefined || `has Initialized=True, but init container ${left.name} is not done`
+    const blocker =
+      initsIn(pod).find((one) => !unblocksLaterContainers(one, history.part(Runs).started(pod.metadata.uid)))
+    return blocker === undefined || `has Initialized=True, but init container ${blocker.name} is not done`
   }
 })
 
@@ -91,7 +97,7 @@ const noLeftoverSidecar = eventually({
     || "has finished, but its sidecars still run"
 })
 
-const restarted = (id: string, says: string, asSidecar: boolean): Property => sometimes({
+const startsAgain = (id: string, says: string, asSidecar: boolean): Property => sometimes({
   id, says, each: "container.started",
   while: ({ attempt, name, podUid }, { now }) =>
     attempt > 0 && initsIn(now.pods.known(podUid)).some((one) => one.name === name && isSidecar(one) === asSidecar)
@@ -99,9 +105,9 @@ const restarted = (id: string, says: string, asSidecar: boolean): Property => so
 
 export const initialisation: ReadonlyArray<Property> = [
   startsInOrder, needing(["pods", "runtimes", "kubelets"], stopsInOrder), initializedIsJustified, noLeftoverSidecar,
-  restarted("kubelet.init-container-retried",
+  startsAgain("kubelet.init-container-retried",
     "an init container that is not a sidecar starts with an attempt number above 0", false),
-  restarted("kubelet.sidecar-restarted", "a sidecar starts with an attempt number above 0", true),
+  startsAgain("kubelet.sidecar-restarted", "a sidecar starts with an attempt number above 0", true),
   sometimes({
     id: "kubelet.init-containers-rerun-after-reboot", says: "a pod's phase goes from Running back to Pending",
     each: "pods.updated",

@@ -48,7 +48,7 @@ export class Kubelets {
   /** Every kubelet of the run. One may not have started yet at the current event. */
   readonly names: Array<string> = []
   readonly #kubelets: Timelines<Kubelet>
-  /** By kubelet and uid. */
+  /** The terminations of each pod, by kubelet and uid. They outlast a kubelet restart. */
   readonly #terminations: Timelines<ReadonlyArray<Termination>>
   readonly #statics: Timelines<true>
 
@@ -88,10 +88,12 @@ export class Kubelets {
   #workersAfter(line: Line): Kubelet["workers"] {
     const { actor, entity, event } = line
     const workers = new Map(this.get(actor).workers)
-    const of = (uid: string): Worker => workers.get(uid) ?? { uid, state: "none", terminations: [], evictions: [] }
-    const change = (fields: Partial<Worker>, uid = entity) => workers.set(uid, { ...of(uid), ...fields })
+    const workerOf = (uid: string): Worker =>
+      workers.get(uid) ?? { uid, state: "none", terminations: [], evictions: [] }
+    const change = (fields: Partial<Worker>, uid = entity) => workers.set(uid, { ...workerOf(uid), ...fields })
     const evict = (uids: ReadonlyArray<string>): Kubelet["workers"] => {
-      for (const uid of uids) change({ evictions: [...of(uid).evictions, line as Worker["evictions"][number]] }, uid)
+      for (const uid of uids) change({ evictions: [...workerOf(uid).evictions, line as Worker["evictions"][number]] },
+        uid)
       return workers
     }
     if ("isStatic" in event) this.#statics.set(entity, true)
@@ -103,7 +105,7 @@ export class Kubelets {
       case "podWorker.rejected": return change({ state: "terminated", rejected: line })
       case "podWorker.terminating":
         this.#terminations.set(`${actor} ${entity}`, [...this.terminations(actor, entity), line as Termination])
-        return change({ state: "terminating", terminations: [...of(entity).terminations, line as Termination] })
+        return change({ state: "terminating", terminations: [...workerOf(entity).terminations, line as Termination] })
       case "podWorker.terminated": return change({ state: "terminated" })
       case "podWorker.finished": return change({ state: "finished" })
       default:

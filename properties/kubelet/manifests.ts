@@ -22,7 +22,7 @@ export class Manifests {
   readonly #moment: Moment
   /** By uid: every manifest whose write has begun. */
   readonly #pods = new ValueHistory<ReadonlyMap<string, Pod>>(new Map())
-  /** By the pod's name. */
+  /** The manifests that exist now, by the pod's name. */
   readonly #current = new ValueHistory<ReadonlyMap<string, Manifest>>(new Map())
   /** By the pod's name: the number of writes and removals in progress. */
   readonly #writers: Timelines<number>
@@ -67,7 +67,7 @@ export class Manifests {
   versions(name: string): ReadonlyArray<string> {
     return [...this.#pods.at(this.#moment)].flatMap(([uid, { metadata }]) => metadata.name === name ? uid : [])
   }
-  /** By the pod's name. */
+  /** The manifests that exist now, by the pod's name. */
   get current(): ReadonlyMap<string, Manifest> {
     return this.#current.at(this.#moment)
   }

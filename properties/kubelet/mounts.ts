@@ -32,14 +32,14 @@ interface PendingReads {
   readonly volumes: Map<string, string>
 }
 
-const findsAll = (history: History) => {
+const mountsAreComplete = (history: History) => {
   const { faultFree, now } = history
   /** The ids of containers whose program runs until it is stopped. */
   const lasting = new Set<string>()
-  const open = new Map<string, PendingReads>()
+  const pendingReads = new Map<string, PendingReads>()
   /** By emptyDir directory: the uid of its pod. */
   const owners = new Map<string, string>()
-  const takes = (directory: string, uid: string, volume: string): string | undefined => {
+  const checkEmptyDirOwner = (directory: string, uid: string, volume: string): string | undefined => {
     const found = now.pods.get(uid)?.spec.volumes?.find(({ name }) => name === volume)
     if (found?.emptyDir === undefined) return undefined
     const owner = owners.get(directory)
@@ -47,17 +47,17 @@ const findsAll = (history: History) => {
     return owner === undefined || owner === uid ? undefined
       : `emptyDir ${directory} of pod ${uid} was already used by pod ${owner}`
   }
-  const lacks = ({ metadata: { name, namespace }, spec }: Pod): string | undefined => {
+  const checkConfigMaps = ({ metadata: { name, namespace }, spec }: Pod): string | undefined => {
     // The kubelet ignores a volume that no container mounts (processPodVolumes).
     const mounted = containersOf(spec).flatMap(({ volumeMounts = [] }) => volumeMounts.map((one) => one.name))
     const volumes = (spec.volumes ?? []).filter((one) => mounted.includes(one.name))
     const maps = volumes.filter((one) => !isToken(one)).flatMap(({ configMap, projected }) =>
       [configMap, ...projected?.sources?.map((source) => source.configMap) ?? []])
-    for (const wanted of maps) {
-      const isThere = wanted === undefined || wanted.optional === true
-        || [...now.configmaps.history(`${namespace}/${wanted.name}`)].some(({ object }) =>
-          object !== undefined && (wanted.items ?? []).every(({ key }) => ownValue(object.data, key) !== undefined))
-      if (!isThere) return `pod ${name} runs, but ConfigMap ${wanted.name} is missing or lacks a required key`
+    for (const reference of maps) {
+      const exists = reference === undefined || reference.optional === true
+        || [...now.configmaps.history(`${namespace}/${reference.name}`)].some(({ object }) =>
+          object !== undefined && (reference.items ?? []).every(({ key }) => ownValue(object.data, key) !== undefined))
+      if (!exists) return `pod ${name} runs, but ConfigMap ${reference.name} is missing or lacks a required key`
     }
     return undefined
   }
@@ -65,15 +65,15 @@ const findsAll = (history: History) => {
     const mounted = (containerNamed(pod.spec, name)?.volumeMounts ?? []).map((one) => one.name)
     const volumes = new Map((pod.spec.volumes ?? []).filter((one) => !isToken(one) && mounted.includes(one.name))
       .map((one) => [one.name, readEventOf(one)]))
-    if (lasting.has(entity) && volumes.size > 0) open.set(entity, { at_ms, pod: pod.metadata.name, volumes })
+    if (lasting.has(entity) && volumes.size > 0) pendingReads.set(entity, { at_ms, pod: pod.metadata.name, volumes })
     // Only on the first start: a ConfigMap may have been deleted since.
-    return isFirst ? lacks(pod) : undefined
+    return isFirst ? checkConfigMaps(pod) : undefined
   }
   return (line: Line): string | number | undefined => {
     const { at_ms, entity, event } = line
     if (!faultFree.isSinceStart) return undefined
-    for (const [id, pending] of open) {
-      if (pending.volumes.size === 0) open.delete(id)
+    for (const [id, pending] of pendingReads) {
+      if (pending.volumes.size === 0) pendingReads.delete(id)
       else if (at_ms > pending.at_ms) {
         return `pod ${pending.pod} runs without its volumes ${[...pending.volumes.keys()].join(", ")}`
       }
@@ -81,10 +81,10 @@ const findsAll = (history: History) => {
     if (event.type === "container.created") {
       if (/^(server|stubborn)$/.test(event.program.kind)) lasting.add(entity)
     } else if (event.type === "directory.read" || event.type === "volume.read" || event.type === "files.read") {
-      const found = open.get(event.type === "files.read" ? entity.split(" ")[0]! : event.container)?.volumes
+      const found = pendingReads.get(event.type === "files.read" ? entity.split(" ")[0]! : event.container)?.volumes
       if (found?.get(event.volume) === event.type) found.delete(event.volume)
-      return event.type === "directory.read" ? takes(entity, event.podUid, event.volume) : undefined
-    } else if (event.type === "container.exited") open.delete(entity)
+      return event.type === "directory.read" ? checkEmptyDirOwner(entity, event.podUid, event.volume) : undefined
+    } else if (event.type === "container.exited") pendingReads.delete(entity)
     else if (event.type === "container.started") {
       const pod = now.pods.get(event.podUid)
       return pod === undefined || event.portTaken !== undefined ? undefined
@@ -96,8 +96,8 @@ const findsAll = (history: History) => {
 
 const claimOf = ({ podUid, volume }: LineOf<"volume.mounted">["event"], { now }: Context): Claim | undefined => {
   const pod = now.pods.get(podUid)
-  const wanted = pod?.spec.volumes?.find(({ name }) => name === volume)?.persistentVolumeClaim
-  return wanted && now.persistentvolumeclaims.named(`${pod!.metadata.namespace}/${wanted.claimName}`)
+  const reference = pod?.spec.volumes?.find(({ name }) => name === volume)?.persistentVolumeClaim
+  return reference && now.persistentvolumeclaims.named(`${pod!.metadata.namespace}/${reference.claimName}`)
 }
 
 const mountsBoundClaim = always({
@@ -120,6 +120,6 @@ const mountsBoundClaim = always({
 export const mounts: ReadonlyArray<Property> = [
   always("kubelet.container-mounts-complete",
     "before any fault, a container has each of its volume mounts, its required ConfigMaps and its own emptyDir", [],
-    findsAll, ["container.", "directory.", "files.read", "volume.read", "leases."]),
+    mountsAreComplete, ["container.", "directory.", "files.read", "volume.read", "leases."]),
   mountsBoundClaim
 ]

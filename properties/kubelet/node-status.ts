@@ -32,14 +32,15 @@ const explanations: Readonly<Record<string, ReadonlyArray<Explanation>>> = {
 }
 
 /** The resolution of a timestamp. */
-const stamp_ms = 1_000
+const timestampTolerance_ms = 1_000
 
 /** The bounds of the period of an unchanged status. */
 const period_ms_min = nodeStatusReportFrequency_ms * (1 - nodeStatusReportJitter)
 const period_ms_max = nodeStatusReportFrequency_ms * (1 + nodeStatusReportJitter)
 
 const hasKnownReason = ({ message = "", reason = "", status, type }: NodeCondition): boolean =>
-  explanations[`${type} ${status}`]?.some(([why, what]) => why === reason && what === message) !== false
+  explanations[`${type} ${status}`]?.some(([knownReason, knownMessage]) =>
+    knownReason === reason && knownMessage === message) !== false
 
 /** Checks a condition's timestamps. Valid only before any fault. */
 const hasValidTimes = (one: NodeCondition, before: NodeCondition | undefined, at_ms: number): boolean => {
@@ -76,7 +77,7 @@ const reportedAt_ms = (node: Node): number => millisOf(heartbeatOf(node) ?? "197
 /** An unchanged status is reported periodically, but once more after registration, and two reports may cross. */
 const isTooOften = (before: Node, after: Node, first: Node | undefined): boolean => {
   const since_ms = reportedAt_ms(after) - reportedAt_ms(before)
-  return since_ms > stamp_ms && since_ms < period_ms_min - stamp_ms
+  return since_ms > timestampTolerance_ms && since_ms < period_ms_min - timestampTolerance_ms
     && equal(contentOf(before), contentOf(after))
     && first !== undefined && reportedAt_ms(first) !== reportedAt_ms(before)
 }
@@ -108,7 +109,8 @@ const becomesReady = eventually({
 })
 
 const renewsItsLease = always({
-  id: "kubelet.lease-renewed", isOurs: true, says: "a kubelet holds its node Lease and, before any fault, renews it every 10 s and keeps its Node's status fresh",
+  id: "kubelet.lease-renewed", isOurs: true,
+  says: "a kubelet holds its node Lease and, before any fault, renews it every 10 s and keeps its status fresh",
   each: "leases", while: ({ metadata }) => metadata.namespace === "kube-node-lease",
   check: ({ metadata: { name, ownerReferences = [] }, spec }, { at_ms, history, now, previous }) => {
     // A Lease has no owner after its Node was deleted with --cascade=orphan.

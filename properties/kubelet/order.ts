@@ -52,9 +52,9 @@ const terminatedIsDown = always({
   check: (_, { actor, entity, history }) => {
     const since = history.part(Kubelets).terminations(actor, entity)[0]?.seq ?? Infinity
     const ready = history.part(Runs).sandboxes(entity).filter((one) => one.isReady)
-    const left = ready.find((one) => one.created.seq < since && !isBeingCreated(history, one))
-    return left === undefined ? ready.length === 0 || { name: "late-sandbox" }
-      : `reported pod ${entity} as terminated while sandbox ${left.id} is ready`
+    const leftover = ready.find((one) => one.created.seq < since && !isBeingCreated(history, one))
+    return leftover === undefined ? ready.length === 0 || { name: "late-sandbox" }
+      : `reported pod ${entity} as terminated while sandbox ${leftover.id} is ready`
   }
 })
 

@@ -12,7 +12,7 @@ import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { always, type EventContext, type Property, sometimes } from "#properties/property.ts"
 
 /** SystemCriticalPriority; pkg/apis/scheduling/types.go, v1.36. */
-const critical = 2_000_000_000
+const criticalPriority = 2_000_000_000
 
 const onlyForCriticalPod = always({
   id: "kubelet.preempts-only-for-critical-pod", ...using(Kubelets),
@@ -21,28 +21,29 @@ const onlyForCriticalPod = always({
   check: ({ pod, victims }, { entity, history, now }) => {
     const priorityOf = (uid: string): number =>
       history.part(Kubelets).isStatic(uid) ? Infinity : now.pods.known(uid)?.spec.priority ?? 0
-    if (priorityOf(entity) < critical) return `preempted pods for ${pod}, which is not critical`
+    if (priorityOf(entity) < criticalPriority) return `preempted pods for ${pod}, which is not critical`
     const peer = victims.find((uid) => priorityOf(uid) >= priorityOf(entity))
     if (peer !== undefined) return `preempted critical pod ${peer} for ${pod}, whose priority is no higher`
     const useless = victims.flatMap((uid) => now.pods.known(uid) ?? [])
-      .find(({ spec }) => Object.values(requestsOf(spec)).every((asked) => asked === 0))
+      .find(({ spec }) => Object.values(requestsOf(spec)).every((requested) => requested === 0))
     return useless === undefined || `preempted pod ${useless.metadata.name} for ${pod}, which frees no resources`
   }
 })
 
-const asks = ({ spec }: Pod, resource: string): number => requestsOf(spec)[resource] ?? 0
-const left = (needs: Amounts, gone: ReadonlyArray<Pod>): Amounts => Object.fromEntries(Object.entries(needs)
-  .map(([resource, need]) => [resource, gone.reduce((rest, pod) => rest - asks(pod, resource), need)] as const)
+const requestOf = ({ spec }: Pod, resource: string): number => requestsOf(spec)[resource] ?? 0
+const shortfallAfter = (needs: Amounts, victims: ReadonlyArray<Pod>): Amounts =>
+  Object.fromEntries(Object.entries(needs)
+  .map(([resource, need]) => [resource, victims.reduce((rest, pod) => rest - requestOf(pod, resource), need)] as const)
   .filter(([, need]) => need > 0))
 const isMet = (needs: Amounts): boolean => Object.keys(needs).length === 0
 
 /** Repeatedly picks the pod that brings the shortfall closest to zero; ties go to the smaller request. */
 const nearest = (pods: ReadonlyArray<Pod>, needs: Amounts): ReadonlyArray<Pod> => {
   const chosen: Array<Pod> = []
-  for (let rest = needs; !isMet(rest) && chosen.length < pods.length; rest = left(needs, chosen)) {
+  for (let rest = needs; !isMet(rest) && chosen.length < pods.length; rest = shortfallAfter(needs, chosen)) {
     const distance = (pod: Pod): number => Object.entries(rest)
-      .reduce((sum, [resource, need]) => sum + (Math.max(0, need - asks(pod, resource)) / need) ** 2, 0)
-    const rank = (pod: Pod): ReadonlyArray<number> => [distance(pod), asks(pod, "memory"), asks(pod, "cpu")]
+      .reduce((sum, [resource, need]) => sum + (Math.max(0, need - requestOf(pod, resource)) / need) ** 2, 0)
+    const rank = (pod: Pod): ReadonlyArray<number> => [distance(pod), requestOf(pod, "memory"), requestOf(pod, "cpu")]
     const [best] = pods.filter((pod) => !chosen.includes(pod)).toReversed().toSorted((a, b) =>
       rank(a).map((value, i) => value - rank(b)[i]!).find((difference) => difference !== 0) ?? 0)
     chosen.push(best!)
@@ -52,9 +53,10 @@ const nearest = (pods: ReadonlyArray<Pod>, needs: Amounts): ReadonlyArray<Pod> =
 const choose = (pods: ReadonlyArray<Pod>, needs: Amounts): ReadonlyArray<string> => {
   const [bestEffort, burstable, guaranteed] = ["BestEffort", "Burstable", "Guaranteed"]
     .map((qosClass) => pods.filter(({ status }) => status.qosClass === qosClass)) as [Pod[], Pod[], Pod[]]
-  const last = nearest(guaranteed, left(needs, [...bestEffort, ...burstable]))
-  const then = nearest(burstable, left(needs, [...bestEffort, ...last]))
-  return [...nearest(bestEffort, left(needs, [...then, ...last])), ...then, ...last].map(({ metadata }) => metadata.uid)
+  const last = nearest(guaranteed, shortfallAfter(needs, [...bestEffort, ...burstable]))
+  const then = nearest(burstable, shortfallAfter(needs, [...bestEffort, ...last]))
+  return [...nearest(bestEffort, shortfallAfter(needs, [...then, ...last])), ...then, ...last].map(({ metadata }) =>
+    metadata.uid)
 }
 
 /** The pods that counted against the node's capacity just before this preemption and were not already leaving. */
@@ -63,7 +65,7 @@ const stayingBefore = ({ actor, history, line }: EventContext<"podWorker.preempt
     .every(({ event, seq }) => seq === line.seq || "volume" in event) ? worker.uid : [])
 
 /** The admitted pods come from the kubelet's own events, which other properties check. */
-const choosesTheFewest = always({
+const choosesClosestVictims = always({
   id: "kubelet.preemption-victims-minimal", ...using(Kubelets, Manifests, NodeFaults),
   says: "before any fault, a kubelet preempts the pods closest to the shortfall, lowest QoS class first",
   each: "podWorker.preempted",
@@ -81,20 +83,21 @@ const choosesTheFewest = always({
     const { spec } = podOrStatic(history, entity)!
     const staying = stayingBefore(context).flatMap((uid) =>
       now.pods.get(uid) ?? history.part(Manifests).unchanged(uid)?.pod ?? [])
-    const has = amountsOf(now.nodes.named(machineOf(actor))!.status.allocatable!)
-    const missing = Object.fromEntries(Object.entries(requestsOf(spec)).flatMap(([resource, asked]) => {
-      const lacking = staying.reduce((sum, pod) => sum + asks(pod, resource), asked) - (has[resource] ?? 0)
-      return asked > 0 && lacking > 0 ? [[resource, lacking]] : []
+    const allocatable = amountsOf(now.nodes.named(machineOf(actor))!.status.allocatable!)
+    const missing = Object.fromEntries(Object.entries(requestsOf(spec)).flatMap(([resource, requested]) => {
+      const lacking =
+        staying.reduce((sum, pod) => sum + requestOf(pod, resource), requested) - (allocatable[resource] ?? 0)
+      return requested > 0 && lacking > 0 ? [[resource, lacking]] : []
     }))
     const expected = choose(staying.filter(({ metadata: { uid }, spec: { priority = 0 } }) =>
-      now.pods.get(uid) !== undefined && priority < Math.max(critical, spec.priority ?? 0)), missing)
+      now.pods.get(uid) !== undefined && priority < Math.max(criticalPriority, spec.priority ?? 0)), missing)
     return expected.toSorted().join() === victims.toSorted().join()
       || `preempted [${victims.join(", ")}] for ${name}; expected [${expected.join(", ")}]`
   }
 })
 
 export const preemption: ReadonlyArray<Property> = [
-  onlyForCriticalPod, choosesTheFewest,
+  onlyForCriticalPod, choosesClosestVictims,
   sometimes({ id: "kubelet.preempted-for-critical-pod", says: "a kubelet preempts pods to admit a critical pod",
     each: "podWorker.preempted" })
 ]

@@ -8,7 +8,7 @@ import { restartedProbes_ms } from "#model/limits/kubelet.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import type { History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
-import { machineOf, rounding_ms, statusesOf } from "#properties/kubelet/facts.ts"
+import { machineOf, clockTolerance_ms, statusesOf } from "#properties/kubelet/facts.ts"
 import { containerOf, type ProbeSpec } from "#properties/kubelet/programs.ts"
 import { always, type EventContext, type Property } from "#properties/property.ts"
 
@@ -30,25 +30,27 @@ const matchesSpec = (event: Began, spec: ProbeSpec): boolean =>
   && event.period_ms === 1000 * (spec.periodSeconds ?? 10) && event.timeout_ms === 1000 * (spec.timeoutSeconds ?? 1)
   && event.successThreshold === (spec.successThreshold ?? 1) && event.failureThreshold === (spec.failureThreshold ?? 3)
 
-const hadPassed = (pod: Pod | undefined, { id, kind }: Began): boolean =>
+const isReportedAsPassing = (pod: Pod | undefined, { id, kind }: Began): boolean =>
   statusesOf(pod).some(({ containerID, ready, started }) => containerID === id
     && (kind === "readiness" ? ready : started === true))
 
 /**
- * Whether a restarted kubelet must keep the container's `started` or `ready` value from the API. Undefined if the value
- * has changed since its initial list, which may be stale, or the container started right at the time limit.
+ * Whether the probe must begin with a passing result (`stays` in the event). It must if the container started more than
+ * `restartedProbes_ms` before the kubelet did, and the API reports the container as `ready` (for a readiness probe) or
+ * `started` (for a startup probe). Undefined if that field has changed since the kubelet's initial list, which may be
+ * stale, or if the container started right at that limit.
  */
-const mustStay = (pod: Pod, event: Began, { actor, history, last }: EventContext<"probe.began">
+const mustKeepResult = (pod: Pod, event: Began, { actor, history, last }: EventContext<"probe.began">
 ): boolean | undefined => {
   const start = last("process.started", actor, `machine/${machineOf(actor)}`)
   if (start === undefined) return undefined
-  const before_ms = start.clock_ms - restartedProbes_ms - event.started_ms
-  if (event.kind === "liveness" || before_ms < -2 * rounding_ms) return false
-  if (before_ms <= 2 * rounding_ms) return undefined
-  const listed = history.informers.observed(actor, "pods", 0)?.revision ?? 0
+  const startedBeforeLimit_ms = start.clock_ms - restartedProbes_ms - event.started_ms
+  if (event.kind === "liveness" || startedBeforeLimit_ms < -2 * clockTolerance_ms) return false
+  if (startedBeforeLimit_ms <= 2 * clockTolerance_ms) return undefined
+  const listRevision = history.informers.observed(actor, "pods", 0)?.revision ?? 0
   const versions = history.now.pods.versions(pod.metadata.uid)
-  const first = versions.findLastIndex(({ at_ms, revision }) => at_ms <= start.at_ms && revision <= listed)
-  const values = new Set(versions.slice(Math.max(0, first)).map(({ object }) => hadPassed(object, event)))
+  const first = versions.findLastIndex(({ at_ms, revision }) => at_ms <= start.at_ms && revision <= listRevision)
+  const values = new Set(versions.slice(Math.max(0, first)).map(({ object }) => isReportedAsPassing(object, event)))
   return values.size === 1 ? values.has(true) : undefined
 }
 
@@ -62,9 +64,10 @@ const probesAsSpecified = always({
     const { pod, spec } = probeOf(context.history, context.line)!
     const began = `began probe ${context.entity} of pod ${pod.metadata.name} with ${JSON.stringify(event)}`
     if (spec === undefined || !matchesSpec(event, spec)) return `${began}; expected ${JSON.stringify(spec)}`
-    const stays = mustStay(pod, event, context)
+    const stays = mustKeepResult(pod, event, context)
     return stays === undefined ? { name: "result-changed-around-restart" }
-      : stays === (event.stays === true) || `${began}; expected stays=${stays}`
+      : stays === (event.stays === true)
+        || `${began}; expected it ${stays ? "to" : "not to"} keep a passing result (stays=${stays})`
   }
 })
 
@@ -80,7 +83,8 @@ const probesRunningContainers = always({
   says: "a kubelet probes only running containers and existing named ports, and a failure's reason fits the probe",
   each: ["probe.failed", "probe.succeeded"], recalls: ["containerStatus.exited"],
   check: (event, { entity, history, last, line }) => {
-    // The prober uses the pod's status (worker.go doProbe), which lags behind the runtime.
+    // The prober uses the pod's status (worker.go doProbe), which lags behind the runtime. The time at which the probe
+    // was sent (`asked_ms`) is therefore compared with the exit as the kubelet observed it.
     const exit = last("containerStatus.exited", entity.slice(0, entity.lastIndexOf("/")))
     if (exit?.event.id === event.id && event.asked_ms > exit.clock_ms + request_ms) {
       return `ran probe ${entity} at ${event.asked_ms} ms, after its container had exited at ${exit.clock_ms} ms`

@@ -10,7 +10,7 @@ import type { Container, Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import { noticed_ms, slow } from "#properties/history/bounds.ts"
-import { rounding_ms, statusesOf, stops_ms, using, wasPaused } from "#properties/kubelet/facts.ts"
+import { clockTolerance_ms, statusesOf, stops_ms, using, wasPaused } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import {
@@ -23,7 +23,7 @@ import {
 } from "#properties/property.ts"
 
 /** A start time has a resolution of one second. */
-const stamp_ms = 1_000
+const timestampTolerance_ms = 1_000
 
 const delayOf = ({ initialDelaySeconds = 0 }: ProbeSpec): number => initialDelaySeconds * 1000
 const periodOf = ({ periodSeconds = 10 }: ProbeSpec): number => periodSeconds * 1000
@@ -40,16 +40,16 @@ const couldFail = (
   // The first probe after a pause was due up to a period earlier. An exec probe may also have waited for the runtime,
   // so that the next one followed at once.
   const isShort = stalled.kubelet || (stalled.runtime && spec.exec !== undefined)
-  const least_ms = (failureThreshold - (isShort ? 2 : 1)) * periodOf(spec) - late_ms - rounding_ms
-  const since_ms = Math.max(from_ms, delayOf(spec) - stamp_ms)
-  const longest_ms = longestFailure(run.program, spec, since_ms, age_ms + rounding_ms)
+  const least_ms = (failureThreshold - (isShort ? 2 : 1)) * periodOf(spec) - late_ms - clockTolerance_ms
+  const since_ms = Math.max(from_ms, delayOf(spec) - timestampTolerance_ms)
+  const longest_ms = longestFailure(run.program, spec, since_ms, age_ms + clockTolerance_ms)
   return longest_ms > 0 && longest_ms >= least_ms
 }
 /** The container age at which the startup probe succeeds and the other probes begin. */
 const startsFrom = ({ program }: Run, container: Container): number => {
   const spec = container.startupProbe
   return spec === undefined || !isPredictable(program, container, spec) ? 0
-    : passesFrom(program, spec, Math.max(0, delayOf(spec) - stamp_ms))
+    : passesFrom(program, spec, Math.max(0, delayOf(spec) - timestampTolerance_ms))
 }
 
 /** True if the run can have failed a probe that its kubelet reported, or its postStart hook. */
@@ -68,7 +68,7 @@ const mayHaveFailed = (history: History, run: StartedRun, container: Container, 
   // An exec hook fails if the runtime goes down while it runs. The stop may come much later.
   return failsItsHook(program, container, late_ms) || (postStart?.exec !== undefined
     && history.processes.periods(runtime, "over").some(({ from_ms }) =>
-      from_ms >= at_ms && from_ms <= at_ms + slow(late_ms + pauseOf(postStart) + stamp_ms)))
+      from_ms >= at_ms && from_ms <= at_ms + slow(late_ms + pauseOf(postStart) + timestampTolerance_ms)))
 }
 
 /**
@@ -129,10 +129,10 @@ const readyAfterSuccess = always({
       const spec = container.readinessProbe
       const wasReady = versions.findLastIndex(({ object }) => isReadyIn(object, run.id))
       const unready_ms = wasReady < 0 ? 0 : versions[wasReady + 1]!.at_ms
-      const age_ms = (at_ms - run.started.at_ms) / rate + rounding_ms
+      const age_ms = (at_ms - run.started.at_ms) / rate + clockTolerance_ms
       const from_ms = Math.max(startsFrom(run, container), (unready_ms - sent_ms - run.started.at_ms) * rate)
       const least_ms = spec !== undefined && isPredictable(run.program, container, spec)
-        ? passesFrom(run.program, spec, Math.max(from_ms, delayOf(spec) - stamp_ms)) : from_ms
+        ? passesFrom(run.program, spec, Math.max(from_ms, delayOf(spec) - timestampTolerance_ms)) : from_ms
       if (age_ms >= least_ms) continue
       return `has container ${run.name} ready at an age of ${Math.round(age_ms)} ms; ` +
         `its probes cannot succeed before ${Math.round(least_ms)} ms`

@@ -171,7 +171,8 @@ const stopsSidecars = (history: History, deadlines: Deadlines) => {
 
 const runEvents = ["container.started", "container.stopping", "container.exited"]
 export const promptness: ReadonlyArray<Property> = [
-  beforeAnyFault("kubelet.pod-handled-promptly", "before any fault, a kubelet starts, stops and reports a pod promptly",
+  beforeAnyFault("kubelet.pod-handled-promptly",
+    "before any fault, a kubelet promptly starts, stops and reports a pod without init containers, hooks or volumes",
     [], handlesPods, ["pods.", "podWorker.rejected", ...runEvents, ...Images.hears]),
   beforeAnyFault("kubelet.container-started-promptly",
     "before any fault, a container starts as soon as it is due, or is reported as waiting", [], startsContainers,

@@ -50,7 +50,7 @@ const mayBeHeldUp = ({ spec }: Pod): boolean => containersOf(spec).some(({ lifec
   postStart !== undefined && pauseOf(postStart) === 0)
 
 /** Describes how the container differs from its status, if it does. */
-const wrongWith = (pod: Pod, one: ContainerStatus, history: History): string | undefined => {
+const describeMismatch = (pod: Pod, one: ContainerStatus, history: History): string | undefined => {
   const run = history.part(Runs).latest(pod.metadata.uid, one.name)
   const { waiting } = one.state
   if (run === undefined) {
@@ -73,7 +73,7 @@ const statusesConverge = eventually({
   each: "pods", while: (pod, context) => isServed(pod, context) && isKubeletRunning(pod, context),
   unless: [recentChange, { ...blockedByHook, when: mayBeHeldUp }],
   check: (pod, { history }) => allOf(pod).flatMap((one) => {
-    const wrong = wrongWith(pod, one, history)
+    const wrong = describeMismatch(pod, one, history)
     return wrong === undefined ? [] : `has container ${one.name}, which ${wrong}; its status is ${JSON.stringify(one)}`
   })[0]
 })
@@ -161,12 +161,12 @@ const ephemeralContainersStart = eventually({
   while: (pod, context) =>
     pod.spec.ephemeralContainers !== undefined && isServed(pod, context) && pod.status.phase === "Running",
   check: ({ metadata: { uid }, spec, status }, { history }) => {
-    const left = spec.ephemeralContainers!.find(({ name }) => {
+    const unstarted = spec.ephemeralContainers!.find(({ name }) => {
       const state = status.ephemeralContainerStatuses?.find((one) => one.name === name)?.state
       return history.part(Runs).ofPod(uid, name).length === 0
         && (state === undefined || /^(ContainerCreating|PodInitializing)$/.test(state.waiting?.reason ?? ""))
     })
-    return left === undefined || `never started ephemeral container ${left.name}`
+    return unstarted === undefined || `never started ephemeral container ${unstarted.name}`
   }
 })
 

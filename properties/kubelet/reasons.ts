@@ -18,23 +18,23 @@ const lowOnResource = /^The node was low on resource: (memory|ephemeral-storage|
 
 /** True if the message fits the reason. `wasAdmitted`: the pod had been admitted. */
 const isExplained = (pod: Pod, reason: string, message: string, wasAdmitted: boolean): boolean => {
-  const why = message.startsWith(rejected) ? message.slice(rejected.length) : ""
+  const rejectionMessage = message.startsWith(rejected) ? message.slice(rejected.length) : ""
   if (reason.startsWith("OutOf")) {
-    const [, resource = "", ...numbers] = shortfall.exec(why) ?? []
+    const [, resource = "", ...numbers] = shortfall.exec(rejectionMessage) ?? []
     const [requested = 0, used = 0, capacity = 0] = numbers.map(Number)
     return reason === `OutOf${resource}` && requested === requestsOf(pod.spec)[resource] && requested + used > capacity
   }
   switch (reason) {
     case "NodeAffinity":
-      return why === "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"
-    case "NodeShutdown": return why === "Pod was rejected as the node is shutting down."
+      return rejectionMessage === "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"
+    case "NodeShutdown": return rejectionMessage === "Pod was rejected as the node is shutting down."
     case "DeadlineExceeded":
       return pod.spec.activeDeadlineSeconds !== undefined
         && message === "Pod was active on the node longer than the specified deadline"
     case "Terminated": return message === shutdown
     case "Preempting": return message === "Preempted in order to admit critical pod"
     case "Evicted":
-      return underPressure.test(why)
+      return underPressure.test(rejectionMessage)
         || (wasAdmitted && (lowOnResource.test(message) || pod.spec.volumes?.some(({ emptyDir, name }) =>
         message === `Usage of EmptyDir volume "${name}" exceeds the limit "${emptyDir?.sizeLimit}". `) === true))
     default: return false

@@ -45,17 +45,17 @@ const nothingIsLeft = eventually("kubelet.removed-pods-cleaned-up",
   "at quiescence in a fault-free run, no sandbox, container or directory of a removed pod remains", [], (history) => {
     const [kubelets, faults] = [history.part(Kubelets), history.part(NodeFaults)]
     /** Sandboxes, containers and directories, with the uid of their pod and the actor that created them. */
-    const left = new Map<string, readonly [uid: string, actor: string]>()
+    const leftovers = new Map<string, readonly [uid: string, actor: string]>()
     return {
       line: ({ actor, entity, event }) => {
         if (event.type === "sandbox.created" || event.type === "container.created") {
-          left.set(entity, [event.podUid, actor])
-        } else if (event.type !== "directory.written") left.delete(entity)
-        else if (entity.includes(`/${event.podUid}/`)) left.set(entity, [event.podUid, actor])
+          leftovers.set(entity, [event.podUid, actor])
+        } else if (event.type !== "directory.written") leftovers.delete(entity)
+        else if (entity.includes(`/${event.podUid}/`)) leftovers.set(entity, [event.podUid, actor])
       },
       holds: () => {
         if (!faults.areOnly()) return undefined
-        for (const [what, [uid, actor]] of left) {
+        for (const [what, [uid, actor]] of leftovers) {
           if (history.now.pods.get(uid) !== undefined || kubelets.isStatic(uid)) continue
           return `${what} remains on ${machineOf(actor)} after pod ${uid} was removed`
         }

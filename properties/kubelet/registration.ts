@@ -11,8 +11,8 @@ import { isRunning, machineOf } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { always, eventually, satisfied, needing, type Property } from "#properties/property.ts"
 
-/** Includes the delays between its retries and those of its informers. */
-const starts_ms = requestTimeout_ms
+/** How long a kubelet may take to register and list, including its own retry delays and those of its informers. */
+const startDeadline_ms = requestTimeout_ms
 const registers = needing(Kubelets.needs, eventually("kubelet.node-registered",
   "at quiescence each running kubelet has registered its Node and listed its pods", [], (history) => {
     const kubelets = history.part(Kubelets)
@@ -21,7 +21,7 @@ const registers = needing(Kubelets.needs, eventually("kubelet.node-registered",
       for (const kubelet of running) {
         const { since_ms } = history.processes.get(kubelet)!
         const missing = (["registered", "synced"] as const).find((step) => kubelets.get(kubelet)[step] === undefined)
-        if (missing !== undefined && history.at_ms - since_ms >= starts_ms) {
+        if (missing !== undefined && history.at_ms - since_ms >= startDeadline_ms) {
           return `${kubelet} has run since ${since_ms} ms but has not ${missing}`
         }
       }
@@ -31,8 +31,8 @@ const registers = needing(Kubelets.needs, eventually("kubelet.node-registered",
 
 const zoneKey = "topology.kubernetes.io/zone"
 const hostnameKey = "kubernetes.io/hostname"
-/** Also applies to a Node that another client created. */
-const isLabelled = always("kubelet.node-labels-registered",
+/** The kubelet also adds the labels to a Node that another client created. */
+const registersLabels = always("kubelet.node-labels-registered",
   "a Node has its machine's labels as soon as its kubelet has registered it", [], ({ now }) => {
     let zones: Readonly<Record<string, string>> = {}
     return ({ entity: name, event }) => {
@@ -71,4 +71,4 @@ const admitsByAge = always({
   }
 })
 
-export const registration: ReadonlyArray<Property> = [registers, isLabelled, watchesItsOwn, admitsByAge]
+export const registration: ReadonlyArray<Property> = [registers, registersLabels, watchesItsOwn, admitsByAge]

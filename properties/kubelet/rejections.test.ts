@@ -57,9 +57,9 @@ describe("a rejection", () => {
     const commits = new Commits()
     const lines = [commits.put(0, "nodes", node("b")), commits.put(1, "pods", picky),
       commits.put(2, "nodes", node("a"))]
-    const shown: Given = [3, "kubelet/n", { type: "reflector.reported", resource: "nodes",
+    const reportedRevision: Given = [3, "kubelet/n", { type: "reflector.reported", resource: "nodes",
       resourceVersion: commits.revision }, "nodes?metadata.name=n"]
     expect(broken(property, [...lines, refuses("NodeAffinity")])).toBeUndefined()
-    expect(broken(property, [...lines, shown, refuses("NodeAffinity")])).toContain("NodeAffinity")
+    expect(broken(property, [...lines, reportedRevision, refuses("NodeAffinity")])).toContain("NodeAffinity")
   })
 })

@@ -44,8 +44,8 @@ const selectsNodes = ({ spec }: Pod): boolean =>
 const isTrueOf = (reason: string, pod: Pod, node: Node, used: Sums): boolean => {
   if (reason === "NodeAffinity") return !selectsNode(pod, node)
   const resource = reason.slice("OutOf".length)
-  const asked = requestsOf(pod.spec)[resource] ?? 0
-  return asked > 0 && asked + (used.get(resource) ?? 0) > (allocatableOf(node)[resource] ?? 0)
+  const requested = requestsOf(pod.spec)[resource] ?? 0
+  return requested > 0 && requested + (used.get(resource) ?? 0) > (allocatableOf(node)[resource] ?? 0)
 }
 
 const pressureConditions = { memory: "MemoryPressure", disk: "DiskPressure", pid: "PIDPressure" } as const
@@ -64,7 +64,7 @@ const isBarredByPressure = (history: History, kubelet: string, pod: Pod): boolea
 const memoryPressure = { key: memoryPressureKey, effect: "NoSchedule" } as const
 
 /** Undefined if the reason is true. `hasReread`: the kubelet has read its Node again, or tried to. */
-const whyNot = (history: History, reason: string, pod: Pod, kubelet: string, hasReread: boolean
+const checkRejectionReason = (history: History, reason: string, pod: Pod, kubelet: string, hasReread: boolean
 ): string | undefined => {
   if (reason === "NodeShutdown") return history.part(Kubelets).get(kubelet).shutdown ? undefined : "without a shutdown"
   if (reason === "Evicted") return isBarredByPressure(history, kubelet, pod) ? undefined : "without pressure"
@@ -97,12 +97,12 @@ const rejectsWithReason = always({
     const rejected = `rejected pod ${pod.metadata.name} (${entity})`
     if (event.type === "podWorker.rejected") {
       // A static pod does not wait for the API.
-      const why = whyNot(history, event.reason, pod, actor, now.pods.known(entity) !== undefined)
-      return why === undefined || `${rejected} as ${event.reason} ${why}`
+      const objection = checkRejectionReason(history, event.reason, pod, actor, now.pods.known(entity) !== undefined)
+      return objection === undefined || `${rejected} as ${event.reason} ${objection}`
     }
     const shortfalls = Object.keys(requestsOf(pod.spec)).map((resource) => `OutOf${resource}`)
     return isOver(pod) || ["NodeShutdown", "Evicted", "NodeAffinity", ...shortfalls]
-      .some((reason) => whyNot(history, reason, pod, actor, false) === undefined)
+      .some((reason) => checkRejectionReason(history, reason, pod, actor, false) === undefined)
       || `${rejected}, which ran before the kubelet started, but no rejection reason applies`
   }
 })

@@ -14,7 +14,7 @@ import type { Exemption } from "#properties/property.ts"
 export class Renewed {
   static readonly hears = ["podWorker.started", "podWorker.rejected", "podWorker.terminating", "podWorker.forgotten",
     "machine.diskReplaced"] as const
-  /** By uid: on which machine. */
+  /** The machine of each static pod that a kubelet has admitted or rejected, by uid. */
   readonly #begun = new Map<string, string>()
   readonly #ended = new Set<string>()
   readonly #renewed = new Set<string>()

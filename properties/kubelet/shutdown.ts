@@ -25,8 +25,8 @@ const lowestPriorityFirst = always({
     const lowest = Math.min(...pods.map(priorityOf))
     const late = pods.find((uid) => priorityOf(uid) < priority && priority > 0)
     if (late !== undefined) return `terminated pod ${late} too late, in priority group ${priority}`
-    const left = remaining(history, actor).find((uid) => priorityOf(uid) < Math.min(lowest, priority))
-    return left === undefined || `terminated pods of priority ${lowest} before lower-priority pod ${left}`
+    const skipped = remaining(history, actor).find((uid) => priorityOf(uid) < Math.min(lowest, priority))
+    return skipped === undefined || `terminated pods of priority ${lowest} before lower-priority pod ${skipped}`
   }
 })
 
@@ -51,8 +51,8 @@ const proceedsPromptly = always({
   each: ["shutdown.advanced", "shutdown.allowed"],
   recalls: ["shutdown.began", "shutdown.advanced", "podWorker.finished"],
   check: ({ type }, { actor, history, last, line }) => {
-    const [left] = type === "shutdown.allowed" ? remaining(history, actor) : []
-    if (left !== undefined) return `allowed the shutdown but never terminated pod ${left}`
+    const [skipped] = type === "shutdown.allowed" ? remaining(history, actor) : []
+    if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`
     const group = last("shutdown.advanced")
     const began = group ?? last("shutdown.began") ?? line
     if (wasPaused(history, actor, began.at_ms)) return { name: "kubelet-paused" }

@@ -56,14 +56,15 @@ const runsItsManifests = needing(["pods", "nodes", ...Kubelets.needs, ...Manifes
         if (phase !== "Running") return `pod ${name} runs on ${node} but its mirror pod is ${phase}; expected Running`
         count++
       }
-      const left = containers.all().find(({ pod, uid }) =>
+      const leftover = containers.all().find(({ pod, uid }) =>
         kubelets.isStatic(uid) && !manifests.current.has(pod.slice(pod.indexOf("/") + 1)))
-      return left === undefined ? count : `pod ${left.pod} is static and runs on ${left.node} without a manifest`
+      return leftover === undefined ? count
+        : `pod ${leftover.pod} is static and runs on ${leftover.node} without a manifest`
     } }
   }, []))
 
 /** A kubelet connects to the runtime and lists its containers, and tries again if it cannot read the manifests. */
-const starts_ms = slow(manifestsCheck_ms) + sync_ms
+const startDeadline_ms = slow(manifestsCheck_ms) + sync_ms
 /** Faults between machines do not affect static pods. */
 const networkFault = /^(network|nic|watch|balancer)\./
 
@@ -95,7 +96,7 @@ const startsWithoutApi = (history: History) => {
       const { metadata: { uid }, spec: { nodeName = "", nodeSelector } } = pod
       if (nodeSelector !== undefined || kubelets.worker(nodeName, uid) || mustWait(pod)) idle_ms.set(uid, at_ms)
       const since_ms = Math.max(since.at_ms, idle_ms.get(uid) ?? 0, healthySince_ms(history, nodeName))
-      if (at_ms - since_ms > starts_ms) {
+      if (at_ms - since_ms > startDeadline_ms) {
         return `${nodeName} has not started static pod ${name} (${uid}), although it could since ${since_ms} ms`
       }
     }
@@ -103,7 +104,7 @@ const startsWithoutApi = (history: History) => {
   }
 }
 
-/** Holds regardless of changes to the mirror pod or to other manifests. */
+/** This holds regardless of changes to the mirror pod or to other manifests. */
 const keepsRunning = always({
   id: "kubelet.static-pod-keeps-running", ...using(Manifests, NodeFaults),
   says: "before any fault, a static pod keeps running while its manifest is unchanged",
@@ -113,7 +114,7 @@ const keepsRunning = always({
     .every((one) => !isProbed(one) && one.lifecycle === undefined) === true,
   // The kubelet may still act on a removal that preceded the manifest's return.
   check: ({ pod, podUid }, { at_ms, history }) =>
-    at_ms - (history.part(Manifests).unchanged(podUid)?.since.at_ms ?? at_ms) <= starts_ms
+    at_ms - (history.part(Manifests).unchanged(podUid)?.since.at_ms ?? at_ms) <= startDeadline_ms
     || `stopped static pod ${pod} although its manifest is unchanged`
 })
 

@@ -37,7 +37,7 @@ const readyRuns = always("kubelet.status-not-ahead-of-runtime",
      * late.
      */
     const ended = new Map<string, number>()
-    const known = new Set<string>()
+    const exitObserved = new Set<string>()
     /** Pods that have just terminated: an earlier status post may still be in flight. */
     const sentBefore = new Set<string>()
     return ({ entity, event, state }) => {
@@ -45,21 +45,21 @@ const readyRuns = always("kubelet.status-not-ahead-of-runtime",
       // A status is computed before it is sent, so it omits exits that happen in transit.
       if (event.type === "container.exited") {
         ended.set(event.podUid, 2)
-        known.delete(event.podUid)
+        exitObserved.delete(event.podUid)
         // The machine failed between recording the start and starting the container, so the runtime assumes it ran.
         if (event.reason === "unknown") started.add(event.podUid)
       }
       if (event.type === "containerStatus.exited" || event.type === "containerStatus.found") {
-        known.add(podUidOf(entity))
+        exitObserved.add(podUidOf(entity))
       }
       if (event.type === "podWorker.terminated") sentBefore.add(entity)
       if (event.type !== "podStatus.posted") return undefined
       if (event.phase === "Running" && !started.has(entity)) return `pod ${entity} was posted as Running but never ran`
       // The status is not recomputed while the containers are being stopped (SyncTerminatingPod, kubelet.go v1.36).
       const mayHaveEnded = sentBefore.delete(entity) || ended.has(entity) || state === "terminating"
-      if (known.has(entity)) {
-        const left = (ended.get(entity) ?? 0) - 1
-        if (left > 0) ended.set(entity, left)
+      if (exitObserved.has(entity)) {
+        const postsRemaining = (ended.get(entity) ?? 0) - 1
+        if (postsRemaining > 0) ended.set(entity, postsRemaining)
         else ended.delete(entity)
       }
       if (!event.ready || containers.ofUid(entity).length > 0) return satisfied
@@ -97,19 +97,19 @@ const restartsGrow = needing(["pods"], always("kubelet.restart-count-monotonic",
       if (change?.type !== "object.updated" || change.object.status === change.previous.status) return undefined
       const { object: pod, previous } = change
       const { annotations, name: podName, uid } = pod.metadata
-      let said: MonitorResult = statusesOf(previous).length > 0 ? satisfied : undefined
+      let result: MonitorResult = statusesOf(previous).length > 0 ? satisfied : undefined
       for (const { containerID, name, restartCount: before } of statusesOf(previous)) {
         const after = statusesOf(pod).find((one) => one.name === name)?.restartCount ?? before
         if (after >= before) continue
         // The containers of a static pod have its own uid, not that of its mirror pod.
-        said = (runs.get(containerID)?.started?.seq ?? -1) < (replaced.get(uid) ?? -1) ? { name: "disk-replaced" }
+        result = (runs.get(containerID)?.started?.seq ?? -1) < (replaced.get(uid) ?? -1) ? { name: "disk-replaced" }
           : hasUnconfirmedRun(history, annotations?.[mirrorKey] ?? uid, name, before) ? { name: "disk-error" }
           : undefined
-        if (said !== undefined) continue
+        if (result !== undefined) continue
         return renewed.take(pod) ? staticPodRenewed
           : `the restartCount of ${podName}/${name} decreased from ${before} to ${after}`
       }
-      return said
+      return result
     }
   }, ["pods.updated", ...Renewed.hears]))
 

@@ -25,7 +25,7 @@ type Source = NonNullable<NonNullable<Volume["projected"]>["sources"]>[number]
 const sourcesOf = ({ configMap, downwardAPI, projected }: Volume): ReadonlyArray<Source> => projected?.sources
   ?? (configMap !== undefined ? [{ configMap }] : downwardAPI !== undefined ? [{ downwardAPI }] : [])
 
-const textOf = (texts: Files = {}): string =>
+const formatMap = (texts: Files = {}): string =>
   Object.keys(texts).toSorted().map((key) => `${key}="${texts[key]}"`).join("\n")
 /** The value of a downward API field. Undefined for paths that the simulated users do not use. */
 const fieldOf = ({ metadata, spec }: Pod, path = ""): string | undefined => {
@@ -35,8 +35,8 @@ const fieldOf = ({ metadata, spec }: Pod, path = ""): string | undefined => {
     case "metadata.name": return metadata.name
     case "metadata.namespace": return metadata.namespace
     case "metadata.uid": return metadata.uid
-    case "metadata.labels": return textOf(metadata.labels)
-    case "metadata.annotations": return textOf(metadata.annotations)
+    case "metadata.labels": return formatMap(metadata.labels)
+    case "metadata.annotations": return formatMap(metadata.annotations)
     case "spec.nodeName": return spec.nodeName ?? ""
     default: return undefined
   }

@@ -9,7 +9,7 @@ import { serverStop_ms } from "#model/limits/container-runtime.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { type Program, programOf } from "#model/objects/programs.ts"
 import { isReady } from "#model/pod/phase.ts"
-import { latelyNamed } from "#properties/controller/recent.ts"
+import { recentStatesByName } from "#properties/controller/recent.ts"
 import type { History, Part } from "#properties/history.ts"
 import { removalExemption } from "#properties/kubelet/facts.ts"
 import { failingAges, isPredictable, pauseOf } from "#properties/kubelet/programs.ts"
@@ -93,7 +93,8 @@ class Routes {
   #isBound({ local, via }: Routed, service: string, at_ms: number): boolean {
     const policy = via === "clusterIP" ? "internalTrafficPolicy" : "externalTrafficPolicy"
     return (via === "clusterIP" || !local)
-      && [...latelyNamed(this.#now.services, service, at_ms, stale_ms)].some((one) => one?.spec[policy] === "Local")
+      && [...recentStatesByName(this.#now.services, service, at_ms, stale_ms)].some((one) =>
+        one?.spec[policy] === "Local")
   }
   /** Returns the connection's route when the event ends the connection. */
   onEvent(line: Parameters<Endpoints["onEvent"]>[0]): Route | undefined {

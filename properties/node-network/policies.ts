@@ -110,9 +110,9 @@ class Addressed {
 const forgetMissing = (sessions: Map<string, Session>, rules: ReadonlyArray<ServiceRule>): void => {
   for (const [key, { ip, port }] of sessions) {
     const rule = rules.find(({ service }) => key.startsWith(`${service} `))
-    const isThere = [rule?.internal, rule?.external, rule?.externalFromHere].some((verdict) =>
+    const isBackend = [rule?.internal, rule?.external, rule?.externalFromHere].some((verdict) =>
       verdict?.type === "backends" && verdict.backends.some((one) => one.ip === ip && one.port === port))
-    if (!isThere) sessions.delete(key)
+    if (!isBackend) sessions.delete(key)
   }
 }
 

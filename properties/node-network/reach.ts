@@ -56,9 +56,9 @@ const reachesEndpoints = always("node-network.request-reaches-recent-endpoint",
       routes.delete(entity)
       if (route === undefined) return undefined
       // Compares addresses only, since another pod may have taken the address since.
-      const wasThere = endpoints.at(route.service, event.ip).some(({ left_ms, slices }) =>
+      const wasEndpoint = endpoints.at(route.service, event.ip).some(({ left_ms, slices }) =>
         slices > 0 || left_ms! >= route.routed_ms - stale_ms)
-      return wasThere ? satisfied : !route.isFresh ? staleRules
+      return wasEndpoint ? satisfied : !route.isFresh ? staleRules
         : `connection ${entity} to ${route.service} reached pod ${event.podUid} at ${event.ip}, ` +
           `which was not an endpoint in the last ${stale_ms} ms`
     }

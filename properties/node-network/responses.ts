@@ -70,7 +70,7 @@ const areAnswered = (history: History) => {
   const staleCalls = new StaleCalls(history)
   const failing = new Map<string, Failing>()
   /** Each client's last request, until it gets a response. */
-  const asked = new Map<string, Failing>()
+  const lastRequests = new Map<string, Failing>()
 
   /** Since when all endpoints of the Service would respond. Undefined if some would not. */
   const servedSince_ms = (client: Failing): number | undefined => {
@@ -107,17 +107,17 @@ const areAnswered = (history: History) => {
         case "connection.sent": {
           const before = failing.get(client)
           const { node, port, service, to } = event
-          asked.set(client, before?.to === to && before.port === port ? before
+          lastRequests.set(client, before?.to === to && before.port === port ? before
             : { node, service, to, port, since_ms: at_ms, seq })
           return undefined
         }
         case "connection.answered":
-          asked.delete(client)
+          lastRequests.delete(client)
           return failing.delete(client) ? 1 : undefined
         case "connection.refused":
         case "connection.reset":
         case "connection.timedOut": {
-          const one = asked.get(client)
+          const one = lastRequests.get(client)
           if (one !== undefined) failing.set(client, one)
           return undefined
         }

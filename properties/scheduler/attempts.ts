@@ -6,7 +6,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 import type { History, Part } from "#properties/history.ts"
 import type { EventContext, Exemption, LineOf } from "#properties/property.ts"
-import { type Cycle, expectedCycle, refusalOn } from "#properties/scheduler/expected-cycle.ts"
+import { type Cycle, expectedCycle, filtersFor } from "#properties/scheduler/expected-cycle.ts"
 import type { Sums } from "#properties/scheduler/fit.ts"
 import type { KnownNode } from "#properties/scheduler/plugins.ts"
 import { Snapshots } from "#properties/scheduler/snapshot.ts"
@@ -31,7 +31,7 @@ interface Place {
   readonly used: Sums
 }
 interface Running {
-  readonly filter: ReturnType<typeof refusalOn> | undefined
+  readonly filter: ReturnType<typeof filtersFor> | undefined
   /** The nodes that changed during the cycle, as they were at its start. */
   readonly before: Map<string, Place>
 }
@@ -88,8 +88,8 @@ export class Attempts implements Part {
     const snapshots = this.#snapshots
     const pod = this.#history.at(revision).pods.get(uid)
     const expected = expectedCycle(this.#history, snapshots, actor, uid, revision)
-    const filter = pod && ("pod" in expected ? refusalOn(pod, expected.around, expected.coming)
-      : refusalOn(pod, snapshots.around(actor, pod, revision), snapshots.coming(actor, pod, revision)))
+    const filter = pod && ("pod" in expected ? filtersFor(pod, expected.around, expected.coming)
+      : filtersFor(pod, snapshots.around(actor, pod, revision), snapshots.coming(actor, pod, revision)))
     this.#running.set(actor, { filter, before: new Map() })
     return { began, pod, nodes: snapshots.of(actor).nodes.size, expected }
   }

@@ -14,7 +14,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { lag_ms, latelyNamed } from "#properties/controller/recent.ts"
+import { lag_ms, recentStatesByName } from "#properties/controller/recent.ts"
 import { committed, type History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { always, eventually, satisfied, needing, type Property, type MonitorResult } from "#properties/property.ts"
@@ -34,7 +34,7 @@ const usedOn = ({ now }: History, node: string, pod: Pod): Sums => {
   return used
 }
 
-const whyNot = (pod: Pod, node: Node | undefined, used: Sums): string | undefined => {
+const checkFeasible = (pod: Pod, node: Node | undefined, used: Sums): string | undefined => {
   if (node === undefined) return "the node does not exist"
   if (!isAllowedOn(pod, node)) return "its labels, cordon or taints exclude the pod"
   const lacking = lacks(requestsOf(pod.spec), used, allocatableOf(node))
@@ -65,12 +65,12 @@ const bindsToFeasibleNode = (history: History) => {
     // A new leader may not know the old leader's bindings yet, but it knows the node.
     const exemption = line.at_ms < unclearUntil_ms ? { name: "leader-changed" }
       : bypassed.has(name) ? { name: "scheduler-bypassed" } : undefined
-    const nodes = [...latelyNamed(history.now.nodes, name, line.at_ms, lag_ms)]
-    const fitsBeside = (used: Sums): boolean => nodes.some((node) => whyNot(pod, node, used) === undefined)
+    const nodes = [...recentStatesByName(history.now.nodes, name, line.at_ms, lag_ms)]
+    const fitsBeside = (used: Sums): boolean => nodes.some((node) => checkFeasible(pod, node, used) === undefined)
     const used = usedOn(history, name, pod)
     if (fitsBeside(used)) return satisfied
     return exemption !== undefined && fitsBeside(new Map()) ? exemption
-      : `pod ${pod.metadata.name} was bound to ${name}: ${whyNot(pod, nodes.at(-1), used)}`
+      : `pod ${pod.metadata.name} was bound to ${name}: ${checkFeasible(pod, nodes.at(-1), used)}`
   }
 }
 

@@ -16,9 +16,9 @@ import { hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 import { type CachedNode, differsIn } from "#properties/scheduler/snapshot.ts"
 
 /** The latency of a watch, and of a binding in flight, which counts before it is committed. */
-const learns_ms = sync_ms
+const watchLatency_ms = sync_ms
 
-interface Known {
+interface SchedulerState {
   readonly nodes: Map<string, CachedNode>
   /** The node on which each pod counts. */
   readonly counted: Map<string, string>
@@ -44,9 +44,9 @@ interface Mismatch {
 
 class Schedulers {
   readonly #now: History["now"]
-  readonly #known = new Map<string, Known>()
+  readonly #known = new Map<string, SchedulerState>()
   /** Mismatches such as "scheduler/0 node worker-1", oldest first. */
-  readonly wrong = new Map<string, Mismatch>()
+  readonly mismatches = new Map<string, Mismatch>()
   /** The number of mismatches that have ended. */
   resolved = 0
 
@@ -92,38 +92,38 @@ class Schedulers {
   }
 
   #schedulerEvent(actor: string, entity: string, event: Line["event"], at_ms: number): void {
-    const known = this.#known.get(actor)
-    if (known === undefined) return
+    const state = this.#known.get(actor)
+    if (state === undefined) return
     switch (event.type) {
       case "schedulerNode.changed":
-        known.nodes.set(entity, event)
+        state.nodes.set(entity, event)
         return this.#checkNode(actor, entity, at_ms)
       case "schedulerNode.removed":
-        known.nodes.delete(entity)
+        state.nodes.delete(entity)
         return this.#checkNode(actor, entity, at_ms)
       case "schedulerCache.assumed":
       case "schedulerCache.confirmed":
       case "schedulerCache.corrected":
-        known.counted.set(entity, event.node)
+        state.counted.set(entity, event.node)
         return this.#checkPod(actor, entity, at_ms)
       case "schedulerCache.forgotten":
       case "schedulerCache.removed":
-        known.counted.delete(entity)
+        state.counted.delete(entity)
         return this.#checkPod(actor, entity, at_ms)
       case "schedulingQueue.added":
-        known.queued.add(entity)
+        state.queued.add(entity)
         return this.#checkPod(actor, entity, at_ms)
       case "schedulingQueue.removed":
-        known.queued.delete(entity)
+        state.queued.delete(entity)
         return this.#checkPod(actor, entity, at_ms)
       case "schedulerProcess.led":
-        known.hasLed = true
+        state.hasLed = true
         return this.#checkAll(actor, at_ms)
       case "podNomination.began":
-        known.nominated.set(entity, event.node)
+        state.nominated.set(entity, event.node)
         return this.#checkPod(actor, entity, at_ms)
       case "podNomination.ended":
-        known.nominated.delete(entity)
+        state.nominated.delete(entity)
         return this.#checkPod(actor, entity, at_ms)
       default:
     }
@@ -158,12 +158,12 @@ class Schedulers {
 
   #record(actor: string, subject: string, isRight: boolean, since_ms: number): void {
     const what = `${actor} ${subject}`
-    if (isRight) this.resolved += Number(this.wrong.delete(what))
-    else if (!this.wrong.has(what)) this.wrong.set(what, { actor, since_ms })
+    if (isRight) this.resolved += Number(this.mismatches.delete(what))
+    else if (!this.mismatches.has(what)) this.mismatches.set(what, { actor, since_ms })
   }
 
   #forget(actor: string): void {
-    for (const [what, mismatch] of this.wrong) if (mismatch.actor === actor) this.wrong.delete(what)
+    for (const [what, mismatch] of this.mismatches) if (mismatch.actor === actor) this.mismatches.delete(what)
   }
 }
 
@@ -174,7 +174,8 @@ export const cacheEvents = ["object.", "schedulerProcess.", "schedulerNode.", "s
 /** Describes the mismatch if its scheduler has had time to learn of it. A pause may outlast its fault. */
 const overdue = ({ processes }: History, what: string, { actor, since_ms }: Mismatch, at_ms: number) => {
   const process = processes.get(actor)
-  return process?.state === "paused" || at_ms - Math.max(since_ms, process?.since_ms ?? 0) <= learns_ms ? undefined
+  return process?.state === "paused" || at_ms - Math.max(since_ms, process?.since_ms ?? 0) <= watchLatency_ms
+    ? undefined
     : `${what} has differed from the API since ${Math.round(since_ms)} ms`
 }
 
@@ -183,8 +184,9 @@ export const cacheConverges = (history: History) => {
   const schedulers = new Schedulers(history)
   return {
     line: (line: Line) => schedulers.line(line),
-    holds: (): MonitorResult => [...schedulers.wrong].map(([what, one]) => overdue(history, what, one, history.at_ms))
-      .find((why) => why !== undefined) ?? history.now.nodes.all().length + history.now.pods.all().length
+    holds: (): MonitorResult =>
+      [...schedulers.mismatches].map(([what, one]) => overdue(history, what, one, history.at_ms))
+      .find((reason) => reason !== undefined) ?? history.now.nodes.all().length + history.now.pods.all().length
   }
 }
 
@@ -196,16 +198,16 @@ export const cacheIsFresh = (history: History): (line: Line) => MonitorResult =>
     schedulers.resolved = 0
     schedulers.line(line)
     let result: MonitorResult = schedulers.resolved
-    for (const [what, mismatch] of schedulers.wrong) {
+    for (const [what, mismatch] of schedulers.mismatches) {
       const { actor, since_ms } = mismatch
-      if (at_ms - since_ms <= learns_ms) break
+      if (at_ms - since_ms <= watchLatency_ms) break
       const wasFaultFree = faultFree.isSinceStart ? faultFree.wasSettled(since_ms)
         : faultFree.hadLasted(caughtUp_ms, since_ms)
-      const why = wasFaultFree ? overdue(history, what, mismatch, at_ms) : undefined
-      if (why !== undefined) return why
+      const reason = wasFaultFree ? overdue(history, what, mismatch, at_ms) : undefined
+      if (reason !== undefined) return reason
       // The deadline starts again.
-      schedulers.wrong.delete(what)
-      schedulers.wrong.set(what, { actor, since_ms: at_ms })
+      schedulers.mismatches.delete(what)
+      schedulers.mismatches.set(what, { actor, since_ms: at_ms })
       result = recentFault
     }
     return result

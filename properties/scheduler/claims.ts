@@ -14,7 +14,7 @@ import { bindCompleted, claimsOf, noProvisioner, selectedNode } from "#model/obj
 import type { History } from "#properties/history.ts"
 import { isSelectedBy } from "#properties/scheduler/fit.ts"
 
-interface Wanted {
+interface PodClaim {
   /** "<namespace>/<name>" */
   readonly key: string
   readonly claim: Claim | undefined
@@ -23,7 +23,7 @@ interface Wanted {
   readonly waits: boolean
 }
 export interface Claims {
-  readonly wanted: ReadonlyArray<Wanted>
+  readonly podClaims: ReadonlyArray<PodClaim>
   /** Each node's volume limit, if it publishes one. */
   readonly limits: ReadonlyMap<string, number>
 }
@@ -43,7 +43,7 @@ export const claimsFor = (
     if (newest !== undefined && newest.revision > informers.revision(actor, resource)) isCertain = false
     return newest?.object as Objects[R] | undefined
   }
-  const wanted = claimsOf(pod).map((key): Wanted => {
+  const podClaims = claimsOf(pod).map((key): PodClaim => {
     const claim = observed("persistentvolumeclaims", key)
     const { storageClassName = "", volumeName = "" } = claim?.spec ?? {}
     const volume = observed("persistentvolumes", volumeName)
@@ -57,7 +57,7 @@ export const claimsFor = (
     const count = observed("csinodes", name)?.spec.drivers[0]?.allocatable?.count
     if (count !== undefined) limits.set(name, count)
   }
-  return isCertain ? { wanted, limits } : undefined
+  return isCertain ? { podClaims, limits } : undefined
 }
 
 interface Rejection {
@@ -65,22 +65,22 @@ interface Rejection {
   readonly reasons: ReadonlyArray<string>
 }
 /** Why the pod is rejected before any node is evaluated. */
-export const rejectionOf = ({ wanted }: Claims): Rejection | undefined => {
+export const rejectionOf = ({ podClaims }: Claims): Rejection | undefined => {
   const by = (plugin: string, reason: string): Rejection => ({ plugin, reasons: [reason] })
-  const nameOf = ({ key }: Wanted): string => `persistentvolumeclaim "${key.slice(key.indexOf("/") + 1)}"`
-  const missing = wanted.find(({ claim }) => claim === undefined)
+  const nameOf = ({ key }: PodClaim): string => `persistentvolumeclaim "${key.slice(key.indexOf("/") + 1)}"`
+  const missing = podClaims.find(({ claim }) => claim === undefined)
   if (missing !== undefined) return by("VolumeRestrictions", `${nameOf(missing)} not found`)
-  for (const one of wanted) {
+  for (const one of podClaims) {
     const { metadata, spec, status } = one.claim!
     if (status.phase === "Lost") {
       return by("VolumeBinding", `${nameOf(one)} bound to non-existent persistentvolume "${spec.volumeName}"`)
     }
     if (metadata.deletionTimestamp !== undefined) return by("VolumeBinding", `${nameOf(one)} is being deleted`)
   }
-  if (wanted.some(({ claim, waits }) => !isBound(claim!) && !waits)) {
+  if (podClaims.some(({ claim, waits }) => !isBound(claim!) && !waits)) {
     return by("VolumeBinding", "pod has unbound immediate PersistentVolumeClaims")
   }
-  const lost = wanted.find(({ claim, volume }) => isBound(claim!) && volume === undefined)
+  const lost = podClaims.find(({ claim, volume }) => isBound(claim!) && volume === undefined)
   return lost && by("VolumeZone", `persistentvolume "${lost.claim!.spec.volumeName}" not found`)
 }
 
@@ -99,30 +99,30 @@ const isInPlace = ({ metadata: { labels = {} } }: PersistentVolume, { metadata }
 
 /** By plugin: why it rejects a node, given that the pod's claims are usable at all. */
 export const volumeFilters: Readonly<Record<string, (claims: Claims, placed: ReadonlyArray<Neighbour>) => Demand>> = {
-  VolumeRestrictions: ({ wanted }, placed) => {
-    const own = wanted.filter(({ claim }) => claim!.spec.accessModes.includes("ReadWriteOncePod"))
+  VolumeRestrictions: ({ podClaims }, placed) => {
+    const own = podClaims.filter(({ claim }) => claim!.spec.accessModes.includes("ReadWriteOncePod"))
     const isTaken = placed.some(({ pod }) => claimsOf(pod).some((key) => own.some((one) => one.key === key)))
     return () => when(isTaken, "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode "
       + "already in-use by another pod")
   },
-  NodeVolumeLimits: ({ limits, wanted }, placed) => ({ metadata: { name } }) => {
-    const there = new Set(placed.flatMap(({ node, pod }) => node.metadata.name === name ? claimsOf(pod) : []))
-    const then = new Set([...there, ...wanted.map(({ key }) => key)])
-    return when(then.size > there.size && then.size > (limits.get(name) ?? Infinity),
+  NodeVolumeLimits: ({ limits, podClaims }, placed) => ({ metadata: { name } }) => {
+    const claimsOnNode = new Set(placed.flatMap(({ node, pod }) => node.metadata.name === name ? claimsOf(pod) : []))
+    const claimsWithPod = new Set([...claimsOnNode, ...podClaims.map(({ key }) => key)])
+    return when(claimsWithPod.size > claimsOnNode.size && claimsWithPod.size > (limits.get(name) ?? Infinity),
       "node(s) exceed max volume count")
   },
-  VolumeBinding: ({ wanted }) => (node) => {
-    const isFar = wanted.some(({ volume }) => {
+  VolumeBinding: ({ podClaims }) => (node) => {
+    const isFar = podClaims.some(({ volume }) => {
       const terms = volume?.spec.nodeAffinity?.required?.nodeSelectorTerms
       return terms !== undefined && !isSelectedBy(terms, node)
     })
     // A claim with a selected node gets its volume on that node.
-    const isAway = wanted.some(({ claim, waits }) => waits
+    const isAway = podClaims.some(({ claim, waits }) => waits
       && (claim!.metadata.annotations?.[selectedNode] ?? node.metadata.name) !== node.metadata.name)
     return [...when(isFar, "node(s) didn't match PersistentVolume's node affinity"),
       ...when(isAway, "node(s) didn't find available persistent volumes to bind")]
   },
-  VolumeZone: ({ wanted }) => (node) =>
-    when(wanted.some(({ volume }) => volume !== undefined && !isInPlace(volume, node)),
+  VolumeZone: ({ podClaims }) => (node) =>
+    when(podClaims.some(({ volume }) => volume !== undefined && !isInPlace(volume, node)),
       "node(s) had no available volume zone")
 }

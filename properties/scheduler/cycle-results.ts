@@ -32,10 +32,10 @@ const filterResultsAreCorrect = always({
     const { feasible, kept, pod: { metadata: { name } } } = expected
     if (event.type === "scheduling.failed") {
       const reported = summary([...Object.entries(event.refused), ...Object.entries(event.reasons)])
-      const wanted = summary([...expected.refused, ...expected.reasons])
-      return (event.nodes === nodes && feasible.length === 0 && reported === wanted)
+      const expectedSummary = summary([...expected.refused, ...expected.reasons])
+      return (event.nodes === nodes && feasible.length === 0 && reported === expectedSummary)
         || `found none of ${event.nodes} nodes feasible for ${name}, rejected by ${reported}; `
-          + `expected ${feasible.length} of ${nodes} feasible, rejected by ${wanted}`
+          + `expected ${feasible.length} of ${nodes} feasible, rejected by ${expectedSummary}`
     }
     if (kept !== undefined) {
       return (event.node === kept && event.evaluated === 1) || `chose ${event.node} for ${name} after evaluating `

@@ -39,10 +39,10 @@ export const assignsUsableVolumes = (history: History): (line: Line) => MonitorR
     if (now.storageclasses.named(storageClassName)?.volumeBindingMode !== "WaitForFirstConsumer") return undefined
     const terms = volume.nodeAffinity?.required?.nodeSelectorTerms
     const nodes = nodesOf(claim)
-    const isThere = terms === undefined || nodes.some((node) => [...now.nodes.history(node)].some(({ object }) =>
+    const isUsable = terms === undefined || nodes.some((node) => [...now.nodes.history(node)].some(({ object }) =>
       object !== undefined && isSelectedBy(terms, object)))
     const fits = meetsRequest(change.object, claim)
-    return isThere && fits ? satisfied : `claim ${claim.metadata.name} got volume ${name}, which ${
+    return isUsable && fits ? satisfied : `claim ${claim.metadata.name} got volume ${name}, which ${
       fits ? `is not usable on ${nodes.join(" or ")}` : "does not match its size, class or access modes"}`
   }
   return (line) => {

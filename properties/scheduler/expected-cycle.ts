@@ -10,7 +10,7 @@ import type { Exemption } from "#properties/property.ts"
 import type { Around } from "#properties/scheduler/inter-pod-constraints.ts"
 import { claimsFor, rejectionOf } from "#properties/scheduler/claims.ts"
 import { add, allocatableOf, nodeOf, type Sums } from "#properties/scheduler/fit.ts"
-import { type KnownNode, type Refusal, refusing } from "#properties/scheduler/plugins.ts"
+import { type KnownNode, type Rejection, rejectionByPlugins } from "#properties/scheduler/plugins.ts"
 import { type Candidate, scoresOf } from "#properties/scheduler/scores.ts"
 import type { Place, Snapshot, Snapshots } from "#properties/scheduler/snapshot.ts"
 
@@ -21,7 +21,7 @@ export interface Cycle {
   readonly feasible: ReadonlyArray<Candidate>
   /** How many nodes each plugin rejected first, in the order of the default plugins. */
   readonly refused: ReadonlyMap<string, number>
-  /** And how many for each reason. */
+  /** How many nodes were rejected for each reason. */
   readonly reasons: ReadonlyMap<string, number>
   /** Why no node was evaluated: the pod's claims are unusable. */
   readonly rejected: string | undefined
@@ -43,17 +43,17 @@ type Coming = (name: string) => ReadonlyArray<Pod>
 const noNominees: Coming = () => []
 
 /** Why a node rejects the pod, evaluated both with and without the nominated pods. */
-export const refusalOn = (pod: Pod, around: Around, coming: Coming) => {
-  let alone: ReturnType<typeof refusing> | undefined
-  return (known: KnownNode, used: Sums): Refusal | undefined => {
-    alone ??= refusing(pod, around)
+export const filtersFor = (pod: Pod, around: Around, coming: Coming) => {
+  let alone: ReturnType<typeof rejectionByPlugins> | undefined
+  return (known: KnownNode, used: Sums): Rejection | undefined => {
+    alone ??= rejectionByPlugins(pod, around)
     const others = coming(known.node.metadata.name)
     if (others.length === 0) return alone(known, used)
     const then: Sums = new Map(used)
     for (const { spec } of others) add(then, requestsOf(spec), 1)
     const placed = others.map((other) => ({ pod: other, node: known.node }))
     const beside = { ...around, placed: [...around.placed, ...placed] }
-    return refusing(pod, beside)(known, then) ?? alone(known, used)
+    return rejectionByPlugins(pod, beside)(known, then) ?? alone(known, used)
   }
 }
 
@@ -62,13 +62,13 @@ const evaluate = ({ nodes, scored, used }: Known, pod: Pod, around: Around, comi
   const refused = new Map<string, number>()
   const reasons = new Map<string, number>()
   const rejection = around.claims && rejectionOf(around.claims)
-  const refusal = rejection === undefined ? refusalOn(pod, around, coming) : () => rejection
+  const filter = rejection === undefined ? filtersFor(pod, around, coming) : () => rejection
   for (const [name, known] of nodes) {
     const sum = used.get(name) ?? noSums
-    const why = refusal(known, sum)
-    if (why !== undefined) {
-      count(refused, why.plugin)
-      for (const reason of why.reasons) count(reasons, reason)
+    const nodeRejection = filter(known, sum)
+    if (nodeRejection !== undefined) {
+      count(refused, nodeRejection.plugin)
+      for (const reason of nodeRejection.reasons) count(reasons, reason)
       continue
     }
     // The sums keep changing, so copy the values that the cycle saw.

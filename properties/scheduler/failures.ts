@@ -13,7 +13,7 @@ import { satisfied, type MonitorResult } from "#properties/property.ts"
 type Sent = Extract<EventOf<"request">, { readonly type: "request.sent" }>
 interface Preemption {
   readonly key: string
-  /** Their keys. */
+  /** The keys of the victims. */
   readonly victims: ReadonlyArray<string>
   hasFailed: boolean
 }
@@ -35,7 +35,7 @@ export const failuresMatchRequests = ({ now }: History): (line: Line) => Monitor
   }
   return ({ actor, entity, event, seq }) => {
     if (event.type === "process.crashed" || event.type === "process.stopped") {
-      for (const known of [requests, preemptions, bindings]) known.forget(event.process)
+      for (const table of [requests, preemptions, bindings]) table.forget(event.process)
     }
     if (!actor.startsWith("scheduler/")) return undefined
     switch (event.type) {

@@ -39,7 +39,7 @@ const cordonTaint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedu
 
 type Labels = Readonly<Record<string, string>>
 type Expression = NonNullable<NodeSelectorTerm["matchExpressions"]>[number]
-const whole = (text: string | undefined): number => /^[+-]?\d+$/.test(text ?? "") ? Number(text) : Number.NaN
+const parseInteger = (text: string | undefined): number => /^[+-]?\d+$/.test(text ?? "") ? Number(text) : Number.NaN
 
 /** Evaluates one operator on a label value, as documented for NodeSelectorRequirement. */
 const operators: Readonly<Record<string, (values: ReadonlyArray<string>, value: string | undefined) => boolean>> = {
@@ -47,8 +47,8 @@ const operators: Readonly<Record<string, (values: ReadonlyArray<string>, value: 
   NotIn: (values, value) => value === undefined || !values.includes(value),
   Exists: (_, value) => value !== undefined,
   DoesNotExist: (_, value) => value === undefined,
-  Gt: ([than], value) => whole(value) > whole(than),
-  Lt: ([than], value) => whole(value) < whole(than)
+  Gt: ([than], value) => parseInteger(value) > parseInteger(than),
+  Lt: ([than], value) => parseInteger(value) < parseInteger(than)
 }
 const satisfies = (name: string, labels: Labels,
   { matchExpressions = [], matchFields = [] }: NodeSelectorTerm): boolean => {

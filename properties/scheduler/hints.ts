@@ -50,8 +50,8 @@ const changesDomains = ({ after, before, kind }: ClusterEvent, plugin: string, p
     [...keysOf(pod)].some((key) => domainOf(before.node, key) !== domainOf(after.node, key))
 }
 
-/** True if the event may help a pod that this plugin rejected. Cases that cannot be decided count as helping. */
-const mayHelp = (change: ClusterEvent, plugin: string, pod: Pod): boolean => {
+/** True if the event may make a pod schedulable that this plugin rejected, or if that cannot be decided. */
+const queueingHint = (change: ClusterEvent, plugin: string, pod: Pod): boolean => {
   const { after, before, isNominee, kind, pod: other } = change
   if (kind === "assignedPodAdded" || kind === "assignedPodDeleted") {
     if (other === undefined) return true
@@ -170,7 +170,7 @@ class ClusterEvents {
         this.last.delete(event.process)
         this.inFlight.delete(event.process)
         this.#cycleRevisions.delete(event.process)
-        for (const known of [this.#preempting, this.taken]) known.forget(event.process)
+        for (const table of [this.#preempting, this.taken]) table.forget(event.process)
         return
       default:
     }
@@ -178,11 +178,12 @@ class ClusterEvents {
 
   /** True if the labels of the pod, or of a pod that matters to it, have changed since it was popped. */
   areLabelsNewTo(actor: string, pod: Pod, plugins: ReadonlyArray<string>): boolean {
-    const looking = plugins.filter((plugin) => interPodPlugins.has(plugin))
-    const shown = this.taken.get(actor, pod.metadata.uid) ?? 0
+    const interPod = plugins.filter((plugin) => interPodPlugins.has(plugin))
+    const poppedRevision = this.taken.get(actor, pod.metadata.uid) ?? 0
     const matters = (other: Pod): boolean => other.metadata.uid === pod.metadata.uid
-      || looking.some((plugin) => mattersTo(plugin, pod, other, true) || mattersTo(plugin, pod, other, false))
-    return looking.length > 0 && this.#relabelled.some(({ pods, revision }) => revision > shown && pods.some(matters))
+      || interPod.some((plugin) => mattersTo(plugin, pod, other, true) || mattersTo(plugin, pod, other, false))
+    return interPod.length > 0
+      && this.#relabelled.some(({ pods, revision }) => revision > poppedRevision && pods.some(matters))
   }
 
   #add(actor: string, change: ClusterEvent): void {
@@ -199,16 +200,16 @@ const podDeleted: Exemption = { name: "pod-deleted" }
 export const wakeUpIsJustified = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
   const clusterEvents = new ClusterEvents(history)
-  const refused = new ByActor<ReadonlyArray<string>>()
+  const rejectingPlugins = new ByActor<ReadonlyArray<string>>()
   /** Tries every version of both pods since the pod was popped, since the informer may still have any of them. */
-  const mightHaveHelped = (actor: string, last: ClusterEvent, by: ReadonlyArray<string>, pod: Pod): boolean => {
+  const hintQueuesAnyVersion = (actor: string, last: ClusterEvent, by: ReadonlyArray<string>, pod: Pod): boolean => {
     const taken = clusterEvents.taken.get(actor, pod.metadata.uid) ?? 0
     const others = last.pod === undefined ? [] : podsSince(history, last.pod, last.isFromInformer === true ? taken : 0)
     return others.some((other) => podsSince(history, pod, taken).some((one) =>
-      by.some((plugin) => mayHelp({ ...last, pod: other }, plugin, one))))
+      by.some((plugin) => queueingHint({ ...last, pod: other }, plugin, one))))
   }
-  const helps = (actor: string, one: ClusterEvent, by: ReadonlyArray<string>, pod: Pod): boolean =>
-    by.some((plugin) => mayHelp(one, plugin, pod)) || mightHaveHelped(actor, one, by, pod)
+  const hintQueues = (actor: string, one: ClusterEvent, by: ReadonlyArray<string>, pod: Pod): boolean =>
+    by.some((plugin) => queueingHint(one, plugin, pod)) || hintQueuesAnyVersion(actor, one, by, pod)
   const isMoreTolerant = (actor: string, { metadata: { uid }, spec: { tolerations = [] } }: Pod): boolean => {
     const tried = history.at(clusterEvents.taken.get(actor, uid) ?? 0).pods.get(uid) ?? now.pods.first(uid)?.object
     return tolerations.length > (tried?.spec.tolerations?.length ?? 0)
@@ -216,17 +217,17 @@ export const wakeUpIsJustified = (history: History): (line: Line) => MonitorResu
   /** `events`: the cluster events that the scheduler may have acted on. */
   const check = ({ actor, entity }: Line, events: ReadonlyArray<ClusterEvent>, mayBeUpdate: boolean, what: string) => {
     const pod = now.pods.get(entity)
-    const by = refused.get(actor, entity) ?? []
+    const by = rejectingPlugins.get(actor, entity) ?? []
     if (pod === undefined) return podDeleted
-    return events.some((one) => helps(actor, one, by, pod))
+    return events.some((one) => hintQueues(actor, one, by, pod))
       || (mayBeUpdate && (clusterEvents.areLabelsNewTo(actor, pod, by) || isMoreTolerant(actor, pod))) ? satisfied
       : `${actor} requeued pod ${pod.metadata.name}, rejected by ${by}, ${what}`
   }
   return (line) => {
     const { actor, at_ms, entity, event } = line
     clusterEvents.line(line)
-    if (event.type === "process.crashed" || event.type === "process.stopped") refused.forget(event.process)
-    else if (event.type === "schedulingQueue.returned") refused.set(actor, entity, event.plugins)
+    if (event.type === "process.crashed" || event.type === "process.stopped") rejectingPlugins.forget(event.process)
+    else if (event.type === "schedulingQueue.returned") rejectingPlugins.set(actor, entity, event.plugins)
     const isRequeued = event.type === "schedulingQueue.woken"
       || (event.type === "schedulingQueue.returned" && event.reason !== "error" && event.woken)
     if (!isRequeued) return undefined

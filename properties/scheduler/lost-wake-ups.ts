@@ -172,8 +172,9 @@ class WakeUps {
       const unnoticed = [...this.#unnoticed.get(actor, uid) ?? []]
       for (const node of nodes) {
         if (unnoticed.some((other) => other !== node)) continue
-        const why = this.#snapshots.refusal(this.#snapshots.of(actor), uid, requestsOf(pod.spec), node)
-        if (why !== undefined || this.#mayBeBlocked(actor, pod, node) || this.#hasNewLabels(actor, pod, at_ms)) continue
+        const reason = this.#snapshots.rejection(this.#snapshots.of(actor), uid, requestsOf(pod.spec), node)
+        if (reason !== undefined || this.#mayBeBlocked(actor, pod, node)
+          || this.#hasNewLabels(actor, pod, at_ms)) continue
         return `${actor} left pod ${pod.metadata.name} unschedulable although ${node} has been feasible since ` +
           `${suspect.at_ms} ms`
       }

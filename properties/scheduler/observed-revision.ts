@@ -31,7 +31,7 @@ export const countsAsOfItsRevision = (history: History): (line: Line) => Monitor
   /** The pods that began or ceased to count on a node, in revision order. */
   const moves: Array<{ readonly revision: number; readonly uid: string }> = []
   const caches = new Map<string, Cache>()
-  const of = (actor: string): Cache => {
+  const cacheOf = (actor: string): Cache => {
     if (!caches.has(actor)) caches.set(actor, { revision: 0, bound: new Map(), changed: new Set(), next: 0 })
     return caches.get(actor)!
   }
@@ -45,14 +45,16 @@ export const countsAsOfItsRevision = (history: History): (line: Line) => Monitor
       changed.add(moves[cache.next++]!.uid)
     }
     for (const other of changed) {
-      const [said, was] = [bound.get(other) ?? "", countsOn(pods.get(other))]
-      if (said !== was) return `it counts ${other} on ${said || "no node"}; expected ${was || "no node"}`
+      const [cachedNode, committedNode] = [bound.get(other) ?? "", countsOn(pods.get(other))]
+      if (cachedNode !== committedNode) {
+        return `it counts ${other} on ${cachedNode || "no node"}; expected ${committedNode || "no node"}`
+      }
     }
     changed.clear()
     return undefined
   }
   const counted = ({ actor, entity, event }: Line): string | undefined => {
-    const { bound, changed } = of(actor)
+    const { bound, changed } = cacheOf(actor)
     changed.add(entity)
     if (event.type === "schedulerCache.removed") bound.delete(entity)
     if (event.type === "schedulerCache.confirmed" || event.type === "schedulerCache.corrected") {
@@ -72,15 +74,15 @@ export const countsAsOfItsRevision = (history: History): (line: Line) => Monitor
       case "reflector.listed":
       case "reflector.reported": {
         if (!actor.startsWith("scheduler/") || entity.split("?")[0] !== "pods") return undefined
-        const cache = of(actor)
+        const cache = cacheOf(actor)
         const { revision } = cache
         cache.revision = event.resourceVersion
         return revision <= event.resourceVersion ? undefined
           : `${actor} reported pod revision ${revision}, but its informer is only at ${event.resourceVersion}`
       }
       case "scheduling.began": {
-        const why = mismatch(of(actor), event.uid, event.revision)
-        return why === undefined ? satisfied : `${actor} began a cycle at revision ${event.revision}: ${why}`
+        const reason = mismatch(cacheOf(actor), event.uid, event.revision)
+        return reason === undefined ? satisfied : `${actor} began a cycle at revision ${event.revision}: ${reason}`
       }
       default: {
         const change = committed(line, "pods")

@@ -23,8 +23,9 @@ const failedAreRequeued = simulatorOnly(always("scheduler.unschedulable-pod-requ
         return undefined
       }
       if (event.type === "phase.began") {
-        const left = [...due.values()].find((failed) => failed.at_ms < at_ms)
-        return left === undefined ? undefined : `${left.actor} never requeued the pod that failed at line ${left.seq}`
+        const unqueued = [...due.values()].find((failed) => failed.at_ms < at_ms)
+        return unqueued === undefined ? undefined
+          : `${unqueued.actor} never requeued the pod that failed at line ${unqueued.seq}`
       }
       const failed = due.get(actor)
       due.delete(actor)
@@ -105,7 +106,7 @@ const caching: ReadonlyArray<Property> = [
 const bindsSamePod = always("scheduler.binding-targets-same-pod",
   "a pod is bound only by a binding that a scheduler or a user began for that pod's UID", [36], ({ now }) => {
     const begun = new Set<string>()
-    /** By uid, whatever the node. */
+    /** The uids of the pods for which a user sent a binding, to any node. */
     const byUser = new Set<string>()
     // A trace without scheduler events shows nothing about bindings.
     let hasScheduler = false

@@ -21,7 +21,7 @@ import { Attempts } from "#properties/scheduler/attempts.ts"
 import { add, allocatableOf, nodeOf, type Sums } from "#properties/scheduler/fit.ts"
 
 /** Describes the resource that the pod overcommits on its node, if any. */
-const overfull = (pod: Pod, node: Node, used: Sums): string | undefined => {
+const checkOvercommit = (pod: Pod, node: Node, used: Sums): string | undefined => {
   const allocatable = allocatableOf(node)
   const requests = requestsOf(pod.spec)
   for (const resource in requests) {
@@ -86,10 +86,10 @@ class Decisions {
       .by("node", node.metadata.name).every((other) => other === pod || this.#isKnown(other, decision))
   }
   /** True if the node had different allocatable resources in the observed version or a later one. */
-  #wasOther(node: Node, shown: number): boolean {
+  #wasOther(node: Node, observedRevision: number): boolean {
     for (const { object, revision } of this.#now.nodes.history(node.metadata.name)) {
       if (object !== undefined && !sameAmounts(object, node)) return true
-      if (revision <= shown) return false
+      if (revision <= observedRevision) return false
     }
     return false
   }
@@ -138,10 +138,10 @@ export const boundPodsFit = (history: History): (line: Line) => MonitorResult =>
       exemptUntil_ms.set(name, Math.max(at_ms + settled_ms, exemptUntil_ms.get(name) ?? 0))
     }
     if (node === undefined || byUser.has(pod.metadata.uid)) return undefined
-    const why = overfull(pod, node, usedOn(name))
-    if (why === undefined) return satisfied
+    const reason = checkOvercommit(pod, node, usedOn(name))
+    if (reason === undefined) return satisfied
     return isExempt ? { name: "unsettled", atMost_ms: settled_ms }
-      : decisions.wasObserved(pod, node) ? why : { name: "stale-cache" }
+      : decisions.wasObserved(pod, node) ? reason : { name: "stale-cache" }
   }
   const nodeChanged = ({ object, type }: Committed<"nodes">, at_ms: number): void => {
     const { name } = object.metadata
@@ -177,8 +177,8 @@ export const boundPodsFit = (history: History): (line: Line) => MonitorResult =>
 }
 
 const sameAmounts = (a: Node, b: Node): boolean => {
-  const left = allocatableOf(a)
-  const right = allocatableOf(b)
-  if (left === right) return true
-  return Object.keys({ ...left, ...right }).every((resource) => left[resource] === right[resource])
+  const first = allocatableOf(a)
+  const second = allocatableOf(b)
+  if (first === second) return true
+  return Object.keys({ ...first, ...second }).every((resource) => first[resource] === second[resource])
 }

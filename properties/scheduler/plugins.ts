@@ -29,7 +29,7 @@ const volumeFilter = (plugin: string) => (_pod: Pod, { claims, placed }: Around)
   return ({ node }) => demand?.(node) ?? []
 }
 
-/** In the order of default_plugins.go. */
+/** The filter plugins by name, in the order of default_plugins.go. */
 export const plugins: ReadonlyMap<string, (pod: Pod, around: Around) => Filter> = new Map([
   ["NodeUnschedulable", (pod: Pod): Filter => ({ node }) =>
     unless(node.spec.unschedulable !== true || toleratesCordon(pod), "node(s) were unschedulable")],
@@ -49,12 +49,12 @@ export const plugins: ReadonlyMap<string, (pod: Pod, around: Around) => Filter> 
   ["InterPodAffinity", interPodFilter("InterPodAffinity")]
 ])
 
-export interface Refusal {
+export interface Rejection {
   readonly plugin: string
   readonly reasons: ReadonlyArray<string>
 }
 /** True if removing pods from the node cannot change the result, so preemption skips it. */
-export const isFinal = ({ plugin, reasons }: Refusal, { spec }: Pod, { allocatable }: KnownNode): boolean => {
+export const isUnresolvable = ({ plugin, reasons }: Rejection, { spec }: Pod, { allocatable }: KnownNode): boolean => {
   const requests = requestsOf(spec)
   return ["NodeUnschedulable", "TaintToleration", "NodeAffinity", "VolumeBinding", "VolumeZone"].includes(plugin)
     || plugin === "NodeResourcesFit" && Object.keys(requests).some((resource) =>
@@ -62,7 +62,8 @@ export const isFinal = ({ plugin, reasons }: Refusal, { spec }: Pod, { allocatab
     || reasons.some((reason) => reason.endsWith("(missing required label)") || reason.endsWith("pod affinity rules"))
 }
 /** Returns the first plugin that rejects a node, or undefined if the node is feasible. */
-export const refusing = (pod: Pod, around: Around): (known: KnownNode, used: Sums) => Refusal | undefined => {
+export const rejectionByPlugins = (pod: Pod, around: Around): (known: KnownNode, used: Sums) =>
+  Rejection | undefined => {
   const all = [...plugins].map(([plugin, demands]) => ({ plugin, filter: demands(pod, around) }))
   return (known, used) => {
     for (const { plugin, filter } of all) {

@@ -15,23 +15,23 @@ import { clockSkew } from "#properties/exemptions.ts"
 import type { History } from "#properties/history.ts"
 import { always } from "#properties/property.ts"
 import { attemptAt, Attempts } from "#properties/scheduler/attempts.ts"
-import { type Cycle, refusalOn } from "#properties/scheduler/expected-cycle.ts"
+import { type Cycle, filtersFor } from "#properties/scheduler/expected-cycle.ts"
 import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { add, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
-import { isFinal, type Refusal } from "#properties/scheduler/plugins.ts"
+import { isUnresolvable, type Rejection } from "#properties/scheduler/plugins.ts"
 import type { Place } from "#properties/scheduler/snapshot.ts"
 
 /** Why the node would still reject the pod if those pods were removed. */
-export const refusalWithout = (
-  { around, coming, pod }: Cycle, place: Place, gone: ReadonlySet<Pod>
-): Refusal | undefined => {
+export const rejectionWithout = (
+  { around, coming, pod }: Cycle, place: Place, removed: ReadonlySet<Pod>
+): Rejection | undefined => {
   const used: Sums = new Map(place.used)
-  for (const { spec } of gone) add(used, requestsOf(spec), -1)
-  const staying = { ...around, placed: around.placed.filter((other) => !gone.has(other.pod)) }
-  return refusalOn(pod, around.placed.length === 0 ? around : staying, coming)(place.known, used)
+  for (const { spec } of removed) add(used, requestsOf(spec), -1)
+  const staying = { ...around, placed: around.placed.filter((other) => !removed.has(other.pod)) }
+  return filtersFor(pod, around.placed.length === 0 ? around : staying, coming)(place.known, used)
 }
-const fitsWithout = (cycle: Cycle, place: Place, gone: ReadonlySet<Pod>): boolean =>
-  refusalWithout(cycle, place, gone) === undefined
+const fitsWithout = (cycle: Cycle, place: Place, removed: ReadonlySet<Pod>): boolean =>
+  rejectionWithout(cycle, place, removed) === undefined
 
 const startOf = ({ status }: Pod): number => status.startTime === undefined ? Infinity : millisOf(status.startTime)
 const byImportance = (a: Pod, b: Pod): number => priorityOf(b) - priorityOf(a) ||
@@ -41,19 +41,19 @@ const byImportance = (a: Pod, b: Pod): number => priorityOf(b) - priorityOf(a) |
 const hasNoTerms = ({ spec: { selector } }: PodDisruptionBudget): boolean =>
   Object.values(selector ?? {}).every((terms) => Object.keys(terms).length === 0)
 /** The pods whose eviction would violate a PodDisruptionBudget. Each pod, most important first, uses up its budgets. */
-const brokenBy = (pods: ReadonlyArray<Pod>, budgets: ReadonlyArray<PodDisruptionBudget>): ReadonlySet<Pod> => {
-  const left = new Map(budgets.map((budget) => [budget, budget.status.disruptionsAllowed]))
-  const broken = new Set<Pod>()
+const violatingPods = (pods: ReadonlyArray<Pod>, budgets: ReadonlyArray<PodDisruptionBudget>): ReadonlySet<Pod> => {
+  const disruptionsRemaining = new Map(budgets.map((budget) => [budget, budget.status.disruptionsAllowed]))
+  const violating = new Set<Pod>()
   // filterPodsWithPDBViolation skips pods without labels.
   for (const pod of pods.filter(({ metadata }) => Object.keys(metadata.labels ?? {}).length > 0)) {
     for (const budget of budgets) {
       const isOut = ownValue(budget.status.disruptedPods, pod.metadata.name) !== undefined
       if (isOut || !covers(budget, pod) || hasNoTerms(budget)) continue
-      left.set(budget, left.get(budget)! - 1)
-      if (left.get(budget)! < 0) broken.add(pod)
+      disruptionsRemaining.set(budget, disruptionsRemaining.get(budget)! - 1)
+      if (disruptionsRemaining.get(budget)! < 0) violating.add(pod)
     }
   }
-  return broken
+  return violating
 }
 
 interface Loss {
@@ -64,15 +64,15 @@ interface Loss {
 /** The fewest and least important victims on that node. Undefined if preemption does not help there. */
 const lossAt = (cycle: Cycle, place: Place, budgets: ReadonlyArray<PodDisruptionBudget>): Loss | undefined => {
   const lower = place.pods.filter((other) => priorityOf(other) < priorityOf(cycle.pod)).toSorted(byImportance)
-  const gone = new Set(lower)
-  if (lower.length === 0 || !fitsWithout(cycle, place, gone)) return undefined
-  const broken = brokenBy(lower, budgets)
-  for (const one of [...broken, ...lower.filter((other) => !broken.has(other))]) {
-    gone.delete(one)
-    if (!fitsWithout(cycle, place, gone)) gone.add(one)
+  const removed = new Set(lower)
+  if (lower.length === 0 || !fitsWithout(cycle, place, removed)) return undefined
+  const violating = violatingPods(lower, budgets)
+  for (const one of [...violating, ...lower.filter((other) => !violating.has(other))]) {
+    removed.delete(one)
+    if (!fitsWithout(cycle, place, removed)) removed.add(one)
   }
-  const victims = lower.filter((one) => gone.has(one))
-  return { victims, violations: victims.filter((one) => broken.has(one)).length }
+  const victims = lower.filter((one) => removed.has(one))
+  return { victims, violations: victims.filter((one) => violating.has(one)).length }
 }
 
 /**
@@ -93,7 +93,7 @@ type Began = Extract<Line["event"], { readonly type: "preemption.began" }>
 const nameOf = ({ metadata }: Pod): string => metadata.name
 
 /** `budgets` is undefined if the scheduler's view of them is unknown. */
-const whyInvalid = (
+const checkVictims = (
   cycle: Cycle, { node, victims, violations }: Began, budgets: ReadonlyArray<PodDisruptionBudget> | undefined
 ): string | undefined => {
   const { pod, places } = cycle
@@ -101,23 +101,23 @@ const whyInvalid = (
   if (cycle.rejected !== undefined) return `${name} has to wait for its claims`
   const place = places.get(node)
   if (place === undefined) return `node ${node} is not in the snapshot`
-  const gone = new Set(place.pods.filter(({ metadata }) => victims.includes(metadata.uid)))
-  if (gone.size < victims.length) return `only ${gone.size} of the ${victims.length} victims are on ${node}`
-  if ([...gone].every(({ metadata }) => metadata.deletionTimestamp !== undefined)) {
+  const removed = new Set(place.pods.filter(({ metadata }) => victims.includes(metadata.uid)))
+  if (removed.size < victims.length) return `only ${removed.size} of the ${victims.length} victims are on ${node}`
+  if ([...removed].every(({ metadata }) => metadata.deletionTimestamp !== undefined)) {
     return "all victims are already terminating"
   }
-  if (!fitsWithout(cycle, place, gone)) return `${name} would not fit on ${node} without them`
-  for (const victim of hasInterPodConstraints(pod) ? [] : gone) {
-    const fewer = new Set([...gone].filter((one) => one !== victim))
+  if (!fitsWithout(cycle, place, removed)) return `${name} would not fit on ${node} without them`
+  for (const victim of hasInterPodConstraints(pod) ? [] : removed) {
+    const fewer = new Set([...removed].filter((one) => one !== victim))
     if (fitsWithout(cycle, place, fewer)) return `${nameOf(victim)} could stay on ${node} beside ${name}`
   }
   if (budgets === undefined) return undefined
   const lower = place.pods.filter((other) => priorityOf(other) < priorityOf(pod)).toSorted(byImportance)
-  const broken = [...brokenBy(lower, budgets)].filter((one) => gone.has(one))
-  if (broken.length !== violations) {
-    return `it reported ${violations} PodDisruptionBudget violations; expected ${broken.length}`
+  const violating = [...violatingPods(lower, budgets)].filter((one) => removed.has(one))
+  if (violating.length !== violations) {
+    return `it reported ${violations} PodDisruptionBudget violations; expected ${violating.length}`
   }
-  const chosen = { victims: [...gone], violations }
+  const chosen = { victims: [...removed], violations }
   for (const [other, at] of places) {
     const loss = lossAt(cycle, at, budgets)
     if (loss !== undefined && isLess(costOf(loss), costOf(chosen))) {
@@ -129,7 +129,7 @@ const whyInvalid = (
 }
 
 /** The checks that need no snapshot, since a pod's priority and preemption policy never change. */
-const whyNeverValid = ({ now }: History, uid: string, { victims }: Began): string | undefined => {
+const checkPriorityAndPolicy = ({ now }: History, uid: string, { victims }: Began): string | undefined => {
   const pod = now.pods.known(uid)
   if (pod === undefined) return undefined
   if (pod.spec.preemptionPolicy === "Never") return `${nameOf(pod)} has preemptionPolicy Never`
@@ -144,18 +144,18 @@ export const victimsAreMinimal = always({
   needs: ["pods", "nodes", "poddisruptionbudgets", "informers"],
   check: (event, context) => {
     const { actor, entity, history, now } = context
-    const wrong = (why: string): string =>
-      `preempted ${event.victims.length} pods on ${event.node} for ${event.pod}: ${why}`
+    const wrong = (reason: string): string =>
+      `preempted ${event.victims.length} pods on ${event.node} for ${event.pod}: ${reason}`
     const { began, expected, failed, hasPreempted } = attemptAt(context) ?? {}
     if (failed?.event.uid !== entity || hasPreempted) return wrong("the pod's scheduling cycle did not just fail")
-    const never = whyNeverValid(history, entity, event)
+    const never = checkPriorityAndPolicy(history, entity, event)
     if (never !== undefined) return wrong(never)
     if (!("pod" in expected!)) return expected
     // Only the comparison of costs is exempt. It uses start times, which come from the clocks of different machines.
     const exemption = !history.faultFree.doClocksAgree ? clockSkew
       : history.informers.isCurrent(actor, "poddisruptionbudgets", began!.seq) ? undefined : { name: "stale-cache" }
-    const why = whyInvalid(expected, event, exemption === undefined ? now.poddisruptionbudgets.all() : undefined)
-    return why === undefined ? exemption : wrong(why)
+    const reason = checkVictims(expected, event, exemption === undefined ? now.poddisruptionbudgets.all() : undefined)
+    return reason === undefined ? exemption : wrong(reason)
   }
 })
 
@@ -166,6 +166,6 @@ const isPreempted = ({ metadata, status }: Pod): boolean => metadata.deletionTim
 export const awaitsVictims = (cycle: Cycle): boolean => {
   const { places, pod } = cycle
   const place = places.get(pod.status.nominatedNodeName ?? "")
-  return place !== undefined && !isFinal(refusalWithout(cycle, place, new Set())!, pod, place.known)
+  return place !== undefined && !isUnresolvable(rejectionWithout(cycle, place, new Set())!, pod, place.known)
     && place.pods.some((other) => priorityOf(other) < priorityOf(pod) && isPreempted(other))
 }

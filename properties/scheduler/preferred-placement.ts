@@ -13,13 +13,13 @@ const most = 100 // MaxNodeScore
 const preferences = (pod: Pod, other: Pod): ReadonlyArray<readonly [key: string, weight: number]> => {
   const between = (by: Pod, of: Pod) => {
     const { podAffinity, podAntiAffinity } = by.spec.affinity ?? {}
-    const said = [
+    const weightedTerms = [
       ...(podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
         .map(({ podAffinityTerm, weight }) => ({ term: podAffinityTerm, weight })),
       ...(podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
         .map(({ podAffinityTerm, weight }) => ({ term: podAffinityTerm, weight: -weight }))
     ]
-    return said.filter(({ term }) => termSelects(term, by, of))
+    return weightedTerms.filter(({ term }) => termSelects(term, by, of))
       .map(({ term, weight }) => [term.topologyKey, weight] as const)
   }
   // A placed pod's required affinity to the pod has weight 1 (hardPodAffinityWeight).
@@ -30,9 +30,9 @@ const preferences = (pod: Pod, other: Pod): ReadonlyArray<readonly [key: string,
 
 /** From 0 for the node with the lowest sum of weights to 100 for the node with the highest. */
 export const affinityScores = (pod: Pod, nodes: ReadonlyArray<Node>, { placed }: Around): ReadonlyArray<number> => {
-  const said = placed.flatMap(({ node, pod: other }) => preferences(pod, other).map(([key, weight]) =>
+  const weightedTerms = placed.flatMap(({ node, pod: other }) => preferences(pod, other).map(([key, weight]) =>
     ({ key, weight, domain: domainOf(node, key) })))
-  const sums = nodes.map((node) => said.reduce((sum, { domain, key, weight }) =>
+  const sums = nodes.map((node) => weightedTerms.reduce((sum, { domain, key, weight }) =>
     domain !== undefined && domainOf(node, key) === domain ? sum + weight : sum, 0))
   const [low, high] = [Math.min(...sums), Math.max(...sums)]
   return sums.map((sum) => high === low ? 0 : Math.trunc(most * ((sum - low) / (high - low))))

@@ -1,19 +1,19 @@
-/** The reason and plugins with which a pod returns to the queue. */
+/** Tests two scheduler properties: the plugins with which a pod is requeued, and when an assumed pod is forgotten. */
 import { expect, it } from "vitest"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { properties } from "#properties/scheduler.ts"
 
-const says = (at_ms: number, event: object): Given => [at_ms, "scheduler/0", event, "u"]
+const schedulerEvent = (at_ms: number, event: object): Given => [at_ms, "scheduler/0", event, "u"]
 
-it("an attempt in which nodes rejected a pod is not reported as an error", () => {
+it("requeuing a pod as an error, without plugins, is a violation if plugins rejected nodes in that attempt", () => {
   const endsInError = (...lines: ReadonlyArray<Given>): string | undefined =>
     broken(named(properties, "scheduler.requeued-with-rejecting-plugins"),
-      [says(1, { type: "scheduling.began", uid: "u", revision: 2 }), ...lines,
-        says(1, { type: "schedulingQueue.returned", reason: "error", plugins: [], woken: false })])
+      [schedulerEvent(1, { type: "scheduling.began", uid: "u", revision: 2 }), ...lines,
+        schedulerEvent(1, { type: "schedulingQueue.returned", reason: "error", plugins: [], woken: false })])
   const failed = (nodes: number): Given =>
-    says(1, { type: "scheduling.failed", uid: "u", nodes, refused: nodes === 0 ? {} : { NodePorts: nodes } })
+    schedulerEvent(1, { type: "scheduling.failed", uid: "u", nodes, refused: nodes === 0 ? {} : { NodePorts: nodes } })
   expect(endsInError(failed(0))).toBeUndefined()
-  expect(endsInError(failed(1), says(1, { type: "scheduling.began", uid: "u", revision: 2 }))).toBeUndefined()
+  expect(endsInError(failed(1), schedulerEvent(1, { type: "scheduling.began", uid: "u", revision: 2 }))).toBeUndefined()
   expect(endsInError(failed(1))).toContain('expected "NodePorts"')
 })
 
@@ -21,7 +21,8 @@ it("a pod is forgotten during its binding only if it has been deleted", () => {
   const forgets = (meta: object): string | undefined =>
     broken(named(properties, "scheduler.forgets-only-after-binding"), [
       new Commits().put(0, "pods", podOf("p", "u", {}, {}, meta)),
-      says(1, { type: "podBinding.began", node: "n" }), says(2, { type: "schedulerCache.forgotten", node: "n" })])
+      schedulerEvent(1, { type: "podBinding.began", node: "n" }),
+      schedulerEvent(2, { type: "schedulerCache.forgotten", node: "n" })])
   expect(forgets({ deletionTimestamp: "2026-01-01T00:00:00Z" })).toBeUndefined()
   expect(forgets({})).toContain("while it was being bound")
 })

@@ -55,9 +55,9 @@ const returnsWithItsPlugins = always({
   check: ({ plugins, reason, woken }, context) => {
     const failed = attemptAt(context)?.failed?.event
     const expected = failed?.uid === context.entity && failed.nodes > 0 ? Object.keys(failed.refused) : []
-    const [reported, wanted] = [plugins, expected].map((names) => names.toSorted().join(", "))
-    return (reported === wanted && (reason === "unschedulable" || !woken))
-      || `requeued pod ${context.entity} as rejected by "${reported}"; expected "${wanted}"`
+    const [reported, expectedPlugins] = [plugins, expected].map((names) => names.toSorted().join(", "))
+    return (reported === expectedPlugins && (reason === "unschedulable" || !woken))
+      || `requeued pod ${context.entity} as rejected by "${reported}"; expected "${expectedPlugins}"`
   }
 })
 

@@ -25,29 +25,31 @@ interface Finding {
   readonly begin: string
   readonly reasons: ReadonlyArray<string>
   /** The message if no node was evaluated. Its reason belongs to no node, so it has no count. */
-  readonly whole: string
+  readonly messageWithoutCounts: string
 }
 type Failed = Extract<Line["event"], { readonly type: "scheduling.failed" }>
 const findingOf = ({ nodes, reasons }: Failed, at_ms: number): Finding => ({
   at_ms, reason: "Unschedulable",
   begin: nodes === 0 ? "no nodes available" : `0/${nodes} nodes are available: `,
   reasons: Object.entries(reasons).map(([reason, count]) => `${count} ${reason}`),
-  whole: `0/${nodes} nodes are available: ${Object.keys(reasons).join()}.`
+  messageWithoutCounts: `0/${nodes} nodes are available: ${Object.keys(reasons).join()}.`
 })
 /** The message of a failed binding begins with the plugin that failed. */
 const bindingFailure = (at_ms: number): Finding =>
-  ({ at_ms, reason: "SchedulerError", begin: "running Bind plugin ", reasons: [], whole: "running PreBind plugin " })
-const describes = ({ message = "" }: PodCondition, { begin, reasons, whole }: Finding): boolean =>
-  message.startsWith(whole) || message.startsWith(begin) && reasons.every((reason) => message.includes(reason))
+  ({ at_ms, reason: "SchedulerError", begin: "running Bind plugin ", reasons: [],
+    messageWithoutCounts: "running PreBind plugin " })
+const describes = ({ message = "" }: PodCondition, { begin, reasons, messageWithoutCounts }: Finding): boolean =>
+  message.startsWith(messageWithoutCounts) || message.startsWith(begin)
+    && reasons.every((reason) => message.includes(reason))
 
 /** A timestamp is truncated to a whole second, and comes from a clock that may be off by less than another. */
-const stamp_ms = 2 * 1_000
+const timestampTolerance_ms = 2 * 1_000
 
 /**
  * A merge patch replaces the whole list, so the other conditions must not change, nor lastTransitionTime unless the
  * status does. A new time is that of the cycle, however long the API server or etcd delayed the patch.
  */
-const wrongList = (
+const checkConditionList = (
   pod: Pod, previous: Pod, findings: ReadonlyArray<Finding>, doClocksAgree: boolean
 ): string | undefined => {
   const before = previous.status.conditions ?? []
@@ -62,7 +64,7 @@ const wrongList = (
     return since === was.lastTransitionTime ? undefined : "with a new lastTransitionTime but the same status"
   }
   const isTime = since !== undefined && (!doClocksAgree
-    || findings.some(({ at_ms }) => Math.abs(epoch_ms + at_ms - millisOf(since)) <= stamp_ms))
+    || findings.some(({ at_ms }) => Math.abs(epoch_ms + at_ms - millisOf(since)) <= timestampTolerance_ms))
   return isTime ? undefined : `since ${since}, but no cycle failed at that time`
 }
 
@@ -81,12 +83,13 @@ export const conditionIsTrue = ({ faultFree }: History): (line: Line) => Monitor
     else if (change?.type === "object.updated") {
       const { key, object: pod, previous } = change
       if (pod.status.conditions === previous.status.conditions) return undefined
-      const now = scheduledOf(pod)
+      const current = scheduledOf(pod)
       const before = scheduledOf(previous)
-      if (now === before || now?.status !== "False" || now.message === before?.message) return undefined
-      const findings = failed.get(entity)?.filter((one) => one.reason === now.reason && describes(now, one)) ?? []
-      const wrong = findings.length > 0 ? wrongList(pod, previous, findings, faultFree.doClocksAgree)
-        : `with reason ${now.reason} and a message that no cycle produced: ${now.message}`
+      if (current === before || current?.status !== "False" || current.message === before?.message) return undefined
+      const findings = failed.get(entity)?.filter((one) => one.reason === current.reason && describes(current, one))
+        ?? []
+      const wrong = findings.length > 0 ? checkConditionList(pod, previous, findings, faultFree.doClocksAgree)
+        : `with reason ${current.reason} and a message that no cycle produced: ${current.message}`
       return wrong === undefined ? satisfied : `pod ${key} is reported as unschedulable ${wrong}`
     }
     return undefined

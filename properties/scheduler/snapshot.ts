@@ -192,7 +192,7 @@ export class Snapshots {
   }
 
   /** Why the pod does not fit, in the scheduler's own view; undefined when it does. */
-  refusal(snapshot: Snapshot, uid: string, requests: Amounts, name: string): string | undefined {
+  rejection(snapshot: Snapshot, uid: string, requests: Amounts, name: string): string | undefined {
     const known = snapshot.nodes.get(name)
     if (known === undefined) return `node ${name} is not in the scheduler's cache`
     const resource = lacks(requests, snapshot.used.get(name) ?? new Map(), known.allocatable)

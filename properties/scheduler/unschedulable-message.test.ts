@@ -10,12 +10,12 @@ const attempt: ReadonlyArray<Given> = [[1, "scheduler/0", { type: "scheduling.be
   [1, "scheduler/0", { type: "scheduling.failed", uid: "u" }]]
 
 it("a pod has no more unexplained messages than attempts that cannot be recomputed", () => {
-  const told = (attempts: ReadonlyArray<Given>, ...messages: ReadonlyArray<string>): string | undefined => {
+  const violationOf = (attempts: ReadonlyArray<Given>, ...messages: ReadonlyArray<string>): string | undefined => {
     const commits = new Commits()
     return broken(property, [commits.put(0, "pods", podOf("p", "u", spec)), ...attempts,
       ...messages.map((message) => commits.put(2, "pods",
         podOf("p", "u", spec, { conditions: [{ type: "PodScheduled", reason: "Unschedulable", message }] })))])
   }
-  expect(told([...attempt, ...attempt], "one", "two", "one")).toBeUndefined()
-  expect(told(attempt, "one", "two")).toContain('has the message "two"')
+  expect(violationOf([...attempt, ...attempt], "one", "two", "one")).toBeUndefined()
+  expect(violationOf(attempt, "one", "two")).toContain('has the message "two"')
 })

@@ -10,8 +10,8 @@ import { satisfied, type MonitorResult } from "#properties/property.ts"
 import { Attempts, cycleOf } from "#properties/scheduler/attempts.ts"
 import type { Cycle } from "#properties/scheduler/expected-cycle.ts"
 import { priorityOf } from "#properties/scheduler/fit.ts"
-import { isFinal } from "#properties/scheduler/plugins.ts"
-import { awaitsVictims, refusalWithout } from "#properties/scheduler/preemption.ts"
+import { isUnresolvable } from "#properties/scheduler/plugins.ts"
+import { awaitsVictims, rejectionWithout } from "#properties/scheduler/preemption.ts"
 import type { Place } from "#properties/scheduler/snapshot.ts"
 
 /** "0/3 nodes are available: 1 Insufficient cpu, 2 node(s) were unschedulable." */
@@ -23,18 +23,18 @@ const whyNoPreemption = (cycle: Cycle): string | undefined => {
   const { nodes: { length: nodes }, places, pod } = cycle
   if (pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never."
   const lowerOn = ({ pods }: Place) => pods.filter((other) => priorityOf(other) < priorityOf(pod))
-  const open = [...places].filter(([, place]) =>
-    !isFinal(refusalWithout(cycle, place, new Set())!, pod, place.known))
+  const resolvable = [...places].filter(([, place]) =>
+    !isUnresolvable(rejectionWithout(cycle, place, new Set())!, pod, place.known))
   if (awaitsVictims(cycle)) return "not eligible due to a terminating pod on the nominated node."
   const reasons = new Map<string, number>()
   const count = (reason: string, of = 1): unknown => reasons.set(reason, (reasons.get(reason) ?? 0) + of)
-  if (open.length < nodes) count("Preemption is not helpful for scheduling", nodes - open.length)
-  for (const [, place] of open) {
+  if (resolvable.length < nodes) count("Preemption is not helpful for scheduling", nodes - resolvable.length)
+  for (const [, place] of resolvable) {
     const lower = new Set(lowerOn(place))
-    const refusal = lower.size === 0 ? { reasons: ["No preemption victims found for incoming pod"] }
-      : refusalWithout(cycle, place, lower)
-    if (refusal === undefined) return undefined
-    for (const reason of refusal.reasons) count(reason)
+    const rejection = lower.size === 0 ? { reasons: ["No preemption victims found for incoming pod"] }
+      : rejectionWithout(cycle, place, lower)
+    if (rejection === undefined) return undefined
+    for (const reason of rejection.reasons) count(reason)
   }
   return sentence(nodes, reasons)
 }
@@ -47,9 +47,9 @@ const messageOf = (cycle: Cycle): string => {
   const { length: nodes } = cycle.nodes
   if (nodes === 0) return "no nodes available to schedule pods"
   if (cycle.rejected !== undefined) return `0/${nodes} nodes are available: ${cycle.rejected}. not found`
-  const why = whyNoPreemption(cycle)
+  const reason = whyNoPreemption(cycle)
   const found = sentence(nodes, cycle.reasons)
-  return why === undefined ? found : `${found} no new claims to deallocate, preemption: ${why}`
+  return reason === undefined ? found : `${found} no new claims to deallocate, preemption: ${reason}`
 }
 
 /** The message comes from one of the pod's attempts, however late it is written. */
@@ -77,11 +77,11 @@ export const messageIsCorrect = (history: History): (line: Line) => MonitorResul
     if (is?.reason !== "Unschedulable" || is.message === was?.message) return undefined
     const known = messages.get(entity)
     if (known?.has(is.message ?? "") === true) return satisfied
-    const left = unclear.get(entity) ?? 0
-    if (left === 0) {
+    const uncertainAttempts = unclear.get(entity) ?? 0
+    if (uncertainAttempts === 0) {
       return known && `pod ${change.key} has the message "${is.message}"; expected "${[...known].join('" or "')}"`
     }
-    unclear.set(entity, left - 1)
+    unclear.set(entity, uncertainAttempts - 1)
     messages.set(entity, (known ?? new Set()).add(is.message ?? ""))
     return { name: "cycle-uncertain" }
   }

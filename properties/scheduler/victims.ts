@@ -43,7 +43,7 @@ export const deletesOnlyVictims = ({ now }: History): (line: Line) => MonitorRes
     const schedulers = victims.get(uid)
     if (schedulers === undefined) return `${agent} deleted ${key} (${uid}), which is not a preemption victim`
     if (removedByIt.has(uid)) return { name: "removed-by-patch" }
-    // Any version counts, since the condition may have changed since.
+    // The condition may have changed after it was set, so the check accepts any version of the pod that has it.
     const isMarked = now.pods.versions(uid).some(({ object }) =>
       object?.status.conditions?.some((one) => isPreemptionMark(one, schedulers)) === true)
     return isMarked ? satisfied : `${agent} deleted ${key} without setting DisruptionTarget first`
@@ -118,7 +118,7 @@ export const preemptionIsComplete = (history: History): (line: Line) => MonitorR
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
-        for (const known of [begun, nominated]) known.forget(event.process)
+        for (const table of [begun, nominated]) table.forget(event.process)
         return undefined
       case "podNomination.began":
         return void nominated.set(actor, entity, event.node)

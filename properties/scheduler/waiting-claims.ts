@@ -54,19 +54,19 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Mon
   }
   return (line) => {
     const { actor, at_ms, entity, event, state } = line
-    let said: MonitorResult
+    let result: MonitorResult
     for (const [by, uid, { since_ms }] of unschedulable) {
       if (since_ms >= at_ms) continue
       const one = check(by, uid)
       if (typeof one === "string") return one
       if (one === undefined) continue
-      said = one
+      result = one
       // The result stands until something changes.
       unschedulable.set(by, uid, { since_ms: Infinity })
     }
     snapshots.line(line)
     if (event.type === "process.crashed" || event.type === "process.stopped") {
-      for (const known of [unschedulable, preempting, assumed]) known.forget(event.process)
+      for (const table of [unschedulable, preempting, assumed]) table.forget(event.process)
     } else if (event.type === "schedulerNode.removed" || event.type === "podBinding.failed" || isBypass(line)) {
       // The claim's user disappeared with its node, or was never bound. That requeues no waiting pod.
       unschedulable.forget(actor)
@@ -85,6 +85,6 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Mon
         if (isChange || by === actor) unschedulable.set(by, uid, { since_ms: at_ms })
       }
     }
-    return said
+    return result
   }
 }

@@ -115,16 +115,16 @@ export const isForOneNode = ({ spec }: PersistentVolume): boolean =>
 
 /** False if a kubelet would refuse to mount the pod's claims after a reboot: one is terminating or lost its volume. */
 export const canMountAgain = ({ now }: Pick<History, "now">, { metadata, spec }: Pod): boolean =>
-  (spec.volumes ?? []).every(({ persistentVolumeClaim: wanted }) => {
-    if (wanted === undefined) return true
-    const claim = now.persistentvolumeclaims.named(`${metadata.namespace}/${wanted.claimName}`)
+  (spec.volumes ?? []).every(({ persistentVolumeClaim: reference }) => {
+    if (reference === undefined) return true
+    const claim = now.persistentvolumeclaims.named(`${metadata.namespace}/${reference.claimName}`)
     return claim !== undefined && !hasDeletionTimestamp(claim) && claim.status.phase === "Bound"
   })
 
 /** The volumes that the pod's claims are bound to. */
 export const volumesOf = ({ now }: Pick<History, "now">, { metadata, spec }: Pod): ReadonlyArray<PersistentVolume> =>
-  (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: wanted }) => {
-    const claim = wanted && now.persistentvolumeclaims.named(`${metadata.namespace}/${wanted.claimName}`)
+  (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: reference }) => {
+    const claim = reference && now.persistentvolumeclaims.named(`${metadata.namespace}/${reference.claimName}`)
     return now.persistentvolumes.named(claim?.spec.volumeName ?? "") ?? []
   })
 /** The zones of the pod's volumes. Most volumes have none. */

@@ -29,7 +29,7 @@ const claimedStays = always({
 
 const findsAll = always("storage.data-durable",
   "a pod that mounts a claim finds all data that was written for that claim", [], (history) => {
-    /** By uid of the claim. */
+    /** The number of records written for each claim, by uid. */
     const written = new Map<string, number>()
     /** By pod and volume name: the uid of the mounted claim. Another claim may have taken its name since. */
     const claims = new Map<string, string | undefined>()

@@ -67,14 +67,14 @@ class Claimers {
   #canHave(pod: Pod): boolean {
     const { namespace, uid } = pod.metadata
     const isPlaced = nodeOf(pod) !== ""
-    return pod.spec.volumes!.every(({ persistentVolumeClaim: wanted }) => {
-      if (wanted === undefined) return true
-      const claim = this.#now.persistentvolumeclaims.named(`${namespace}/${wanted.claimName}`)
+    return pod.spec.volumes!.every(({ persistentVolumeClaim: reference }) => {
+      if (reference === undefined) return true
+      const claim = this.#now.persistentvolumeclaims.named(`${namespace}/${reference.claimName}`)
       return claim !== undefined && !hasDeletionTimestamp(claim) && claim.status.phase !== "Lost"
         && (!isPlaced || claim.status.phase === "Bound") && !namesUnusableVolume({ now: this.#now }, claim)
         && !this.#hasDeletionTimestamp(claim.spec.volumeName)
         && ![...this.pods.values()].some((other) => other.metadata.uid !== uid
-          && isUsedBy(namespace, wanted.claimName, other))
+          && isUsedBy(namespace, reference.claimName, other))
     })
   }
   /** A claim may keep a terminating volume, with or without its data, but no driver attaches it any more. */
@@ -125,7 +125,7 @@ const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
   "a volume that no pod on a node needs is eventually detached from that node", [], (history) => {
     const attachments = history.part(Attachments)
     const since = new Since()
-    const isWanted = (handle: string, node: string): boolean => {
+    const isNeeded = (handle: string, node: string): boolean => {
       const { name = "", namespace = "" } = volumeAt(history, handle)?.spec.claimRef ?? {}
       return history.now.pods.by("node", node).some((pod) => needsVolumes(pod) && isUsedBy(namespace, name, pod))
     }
@@ -135,7 +135,7 @@ const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
         if (line.event.type === "volume.detached") since.set(`${line.entity} on ${line.event.node}`, false, line)
         for (const handle of attachments.handles()) {
           for (const node of attachments.of(handle).nodes) {
-            if (since.set(`${handle} on ${node}`, !isWanted(handle, node), line)) begun++
+            if (since.set(`${handle} on ${node}`, !isNeeded(handle, node), line)) begun++
           }
         }
         return begun

@@ -30,24 +30,24 @@ const directoriesOf = ({ spec }: Pod, container: string): ReadonlyArray<string> 
 const usesItsOwn = always("storage.local-volumes-present-at-start",
   "before any fault, a program finds its pod's emptyDir volumes when it starts", [], ({ faultFree, now }) => {
     const writers = new Set<string>()
-    const open = new Map<string, { readonly at_ms: number; readonly left: Set<string> }>()
+    const open = new Map<string, { readonly at_ms: number; readonly pending: Set<string> }>()
     return ({ at_ms, entity, event }) => {
       if (!faultFree.isSinceStart) return undefined
       let checked = 0
       for (const [id, one] of open) {
         if (one.at_ms === at_ms) continue
         open.delete(id)
-        if (one.left.size > 0) return `container ${id} started but has not ${[...one.left].join(", ")}`
+        if (one.pending.size > 0) return `container ${id} started but has not ${[...one.pending].join(", ")}`
         checked++
       }
       if (event.type === "container.created" && event.program.write_ms !== undefined) writers.add(entity)
       else if (event.type === "container.exited") open.delete(entity)
-      else if (event.type === "directory.read") open.get(event.container)?.left.delete(`read ${event.volume}`)
-      else if (event.type === "directory.written") open.get(event.container)?.left.delete(`written ${event.volume}`)
+      else if (event.type === "directory.read") open.get(event.container)?.pending.delete(`read ${event.volume}`)
+      else if (event.type === "directory.written") open.get(event.container)?.pending.delete(`written ${event.volume}`)
       else if (event.type === "container.started" && event.portTaken === undefined) {
         const pod = now.pods.known(event.podUid)
         const names = pod === undefined ? [] : directoriesOf(pod, event.name)
-        if (names.length > 0) open.set(entity, { at_ms, left: new Set(names.flatMap((name) =>
+        if (names.length > 0) open.set(entity, { at_ms, pending: new Set(names.flatMap((name) =>
           writers.has(entity) ? [`read ${name}`, `written ${name}`] : [`read ${name}`])) })
       }
       return checked
@@ -71,16 +71,16 @@ const follow_ms = 300_000 // ASSUMED: allows for an API server outage.
 const filesFollow = leadsTo("storage.config-map-update-propagates",
   "a ready pod eventually reads the current content of its ConfigMap", [], ({ containers, now }) => {
     const open = new Map<string, Obligation>()
-    /** By pod: what each of its containers has read. */
+    /** By pod and volume: what each of the pod's containers has read. */
     const read = new Map<string, Map<string, string>>()
     const isBehind = (pod: Pod): boolean => pod.spec.volumes!.some(({ configMap, name }) => {
       // A volume that selects keys has different content.
-      const said = configMap === undefined || configMap.items !== undefined ? undefined
+      const data = configMap === undefined || configMap.items !== undefined ? undefined
         : now.configmaps.named(`${pod.metadata.namespace}/${configMap.name}`)?.data
       const seen = read.get(`${pod.metadata.uid} ${name}`)
       // What an exited container read no longer counts.
-      return said !== undefined && seen !== undefined && containers.ofUid(pod.metadata.uid)
-        .some(({ id }) => (seen.get(`${id} ${name}`) ?? contentOf(said)) !== contentOf(said))
+      return data !== undefined && seen !== undefined && containers.ofUid(pod.metadata.uid)
+        .some(({ id }) => (seen.get(`${id} ${name}`) ?? contentOf(data)) !== contentOf(data))
     })
     return {
       line: (line) => {

@@ -50,8 +50,8 @@ class LateAttachments {
     const made = committed(line, "volumeattachments")?.object
     if (made === undefined) return
     const { nodeName, source: { persistentVolumeName: volume } } = made.spec
-    const since_ms = Math.min(at_ms, ...Array.from(this.#pending, ([, , { key, at_ms: asked_ms }]) =>
-      key === made.metadata.name ? asked_ms : at_ms))
+    const since_ms = Math.min(at_ms, ...Array.from(this.#pending, ([, , { key, at_ms: requested_ms }]) =>
+      key === made.metadata.name ? requested_ms : at_ms))
     const isLate = this.#now.volumeattachments.all().some(({ metadata: { uid }, spec }) => uid !== made.metadata.uid
       && spec.source.persistentVolumeName === volume && this.#now.volumeattachments.first(uid)!.at_ms > since_ms)
     if (isLate) this.#late.add(`${volume} ${nodeName}`)

@@ -15,14 +15,15 @@ import type { Line } from "#model/events.ts"
  * True if the name has had one uid since that revision. Until it observes a recreation, the scheduler uses the old
  * object.
  */
-const isNoOther = (versions: Iterable<Version<{ readonly metadata: { readonly uid: string } }>>, shown: number) =>
-  new Set(since(versions, shown).map(({ metadata }) => metadata.uid)).size === 1
-/** The versions under a name from that revision on. */
-const since = <T>(versions: Iterable<Version<T>>, shown: number): ReadonlyArray<T> => {
+const hasOneUid =
+  (versions: Iterable<Version<{ readonly metadata: { readonly uid: string } }>>, cacheRevision: number) =>
+  new Set(since(versions, cacheRevision).map(({ metadata }) => metadata.uid)).size === 1
+/** Returns the versions under a name from that revision on. */
+const since = <T>(versions: Iterable<Version<T>>, cacheRevision: number): ReadonlyArray<T> => {
   const found: Array<T> = []
   for (const { object, revision } of versions) {
     if (object !== undefined) found.push(object)
-    if (revision <= shown) break
+    if (revision <= cacheRevision) break
   }
   return found
 }
@@ -44,7 +45,7 @@ interface Choice {
 }
 
 /** Checked when the scheduler sends the binding, since claims may become bound while it waits for them. */
-const placedThere = (history: History): (line: Line) => MonitorResult => {
+const boundInZone = (history: History): (line: Line) => MonitorResult => {
   const { informers, now } = history
   const attempts = history.part(Attempts)
   const chosen = new ByActor<Choice>()
@@ -63,22 +64,22 @@ const placedThere = (history: History): (line: Line) => MonitorResult => {
     if (pod === undefined || choice === undefined || !hasClaims(pod)) return undefined
     const zones = zonesOf(history, pod)
     const volumes = volumesOf(history, pod)
-    const areKnown = claimsOf(pod).every((key) => isNoOther(now.persistentvolumeclaims.history(key), choice.claims))
-      && volumes.every(({ metadata }) => isNoOther(now.persistentvolumes.history(metadata.name), choice.volumes))
+    const areKnown = claimsOf(pod).every((key) => hasOneUid(now.persistentvolumeclaims.history(key), choice.claims))
+      && volumes.every(({ metadata }) => hasOneUid(now.persistentvolumes.history(metadata.name), choice.volumes))
     if (zones.length === 0) return undefined
     if (!areKnown) return { name: "recreated-object" }
     if (volumes.some(isBindableAnywhere)) return { name: "zone-only-in-label" }
     const { name } = choice
     // A node without a zone matches every zone.
-    const isThere = since(now.nodes.history(name), choice.node).some((node) =>
+    const isInZone = since(now.nodes.history(name), choice.node).some((node) =>
       node.metadata.labels?.[zoneLabel] === undefined || isInZones(node, zones))
-    return isThere ? satisfied : `pod ${event.key} was bound to ${name}, but its volumes are in ${zones.join(", ")}`
+    return isInZone ? satisfied : `pod ${event.key} was bound to ${name}, but its volumes are in ${zones.join(", ")}`
   }
 }
 
 export const zones: ReadonlyArray<Property> = [
   always("scheduler.volume-topology-respected",
-    "the scheduler binds a pod only to a node in the zones of the pod's volumes", [], placedThere,
+    "the scheduler binds a pod only to a node in the zones of the pod's volumes", [], boundInZone,
     ["podBinding.began", "request.sent"]),
   sometimes({ id: "scheduler.zonal-volume-pod-bound", says: "a pod with a zonal volume mounts a volume",
     each: "volume.mounted", while: ({ podUid }, context) => {

@@ -17,13 +17,13 @@ const isHeard = ({ hears }: Always, { event }: Line): boolean => {
 }
 
 /** Returns the first violation as "<seq>: <message>", or undefined if the property holds. */
-export const broken = (promise: Always, given: ReadonlyArray<Given>): string | undefined => {
+export const broken = (property: Always, given: ReadonlyArray<Given>): string | undefined => {
   const history = new History()
-  const onEvent = promise.make(history)
+  const onEvent = property.make(history)
   for (const line of lined(given)) {
     history.settle()
     history.onEvent(line)
-    const what = isHeard(promise, line) ? onEvent(line) : undefined
+    const what = isHeard(property, line) ? onEvent(line) : undefined
     if (typeof what === "string") return `${line.seq}: ${what}`
   }
   return undefined

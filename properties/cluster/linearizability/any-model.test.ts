@@ -13,13 +13,13 @@ describe.each<Kind>(["register", "list", "transactions"])("small histories of a 
   it("get the same verdict as from an exhaustive oracle", () => {
     const counts = { legal: 0, illegal: 0 }
     for (let seed = 1; seed <= 4_000; seed++) {
-      const whole = served(kind, seed, 3 + seed % 5, 1 + seed % 4, seed % 3 === 0 ? 2 : 8)
-      const play = seed % 2 === 0 ? whole : bent(whole, seed)
+      const validPlay = served(kind, seed, 3 + seed % 5, 1 + seed % 4, seed % 3 === 0 ? 2 : 8)
+      const play = seed % 2 === 0 ? validPlay : bent(validPlay, seed)
       const legal = isLegal(play)
       counts[legal ? "legal" : "illegal"]++
-      const said = verdict(play)
-      if ((said.type === "linearizable") !== legal) {
-        expect.fail(`seed ${seed}: ${legal ? "legal" : "illegal"}, judged ${said.type}: ${
+      const result = verdict(play)
+      if ((result.type === "linearizable") !== legal) {
+        expect.fail(`seed ${seed}: ${legal ? "legal" : "illegal"}, judged ${result.type}: ${
           JSON.stringify(play)}`)
       }
     }
@@ -27,9 +27,9 @@ describe.each<Kind>(["register", "list", "transactions"])("small histories of a 
     expect(counts.illegal).toBeGreaterThan(300)
   })
 })
-describe("wide histories", () => {
+describe("highly concurrent histories", () => {
   it.each<readonly [Kind, number]>([["register", 200], ["list", 200], ["transactions", 200]])(
-    "of a %s, ten at a time with lost answers, are decided, and lawful ones held", (kind, seeds) => {
+    "of a %s, ten at a time with lost responses, get a verdict, and valid ones are linearizable", (kind, seeds) => {
       const verdicts: Record<string, number> = {}
       for (let seed = 1; seed <= seeds; seed++) {
         const { type } = verdict(served(kind, seed, 120, 10), 1_000_000)

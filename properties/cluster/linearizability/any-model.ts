@@ -50,14 +50,15 @@ interface Answered<O extends Operation> {
 }
 
 /** The responses in order, each with the operations pending at that time, earliest response first. */
-const answersOf = <O extends Operation>(operations: ReadonlyArray<O>) => {
-  const known = operations.filter(({ answered }) => answered !== undefined).sort((a, b) => a.answered! - b.answered!)
-  const begun = [...known].sort((a, b) => a.invoked - b.invoked)
+const responsesOf = <O extends Operation>(operations: ReadonlyArray<O>) => {
+  const responded =
+    operations.filter(({ answered }) => answered !== undefined).sort((a, b) => a.answered! - b.answered!)
+  const begun = [...responded].sort((a, b) => a.invoked - b.invoked)
   const free: Array<bigint> = []
   let slots = 0
   let next = 0
   const open: Array<Answered<O>> = []
-  return known.map((op) => {
+  return responded.map((op) => {
     for (; next < begun.length && begun[next]!.invoked < op.answered!; next++) {
       const one = { op: begun[next]!, slot: free.pop() ?? 1n << BigInt(slots++) }
       const place = open.findIndex((other) => other.op.answered! > one.op.answered!)
@@ -93,31 +94,31 @@ class Visited {
 export const search = <O extends Operation>(
   model: Model, operations: ReadonlyArray<O>, budget: number
 ): Verdict<O> => {
-  const answers = answersOf(operations)
+  const responses = responsesOf(operations)
   const unknown = unknownOf(operations)
   const visited = new Visited()
   const stack: Array<Configuration> = []
   let furthest = 0
   let states = new Set<number>()
-  const visit = (now: Configuration): void => {
-    if (!visited.isNew(now)) return
-    stack.push(now)
-    if (now.at > furthest) states = new Set()
-    furthest = Math.max(furthest, now.at)
-    if (now.at === furthest) states.add(now.state)
+  const visit = (current: Configuration): void => {
+    if (!visited.isNew(current)) return
+    stack.push(current)
+    if (current.at > furthest) states = new Set()
+    furthest = Math.max(furthest, current.at)
+    if (current.at === furthest) states.add(current.state)
   }
   visit({ at: 0, state: model.initial, done: 0n, used: unknown.map(() => 0) })
   while (stack.length > 0) {
     if (visited.size > budget) return { type: "outOfBudget", answered: furthest }
-    const now = stack.pop()!
-    if (now.at === answers.length) return { type: "linearizable", configurations: visited.size }
-    const { own, underWay } = answers[now.at]!
-    let { done } = now
+    const current = stack.pop()!
+    if (current.at === responses.length) return { type: "linearizable", configurations: visited.size }
+    const { own, underWay } = responses[current.at]!
+    let { done } = current
     const changing = new Map<number, { readonly slot: bigint; readonly state: number }>()
     const open = new Set<number>()
     for (const { op, slot } of underWay) {
       if ((done & slot) !== 0n) continue
-      const state = model.step(now.state, op.what)
+      const state = model.step(current.state, op.what)
       if (model.isRead(op.what)) done |= state === undefined ? 0n : slot
       else {
         if (state !== undefined && !changing.has(op.what)) changing.set(op.what, { slot, state })
@@ -125,19 +126,19 @@ export const search = <O extends Operation>(
       }
     }
     if ((done & own.slot) !== 0n) {
-      visit({ ...now, at: now.at + 1, done: done & ~own.slot })
+      visit({ ...current, at: current.at + 1, done: done & ~own.slot })
       continue
     }
     // The stack pops in reverse: the responding operation first, then other pending ones, then unknown ones.
     unknown.forEach(({ invoked, what }, i) => {
-      const count = now.used[i]!
+      const count = current.used[i]!
       if (open.has(what) || !(invoked[count]! < own.op.answered!)) return
-      const state = model.step(now.state, what)
-      if (state === undefined || state === now.state) return
-      visit({ ...now, state, done, used: now.used.with(i, count + 1) })
+      const state = model.step(current.state, what)
+      if (state === undefined || state === current.state) return
+      visit({ ...current, state, done, used: current.used.with(i, count + 1) })
     })
-    for (const { slot, state } of [...changing.values()].reverse()) visit({ ...now, state, done: done | slot })
+    for (const { slot, state } of [...changing.values()].reverse()) visit({ ...current, state, done: done | slot })
   }
-  return { type: "violation", answer: answers[furthest]!.own.op, states: [...states],
+  return { type: "violation", answer: responses[furthest]!.own.op, states: [...states],
     configurations: visited.size }
 }

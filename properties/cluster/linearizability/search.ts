@@ -57,74 +57,79 @@ const describe = (op: Known): string => {
 /** The revisions of all known changes. An unobserved revision is none of them. */
 type Revisions = ReadonlySet<number>
 
-const mayBe = ({ mod, from, until, isnt }: Configuration, seen: number, known: Revisions): boolean =>
-  mod === seen || (mod === unseen && seen >= from && seen <= until && !known.has(seen) && !isnt.includes(seen))
+const mayBe = ({ mod, from, until, isnt }: Configuration, seen: number, changeRevisions: Revisions): boolean =>
+  mod === seen || (mod === unseen && seen >= from && seen <= until && !changeRevisions.has(seen)
+    && !isnt.includes(seen))
 
 /** The least revision after this one that no known change has. */
-const freeAfter = (revision: number, known: Revisions): number => {
+const freeAfter = (revision: number, changeRevisions: Revisions): number => {
   let free = revision + 1
-  while (known.has(free)) free++
+  while (changeRevisions.has(free)) free++
   return free
 }
 
 /** The configuration after a response at `revision`, which caps an unobserved one. `seen` is the key's new state. */
 const after = (
-  { mod, from, until, isnt, least, unknown }: Configuration, known: Revisions, revision: number, seen = mod, own = false
+  { mod, from, until, isnt, least, unknown }: Configuration, changeRevisions: Revisions, revision: number, seen = mod,
+  own = false
 ): Configuration | undefined => {
   if (least > (own ? revision - 1 : revision)) return undefined
   if (seen !== unseen) return { mod: seen, from: 0, until: 0, isnt: [], least: revision, unknown }
-  const left = { mod, from, until: Math.min(until, revision), isnt, least: revision, unknown }
-  for (let one = from; one <= left.until; one++) if (mayBe(left, one, known)) return left
+  const successor = { mod, from, until: Math.min(until, revision), isnt, least: revision, unknown }
+  for (let one = from; one <= successor.until; one++) if (mayBe(successor, one, changeRevisions)) return successor
   return undefined
 }
 
 /** Applies a failed condition on `expected` whose response did not say what it found. */
-const not = (now: Configuration, expected: number, revision: number, known: Revisions): Configuration | undefined => {
-  if (now.mod === expected) return undefined
-  return after(mayBe(now, expected, known) ? { ...now, isnt: [...now.isnt, expected] } : now, known, revision)
+const not = (current: Configuration, expected: number, revision: number,
+  changeRevisions: Revisions): Configuration | undefined => {
+  if (current.mod === expected) return undefined
+  return after(mayBe(current, expected, changeRevisions) ? { ...current, isnt: [...current.isnt, expected] } : current,
+    changeRevisions, revision)
 }
 
-const holdsNow = (now: Configuration, expected: number | undefined, known: Revisions): boolean =>
-  expected === undefined || mayBe(now, expected, known)
+const holdsNow = (current: Configuration, expected: number | undefined, changeRevisions: Revisions): boolean =>
+  expected === undefined || mayBe(current, expected, changeRevisions)
 
 /** Returns the next configuration, or undefined if the operation is impossible here. */
-const apply = (now: Configuration, op: Known, known: Revisions): Configuration | undefined => {
+const apply = (current: Configuration, op: Known, changeRevisions: Revisions): Configuration | undefined => {
   const { expected, modRevision, revision } = op
   // The revision that a condition matches must be older than the revision that the operation creates.
-  const isMet = holdsNow(now, expected, known) && (expected === undefined || expected < revision)
+  const isMet = holdsNow(current, expected, changeRevisions) && (expected === undefined || expected < revision)
   switch (op.kind) {
     case "write":
-      return isMet ? after(now, known, revision, revision, true) : undefined
+      return isMet ? after(current, changeRevisions, revision, revision, true) : undefined
     case "delete":
-      return isMet ? after(now, known, revision, 0, now.mod !== 0) : undefined
+      return isMet ? after(current, changeRevisions, revision, 0, current.mod !== 0) : undefined
     case "read":
-      if (modRevision === undefined) return after(now, known, revision)
-      if (modRevision > revision || !mayBe(now, modRevision, known)) return undefined
-      return after(now, known, revision, modRevision)
+      if (modRevision === undefined) return after(current, changeRevisions, revision)
+      if (modRevision > revision || !mayBe(current, modRevision, changeRevisions)) return undefined
+      return after(current, changeRevisions, revision, modRevision)
     case "failed":
-      if (modRevision === undefined) return not(now, expected!, revision, known)
+      if (modRevision === undefined) return not(current, expected!, revision, changeRevisions)
       if (modRevision === expected || modRevision > revision) return undefined
-      return mayBe(now, modRevision, known) ? after(now, known, revision, modRevision) : undefined
+      return mayBe(current, modRevision, changeRevisions) ? after(current, changeRevisions, revision, modRevision)
+        : undefined
   }
 }
 
 /** Applies the unknown operation now. A condition on an unobserved revision determines that revision. */
-const happened = (now: Configuration, op: Unknown, known: Revisions): Configuration | undefined => {
-  if (!holdsNow(now, op.expected, known)) return undefined
-  const unknown = now.unknown.filter((other) => other !== op)
-  const least = Math.max(now.least, op.expected ?? 0)
+const happened = (current: Configuration, op: Unknown, changeRevisions: Revisions): Configuration | undefined => {
+  if (!holdsNow(current, op.expected, changeRevisions)) return undefined
+  const unknown = current.unknown.filter((other) => other !== op)
+  const least = Math.max(current.least, op.expected ?? 0)
   // Deleting an absent key changes nothing, which is the same as never taking effect.
-  if (op.kind === "delete" && now.mod === 0) return undefined
-  const own = freeAfter(least, known)
+  if (op.kind === "delete" && current.mod === 0) return undefined
+  const own = freeAfter(least, changeRevisions)
   return op.kind === "delete" ? { mod: 0, from: 0, until: 0, isnt: [], least: own, unknown }
     : { mod: unseen, from: own, until: Infinity, isnt: [], least: own, unknown }
 }
 
 /** Drops the unknown operations whose condition requires a revision that has passed. */
-const stillPossible = (now: Configuration): Configuration => {
+const stillPossible = (current: Configuration): Configuration => {
   const isDead = ({ expected }: Unknown): boolean => expected !== undefined && expected > 0 &&
-    expected <= now.least && expected !== now.mod && !(now.mod === unseen && expected >= now.from)
-  return now.unknown.some(isDead) ? { ...now, unknown: now.unknown.filter((op) => !isDead(op)) } : now
+    expected <= current.least && expected !== current.mod && !(current.mod === unseen && expected >= current.from)
+  return current.unknown.some(isDead) ? { ...current, unknown: current.unknown.filter((op) => !isDead(op)) } : current
 }
 
 const demandOf = ({ kind, expected }: Unknown): string => `${kind[0]!}${expected ?? ""}`
@@ -189,56 +194,58 @@ class Visited {
 }
 
 /** The fast path for one operation and no unknown ones. Undefined leaves the explanation to the full search. */
-const oneByOne = (start: Configuration, op: Known, floor: number, known: Revisions): Verdict | undefined => {
+const oneByOne = (start: Configuration, op: Known, floor: number, changeRevisions: Revisions): Verdict | undefined => {
   if (op.revision < floor || (op.kind === "write" && op.revision === floor)) return undefined
-  const left = apply(start, op, known)
-  return left === undefined ? undefined : { type: "linearizable", configurations: [left] }
+  const successor = apply(start, op, changeRevisions)
+  return successor === undefined ? undefined : { type: "linearizable", configurations: [successor] }
 }
 
 /**
  * Checks a window of operations that begins and ends with no operation of known outcome pending. `start` has the key's
- * possible configurations, `floor` is the highest earlier revision, and `known` the revisions of known changes.
+ * possible configurations, `floor` is the highest earlier revision, and `changeRevisions` the revisions of known
+ * changes.
  */
 export const search = (
-  start: ReadonlyArray<Configuration>, window: ReadonlyArray<Known>, floor: number, known: Revisions, budget: number
+  start: ReadonlyArray<Configuration>, window: ReadonlyArray<Known>, floor: number, changeRevisions: Revisions,
+  budget: number
 ): Verdict => {
   if (window.length === 1 && start.length === 1 && start[0]!.unknown.length === 0) {
-    const alone = oneByOne(start[0]!, window[0]!, floor, known)
+    const alone = oneByOne(start[0]!, window[0]!, floor, changeRevisions)
     if (alone !== undefined) return alone
   }
   const sorted = inOrder(window)
   const wrong = disorder(sorted, floor)
   if (wrong !== undefined) return { type: "violation", reason: wrong }
   /** The earliest response from each position on. An operation that began after it cannot take effect there. */
-  const firstAnswer: Array<number> = Array.from({ length: sorted.length + 1 }, () => Infinity)
-  for (let i = sorted.length - 1; i >= 0; i--) firstAnswer[i] = Math.min(firstAnswer[i + 1]!, sorted[i]!.returned)
+  const firstResponse: Array<number> = Array.from({ length: sorted.length + 1 }, () => Infinity)
+  for (let i = sorted.length - 1; i >= 0; i--) firstResponse[i] = Math.min(firstResponse[i + 1]!, sorted[i]!.returned)
   const ends: Array<Configuration> = []
   const visited = new Visited()
   const stack: Array<{ readonly at: number; readonly now: Configuration }> = []
   let furthest = 0
   const visit = (at: number, raw: Configuration): void => {
-    const now = stillPossible(raw)
-    if (visited.isNew(at, now)) stack.push({ at, now })
+    const current = stillPossible(raw)
+    if (visited.isNew(at, current)) stack.push({ at, now: current })
   }
-  for (const now of start) visit(0, now)
+  for (const current of start) visit(0, current)
   while (stack.length > 0) {
     if (visited.size > budget) return { type: "outOfBudget" }
-    const { at, now } = stack.pop()!
+    const { at, now: current } = stack.pop()!
     furthest = Math.max(furthest, at)
     if (at === sorted.length) {
       // The remaining unknown operations can still happen later, so try them only when a response requires it.
-      ends.push(now)
+      ends.push(current)
       continue
     }
     const tried = new Set<string>()
-    for (const op of now.unknown) {
-      if (op.invoked > firstAnswer[at]! || tried.has(demandOf(op))) continue
+    for (const op of current.unknown) {
+      if (op.invoked > firstResponse[at]! || tried.has(demandOf(op))) continue
       tried.add(demandOf(op))
-      const next = happened(now, op, known)
+      const next = happened(current, op, changeRevisions)
       if (next !== undefined && next.least <= sorted[at]!.revision) visit(at, next)
     }
-    const left = apply(now, sorted[at]!, known)
-    if (left !== undefined) visit(at + 1, left)
+    const successor = apply(current, sorted[at]!, changeRevisions)
+    if (successor !== undefined) visit(at + 1, successor)
   }
   if (ends.length > 0) return { type: "linearizable", configurations: ends }
   const holds = [...new Set(start.map(({ mod }) => mod === unseen ? "an unseen revision" : `mod revision ${mod}`))]

@@ -47,7 +47,7 @@ export class Transactions implements Model {
   readonly #stateBy = new Map<string, number>()
   readonly #whats: Array<ReadonlyArray<Compiled>> = []
   readonly #whatBy = new Map<string, number>()
-  readonly #left = new Map<string, number | undefined>()
+  readonly #successor = new Map<string, number | undefined>()
 
   /** `all` has the steps of every operation in the history. `initial` is the initial value of every register. */
   constructor(all: ReadonlyArray<ReadonlyArray<Step>>, initial?: string) {
@@ -73,11 +73,11 @@ export class Transactions implements Model {
 
   step(state: number, what: number): number | undefined {
     const key = `${state}|${what}`
-    const before = this.#left.get(key)
-    if (before !== undefined || this.#left.has(key)) return before
-    const left = this.#apply(state, this.#whats[what]!)
-    this.#left.set(key, left)
-    return left
+    const before = this.#successor.get(key)
+    if (before !== undefined || this.#successor.has(key)) return before
+    const successor = this.#apply(state, this.#whats[what]!)
+    this.#successor.set(key, successor)
+    return successor
   }
 
   /** "nil", or "x 1, y [1 2]" of several keys. */
@@ -92,8 +92,8 @@ export class Transactions implements Model {
 
   #value(text: string | undefined): number {
     if (text === undefined) return nothing
-    const known = this.#heldBy.get(text)
-    if (known !== undefined) return known
+    const existing = this.#heldBy.get(text)
+    if (existing !== undefined) return existing
     this.#heldBy.set(text, this.#held.length)
     return this.#held.push(text) - 1
   }
@@ -116,22 +116,22 @@ export class Transactions implements Model {
   #apply(state: number, steps: ReadonlyArray<Compiled>): number | undefined {
     const held = [...this.#states[state]!]
     for (const step of steps) {
-      const now = held[step.at]!
+      const current = held[step.at]!
       switch (step.type) {
         case "read":
-          if (now !== step.held) return undefined
+          if (current !== step.held) return undefined
           break
         case "write":
           held[step.at] = step.held
           break
         case "cas":
-          if (now !== step.from) return undefined
+          if (current !== step.from) return undefined
           held[step.at] = step.to
           break
         case "append":
-          if (now < step.longest.length && step.longest[now] !== step.element) return undefined
+          if (current < step.longest.length && step.longest[current] !== step.element) return undefined
           // Elements after the longest read are never observed, so their values and count do not matter.
-          held[step.at] = Math.min(now, step.longest.length) + 1
+          held[step.at] = Math.min(current, step.longest.length) + 1
       }
     }
     const key = held.join()

@@ -19,7 +19,7 @@ type Condition = NonNullable<Deployment["status"]["conditions"]>[number]
 type Conditions = ReadonlyArray<Condition>
 type Update = Pick<Deployment, "metadata" | "status">
 
-const of = (conditions: Conditions = [], type: string): Condition | undefined =>
+const conditionOfType = (conditions: Conditions = [], type: string): Condition | undefined =>
   conditions.find((one) => one.type === type)
 const condition = (
   type: string, status: string, reason: string, message: string, time: string
@@ -27,11 +27,11 @@ const condition = (
 
 /** Sets a condition. An equal one is kept unless `isRefreshed`. lastTransitionTime changes only with the status. */
 const including = (conditions: Conditions = [], update: Condition, isRefreshed = false): Conditions => {
-  const before = of(conditions, update.type)
-  const isSo = before?.status === update.status
-  if (isSo && before.reason === update.reason && !isRefreshed) return conditions
+  const before = conditionOfType(conditions, update.type)
+  const hasSameStatus = before?.status === update.status
+  if (hasSameStatus && before.reason === update.reason && !isRefreshed) return conditions
   return [...conditions.filter((one) => one !== before),
-    { ...update, ...isSo ? { lastTransitionTime: before.lastTransitionTime } : {} } as Condition]
+    { ...update, ...hasSameStatus ? { lastTransitionTime: before.lastTransitionTime } : {} } as Condition]
 }
 const withCondition = (deployment: Deployment, update: Condition): Update => ({
   metadata: deployment.metadata,
@@ -45,7 +45,7 @@ const withProgress = (
   before: Deployment, after: Deployment, subject: string, time: string, isLate: boolean
 ): Conditions => {
   const { conditions = [], replicas = 0, updatedReplicas = 0 } = after.status
-  const progress = of(conditions, "Progressing")
+  const progress = conditionOfType(conditions, "Progressing")
   if (!hasDeadline(before)) return conditions.filter((one) => one !== progress)
   const withProgressing = (status: string, reason: string, what: string): Condition =>
     condition("Progressing", status, reason, `${subject} ${what}`, time)
@@ -103,9 +103,9 @@ export interface Done {
 export const nextStatus = (view: View, { hasAnnotated, created }: Done, time: string, isLate: boolean): Update => {
   const { deployment, sets } = view
   const { metadata, spec: { paused = false }, status } = deployment
-  const reason = of(status.conditions, "Progressing")?.reason
-  const withProgressing = (state: string, why: string, message: string): Update =>
-    withCondition(deployment, condition("Progressing", state, why, message, time))
+  const reason = conditionOfType(status.conditions, "Progressing")?.reason
+  const withProgressing = (state: string, newReason: string, message: string): Update =>
+    withCondition(deployment, condition("Progressing", state, newReason, message, time))
   const mayBePaused = !hasDeletionTimestamp(deployment) && hasDeadline(deployment)
     && reason !== "ProgressDeadlineExceeded"
   if (mayBePaused && paused !== (reason === "DeploymentPaused")) {
@@ -129,7 +129,7 @@ export const statusAfterFailure = (deployment: Deployment, reason: string, after
   if (reason === "AlreadyExists") {
     return { metadata, status: { ...status, collisionCount: (status.collisionCount ?? 0) + 1 } }
   }
-  const { message = "" } = of(after.status.conditions, "Progressing") ?? {}
+  const { message = "" } = conditionOfType(after.status.conditions, "Progressing") ?? {}
   const isWritten = message.startsWith(`Failed to create new replica set "${metadata.name}-`) && /": ./.test(message)
   return withCondition(deployment,
     condition("Progressing", "False", "ReplicaSetCreateError", isWritten ? message : "", time))
@@ -138,12 +138,12 @@ export const statusAfterFailure = (deployment: Deployment, reason: string, after
 /** The time of the write by the controller's clock, taken from a condition that changed. */
 export const timeOf = ({ status: before }: Deployment, { status: after }: Deployment): string => {
   const own = (after.conditions ?? []).filter(({ type }) => type === "Available" || type === "Progressing")
-  const news = own.find((one) => !(before.conditions ?? []).some((other) => equal(one, other)))
-  return (news ?? of(before.conditions, "Progressing"))?.lastUpdateTime ?? ""
+  const changedCondition = own.find((one) => !(before.conditions ?? []).some((other) => equal(one, other)))
+  return (changedCondition ?? conditionOfType(before.conditions, "Progressing"))?.lastUpdateTime ?? ""
 }
 /** True if the deadline may have passed by then. Timestamps are truncated to seconds. */
 export const mayBeLate = ({ spec, status }: Deployment, time: string): boolean => {
-  const { lastUpdateTime } = of(status.conditions, "Progressing") ?? {}
+  const { lastUpdateTime } = conditionOfType(status.conditions, "Progressing") ?? {}
   return typeof lastUpdateTime === "string" && time !== ""
     && millisOf(time) >= millisOf(lastUpdateTime) + spec.progressDeadlineSeconds * 1_000
 }

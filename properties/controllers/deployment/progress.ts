@@ -28,10 +28,10 @@ export const isComplete = ({ metadata: { generation }, spec, status }: Deploymen
   && [status.replicas, status.updatedReplicas, status.availableReplicas].every((one) => (one ?? 0) === spec.replicas)
 
 /** True if more pods are updated, ready or available, or fewer are old. */
-export const hasProgressed = ({ status: before }: Deployment, { status: now }: Deployment): boolean => {
+export const hasProgressed = ({ status: before }: Deployment, { status: current }: Deployment): boolean => {
   const old = ({ replicas = 0, updatedReplicas = 0 }: Deployment["status"]): number => replicas - updatedReplicas
-  return old(now) < old(before) || (["updatedReplicas", "readyReplicas", "availableReplicas"] as const)
-    .some((field) => (now[field] ?? 0) > (before[field] ?? 0))
+  return old(current) < old(before) || (["updatedReplicas", "readyReplicas", "availableReplicas"] as const)
+    .some((field) => (current[field] ?? 0) > (before[field] ?? 0))
 }
 
 const conditionMatchesCounts = always({
@@ -39,8 +39,9 @@ const conditionMatchesCounts = always({
   says: "a Deployment's Progressing condition agrees with its replica counts and its progress deadline",
   each: "deployments.updated",
   while: (deployment, { previous }) => {
-    const [before, now] = [progressOf(previous), progressOf(deployment)]
-    return now !== undefined && (now.reason !== before?.reason || now.lastUpdateTime !== before?.lastUpdateTime)
+    const [before, current] = [progressOf(previous), progressOf(deployment)]
+    return current !== undefined
+      && (current.reason !== before?.reason || current.lastUpdateTime !== before?.lastUpdateTime)
   },
   check: (deployment, { previous }) => {
     const { message, reason = "" } = progressOf(deployment)!
@@ -83,8 +84,8 @@ const progressReported = leadsTo({
     : updatedAt_ms(deployment) - epoch_ms + deployment.spec.progressDeadlineSeconds * 1_000,
   by: "controller-manager", reads: ["deployments", "replicasets"], queue: "deployment", within_ms: retried_ms,
   unless: [clockSkew, { name: "stuck-in-scaling",
-    when: (deployment, { now }) =>
-      isStuckInScaling(deployment, now.replicasets.by("owner", deployment.metadata.uid)) }],
+    when: (deployment, { now: current }) =>
+      isStuckInScaling(deployment, current.replicasets.by("owner", deployment.metadata.uid)) }],
   detail: (deployment) => `its Progressing condition has the reason ${progressOf(deployment)?.reason}, expected `
     + (isComplete(deployment) ? "NewReplicaSetAvailable" : "ProgressDeadlineExceeded")
 })

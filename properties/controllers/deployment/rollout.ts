@@ -7,7 +7,7 @@ import { maxUnavailableOf } from "#model/controllers/deployment.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { lag_ms, lately, recentVersions, wasLately } from "#properties/controller/recent.ts"
+import { lag_ms, recentStates, recentVersions, wasRecently } from "#properties/controller/recent.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { ScaledBy, scaledByAnother } from "#properties/controllers/deployment/scaled-by.ts"
 import {
@@ -31,8 +31,9 @@ const proportionalScaling: Exemption = { name: "proportional-scaling" }
  * annotations, so one may grow before another shrinks (sync.go scale, util getReplicaSetFraction).
  */
 const isUneven = (set: ReplicaSet, previous: ReplicaSet, sets: ReadonlyArray<ReplicaSet>): boolean => {
-  const known = [previous, set].map(desiredOf)
-  return known[0] !== known[1] && sets.some((one) => one.spec.replicas > 0 && !known.includes(desiredOf(one)))
+  const desiredSizes = [previous, set].map(desiredOf)
+  return desiredSizes[0] !== desiredSizes[1]
+    && sets.some((one) => one.spec.replicas > 0 && !desiredSizes.includes(desiredOf(one)))
 }
 
 /**
@@ -47,7 +48,7 @@ const isShareGuessed = (history: History, deployment: Deployment, set: ReplicaSe
     one.spec.replicas > 0 && annotationOf(one, "max-replicas") === undefined
   if (sets.length < 2) return false
   if (wasPaused(history, deployment, at_ms)) return [previous, ...sets].some(hasNoSize)
-  return hasNoSize(previous) && sets.some(({ metadata: { uid } }) => wasLately(replicasets, uid, at_ms,
+  return hasNoSize(previous) && sets.some(({ metadata: { uid } }) => wasRecently(replicasets, uid, at_ms,
     (one) => one.spec.replicas > 0 && (desiredOf(one) ?? desiredOf(set)) !== desiredOf(set)))
 }
 
@@ -66,7 +67,7 @@ const maxSurge = always({
     const sets = replicasets.by("owner", deployment.metadata.uid)
     // The controller may not have observed the scale-up of the other ReplicaSets yet.
     const total = sum(sets.map(({ metadata: { uid }, spec }) => uid === entity ? spec.replicas
-      : Math.min(...[...lately(replicasets, uid, at_ms)].map((one) => one?.spec.replicas ?? 0))))
+      : Math.min(...[...recentStates(replicasets, uid, at_ms)].map((one) => one?.spec.replicas ?? 0))))
     if (total <= limit) return true
     if (isAnyScaledByAnother(history, sets)) return scaledByAnother
     if (previous !== undefined && previous.spec.replicas > 0
@@ -86,7 +87,7 @@ const mayUseStaleCount = (
   { now }: History, deployment: Deployment, sets: ReadonlyArray<ReplicaSet>, at_ms: number
 ): boolean => {
   const old = sets.filter((set) => !isOf(deployment, set)).toSorted(byAge)
-  const had = (sign: 1 | -1) => ({ metadata: { uid } }: ReplicaSet): boolean => wasLately(now.replicasets, uid, at_ms,
+  const had = (sign: 1 | -1) => ({ metadata: { uid } }: ReplicaSet): boolean => wasRecently(now.replicasets, uid, at_ms,
     ({ spec, status }) => spec.replicas > 0 && Math.sign((status.availableReplicas ?? 0) - spec.replicas) === sign)
   const unhealthy = old.findIndex(had(-1))
   return unhealthy >= 0 && old.slice(unhealthy + 1).some(had(1))
@@ -111,17 +112,17 @@ const maxUnavailable = always({
     const { at_ms, history, now, previous } = context
     const deployment = deploymentOf(history, set)!
     const sets = now.replicasets.by("owner", deployment.metadata.uid)
-    const [wanted, { replicas }, isNew] = [deployment.spec.replicas ?? 1, set.spec, isOf(deployment, set)]
-    const needed = wanted - maxUnavailableOf(deployment)
+    const [desired, { replicas }, isNew] = [deployment.spec.replicas ?? 1, set.spec, isOf(deployment, set)]
+    const needed = desired - maxUnavailableOf(deployment)
     const available = sum(sets.map((one) =>
       Math.min(availableOf(history, deployment, one), one === set ? replicas : Infinity)))
     // Unavailable pods may always be removed. The update's precondition shows that the controller saw `previous`.
-    if (isNew ? newSetOf(deployment, sets) !== set || replicas >= wanted
+    if (isNew ? newSetOf(deployment, sets) !== set || replicas >= desired
       : replicas >= (previous.status.availableReplicas ?? 0) || available >= needed) return true
     if (!isSteady(history, deployment, at_ms, isNew ? ["strategy", "replicas", "template"] : ["strategy"])) {
       return specChanged
     }
-    if ([previous, ...sets].some((one) => (desiredOf(one) ?? wanted) !== wanted)
+    if ([previous, ...sets].some((one) => (desiredOf(one) ?? desired) !== desired)
       || wasPaused(history, deployment, at_ms)) return proportionalScaling
     if (isAnyScaledByAnother(history, isNew ? [set] : sets)) return scaledByAnother
     if (!isNew && mayUseStaleCount(history, deployment, sets, at_ms)) return { name: "stale-available-count" }

@@ -74,7 +74,7 @@ const expectedSet = (view: View, named: string): object => {
 }
 
 /** Describes what is wrong with a newly created ReplicaSet, if anything. */
-export const wrongCreation = (view: View, set: ReplicaSet): string | undefined => {
+export const checkCreation = (view: View, set: ReplicaSet): string | undefined => {
   const { deployment, sets } = view
   const isDue = !hasDeletionTimestamp(deployment) && !isOnlyScaled(deployment, sets)
     && newSetOf(deployment, sets) === undefined
@@ -98,7 +98,7 @@ export const isAnnotated = (view: View): boolean => {
 }
 
 /** An update annotates the new ReplicaSet or scales any of them. A terminating Deployment scales none. */
-export const wrongChange = (view: View, before: ReplicaSet, after: ReplicaSet): string | undefined => {
+export const checkChange = (view: View, before: ReplicaSet, after: ReplicaSet): string | undefined => {
   const { deployment, sets } = view
   const { metadata: { annotations = {}, uid }, spec } = before
   const isNew = newSetOf(deployment, sets)?.metadata.uid === uid
@@ -135,7 +135,7 @@ const isIdle = ({ metadata, spec, status }: ReplicaSet): boolean =>
 export const prunable = (view: View): ReplicaSet | undefined => surplusOf(view).find(isIdle)
 
 /** Old ReplicaSets are cleaned up only when the rollout is complete or paused. */
-export const wrongRemoval = (view: View, uid: string, hasScaled: boolean): string | undefined => {
+export const checkRemoval = (view: View, uid: string, hasScaled: boolean): string | undefined => {
   const { deployment, sets } = view
   const isDue = deployment.spec.paused === true
     || (!isOnlyScaled(deployment, sets) && isComplete(deployment) && !(isRolling(deployment) && hasScaled))

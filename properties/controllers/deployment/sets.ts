@@ -3,7 +3,7 @@ import { controllerOf } from "#model/controller.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { lately } from "#properties/controller/recent.ts"
+import { recentStates } from "#properties/controller/recent.ts"
 import type { History } from "#properties/history.ts"
 import type { Exemption } from "#properties/property.ts"
 
@@ -42,14 +42,14 @@ export const newSetOf = (deployment: Deployment, sets: ReadonlyArray<ReplicaSet>
  * (kubernetes/kubernetes#138036). The annotations differ when a Deployment adopts another's ReplicaSets.
  */
 export const isStuckInScaling = (deployment: Deployment, sets: ReadonlyArray<ReplicaSet>): boolean => {
-  const wanted = deployment.spec.replicas ?? 1
-  const remembers = (set: ReplicaSet): boolean => annotationOf(set, "desired-replicas") === wanted
+  const desired = deployment.spec.replicas ?? 1
+  const remembers = (set: ReplicaSet): boolean => annotationOf(set, "desired-replicas") === desired
   const active = sets.filter(({ spec }) => spec.replicas > 0)
   if (active.every((set) => remembers(set) || annotationOf(set, "desired-replicas") === undefined)) return false
-  if (active.length === 1) return active[0]!.spec.replicas === wanted
+  if (active.length === 1) return active[0]!.spec.replicas === desired
   const current = newSetOf(deployment, sets)
-  const isSaturated = current !== undefined && remembers(current) && current.spec.replicas === wanted
-    && current.status.availableReplicas === wanted
+  const isSaturated = current !== undefined && remembers(current) && current.spec.replicas === desired
+    && current.status.availableReplicas === desired
   return !isSaturated && !isRolling(deployment)
 }
 
@@ -63,24 +63,24 @@ export const specChanged: Exemption = { name: "spec-changed" }
 /** True if these spec fields have not changed within the allowed cache lag. */
 export const isSteady = (
   { now }: History, { metadata, spec }: Deployment, at_ms: number, fields: ReadonlyArray<keyof Deployment["spec"]>
-): boolean => [...lately(now.deployments, metadata.uid, at_ms)].every((one) =>
+): boolean => [...recentStates(now.deployments, metadata.uid, at_ms)].every((one) =>
   one === undefined || fields.every((field) => equal(one.spec[field], spec[field])))
 
 /** A paused Deployment scales its latest ReplicaSet to full size at once, regardless of others (sync.go sync). */
 export const wasPaused = ({ now }: History, { metadata }: Deployment, at_ms: number): boolean =>
-  [...lately(now.deployments, metadata.uid, at_ms)].some((one) => one?.spec.paused === true)
+  [...recentStates(now.deployments, metadata.uid, at_ms)].some((one) => one?.spec.paused === true)
 
 /** The status counts that follow from the ReplicaSets, in the order in which they are checked. */
 export const countsOf = (
   deployment: Deployment, sets: ReadonlyArray<ReplicaSet>
 ): Readonly<Record<string, number>> => {
-  const of = (count: (set: ReplicaSet) => number | undefined): number => sum(sets.map((set) => count(set) ?? 0))
-  const available = of(({ status }) => status.availableReplicas)
+  const total = (count: (set: ReplicaSet) => number | undefined): number => sum(sets.map((set) => count(set) ?? 0))
+  const available = total(({ status }) => status.availableReplicas)
   return {
-    replicas: of(({ status }) => status.replicas), readyReplicas: of(({ status }) => status.readyReplicas),
+    replicas: total(({ status }) => status.replicas), readyReplicas: total(({ status }) => status.readyReplicas),
     availableReplicas: available,
-    unavailableReplicas: Math.max(0, of(({ spec }) => spec.replicas) - available),
+    unavailableReplicas: Math.max(0, total(({ spec }) => spec.replicas) - available),
     updatedReplicas: newSetOf(deployment, sets)?.status.replicas ?? 0,
-    terminatingReplicas: of(({ status }) => status.terminatingReplicas)
+    terminatingReplicas: total(({ status }) => status.terminatingReplicas)
   }
 }

@@ -37,7 +37,7 @@ const byTurn = (change: number) => (a: Share, b: Share): number => {
  * remainder. The check is skipped if a ReplicaSet missed an intermediate size of the Deployment, so that its starting
  * point is unknown, or was scaled so recently that the controller may not have observed it.
  */
-const wrongShare = (
+const checkShare = (
   { now }: History, { metadata: { uid }, spec: { replicas } }: Deployment, sets: ReadonlyArray<ReplicaSet>
 ): string | undefined => {
   const sizes = now.deployments.versions(uid)
@@ -106,13 +106,13 @@ export const scalesProportionally = (history: History) => {
     if (!scaledBy.controllers(object)) return scaledByAnother
     if (!isSteady(history, deployment, line.at_ms, ["strategy", "template"])) return specChanged
     const all = [...others, object]
-    const asked = sum(all.map(({ spec }) => spec.replicas))
+    const requested = sum(all.map(({ spec }) => spec.replicas))
     const limit = limitOf(object)
-    if (asked > limit && hasEmptiedOne(history, deployment, size)) return undefined
-    if (asked !== limit) {
-      return `${deployment.metadata.name} has ${size} replicas; its ReplicaSets request ${asked}, expected ${limit}`
+    if (requested > limit && hasEmptiedOne(history, deployment, size)) return undefined
+    if (requested !== limit) {
+      return `${deployment.metadata.name} has ${size} replicas; its ReplicaSets request ${requested}, expected ${limit}`
     }
-    return all.some(({ metadata }) => uncertain.has(metadata.uid)) ? satisfied : wrongShare(history, deployment, all)
+    return all.some(({ metadata }) => uncertain.has(metadata.uid)) ? satisfied : checkShare(history, deployment, all)
       ?? satisfied
   }
 }

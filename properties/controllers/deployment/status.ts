@@ -9,8 +9,8 @@ import { maxUnavailableOf } from "#model/controllers/deployment.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { wrongCount } from "#properties/controller/dependents.ts"
-import { lag_ms, revisionsLately } from "#properties/controller/recent.ts"
+import { checkStatusCounts } from "#properties/controller/dependents.ts"
+import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { prunable } from "#properties/controllers/deployment/set-writes.ts"
@@ -48,14 +48,14 @@ const matchesRecentSets = always({
   check: (deployment, context) => {
     const { at_ms, entity: uid, history, line } = context
     const matches = (sets: ReadonlyArray<ReplicaSet>): boolean =>
-      wrongCount(deployment, countsOf(deployment, sets)) === undefined
+      checkStatusCounts(deployment, countsOf(deployment, sets)) === undefined
     const seen: Array<ReadonlyArray<ReplicaSet>> = []
-    for (const revision of revisionsLately(history, "replicasets", line)) {
+    for (const revision of recentRevisions(history, "replicasets", line)) {
       const sets = history.at(revision).replicasets.by("owner", uid)
       const gained = gainedSince(history, uid, revision, at_ms)
-      for (const known of gained.length === 0 ? [sets] : [sets, [...sets, ...gained]]) {
-        if (matches(known)) return true
-        seen.push(known)
+      for (const candidateSets of gained.length === 0 ? [sets] : [sets, [...sets, ...gained]]) {
+        if (matches(candidateSets)) return true
+        seen.push(candidateSets)
       }
     }
     const newSets = [...new Set(seen.flat().filter((set) => isOf(deployment, set)))]
@@ -81,7 +81,7 @@ const converges = eventually({
   check: (deployment, { history, now }) => {
     const { metadata, spec, status } = deployment
     const sets = now.replicasets.by("owner", metadata.uid)
-    const wrong = wrongCount(deployment, countsOf(deployment, sets))
+    const wrong = checkStatusCounts(deployment, countsOf(deployment, sets))
     if (wrong !== undefined) return `${wrong} from its ReplicaSets`
     if (spec.paused === true) {
       const surplus = prunable({ deployment, sets })
@@ -96,14 +96,14 @@ const converges = eventually({
     }
     const [revision, expected] = [metadata.annotations?.[`${prefix}revision`], Math.max(...current.map(revisionOf))]
     if (Number(revision) !== expected) return `has revision ${revision}, expected ${expected}`
-    const [wanted, requested] = [spec.replicas ?? 1, sum(sets.map((set) => set.spec.replicas))]
-    if (newSetOf(deployment, sets)?.status.availableReplicas === wanted) {
-      if (requested !== wanted) return `has ReplicaSets that request ${requested} pods, expected ${wanted}`
+    const [desired, requested] = [spec.replicas ?? 1, sum(sets.map((set) => set.spec.replicas))]
+    if (newSetOf(deployment, sets)?.status.availableReplicas === desired) {
+      if (requested !== desired) return `has ReplicaSets that request ${requested} pods, expected ${desired}`
       const old = sets.filter((set) => !isOf(deployment, set) && !hasDeletionTimestamp(set)).length
       const limit = spec.revisionHistoryLimit ?? Infinity
       return old <= limit || `keeps ${old} old ReplicaSets, expected at most ${limit}`
     }
-    const least = wanted - maxUnavailableOf(deployment)
+    const least = desired - maxUnavailableOf(deployment)
     return !isRolling(deployment) || requested >= least
       || `has ReplicaSets that request ${requested} pods, expected at least ${least}`
   }

@@ -12,7 +12,7 @@ import { ownValue } from "#model/objects/own.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruption-budget.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { lag_ms, lately } from "#properties/controller/recent.ts"
+import { lag_ms, recentStates } from "#properties/controller/recent.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 import type { Committed, History } from "#properties/history.ts"
@@ -42,13 +42,13 @@ export function* removedEntries(
   history: History, { object, previous }: Pick<Updated, "object" | "previous">, at_ms: number
 ): Generator<RemovedEntry> {
   const { poddisruptionbudgets, pods } = history.now
-  const now = object.status.disruptedPods ?? {}
-  for (const [name, stamp] of Object.entries(previous.status.disruptedPods ?? {})) {
-    if (ownValue(now, name) !== undefined || !history.faultFree.doClocksAgree) continue
+  const currentEntries = object.status.disruptedPods ?? {}
+  for (const [name, timestamp] of Object.entries(previous.status.disruptedPods ?? {})) {
+    if (ownValue(currentEntries, name) !== undefined || !history.faultFree.doClocksAgree) continue
     const taken = poddisruptionbudgets.versions(object.metadata.uid)
-      .find((version) => version.object?.status.disruptedPods?.[name] === stamp)
+      .find((version) => version.object?.status.disruptedPods?.[name] === timestamp)
     // The timestamp is that of the budget lookup. A paused etcd member may commit it later.
-    if (taken === undefined || at_ms + epoch_ms - millisOf(stamp) >= expires_ms) continue
+    if (taken === undefined || at_ms + epoch_ms - millisOf(timestamp) >= expires_ms) continue
     let goneSince: number | undefined
     for (const version of pods.history(`${object.metadata.namespace}/${name}`)) {
       // An eviction takes a permit for the pod as it read it. The pod may have begun terminating since.
@@ -63,7 +63,7 @@ export function* removedEntries(
       if (isTerminating) goneSince = version.revision
     }
     const pod = pods.named(`${object.metadata.namespace}/${name}`)
-    const isCovered = pod !== undefined && [...lately(pods, pod.metadata.uid, at_ms)].every((one) =>
+    const isCovered = pod !== undefined && [...recentStates(pods, pod.metadata.uid, at_ms)].every((one) =>
       one !== undefined && one.metadata.deletionTimestamp === undefined && covers(object, one))
     if (goneSince !== undefined || isCovered) yield { name, goneSince }
   }

@@ -19,7 +19,7 @@ export interface Surroundings {
 }
 
 /** Invariant 99: the slices list each pod once, with its ports, and no other pod. Returns undefined if they do. */
-export const wrongSlices = (service: Service, { hasNode, pods, slices }: Surroundings): string | undefined => {
+export const checkSlices = (service: Service, { hasNode, pods, slices }: Surroundings): string | undefined => {
   if (slices.length === 0) return "has no EndpointSlice"
   const byUid = new Map(pods.map((pod) => [pod.metadata.uid, pod]))
   const listed = new Set<string>()
@@ -39,9 +39,9 @@ export const wrongSlices = (service: Service, { hasNode, pods, slices }: Surroun
       }
     }
   }
-  const left = pods.find((pod) => isWanted(service, pod) && hasNode(pod.spec.nodeName ?? "")
+  const unlisted = pods.find((pod) => isWanted(service, pod) && hasNode(pod.spec.nodeName ?? "")
     && !slices.some(({ addressType }) => listed.has(`${addressType} ${pod.metadata.uid}`)))
-  return left === undefined ? undefined : `does not list pod ${left.metadata.name}`
+  return unlisted === undefined ? undefined : `does not list pod ${unlisted.metadata.name}`
 }
 
 export const isReconciled = (service: Service): boolean =>

@@ -12,10 +12,10 @@ import { equal } from "#model/objects/equality.ts"
 
 type Slices = ReadonlyMap<string, EndpointSlice>
 
-const isOne = (a: Endpoint) => (b: Endpoint): boolean =>
+const isSameEndpoint = (a: Endpoint) => (b: Endpoint): boolean =>
   a.targetRef?.uid === b.targetRef?.uid && equal(a.addresses, b.addresses)
 const has = (slice: EndpointSlice | undefined, endpoint: Endpoint): boolean =>
-  slice !== undefined && endpointsOf(slice).some(isOne(endpoint))
+  slice !== undefined && endpointsOf(slice).some(isSameEndpoint(endpoint))
 const isAlike = (a: EndpointSlice, b: EndpointSlice): boolean =>
   a.addressType === b.addressType && portsListed(a) === portsListed(b)
 
@@ -27,7 +27,7 @@ export const isIdle = (before: EndpointSlice | undefined, after: EndpointSlice):
   && endpointsOf(after).length > 0 && equal(endpointsOf(before), endpointsOf(after)) && isAlike(before, after)
   && equal(before.metadata.labels, after.metadata.labels)
 
-const moved = (before: Slices, after: Slices): string | undefined => {
+const checkNoMove = (before: Slices, after: Slices): string | undefined => {
   for (const [uid, was] of before) {
     const is = after.get(uid)
     if (is === undefined || !isAlike(was, is)) continue
@@ -42,11 +42,12 @@ const moved = (before: Slices, after: Slices): string | undefined => {
 }
 
 /** Describes an unnecessary write, given the slices before and after the sync, or returns undefined. */
-export const waste = (owner: string, before: Slices, after: Slices, endpoints_max: number): string | undefined => {
-  const made = [...after].filter(([uid]) => !before.has(uid)).map(([, slice]) => slice)
-  const gone = [...before].filter(([uid]) => !after.has(uid)).map(([, slice]) => slice)
-  for (const slice of made) {
-    const reusable = gone.find((one) => controllerOf(one)?.uid === owner && one.addressType === slice.addressType)
+export const checkPacking =
+  (owner: string, before: Slices, after: Slices, endpoints_max: number): string | undefined => {
+  const created = [...after].filter(([uid]) => !before.has(uid)).map(([, slice]) => slice)
+  const deleted = [...before].filter(([uid]) => !after.has(uid)).map(([, slice]) => slice)
+  for (const slice of created) {
+    const reusable = deleted.find((one) => controllerOf(one)?.uid === owner && one.addressType === slice.addressType)
     if (reusable !== undefined) {
       return `deletes ${reusable.metadata.name} and creates ${slice.metadata.name} in one sync`
     }
@@ -59,5 +60,5 @@ export const waste = (owner: string, before: Slices, after: Slices, endpoints_ma
       return `creates ${slice.metadata.name} while ${withCapacity.metadata.name} has capacity`
     }
   }
-  return moved(before, after)
+  return checkNoMove(before, after)
 }

@@ -21,15 +21,15 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { Service } from "#model/objects/service.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import { isIdle, waste } from "#properties/controllers/endpoint-slice/packing.ts"
-import { type ReadyTimes, readyTimesOf, wrongTrigger } from "#properties/controllers/endpoint-slice/trigger-time.ts"
-import { wrongSlices } from "#properties/controllers/endpoint-slice/expected.ts"
+import { isIdle, checkPacking } from "#properties/controllers/endpoint-slice/packing.ts"
+import { type ReadyTimes, readyTimesOf, checkTrigger } from "#properties/controllers/endpoint-slice/trigger-time.ts"
+import { checkSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import type { History } from "#properties/history.ts"
 import { satisfied, type MonitorResult } from "#properties/property.ts"
 
 export const queue = "endpoint_slice"
 
-type Answer = Extract<EventOf<"sync">, { readonly type: "sync.wrote" }>
+type Wrote = Extract<EventOf<"sync">, { readonly type: "sync.wrote" }>
 
 /** A sync, with the contents of the informer caches when it began. */
 interface Sync {
@@ -58,7 +58,7 @@ class Syncs {
   /** By Service uid: the revision of the process's last slice write before this sync. */
   readonly #own = new ByActor<number>()
   /** By Service uid: the pod timestamps that the last sync observed, and the slices that it left. */
-  readonly #last = new ByActor<{ readonly stamps: ReadyTimes; readonly slices: Iterable<string> }>()
+  readonly #last = new ByActor<{ readonly readyTimes: ReadyTimes; readonly slices: Iterable<string> }>()
   #endpoints_max = endpoints_max
 
   constructor(history: History) {
@@ -72,7 +72,7 @@ class Syncs {
         return undefined
       case "process.crashed":
       case "process.stopped":
-        for (const known of [this.#running, this.#own, this.#last]) known.forget(event.process)
+        for (const table of [this.#running, this.#own, this.#last]) table.forget(event.process)
         return undefined
     }
     const key = keyIn(queue, entity)
@@ -106,7 +106,8 @@ class Syncs {
     // If another client deleted a slice, a sync without writes may have run since, so the last sync is unknown.
     const isKnown = last !== undefined && [...last.slices].every((slice) => before.has(slice))
     this.#running.set(actor, entity, {
-      service, before, last: isKnown ? last.stamps : undefined, selected: pods.filter((pod) => selects(service, pod)),
+      service, before, last: isKnown ? last.readyTimes : undefined,
+      selected: pods.filter((pod) => selects(service, pod)),
       cached: history.informers.revision(actor, "endpointslices"), wrote: 0,
       isComplete: service.metadata.deletionTimestamp === undefined,
       pods, nodes: new Map(pods.map(({ spec: { nodeName = "" } }) => [nodeName, nodes.named(nodeName)])),
@@ -122,7 +123,7 @@ class Syncs {
       : `${actor} wrote for ${keyOf(service)} from a cache at revision ${cached}, before its own write at ${own}`
   }
 
-  #wrote(sync: Sync, { resource, revision, uid, verb }: Answer): MonitorResult {
+  #wrote(sync: Sync, { resource, revision, uid, verb }: Wrote): MonitorResult {
     const { last, nodes, pods, selected, service, slices } = sync
     const key = keyOf(service)
     if (resource !== "endpointslices") return `the sync of ${key} wrote ${resource}, expected endpointslices`
@@ -155,7 +156,7 @@ class Syncs {
     }
     if (isIdle(sync.before.get(uid), slice)) return `${name} was rewritten without a change`
     const mistimed = !this.#history.faultFree.isSinceStart ? undefined
-      : wrongTrigger(this.#history, slice, service, selected, last, sync.before.values())
+      : checkTrigger(this.#history, slice, service, selected, last, sync.before.values())
     if (mistimed !== undefined) return `${name} ${mistimed}`
     const count = endpointsOf(slice).length
     if (count > Math.max(this.#endpoints_max, before === undefined ? 0 : endpointsOf(before).length)) {
@@ -175,14 +176,14 @@ class Syncs {
     const { before, isComplete, nodes, pods, selected, service, slices, wrote } = sync
     if (wrote > 0) this.#own.set(actor, service.metadata.uid, wrote)
     if (outcome === "failed" || !isComplete) return undefined
-    this.#last.set(actor, service.metadata.uid, { stamps: readyTimesOf(selected), slices: [...slices.keys()] })
+    this.#last.set(actor, service.metadata.uid, { readyTimes: readyTimesOf(selected), slices: [...slices.keys()] })
     const foreign = [...slices.values()].find((slice) => controllerOf(slice)?.uid !== service.metadata.uid)
     if (foreign !== undefined) return `${keyOf(service)} kept ${foreign.metadata.name}, which it does not own`
-    const wrong = wrongSlices(service, {
+    const wrong = checkSlices(service, {
       pods, slices: [...slices.values()], hasNode: (name) => nodes.get(name) !== undefined
     })
     if (wrong !== undefined) return `after a successful sync ${keyOf(service)} ${wrong}`
-    const wasted = waste(service.metadata.uid, before, slices, this.#endpoints_max)
+    const wasted = checkPacking(service.metadata.uid, before, slices, this.#endpoints_max)
     return wasted === undefined ? satisfied : `the sync of ${keyOf(service)} ${wasted}`
   }
 }

@@ -27,13 +27,14 @@ export const readyTimesOf = (pods: ReadonlyArray<Pod>): ReadyTimes =>
 
 /** True if no sync can have observed this timestamp: every other state under this name has an earlier one. */
 const isNew = ({ now }: History, pod: Pod): boolean => {
-  const stamp = readyTimeOf(pod)
-  return stamp !== "" && !Iterable.some(now.pods.history(keyOf(pod)), ({ object }) => object !== undefined
-    && (object.metadata.uid !== pod.metadata.uid || isReady(object) !== isReady(pod)) && readyTimeOf(object) >= stamp)
+  const timestamp = readyTimeOf(pod)
+  return timestamp !== "" && !Iterable.some(now.pods.history(keyOf(pod)), ({ object }) => object !== undefined
+    && (object.metadata.uid !== pod.metadata.uid || isReady(object) !== isReady(pod))
+      && readyTimeOf(object) >= timestamp)
 }
 
 /** `last` is from the same process's previous sync. `slices` are those before this sync. */
-export const wrongTrigger = (
+export const checkTrigger = (
   history: History, slice: EndpointSlice, service: Service, pods: ReadonlyArray<Pod>, last: ReadyTimes | undefined,
   slices: Iterable<EndpointSlice>
 ): string | undefined => {

@@ -165,14 +165,15 @@ export const releasesLast = (queue: "foreground" | "orphan") => (history: Histor
         const holder = droppedFinalizer(history, uid!, finalizer, event.revision)
         if (holder !== undefined) return `${actor} removed an object that still had the finalizer ${holder}`
         // The owner's controller may not have observed the deletion, and may restore a removed reference.
-        const left = release.blocking.find(({ object, resource }) => {
+        const blocker = release.blocking.find(({ object, resource }) => {
           const versions = history.now[resource].versions(object.metadata.uid) as ReadonlyArray<Version<AnyObject>>
           // Include the version at the start of the sync: removing an already removed reference writes nothing.
           return versions.filter((_, i) => (versions[i + 1]?.at_ms ?? Infinity) >= release.began_ms)
             .every((version) => version.object !== undefined && ownersOf(version.object).some(isBlocking(uid!)))
         })
-        return left === undefined ? satisfied
-          : `${actor} finalized ${find(history, uid!)!.metadata.name} before its dependent ${left.object.metadata.name}`
+        return blocker === undefined ? satisfied
+          : `${actor} finalized ${find(history, uid!)!.metadata.name} before its dependent `
+            + `${blocker.object.metadata.name}`
       }
       default:
         return undefined

@@ -40,7 +40,7 @@ export const hasFinalizer = ({ metadata }: AnyObject, finalizer: string): boolea
   metadata.finalizers?.includes(finalizer) === true
 export const ownersOf = ({ metadata }: AnyObject): ReadonlyArray<OwnerReference> => metadata.ownerReferences ?? none
 /** True if the dependent was created after the owner's deletion began, to the second. */
-const isStampedAfter = (dependent: AnyObject, { metadata }: AnyObject): boolean =>
+const isCreatedAfterDeletion = (dependent: AnyObject, { metadata }: AnyObject): boolean =>
   metadata.deletionTimestamp !== undefined && createdAt_ms(dependent.metadata)
     >= millisOf(metadata.deletionTimestamp) - (metadata.deletionGracePeriodSeconds ?? 0) * 1000
 /** The collector may observe a dependent after the owner's deletion if it was created this shortly before. */
@@ -152,7 +152,7 @@ export class OwnerGraph {
     const created = now[this.#dependents.get(object.metadata.uid)?.resource ?? resource].first(object.metadata.uid)
     const deleted = (now[resource].versions(owner.metadata.uid) as ReadonlyArray<Version<AnyObject>>)
       .find((version) => version.object !== undefined && hasDeletionTimestamp(version.object))
-    return !this.#isComplete || created === undefined || deleted === undefined ? isStampedAfter(object, owner)
+    return !this.#isComplete || created === undefined || deleted === undefined ? isCreatedAfterDeletion(object, owner)
       : created.at_ms >= deleted.at_ms - skew_ms
   }
 

@@ -66,9 +66,9 @@ interface Sync {
 }
 
 export class BackOffRecords {
-  /** By actor and Job. */
+  /** The failures that each controller remembers, by Job uid. */
   readonly #known = new ByActor<{ readonly memory: Memory }>()
-  /** By actor and key. */
+  /** Each controller's syncs in progress, by queue key. */
   readonly #syncs = new ByActor<Sync>()
 
   began({ actor, entity }: Line, job: string, finished: NewlyFinished): void {
@@ -91,7 +91,7 @@ export class BackOffRecords {
     }
   }
   /** The backoff that remains at that time in the current sync; undefined if it is unknown. */
-  left_ms({ actor, entity }: Line, now_ms: number): number | undefined {
+  backoffRemaining_ms({ actor, entity }: Line, now_ms: number): number | undefined {
     const memory = this.#syncs.get(actor, entity)?.memory
     if (memory === undefined) return undefined
     return memory.last_ms + backOffAfter_ms(memory.count) - now_ms

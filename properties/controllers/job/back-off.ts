@@ -20,8 +20,8 @@ import { committed, type History } from "#properties/history.ts"
 import { always, satisfied, needing, type MonitorResult } from "#properties/property.ts"
 
 /** The current leader has observed the failures in this period, or `staleSync` reports the leader change. */
-const remembered_ms = requestTimeout_ms - sync_ms
-const timestamps_ms = 1_000 // Whole seconds.
+const failureMemory_ms = requestTimeout_ms - sync_ms
+const timestampTolerance_ms = 1_000 // Whole seconds.
 
 /**
  * When the pod finished, in simulated time; undefined if a container may still be running. A deleted pod counts as
@@ -43,7 +43,7 @@ const monitor = (history: History) => {
     failures.last = fresh
     listed.set(job, failures)
   }
-  const known = new Set<string>()
+  const seenUids = new Set<string>()
   /** By Job: the pods listed last. The controller counts them for backoff only if that write gets a response. */
   const unconfirmed = new Map<string, { readonly revision: number; readonly fresh: ReadonlyArray<string> }>()
   /** False for recordings, which do not show the responses that controllers receive. */
@@ -58,9 +58,9 @@ const monitor = (history: History) => {
     }
     const written = committed(line, "jobs")
     if (written !== undefined) {
-      const fresh = uncountedOf(written.object, "failed").filter((uid) => !known.has(uid))
+      const fresh = uncountedOf(written.object, "failed").filter((uid) => !seenUids.has(uid))
       if (fresh.length === 0) return undefined
-      for (const uid of fresh) known.add(uid)
+      for (const uid of fresh) seenUids.add(uid)
       if (hasResponses) unconfirmed.set(entity, { revision: written.revision, fresh })
       else record(entity, fresh)
       return undefined
@@ -71,14 +71,15 @@ const monitor = (history: History) => {
     if (job === undefined || failures === undefined || job.spec.backoffLimitPerIndex !== undefined) return undefined
     const pods = history.now.pods.by("owner", job.metadata.uid)
     const ends = pods.filter(({ metadata, status }) => status.phase === "Failed" && failures.all.has(metadata.uid))
-      .map((pod) => endOf_ms(pod) ?? -Infinity).filter((end_ms) => at_ms - end_ms < remembered_ms)
+      .map((pod) => endOf_ms(pod) ?? -Infinity).filter((end_ms) => at_ms - end_ms < failureMemory_ms)
     // A succeeded pod may have been deleted, so check the status too.
     const hasSucceeded = (job.status.succeeded ?? 0) + uncountedOf(job, "succeeded").length > 0
       || pods.some(({ status }) => status.phase === "Succeeded")
     if (ends.length === 0 || hasSucceeded) return undefined
     const last = pods.filter(({ metadata }) => failures.last.includes(metadata.uid)).map(endOf_ms)
     const waited_ms = at_ms - Math.max(...last.map((end_ms) => end_ms ?? -Infinity))
-    return waited_ms + timestamps_ms >= backOffAfter_ms(ends.length) ? satisfied : !history.faultFree.doClocksAgree
+    return waited_ms + timestampTolerance_ms >= backOffAfter_ms(ends.length) ? satisfied
+      : !history.faultFree.doClocksAgree
       ? clockSkew
       : staleSync(history, line, job.metadata.uid) ?? `Pod ${keyOf(change!.object)} was created ${waited_ms} ms after `
         + `failure ${ends.length} of its Job, expected a backoff of ${backOffAfter_ms(ends.length)} ms`

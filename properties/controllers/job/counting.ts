@@ -11,7 +11,7 @@ import { keyOf } from "#model/kinds.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { recentVersions, wasLately } from "#properties/controller/recent.ts"
+import { recentVersions, wasRecently } from "#properties/controller/recent.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import {
   hasPolicy, indexesIn, indexOf, isExternallyManaged, isFailing, isInRange, isTracked, jobOf, uncountedOf
@@ -20,8 +20,8 @@ import { always, type Property } from "#properties/property.ts"
 
 const outcomes = ["failed", "succeeded"] as const
 /** The pods that `job` lists and `other` does not. */
-const onlyIn = (job: Job, other: Job, as: "failed" | "succeeded"): ReadonlyArray<string> =>
-  uncountedOf(job, as).filter((uid) => !uncountedOf(other, as).includes(uid))
+const onlyIn = (job: Job, other: Job, outcome: "failed" | "succeeded"): ReadonlyArray<string> =>
+  uncountedOf(job, outcome).filter((uid) => !uncountedOf(other, outcome).includes(uid))
 
 const countedOnce = always({
   id: "job.pod-counted-once", says: "a pod that leaves a Job's uncountedTerminatedPods is counted exactly once",
@@ -30,9 +30,12 @@ const countedOnce = always({
   check: (job, { previous }) => {
     const zero = (["active", ...outcomes] as const).find((field) => job.status[field] === 0)
     if (zero !== undefined) return `has status.${zero} 0, expected the field to be omitted`
-    for (const as of isIndexed(job) ? ["failed"] as const : outcomes) {
-      const [left, more] = [onlyIn(previous, job, as).length, (job.status[as] ?? 0) - (previous.status[as] ?? 0)]
-      if (left !== more) return `raised status.${as} by ${more}, but ${left} pods left uncountedTerminatedPods`
+    for (const outcome of isIndexed(job) ? ["failed"] as const : outcomes) {
+      const [delisted, increase] =
+        [onlyIn(previous, job, outcome).length, (job.status[outcome] ?? 0) - (previous.status[outcome] ?? 0)]
+      if (delisted !== increase) {
+        return `raised status.${outcome} by ${increase}, but ${delisted} pods left uncountedTerminatedPods`
+      }
     }
     const { completedIndexes, succeeded = 0 } = job.status
     return !isIndexed(job) || succeeded === indexesIn(completedIndexes).length
@@ -45,20 +48,20 @@ const listedOnlyIfTerminated = always({
   says: "a pod enters uncountedTerminatedPods only if it has finished or is terminating, or its Job is failing",
   invariants: [88], each: "jobs.updated", needs: ["pods"],
   while: (job, { previous }) =>
-    !isExternallyManaged(job) && outcomes.some((as) => onlyIn(job, previous, as).length > 0),
+    !isExternallyManaged(job) && outcomes.some((outcome) => onlyIn(job, previous, outcome).length > 0),
   check: (job, { now: { pods }, previous }) => {
-    for (const as of outcomes) {
-      for (const uid of onlyIn(job, previous, as)) {
+    for (const outcome of outcomes) {
+      for (const uid of onlyIn(job, previous, outcome)) {
         const pod = pods.known(uid)
         if (pod === undefined) continue
         const ever = (is: (version: Pod) => boolean): boolean =>
           pods.versions(uid).some(({ object }) => object !== undefined && is(object))
         const { metadata: { name }, status: { phase } } = pod
         // A pod that was observed terminating counts as failed, even if it then succeeds.
-        const hasEnded = as === "succeeded" ? phase === "Succeeded"
+        const hasEnded = outcome === "succeeded" ? phase === "Succeeded"
           : phase === "Failed" || isFailing(job)
             || ever((one) => hasDeletionTimestamp(one) && one.status.phase !== "Succeeded")
-        if (!hasEnded) return `lists ${name} in uncountedTerminatedPods.${as}, but its phase is ${phase}`
+        if (!hasEnded) return `lists ${name} in uncountedTerminatedPods.${outcome}, but its phase is ${phase}`
         // Deleting the Job with the Orphan policy may have removed the ownerReference since.
         if (!ever((one) => controllerOf(one)?.uid === job.metadata.uid)) return `lists ${name}, which it never owned`
       }
@@ -85,14 +88,14 @@ const listedBeforeRelease = always({
     const { at_ms, entity: uid, history, now, previous: pod = after } = context
     const job = jobOf(history, pod)!
     const versions = recentVersions(now.jobs, job, at_ms)
-    if (versions.some((one) => outcomes.some((as) => uncountedOf(one, as).includes(uid))
+    if (versions.some((one) => outcomes.some((outcome) => uncountedOf(one, outcome).includes(uid))
       || indexesIn(one.status.completedIndexes).includes(indexOf(pod) ?? NaN))) return true
     if (versions.some(({ spec }) => spec.parallelism !== job.spec.parallelism || spec.suspend !== job.spec.suspend
       || spec.completions !== job.spec.completions)) return { name: "spec-changed" }
     // A pod that still runs when the Job succeeds or deletes it is released uncounted, and may finish meanwhile.
     const isSurplus = isTrue(job.status.conditions, "SuccessCriteriaMet") || history.origins.lastOf(`job:${keyOf(job)}`,
       (event) => event.type === "sync.planned" && event.deletes.includes(uid)) !== undefined
-    return isSurplus && wasLately(now.pods, uid, at_ms, (one) => !isOver(one)) ? { name: "released-while-running" }
+    return isSurplus && wasRecently(now.pods, uid, at_ms, (one) => !isOver(one)) ? { name: "released-while-running" }
       : unlessStale(context, job, `(${pod.status.phase}) lost its finalizer, but ${keyOf(job)} never listed it`)
   }
 })

@@ -15,12 +15,12 @@ import {
   creationRejected, onRestrictions, recovery_ms, restrictingKinds, Restrictions
 } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
-import { unsatisfiedExpectations, Waits } from "#properties/controller/waiting.ts"
+import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
 import { backOffAfter_ms } from "#properties/controllers/job/back-off-record.ts"
 import {
-  failedCreation, indexesIn, isDecided, isExternallyManaged, isTracked, jobOf, mostActive
+  failedCreation, indexesIn, hasOutcomeCondition, isExternallyManaged, isTracked, jobOf, mostActive
 } from "#properties/controllers/job/fields.ts"
-import { wrongIndex } from "#properties/controllers/job/indexes.ts"
+import { checkIndex } from "#properties/controllers/job/indexes.ts"
 import { missingFromTemplate } from "#properties/controllers/job/template.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
@@ -39,10 +39,10 @@ const podHasOwner = dependentHasOwner({
       return `is labelled for the Job ${name} (${uid}), expected ${job.metadata.name} (${job.metadata.uid})`
     }
     // A suspended Job's template may change.
-    const lacks = missingFromTemplate(pod, job)
-    return wrongIndex(job, pod) ?? (lacks === undefined
+    const missingPart = missingFromTemplate(pod, job)
+    return checkIndex(job, pod) ?? (missingPart === undefined
       || recentVersions(context.now.jobs, job, context.at_ms).some((one) => missingFromTemplate(pod, one) === undefined)
-      || unlessStale(context, job, `lacks ${lacks} of its Job's template`))
+      || unlessStale(context, job, `lacks ${missingPart} of its Job's template`))
   }
 })
 
@@ -65,7 +65,8 @@ const noExcess = always({
 const desiredOf = (job: Job): number => {
   const { completions, parallelism, suspend } = job.spec
   const { completedIndexes, failedIndexes, succeeded = 0 } = job.status
-  if (hasDeletionTimestamp(job) || suspend || isDecided(job) || isFinished(job) || isExternallyManaged(job)) return 0
+  if (hasDeletionTimestamp(job) || suspend || hasOutcomeCondition(job) || isFinished(job)
+    || isExternallyManaged(job)) return 0
   if (completions === undefined) return succeeded > 0 ? 0 : parallelism
   const done = isIndexed(job) ? indexesIn(completedIndexes).length + indexesIn(failedIndexes).length : succeeded
   return Math.min(parallelism, completions - done)
@@ -82,7 +83,7 @@ const failuresOf = (job: Job, context: Context): number =>
 
 const missingPodsCreated = leadsTo({
   id: "job.missing-pods-created", says: "a Job with too few pods eventually gets them once its backoff has passed",
-  invariants: [79], each: "jobs", optional: restrictingKinds, uses: [Restrictions, Waits],
+  invariants: [79], each: "jobs", optional: restrictingKinds, uses: [Restrictions, PendingExpectations],
   while: (job, context) => unfinished(job, context) < desiredOf(job),
   restarts: (job, previous) => job.status.failed !== previous.status.failed,
   related: { ...onRestrictions("jobs"), pods: (pod, { history }) => [jobOf(history, pod)] },

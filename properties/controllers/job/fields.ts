@@ -19,7 +19,8 @@ const tracking = "batch.kubernetes.io/job-tracking"
 export const isTracked = ({ metadata }: Pod): boolean => metadata.finalizers?.includes(tracking) === true
 export const isFailing = ({ status }: Job): boolean => isTrue(status.conditions, "FailureTarget")
 /** True once the outcome is known. The controller still has to terminate and count the pods. */
-export const isDecided = (job: Job): boolean => isFailing(job) || isTrue(job.status.conditions, "SuccessCriteriaMet")
+export const hasOutcomeCondition = (job: Job): boolean =>
+  isFailing(job) || isTrue(job.status.conditions, "SuccessCriteriaMet")
 /** True if failed pods may be left uncounted, or may wait for their replacement. */
 export const hasPolicy = ({ spec }: Job): boolean =>
   spec.podFailurePolicy !== undefined || spec.backoffLimitPerIndex !== undefined

@@ -11,7 +11,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
-import { latePods, recentVersions } from "#properties/controller/recent.ts"
+import { recentPodRevisions, recentVersions } from "#properties/controller/recent.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { backOffAfter_ms, endOf_ms } from "#properties/controllers/job/back-off-record.ts"
 import {
@@ -22,7 +22,7 @@ import { committed, type History } from "#properties/history.ts"
 import { always, type Property } from "#properties/property.ts"
 
 /** Describes what is wrong with the pod's index metadata, or returns undefined. */
-export const wrongIndex = (job: Job, pod: Pod): string | undefined => {
+export const checkIndex = (job: Job, pod: Pod): string | undefined => {
   const { metadata: { labels = {}, name }, spec } = pod
   const index = indexOf(pod)
   if (!isIndexed(job)) return index === undefined ? undefined : `has an index, but its Job is not Indexed`
@@ -58,7 +58,7 @@ const failuresAfter = (job: Job, pod: Pod): Failures => {
  * If several pods failed before the first lost its finalizer, the last one by its node's timestamps counts. With clock
  * skew that may be any of them (getPodsWithDelayedDeletionPerIndex).
  */
-const wrongFailures = (
+const checkFailureCounts = (
   job: Job, pod: Pod, before: ReadonlyArray<Pod>, doClocksAgree: boolean
 ): string | undefined => {
   const recorded = failuresOf(pod)
@@ -79,18 +79,18 @@ const wrongFailures = (
  * A failed pod keeps its finalizer only until its replacement has inherited the failure count. Not checked on
  * recordings, which never prove that no fault occurred.
  */
-const keepsTooMany = (before: ReadonlyArray<Pod>, { faultFree }: History): string | undefined => {
+const checkHeldFinalizers = (before: ReadonlyArray<Pod>, { faultFree }: History): string | undefined => {
   const held = before.filter(isTracked).length
   return held < 2 || !faultFree.isSinceStart || faultFree.since_ms === undefined ? undefined
     : `replaced ${held} pods that still had their finalizer, expected at most 1`
 }
 
-const timestamps_ms = 1_000 // Whole seconds.
+const timestampTolerance_ms = 1_000 // Whole seconds.
 /**
  * An index backs off after a failure like a whole Job, even across a leader change, because its pods record the
  * failures. A deleted pod counts as failed from its deletion, before it terminates.
  */
-const isTooEarly = (
+const checkIndexBackoff = (
   job: Job, pod: Pod, before: ReadonlyArray<Pod>, { faultFree, now }: History, at_ms: number
 ): string | undefined => {
   const { counted, ignored } = failuresOf(pod)
@@ -101,7 +101,7 @@ const isTooEarly = (
     .flatMap(({ object }) => object?.status.phase === "Failed" ? [endOf_ms(object)] : []))
   const waited_ms = epoch_ms + at_ms - Math.min(...ends)
   return !faultFree.doClocksAgree || ends.length === 0
-    || waited_ms + timestamps_ms >= backOffAfter_ms(counted + ignored)
+    || waited_ms + timestampTolerance_ms >= backOffAfter_ms(counted + ignored)
     ? undefined : `was created ${waited_ms} ms after failure ${counted + ignored} of its index`
 }
 
@@ -122,7 +122,7 @@ const indexOutcome = always({
     const hasSucceeded = ({ status }: Pod): boolean => status.phase === "Succeeded"
     const isLast = (pod: Pod): boolean => !isActive(pod) && !hasSucceeded(pod)
       && (ruleOf(job, pod)?.action === "FailIndex" || failuresAfter(job, pod).counted > backoffLimitPerIndex)
-    const revisions = [...latePods(history, committed(line, "jobs")!.revision, at_ms)]
+    const revisions = [...recentPodRevisions(history, committed(line, "jobs")!.revision, at_ms)]
     for (const [field, is] of [["completedIndexes", hasSucceeded], ["failedIndexes", isLast]] as const) {
       const before = indexesIn(previous.status[field])
       const wrong = indexesIn(job.status[field]).find((index) => !before.includes(index)
@@ -136,7 +136,7 @@ const indexOutcome = always({
   }
 })
 
-const wrongCreation = (job: Job, pod: Pod, history: History): string | undefined => {
+const checkCreation = (job: Job, pod: Pod, history: History): string | undefined => {
   const { at_ms, faultFree, now } = history
   const index = indexOf(pod)!
   const versions = recentVersions(now.jobs, job, at_ms)
@@ -150,11 +150,12 @@ const wrongCreation = (job: Job, pod: Pod, history: History): string | undefined
   }
   const before = now.pods.by("owner", job.metadata.uid)
     .filter((one) => indexOf(one) === index && one.metadata.uid !== pod.metadata.uid)
-  const twin = before.find(isActive)
-  if (twin !== undefined) return `duplicates index ${index} of ${twin.metadata.name}`
+  const duplicate = before.find(isActive)
+  if (duplicate !== undefined) return `duplicates index ${index} of ${duplicate.metadata.name}`
   return job.spec.backoffLimitPerIndex === undefined ? undefined
-    : wrongFailures(job, pod, before, faultFree.doClocksAgree) ?? isTooEarly(job, pod, before, history, at_ms)
-      ?? keepsTooMany(before, history)
+    : checkFailureCounts(job, pod, before, faultFree.doClocksAgree)
+      ?? checkIndexBackoff(job, pod, before, history, at_ms)
+      ?? checkHeldFinalizers(before, history)
 }
 
 const onePodPerIndex = always({
@@ -164,7 +165,7 @@ const onePodPerIndex = always({
   while: (pod, { history }) => jobOf(history, pod)?.spec.completionMode === "Indexed",
   check: (pod, context) => {
     const job = jobOf(context.history, pod)!
-    const wrong = wrongCreation(job, pod, context.history)
+    const wrong = checkCreation(job, pod, context.history)
     return wrong && (failedCreation(context.history, job) ?? unlessStale(context, job, wrong))
   }
 })

@@ -30,19 +30,20 @@ export const observe = (job: Job, pods: ReadonlyArray<Pod>): Observed => {
   const { status } = job
   const isNew = (pod: Pod, as: "failed" | "succeeded"): boolean =>
     isTracked(pod) && !uncountedOf(job, as).includes(pod.metadata.uid)
-  const good = pods.filter((pod) => pod.status.phase === "Succeeded")
+  const succeededPods = pods.filter((pod) => pod.status.phase === "Succeeded")
   const failed = pods.filter((pod) => hasFailed(job, pod) && isNew(pod, "failed") && isInRange(job, pod))
-  const bad = failed.filter((pod) => ruleOf(job, pod)?.action !== "Ignore")
-  const fresh = good.filter((pod) => isNew(pod, "succeeded") && isInRange(job, pod))
-  const completed = new Set([...indexesIn(status.completedIndexes), ...good.filter(isTracked).map(indexOf)]
+  const countedFailures = failed.filter((pod) => ruleOf(job, pod)?.action !== "Ignore")
+  const newlySucceeded = succeededPods.filter((pod) => isNew(pod, "succeeded") && isInRange(job, pod))
+  const completed = new Set([...indexesIn(status.completedIndexes), ...succeededPods.filter(isTracked).map(indexOf)]
     .filter((index) => index !== undefined && index < (job.spec.completions ?? 0)))
   return {
     job, pods, active: pods.filter(isActive),
     succeeded: isIndexed(job) ? completed.size : (status.succeeded ?? 0) + uncountedOf(job, "succeeded").length
-      + good.filter((pod) => isNew(pod, "succeeded")).length,
-    failed: (status.failed ?? 0) + uncountedOf(job, "failed").length + bad.length,
+      + succeededPods.filter((pod) => isNew(pod, "succeeded")).length,
+    failed: (status.failed ?? 0) + uncountedOf(job, "failed").length + countedFailures.length,
     finished: {
-      succeeded: fresh, failed, areReported: bad.length === failed.length && fresh.every((pod) =>
+      succeeded: newlySucceeded, failed,
+      areReported: countedFailures.length === failed.length && newlySucceeded.every((pod) =>
         isNew(pod, "failed") && !indexesIn(status.completedIndexes).includes(indexOf(pod) ?? NaN))
     }
   }

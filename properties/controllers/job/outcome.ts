@@ -15,10 +15,10 @@ import { ownValue } from "#model/objects/own.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { equal } from "#model/objects/equality.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { latePods } from "#properties/controller/recent.ts"
-import { unsatisfiedExpectations, Waits } from "#properties/controller/waiting.ts"
+import { recentPodRevisions } from "#properties/controller/recent.ts"
+import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
 import {
-  indexesIn, indexOf, isDecided, isExternallyManaged, isTracked, retriedSync_ms, uncountedOf
+  indexesIn, indexOf, hasOutcomeCondition, isExternallyManaged, isTracked, retriedSync_ms, uncountedOf
 } from "#properties/controllers/job/fields.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -26,7 +26,7 @@ import { always, leadsTo, type Property } from "#properties/property.ts"
 
 type Rule = NonNullable<Job["spec"]["podFailurePolicy"]>["rules"][number]
 
-const fits = ({ onExitCodes, onPodConditions = [] }: Rule, { status }: Pod): boolean => {
+const matchesRule = ({ onExitCodes, onPodConditions = [] }: Rule, { status }: Pod): boolean => {
   if (onExitCodes === undefined) {
     return onPodConditions.some(({ type, status: value }) => conditionOf(status.conditions, type)?.status === value)
   }
@@ -38,13 +38,13 @@ const fits = ({ onExitCodes, onPodConditions = [] }: Rule, { status }: Pod): boo
 }
 /** The first pod failure policy rule that matches; undefined if the failure counts as usual. */
 export const ruleOf = ({ spec }: Job, pod: Pod): Rule | undefined =>
-  spec.podFailurePolicy?.rules.find((rule) => fits(rule, pod))
+  spec.podFailurePolicy?.rules.find((rule) => matchesRule(rule, pod))
 
 const restartsOf = ({ status }: Pod): number =>
   [...status.containerStatuses ?? [], ...status.initContainerStatuses ?? []]
     .reduce((sum, { restartCount }) => sum + restartCount, 0)
 /** With restartPolicy OnFailure, container restarts count toward backoffLimit. */
-export const isOverLimit = (job: Job, pods: ReadonlyArray<Pod>): boolean => {
+export const exceedsBackoffLimit = (job: Job, pods: ReadonlyArray<Pod>): boolean => {
   const { spec, status } = job
   const failed = (status.failed ?? 0) + uncountedOf(job, "failed").length
   const restarts = pods.reduce((sum, pod) => sum + restartsOf(pod), 0)
@@ -79,9 +79,9 @@ const meetsPolicy = (job: Job, pods?: ReadonlyArray<Pod>): boolean => {
   const { completed } = doneOf(job, pods)
   return completed.length > 0 && (job.spec.successPolicy?.rules ?? []).some(({ succeededCount, succeededIndexes }) => {
     if (succeededIndexes === undefined) return completed.length >= (succeededCount ?? Infinity)
-    const wanted = indexesIn(succeededIndexes)
-    const there = wanted.filter((index) => completed.includes(index)).length
-    return there >= Math.min(wanted.length, succeededCount ?? Infinity)
+    const required = indexesIn(succeededIndexes)
+    const completedCount = required.filter((index) => completed.includes(index)).length
+    return completedCount >= Math.min(required.length, succeededCount ?? Infinity)
   })
 }
 /** True if the status alone shows that the Job must fail. */
@@ -97,7 +97,7 @@ export const deadline_ms = ({ spec, status }: Job): number =>
     : millisOf(status.startTime) + spec.activeDeadlineSeconds * 1_000
 
 const criteria: Readonly<Record<string, (job: Job, pods: ReadonlyArray<Pod>, at_ms: number) => boolean>> = {
-  BackoffLimitExceeded: isOverLimit,
+  BackoffLimitExceeded: exceedsBackoffLimit,
   DeadlineExceeded: (job, _, at_ms) => at_ms >= deadline_ms(job),
   PodFailurePolicy: (job, pods) => pods.some((pod) => ruleOf(job, pod)?.action === "FailJob"),
   MaxFailedIndexesExceeded: hasTooManyFailed,
@@ -124,7 +124,7 @@ const decisions: ReadonlyArray<string> = ["FailureTarget", "SuccessCriteriaMet"]
 const justified = always({
   id: "job.outcome-justified", says: "a Job succeeds or fails only for a reason that is true",
   invariants: [90], each: "jobs.updated", needs: ["pods", "times"],
-  while: (job, { previous }) => isDecided(job) && !isDecided(previous) && !isExternallyManaged(job),
+  while: (job, { previous }) => hasOutcomeCondition(job) && !hasOutcomeCondition(previous) && !isExternallyManaged(job),
   unless: [{ name: "uncounted-pods-limit",
     when: (job) => uncountedOf(job, "failed").length + uncountedOf(job, "succeeded").length >= uncounted_max }],
   check: (job, { at_ms, entity, history, line }) => {
@@ -133,7 +133,7 @@ const justified = always({
       conditions!.find((one) => one.status === "True" && decisions.includes(one.type))!
     const decided_ms = lastTransitionTime ? millisOf(lastTransitionTime) : at_ms + epoch_ms
     // The deciding pod may have been deleted without the controller having observed that yet.
-    const wasTrue = [...latePods(history, committed(line, "jobs")!.revision, at_ms)].some((revision) =>
+    const wasTrue = [...recentPodRevisions(history, committed(line, "jobs")!.revision, at_ms)].some((revision) =>
       ownValue(criteria, reason)?.(job, history.at(revision).pods.by("owner", entity), decided_ms) === true)
     return (wasTrue && messages[reason]!.test(message)) || `has an unjustified ${type} condition, reason "${reason}" `
       + `(${message}); ${succeeded} have succeeded and ${failed} failed`
@@ -150,8 +150,8 @@ const conditionsAgree = always({
   invariants: [90], each: "jobs.updated",
   while: (job, { previous }) => !isExternallyManaged(job) && !equal(job.status.conditions, previous.status.conditions),
   check: ({ status: { conditions = [], startTime } }, { previous }) => {
-    const odd = conditions.find(({ type }) => !types.has(type))
-    if (odd !== undefined) return `has the unknown condition "${odd.type}"`
+    const unexpected = conditions.find(({ type }) => !types.has(type))
+    if (unexpected !== undefined) return `has the unknown condition "${unexpected.type}"`
     const suspended = conditions.find(({ type }) => type === "Suspended")
     if (suspended !== undefined) {
       const { lastTransitionTime, message, reason, status } = suspended
@@ -189,11 +189,12 @@ const missingCondition = (job: Job, previous: Job, { pods }: History["now"]): st
 const writtenWithCounts = always({
   id: "job.outcome-written-with-counts",
   says: "the status write whose counts decide a Job's outcome also sets the outcome's condition",
-  invariants: [90], each: "jobs.updated", needs: ["pods"], uses: [Waits],
-  while: (job, { previous }) => !isExternallyManaged(job) && !isDecided(job) && (job.status.active ?? 0) === 0
+  invariants: [90], each: "jobs.updated", needs: ["pods"], uses: [PendingExpectations],
+  while: (job, { previous }) => !isExternallyManaged(job) && !hasOutcomeCondition(job) && (job.status.active ?? 0) === 0
     && !equal(job.status, previous.status),
   check: (job, { history, now, previous }) => {
-    const [missing, waits, entity] = [missingCondition(job, previous, now), history.part(Waits), `job:${keyOf(job)}`]
+    const [missing, waits, entity] =
+      [missingCondition(job, previous, now), history.part(PendingExpectations), `job:${keyOf(job)}`]
     return missing
       && (waits.isWaiting(entity) || waits.wasLastSyncBlocked(entity) ? { name: "unsatisfied-expectations" } : missing)
   }
@@ -205,8 +206,8 @@ const isDue = (job: Job): boolean => hasFailedTooOften(job) || meetsPolicy(job)
 
 const reported = leadsTo({
   id: "job.outcome-reported", says: "a Job that meets a success or failure criterion eventually reports it",
-  invariants: [90], each: "jobs", uses: [Waits],
-  while: (job) => !hasDeletionTimestamp(job) && !isExternallyManaged(job) && !isDecided(job)
+  invariants: [90], each: "jobs", uses: [PendingExpectations],
+  while: (job) => !hasDeletionTimestamp(job) && !isExternallyManaged(job) && !hasOutcomeCondition(job)
     && (isDue(job) || deadline_ms(job) < Infinity),
   restarts: (job, previous) => isDue(job) !== isDue(previous) || deadline_ms(job) !== deadline_ms(previous),
   from_ms: (job) => isDue(job) ? -Infinity : deadline_ms(job) - epoch_ms,

@@ -12,8 +12,8 @@ import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import { Waits } from "#properties/controller/waiting.ts"
-import { isDecided, isTracked, jobOf } from "#properties/controllers/job/fields.ts"
+import { PendingExpectations } from "#properties/controller/waiting.ts"
+import { hasOutcomeCondition, isTracked, jobOf } from "#properties/controllers/job/fields.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { always, type Always, satisfied, type Property } from "#properties/property.ts"
 
@@ -41,7 +41,7 @@ const order = always({
  * expectations are satisfied.
  */
 const releasesBeforeDeleting: Always["make"] = (history) => {
-  const waits = history.part(Waits)
+  const waits = history.part(PendingExpectations)
   /** By actor and sync: a pod that was deleted with its finalizer, and whether a deletion failed. */
   const tracked = new ByActor<Pod>()
   const failing = new ByActor<true>()
@@ -62,7 +62,7 @@ const releasesBeforeDeleting: Always["make"] = (history) => {
     }
     const pod = event.resource === "jobs" && event.subresource === "status" ? tracked.take(actor, entity) : undefined
     const job = pod && now.jobs.written(event.uid, event.revision!)?.object
-    if (job === undefined || isDecided(job)) return undefined
+    if (job === undefined || hasOutcomeCondition(job)) return undefined
     if (failing.get(actor, entity) === true) return { name: "deletion-failed" }
     return waits.wasLastSyncBlocked(entity) ? { name: "unsatisfied-expectations" }
       : `${job.metadata.name} deleted ${pod!.metadata.name} with its finalizer, so it will count as failed`

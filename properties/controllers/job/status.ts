@@ -11,13 +11,13 @@ import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { programOf } from "#model/objects/programs.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
-import { lag_ms, revisionsLately, wasLately } from "#properties/controller/recent.ts"
+import { lag_ms, recentRevisions, wasRecently } from "#properties/controller/recent.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import {
-  hasPolicy, ignoresFailures, isDecided, isExternallyManaged, mostActive, uncountedOf
+  hasPolicy, ignoresFailures, hasOutcomeCondition, isExternallyManaged, mostActive, uncountedOf
 } from "#properties/controllers/job/fields.ts"
-import { hasEnough, isOverLimit } from "#properties/controllers/job/outcome.ts"
+import { hasEnough, exceedsBackoffLimit } from "#properties/controllers/job/outcome.ts"
 import { awaitsTermination, changedBeforeEnd, podChangedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
 import { always, type Checked, eventually, type Property } from "#properties/property.ts"
@@ -37,7 +37,7 @@ const matchesRecentPods = always({
   check: (job, context) => {
     const { at_ms, entity, history, line, now, previous } = context
     const { active = 0, ready = 0, terminating = 0 } = job.status
-    for (const revision of revisionsLately(history, "pods", line)) {
+    for (const revision of recentRevisions(history, "pods", line)) {
       const pods = history.at(revision).pods.by("owner", entity)
       const running = pods.filter(isActive)
       // status.active may include pods that the sync has just created.
@@ -47,8 +47,9 @@ const matchesRecentPods = always({
     }
     // A pod that the sync deletes counts as terminating, even if it is removed at once.
     const planned = history.origins.lastOf(`job:${keyOf(job)}`, ({ type }) => type === "sync.planned")
-    const isDeleting = at_ms - (planned?.at_ms ?? -Infinity) < lag_ms || wasLately(now.jobs, entity, at_ms, (one) =>
-      one.spec.suspend === true || one.spec.parallelism !== job.spec.parallelism || isDecided(one) || isFinished(one))
+    const isDeleting = at_ms - (planned?.at_ms ?? -Infinity) < lag_ms || wasRecently(now.jobs, entity, at_ms, (one) =>
+      one.spec.suspend === true || one.spec.parallelism !== job.spec.parallelism || hasOutcomeCondition(one)
+        || isFinished(one))
     return isDeleting ? { name: "deleting-pods" } : unlessStale(context, job,
       `reports ${active} active, ${ready} ready and ${terminating} terminating, matching no recent state of its pods`)
   }
@@ -62,9 +63,9 @@ const finishesLast = always({
   check: (job, context) => {
     const { at_ms, entity, now: { pods } } = context
     // The controller may not have observed a pod that was created late.
-    const left = pods.by("owner", entity)
+    const unfinished = pods.by("owner", entity)
       .find((pod) => !isOver(pod) && at_ms - pods.first(pod.metadata.uid)!.at_ms > lag_ms)
-    return unlessStale(context, job, left && `finished before its pod ${left.metadata.name} terminated`)
+    return unlessStale(context, job, unfinished && `finished before its pod ${unfinished.metadata.name} terminated`)
   }
 })
 
@@ -74,10 +75,11 @@ const checkFinished = (history: History, job: Job, active: ReadonlyArray<Pod>): 
   const firstThat = (is: (version: Job) => boolean) =>
     jobs.versions(uid).find(({ object }) => object !== undefined && is(object))!
   // A creation without a response may commit late, and the controller does not sync a finished Job (syncJob).
-  const left = active.find(({ metadata }) => pods.first(metadata.uid)!.at_ms < firstThat(isFinished).at_ms - lag_ms)
-  if (left !== undefined) return `is finished but has the active pod ${left.metadata.name}`
+  const unfinished =
+    active.find(({ metadata }) => pods.first(metadata.uid)!.at_ms < firstThat(isFinished).at_ms - lag_ms)
+  if (unfinished !== undefined) return `is finished but has the active pod ${unfinished.metadata.name}`
   // The completions of an elastic Job may be raised after its outcome is decided.
-  const { object, revision } = firstThat((one) => isDecided(one) || isFinished(one))
+  const { object, revision } = firstThat((one) => hasOutcomeCondition(one) || isFinished(one))
   const { completions = 0 } = object!.spec
   return !isTrue(conditions, "Complete") || spec.successPolicy !== undefined || succeeded >= completions
     || hasEnough(object!, history.at(revision).pods.by("owner", uid))
@@ -108,10 +110,10 @@ const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Che
       && (hasFailures(job) || pods.some((pod) => pod.status.phase === "Failed")) ? { name: "pod-backoff" }
       : `reports ${status.active ?? 0} active and ${status.ready ?? 0} ready, expected ${active.length} and ${ready}`
   }
-  if (isOverLimit(job, active)) return "has exceeded its backoffLimit but has not failed"
-  const wanted = spec.completions === undefined && (status.succeeded ?? 0) > 0 ? active.length : mostActive(job)
-  if (active.length === wanted) return true
-  if (active.length < wanted) {
+  if (exceedsBackoffLimit(job, active)) return "has exceeded its backoffLimit but has not failed"
+  const desired = spec.completions === undefined && (status.succeeded ?? 0) > 0 ? active.length : mostActive(job)
+  if (active.length === desired) return true
+  if (active.length < desired) {
     if (mayBeRejected(history, job)) return { name: "creation-rejected" }
     // Ignored failures appear in no count, and per-index failures only once the pod is replaced. Their backoffs count
     // from timestamps, which may come from a clock that is far ahead.
@@ -121,7 +123,7 @@ const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Che
     }
     if (spec.podReplacementPolicy === "Failed" && awaitsTermination(history, uid)) return { name: "recording-ended" }
   }
-  return `has ${active.length} active pods, expected ${wanted}`
+  return `has ${active.length} active pods, expected ${desired}`
 }
 
 const converges = eventually({
@@ -136,7 +138,7 @@ const converges = eventually({
     const pods = now.pods.by("owner", job.metadata.uid)
     const active = pods.filter(isActive)
     if (isFinished(job)) return checkFinished(history, job, active)
-    if (isDecided(job) && pods.every(isOver)) return checkDecided(history, job)
+    if (hasOutcomeCondition(job) && pods.every(isOver)) return checkDecided(history, job)
     if (job.spec.suspend !== true) return checkRunning(history, job, pods)
     if (active.length > 0) return `is suspended but has the active pod ${active[0]!.metadata.name}`
     return (isTrue(job.status.conditions, "Suspended") && job.status.startTime === undefined)

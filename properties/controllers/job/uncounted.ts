@@ -14,28 +14,30 @@ import type { Observed } from "#properties/controllers/job/observed.ts"
 import { ruleOf } from "#properties/controllers/job/outcome.ts"
 
 /**
- * Checks the sync's first status write. `mayAct` is true if the expectations were satisfied; otherwise the Job may not
- * finish yet, and its running pods do not fail.
+ * Checks the sync's first status write. Unless `expectationsSatisfied`, the Job may not finish yet,
+ * and its running pods do not fail.
  */
-export const wrongList = ({ job, finished, pods }: Observed, written: Job, mayAct: boolean): string | undefined => {
+export const checkUncountedPods =
+  ({ job, finished, pods }: Observed, written: Job, expectationsSatisfied: boolean): string | undefined => {
   if (job.spec.backoffLimitPerIndex !== undefined || pods.length >= uncounted_max
-    || (isFailing(written) && !mayAct)) return undefined
+    || (isFailing(written) && !expectationsSatisfied)) return undefined
   const running = isFailing(written) ? pods.filter((pod) => isTracked(pod) && !isOver(pod) && isInRange(job, pod)) : []
-  const known = uncountedOf(job, "failed")
+  const listedAsFailed = uncountedOf(job, "failed")
   const uidOf = ({ metadata }: Observed["pods"][number]): string => metadata.uid
-  const wanted = {
+  const expected = {
     failed: new Set([...finished.failed, ...running].filter((pod) => ruleOf(job, pod)?.action !== "Ignore").map(uidOf)),
-    succeeded: new Set(isIndexed(job) ? [] : finished.succeeded.map(uidOf).filter((uid) => !known.includes(uid)))
+    succeeded: new Set(isIndexed(job) ? []
+      : finished.succeeded.map(uidOf).filter((uid) => !listedAsFailed.includes(uid)))
   }
-  for (const as of ["failed", "succeeded"] as const) {
-    const before = uncountedOf(job, as)
-    const fresh = uncountedOf(written, as).filter((uid) => !before.includes(uid))
-    const missing = [...wanted[as]].filter((uid) => !before.includes(uid) && !fresh.includes(uid))
-    const odd = [...missing, ...fresh.filter((uid) => !wanted[as].has(uid))][0]
-    const pod = pods.find(({ metadata }) => metadata.uid === odd)
-    if (odd !== undefined) {
-      return `${missing.includes(odd) ? "leaves out" : "lists"} ${pod?.metadata.name ?? odd} as ${as}; its phase was `
-        + `${pod?.status.phase}`
+  for (const outcome of ["failed", "succeeded"] as const) {
+    const before = uncountedOf(job, outcome)
+    const added = uncountedOf(written, outcome).filter((uid) => !before.includes(uid))
+    const missing = [...expected[outcome]].filter((uid) => !before.includes(uid) && !added.includes(uid))
+    const mismatch = [...missing, ...added.filter((uid) => !expected[outcome].has(uid))][0]
+    const pod = pods.find(({ metadata }) => metadata.uid === mismatch)
+    if (mismatch !== undefined) {
+      return `${missing.includes(mismatch) ? "leaves out" : "lists"} ${pod?.metadata.name ?? mismatch} `
+        + `as ${outcome}; its phase was ${pod?.status.phase}`
     }
   }
   return undefined

@@ -33,7 +33,7 @@ const read_ms = 2 * cloud.callTimeout_ms + cloud.staleness_ms_max
 /** The same bound before any fault. */
 const readUntouched_ms = 2 * cloud.answer_ms_max + cloud.staleness_ms_max + request_ms
 /** A creationTimestamp is truncated to seconds, and is committed a moment later. */
-const stamp_ms = 1_000 + request_ms / 4
+const timestampTolerance_ms = 1_000 + request_ms / 4
 
 /** True if the pod is unschedulable and its priority is high enough to trigger a scale-up. */
 export const isWaiting = (pod: Pod): boolean => nodeOf(pod) === "" && pod.metadata.deletionTimestamp === undefined
@@ -55,8 +55,8 @@ export const usedOn = ({ metadata: { name } }: Node, pods: ReadonlyArray<Pod>): 
 }
 /** The larger of the node's requested CPU and memory fractions. */
 export const utilizationOf = (node: Node, pods: ReadonlyArray<Pod>): number => {
-  const [room, used] = [allocatableOf(node), usedOn(node, pods)]
-  return Math.max(...["cpu", "memory"].map((resource) => (used.get(resource) ?? 0) / room[resource]!))
+  const [allocatable, used] = [allocatableOf(node), usedOn(node, pods)]
+  return Math.max(...["cpu", "memory"].map((resource) => (used.get(resource) ?? 0) / allocatable[resource]!))
 }
 
 interface Growth {
@@ -67,18 +67,18 @@ interface Growth {
 const growthOf = (pod: Pod, count: number, group: Group, size: number): Growth => {
   const node = emptyOf(group)
   const used: Sums = new Map()
-  let each = 0
-  for (; each < count && fits(pod, node, used); each++) add(used, requestsOf(pod.spec), 1)
-  const by = each === 0 ? 0 : Math.min(Math.ceil(count / each), group.size_max - size)
-  return { by, pods: Math.min(count, by * each) }
+  let podsPerMachine = 0
+  for (; podsPerMachine < count && fits(pod, node, used); podsPerMachine++) add(used, requestsOf(pod.spec), 1)
+  const by = podsPerMachine === 0 ? 0 : Math.min(Math.ceil(count / podsPerMachine), group.size_max - size)
+  return { by, pods: Math.min(count, by * podsPerMachine) }
 }
 
 const needs = ["cloud", "informers", "nodes", "pods"] as const
 
-type Asked = Subject<"nodeGroup.asked">
+type ScaleUpRequest = Subject<"nodeGroup.asked">
 type At = Pick<EventContext<"nodeGroup.asked">, "actor" | "at_ms" | "entity" | "history" | "last" | "now">
 const cloudChanged = { name: "cloud-changed", atMost_ms: 2 * read_ms }
-const severalAnswers = { name: "several-valid-answers" }
+const severalValidResults = { name: "several-valid-answers" }
 
 /** True if the autoscaler must have read a change of the cloud at that time, even if its machine stalled briefly. */
 const hasRead = ({ actor, at_ms, history: { faultFree, processes } }: At, changed_ms: number): boolean =>
@@ -88,7 +88,7 @@ const isBackedOff = ({ last }: At, group: string): boolean =>
   (last("nodeGroup.failed", group)?.seq ?? -1) > (last("nodeGroup.reopened", group)?.seq ?? -1)
 
 /** The size is checked only where one answer is right: all pending pods are alike and fit nowhere. */
-const isNeeded = (event: Asked, context: At): Checked => {
+const checkScaleUp = (event: ScaleUpRequest, context: At): Checked => {
   const { actor, at_ms, entity, history, last, now } = context
   const account = history.part(Account)
   const { failed_ms, size } = account.group(entity)
@@ -107,12 +107,12 @@ const isNeeded = (event: Asked, context: At): Checked => {
   const [first] = waiting
   if (first === undefined) return "requested machines without an unschedulable pod"
   const areNew = history.faultFree.isSinceStart && waiting.every(({ metadata: { uid } }) =>
-    at_ms - (now.pods.first(uid)?.at_ms ?? -Infinity) < limits.newPodAge_ms - stamp_ms)
+    at_ms - (now.pods.first(uid)?.at_ms ?? -Infinity) < limits.newPodAge_ms - timestampTolerance_ms)
   if (areNew) return `requested machines for pods that are all younger than ${limits.newPodAge_ms} ms`
   const { groups } = account.cloud!
   if (!groups.every(({ name }) => isComplete(account, name, nodes)) || !pods.every(isPlain)
     || !waiting.every(({ spec }) => equal(requestsOf(spec), requestsOf(first.spec)))
-    || nodes.some((node) => waiting.some((pod) => fits(pod, node, usedOn(node, pods))))) return severalAnswers
+    || nodes.some((node) => waiting.some((pod) => fits(pod, node, usedOn(node, pods))))) return severalValidResults
   const growths = groups.filter(({ name }) => !isBackedOff(context, name)).map((group) =>
     ({ name: group.name, ...growthOf(first, waiting.length, group, account.sizeOf(group.name)) }))
   const most = Math.max(...growths.map((one) => one.pods))
@@ -132,7 +132,7 @@ export const isComplete = (account: Account, group: string, nodes: ReadonlyArray
  * Each pending machine is assumed to take the pods that fit on an empty machine of its group. If a pod is left over,
  * each pending machine already has one, so requested plus pending machines never exceed the pending pods.
  */
-const isNoDuplicate = ({ by }: Asked, { actor, at_ms, entity, history, now }: At): Checked => {
+const checkNoDuplicate = ({ by }: ScaleUpRequest, { actor, at_ms, entity, history, now }: At): Checked => {
   const waiting = history.view(actor, "pods").all().filter((pod) =>
     nodeOf(pod) === "" && pod.metadata.deletionTimestamp === undefined).length
   // After resuming, the process acts on what it had read before its pause.
@@ -155,9 +155,9 @@ const whyNeeded = (context: At & Pick<EventContext<"idleNode.seen">, "line">): s
   const group = account.machines.find(({ name }) => name === entity)?.group
   if (group !== undefined && account.sizeOf(group) <= account.configOf(group).size_min
     && hasRead(context, account.group(group).resized_ms)) return "its group is at its minimum size"
-  const sinceAsked_ms = line.clock_ms - Math.max(...account.cloud!.groups.map(({ name }) =>
+  const sinceScaleUp_ms = line.clock_ms - Math.max(...account.cloud!.groups.map(({ name }) =>
     last("nodeGroup.asked", name)?.clock_ms ?? -Infinity))
-  if (sinceAsked_ms < limits.delayAfterAdd_ms - 2 * clockGrain_ms) return `it scaled up ${sinceAsked_ms} ms ago`
+  if (sinceScaleUp_ms < limits.delayAfterAdd_ms - 2 * clockGrain_ms) return `it scaled up ${sinceScaleUp_ms} ms ago`
   const [nodes, pods] = [history.view(actor, "nodes").all(), history.view(actor, "pods").all()]
   const node = nodes.find(({ metadata }) => metadata.name === entity)
   if (node === undefined || !isReady(node)) return "it is not ready"
@@ -169,15 +169,15 @@ const whyNeeded = (context: At & Pick<EventContext<"idleNode.seen">, "line">): s
   const utilization = utilizationOf(node, pods)
   if (utilization >= limits.utilization_max) return `its utilization is ${utilization}`
   const others = nodes.filter((other) => other !== node && isReady(other))
-  const left = own.find((pod) => !others.some((other) => fits(pod, other, usedOn(other, pods))))
-  return left && `${left.metadata.name} fits nowhere else`
+  const unplaceable = own.find((pod) => !others.some((other) => fits(pod, other, usedOn(other, pods))))
+  return unplaceable && `${unplaceable.metadata.name} fits nowhere else`
 }
 
 export const decisions: ReadonlyArray<Property> = [
   always({
     id: "node-group.no-duplicate-scale-up",
     says: "a node group does not scale up for a pod that a pending machine will take",
-    each: "nodeGroup.asked", needs, uses: [Account], check: (event, context) => isNoDuplicate(event, context)
+    each: "nodeGroup.asked", needs, uses: [Account], check: (event, context) => checkNoDuplicate(event, context)
   }),
   always({
     id: "node-group.scale-up-size-correct",
@@ -186,7 +186,7 @@ export const decisions: ReadonlyArray<Property> = [
     recalls: ["nodeGroup.failed", "nodeGroup.accepted", "nodeGroup.reopened"],
     check: (event, context) => {
       const { entity, history } = context
-      if (event.type === "nodeGroup.asked") return isNeeded(event, context)
+      if (event.type === "nodeGroup.asked") return checkScaleUp(event, context)
       if (event.type === "nodeGroup.failed") return !isBackedOff(context, entity) || `counts ${entity} as failed twice`
       const account = history.part(Account)
       if (!account.machines.some(({ group, state }) => group === entity && state === "coming")) return true
@@ -199,8 +199,8 @@ export const decisions: ReadonlyArray<Property> = [
     says: "a Node is considered unneeded only if it is underutilized and its pods fit elsewhere",
     each: ["idleNode.seen", "idleNode.drained"], needs, uses: [Account], recalls: ["nodeGroup.asked"],
     check: (_, context) => {
-      const why = whyNeeded(context)
-      return why === undefined || `considers ${context.entity} unneeded, but ${why}`
+      const reason = whyNeeded(context)
+      return reason === undefined || `considers ${context.entity} unneeded, but ${reason}`
     }
   })
 ]

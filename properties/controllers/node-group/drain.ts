@@ -22,7 +22,7 @@ import { clockGrain_ms } from "#model/limits/client.ts"
 import { afterFault } from "#properties/exemptions.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 
-const rounding_ms = 2 * clockGrain_ms
+const clockTolerance_ms = 2 * clockGrain_ms
 
 export const isToBeDeleted = ({ spec }: Node): boolean =>
   spec.taints?.some(({ key }) => key === limits.toBeDeletedTaint) === true
@@ -88,10 +88,10 @@ const pacesEvictions = ({ faultFree, now }: History) => {
           return `${event.key} was evicted, but has no controller to replace it`
         }
         const past_ms = clock_ms - since.clock_ms
-        const isSettled = past_ms >= limits.taintSettles_ms - rounding_ms
+        const isSettled = past_ms >= limits.taintSettles_ms - clockTolerance_ms
         const isLate = faultFree.isSinceStart && past_ms > limits.taintSettles_ms + limits.eviction_ms_max + sync_ms
         const isDue = last === undefined
-          || (!last.isDone && !isLate && clock_ms - last.clock_ms >= limits.evictionRetry_ms - rounding_ms)
+          || (!last.isDone && !isLate && clock_ms - last.clock_ms >= limits.evictionRetry_ms - clockTolerance_ms)
         return isSettled && isDue ? satisfied
           : `${event.key} was evicted ${past_ms} ms after the drain of its Node began`
           + (last === undefined ? "" : `, and ${clock_ms - last.clock_ms} ms after the previous attempt`)
@@ -109,7 +109,7 @@ interface Drain extends Pick<Line, "clock_ms" | "seq"> {
 }
 
 /** The minimum drain time before the reason can apply, and whether it is true. */
-type Reason = readonly [least_ms: number, isThere: boolean]
+type Reason = readonly [least_ms: number, isReasonTrue: boolean]
 /** The valid reasons for keeping an unneeded machine in a fault-free cluster. */
 const reasonsFor = (
   { now }: History, name: string, { rejections, seq }: Drain
@@ -146,8 +146,8 @@ const endsForAReason = (history: History) => {
         return void drains.set(actor, entity, { clock_ms, seq, requests: new Set(), rejections: new Set() })
       case "request.sent":
         for (const [name, { requests }] of drains.of(actor)) {
-          const isOfIt = event.subresource === "eviction" || (event.resource === "nodes" && event.key === name)
-          if (isOfIt) requests.add(entity)
+          const belongsToDrain = event.subresource === "eviction" || (event.resource === "nodes" && event.key === name)
+          if (belongsToDrain) requests.add(entity)
         }
         return undefined
       case "request.answered":
@@ -160,7 +160,7 @@ const endsForAReason = (history: History) => {
       case "cloudManager.led": return void growths.forget(actor)
       case "nodeGroup.failed": {
         const past_ms = clock_ms - (growths.take(actor, entity) ?? clock_ms)
-        const isTrue = event.reason !== "timeout" || past_ms >= limits.provision_ms_max - rounding_ms
+        const isTrue = event.reason !== "timeout" || past_ms >= limits.provision_ms_max - clockTolerance_ms
         return event.reason !== "" && isTrue ? satisfied
           : `${entity} failed for "${event.reason}" after only ${past_ms} ms`
       }
@@ -177,8 +177,8 @@ const endsForAReason = (history: History) => {
         // Failed reads and failed cloud calls emit no events. A conflict can always be checked: only a write gets one.
         if (!history.faultFree.isSinceStart && event.reason !== "Conflict") return afterFault
         const past_ms = clock_ms - drain.clock_ms
-        const [least_ms, isThere] = reasonsFor(history, entity, drain)[event.reason] ?? [0, false]
-        return isThere && past_ms >= least_ms - rounding_ms ? satisfied
+        const [least_ms, isReasonTrue] = reasonsFor(history, entity, drain)[event.reason] ?? [0, false]
+        return isReasonTrue && past_ms >= least_ms - clockTolerance_ms ? satisfied
           : `${entity} was kept for "${event.reason}" after ${past_ms} ms, but that reason is false or premature`
       }
       default: return undefined
@@ -219,9 +219,9 @@ export const drain: ReadonlyArray<Property> = [
     // A scheduler that has not observed the taint may still bind pods.
     check: (_, context) => {
       const [{ now }, { name }] = [context, machineOf(context)]
-      const left = now.pods.by("node", name).find((pod) => !isOver(pod) && now.pods.versions(pod.metadata.uid)
+      const leftover = now.pods.by("node", name).find((pod) => !isOver(pod) && now.pods.versions(pod.metadata.uid)
         .some(({ object, seq }) => seq < taintedAt(now, name)! && object?.spec.nodeName === name))
-      return left && `removed ${name} with ${keyOf(left)} still on it`
+      return leftover && `removed ${name} with ${keyOf(leftover)} still on it`
     }
   }),
   always({

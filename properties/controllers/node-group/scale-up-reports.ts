@@ -33,7 +33,7 @@ class Resizes {
   /** By process. An iteration makes at most one request. */
   readonly #open = new Map<string, Resize>()
   readonly #unanswered: Array<Resize> = []
-  /** By fault id. */
+  /** The kind of each active cloud fault, by fault id. */
   readonly #troubles = new Map<number, string>()
 
   constructor(history: History) {

@@ -55,13 +55,16 @@ export const requiredSince_ms = ({ nodes }: Stored, { metadata }: Node): number 
 export const mirroringTaints = ({ spec }: Node): ReadonlyArray<Taint> =>
   (spec.taints ?? []).filter(({ effect, key }) => effect === "NoSchedule" && mirrored.has(key))
 /** Describes how those taints differ from the node's conditions, or returns undefined. */
-export const wrongTaints = (node: Node): string | undefined => {
-  const wanted = requiredKeys(node).join(", ")
+export const checkTaints = (node: Node): string | undefined => {
+  const desired = requiredKeys(node).join(", ")
   const present = mirroringTaints(node).map(({ key }) => key).toSorted().join(", ")
-  return wanted === present ? undefined : `has the taints [${present}] and should have [${wanted}]`
+  return desired === present ? undefined : `has the taints [${present}] and should have [${desired}]`
 }
 
-/** A user's taint has no timeAdded: neither kubectl nor the API server sets it. */
+/**
+ * True if a not-ready or unreachable NoExecute taint has timeAdded. A user's has none: neither kubectl nor the API
+ * server sets it.
+ */
 export const isTaintedByController = (node: Node): boolean => noExecuteTaints(node).some(({ key, timeAdded }) =>
   timeAdded !== undefined && (key === notReadyKey || key === unreachableKey))
 
@@ -103,10 +106,10 @@ export const heartbeats_ms = (
   const seen = versions[0]?.seq ?? -Infinity
   const beats: Array<number> = []
   for (let i = versions.length - 1; i > 0 && beats.length < 2; i--) {
-    const [now, before] = [versions[i]!.object, versions[i - 1]!.object]
+    const [current, before] = [versions[i]!.object, versions[i - 1]!.object]
     // Only the controller writes Unknown, and that is not a heartbeat.
-    const isOfKubelet = now !== undefined && readyOf(now) !== "Unknown"
-    if (isOfKubelet && before !== undefined && beatOf(now) !== beatOf(before)) beats.push(versions[i]!.at_ms)
+    const isOfKubelet = current !== undefined && readyOf(current) !== "Unknown"
+    if (isOfKubelet && before !== undefined && beatOf(current) !== beatOf(before)) beats.push(versions[i]!.at_ms)
   }
   // Other clients write the Lease when its Node is deleted. Only a renewal is a heartbeat.
   let newer: { readonly at_ms: number; readonly renewed: string | null | undefined } | undefined
@@ -138,12 +141,12 @@ export const episodeOf = ({ nodes }: Stored, { metadata: { uid } }: Node): Episo
   let taintedSince_ms = first_ms
   let untaintedSince_ms = first_ms
   for (const { at_ms, object } of versions) {
-    const now = object === undefined ? [] : noExecuteTaints(object)
-    if (now.length === 0) {
+    const current = object === undefined ? [] : noExecuteTaints(object)
+    if (current.length === 0) {
       if (taints.length > 0) untaintedSince_ms = at_ms
       taints.length = 0
     } else if (taints.length === 0) taintedSince_ms = at_ms
-    for (const taint of now) if (!taints.some((other) => isSame(other, taint))) taints.push(taint)
+    for (const taint of current) if (!taints.some((other) => isSame(other, taint))) taints.push(taint)
   }
   return { taints, taintedSince_ms, untaintedSince_ms }
 }

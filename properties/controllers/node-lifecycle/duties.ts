@@ -11,7 +11,7 @@ import { noExecuteTaints, notReadyKey, toleratedSeconds, unreachableKey } from "
 import { isOver } from "#model/pod/phase.ts"
 import {
   boundSince_ms, evictingKeys, heartbeats_ms, readyOf, readySince_ms, requiredKeys, requiredSince_ms, runningTimer_ms,
-  unmarkedPods, wrongTaints, zoneOf
+  unmarkedPods, checkTaints, zoneOf
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import type { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import type { History } from "#properties/history.ts"
@@ -60,7 +60,7 @@ export const markPodsNotReady: Duty = {
 export const syncNoScheduleTaints: Duty = {
   begins: (node, previous) => requiredKeys(node).join() !== requiredKeys(previous).join(),
   due: (node, { now }) => {
-    const detail = readyOf(node) === "none" ? undefined : wrongTaints(node)
+    const detail = readyOf(node) === "none" ? undefined : checkTaints(node)
     return detail === undefined ? [] : [{ detail, since_ms: requiredSince_ms(now, node) }]
   }
 }

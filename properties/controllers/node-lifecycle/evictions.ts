@@ -31,7 +31,7 @@ const mayStaySince_ms = ({ nodes }: Stored, node: Node, { spec }: Pod): number |
   return mayStay(node) ? nodes.since(node.metadata.uid, mayStay)?.at_ms : undefined
 }
 
-const isDue = (pod: Pod, { at_ms, history, now }: Context): Checked => {
+const checkEvictionTime = (pod: Pod, { at_ms, history, now }: Context): Checked => {
   const node = now.nodes.named(pod.spec.nodeName!)!
   const { name, uid } = node.metadata
   const { taintedSince_ms, taints, untaintedSince_ms } = episodeOf(now, node)
@@ -75,7 +75,7 @@ export const evictions: ReadonlyArray<Property> = [
     unless: [{ ...nameReused, atMost_ms: inFlight_ms, when: (pod, { at_ms, now: { pods } }) =>
       at_ms - pods.first(pod.metadata.uid)!.at_ms < inFlight_ms
       && hadNamesake(pods.history(keyOf(pod)), pod.metadata.uid) }],
-    check: (pod, context) => isDue(pod, context)
+    check: (pod, context) => checkEvictionTime(pod, context)
   }),
   always({
     id: "node-lifecycle.disruption-condition-before-eviction", invariants: [75],

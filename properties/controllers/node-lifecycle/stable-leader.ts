@@ -10,7 +10,7 @@ import type { Line } from "#model/events.ts"
 import { nodeMonitorPeriod_ms } from "#model/limits.ts"
 import type { Node } from "#model/objects/node.ts"
 import {
-  evictingKeys, readyOf, unmarkedPods, wrongTaints
+  evictingKeys, readyOf, unmarkedPods, checkTaints
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { request_ms, sync_ms } from "#properties/history/bounds.ts"
@@ -103,7 +103,7 @@ export const stableLeader: ReadonlyArray<Property> = [
       unmarkedPods(store, node).map(({ metadata }) => `is Unknown, but its pod ${metadata.name} is still ready`)[0]),
   underStableLeader("node-lifecycle.stable-leader-syncs-taints",
     "a stable leader makes a node's taints match its conditions soon after it finds the node", [72], (node) =>
-      readyOf(node) === "none" ? undefined : wrongTaints(node)),
+      readyOf(node) === "none" ? undefined : checkTaints(node)),
   // markNodeAsReachable runs for each newly observed node, which must then wait for a token again.
   underStableLeader("node-lifecycle.stable-leader-clears-taints",
     "a stable leader soon removes the NoExecute taints that a previous leader left on a node", [], (node) =>

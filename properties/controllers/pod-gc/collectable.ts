@@ -100,7 +100,7 @@ export class Collectable {
   }
 
   /** Returns why the pod may not be collected, or undefined if it may. */
-  whyNot(pod: Pod, at_ms: number): string | undefined {
+  checkCollectable(pod: Pod, at_ms: number): string | undefined {
     const { nodeName = "" } = pod.spec
     const { limits: { terminatedPods_max }, now: { nodes, pods } } = this.#history
     if (isOver(pod) && pods.all().filter(isOver).length > terminatedPods_max) return undefined
@@ -114,7 +114,7 @@ export class Collectable {
     }
     const life = this.#lastLife(nodeName, at_ms)
     if (life === undefined || at_ms - life.gone_ms >= absence_ms_min) return undefined
-    return this.#wasMissedLately(life.created_ms, at_ms) ? undefined
+    return this.#wasMissedRecently(life.created_ms, at_ms) ? undefined
       : `its node ${nodeName} was deleted only ${Math.round(at_ms - life.gone_ms)} ms ago`
   }
 
@@ -122,7 +122,7 @@ export class Collectable {
    * True if a quarantine may end now that began while a stalled watch hid the node's creation. Only the live GET finds
    * such a node, so if it is deleted just before the GET its pods are collected at once.
    */
-  #wasMissedLately(created_ms: number, at_ms: number): boolean {
+  #wasMissedRecently(created_ms: number, at_ms: number): boolean {
     const { faultFree } = this.#history
     // An informer's reports do not reveal a shorter delay.
     const observed_ms = Math.max(created_ms + reported_ms, hiddenUntil_ms(this.#history, "nodes", created_ms))
@@ -132,19 +132,19 @@ export class Collectable {
   }
 
   /** Considers every pod that has or recently had the name, because the collector deletes by name alone. */
-  whyNotNamed(name: string, at_ms: number): string | undefined {
-    let why = "no such pod existed recently"
+  checkCollectableByName(name: string, at_ms: number): string | undefined {
+    let lastReason = "no such pod existed recently"
     let until_ms = Infinity
     for (const { at_ms: since_ms, object } of this.#history.now.pods.history(name)) {
       if (object === undefined) until_ms = hiddenUntil_ms(this.#history, "pods", since_ms)
       else if (unpaused_ms(this.#history, until_ms, at_ms) > race_ms) break
       else {
-        const reason = this.whyNot(object, at_ms)
+        const reason = this.checkCollectable(object, at_ms)
         if (reason === undefined) return undefined
-        why = reason
+        lastReason = reason
       }
     }
-    return why
+    return lastReason
   }
 
   /** The creation and deletion times of the last Node with that name that the collector cannot have overlooked. */

@@ -28,7 +28,7 @@ interface Account {
 type Status = ResourceQuota["status"]
 const usedOf = ({ used = {} }: Status, name: string): number => quantity(used[name] ?? "0")
 
-const wrongCharge = (before: Status, { hard = {}, used = {} }: Status): string | undefined => {
+const checkCharge = (before: Status, { hard = {}, used = {} }: Status): string | undefined => {
   for (const [name, bound] of Object.entries<string>(hard as Quantities)) {
     const [was, is] = [usedOf(before, name), quantity(used[name] ?? "0")]
     if (is < was) return `${name} falls from ${was} to ${is}`
@@ -94,15 +94,15 @@ class Charges {
       return undefined
     }
     if (expected !== 0 || !key.startsWith(pods)) return undefined
-    let said: MonitorResult
+    let result: MonitorResult
     const namespace = key.slice(pods.length, key.indexOf("/", pods.length))
     for (const [, account] of this.#accounts.of(serverOf(id))) {
       if (account.namespace !== namespace) continue
       account.spent++
       if (account.spent > account.charged) return `${actor} admitted ${key.slice(pods.length)} without a charge`
-      said = satisfied
+      result = satisfied
     }
-    return said
+    return result
   }
 
   #returned({ id, outcome, revision }: Extract<EventOf<"kv">, { readonly type: "kv.returned" }>): MonitorResult {
@@ -115,23 +115,23 @@ class Charges {
     const { namespace, uid } = quota.metadata
     const versions = resourcequotas.versions(uid)
     const place = versions.findLastIndex((version) => version.revision === revision)
-    const [before, now] = [versions[place - 1]?.object, versions[place]?.object]
-    if (before === undefined || now === undefined) return undefined
-    const more = usedOf(now.status, "pods") - usedOf(before.status, "pods")
+    const [before, after] = [versions[place - 1]?.object, versions[place]?.object]
+    if (before === undefined || after === undefined) return undefined
+    const increase = usedOf(after.status, "pods") - usedOf(before.status, "pods")
     // An unconditional patch emits no request event. But a server never changes a quota's spec by itself.
-    if (!write.isOwn || !equal(before.spec, now.spec)) {
+    if (!write.isOwn || !equal(before.spec, after.spec)) {
       // The write may still have been the server's own charge.
       const account = this.#accounts.get(serverOf(id), uid)
-      if (account !== undefined) account.charged += Math.max(0, more)
+      if (account !== undefined) account.charged += Math.max(0, increase)
       return undefined
     }
-    const wrong = wrongCharge(before.status, now.status)
+    const wrong = checkCharge(before.status, after.status)
     if (wrong !== undefined) return `a charge of ${keyOf(quota)}: ${wrong}`
-    if (now.status.hard?.["pods"] === undefined || (now.spec.scopes ?? []).length > 0
-      || now.spec.scopeSelector !== undefined) return satisfied
+    if (after.status.hard?.["pods"] === undefined || (after.spec.scopes ?? []).length > 0
+      || after.spec.scopeSelector !== undefined) return satisfied
     const account = this.#accounts.get(serverOf(id), uid)
-    if (account === undefined) this.#accounts.set(serverOf(id), uid, { namespace, charged: more, spent: 0 })
-    else account.charged += more
+    if (account === undefined) this.#accounts.set(serverOf(id), uid, { namespace, charged: increase, spent: 0 })
+    else account.charged += increase
     return satisfied
   }
 }

@@ -22,7 +22,7 @@ export interface Range {
   readonly most: number
 }
 /** When usage was calculated, how much earlier that may really have been, and whether clocks agree. */
-export interface When {
+export interface UsageTime {
   readonly at_ms: number
   readonly late_ms: number
   readonly doClocksAgree: boolean
@@ -50,12 +50,12 @@ const isWithin = ({ spec, status }: Pod, scope: Scopes[number]): boolean => {
     : scope === "BestEffort" ? isBestEffort : !isBestEffort
 }
 const supported: ReadonlyArray<string> = ["Terminating", "NotTerminating", "BestEffort", "NotBestEffort"]
-export const isTold = ({ scopeSelector, scopes = [] }: ResourceQuota["spec"]): boolean =>
+export const hasSupportedScopes = ({ scopeSelector, scopes = [] }: ResourceQuota["spec"]): boolean =>
   scopeSelector === undefined && scopes.every((scope) => supported.includes(scope))
 
 const clocksApart_ms = 2_000 // Timestamps are truncated by up to a second. ASSUMED
 /** Returns undefined if both results are valid. */
-const isCharged = ({ metadata, status: { phase } }: Pod, { at_ms, doClocksAgree, late_ms }: When
+const isCharged = ({ metadata, status: { phase } }: Pod, { at_ms, doClocksAgree, late_ms }: UsageTime
 ): boolean | undefined => {
   const { deletionGracePeriodSeconds = 0, deletionTimestamp } = metadata
   if (phase === "Succeeded" || phase === "Failed") return false
@@ -67,10 +67,10 @@ const isCharged = ({ metadata, status: { phase } }: Pod, { at_ms, doClocksAgree,
 
 /** The total usage for one quota name; undefined if it is not supported. */
 export const usageIn = (
-  store: Stored, { metadata: { namespace }, spec }: ResourceQuota, name: string, when: When
+  store: Stored, { metadata: { namespace }, spec }: ResourceQuota, name: string, when: UsageTime
 ): Range | undefined => {
   const resource = countedResource(name)
-  if (resource === undefined || !isTold(spec)) return undefined
+  if (resource === undefined || !hasSupportedScopes(spec)) return undefined
   const { scopes = [] } = spec
   if (resource !== "pods" || name === "count/pods") {
     // Scopes apply only to pods, and a scoped quota counts nothing else.

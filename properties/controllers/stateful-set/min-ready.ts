@@ -13,7 +13,9 @@ import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { mayBePredecessorsStatus } from "#properties/controller/reused-names.ts"
-import { lag_ms, lately, latelyNamed, recentVersions, revisionsLately } from "#properties/controller/recent.ts"
+import {
+  lag_ms, recentStates, recentStatesByName, recentVersions, recentRevisions
+} from "#properties/controller/recent.ts"
 import { staleSync } from "#properties/controller/staleness.ts"
 import {
   isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
@@ -28,10 +30,10 @@ const minReady_s = (history: History, set: StatefulSet, at_ms: number): number =
 
 /** How long the pod has been Ready: by its condition's timestamp or by its commit, whichever is longer. */
 const readyFor_ms = ({ now }: History, pod: Pod, at_ms: number): number => {
-  const stamp_ms = readySince_ms(pod)
+  const readyTimestamp_ms = readySince_ms(pod)
   const committed_ms = now.pods.versions(pod.metadata.uid)
-    .find(({ object }) => object !== undefined && isUp(object) && readySince_ms(object) === stamp_ms)?.at_ms
-  return at_ms - Math.min(stamp_ms - epoch_ms, committed_ms ?? Infinity)
+    .find(({ object }) => object !== undefined && isUp(object) && readySince_ms(object) === readyTimestamp_ms)?.at_ms
+  return at_ms - Math.min(readyTimestamp_ms - epoch_ms, committed_ms ?? Infinity)
 }
 
 const mayBeAvailable = (history: History, pod: Pod, seconds: number, at_ms: number): boolean =>
@@ -55,7 +57,7 @@ const createsAfterWait = (history: History, line: Line, pod: Pod, set: StatefulS
   const isInOrder = recentVersions(history.now.statefulsets, set, line.at_ms)
     .every((one) => isOrdered(one) && startOf(one) < ordinal)
   return !isInOrder ? undefined : waited(history, set, `created ${pod.metadata.name}`,
-    latelyNamed(history.now.pods, nameOf(set, ordinal - 1), line.at_ms), line.at_ms)
+    recentStatesByName(history.now.pods, nameOf(set, ordinal - 1), line.at_ms), line.at_ms)
 }
 
 /** True if this version replaces both the pod with this ordinal and the one above it, one at a time. */
@@ -76,10 +78,10 @@ const deletesAfterWait = (history: History, { at_ms }: Line, pod: Pod, set: Stat
       rollsThrough(one, ordinal))) return undefined
   const updated = pods.named(nameOf(set, ordinal + 1))
   if (updated === undefined || hasDeletionTimestamp(updated) || revisionOf(updated) !== updateRevision) return undefined
-  const said = waited(history, set, `deleted ${pod.metadata.name} for a rolling update`,
-    lately(pods, updated.metadata.uid, at_ms), at_ms)
-  const mayBeAnothers = typeof said === "string" && readyFor_ms(history, updated, at_ms) > lag_ms
-  return mayBeAnothers ? { name: "deleted-by-another-client" } : said
+  const result = waited(history, set, `deleted ${pod.metadata.name} for a rolling update`,
+    recentStates(pods, updated.metadata.uid, at_ms), at_ms)
+  const mayBeAnothers = typeof result === "string" && readyFor_ms(history, updated, at_ms) > lag_ms
+  return mayBeAnothers ? { name: "deleted-by-another-client" } : result
 }
 
 const countsAfterWait = (history: History, line: Line, set: StatefulSet): MonitorResult => {
@@ -87,7 +89,7 @@ const countsAfterWait = (history: History, line: Line, set: StatefulSet): Monito
   if (seconds === 0 || mayBePredecessorsStatus(history, line)) return undefined
   const { metadata: { name, namespace, uid }, status: { availableReplicas = 0 } } = set
   let most = 0
-  for (const revision of revisionsLately(history, "pods", line)) {
+  for (const revision of recentRevisions(history, "pods", line)) {
     const pods = history.at(revision).pods.by("owner", uid)
     most = Math.max(most, pods.filter((pod) => mayBeAvailable(history, pod, seconds, line.at_ms)).length)
     if (availableReplicas <= most) return satisfied
@@ -97,8 +99,8 @@ const countsAfterWait = (history: History, line: Line, set: StatefulSet): Monito
 }
 
 export const respectsMinReady = (history: History) => (line: Line): MonitorResult => {
-  const unlessStale = (set: StatefulSet, said: MonitorResult, within_ms?: number): MonitorResult =>
-    typeof said === "string" ? staleSync(history, line, set.metadata.uid, within_ms) ?? said : said
+  const unlessStale = (set: StatefulSet, result: MonitorResult, within_ms?: number): MonitorResult =>
+    typeof result === "string" ? staleSync(history, line, set.metadata.uid, within_ms) ?? result : result
   const report = committed(line, "statefulsets")
   if (report?.type === "object.updated") {
     const grew = (report.object.status.availableReplicas ?? 0) > (report.previous.status.availableReplicas ?? 0)
