@@ -1,5 +1,5 @@
 /**
- * Spec: model/client.ts. client: requests to the API server, as client-go makes them.
+ * client: makes requests to the API server as client-go does. Spec: model/client.ts.
  *
  * Deviates: The client abandons a request without a timeout after 60 s; client-go leaves that to the server. The
  * journal has only mutating requests, without Lease renewals.
@@ -7,8 +7,8 @@
  * 1 s, up to ten times. A retry after Retry-After does not wait for the client's rate limiter again.
  */
 import { Context, Effect, Layer } from "effect"
-import { type ApiError, OutcomeUnknown, refused, Unreachable } from "#impl/client/errors.ts"
-import { type Answer, Transport, unsent, type WatchMail } from "#impl/client/transport.ts"
+import { type ApiError, OutcomeUnknown, errorFromStatus, Unreachable } from "#impl/client/errors.ts"
+import { type CallResult, Transport, unsent, type WatchMail } from "#impl/client/transport.ts"
 import { Journal, type StateOf } from "#impl/journal.ts"
 import type {
   FieldSelector, LabelSelector, PatchType, Preconditions, PropagationPolicy, Request, WatchFrameEvent
@@ -118,19 +118,19 @@ const kindOf = (request: Request): string =>
   slashed(spaced(request.verb, request.resource), slashed(request.namespace ?? "", nameOf(request)))
 
 /** The Retry-After of a 429 or 5xx response; client-go rest/with_retry.go checkWait. */
-const retryAfter_s = (answer: Answer): number | undefined =>
-  answer.type === "status" && (answer.status.code === 429 || answer.status.code >= 500)
-    ? answer.status.details?.retryAfterSeconds : undefined
+const retryAfter_s = (response: CallResult): number | undefined =>
+  response.type === "status" && (response.status.code === 429 || response.status.code >= 500)
+    ? response.status.details?.retryAfterSeconds : undefined
 
 /** Records the lifecycle of one request in the journal. */
 interface Recorder {
   readonly sent: () => void
   readonly postponed: (code: number, after_s: number) => void
-  readonly ended: (answer: Answer) => void
+  readonly ended: (response: CallResult) => void
 }
 
 /** A server that timed out waiting for etcd does not know whether the write took effect. */
-const isServerTimeout = (answer: Answer): boolean => answer.type === "status" && answer.status.code === 504
+const isServerTimeout = (response: CallResult): boolean => response.type === "status" && response.status.code === 504
 
 const recorderOf = (
   journal: Journal["Service"], entity: string, request: Mutation, timeout_ms: number
@@ -145,16 +145,17 @@ const recorderOf = (
   return {
     sent: () => write(sent, "sent"),
     postponed: (code, after_s) => write({ type: "request.postponed", code, retryAfter_s: after_s }, "waiting"),
-    ended: (answer) => {
-      if (answer.type === "object") {
-        const { uid, resourceVersion } = answer.object.metadata
-        write({ type: "request.answered", code: answer.code, uid, revision: Number(resourceVersion) }, "succeeded")
-      } else if (answer.type === "unsent") write({ type: "request.unreached" }, "unreached")
-      else if (answer.type === "list") write({ type: "request.answered", code: 200 }, "succeeded")
-      else if (answer.type === "unknown") write({ type: "request.outcomeUnknown", reason: answer.reason }, "unknown")
-      else if (isServerTimeout(answer)) write({ type: "request.outcomeUnknown", reason: "server timeout" }, "unknown")
-      else if (answer.type === "status") {
-        const { code, reason, status } = answer.status
+    ended: (response) => {
+      if (response.type === "object") {
+        const { uid, resourceVersion } = response.object.metadata
+        write({ type: "request.answered", code: response.code, uid, revision: Number(resourceVersion) }, "succeeded")
+      } else if (response.type === "unsent") write({ type: "request.unreached" }, "unreached")
+      else if (response.type === "list") write({ type: "request.answered", code: 200 }, "succeeded")
+      else if (response.type === "unknown") write({ type: "request.outcomeUnknown", reason: response.reason },
+        "unknown")
+      else if (isServerTimeout(response)) write({ type: "request.outcomeUnknown", reason: "server timeout" }, "unknown")
+      else if (response.type === "status") {
+        const { code, reason, status } = response.status
         const isFailure = status === "Failure"
         write({ type: "request.answered", code, ...(reason === undefined ? {} : { reason }) },
           isFailure ? "refused" : "succeeded")
@@ -170,13 +171,13 @@ const unknown = {
   "connection lost": Effect.fail(new OutcomeUnknown({ reason: "connection lost" }))
 }
 
-const fail = (answer: Answer, isMutation: boolean): Effect.Effect<never, ApiError> => {
-  if (answer.type === "status") {
-    return isMutation && isServerTimeout(answer) ? unknown.timeout : Effect.fail(refused(answer.status))
+const fail = (response: CallResult, isMutation: boolean): Effect.Effect<never, ApiError> => {
+  if (response.type === "status") {
+    return isMutation && isServerTimeout(response) ? unknown.timeout : Effect.fail(errorFromStatus(response.status))
   }
-  if (answer.type === "unknown") return unknown[answer.reason]
-  if (answer.type === "unsent") return unreachable
-  return Effect.die(new Error(`client: an answer of type ${answer.type} does not fit its request`))
+  if (response.type === "unknown") return unknown[response.reason]
+  if (response.type === "unsent") return unreachable
+  return Effect.die(new Error(`client: an answer of type ${response.type} does not fit its request`))
 }
 
 /** Sends a process's requests, retries them on Retry-After, journals them and maps responses to results. */
@@ -204,25 +205,26 @@ class Requests {
     const options = { timeout_ms, onSent: recorder?.sent }
     const deadline_ms = self.#process.monotonic_ms() + timeout_ms
     for (let retries = 0; ; retries++) {
-      const answer = yield* self.#transport.call(id, request, kind, options)
-      const wait_s = retryAfter_s(answer)
-      if (wait_s === undefined || retries >= clientRetries_max || answer.type !== "status") {
-        recorder?.ended(answer)
-        return answer
+      const response = yield* self.#transport.call(id, request, kind, options)
+      const wait_s = retryAfter_s(response)
+      if (wait_s === undefined || retries >= clientRetries_max || response.type !== "status") {
+        recorder?.ended(response)
+        return response
       }
-      recorder?.postponed(answer.status.code, wait_s)
-      const left_ms = deadline_ms - self.#process.monotonic_ms()
-      yield* Effect.sleep(Math.max(0, Math.min(wait_s * 1000, left_ms)))
-      if (wait_s * 1000 >= left_ms) {
+      recorder?.postponed(response.status.code, wait_s)
+      const timeoutRemaining_ms = deadline_ms - self.#process.monotonic_ms()
+      yield* Effect.sleep(Math.max(0, Math.min(wait_s * 1000, timeoutRemaining_ms)))
+      if (wait_s * 1000 >= timeoutRemaining_ms) {
         recorder?.ended(unsent)
         return unsent
       }
     }
   })
 
-  read<A extends Answer["type"]>(request: Request, type: A, timeout_ms = requestTimeout_ms) {
-    return Effect.flatMap(Requests.#call(this, this.#nextId++, request, timeout_ms), (answer) => answer.type === type
-      ? Effect.succeed(answer as Extract<Answer, { readonly type: A }>) : fail(answer, false))
+  read<A extends CallResult["type"]>(request: Request, type: A, timeout_ms = requestTimeout_ms) {
+    return Effect.flatMap(Requests.#call(this, this.#nextId++, request, timeout_ms), (response) =>
+      response.type === type
+      ? Effect.succeed(response as Extract<CallResult, { readonly type: A }>) : fail(response, false))
   }
 
   mutate(request: Mutation, timeout_ms = requestTimeout_ms): Effect.Effect<ApiObject | Scale | undefined, ApiError> {
@@ -230,10 +232,10 @@ class Requests {
     const isJournalled = request.resource !== "leases" || request.verb.startsWith("delete")
     const recorder = !isJournalled ? undefined
       : recorderOf(this.#journal, `${this.#process.incarnation}.${id}`, request, timeout_ms)
-    return Effect.flatMap(Requests.#call(this, id, request, timeout_ms, recorder), (answer) => {
-      if (answer.type === "object") return Effect.succeed(answer.object)
-      const isSuccess = answer.type === "list" || (answer.type === "status" && answer.status.status === "Success")
-      return isSuccess ? Effect.succeed(undefined) : fail(answer, true)
+    return Effect.flatMap(Requests.#call(this, id, request, timeout_ms, recorder), (response) => {
+      if (response.type === "object") return Effect.succeed(response.object)
+      const isSuccess = response.type === "list" || (response.type === "status" && response.status.status === "Success")
+      return isSuccess ? Effect.succeed(undefined) : fail(response, true)
     })
   }
 
@@ -246,11 +248,11 @@ class Requests {
       const id = this.#nextId++
       const next: Effect.Effect<WatchMail> = this.#transport.openWatch(id).take
       const cancel = (): void => this.#transport.cancelWatch(id)
-      const answered = Requests.#call(this, id, { verb: "watch", resource, ...options }, requestTimeout_ms)
-      return Effect.flatMap(answered, (answer) => {
-        if (answer.type === "watching") return Effect.succeed({ next, cancel })
+      const call = Requests.#call(this, id, { verb: "watch", resource, ...options }, requestTimeout_ms)
+      return Effect.flatMap(call, (response) => {
+        if (response.type === "watching") return Effect.succeed({ next, cancel })
         cancel()
-        return fail(answer, false)
+        return fail(response, false)
       })
     })
   }
@@ -262,24 +264,24 @@ const clientOf = (requests: Requests, disconnect: () => void): Client["Service"]
       requests.read({ verb: "get", resource, namespace, name,
         ...(options?.resourceVersion === undefined ? {} : { resourceVersion: options.resourceVersion }) },
       "object", options?.timeout_ms),
-      (answer) => answer.object as never),
+      (response) => response.object as never),
   list: (resource, options) =>
-    Effect.map(requests.read({ verb: "list", resource, ...options }, "list"), (answer) =>
-      ({ resourceVersion: answer.resourceVersion, items: answer.items as never })),
+    Effect.map(requests.read({ verb: "list", resource, ...options }, "list"), (response) =>
+      ({ resourceVersion: response.resourceVersion, items: response.items as never })),
   watch: (resource, options) => requests.watch(resource, options),
   create: (resource, object, options) =>
     requests.written({ verb: "create", resource, namespace: object.metadata?.namespace ?? "", object },
       options?.timeout_ms),
   bind: (binding) => Effect.asVoid(requests.mutate({ verb: "create", resource: "pods", subresource: "binding",
-    ...placeOf(binding), object: binding })),
+    ...namespaceAndName(binding), object: binding })),
   evict: (namespace, name) => Effect.asVoid(requests.mutate({ verb: "create", resource: "pods", subresource: "eviction",
     namespace, name, object: { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } } })),
   scale: (resource, namespace, name, replicas) => Effect.asVoid(requests.mutate({ verb: "patch", resource,
     subresource: "scale", namespace, name, patch: { spec: { replicas } } })),
   update: (resource, object, options) =>
-    requests.written({ verb: "update", resource, ...placeOf(object), object }, options?.timeout_ms),
+    requests.written({ verb: "update", resource, ...namespaceAndName(object), object }, options?.timeout_ms),
   updateStatus: (resource, object) =>
-    requests.written({ verb: "update", resource, subresource: "status", ...placeOf(object), object }),
+    requests.written({ verb: "update", resource, subresource: "status", ...namespaceAndName(object), object }),
   patch: (resource, namespace, name, patch, type) => requests.written({ verb: "patch", resource, namespace, name,
     patch, ...(type === undefined ? {} : { type }) }),
   patchStatus: (resource, namespace, name, patch, type) => requests.written({ verb: "patch", resource,
@@ -293,7 +295,7 @@ const clientOf = (requests: Requests, disconnect: () => void): Client["Service"]
     Effect.asVoid(requests.mutate({ verb: "deletecollection", resource, ...options })),
   finalize: (namespace) =>
     requests.written<"namespaces">({
-      verb: "update", resource: "namespaces", subresource: "finalize", ...placeOf(namespace), object: namespace
+      verb: "update", resource: "namespaces", subresource: "finalize", ...namespaceAndName(namespace), object: namespace
     }),
   disconnect
 })
@@ -305,7 +307,7 @@ export const make = Effect.fnUntraced(function*(userAgent: string) {
   return clientOf(new Requests(transport, yield* Journal, process), () => transport.disconnect())
 })
 
-const placeOf = ({ metadata }: GivenObject | Binding): { readonly namespace: string; readonly name: string } =>
+const namespaceAndName = ({ metadata }: GivenObject | Binding): { readonly namespace: string; readonly name: string } =>
   ({ namespace: metadata?.namespace ?? "", name: metadata?.name ?? "" })
 
 export const layer = (userAgent: string): Layer.Layer<Client, never, Process | Network | Journal> =>

@@ -31,7 +31,7 @@ export const program = (
   return yield* runManager({
     name, informers: makeInformers(),
     controllers: controllers.map((one) => ({ name: one.name, run: Effect.provideService(one.run, Cloud, cloud) })),
-    led: () => write({ type: "cloudManager.led" }, "leading"),
-    started: (controller) => write({ type: "cloudManager.controllerStarted", controller }, "leading")
+    onStartedLeading: () => write({ type: "cloudManager.led" }, "leading"),
+    onControllerStarted: (controller) => write({ type: "cloudManager.controllerStarted", controller }, "leading")
   })
 })

@@ -71,7 +71,7 @@ export const program = ({ groups, hosts, quota }: Config): Effect.Effect<
   const parts = { fleet, balancers, routes: new Routes(journal) }
   hosts.onLoss((name) => fleet.lost(name))
 
-  const answer = (connection: Connection, call: CloudCall): void => {
+  const respond = (connection: Connection, call: CloudCall): void => {
     const age_ms = draws.below("cloud/staleness", connection.peer, limits.staleness_ms_max)
     const reply = hosts.has("failing") ? failed("InternalError") : hosts.has("throttling") ? failed("Throttling")
       : perform(parts, call, age_ms)
@@ -81,7 +81,7 @@ export const program = ({ groups, hosts, quota }: Config): Effect.Effect<
     frame: (call: CloudCall) => {
       const spread_ms = limits.answer_ms_max - limits.answer_ms_min
       const latency_ms = limits.answer_ms_min + draws.below("cloud/latency", connection.peer, spread_ms)
-      process.after(latency_ms, () => answer(connection, call))
+      process.after(latency_ms, () => respond(connection, call))
     },
     closed: () => {}
   }))

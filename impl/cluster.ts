@@ -159,14 +159,14 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
       volumeProtection.controller(parts.volumeProtection))
   }
   const { controllerRequests_per_s: rate_per_s } = topology
-  const requests = rate_per_s === undefined ? {} : { requests: { rate_per_s, burst: rate_per_s } }
+  const limitConfig = rate_per_s === undefined ? {} : { rateLimit: { rate_per_s, burst: rate_per_s } }
   for (const i of times(topology.controllerManagers)) {
     if (hasStorage) {
       world.addProcess({ name: `csi-driver/${i}`, machine: `cp-${i}`, program: storage.program(parts.storage) })
     }
     world.addProcess({
       name: `controller-manager/${i}`, machine: `cp-${i}`,
-      program: controllerManager.program({ controllers, ...requests }, parts.controllerManager)
+      program: controllerManager.program({ controllers, ...limitConfig }, parts.controllerManager)
     })
   }
 }

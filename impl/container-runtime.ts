@@ -66,17 +66,17 @@ class Server {
         switch (frame.type) {
           case "subscribe": return this.#context.state.subscribe(connection)
           case "cancel": return stops.get(frame.id)?.()
-          case "call": return this.#slowly(() => this.#call(connection, stops, frame.id, frame.call))
+          case "call": return this.#afterLatency(() => this.#call(connection, stops, frame.id, frame.call))
         }
       },
       closed: () => {
         this.#context.state.unsubscribe(connection)
-        for (const withdraw of stops.values()) withdraw()
+        for (const cancel of stops.values()) cancel()
       }
     })
   }
 
-  #slowly(task: () => void): void {
+  #afterLatency(task: () => void): void {
     const latency_ms = this.#latency_ms()
     if (latency_ms > 0) this.#context.process.after(latency_ms, task)
     else task()
@@ -84,23 +84,23 @@ class Server {
 
   #call(connection: Connection, stops: Map<number, () => void>, id: number, call: Call): void {
     const { exits, process, state } = this.#context
-    const answer = (answer: Answer) =>
+    const respond = (answer: Answer) =>
       connection.send({ type: "answer", id, answer } satisfies RuntimeFrame, spaced("answer", call.verb))
     if (call.verb === "stopContainer") {
       const container = state.content.containers.get(call.id)
-      if (container?.state !== "running") return answer(done)
+      if (container?.state !== "running") return respond(done)
       stops.set(id, exits.stop(container, call.grace_ms, () => {
         stops.delete(id)
-        answer(done)
+        respond(done)
       }))
       // A slow runtime may serve the call after its caller has gone. A cancelled call sends no SIGKILL.
       if (!connection.isOpen) stops.get(id)?.()
       return
     }
-    if (call.verb === "status") return answer({ type: "status", networkReady: state.isNetworkReady })
+    if (call.verb === "status") return respond({ type: "status", networkReady: state.isNetworkReady })
     const context: Context = { ...this.#context, isCallerConnected: () => connection.isOpen }
     process.fork(Effect.match(perform(context, call), {
-      onSuccess: answer,
+      onSuccess: respond,
       onFailure: ({ reason }: CallFailed) => connection.send(
         { type: "failed", id, message: reason } satisfies RuntimeFrame, `failed ${call.verb}`
       )

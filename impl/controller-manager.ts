@@ -4,7 +4,7 @@
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
-import { type RequestLimit, runManager } from "#impl/controller/manager.ts"
+import { type RateLimit, runManager } from "#impl/controller/manager.ts"
 import { type Informers, make as makeInformers } from "#impl/informer.ts"
 import { Journal, type StateOf } from "#impl/journal.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
@@ -15,8 +15,8 @@ import type { EventOf } from "#model/events.ts"
 export interface Config {
   /** In the order in which they start. */
   readonly controllers: ReadonlyArray<Controller>
-  /** --kube-api-qps and --kube-api-burst. */
-  readonly requests?: RequestLimit
+  /** The rate limit of each controller's client: --kube-api-qps and --kube-api-burst. */
+  readonly rateLimit?: RateLimit
 }
 
 export interface Parts {
@@ -39,7 +39,7 @@ export const program = (
 
     return yield* runManager({
       name: "kube-controller-manager", ...config, informers,
-      led: () => write({ type: "controllerManager.led" }, "leading"),
-      started: (controller) => write({ type: "controllerManager.controllerStarted", controller }, "leading")
+      onStartedLeading: () => write({ type: "controllerManager.led" }, "leading"),
+      onControllerStarted: (controller) => write({ type: "controllerManager.controllerStarted", controller }, "leading")
     })
   })

@@ -1,5 +1,5 @@
 /**
- * Spec: model/controller.ts. controller: the framework that all controllers share. A controller is defined by a `Rule`.
+ * The framework that all controllers share. A controller is defined by a `Rule`. Spec: model/controller.ts.
  *
  * Level-triggered: event handlers only enqueue keys and lower expectations. A sync reads the informer caches, and the
  * rule's `plan`, a pure function, returns the writes to perform.
@@ -50,7 +50,8 @@ export interface Seen<R extends Resource, W extends Resource, P, M = undefined> 
   readonly owned: ReadonlyArray<Objects[W]>
   readonly view: Informers["Service"]
   readonly wall_ms: number
-  readonly mayAct: boolean
+  /** Whether the sync may create and delete: the result of `Parts.mayAct`. */
+  readonly expectationsSatisfied: boolean
   readonly parts: P
   readonly memory: M
 }
@@ -235,65 +236,66 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
     self: Reconciler<R, W, P, M>, sync: Sync<R>
   ) {
     const { key, object } = sync
-    const mayAct = self.#expectations === undefined || self.#parts.mayAct(self.#expectations, key)
-    const owned = yield* self.#claimed(sync)
+    const expectationsSatisfied = self.#expectations === undefined || self.#parts.mayAct(self.#expectations, key)
+    const owned = yield* self.#claimOwned(sync)
     if (!self.#parts.reconciles(object, owned, self.#on.informers)) return
     const { process } = self.#on
     const began_ms = process.monotonic_ms()
     const seen: Seen<R, W, P, M> = {
-      object, owned, mayAct, view: self.#on.informers, wall_ms: process.wall_ms(), parts: self.#parts,
+      object, owned, expectationsSatisfied, view: self.#on.informers, wall_ms: process.wall_ms(), parts: self.#parts,
       memory: self.#memory
     }
     const { act, plan } = self.#rule
     if (act !== undefined) {
-      const acted = yield* Effect.result(act(sync, seen, self.#on))
-      self.#againWhenExpired(key)
-      if (Result.isFailure(acted)) {
+      const result = yield* Effect.result(act(sync, seen, self.#on))
+      self.#requeueOnExpiry(key)
+      if (Result.isFailure(result)) {
         // A read may have failed before the sync recorded anything.
         if (!sync.hasBegun) sync.acts()
-        return yield* Effect.fail(acted.failure)
+        return yield* Effect.fail(result.failure)
       }
-      self.#againAfter(key, acted.success, began_ms)
+      self.#requeueAfter(key, result.success, began_ms)
       return
     }
     const { again_ms, status, writes } = plan(seen)
     const plannedStatus = status?.()
     if (writes.length > 0 || plannedStatus !== undefined) sync.plan(writes, plannedStatus !== undefined, false)
-    const done = writes.length === 0 ? Result.void : yield* Effect.result(sync.perform(writes))
+    const writeResult = writes.length === 0 ? Result.void : yield* Effect.result(sync.perform(writes))
     // The status is written even when something could not be created or deleted.
-    const found = Result.isFailure(done) ? status?.(done.failure) : plannedStatus
-    if (found !== undefined) yield* sync.report(found)
-    self.#againWhenExpired(key)
+    const newStatus = Result.isFailure(writeResult) ? status?.(writeResult.failure) : plannedStatus
+    if (newStatus !== undefined) yield* sync.report(newStatus)
+    self.#requeueOnExpiry(key)
     // Requeue after a failure too: the retry back-off may be long, and a pod can become available meanwhile.
-    self.#againAfter(key, again_ms, began_ms)
-    if (Result.isFailure(done)) return yield* Effect.fail(done.failure)
+    self.#requeueAfter(key, again_ms, began_ms)
+    if (Result.isFailure(writeResult)) return yield* Effect.fail(writeResult.failure)
   })
 
-  #againWhenExpired(key: string): void {
-    const left_ms = this.#expectations?.expiresIn_ms(key)
-    if (left_ms !== undefined) this.#queue.addAfter(key, left_ms + 1)
+  #requeueOnExpiry(key: string): void {
+    const expiresIn_ms = this.#expectations?.expiresIn_ms(key)
+    if (expiresIn_ms !== undefined) this.#queue.addAfter(key, expiresIn_ms + 1)
   }
 
-  #againAfter(key: string, again_ms: number | undefined, began_ms: number): void {
+  #requeueAfter(key: string, again_ms: number | undefined, began_ms: number): void {
     if (again_ms === undefined) return
     this.#queue.addAfter(key, Math.max(0, again_ms - (this.#on.process.monotonic_ms() - began_ms)))
   }
 
   /** Adopts, releases and returns the owned objects. A terminating owner leaves that to the garbage collector. */
-  #claimed(sync: Sync<R>): Effect.Effect<ReadonlyArray<Objects[W]>, ApiError | MayNotAdopt> {
+  #claimOwned(sync: Sync<R>): Effect.Effect<ReadonlyArray<Objects[W]>, ApiError | MayNotAdopt> {
     const { counts = () => true, owns, selector } = this.#rule
     const { object } = sync
     const controlled = this.#controlled(object.metadata.uid)
     if (selector === undefined || owns === undefined) return Effect.succeed(controlled)
-    const wanted = selector(object)
-    const isWanted = (owned: ApiObject): boolean => isSelected(wanted, owned)
-    const areWanted = wanted === undefined ? controlled.map(() => false) : this.#areSelected(wanted).of(controlled)
-    const kept = areWanted.includes(false) ? controlled.filter(isWanted) : controlled
+    const labelSelector = selector(object)
+    const isMatch = (owned: ApiObject): boolean => isSelected(labelSelector, owned)
+    const matches = labelSelector === undefined ? controlled.map(() => false)
+      : this.#areSelected(labelSelector).of(controlled)
+    const kept = matches.includes(false) ? controlled.filter(isMatch) : controlled
     if (object.metadata.deletionTimestamp !== undefined) return Effect.succeed(kept)
     const releases = kept.length === controlled.length ? []
-      : controlled.filter((owned) => counts(owned) && !isWanted(owned))
+      : controlled.filter((owned) => counts(owned) && !isMatch(owned))
     const adopts = this.#orphans(object.metadata.namespace ?? "").filter((orphan) =>
-      orphan.metadata.deletionTimestamp === undefined && counts(orphan) && isWanted(orphan))
+      orphan.metadata.deletionTimestamp === undefined && counts(orphan) && isMatch(orphan))
     if (releases.length + adopts.length === 0) return Effect.succeed(kept)
     sync.begin()
     return Effect.map(sync.claim(releases, adopts, owns, this.#rule.finalizer),
@@ -304,11 +306,11 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
 /** Returns a factory that builds the controller for a manager, optionally with overridden `Parts`. */
 export const controller = <R extends Resource, W extends Resource = never, P extends object = {}, M = undefined>(
   name: string, rule: Rule<R, W, P, M>
-) => (replaced: Partial<P & Parts> = {}): Controller => ({
+) => (overrides: Partial<P & Parts> = {}): Controller => ({
   name,
   run: Effect.gen(function*() {
     const queue = yield* makeQueue(rule.queue, rule.limiter)
-    const reconciler = new Reconciler(rule, { ...defaultParts, ...rule.parts, ...replaced }, yield* services, queue)
+    const reconciler = new Reconciler(rule, { ...defaultParts, ...rule.parts, ...overrides }, yield* services, queue)
     reconciler.register()
     yield* reconciler.synced
     yield* runQueue(queue, rule.workers, reconciler.sync)

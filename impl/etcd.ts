@@ -58,7 +58,7 @@ export const program = (config: Config, parts: Partial<Parts> = {}): Effect.Effe
 interface Recovered {
   readonly state: Wal.Replayed
   readonly lastChecksum: number
-  readonly known: ReplayCache.ReplayCache | undefined
+  readonly replayCache: ReplayCache.ReplayCache | undefined
 }
 
 /** Reads the WAL or creates a new one. Never returns if this member's data is lost. */
@@ -83,14 +83,15 @@ const recover = (config: Config) => Effect.gen(function* () {
     yield* Wal.open(disk, found.lastChecksum).save(record)
     journal.wrote("etcd.member", name,
       { type: "member.bootstrapped", members: config.members, isUnknownToPeers: incarnation > 1 }, "running")
-    const { known } = ReplayCache.read(yield* disk.read(Wal.file))
-    const recovered: Recovered = { known, state: Wal.nothing, lastChecksum: Wal.checksum(found.lastChecksum, record) }
+    const { replayCache } = ReplayCache.read(yield* disk.read(Wal.file))
+    const recovered: Recovered =
+      { replayCache, state: Wal.nothing, lastChecksum: Wal.checksum(found.lastChecksum, record) }
     return recovered
   }
-  const { known, state } = found
+  const { replayCache, state } = found
   journal.wrote("etcd.member", name, { type: "member.recovered", lastIndex: state.entries.length,
     records: found.records }, "running")
-  const recovered: Recovered = { known, state, lastChecksum: found.lastChecksum }
+  const recovered: Recovered = { replayCache, state, lastChecksum: found.lastChecksum }
   return recovered
 })
 
@@ -114,43 +115,43 @@ const stayOut = (reason: "empty" | "corrupt") => Effect.gen(function* () {
 const isKnownToPeers = (config: Config) => Effect.gen(function* () {
   const process = yield* Process
   const network = yield* Network
-  const answer = process.cell<boolean>()
-  const silent = new Set(config.members.filter((member) => member !== config.id))
+  const result = process.cell<boolean>()
+  const pendingPeers = new Set(config.members.filter((member) => member !== config.id))
   // A single member has no peer that relies on its earlier state.
-  if (silent.size === 0) return false
+  if (pendingPeers.size === 0) return false
   network.receive((from, message: Message) => {
     // A member that is itself querying or has lost its data knows of no election; a majority of the others does.
     if (message.type === "bootstrapQuery") {
       const reply: Message = { type: "bootstrapAnswer", nonce: message.nonce, known: false }
       network.send(from, reply, reply.type)
     }
-    if (message.type !== "bootstrapAnswer" || message.nonce !== process.incarnation || answer.isDone) return
-    silent.delete(from)
-    if (message.known) answer.succeed(true)
-    else if (silent.size === 0) answer.succeed(false)
+    if (message.type !== "bootstrapAnswer" || message.nonce !== process.incarnation || result.isDone) return
+    pendingPeers.delete(from)
+    if (message.known) result.succeed(true)
+    else if (pendingPeers.size === 0) result.succeed(false)
   })
-  const ask = (): void => {
-    if (answer.isDone) return
+  const queryPeers = (): void => {
+    if (result.isDone) return
     const query: Message = { type: "bootstrapQuery", nonce: process.incarnation }
-    for (const peer of silent) network.send(peer, query, query.type)
-    process.after(bootstrapQuery_ms, ask)
+    for (const peer of pendingPeers) network.send(peer, query, query.type)
+    process.after(bootstrapQuery_ms, queryPeers)
   }
-  ask()
-  return yield* answer.await
+  queryPeers()
+  return yield* result.await
 })
 
-const makeMember = (config: Config, parts: Parts, { known, state }: Recovered) => Effect.gen(function* () {
+const makeMember = (config: Config, parts: Parts, { replayCache, state }: Recovered) => Effect.gen(function* () {
   const process = yield* Process
   const journal = yield* Journal
   const draws = yield* Draws
-  const before = ReplayCache.appliedOf(known, state)
+  const before = ReplayCache.appliedOf(replayCache, state)
   const store = before?.store ?? Mvcc.make()
   const raft = Raft.make(config.id, config.members, { ...state.hardState, entries: state.entries },
     process.monotonic_ms(), (n) => draws.below("etcd/electionTimeout", config.id, n), parts)
   const member: Member = {
     process, journal, raft, store, network: yield* Network, apply: parts.apply,
     hub: { store, journal, watchStart: parts.watchStart, byPrefix: new Map() },
-    known, applied: before?.entry.index ?? 0, appliedTerm: before?.entry.term ?? 0,
+    replayCache, applied: before?.entry.index ?? 0, appliedTerm: before?.entry.term ?? 0,
     appliedProposals: before?.proposals ?? new Recent(proposalsRemembered_max), waiters: new SmallMap(),
     onRead: () => {}, onApplied: () => {},
     journalledRole: "follower", wake: process.mailbox<true>(), isPersisting: false,
@@ -159,7 +160,7 @@ const makeMember = (config: Config, parts: Parts, { known, state }: Recovered) =
   // Rebuild the store from the committed log. One `raft.recovered` event stands for all these entries.
   while (member.applied < raft.commit) applyEntry(member, raft.log.entries[member.applied]!)
   const entry = raft.log.entries[member.applied - 1]
-  if (entry !== undefined) ReplayCache.remember(known, { entry, proposals: member.appliedProposals, store })
+  if (entry !== undefined) ReplayCache.remember(replayCache, { entry, proposals: member.appliedProposals, store })
   journal.wrote("etcd.raft", process.name, { type: "raft.recovered", term: raft.term, vote: raft.vote,
     lastIndex: Log.lastIndex(raft.log), applied: member.applied, appliedTerm: member.appliedTerm,
     revision: store.revision, members: config.members.length }, "follower")

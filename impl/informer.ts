@@ -1,5 +1,5 @@
 /**
- * Spec: model/informer.ts. informer: local caches of resources, each kept by a reflector, with handlers and indexes.
+ * informer: local caches of resources, each kept by a reflector, with handlers and indexes. Spec: model/informer.ts.
  *
  * There is one service per process, like client-go's shared informer factory. Callers that watch the same objects share
  * one reflector and one store, and each has its own handlers. A reflector runs until its process ends.

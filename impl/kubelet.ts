@@ -53,28 +53,28 @@ const problemOf = (
 }
 
 /** Whether the informer has reached the pod's resourceVersion and no longer has the pod. */
-const isPast = (pods: Informer<Pod>, { metadata: { name, namespace, resourceVersion } }: Pod): boolean =>
+const isObservedGone = (pods: Informer<Pod>, { metadata: { name, namespace, resourceVersion } }: Pod): boolean =>
   pods.get(`${namespace}/${name}`) === undefined && Number(pods.resourceVersion()) >= Number(resourceVersion)
 
 /** Routes mirror pods to the static pod manager, and all other pods to the pod workers. */
-const followPods = (pods: Informer<Pod>, workers: PodWorkers, statics: StaticPods, isReady: () => boolean) => {
-  const podChanged = (pod: Pod): void => isMirror(pod) ? statics.seen(pod) : workers.onPod(pod)
-  const gone = (pod: Pod): void => isMirror(pod) ? statics.gone(pod) : workers.onPodGone(pod)
+const followPods = (pods: Informer<Pod>, workers: PodWorkers, staticPods: StaticPods, isReady: () => boolean) => {
+  const podChanged = (pod: Pod): void => isMirror(pod) ? staticPods.seen(pod) : workers.onPod(pod)
+  const podGone = (pod: Pod): void => isMirror(pod) ? staticPods.gone(pod) : workers.onPodGone(pod)
   pods.addHandlers({
     added: (pod) => isReady() && podChanged(pod),
     updated: (before, pod) => {
       if (!isReady()) return
-      if (before.metadata.uid !== pod.metadata.uid) gone(before)
+      if (before.metadata.uid !== pod.metadata.uid) podGone(before)
       podChanged(pod)
     },
-    deleted: (pod) => isReady() && gone(pod)
+    deleted: (pod) => isReady() && podGone(pod)
   })
   return podChanged
 }
 
 /** Connects to the runtime. The returned cell completes once the runtime's initial state has been received. */
 const connect = (
-  process: Process["Service"], runtime: RuntimeClient, podCidr: PodCidr, workers: PodWorkers, statics: StaticPods
+  process: Process["Service"], runtime: RuntimeClient, podCidr: PodCidr, workers: PodWorkers, staticPods: StaticPods
 ) => {
   const hasRuntime = process.cell<void>()
   runtime.start({
@@ -86,7 +86,7 @@ const connect = (
     container: (container) => workers.onContainer(container),
     changed: (uid) => {
       workers.onRuntimeChange(uid)
-      if (!workers.pods.has(uid)) statics.orphanChanged()
+      if (!workers.pods.has(uid)) staticPods.orphanChanged()
     }
   })
   return hasRuntime
@@ -119,14 +119,16 @@ const run = (parts: Parts) => Effect.gen(function*() {
   const workers = new PodWorkers({
     process, machine, draws, volumes, runtime, network: yield* NodeNetwork, journal: workerJournal, parts, statuses,
     node: () => nodeInfoOf(agent.known(parts.knowsNode), evictions.pressures, shutdown.isUnderWay),
-    refreshNode: agent.refreshNode, admitted: (pod) => statics.admitted(pod), forgotten: (uid) => statics.ended(uid)
+    refreshNode: agent.refreshNode, admitted: (pod) => staticPods.admitted(pod), forgotten: (uid) =>
+      staticPods.ended(uid)
   })
-  const statics = new StaticPods({ process, disk: yield* Disk, client: api, machine: machine.name, node, workers,
-    statuses, parts, hasGone: (mirror) => isPast(pods, mirror) })
-  yield* statics.load
-  const hasRuntime = connect(process, runtime, podCidr, workers, statics)
+  const staticPods = new StaticPods({ process, disk: yield* Disk, client: api, machine: machine.name, node, workers,
+    statuses, parts, hasGone: (mirror) => isObservedGone(pods, mirror) })
+  yield* staticPods.load
+  const hasRuntime = connect(process, runtime, podCidr, workers, staticPods)
   const nodeChanged = (one: Node): void => (agent.observe(one), podCidr.follow(one))
-  node.addHandlers({ added: (one) => (nodeChanged(one), statics.mirrorAll()), updated: (_, after) => nodeChanged(after),
+  node.addHandlers({ added: (one) => (nodeChanged(one), staticPods.mirrorAll()), updated: (_, after) =>
+    nodeChanged(after),
     deleted: () => {} })
   // Registration runs in the background: an already registered node has containers to manage.
   yield* Effect.forkChild(Effect.andThen(agent.register(), () => {
@@ -139,11 +141,11 @@ const run = (parts: Parts) => Effect.gen(function*() {
   }
   // Static pods start without an API server.
   yield* hasRuntime.await
-  statics.begin()
+  staticPods.begin()
   // Wait for the Node: with only its own labels, the kubelet would reject pods that need one added by another client.
   yield* node.synced
   const pods = informers.of("pods", { fieldSelector: `spec.nodeName=${machine.name}` })
-  const podChanged = followPods(pods, workers, statics, () => isReady)
+  const podChanged = followPods(pods, workers, staticPods, () => isReady)
   yield* pods.synced
   for (const loop of [images.run, images.list, evictions.run(workers)]) yield* Effect.forkChild(loop)
   shutdown.watch(workers)
@@ -151,16 +153,16 @@ const run = (parts: Parts) => Effect.gen(function*() {
   // Deviates: After a restart the kubelet admits running pods first. Kubernetes admits by age alone and may reject a
   // running pod.
   const isAlive = (pod: Pod): number => Number(workers.pods.isAlive(pod.metadata.uid))
-  const known = [...pods.values()].sort((a, b) => isAlive(b) - isAlive(a) || byCreation(a, b))
+  const initialPods = [...pods.values()].sort((a, b) => isAlive(b) - isAlive(a) || byCreation(a, b))
   journal.wrote("kubelet.process", machine.name, {
-    type: "kubelet.synced", pods: known.length, sandboxes: runtime.sandboxCount()
+    type: "kubelet.synced", pods: initialPods.length, sandboxes: runtime.sandboxCount()
   }, (agent.isRegistered ? "ready" : "synced") satisfies StateOf<(typeof charts)["kubelet.process"]>)
-  for (const pod of known) podChanged(pod)
-  for (const pod of known) if (workers.pods.isAlive(pod.metadata.uid)) volumes.found(pod)
-  volumes.cleanOrphans((uid) => workers.pods.isAlive(uid) || known.some(({ metadata }) => metadata.uid === uid))
+  for (const pod of initialPods) podChanged(pod)
+  for (const pod of initialPods) if (workers.pods.isAlive(pod.metadata.uid)) volumes.found(pod)
+  volumes.cleanOrphans((uid) => workers.pods.isAlive(uid) || initialPods.some(({ metadata }) => metadata.uid === uid))
   // A static pod that is not loaded yet would look like an orphan (sourcesReady in syncLoopIteration, kubelet.go).
-  yield* statics.isKnown.await
-  statics.mirrorsListed()
+  yield* staticPods.isKnown.await
+  staticPods.mirrorsListed()
   workers.cleanOrphans()
   return yield* Effect.never
 })

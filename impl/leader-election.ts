@@ -1,5 +1,5 @@
 /**
- * Spec: model/leader-election.ts. leader-election: elects one active instance among several, using a Lease.
+ * leader-election: elects one active instance among several, using a Lease. Spec: model/leader-election.ts.
  *
  * Follows client-go's LeaderElector (tryAcquireOrRenew) line by line: expiry is measured on the local monotonic clock,
  * from the last observed change of the record. There is no fencing: an old leader's requests may still take effect
@@ -40,7 +40,7 @@ interface Services {
 export type IsLeaseValid = (record: Election, since_ms: number, process: Process["Service"]) => boolean
 export const isUnexpired: IsLeaseValid = ({ leaseDurationSeconds = 0 }, since_ms) =>
   since_ms < leaseDurationSeconds * 1_000
-type How = "created" | "free" | "expired" | "own"
+type AcquisitionBasis = "created" | "free" | "expired" | "own"
 
 class Elector {
   readonly #services: Services
@@ -55,7 +55,7 @@ class Elector {
   /** The record last read from the server. Only a difference from it counts as a change. */
   #lastRead: Election | undefined
   /** The basis of the last successful attempt. */
-  #how: How = "own"
+  #how: AcquisitionBasis = "own"
   readonly #isLeaseValid: IsLeaseValid
 
   constructor(services: Services, name: string, isLeaseValid: IsLeaseValid) {
@@ -71,7 +71,7 @@ class Elector {
     this.#observedAt_ms = this.#services.process.monotonic_ms()
   }
 
-  get #leads(): boolean {
+  get #isLeader(): boolean {
     return this.#observed?.holderIdentity === this.#identity
   }
 
@@ -113,8 +113,8 @@ class Elector {
   readonly tryAcquireOrRenew: Effect.Effect<boolean> = Effect.gen({ self: this }, function*() {
     const now_ms = this.#services.process.monotonic_ms()
     const record = this.#record()
-    if (this.#leads && this.#isValid(now_ms) && this.#observed !== undefined) {
-      const fast = { ...record, ...kept(this.#observed) }
+    if (this.#isLeader && this.#isValid(now_ms) && this.#observed !== undefined) {
+      const fast = { ...record, ...preservedFields(this.#observed) }
       const isDone = yield* Effect.match(this.#write(fast), { onFailure: () => false, onSuccess: () => true })
       if (isDone) return true
     }
@@ -139,11 +139,11 @@ class Elector {
       this.#lastRead = current
     }
     const isHeld = (current.holderIdentity ?? "") !== ""
-    if (isHeld && this.#isValid(now_ms) && !this.#leads) return Effect.succeed(false)
-    this.#how = this.#leads ? "own" : isHeld ? "expired" : "free"
-    const wanted = this.#leads ? { ...record, ...kept(current) }
+    if (isHeld && this.#isValid(now_ms) && !this.#isLeader) return Effect.succeed(false)
+    this.#how = this.#isLeader ? "own" : isHeld ? "expired" : "free"
+    const newRecord = this.#isLeader ? { ...record, ...preservedFields(current) }
       : { ...record, leaseTransitions: (current.leaseTransitions ?? 0) + 1 }
-    return Effect.match(this.#write(wanted), { onFailure: () => false, onSuccess: () => true })
+    return Effect.match(this.#write(newRecord), { onFailure: () => false, onSuccess: () => true })
   }
 
   /** Retries until this instance is the leader. */
@@ -255,7 +255,7 @@ class Elector {
 }
 
 /** The fields that a renewal preserves. */
-const kept = ({ acquireTime, leaseTransitions }: Election): Election => ({
+const preservedFields = ({ acquireTime, leaseTransitions }: Election): Election => ({
   ...(acquireTime === undefined ? {} : { acquireTime }),
   ...(leaseTransitions === undefined ? {} : { leaseTransitions })
 })

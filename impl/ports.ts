@@ -166,8 +166,10 @@ export class Machine extends Context.Service<Machine, {
   readonly accounts: (memoryByPod: () => ReadonlyMap<string, number>) => void
   /** The latency currently added to each container runtime response; normally 0 (fault runtime.slow). */
   readonly runtimeLatency_ms: () => number
-  /** Takes an inhibitor lock. At shutdown `asked` runs in this process; the machine waits a while for `release`. */
-  readonly delaysShutdown: (asked: (release: () => void) => void) => void
+  /**
+   * Takes an inhibitor lock. At shutdown `onShutdown` runs in this process; the machine waits a while for `release`.
+   */
+  readonly delaysShutdown: (onShutdown: (release: () => void) => void) => void
   /** Runs `task` in this process when every container on the machine is killed (fault containers.kill). */
   readonly onContainersKilled: (task: () => void) => void
   /**

@@ -53,7 +53,7 @@ interface Instance extends SchedulerState {
   /** The PodDisruptionBudgets, for preemption. */
   readonly budgets: () => Iterable<PodDisruptionBudget>
   /** The resourceVersion that the pod informer has reached. */
-  readonly seen: () => string
+  readonly observedVersion: () => string
 }
 
 /** The newest observed version of the pod, unless it has been bound or replaced. */
@@ -72,7 +72,8 @@ const updateCondition = (scheduler: Instance, pod: Pod, failure: Failure): void 
 }
 
 /** Sets `status.nominatedNodeName`, so that other components know where the pod is going while its volumes bind. */
-const announce = (scheduler: Instance, info: PodInfo, node: string): Effect.Effect<void> => Effect.suspend(() => {
+const publishNomination = (scheduler: Instance, info: PodInfo, node: string): Effect.Effect<void> =>
+  Effect.suspend(() => {
   const pod = pendingPod(scheduler, info)
   if (pod === undefined || pod.status.nominatedNodeName === node) return Effect.void
   const { name, namespace, resourceVersion, uid } = pod.metadata
@@ -124,7 +125,7 @@ const bind = (scheduler: Instance, entry: QueuedPod, node: string): void => {
     target: { kind: "Node", name: node }
   }), failsAs('running Bind plugin "DefaultBinder"'))
   const bound = volumes === undefined || claimsOf(entry.info.pod).length === 0 ? binding
-    : volumes.preBind(entry.info.pod, nodeNamed(scheduler, node), announce(scheduler, entry.info, node)).pipe(
+    : volumes.preBind(entry.info.pod, nodeNamed(scheduler, node), publishNomination(scheduler, entry.info, node)).pipe(
       Effect.mapError(failsAs('running PreBind plugin "VolumeBinding"')), Effect.andThen(binding))
   scheduler.process.fork(Effect.match(bound, {
     onSuccess: () => bindingEnded(scheduler, entry, node),
@@ -147,7 +148,7 @@ const startPreemption = (scheduler: Instance, pod: PodInfo, candidate: Candidate
   }))
 }
 
-const placed = (scheduler: Instance, entry: QueuedPod, { evaluated, feasible, node }: Placed): void => {
+const handlePlaced = (scheduler: Instance, entry: QueuedPod, { evaluated, feasible, node }: Placed): void => {
   const { cache, record } = scheduler
   const { uid } = entry.info
   record.cycle({ type: "scheduling.placed", uid, node, feasible, evaluated }, "idle")
@@ -158,23 +159,23 @@ const placed = (scheduler: Instance, entry: QueuedPod, { evaluated, feasible, no
   bind(scheduler, entry, node)
 }
 
-const unplaced = (scheduler: Instance, entry: QueuedPod, placement: Unplaced, preemption?: Preemption): void => {
+const handleUnplaced = (scheduler: Instance, entry: QueuedPod, placement: Unplaced, preemption?: Preemption): void => {
   const { parts, queue, record } = scheduler
-  const { nodes, refusals, refusedBy, rejected } = placement
+  const { nodes, rejections, rejectedBy, preFilterRejection } = placement
   const { info } = entry
-  const refused: Record<string, number> = {}
-  for (const { name } of refusedBy) refused[name] = 0
-  for (const { by } of refusals.values()) refused[by.name]!++
-  const reasons = reasonsOf(refusals.values())
-  record.cycle({ type: "scheduling.failed", uid: info.uid, nodes, refused, reasons }, "idle")
+  const nodesByPlugin: Record<string, number> = {}
+  for (const { name } of rejectedBy) nodesByPlugin[name] = 0
+  for (const { by } of rejections.values()) nodesByPlugin[by.name]!++
+  const reasons = reasonsOf(rejections.values())
+  record.cycle({ type: "scheduling.failed", uid: info.uid, nodes, refused: nodesByPlugin, reasons }, "idle")
   const pod = pendingPod(scheduler, info)
   if (preemption?.kind === "chosen" && pod !== undefined) startPreemption(scheduler, info, preemption.candidate)
   if (nodes === 0) queue.returnError(entry)
-  else queue.returnUnschedulable(entry, refusedBy)
+  else queue.returnUnschedulable(entry, rejectedBy)
   parts.nominate(scheduler, info, preemption)
   if (pod === undefined) return
   updateCondition(scheduler, pod, { reason: "Unschedulable", message: messageOf(nodes, reasons,
-    preemption === undefined || preemption.kind === "chosen" ? undefined : preemption.message, rejected) })
+    preemption === undefined || preemption.kind === "chosen" ? undefined : preemption.message, preFilterRejection) })
 }
 
 interface Decision {
@@ -183,11 +184,11 @@ interface Decision {
 }
 
 const decide = ({ budgets, cache, draws, nominator, parts, placer, process }: Instance, info: PodInfo): Decision => {
-  const demands = new PodFilters(parts.plugins, info, cache, parts.nominated(nominator))
-  const placement = placer.place(demands, cache)
+  const podFilters = new PodFilters(parts.plugins, info, cache, parts.nominated(nominator))
+  const placement = placer.place(podFilters, cache)
   if (placement.node !== undefined || placement.nodes === 0) return { placement, preemption: undefined }
-  if (placement.rejected !== undefined) return { placement, preemption: { kind: "waits", message: "" } }
-  const preemption = parts.preempt({ demands, placement, budgets: [...budgets()], now_ms: process.wall_ms(),
+  if (placement.preFilterRejection !== undefined) return { placement, preemption: { kind: "waits", message: "" } }
+  const preemption = parts.preempt({ podFilters, placement, budgets: [...budgets()], now_ms: process.wall_ms(),
     offset: (nodes) => draws.below("scheduler/preemption", info.uid, nodes) })
   return { placement, preemption }
 }
@@ -196,7 +197,7 @@ const decide = ({ budgets, cache, draws, nominator, parts, placer, process }: In
 const cycle = Effect.fnUntraced(function*(scheduler: Instance, entry: QueuedPod) {
   const { cache, queue, record } = scheduler
   const { uid, key } = entry.info
-  record.cycle({ type: "scheduling.began", uid, pod: key, revision: Number(scheduler.seen()) }, "scheduling")
+  record.cycle({ type: "scheduling.began", uid, pod: key, revision: Number(scheduler.observedVersion()) }, "scheduling")
   if (entry.info.pod.metadata.deletionTimestamp !== undefined) {
     record.cycle({ type: "scheduling.skipped", uid, reason: "deleting" }, "idle")
     queue.remove(uid, "deleted")
@@ -207,8 +208,8 @@ const cycle = Effect.fnUntraced(function*(scheduler: Instance, entry: QueuedPod)
   if (cache.pod(entry.info.pod) !== undefined) {
     // Another client bound the pod during the cycle.
     record.cycle({ type: "scheduling.skipped", uid, reason: "assumed" }, "idle")
-  } else if (placement.node !== undefined) placed(scheduler, entry, placement)
-  else unplaced(scheduler, entry, placement, preemption)
+  } else if (placement.node !== undefined) handlePlaced(scheduler, entry, placement)
+  else handleUnplaced(scheduler, entry, placement, preemption)
 })
 
 /** The leader's loop: pops and schedules pods forever. */
@@ -229,7 +230,7 @@ export const program = (
     const draws = yield* Draws
     const record = recorder(yield* Journal)
     const client = yield* makeClient("kube-scheduler")
-    const chosen: Parts = { ...defaultParts, ...parts }
+    const allParts: Parts = { ...defaultParts, ...parts }
     record.process({ type: "schedulerProcess.started", incarnation: process.incarnation }, "standby")
 
     const ready = process.mailbox<undefined>()
@@ -238,12 +239,12 @@ export const program = (
       isWaiting = true
       return ready.take
     })
-    const queue = new SchedulingQueue(process, chosen.queue, record.queue, () => {
+    const queue = new SchedulingQueue(process, allParts.queue, record.queue, () => {
       if (!isWaiting) return
       isWaiting = false
       ready.send(undefined)
     })
-    const cache = new SchedulerCache(chosen.cache, { pod: record.pod, node: record.node })
+    const cache = new SchedulerCache(allParts.cache, { pod: record.pod, node: record.node })
     const nominator = new Nominator(
       (uid, node) => record.nomination(uid, { type: "podNomination.began", node }, "nominated"),
       (uid) => record.nomination(uid, { type: "podNomination.ended" }, "none"))
@@ -255,7 +256,7 @@ export const program = (
         const nodes = informers.of("nodes")
         nodes.addHandlers(nodeHandlers({ queue, cache }))
         const pods = informers.of("pods", { fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" })
-        pods.addHandlers(podHandlers({ queue, cache, nominator }, chosen.isSamePod, (uid) => binding.has(uid)))
+        pods.addHandlers(podHandlers({ queue, cache, nominator }, allParts.isSamePod, (uid) => binding.has(uid)))
         const budgets = informers.of("poddisruptionbudgets")
         if (hasStorage) {
           cache.volumes = new Volumes(informers, pods, client, process)
@@ -263,11 +264,11 @@ export const program = (
         }
         const scheduler: Instance = {
           budgets: () => budgets.values(), queue, cache, nominator, draws, client, process,
-          current: (key) => pods.get(key), parts: chosen, record, binding,
-          seen: () => pods.resourceVersion(),
-          placer: new Placer(chosen.plugins,
-            (pod, feasible, snapshot) => chosen.best(chosen.plugins, pod, feasible, snapshot),
-            (pod, among) => chosen.tieBreak(draws, pod, among))
+          current: (key) => pods.get(key), parts: allParts, record, binding,
+          observedVersion: () => pods.resourceVersion(),
+          placer: new Placer(allParts.plugins,
+            (pod, feasible, snapshot) => allParts.best(allParts.plugins, pod, feasible, snapshot),
+            (pod, among) => allParts.tieBreak(draws, pod, among))
         }
         // A standby runs its informers too, so its cache is warm when it becomes the leader.
         return yield* runElected("kube-scheduler", Effect.gen(function*() {
@@ -276,7 +277,7 @@ export const program = (
           yield* budgets.synced
           if (cache.volumes !== undefined) yield* cache.volumes.synced
           return yield* lead(scheduler, untilReady)
-        }), true, chosen.hasLeaseLeft)
+        }), true, allParts.hasLeaseLeft)
       }),
       Client, client)
   })

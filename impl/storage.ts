@@ -32,6 +32,6 @@ export const program = (
   return yield* runManager({
     name: (replaced.lease ?? lease)(process.name), informers: makeInformers(),
     controllers: [classes, provisioner(storage), deleter(storage, replaced), attacher(storage)],
-    led: () => {}, started: () => {}
+    onStartedLeading: () => {}, onControllerStarted: () => {}
   })
 })

@@ -1,5 +1,5 @@
 /**
- * Spec: model/work-queue.ts. work-queue: keys to be reconciled, each by one worker at a time.
+ * work-queue: keys to be reconciled, each by one worker at a time. Spec: model/work-queue.ts.
  *
  * Plain state with one mailbox-like cell per waiting worker; only `take` is an Effect.
  */

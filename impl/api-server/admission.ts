@@ -10,10 +10,12 @@
  */
 import { Effect } from "effect"
 import { NamespaceLifecycle } from "#impl/api-server/admission/namespace-lifecycle.ts"
-import { beyondLimits, rangesOf, withDefaultLimits } from "#impl/api-server/admission/limit-ranger.ts"
-import { keepPriority, secondDefault, withDefaultTolerations, withPriority } from "#impl/api-server/admission/pods.ts"
+import { checkLimits, rangesOf, withDefaultLimits } from "#impl/api-server/admission/limit-ranger.ts"
+import {
+  keepPriority, checkSingleDefault, withDefaultTolerations, withPriority
+} from "#impl/api-server/admission/pods.ts"
 import { type Entry, Quotas } from "#impl/api-server/admission/resource-quota.ts"
-import { ofNode } from "#impl/api-server/admission/topology-labels.ts"
+import { topologyLabelsOf } from "#impl/api-server/admission/topology-labels.ts"
 import { withDefaultClass, withProtection } from "#impl/api-server/admission/storage.ts"
 import { withServiceAccount } from "#impl/api-server/admission/service-account.ts"
 import type { Base } from "#impl/api-server/base.ts"
@@ -33,22 +35,22 @@ const notReady: Taint = { key: "node.kubernetes.io/not-ready", effect: "NoSchedu
 /**
  * Taints a new Node as not ready, so that no pod is scheduled there before the node lifecycle controller has synced it.
  */
-const tainted = (node: Node): Node => {
+const withNotReadyTaint = (node: Node): Node => {
   const { taints = [] } = node.spec
   return taints.some(({ effect, key }) => key === notReady.key && effect === notReady.effect) ? node
     : { ...node, spec: { ...node.spec, taints: [...taints, notReady] } }
 }
 
 export class Admission {
-  readonly #around: Base
+  readonly #base: Base
   readonly #lifecycle: NamespaceLifecycle
   readonly #quotas: Quotas
   readonly #disabled: ReadonlySet<Plugin>
 
-  constructor(around: Base, disabled: ReadonlyArray<Plugin>) {
-    this.#around = around
-    this.#lifecycle = new NamespaceLifecycle(around)
-    this.#quotas = new Quotas(around)
+  constructor(base: Base, disabled: ReadonlyArray<Plugin>) {
+    this.#base = base
+    this.#lifecycle = new NamespaceLifecycle(base)
+    this.#quotas = new Quotas(base)
     this.#disabled = new Set(disabled)
   }
 
@@ -62,40 +64,40 @@ export class Admission {
     const checksNamespace = namespace !== undefined && this.#has("NamespaceLifecycle")
       ? this.#lifecycle.create(resource, object, deadline_ms) : Effect.void
     if (object.kind === "Node") {
-      return Effect.as(checksNamespace, this.#has("TaintNodesByCondition") ? tainted(object) : object)
+      return Effect.as(checksNamespace, this.#has("TaintNodesByCondition") ? withNotReadyTaint(object) : object)
     }
-    return object.kind !== "Pod" ? Effect.as(checksNamespace, this.#stored(object))
+    return object.kind !== "Pod" ? Effect.as(checksNamespace, this.#admitStorage(object))
       : Effect.flatMap(checksNamespace, () => this.#createPod(object, deadline_ms))
   }
 
   /** The plugins for claims and volumes. Other objects are returned unchanged. */
-  #stored(object: ApiObject): ApiObject {
+  #admitStorage(object: ApiObject): ApiObject {
     const classed = object.kind !== "PersistentVolumeClaim" || !this.#has("DefaultStorageClass") ? object
-      : withDefaultClass(object, this.#around.cachers)
+      : withDefaultClass(object, this.#base.cachers)
     return this.#has("StorageObjectInUseProtection") ? withProtection(classed) : classed
   }
 
   #createPod(given: Pod, deadline_ms: number): Admitted {
     const pod = this.#has("LimitRanger")
-      ? withDefaultLimits(given, rangesOf(this.#around.cachers, given.metadata.namespace)) : given
-    const accounted = this.#has("ServiceAccount") ? withServiceAccount(this.#around, pod, deadline_ms)
+      ? withDefaultLimits(given, rangesOf(this.#base.cachers, given.metadata.namespace)) : given
+    const accounted = this.#has("ServiceAccount") ? withServiceAccount(this.#base, pod, deadline_ms)
       : Effect.succeed(pod)
     return accounted.pipe(
       Effect.flatMap((one) => this.#has("Priority") || one.spec.priorityClassName !== undefined
-        ? withPriority(one, this.#around.cachers) : Effect.succeed(one)),
+        ? withPriority(one, this.#base.cachers) : Effect.succeed(one)),
       Effect.map((one) => this.#has("DefaultTolerationSeconds") ? withDefaultTolerations(one) : one),
-      Effect.map((one) => this.#labelled(one, one.spec.nodeName ?? "")))
+      Effect.map((one) => this.#withTopologyLabels(one, one.spec.nodeName ?? "")))
   }
 
   /** Copies the node's topology labels to the pod or Binding. */
-  #labelled<O extends Pod | Binding>(object: O, node: string): O {
-    const labels = node === "" || !this.#has("PodTopologyLabels") ? undefined : ofNode(this.#around, node)
+  #withTopologyLabels<O extends Pod | Binding>(object: O, node: string): O {
+    const labels = node === "" || !this.#has("PodTopologyLabels") ? undefined : topologyLabelsOf(this.#base, node)
     return labels === undefined ? object
       : { ...object, metadata: { ...object.metadata, labels: { ...object.metadata?.labels, ...labels } } }
   }
 
   bind(binding: Binding): Binding {
-    return this.#labelled(binding, binding.target.name ?? "")
+    return this.#withTopologyLabels(binding, binding.target.name ?? "")
   }
 
   /** Mutating admission for an update. It is synchronous, because it runs inside a storage attempt. */
@@ -106,13 +108,13 @@ export class Admission {
   }
 
   /** The validating plugins that decide without waiting. Returns undefined if they admit the object. */
-  rejects(object: ApiObject, existing: ApiObject | undefined): Status | undefined {
+  validateSync(object: ApiObject, existing: ApiObject | undefined): Status | undefined {
     return object.kind === "PriorityClass" && this.#has("Priority")
-      ? secondDefault(object, existing === undefined, this.#around.cachers) : undefined
+      ? checkSingleDefault(object, existing === undefined, this.#base.cachers) : undefined
   }
 
   /** Whether the namespace has a ResourceQuota that admission must charge. */
-  isCounted(namespace: string): boolean {
+  hasQuota(namespace: string): boolean {
     return this.#has("ResourceQuota") && this.#quotas.of(namespace).length > 0
   }
 
@@ -122,12 +124,12 @@ export class Admission {
    */
   validate(entry: Entry): Effect.Effect<void, ApiFailed> | undefined {
     const { object, resource } = entry
-    const status = this.rejects(object, entry.existing)
+    const status = this.validateSync(object, entry.existing)
     if (status !== undefined) return Effect.fail(new ApiFailed({ status }))
     if (object.kind === "Pod" && this.#has("LimitRanger")) {
-      const why = beyondLimits(object, rangesOf(this.#around.cachers, object.metadata.namespace))
-      if (why !== undefined) {
-        return Effect.fail(new ApiFailed({ status: forbiddenTo(resource, object.metadata.name, why) }))
+      const reason = checkLimits(object, rangesOf(this.#base.cachers, object.metadata.namespace))
+      if (reason !== undefined) {
+        return Effect.fail(new ApiFailed({ status: forbiddenTo(resource, object.metadata.name, reason) }))
       }
     }
     return this.#has("ResourceQuota") ? this.#quotas.admit(entry) : undefined

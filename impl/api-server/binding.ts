@@ -11,15 +11,15 @@ import { timeOf } from "#model/objects/time.ts"
 
 /** Why the pod cannot be bound now, or undefined. */
 export const checkBinding = (pod: Pod, _binding: Binding): Status | undefined => {
-  const refuse = (message: string): Status => conflict("pods/binding", pod.metadata.name, message, "")
+  const reject = (message: string): Status => conflict("pods/binding", pod.metadata.name, message, "")
   if (pod.metadata.deletionTimestamp !== undefined) {
-    return refuse(`pod ${pod.metadata.name} is being deleted, cannot be assigned to a host`)
+    return reject(`pod ${pod.metadata.name} is being deleted, cannot be assigned to a host`)
   }
   const { nodeName = "", schedulingGates = [] } = pod.spec
   if (nodeName !== "") {
-    return refuse(`pod ${pod.metadata.name} is already assigned to node "${nodeName}"`)
+    return reject(`pod ${pod.metadata.name} is already assigned to node "${nodeName}"`)
   }
-  if (schedulingGates.length > 0) return refuse(`pod ${pod.metadata.name} has non-empty .spec.schedulingGates`)
+  if (schedulingGates.length > 0) return reject(`pod ${pod.metadata.name} has non-empty .spec.schedulingGates`)
   return undefined
 }
 
@@ -27,7 +27,7 @@ export const checkBinding = (pod: Pod, _binding: Binding): Status | undefined =>
  * The pod with its node and the Binding's labels and annotations. This bypasses the strategy, so the generation does
  * not change. The caller must have called `checkBinding`.
  */
-export const bound = (pod: Pod, { metadata = {}, target }: Binding, now_ms: number): Pod => {
+export const withBinding = (pod: Pod, { metadata = {}, target }: Binding, now_ms: number): Pod => {
   const { nominatedNodeName: _nominated, ...status } = pod.status
   const { annotations = {}, labels = {} } = metadata
   const scheduled: PodCondition =

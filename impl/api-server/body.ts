@@ -15,23 +15,23 @@ export type Body<O> =
   | { readonly type: "body"; readonly object: O; readonly warnings: ReadonlyArray<string> }
   | { readonly type: "refused"; readonly status: Status }
 
-const refused = (status: Status): Body<never> => ({ type: "refused", status })
+const reject = (status: Status): Body<never> => ({ type: "refused", status })
 
 /** The error for a wrong apiVersion or kind, if any. */
-const wrongType = (form: Form, given: object): string | undefined => {
+const checkType = (form: Form, given: object): string | undefined => {
   const { group, kind } = form
   const apiVersion = apiVersionOf(form)
   const declared = given as { readonly apiVersion?: unknown; readonly kind?: unknown }
-  const [ownVersion, own] = [declared.apiVersion ?? apiVersion, declared.kind ?? kind]
-  if (typeof ownVersion !== "string" || typeof own !== "string") {
+  const [declaredVersion, declaredKind] = [declared.apiVersion ?? apiVersion, declared.kind ?? kind]
+  if (typeof declaredVersion !== "string" || typeof declaredKind !== "string") {
     return "couldn't get version/kind; json parse error: apiVersion and kind must be strings"
   }
-  if (own === kind && ownVersion === apiVersion) return undefined
-  const version = ownVersion.split("/").at(-1)!
-  const isOther = resourceOfKind(ownVersion, own) !== undefined
-  return `${own} in version "${version}" cannot be handled as a ${kind}: ` + (isOther
-    ? `converting (${version}.${own}) to (${group || "core"}.${kind}): unknown conversion`
-    : `no kind "${own}" is registered for version "${ownVersion}" in scheme "pkg/runtime/scheme.go:111"`)
+  if (declaredKind === kind && declaredVersion === apiVersion) return undefined
+  const version = declaredVersion.split("/").at(-1)!
+  const isRegisteredKind = resourceOfKind(declaredVersion, declaredKind) !== undefined
+  return `${declaredKind} in version "${version}" cannot be handled as a ${kind}: ` + (isRegisteredKind
+    ? `converting (${version}.${declaredKind}) to (${group || "core"}.${kind}): unknown conversion`
+    : `no kind "${declaredKind}" is registered for version "${declaredVersion}" in scheme "pkg/runtime/scheme.go:111"`)
 }
 
 const unknownField = (path: string): string => `unknown field "${path}"`
@@ -42,16 +42,16 @@ export const bodyOf = <O = ApiObject>(
 ): Body<O> => {
   const { kind, schema, version } = form
   if (typeof given !== "object" || given === null || Array.isArray(given)) {
-    return refused(badRequest(`the object provided is unrecognized (must be of type ${kind}): couldn't get `
+    return reject(badRequest(`the object provided is unrecognized (must be of type ${kind}): couldn't get `
       + "version/kind; json parse error"))
   }
-  const typeError = wrongType(form, given)
-  if (typeError !== undefined) return refused(badRequest(typeError))
+  const typeError = checkType(form, given)
+  if (typeError !== undefined) return reject(badRequest(typeError))
   const { object, unknown, wrong } = decodeBody(schema, given)
-  const handled = `${kind} in version "${version}" cannot be handled as a ${kind}`
-  if (wrong !== undefined) return refused(badRequest(`${handled}: ${wrong}`))
+  const messagePrefix = `${kind} in version "${version}" cannot be handled as a ${kind}`
+  if (wrong !== undefined) return reject(badRequest(`${messagePrefix}: ${wrong}`))
   if (unknown.length > 0 && validation === "Strict") {
-    return refused(badRequest(`${handled}: strict decoding error: ${unknown.map(unknownField).join(", ")}`))
+    return reject(badRequest(`${messagePrefix}: strict decoding error: ${unknown.map(unknownField).join(", ")}`))
   }
   const named = { kind, apiVersion: apiVersionOf(form), ...(object as object) } as O
   return { type: "body", object: named, warnings: validation === "Warn" ? unknown.map(unknownField) : [] }

@@ -40,8 +40,8 @@ export class Cacher {
   #progressTimer: Timer | undefined
   readonly #watches = new Set<ServerWatch>()
   /** The watches whose selector has no index entry. */
-  readonly #unconfined = new Set<ServerWatch>()
-  readonly #confined = new Map<string, Set<ServerWatch>>()
+  readonly #unindexedWatches = new Set<ServerWatch>()
+  readonly #watchesByIndex = new Map<string, Set<ServerWatch>>()
   /** Watches whose initial events have not ended. */
   readonly #unsynced = new Set<ServerWatch>()
 
@@ -60,12 +60,12 @@ export class Cacher {
     return Effect.gen({ self: this }, function* () {
       const prefix = prefixOf(this.resource)
       while (true) {
-        const answer = yield* this.#client.request(
+        const response = yield* this.#client.request(
           { type: "range", key: prefix, prefix: true }, spaced("range", prefix),
           this.#process.monotonic_ms() + requestTimeout_ms
         ).pipe(Effect.catch(() => Effect.undefined))
-        if (answer?.type === "range") {
-          this.#fill(answer.kvs.map((kv) => [kv.key, decode(kv)] as const), answer.revision)
+        if (response?.type === "range") {
+          this.#fill(response.kvs.map((kv) => [kv.key, decode(kv)] as const), response.revision)
           return
         }
         yield* Effect.sleep(etcdDialBackoff_ms)
@@ -77,7 +77,7 @@ export class Cacher {
   currentRevision(deadline_ms: number): Effect.Effect<number, EtcdFailed> {
     const key = prefixOf(this.resource)
     return this.#client.request({ type: "range", key, limit: 1 }, spaced("range", key), deadline_ms)
-      .pipe(Effect.map((answer) => answer.revision))
+      .pipe(Effect.map((response) => response.revision))
   }
 
   /** Waits until the cache has reached the revision. Returns false on a timeout. */
@@ -93,7 +93,7 @@ export class Cacher {
         })
       }
       this.#waiters.push(waiter)
-      this.#askForProgress()
+      this.#requestProgress()
       // After a process pause the timer fires first, although the awaited event is already in the run queue.
       return Effect.map(cell.await, (isFresh) => isFresh || this.#parts.isFresh(this.cache, revision))
     })
@@ -103,27 +103,27 @@ export class Cacher {
   add(watch: ServerWatch): void {
     this.#watches.add(watch)
     const { index } = watch.options.selector
-    if (index === undefined) this.#unconfined.add(watch)
+    if (index === undefined) this.#unindexedWatches.add(watch)
     else {
-      const entry = this.#confined.get(index)
-      if (entry === undefined) this.#confined.set(index, new Set([watch]))
+      const entry = this.#watchesByIndex.get(index)
+      if (entry === undefined) this.#watchesByIndex.set(index, new Set([watch]))
       else entry.add(watch)
     }
     watch.reached(this.cache.revision)
     if (watch.isSynced) return
     this.#unsynced.add(watch)
-    this.#askForProgress()
+    this.#requestProgress()
   }
 
   remove(watch: ServerWatch): void {
     this.#watches.delete(watch)
-    this.#unconfined.delete(watch)
+    this.#unindexedWatches.delete(watch)
     this.#unsynced.delete(watch)
     const { index } = watch.options.selector
     if (index === undefined) return
-    const entry = this.#confined.get(index)
+    const entry = this.#watchesByIndex.get(index)
     entry?.delete(watch)
-    if (entry?.size === 0) this.#confined.delete(index)
+    if (entry?.size === 0) this.#watchesByIndex.delete(index)
   }
 
   closeAll(reason: CloseReason): void {
@@ -166,10 +166,10 @@ export class Cacher {
   #fanOut(event: CacheEvent): void {
     if (this.#watches.size === 0) return
     const frames = new SharedFrames(event)
-    for (const watch of this.#unconfined) watch.deliver(frames)
-    if (this.#confined.size === 0) return
+    for (const watch of this.#unindexedWatches) watch.deliver(frames)
+    if (this.#watchesByIndex.size === 0) return
     for (const index of indexesOf(event)) {
-      const entry = this.#confined.get(index)
+      const entry = this.#watchesByIndex.get(index)
       if (entry !== undefined) for (const watch of entry) watch.deliver(frames)
     }
   }
@@ -191,12 +191,12 @@ export class Cacher {
     }
   }
 
-  #askForProgress(): void {
+  #requestProgress(): void {
     if (this.#progressTimer !== undefined) return
     this.#etcdWatch?.requestProgress()
     this.#progressTimer = this.#process.after(progressRequestPeriod_ms, () => {
       this.#progressTimer = undefined
-      if (this.#waiters.length > 0 || this.#unsynced.size > 0) this.#askForProgress()
+      if (this.#waiters.length > 0 || this.#unsynced.size > 0) this.#requestProgress()
     })
   }
 

@@ -10,10 +10,10 @@ import { interned, slashed } from "#model/objects/string-interning.ts"
 
 /** The resources with keys in etcd: the served kinds, and the RangeAllocation of node ports. */
 export type Stored = Resource | "ranges"
-const under = interned((resource, rest) => `/registry/${resource}/${rest}`)
-export const prefixOf = (resource: Resource): string => under(resource, "")
+const registryKey = interned((resource, rest) => `/registry/${resource}/${rest}`)
+export const prefixOf = (resource: Resource): string => registryKey(resource, "")
 export const keyFor = (resource: Stored, namespace: string | undefined, name: string): string =>
-  under(resource, namespace === undefined || namespace === "" ? name : slashed(namespace, name))
+  registryKey(resource, namespace === undefined || namespace === "" ? name : slashed(namespace, name))
 const registry = "/registry/"
 /** The key through which API servers agree on which of them compacts etcd; compact.go, v1.36. */
 export const compactionKey = "compact_rev_key"
@@ -36,8 +36,8 @@ const decodedForms = new WeakMap<object, ApiObject>()
 
 /** Decodes a value that was written at `revision`. */
 export const decodeValue = (value: object, revision: number): ApiObject => {
-  const known = decodedForms.get(value)
-  if (known !== undefined) return known
+  const cached = decodedForms.get(value)
+  if (cached !== undefined) return cached
   const object = withVersion(value as ApiObject, revision)
   decodedForms.set(value, object)
   return object

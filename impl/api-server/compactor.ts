@@ -1,5 +1,5 @@
 /**
- * Compacts etcd's history that is older than one to two intervals. Spec: model/api-server.ts.
+ * Periodically compacts etcd, which keeps between one and two intervals of history. Spec: model/api-server.ts.
  *
  * Every server tries at each interval. A conditional write of one key decides which one compacts, and the others adopt
  * the key's version. The compaction goes up to the revision at which the server last wrote or read that key.
@@ -12,35 +12,36 @@ import type { Process } from "#impl/ports.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 
 
-interface Turn {
-  /** Version of the key. */
+interface CompactionState {
+  /** The version of the compaction key when this server last wrote or read it. */
   readonly version: number
+  /** etcd's revision at that time. The next compaction goes up to it. */
   readonly revision: number
 }
-const none: Turn = { version: 0, revision: 0 }
+const initialState: CompactionState = { version: 0, revision: 0 }
 
 export const compactor = (
   process: Process["Service"], etcd: EtcdClient, interval_ms: number
 ): Effect.Effect<never> => Effect.gen(function* () {
   const deadline = (): number => process.monotonic_ms() + requestTimeout_ms
-  const next = ({ revision, version }: Turn) => Effect.gen(function* () {
-    const answer = yield* etcd.request({
+  const tryCompact = ({ revision, version }: CompactionState) => Effect.gen(function* () {
+    const response = yield* etcd.request({
       type: "txn", compare: [{ key, target: "version", equals: version }],
       success: [{ type: "put", key, value: { revision } }], failure: [{ type: "range", key }]
     }, key, deadline())
-    if (answer.type !== "txn") return none
-    if (!answer.succeeded) {
-      const [found] = answer.results
-      const theirs = found?.type === "range" ? found.kvs[0]?.version : undefined
-      return { version: theirs ?? 0, revision: answer.revision }
+    if (response.type !== "txn") return initialState
+    if (!response.succeeded) {
+      const [found] = response.results
+      const storedVersion = found?.type === "range" ? found.kvs[0]?.version : undefined
+      return { version: storedVersion ?? 0, revision: response.revision }
     }
     // The first round has no earlier revision to compact.
     if (revision > 0) yield* etcd.request({ type: "compact", revision }, "compact", deadline())
-    return { version: version + 1, revision: answer.revision }
+    return { version: version + 1, revision: response.revision }
   })
-  let turn = none
+  let state = initialState
   for (;;) {
     yield* Effect.sleep(interval_ms)
-    turn = yield* Effect.catch(next(turn), () => Effect.succeed(turn))
+    state = yield* Effect.catch(tryCompact(state), () => Effect.succeed(state))
   }
 })

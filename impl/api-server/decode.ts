@@ -19,10 +19,10 @@ export interface Problems {
   /** Whether to build paths. That is done only in a second pass over a body that has a problem. */
   readonly withPaths: boolean
 }
-const below = (path: string, key: string, { withPaths }: Problems): string =>
+const childPath = (path: string, key: string, { withPaths }: Problems): string =>
   !withPaths ? "" : path === "" ? key : `${path}.${key}`
 /** `base`: the canonical value at the same place in an older version. A value identical to it is skipped. */
-type Clean = (value: unknown, path: string, problems: Problems, base?: unknown) => unknown
+type Decoder = (value: unknown, path: string, problems: Problems, base?: unknown) => unknown
 interface Schema {
   readonly type?: string
   readonly format?: string
@@ -39,7 +39,7 @@ type Fields = Readonly<Record<string, unknown>>
 
 const published = schemas as unknown as Readonly<Record<string, Schema>>
 const prefix = "#/components/schemas/"
-const byName = new Map<string, Clean>()
+const byName = new Map<string, Decoder>()
 
 const quantityName = "io.k8s.apimachinery.pkg.api.resource.Quantity"
 const timeName = "io.k8s.apimachinery.pkg.apis.meta.v1.Time"
@@ -59,54 +59,58 @@ const nulls: Readonly<Record<string, ReadonlyArray<string>>> = {
 const pointers: ReadonlySet<string> = new Set(["holderIdentity", "volumeName", "storageClassName", "runtimeClassName",
   "failedIndexes", "io.k8s.api.discovery.v1.EndpointPort.name", "io.k8s.api.core.v1.HostPathVolumeSource.type"])
 
-const wrong = (problems: Problems, path: string, value: unknown, expected: string): undefined => {
+const reportWrongType = (problems: Problems, path: string, value: unknown, expected: string): undefined => {
   const given = value === null ? "null" : Array.isArray(value) ? "array" : typeof value
   problems.wrong ??= `json: cannot unmarshal ${given} into Go struct field ${path} of type ${expected}`
   return undefined
 }
 
-const scalar = (is: (value: unknown) => boolean, expected: string): Clean => (value, path, problems) =>
-  is(value) ? value : wrong(problems, path, value, expected)
+const scalar = (is: (value: unknown) => boolean, expected: string): Decoder => (value, path, problems) =>
+  is(value) ? value : reportWrongType(problems, path, value, expected)
 
 const text = scalar((value) => typeof value === "string", "string")
-const whole = scalar((value) => Number.isSafeInteger(value), "int64")
-const whole32 = scalar((value) => Number.isInteger(value) && Math.abs(value as number) <= 2 ** 31 - 1, "int32")
+const int64 = scalar((value) => Number.isSafeInteger(value), "int64")
+const int32 = scalar((value) => Number.isInteger(value) && Math.abs(value as number) <= 2 ** 31 - 1, "int32")
 const number = scalar((value) => typeof value === "number", "float64")
 const flag = scalar((value) => typeof value === "boolean", "bool")
 /** Base64-encoded bytes. Source: encoding/base64 decodeQuantum. */
-const bytes: Clean = (value, path, problems) => {
-  if (typeof value !== "string") return wrong(problems, path, value, "[]uint8")
+const bytes: Decoder = (value, path, problems) => {
+  if (typeof value !== "string") return reportWrongType(problems, path, value, "[]uint8")
   const invalidAt = value.search(/[^A-Za-z0-9+/=]/)
   if (invalidAt < 0 && value.length % 4 === 0) return value
   problems.wrong ??= `illegal base64 data at input byte ${invalidAt < 0 ? value.length - value.length % 4 : invalidAt}`
   return undefined
 }
-const wholeOrText = scalar((value) => typeof value === "string" || Number.isInteger(value), "intstr.IntOrString")
-const anything: Clean = (value) => value
+const intOrString = scalar((value) => typeof value === "string" || Number.isInteger(value), "intstr.IntOrString")
+const anything: Decoder = (value) => value
 /** Converts a timestamp to UTC and truncates it to its resolution, as Go writes it. */
-const stamp = (pattern: RegExp, isCanonical: (value: string) => boolean, write: (wall_ms: number) => string): Clean =>
+const timestampDecoder =
+  (pattern: RegExp, isCanonical: (value: string) => boolean, write: (wall_ms: number) => string): Decoder =>
   (value, path, problems) => {
     if (typeof value !== "string" || !pattern.test(value) || !isDayAndTime(value)) {
-      return wrong(problems, path, value, "time.Time")
+      return reportWrongType(problems, path, value, "time.Time")
     }
     return isCanonical(value) ? value : write(millisOf(value))
   }
 
-const two = (value: string, at: number): number => (value.charCodeAt(at) - 48) * 10 + value.charCodeAt(at + 1) - 48
+const twoDigitsAt = (value: string, at: number): number =>
+  (value.charCodeAt(at) - 48) * 10 + value.charCodeAt(at + 1) - 48
 /** Whether the month, day, hour, minute and second of a well-formed timestamp are in range. */
 const isDayAndTime = (value: string): boolean => {
-  const [month, day] = [two(value, 5), two(value, 8)]
-  return month >= 1 && month <= 12 && day >= 1 && day <= 31 && two(value, 11) < 24 && two(value, 14) < 60
-    && two(value, 17) < 61
+  const [month, day] = [twoDigitsAt(value, 5), twoDigitsAt(value, 8)]
+  return month >= 1 && month <= 12 && day >= 1 && day <= 31 && twoDigitsAt(value, 11) < 24
+    && twoDigitsAt(value, 14) < 60
+    && twoDigitsAt(value, 17) < 61
 }
-const time = stamp(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/,
+const time = timestampDecoder(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/,
   (value) => value[19] === "Z", timeOf)
 /** MicroTime is parsed with exactly six digits. */
 const microTime =
-  stamp(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}(Z|[+-]\d\d:\d\d)$/, (value) => value[26] === "Z", microTimeOf)
-const quantity: Clean = (value, path, problems) => {
-  const made = typeof value === "string" || typeof value === "number" ? canonical(String(value)) : undefined
-  return made ?? wrong(problems, path, value, "resource.Quantity")
+  timestampDecoder(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}(Z|[+-]\d\d:\d\d)$/, (value) =>
+    value[26] === "Z", microTimeOf)
+const quantity: Decoder = (value, path, problems) => {
+  const decoded = typeof value === "string" || typeof value === "number" ? canonical(String(value)) : undefined
+  return decoded ?? reportWrongType(problems, path, value, "resource.Quantity")
 }
 
 const isRecord = (value: unknown): value is Fields =>
@@ -118,15 +122,15 @@ const isEmpty = (value: unknown, { isPointer, schema }: Field): boolean => Array
 /** The schemas whose values are worth caching. For smaller ones the cache costs more than decoding again. */
 const isLarge = (schemaName: string): boolean => /\.Pod(Template)?Spec$/.test(schemaName)
 /** Caches the values that decoding leaves unchanged. */
-const remembering = (inner: Clean): Clean => {
-  const known = new WeakSet<object>()
+const memoize = (inner: Decoder): Decoder => {
+  const canonicalValues = new WeakSet<object>()
   return (value, path, problems, base) => {
     if (typeof value !== "object" || value === null) return inner(value, path, problems)
-    if (known.has(value)) return value
+    if (canonicalValues.has(value)) return value
     const before = problems.unknown.length
     const result = inner(value, path, problems, base)
     if (problems.wrong === undefined && problems.unknown.length === before && typeof result === "object"
-      && result !== null) known.add(result)
+      && result !== null) canonicalValues.add(result)
     return result
   }
 }
@@ -140,26 +144,26 @@ const zeroElementOf = (schema: Schema): unknown => {
   return type === "string" ? "" : type === "object" ? {} : type === "array" ? [] : type === "boolean" ? false : 0
 }
 
-const list = (item: Clean, zero: unknown): Clean => (value, path, problems, base) => {
-  if (!Array.isArray(value)) return wrong(problems, path, value, "slice")
+const list = (item: Decoder, zero: unknown): Decoder => (value, path, problems, base) => {
+  if (!Array.isArray(value)) return reportWrongType(problems, path, value, "slice")
   if (value === base) return value
-  const known = Array.isArray(base) ? base : []
+  const baseItems = Array.isArray(base) ? base : []
   let changed: Array<unknown> | undefined
   for (const [i, given] of value.entries()) {
-    const made = item(given ?? zero, problems.withPaths ? `${path}[${i}]` : "", problems, known[i])
-    if (made !== given) (changed ??= [...value])[i] = made
+    const decoded = item(given ?? zero, problems.withPaths ? `${path}[${i}]` : "", problems, baseItems[i])
+    if (decoded !== given) (changed ??= [...value])[i] = decoded
   }
   return changed ?? value
 }
 
-const record = (item: Clean, zero: unknown): Clean => (value, path, problems, base) => {
-  if (!isRecord(value)) return wrong(problems, path, value, "map")
+const record = (item: Decoder, zero: unknown): Decoder => (value, path, problems, base) => {
+  if (!isRecord(value)) return reportWrongType(problems, path, value, "map")
   if (value === base) return value
   let changed: Record<string, unknown> | undefined
   for (const key in value) {
     const given = value[key]
-    const made = item(given ?? zero, below(path, key, problems), problems)
-    if (made !== given) (changed ??= { ...value })[key] = made
+    const decoded = item(given ?? zero, childPath(path, key, problems), problems)
+    if (decoded !== given) (changed ??= { ...value })[key] = decoded
   }
   return changed ?? value
 }
@@ -167,7 +171,7 @@ const record = (item: Clean, zero: unknown): Clean => (value, path, problems, ba
 interface Field {
   readonly name: string
   readonly schema: Schema
-  readonly clean: Clean
+  readonly clean: Decoder
   readonly isKept: boolean
   readonly isPointer: boolean
   /** Creates Go's zero value, for a field that is always written. */
@@ -175,26 +179,26 @@ interface Field {
 }
 type Kept = Field & { readonly zero: () => unknown }
 
-const struct = (schema: Schema, schemaName: string): Clean => {
+const struct = (schema: Schema, schemaName: string): Decoder => {
   let fields: ReadonlyMap<string, Field> | undefined
   /** The fields that are written even if they are zero. */
   let kept: ReadonlyArray<Kept> = []
   const nullable = nulls[schemaName] ?? []
   const make = (): ReadonlyMap<string, Field> => new Map(Object.entries(schema.properties ?? {}).map(([name, one]) => {
-    const cleaner = compile(one)
+    const decoder = compile(one)
     const isStruct = isRecord(one.default)
     // A required list or port has no default in the schema, but Go gives it a zero value, which validation reports.
     const isRequired = schema.required?.includes(name) === true
     const zero = nullable.includes(name) ? () => null : isRequired && one.type === "array" ? () => []
-      : isRequired && cleaner === wholeOrText ? () => 0 : one.default === undefined ? undefined
-      : isStruct ? () => cleaner({}, "", { unknown: [], wrong: undefined, withPaths: false }) : () => one.default
+      : isRequired && decoder === intOrString ? () => 0 : one.default === undefined ? undefined
+      : isStruct ? () => decoder({}, "", { unknown: [], wrong: undefined, withPaths: false }) : () => one.default
     const isPointer = pointers.has(name) || pointers.has(`${schemaName}.${name}`)
-    return [name, { name, schema: one, clean: cleaner, isKept: zero !== undefined, isPointer, zero }]
+    return [name, { name, schema: one, clean: decoder, isKept: zero !== undefined, isPointer, zero }]
   }))
-  const clean: Clean = (value, path, problems, base) => {
-    if (!isRecord(value)) return wrong(problems, path, value, "struct")
+  const clean: Decoder = (value, path, problems, base) => {
+    if (!isRecord(value)) return reportWrongType(problems, path, value, "struct")
     if (value === base) return value
-    const known = isRecord(base) ? base : undefined
+    const baseFields = isRecord(base) ? base : undefined
     if (fields === undefined) {
       fields = make()
       kept = [...fields.values()].filter((field): field is Kept => field.zero !== undefined)
@@ -203,17 +207,17 @@ const struct = (schema: Schema, schemaName: string): Clean => {
     for (const key in value) {
       const field = fields.get(key)
       if (field === undefined) {
-        problems.unknown.push(below(path, key, problems))
+        problems.unknown.push(childPath(path, key, problems))
         delete (changed ??= { ...value })[key]
         continue
       }
       const given = value[key]
-      const made = given === null || given === undefined ? undefined
-        : field.clean(given, below(path, key, problems), problems, known?.[key])
-      if (made === given && (field.isKept || !isEmpty(made, field))) continue
+      const decoded = given === null || given === undefined ? undefined
+        : field.clean(given, childPath(path, key, problems), problems, baseFields?.[key])
+      if (decoded === given && (field.isKept || !isEmpty(decoded, field))) continue
       changed ??= { ...value }
-      if (made === undefined || (!field.isKept && isEmpty(made, field))) delete changed[key]
-      else changed[key] = made
+      if (decoded === undefined || (!field.isKept && isEmpty(decoded, field))) delete changed[key]
+      else changed[key] = decoded
     }
     for (const field of kept) {
       if ((changed ?? value)[field.name] !== undefined) continue
@@ -222,7 +226,7 @@ const struct = (schema: Schema, schemaName: string): Clean => {
     }
     return changed === undefined || sameFields(changed, value) ? value : changed
   }
-  return isLarge(schemaName) ? remembering(clean) : clean
+  return isLarge(schemaName) ? memoize(clean) : clean
 }
 
 const sameFields = (a: Fields, b: Fields): boolean => {
@@ -230,26 +234,26 @@ const sameFields = (a: Fields, b: Fields): boolean => {
   return keys.length === Object.keys(b).length && keys.every((key) => a[key] === b[key])
 }
 
-const named = (name: string): Clean => {
-  const known = byName.get(name)
-  if (known !== undefined) return known
-  const made = name === quantityName ? quantity : name === timeName ? time : name === microTimeName ? microTime
+const named = (name: string): Decoder => {
+  const cached = byName.get(name)
+  if (cached !== undefined) return cached
+  const decoded = name === quantityName ? quantity : name === timeName ? time : name === microTimeName ? microTime
     : published[name]!.properties !== undefined ? struct(published[name]!, name) : compile(published[name]!)
-  byName.set(name, made)
-  return made
+  byName.set(name, decoded)
+  return decoded
 }
 
-const compile = (schema: Schema): Clean => {
+const compile = (schema: Schema): Decoder => {
   const ref = schema.$ref ?? schema.allOf?.[0]?.$ref
   if (ref !== undefined) return named(ref.slice(prefix.length))
-  if (schema.format === "int-or-string") return wholeOrText
+  if (schema.format === "int-or-string") return intOrString
   if (schema.properties !== undefined) return struct(schema, "")
   const values = schema.additionalProperties
   if (values !== undefined) return record(compile(values), zeroElementOf(values))
   switch (schema.type) {
     case "array": return list(compile(schema.items ?? {}), zeroElementOf(schema.items ?? {}))
     case "string": return schema.format === "byte" ? bytes : text
-    case "integer": return schema.format === "int32" ? whole32 : whole
+    case "integer": return schema.format === "int32" ? int32 : int64
     case "number": return number
     case "boolean": return flag
     default: return anything
@@ -264,12 +268,12 @@ export interface Decoded {
 
 /** Decodes the body by the named schema. `stored`: the object that it was derived from, if any. */
 export const decodeBody = (schema: string, body: unknown, stored?: object): Decoded => {
-  const cleaner = named(schema)
+  const decoder = named(schema)
   let problems: Problems = { unknown: [], wrong: undefined, withPaths: false }
-  let object = cleaner(body, "", problems, stored)
+  let object = decoder(body, "", problems, stored)
   if (problems.unknown.length > 0 || problems.wrong !== undefined) {
     problems = { unknown: [], wrong: undefined, withPaths: true }
-    object = cleaner(body, "", problems, stored)
+    object = decoder(body, "", problems, stored)
   }
   return { object, unknown: problems.unknown, wrong: problems.wrong }
 }

@@ -25,43 +25,44 @@ type Marks = Pick<ObjectMeta, "deletionTimestamp" | "deletionGracePeriodSeconds"
 /** The object with these deletion fields and finalizers. */
 const withMarks = (object: ApiObject, marks: Marks, finalizers: ReadonlyArray<string>): ApiObject => {
   const { finalizers: _before, ...metadata } = object.metadata
-  const own = finalizers.length === 0 ? {} : { finalizers }
-  return { ...object, metadata: { ...metadata, ...marks, ...own } } as ApiObject
+  const finalizersField = finalizers.length === 0 ? {} : { finalizers }
+  return { ...object, metadata: { ...metadata, ...marks, ...finalizersField } } as ApiObject
 }
 
-const dependents = [orphanFinalizer, foregroundFinalizer]
+const propagationFinalizers = [orphanFinalizer, foregroundFinalizer]
 /** A Job's default propagation policy is Orphan. Source: DefaultGarbageCollectionPolicy of batch. */
 const isOrphaningKind = ({ kind }: ApiObject): boolean => kind === "Job"
 
 /** Translates the propagation policy to a finalizer for the garbage collector. */
 const finalizersFor = (object: ApiObject, policy: PropagationPolicy | undefined): ReadonlyArray<string> => {
   const { finalizers = [] } = object.metadata
-  const wanted = policy === "Orphan" ? orphanFinalizer : policy === "Foreground" ? foregroundFinalizer
+  const policyFinalizer = policy === "Orphan" ? orphanFinalizer : policy === "Foreground" ? foregroundFinalizer
     : policy === "Background" ? undefined
-    : finalizers.find((one) => dependents.includes(one)) ?? (isOrphaningKind(object) ? orphanFinalizer : undefined)
-  const others = finalizers.filter((one) => !dependents.includes(one))
-  const isSame = dependents.every((one) => finalizers.includes(one) === (one === wanted))
-  return isSame ? finalizers : wanted === undefined ? others : [...others, wanted]
+    : finalizers.find((one) => propagationFinalizers.includes(one))
+      ?? (isOrphaningKind(object) ? orphanFinalizer : undefined)
+  const others = finalizers.filter((one) => !propagationFinalizers.includes(one))
+  const isSame = propagationFinalizers.every((one) => finalizers.includes(one) === (one === policyFinalizer))
+  return isSame ? finalizers : policyFinalizer === undefined ? others : [...others, policyFinalizer]
 }
 
 /** The grace period in seconds; undefined for kinds without graceful deletion. */
-const gracePeriod_s = (object: ApiObject, asked_s: number | undefined): number | undefined => {
+const gracePeriod_s = (object: ApiObject, requested_s: number | undefined): number | undefined => {
   if (object.kind !== "Pod") return undefined
   const isUnscheduled = (object.spec.nodeName ?? "") === ""
   if (isOver(object) || isUnscheduled) return 0
-  const period_s = asked_s ?? object.spec.terminationGracePeriodSeconds ?? 0
+  const period_s = requested_s ?? object.spec.terminationGracePeriodSeconds ?? 0
   return period_s < 0 ? 1 : period_s
 }
 
-const bumped = (generation: number | undefined): { readonly generation?: number } =>
+const nextGeneration = (generation: number | undefined): { readonly generation?: number } =>
   generation === undefined || generation === 0 ? {} : { generation: generation + 1 }
 
 /** A grace period can only shrink. The deletionTimestamp moves back by the difference, but not into the past. */
 const withShorterGrace = (
-  object: ApiObject, asked_s: number, now_ms: number, finalizers: ReadonlyArray<string>
+  object: ApiObject, requested_s: number, now_ms: number, finalizers: ReadonlyArray<string>
 ): DeletionDecision => {
   const { deletionGracePeriodSeconds: granted_s = 0, deletionTimestamp = "" } = object.metadata
-  const shortened_s = asked_s < 0 ? 1 : asked_s
+  const shortened_s = requested_s < 0 ? 1 : requested_s
   if (shortened_s >= granted_s) return { type: "pending" }
   const end_ms = millisOf(deletionTimestamp) - (granted_s - shortened_s) * 1000
   const isOver = end_ms < now_ms
@@ -75,7 +76,8 @@ const withShorterGrace = (
 }
 
 /** A namespace gets a deletionTimestamp and the phase Terminating. It is removed when its finalizers are gone. */
-const endNamespace = (namespace: Namespace, now_ms: number, finalizers: ReadonlyArray<string>): DeletionDecision => {
+const terminateNamespace =
+  (namespace: Namespace, now_ms: number, finalizers: ReadonlyArray<string>): DeletionDecision => {
   const marked = withMarks(namespace, { deletionTimestamp: timeOf(now_ms) }, finalizers) as Namespace
   return { type: "mark", thenRemove: false, object: { ...marked, status: { ...marked.status, phase: "Terminating" } } }
 }
@@ -85,9 +87,9 @@ export const decideDeletion = (
 ): DeletionDecision => {
   const { deletionGracePeriodSeconds: granted_s = 0, deletionTimestamp, generation } = object.metadata
   const finalizers = finalizersFor(object, policy)
-  const isHeld = finalizers.length > 0
+  const hasFinalizers = finalizers.length > 0
   if (object.kind === "Namespace") {
-    if (deletionTimestamp === undefined) return endNamespace(object, now_ms, finalizers)
+    if (deletionTimestamp === undefined) return terminateNamespace(object, now_ms, finalizers)
     if ((object.spec.finalizers ?? []).length > 0) return { type: "pending" }
   }
   if (deletionTimestamp !== undefined && granted_s !== 0) {
@@ -96,16 +98,16 @@ export const decideDeletion = (
   }
   if (deletionTimestamp !== undefined) {
     // A server that crashed between marking and removing left grace period 0, and this DELETE finishes its work.
-    return isHeld ? { type: "mark", thenRemove: false,
+    return hasFinalizers ? { type: "mark", thenRemove: false,
       object: withMarks(object, { deletionTimestamp, deletionGracePeriodSeconds: 0 }, finalizers) } : { type: "remove" }
   }
   const grace_s = gracePeriod_s(object, gracePeriodSeconds)
-  if (grace_s === undefined && !isHeld) return { type: "remove" }
+  if (grace_s === undefined && !hasFinalizers) return { type: "remove" }
   return {
-    type: "mark", thenRemove: grace_s === 0 && !isHeld,
+    type: "mark", thenRemove: grace_s === 0 && !hasFinalizers,
     object: withMarks(object, {
       deletionTimestamp: timeOf(now_ms + (grace_s ?? 0) * 1000), deletionGracePeriodSeconds: grace_s ?? 0,
-      ...bumped(generation)
+      ...nextGeneration(generation)
     }, finalizers)
   }
 }

@@ -22,20 +22,20 @@ export class EtcdFailed extends Schema.TaggedError<EtcdFailed>()("EtcdFailed", {
 /** Cached, because creating an Error costs as much as the rest of a request, and many fail while etcd has no leader. */
 const failures = { none: new Map<string, EtcdFailed>(), unknown: new Map<string, EtcdFailed>() }
 const failure = (effect: EtcdFailed["effect"], code: string): EtcdFailed => {
-  const known = failures[effect].get(code)
-  if (known !== undefined) return known
+  const cached = failures[effect].get(code)
+  if (cached !== undefined) return cached
   const made = new EtcdFailed({ effect, code })
   failures[effect].set(code, made)
   return made
 }
 
-export type Answer = Exclude<Response, { readonly type: "error" }>
+export type SuccessResponse = Exclude<Response, { readonly type: "error" }>
 
 interface Call {
   readonly request: Request
   readonly kind: string
   readonly isRead: boolean
-  readonly cell: Cell<Answer, EtcdFailed>
+  readonly cell: Cell<SuccessResponse, EtcdFailed>
   timer: Timer
   attempts: number
 }
@@ -100,12 +100,12 @@ export class EtcdClient {
   }
 
   /** `deadline_ms`: on the process's monotonic clock. */
-  request(request: Request, kind: string, deadline_ms: number): Effect.Effect<Answer, EtcdFailed> {
+  request(request: Request, kind: string, deadline_ms: number): Effect.Effect<SuccessResponse, EtcdFailed> {
     return Effect.suspend(() => {
       const call: Call = {
         request, kind, attempts: 0,
         isRead: request.type === "range",
-        cell: this.#process.cell<Answer, EtcdFailed>(),
+        cell: this.#process.cell<SuccessResponse, EtcdFailed>(),
         timer: this.#process.after(Math.max(0, deadline_ms - this.#process.monotonic_ms()), () => this.#timeOut(call))
       }
       this.#submit(call)
@@ -128,8 +128,9 @@ export class EtcdClient {
 
   /** Picks a random connected member. Round robin could send every retry of a write to the same faulty one. */
   #pick(kind: string): Link | undefined {
-    const open = this.#links.filter((link) => link.connection?.isOpen === true)
-    return open.length < 2 ? open[0] : open[this.#draws.below("etcd-client/member", kind, open.length)]
+    const openLinks = this.#links.filter((link) => link.connection?.isOpen === true)
+    return openLinks.length < 2 ? openLinks[0]
+      : openLinks[this.#draws.below("etcd-client/member", kind, openLinks.length)]
   }
 
   #submit(call: Call): void {
@@ -144,10 +145,10 @@ export class EtcdClient {
     link.connection!.send({ type: "request", id: this.#id, request: call.request } satisfies ClientFrame, call.kind)
   }
 
-  #finish(call: Call, answer: Response): void {
+  #finish(call: Call, response: Response): void {
     call.timer.cancel()
-    if (answer.type !== "error") call.cell.succeed(answer)
-    else call.cell.fail(failure(answer.code === "timeout" ? "unknown" : "none", answer.code))
+    if (response.type !== "error") call.cell.succeed(response)
+    else call.cell.fail(failure(response.code === "timeout" ? "unknown" : "none", response.code))
   }
 
   #timeOut(call: Call): void {
@@ -161,14 +162,14 @@ export class EtcdClient {
     call.cell.fail(failure("unknown", "deadline exceeded"))
   }
 
-  #answered(link: Link, id: number, answer: Response): void {
+  #handleResponse(link: Link, id: number, response: Response): void {
     const call = link.calls.get(id)
     if (call === undefined) return
     link.calls.delete(id)
-    const mayRetry = answer.type === "error" && call.isRead && call.attempts < etcdReadAttempts_max
-      && (answer.code === "noLeader" || answer.code === "timeout")
+    const mayRetry = response.type === "error" && call.isRead && call.attempts < etcdReadAttempts_max
+      && (response.code === "noLeader" || response.code === "timeout")
     if (mayRetry) this.#submit(call)
-    else this.#finish(call, answer)
+    else this.#finish(call, response)
   }
 
   #dial(link: Link): void {
@@ -214,7 +215,7 @@ export class EtcdClient {
 
   #received(link: Link, frame: ServerFrame): void {
     if (frame.type === "response") {
-      this.#answered(link, frame.id, frame.response)
+      this.#handleResponse(link, frame.id, frame.response)
       return
     }
     const stream = link.streams.get(frame.id)
@@ -273,8 +274,8 @@ export class EtcdClient {
     this.#waitingStreams.delete(stream)
     const link = stream.link
     if (link === undefined) return
-    for (const [id, known] of link.streams) {
-      if (known !== stream) continue
+    for (const [id, other] of link.streams) {
+      if (other !== stream) continue
       link.streams.delete(id)
       link.connection?.send({ type: "watchCancel", id } satisfies ClientFrame, "watchCancel")
     }

@@ -8,8 +8,8 @@
  */
 import { Effect, Result } from "effect"
 import type { ServerContext } from "#impl/api-server/context.ts"
-import { remove, unmet } from "#impl/api-server/removals.ts"
-import { ApiFailed, badRequest, disruptive, forbiddenTo, notFound, plainError } from "#impl/api-server/status.ts"
+import { remove, checkDeletePreconditions } from "#impl/api-server/removals.ts"
+import { ApiFailed, badRequest, budgetViolation, forbiddenTo, notFound, plainError } from "#impl/api-server/status.ts"
 import { change, update } from "#impl/api-server/writes.ts"
 import type { Preconditions, Request } from "#impl/ports/api.ts"
 import * as limits from "#model/limits/api-server.ts"
@@ -49,22 +49,23 @@ const retryOnConflict = <A>(
 })
 
 const beingProcessed = (budget: string): Status =>
-  disruptive(`The disruption budget ${budget} is still being processed by the server.`, limits.evictionRetryAfter_s)
+  budgetViolation(`The disruption budget ${budget} is still being processed by the server.`,
+    limits.evictionRetryAfter_s)
 
-const whyNobody = ({ metadata: { name }, status }: Budget): string => {
+const noDisruptionsMessage = ({ metadata: { name }, status }: Budget): string => {
   const { conditions = [], currentHealthy, desiredHealthy } = status
   const condition = conditions.find(({ type }) => type === "DisruptionAllowed")
   const message = condition?.status === "False" ? condition.message : ""
-  const refusal = `The disruption budget ${name} does not allow evicting pods currently`
-  if (message !== "" && condition?.reason === "SyncFailed") return `${refusal} because it failed sync: ${message}`
+  const messagePrefix = `The disruption budget ${name} does not allow evicting pods currently`
+  if (message !== "" && condition?.reason === "SyncFailed") return `${messagePrefix} because it failed sync: ${message}`
   if (currentHealthy <= desiredHealthy) {
     return `The disruption budget ${name} needs ${desiredHealthy} healthy pods and has ${currentHealthy} currently`
   }
-  return message === "" ? refusal : `${refusal} (${condition?.reason}): ${message}`
+  return message === "" ? messagePrefix : `${messagePrefix} (${condition?.reason}): ${message}`
 }
 
 /** The budget with one allowed disruption fewer, or the rejection. */
-const charged = (budget: Budget, pod: string, now_ms: number): Budget | Status => {
+const chargeBudget = (budget: Budget, pod: string, now_ms: number): Budget | Status => {
   const { metadata: { generation, name }, status } = budget
   const { disruptedPods = {}, disruptionsAllowed, observedGeneration = 0 } = status
   if (observedGeneration < generation) return beingProcessed(name)
@@ -72,20 +73,20 @@ const charged = (budget: Budget, pod: string, now_ms: number): Budget | Status =
     return forbiddenTo("poddisruptionbudgets", name,
       "DisruptedPods map too big - too many evictions not confirmed by PDB controller")
   }
-  if (disruptionsAllowed === 0) return disruptive(whyNobody(budget))
-  const left = disruptionsAllowed - 1
-  const after = { ...status, disruptionsAllowed: left, disruptedPods: { ...disruptedPods, [pod]: timeOf(now_ms) } }
-  return { ...budget, status: left > 0 ? after : withDisruptionAllowed(after, now_ms) }
+  if (disruptionsAllowed === 0) return budgetViolation(noDisruptionsMessage(budget))
+  const remaining = disruptionsAllowed - 1
+  const after = { ...status, disruptionsAllowed: remaining, disruptedPods: { ...disruptedPods, [pod]: timeOf(now_ms) } }
+  return { ...budget, status: remaining > 0 ? after : withDisruptionAllowed(after, now_ms) }
 }
 
 /** Charges the eviction to the budget's current version. */
-const take = (eviction: Eviction, found: Budget, pod: string): Effect.Effect<void, ApiFailed> =>
+const chargeWithRetries = (eviction: Eviction, found: Budget, pod: string): Effect.Effect<void, ApiFailed> =>
   retryOnConflict(eviction, (number) => Effect.gen(function* () {
     const { context, deadline_ms, dryRun } = eviction
     const { name, namespace } = found.metadata
     const budget = number === 1 ? found
       : (yield* context.storage.get("poddisruptionbudgets", namespace, name, deadline_ms)) as Budget
-    const after = charged(budget, pod, context.process.wall_ms())
+    const after = chargeBudget(budget, pod, context.process.wall_ms())
     if (isStatus(after)) return yield* fail(after)
     if (dryRun) return
     yield* update(context, { verb: "update", resource: "poddisruptionbudgets", subresource: "status", namespace, name,
@@ -95,7 +96,7 @@ const take = (eviction: Eviction, found: Budget, pod: string): Effect.Effect<voi
 /**
  * Charges the pod's budget, unless the pod is not ready and the budget allows that; then it returns the budget's name.
  */
-const permitted = (eviction: Eviction, pod: Pod): Effect.Effect<string | undefined, ApiFailed> =>
+const checkBudget = (eviction: Eviction, pod: Pod): Effect.Effect<string | undefined, ApiFailed> =>
   Effect.gen(function* () {
     const { context, deadline_ms } = eviction
     const budgets = (yield* context.storage.list("poddisruptionbudgets", deadline_ms) as
@@ -107,13 +108,13 @@ const permitted = (eviction: Eviction, pod: Pod): Effect.Effect<string | undefin
     const [budget] = budgets
     if (budget === undefined) return undefined
     const { metadata: { name }, spec: { unhealthyPodEvictionPolicy }, status } = budget
-    const isUnharmed = status.desiredHealthy > 0 && status.currentHealthy >= status.desiredHealthy
-    if (!isReady(pod) && (unhealthyPodEvictionPolicy === "AlwaysAllow" || isUnharmed)) return name
-    yield* take(eviction, budget, pod.metadata.name)
+    const isBudgetMet = status.desiredHealthy > 0 && status.currentHealthy >= status.desiredHealthy
+    if (!isReady(pod) && (unhealthyPodEvictionPolicy === "AlwaysAllow" || isBudgetMet)) return name
+    yield* chargeWithRetries(eviction, budget, pod.metadata.name)
     return undefined
   })
 
-const disrupted = (pod: Pod, now_ms: number): Pod => {
+const withDisruptionTarget = (pod: Pod, now_ms: number): Pod => {
   const condition: PodCondition = {
     type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI", message: "Eviction API: evicting",
     lastProbeTime: null, lastTransitionTime: timeOf(now_ms)
@@ -121,17 +122,20 @@ const disrupted = (pod: Pod, now_ms: number): Pod => {
   return { ...pod, status: { ...pod.status, conditions: withCondition(pod.status.conditions ?? [], condition) } }
 }
 
-/** Adds the DisruptionTarget condition and deletes the pod. With `as`, only that version is deleted. */
-const end = (eviction: Eviction, as?: Pod): Effect.Effect<void, ApiFailed> => Effect.gen(function* () {
+/** Adds the DisruptionTarget condition and deletes the pod. With `expectedPod`, only that version is deleted. */
+const markAndDelete = (eviction: Eviction, expectedPod?: Pod): Effect.Effect<void, ApiFailed> =>
+  Effect.gen(function* () {
   const { context, deadline_ms, dryRun, request: { name, namespace, object: { deleteOptions = {} } } } = eviction
   const { gracePeriodSeconds, propagationPolicy } = deleteOptions as Pick<
     Extract<Request, { readonly verb: "delete" }>, "gracePeriodSeconds" | "propagationPolicy">
   let { preconditions } = eviction
-  if (as !== undefined) preconditions = { resourceVersion: as.metadata.resourceVersion, ...preconditions }
+  if (expectedPod !== undefined) preconditions =
+    { resourceVersion: expectedPod.metadata.resourceVersion, ...preconditions }
   if (!dryRun) {
     const target = { resource: "pods", namespace, name, part: "status", dryRun, deadline_ms } as const
     const { revision } = yield* change(context, target, (existing) => existing === undefined ? notFound("pods", name)
-      : unmet(context, "pods", existing, preconditions) ?? disrupted(existing as Pod, context.process.wall_ms()))
+      : checkDeletePreconditions(context, "pods", existing, preconditions)
+        ?? withDisruptionTarget(existing as Pod, context.process.wall_ms()))
     const { resourceVersion } = preconditions
     if (resourceVersion !== undefined) preconditions = { ...preconditions, resourceVersion: `${revision}` }
   }
@@ -154,12 +158,12 @@ export const evict = (
     const found = (yield* context.storage.get("pods", namespace, name, deadline_ms)) as Pod
     if (isActive(found) && found.status.phase !== "Pending") return found
     // A Pending pod may have become ready meanwhile, hence the precondition.
-    yield* end(eviction, isActive(found) ? found : undefined)
+    yield* markAndDelete(eviction, isActive(found) ? found : undefined)
     return undefined
   }), isVersioned ? 1 : limits.evictionAttempts_max)
   if (pod === undefined) return
-  const sparing = yield* permitted(eviction, pod)
-  yield* end(eviction, sparing === undefined ? undefined : pod).pipe(Effect.mapError((failure) =>
-    sparing !== undefined && !isVersioned && failure.status.reason === "Conflict"
-      ? new ApiFailed({ status: beingProcessed(sparing) }) : failure))
+  const unchargedBudget = yield* checkBudget(eviction, pod)
+  yield* markAndDelete(eviction, unchargedBudget === undefined ? undefined : pod).pipe(Effect.mapError((failure) =>
+    unchargedBudget !== undefined && !isVersioned && failure.status.reason === "Conflict"
+      ? new ApiFailed({ status: beingProcessed(unchargedBudget) }) : failure))
 })

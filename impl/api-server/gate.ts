@@ -10,28 +10,28 @@ import type { Cell, Process } from "#impl/ports.ts"
 
 export class Gate {
   readonly #process: Process["Service"]
-  #inside = 0
-  #empty: Cell<void> | undefined
+  #inFlight = 0
+  #drained: Cell<void> | undefined
 
   constructor(process: Process["Service"]) {
     this.#process = process
   }
 
   get isClosed(): boolean {
-    return this.#empty !== undefined
+    return this.#drained !== undefined
   }
 
   entered(): void {
-    this.#inside += 1
+    this.#inFlight += 1
   }
   left(): void {
-    this.#inside -= 1
-    if (this.#inside === 0) this.#empty?.succeed(undefined)
+    this.#inFlight -= 1
+    if (this.#inFlight === 0) this.#drained?.succeed(undefined)
   }
 
   /** Rejects new requests and waits for the in-flight ones, each of which has its own timeout. */
   readonly close: Effect.Effect<void> = Effect.suspend(() => {
-    this.#empty = this.#process.cell<void>()
-    return this.#inside === 0 ? Effect.void : this.#empty.await
+    this.#drained = this.#process.cell<void>()
+    return this.#inFlight === 0 ? Effect.void : this.#drained.await
   })
 }

@@ -18,8 +18,8 @@ export type Patched<O> =
   | { readonly type: "patched"; readonly object: O; readonly warnings: ReadonlyArray<string> }
   | { readonly type: "refused"; readonly status: Status }
 
-const refused = (status: Status): Patched<never> => ({ type: "refused", status })
-const rejected = "the server rejected our request due to an error in our request"
+const reject = (status: Status): Patched<never> => ({ type: "refused", status })
+const inapplicableMessage = "the server rejected our request due to an error in our request"
 
 /** The library mutates its arguments, so it gets copies. */
 const applyJson = (target: object, operations: ReadonlyArray<Operation>): object | undefined => {
@@ -35,31 +35,31 @@ const apply = (schema: string, existing: object, patch: object, type: PatchType)
   }
 }
 
-export const patched = <O = ApiObject>(
+export const patchObject = <O = ApiObject>(
   form: Form, existing: object, patch: object, type: PatchType = "merge", validation: FieldValidation = "Warn"
 ): Patched<O> => {
   const { kind, schema } = form
   if (Array.isArray(patch) !== (type === "json")) {
     const given = Array.isArray(patch) ? "array" : "object"
-    return refused(badRequest(`error decoding patch: json: cannot unmarshal ${given}`))
+    return reject(badRequest(`error decoding patch: json: cannot unmarshal ${given}`))
   }
-  let made: unknown
+  let result: unknown
   try {
-    made = apply(schema, existing, patch, type)
+    result = apply(schema, existing, patch, type)
   } catch (error) {
-    if (error instanceof BadPatch) return refused(badRequest(error.message))
+    if (error instanceof BadPatch) return reject(badRequest(error.message))
     throw error
   }
-  if (made === undefined) return refused(unprocessable(rejected))
-  const { object, unknown, wrong } = decodeBody(schema, made, existing)
+  if (result === undefined) return reject(unprocessable(inapplicableMessage))
+  const { object, unknown, wrong } = decodeBody(schema, result, existing)
   const messages = unknown.map((path) => `unknown field "${path}"`)
-  const invalid = (why: string): Patched<never> =>
-    refused(invalidKind("", "", "", [invalidValue("patch", JSON.stringify(made), why)]))
+  const invalid = (reason: string): Patched<never> =>
+    reject(invalidKind("", "", "", [invalidValue("patch", JSON.stringify(result), reason)]))
   if (wrong !== undefined) return invalid(wrong)
   if (messages.length > 0 && validation === "Strict") return invalid(`strict decoding error: ${messages.join(", ")}`)
-  const { apiVersion, kind: own } = object as ApiObject
-  if (own !== kind || apiVersion !== apiVersionOf(form)) {
-    return invalid(`no kind "${own}" is registered for version "${apiVersion}"`)
+  const { apiVersion, kind: patchedKind } = object as ApiObject
+  if (patchedKind !== kind || apiVersion !== apiVersionOf(form)) {
+    return invalid(`no kind "${patchedKind}" is registered for version "${apiVersion}"`)
   }
   return { type: "patched", object: object as O, warnings: validation === "Warn" ? messages : [] }
 }

@@ -40,15 +40,15 @@ export const get = (
 ): Effect.Effect<ApiObject, ApiFailed> => {
   const { name, namespace, resource, resourceVersion = "" } = request
   const cacher = context.cachers[resource]
-  const asked = parseRevision(resourceVersion)
-  if (resourceVersion !== "" && asked === undefined) {
+  const requested = parseRevision(resourceVersion)
+  if (resourceVersion !== "" && requested === undefined) {
     return fail(badRequest(`invalid resourceVersion ${resourceVersion}`))
   }
-  if (asked === undefined || !cacher.cache.isReady) {
+  if (requested === undefined || !cacher.cache.isReady) {
     return context.storage.get(resource, namespace, name, deadline_ms)
   }
-  return cacher.waitUntil(asked).pipe(Effect.flatMap((isFresh) => {
-    if (!isFresh) return fail(tooLargeVersion(asked, cacher.cache.revision))
+  return cacher.waitUntil(requested).pipe(Effect.flatMap((isFresh) => {
+    if (!isFresh) return fail(tooLargeVersion(requested, cacher.cache.revision))
     const object = cacher.cache.get(keyFor(resource, namespace, name))
     return object === undefined ? fail(notFound(resource, name)) : Effect.succeed(object)
   }))
@@ -67,7 +67,7 @@ const modeOf = ({ resourceVersion = "", resourceVersionMatch }: List): Mode => {
 }
 
 /** Source: ValidateListOptions in apimachinery apis/meta/internalversion/validation, v1.36. */
-const problemWith = ({ resourceVersion = "", resourceVersionMatch }: List): Status | undefined => {
+const checkListOptions = ({ resourceVersion = "", resourceVersionMatch }: List): Status | undefined => {
   if (resourceVersion !== "" && parseRevision(resourceVersion) === undefined) {
     return badRequest(`invalid resourceVersion ${resourceVersion}`)
   }
@@ -93,9 +93,9 @@ const listFromEtcd = (
         : failure.effect === "none" ? internalError(`etcdserver: ${failure.code}`)
         : outcomeUnknown(`etcdserver: ${failure.code}`)
     })),
-    Effect.map((answer): Listed => ({
-      items: answer.type === "range" ? answer.kvs.map(decode).filter(selector.matches) : [],
-      revision: revision === 0 ? answer.revision : revision, source: "etcd"
+    Effect.map((response): Listed => ({
+      items: response.type === "range" ? response.kvs.map(decode).filter(selector.matches) : [],
+      revision: revision === 0 ? response.revision : revision, source: "etcd"
     }))
   )
 }
@@ -112,9 +112,9 @@ export const requiredRevision = (cacher: Cacher, deadline_ms: number): Effect.Ef
 
 const listBy = (
   context: ServerContext, cacher: Cacher, selector: Selector, mode: Mode,
-  { asked, deadline_ms }: { readonly asked: number; readonly deadline_ms: number }
+  { requested, deadline_ms }: { readonly requested: number; readonly deadline_ms: number }
 ): Effect.Effect<Listed, ApiFailed> => Effect.suspend(() => {
-  if (mode === "exact") return listFromEtcd(context, cacher, selector, asked, deadline_ms)
+  if (mode === "exact") return listFromEtcd(context, cacher, selector, requested, deadline_ms)
   if (!cacher.cache.isReady) return listFromEtcd(context, cacher, selector, 0, deadline_ms)
   if (mode === "any") {
     const { revision } = cacher.cache
@@ -122,8 +122,8 @@ const listBy = (
     return Effect.succeed<Listed>({ items, revision, source: "cache" })
   }
   if (mode === "notOlderThan") {
-    return cacher.waitUntil(asked).pipe(Effect.flatMap((isFresh) =>
-      !isFresh ? fail(tooLargeVersion(asked, cacher.cache.revision))
+    return cacher.waitUntil(requested).pipe(Effect.flatMap((isFresh) =>
+      !isFresh ? fail(tooLargeVersion(requested, cacher.cache.revision))
       : cacher.cache.isReady ? Effect.succeed(fromCache(cacher, selector))
       : listFromEtcd(context, cacher, selector, 0, deadline_ms)))
   }
@@ -139,14 +139,14 @@ export const list = (
 ): Effect.Effect<Listed, ApiFailed> => {
   const mode = modeOf(request)
   const selector = parseSelector(request)
-  const problem = problemWith(request)
+  const problem = checkListOptions(request)
   if (problem !== undefined) return fail(problem)
   if ("error" in selector) return fail(selector.error)
-  const asked = parseRevision(request.resourceVersion ?? "") ?? 0
+  const requested = parseRevision(request.resourceVersion ?? "") ?? 0
   const wrote = (event: ReadEvent, state: State): void => context.journal.wrote("api-server.read", entity, event, state)
   return Effect.suspend(() => {
-    wrote({ type: "read.requested", agent, ...scopeOf(request), asked, mode }, "requested")
-    return listBy(context, context.cachers[request.resource], selector, mode, { asked, deadline_ms }).pipe(
+    wrote({ type: "read.requested", agent, ...scopeOf(request), asked: requested, mode }, "requested")
+    return listBy(context, context.cachers[request.resource], selector, mode, { requested, deadline_ms }).pipe(
       Effect.tap(({ items, revision, source }) => Effect.sync(() => {
         let versions = 0
         for (const item of items) versions += revisionOf(item)

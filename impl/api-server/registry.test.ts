@@ -1,9 +1,11 @@
 /** Metadata rules, defaults, admission, validation and deletion, without a server. */
 import { describe, expect, it } from "vitest"
-import { checkBinding, bound } from "#impl/api-server/binding.ts"
+import { checkBinding, withBinding } from "#impl/api-server/binding.ts"
 import { decideDeletion } from "#impl/api-server/deletion.ts"
 import { decodeBody } from "#impl/api-server/decode.ts"
-import { defaulted, named, prepareForCreate, prepareForUpdate, type Prepared } from "#impl/api-server/registry.ts"
+import {
+  defaulted, withIdentity, prepareForCreate, prepareForUpdate, type Prepared
+} from "#impl/api-server/registry.ts"
 import { parseSelector } from "#impl/api-server/selectors.ts"
 import type { Draws } from "#impl/ports.ts"
 import { type ApiObject, type GivenObject, kinds, type Resource, resourceOfKind } from "#model/kinds.ts"
@@ -38,7 +40,7 @@ const gate = (name: string) => ({ name })
 const now_ms = 10_500
 const at = (ms: number) => timeOf(ms)
 const create = (resource: Resource, object: GivenObject): Prepared =>
-  prepareForCreate(resource, named(resource, kinds[resource].namespaced ? "default" : "",
+  prepareForCreate(resource, withIdentity(resource, kinds[resource].namespaced ? "default" : "",
     defaulted(resource, decodeBody(kinds[resource].schema, object).object as GivenObject), now_ms, draws), now_ms)
 const stored = <O extends ApiObject>(object: O, changed: Partial<O["metadata"]> = {}): O =>
   ({ ...object, metadata: { ...object.metadata, resourceVersion: "7", ...changed } })
@@ -185,7 +187,8 @@ describe("binding", () => {
     expect(refused.map((one) => checkBinding(one, binding)?.code)).toEqual([409, 409, 409])
   })
   it("sets the node and the PodScheduled condition", () => {
-    expect(bound(storedPod(), binding, 5_000)).toMatchObject({ metadata: { generation: 1 }, spec: { nodeName: "n1" },
+    expect(withBinding(storedPod(), binding, 5_000)).toMatchObject({ metadata: { generation: 1 },
+      spec: { nodeName: "n1" },
       status: { conditions: [{ type: "PodScheduled", status: "True", lastTransitionTime: at(5_000) }] } })
   })
 })

@@ -10,7 +10,7 @@ import { deployments } from "#impl/api-server/registry/deployments.ts"
 import { jobs } from "#impl/api-server/registry/jobs.ts"
 import { leases } from "#impl/api-server/registry/leases.ts"
 import { limitranges } from "#impl/api-server/registry/limit-ranges.ts"
-import { generatedName, kept, metaForCreate, metaForUpdate, specOf, statusOf, withGeneration }
+import { generatedName, reuseIfEqual, metaForCreate, metaForUpdate, specOf, statusOf, withGeneration }
   from "#impl/api-server/registry/metadata.ts"
 import { namespaces } from "#impl/api-server/registry/namespaces.ts"
 import { nodes } from "#impl/api-server/registry/nodes.ts"
@@ -58,29 +58,31 @@ export type Prepared =
   | { readonly type: "ready"; readonly object: ApiObject }
   | { readonly type: "refused"; readonly status: Status }
 
-const refused = (status: Status): Prepared => ({ type: "refused", status })
-const ready = (resource: Resource, object: ApiObject, causes: Causes): Prepared => causes.length === 0
-  ? { type: "ready", object } : refused(invalid(resource, object.metadata.name, causes))
+const reject = (status: Status): Prepared => ({ type: "refused", status })
+const acceptIfValid = (resource: Resource, object: ApiObject, causes: Causes): Prepared => causes.length === 0
+  ? { type: "ready", object } : reject(invalid(resource, object.metadata.name, causes))
 
 const namespaceMismatch = "the namespace of the provided object does not match the namespace sent on the request"
 
 /** The error if the object's namespace differs from the request's. */
-export const wrongNamespace = (
+export const checkNamespace = (
   resource: Resource, namespace: string, given: Pick<GivenObject, "metadata">
 ): Status | undefined => {
-  const own = given.metadata?.namespace ?? ""
-  return own === "" || own === namespace || !kinds[resource].namespaced ? undefined : badRequest(namespaceMismatch)
+  const givenNamespace = given.metadata?.namespace ?? ""
+  return givenNamespace === "" || givenNamespace === namespace || !kinds[resource].namespaced ? undefined
+    : badRequest(namespaceMismatch)
 }
 
 /** Sets a new object's uid and creationTimestamp, and generates its name if necessary. */
-export const named = (
+export const withIdentity = (
   resource: Resource, namespace: string, given: GivenObject, now_ms: number, draws: Draws["Service"]
 ): ApiObject => {
   const { generations, namespaced } = kinds[resource]
-  const { generateName = "", generation, name: own = "", namespace: _namespace, resourceVersion: _version, ...meta } =
+  const { generateName = "", generation, name: givenName = "", namespace: _namespace, resourceVersion: _version,
+    ...meta } =
     given.metadata ?? {}
   const identity = `${resource}/${namespace}/`
-  const name = own !== "" ? own : generateName === "" ? ""
+  const name = givenName !== "" ? givenName : generateName === "" ? ""
     : generatedName(draws, `${identity}${generateName}`, generateName)
   const metadata = metaForCreate({ ...meta, ...(generateName === "" ? {} : { generateName }) }, {
     name, ...(namespaced ? { namespace } : {}), uid: draws.uuid("api-server/uid", `${identity}${name}`),
@@ -96,10 +98,10 @@ export const prepareForCreate = (resource: Resource, object: ApiObject, now_ms: 
   const strategy = strategyOf(resource)
   const prepared = strategy.prepareForCreate(object, now_ms)
   const { name } = prepared.metadata
-  const ofPath: Causes = pathSegment(name).map((message) =>
+  const pathCauses: Causes = pathSegment(name).map((message) =>
     ({ reason: "FieldValueInvalid", message: `Invalid value: "${name}": ${message}`, field: "metadata.name" }))
   const causes = strategy.validate(prepared)
-  return ready(resource, prepared, causes.length > 0 ? causes : ofPath)
+  return acceptIfValid(resource, prepared, causes.length > 0 ? causes : pathCauses)
 }
 
 export type Part = "status" | "finalize" | "ephemeralcontainers" | undefined
@@ -108,8 +110,8 @@ export type Part = "status" | "finalize" | "ephemeralcontainers" | undefined
 const partOf = (existing: ApiObject, given: ApiObject, part: Part): ApiObject => {
   const [spec, status] = [specOf(existing), statusOf(existing)]
   const keepsSpec = part === "status"
-  const ownSpec = keepsSpec ? spec : kept(spec, specOf(given))
-  const ownStatus = keepsSpec ? kept(status, statusOf(given)) : status
+  const ownSpec = keepsSpec ? spec : reuseIfEqual(spec, specOf(given))
+  const ownStatus = keepsSpec ? reuseIfEqual(status, statusOf(given)) : status
   return {
     ...given, kind: existing.kind, apiVersion: existing.apiVersion,
     metadata: metaForUpdate(existing.metadata, given.metadata),
@@ -128,17 +130,18 @@ export const prepareForUpdate = (
   if (part === "status") {
     const { prepare, validate } = strategy.status!
     const prepared = prepare === undefined ? next : prepare(next, existing, now_ms)
-    return ready(resource, prepared, [...common, ...validate(prepared, existing)])
+    return acceptIfValid(resource, prepared, [...common, ...validate(prepared, existing)])
   }
   if (part === "finalize") {
-    return ready(resource, next, [...common, ...strategy.validateFinalize!(next, existing)])
+    return acceptIfValid(resource, next, [...common, ...strategy.validateFinalize!(next, existing)])
   }
   if (part === "ephemeralcontainers") {
     const { prepare, validate } = strategy.ephemeral!
     const prepared = prepare(next, existing)
-    return ready(resource, withGeneration(resource, existing, prepared), [...common, ...validate(prepared, existing)])
+    return acceptIfValid(resource, withGeneration(resource, existing, prepared),
+      [...common, ...validate(prepared, existing)])
   }
   const prepared = strategy.prepareForUpdate === undefined ? next : strategy.prepareForUpdate(next, existing)
   const causes = [...common, ...strategy.validateUpdate(prepared, existing)]
-  return ready(resource, withGeneration(resource, existing, prepared), causes)
+  return acceptIfValid(resource, withGeneration(resource, existing, prepared), causes)
 }

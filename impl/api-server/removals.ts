@@ -26,24 +26,24 @@ const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(ne
 const policies = ["Background", "Foreground", "Orphan"]
 
 /** Checks a deletion's preconditions, with the messages that Kubernetes uses for deletions. */
-export const unmet = (
-  context: ServerContext, resource: Resource, existing: ApiObject, demanded: Preconditions
+export const checkDeletePreconditions = (
+  context: ServerContext, resource: Resource, existing: ApiObject, expected: Preconditions
 ): Status | undefined => {
-  const refusal = context.parts.checkPreconditions(resource, existing, demanded)
-  if (refusal === undefined) return undefined
+  const rejection = context.parts.checkPreconditions(resource, existing, expected)
+  if (rejection === undefined) return undefined
   const { name, resourceVersion, uid } = existing.metadata
-  const isUid = (demanded.uid ?? "") !== "" && demanded.uid !== uid
+  const isUidMismatch = (expected.uid ?? "") !== "" && expected.uid !== uid
   if (resource === "namespaces") {
-    const [what, asked, found] = isUid ? ["UID", demanded.uid, uid]
-      : ["ResourceVersion", demanded.resourceVersion, resourceVersion]
+    const [field, expectedValue, found] = isUidMismatch ? ["UID", expected.uid, uid]
+      : ["ResourceVersion", expected.resourceVersion, resourceVersion]
     return conflict(resource, name,
-      `Precondition failed: ${what} in precondition: ${asked}, ${what} in object meta: ${found}`)
+      `Precondition failed: ${field} in precondition: ${expectedValue}, ${field} in object meta: ${found}`)
   }
   const { group, kind } = kinds[resource]
-  return conflict(kind, name, isUid
-    ? `the UID in the precondition (${demanded.uid}) does not match the UID in record (${uid}). The object might have `
+  return conflict(kind, name, isUidMismatch
+    ? `the UID in the precondition (${expected.uid}) does not match the UID in record (${uid}). The object might have `
       + "been deleted and then recreated"
-    : `the ResourceVersion in the precondition (${demanded.resourceVersion}) does not match the ResourceVersion in `
+    : `the ResourceVersion in the precondition (${expected.resourceVersion}) does not match the ResourceVersion in `
       + `record (${resourceVersion}). The object might have been modified`, group)
 }
 
@@ -62,8 +62,8 @@ export const remove = (context: ServerContext, request: Delete, deadline_ms: num
   let removeNext = false
   const decide: Decide = (existing) => {
     if (existing === undefined) return refuse(notFound(resource, name))
-    const refusal = unmet(context, resource, existing, uid === undefined ? preconditions : { uid })
-    if (refusal !== undefined) return refuse(refusal)
+    const rejection = checkDeletePreconditions(context, resource, existing, uid === undefined ? preconditions : { uid })
+    if (rejection !== undefined) return refuse(rejection)
     const decision = context.parts.decideDeletion(existing, gracePeriodSeconds, Math.floor(context.process.wall_ms()),
       propagationPolicy)
     removeNext = decision.type === "mark" && decision.thenRemove

@@ -8,8 +8,8 @@
 import { Effect } from "effect"
 import { bodyOf } from "#impl/api-server/body.ts"
 import type { ServerContext } from "#impl/api-server/context.ts"
-import { patched } from "#impl/api-server/patch.ts"
-import { wrongNamespace } from "#impl/api-server/registry.ts"
+import { patchObject } from "#impl/api-server/patch.ts"
+import { checkNamespace } from "#impl/api-server/registry.ts"
 import { ApiFailed, badRequest, conflict, invalidKind, noSuchPath, notFound } from "#impl/api-server/status.ts"
 import type { Written } from "#impl/api-server/storage.ts"
 import { change } from "#impl/api-server/writes.ts"
@@ -24,18 +24,18 @@ export type Rescaling = Extract<Request, { readonly verb: "update" | "patch"; re
 
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
 
-const wrong = (resource: Resource, existing: ApiObject, scale: GivenScale): Status | undefined => {
+const checkScale = (resource: Resource, existing: ApiObject, scale: GivenScale): Status | undefined => {
   const { name, namespace = "", uid } = existing.metadata
-  const { name: own = "", uid: demanded = "" } = scale.metadata ?? {}
-  const mismatch = wrongNamespace(resource, namespace, scale)
+  const { name: givenName = "", uid: expectedUid = "" } = scale.metadata ?? {}
+  const mismatch = checkNamespace(resource, namespace, scale)
   if (mismatch !== undefined) return mismatch
-  if (own !== name) {
-    return badRequest(`the name of the object (${own}) does not match the name on the URL (${name})`)
+  if (givenName !== name) {
+    return badRequest(`the name of the object (${givenName}) does not match the name on the URL (${name})`)
   }
   const causes = validateScale({ ...scale, metadata: { ...scale.metadata, namespace } })
   if (causes.length > 0) return invalidKind(scaleKind.kind, scaleKind.group, name, causes)
-  return demanded === "" || demanded === uid ? undefined : conflict(`${resource}/scale`, name,
-    `Precondition failed: UID in precondition: ${demanded}, UID in object meta: ${uid}`)
+  return expectedUid === "" || expectedUid === uid ? undefined : conflict(`${resource}/scale`, name,
+    `Precondition failed: UID in precondition: ${expectedUid}, UID in object meta: ${uid}`)
 }
 
 /** Returns the Scale after the write. */
@@ -47,17 +47,17 @@ export const rescale = (
   const body = request.verb === "update" ? bodyOf<GivenScale>(scaleKind, request.object, fieldValidation) : undefined
   if (body?.type === "refused") return fail(body.status)
   let warnings = body?.warnings ?? []
-  const asked = (scale: Scale): GivenScale | Status => {
+  const requestedScale = (scale: Scale): GivenScale | Status => {
     if (request.verb === "update") return body!.object
-    const made = patched<GivenScale>(scaleKind, scale, request.patch, request.type, fieldValidation)
-    if (made.type === "refused") return made.status
-    warnings = made.warnings
-    return made.object
+    const result = patchObject<GivenScale>(scaleKind, scale, request.patch, request.type, fieldValidation)
+    if (result.type === "refused") return result.status
+    warnings = result.warnings
+    return result.object
   }
   const written = change(context, { resource, namespace, name, part: undefined, dryRun, deadline_ms }, (existing) => {
     if (existing === undefined) return notFound(`${resource}/scale`, name)
-    const scale = asked(scaleOf(existing))
-    return isStatus(scale) ? scale : wrong(resource, existing, scale) ?? scaledTo(existing, scale)
+    const scale = requestedScale(scaleOf(existing))
+    return isStatus(scale) ? scale : checkScale(resource, existing, scale) ?? scaledTo(existing, scale)
   })
   return Effect.map(written, ({ object, ...rest }) => ({ ...rest, object: scaleOf(object), warnings }))
 }

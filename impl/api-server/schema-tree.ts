@@ -31,16 +31,16 @@ const resolve = (schema: Schema): Schema => {
   return ref === undefined ? schema : published[ref.slice(prefix.length)] ?? {}
 }
 const nodes = new WeakMap<Schema, SchemaNode>()
-const nothing: Schema = {}
+const emptySchema: Schema = {}
 
 const nodeOf = (schema: Schema): SchemaNode => {
-  const known = nodes.get(schema)
-  if (known !== undefined) return known
+  const cached = nodes.get(schema)
+  if (cached !== undefined) return cached
   const strategies = (schema["x-kubernetes-patch-strategy"] ?? "").split(",")
   const { additionalProperties, items, properties } = resolve(schema)
   const node: SchemaNode = {
-    field: (name) => nodeOf(ownValue(properties, name) ?? additionalProperties ?? nothing),
-    get items() { return nodeOf(items ?? nothing) },
+    field: (name) => nodeOf(ownValue(properties, name) ?? additionalProperties ?? emptySchema),
+    get items() { return nodeOf(items ?? emptySchema) },
     mergesList: strategies.includes("merge"), mergeKey: schema["x-kubernetes-patch-merge-key"],
     replaces: strategies.includes("replace")
   }
@@ -48,4 +48,4 @@ const nodeOf = (schema: Schema): SchemaNode => {
   return node
 }
 
-export const schemaAt = (name: string): SchemaNode => nodeOf(published[name] ?? nothing)
+export const schemaAt = (name: string): SchemaNode => nodeOf(published[name] ?? emptySchema)

@@ -39,7 +39,7 @@ const fields: Readonly<Record<string, Field>> = {
   "status.phase": (object) => (object as Pod).status.phase,
   "status.successful": (object) => String((object as Job).status.succeeded ?? 0)
 }
-const mayAsk = (resource: Resource, field: string): boolean => field === "metadata.name" ||
+const isSelectable = (resource: Resource, field: string): boolean => field === "metadata.name" ||
   (field === "metadata.namespace" && kinds[resource].namespaced) || kinds[resource].selectableFields.includes(field)
 
 /** An object's index entries are its name and, for a pod, its node. */
@@ -85,20 +85,20 @@ export const parseSelector = (selection: Selection): Selector | { readonly error
   const { resource, namespace } = selection
   const requirements: Array<(object: ApiObject) => boolean> = []
   let index: string | undefined
-  let only: { readonly key?: string } = {}
+  let keyField: { readonly key?: string } = {}
   if (namespace !== undefined && namespace !== "") {
     requirements.push((object) => object.metadata.namespace === namespace)
   }
   for (const term of terms(selection.fieldSelector ?? "")) {
-    const field = mayAsk(resource, term.key) ? fields[term.key] : undefined
+    const field = isSelectable(resource, term.key) ? fields[term.key] : undefined
     if (field === undefined) return { error: badRequest(`"${term.key}" is not a known field selector for ${resource}`) }
     requirements.push(requirement(term, field))
     if (term.negated) continue
     if (term.key === "spec.nodeName") index = `node/${term.value}`
     else if (term.key === "metadata.name") {
       index ??= `name/${term.value}`
-      const isOne = !kinds[resource].namespaced || (namespace ?? "") !== ""
-      if (isOne) only = { key: keyFor(resource, namespace, term.value) }
+      const isSingleObject = !kinds[resource].namespaced || (namespace ?? "") !== ""
+      if (isSingleObject) keyField = { key: keyFor(resource, namespace, term.value) }
     }
   }
   for (const term of labelTerms(selection.labelSelector ?? "")) {
@@ -108,6 +108,6 @@ export const parseSelector = (selection: Selection): Selector | { readonly error
   }
   const [first, second] = requirements
   if (first === undefined) return { index, matches: () => true }
-  if (second === undefined) return { ...only, index, matches: first }
-  return { ...only, index, matches: (object) => requirements.every((holds) => holds(object)) }
+  if (second === undefined) return { ...keyField, index, matches: first }
+  return { ...keyField, index, matches: (object) => requirements.every((holds) => holds(object)) }
 }

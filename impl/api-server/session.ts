@@ -31,7 +31,7 @@ export class Session implements Client {
   readonly #name: string
   readonly #watches = new Map<number, ServerWatch>()
   /** The watches that are being opened and have not been cancelled. */
-  readonly #wanted = new Set<number>()
+  readonly #openingWatches = new Set<number>()
   readonly #closed: (session: Session) => void
 
   constructor(
@@ -51,17 +51,17 @@ export class Session implements Client {
       },
       closed: () => {
         this.closeWatches("connection")
-        this.#wanted.clear()
+        this.#openingWatches.clear()
         this.#closed(this)
       }
     })
   }
 
-  isWanted(id: number): boolean {
-    return this.#wanted.has(id) && this.connection.isOpen
+  isOpening(id: number): boolean {
+    return this.#openingWatches.has(id) && this.connection.isOpen
   }
   opened(id: number, watchOfId: ServerWatch): void {
-    this.#wanted.delete(id)
+    this.#openingWatches.delete(id)
     this.#watches.set(id, watchOfId)
   }
   ended(id: number): void {
@@ -77,7 +77,7 @@ export class Session implements Client {
   }
 
   #cancelled(id: number): void {
-    this.#wanted.delete(id)
+    this.#openingWatches.delete(id)
     const one = this.#watches.get(id)
     if (one !== undefined) this.#close(one, "cancelled")
   }
@@ -86,41 +86,41 @@ export class Session implements Client {
     this.connection.send(frame, spaced(request.verb, request.resource))
   }
 
-  #requested(asked: Incoming): void {
-    const { id, request } = asked
+  #requested(incoming: Incoming): void {
+    const { id, request } = incoming
     const { gate, process } = this.#context
     if (gate.isClosed) return this.#send(statusFrame(id, new ApiFailed({ status: shuttingDown })), request)
     const isCounted = request.verb !== "watch"
     if (isCounted) gate.entered()
-    const answered = Effect.match(this.#answer(asked), {
+    const handling = Effect.match(this.#respond(incoming), {
       onSuccess: (frame) => {
         if (frame !== undefined) this.#send(frame, request)
       },
       onFailure: (failure) => {
-        this.#wanted.delete(id)
+        this.#openingWatches.delete(id)
         this.#send(statusFrame(id, failure), request)
       }
     })
-    process.fork(isCounted ? Effect.ensuring(answered, Effect.sync(() => gate.left())) : answered)
+    process.fork(isCounted ? Effect.ensuring(handling, Effect.sync(() => gate.left())) : handling)
   }
 
-  #answer(asked: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
-    const { deadline_ms, id, request } = asked
+  #respond(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
+    const { deadline_ms, id, request } = incoming
     const context = this.#context
     switch (request.verb) {
       case "get":
         if (request.subresource === "scale" && !hasScale(request.resource)) {
           return Effect.fail(new ApiFailed({ status: noSuchPath }))
         }
-        return get(context, asked as Incoming<typeof request>).pipe(Effect.map((object) =>
+        return get(context, incoming as Incoming<typeof request>).pipe(Effect.map((object) =>
           ({ type: "object", id, code: 200, object: request.subresource === "scale" ? scaleOf(object) : object })))
       case "list":
-        return list(context, asked as Incoming<typeof request>).pipe(Effect.map(({ items, revision }) =>
+        return list(context, incoming as Incoming<typeof request>).pipe(Effect.map(({ items, revision }) =>
           ({ type: "list", id, resourceVersion: String(revision), items })))
       case "watch":
-        this.#wanted.add(id)
-        return watch(context, this, asked as Incoming<typeof request>).pipe(Effect.map(() => {
-          this.#wanted.delete(id)
+        this.#openingWatches.add(id)
+        return watch(context, this, incoming as Incoming<typeof request>).pipe(Effect.map(() => {
+          this.#openingWatches.delete(id)
           return undefined
         }))
       case "create":
@@ -132,13 +132,13 @@ export class Session implements Client {
         }
         return create(context, request, deadline_ms).pipe(Effect.map((written) => objectFrame(id, written)))
       case "deletecollection":
-        return removeCollection(context, asked as Incoming<typeof request>).pipe(Effect.map(({ items, revision }) =>
+        return removeCollection(context, incoming as Incoming<typeof request>).pipe(Effect.map(({ items, revision }) =>
           ({ type: "list", id, resourceVersion: String(revision), items })))
       case "delete":
-        return this.#mutateAndRecord(asked as Incoming<typeof request>).pipe(
+        return this.#mutateAndRecord(incoming as Incoming<typeof request>).pipe(
           Effect.map((written) => removalFrame(id, request.resource, written)))
       default:
-        return this.#mutateAndRecord(asked as Incoming<typeof request>).pipe(Effect.map((written) =>
+        return this.#mutateAndRecord(incoming as Incoming<typeof request>).pipe(Effect.map((written) =>
           objectFrame(id, written)))
     }
   }
@@ -152,10 +152,10 @@ export class Session implements Client {
   }
 
   /** Records a deletion, or a write with a precondition, in the journal. Lease updates appear only as kv.* events. */
-  #mutateAndRecord(asked: Incoming<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
-    const { agent, entity, request } = asked
+  #mutateAndRecord(incoming: Incoming<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
+    const { agent, entity, request } = incoming
     const { expected, uid } = conditionsOf(request)
-    if (request.verb !== "delete" && (request.resource === "leases" || expected === 0)) return this.#mutate(asked)
+    if (request.verb !== "delete" && (request.resource === "leases" || expected === 0)) return this.#mutate(incoming)
     const { name, namespace, resource, verb } = request
     const grace = request.verb === "delete" ? request.gracePeriodSeconds : undefined
     const wrote = (event: EventOf<"write">, state: State): void =>
@@ -165,7 +165,7 @@ export class Session implements Client {
         type: "write.requested", agent, verb, resource, key: keyFor(resource, namespace, name), expected, uid,
         ...(grace === undefined ? {} : { grace })
       }, "requested")
-      return this.#mutate(asked).pipe(
+      return this.#mutate(incoming).pipe(
         Effect.tap(({ object, outcome, revision }) => Effect.sync(() =>
           wrote({ type: "write.done", uid: object.metadata.uid, revision, removed: outcome === "removed" }, "done"))),
         Effect.tapError(({ status }) => Effect.sync(() => status.code === 504

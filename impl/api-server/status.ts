@@ -26,9 +26,9 @@ const groupOf = (subject: string): string => {
 const withGroup = (text: string, group: string): string => group === "" ? text : `${text}.${group}`
 /** "leases.coordination.k8s.io" */
 const qualified = (resource: string): string => withGroup(resource, groupOf(resource))
-const about = (kind: string, group: string, name: string): Details =>
+const detailsOf = (kind: string, group: string, name: string): Details =>
   ({ ...(name === "" ? {} : { name }), ...(group === "" ? {} : { group }), kind })
-const ofResource = (resource: string, name: string): Details => about(resource, groupOf(resource), name)
+const ofResource = (resource: string, name: string): Details => detailsOf(resource, groupOf(resource), name)
 
 export const success = (code: number, details?: Details): Status => ({
   kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code, message: "",
@@ -38,8 +38,8 @@ export const success = (code: number, details?: Details): Status => ({
 export const deleted = (resource: string, name: string, uid: string): Status =>
   success(200, { ...ofResource(resource, name), uid })
 export const badRequest = (message: string): Status => failure(400, "BadRequest", message)
-export const forbiddenTo = (resource: string, name: string, why: string, causes?: Causes): Status =>
-  failure(403, "Forbidden", `${qualified(resource)} "${name}" is forbidden: ${why}`,
+export const forbiddenTo = (resource: string, name: string, detail: string, causes?: Causes): Status =>
+  failure(403, "Forbidden", `${qualified(resource)} "${name}" is forbidden: ${detail}`,
     { ...ofResource(resource, name), ...(causes === undefined ? {} : { causes }) })
 export const notFound = (resource: string, name: string): Status =>
   failure(404, "NotFound", `${qualified(resource)} "${name}" not found`, ofResource(resource, name))
@@ -52,20 +52,20 @@ export const alreadyExists = (resource: string, name: string): Status =>
 /** `subject` is a resource, a subresource, or a kind. */
 export const conflict = (subject: string, name: string, message: string, group = groupOf(subject)): Status =>
   failure(409, "Conflict", `Operation cannot be fulfilled on ${withGroup(subject, group)} "${name}": ${message}`,
-    about(subject, group, name))
+    detailsOf(subject, group, name))
 export const modified = (resource: string, name: string): Status => conflict(resource, name,
   "the object has been modified; please apply your changes to the latest version and try again")
 export const expired = (requested: number, oldest: number): Status =>
   failure(410, "Expired", `too old resource version: ${requested} (${oldest})`)
 
 /** Several causes are deduplicated and put in brackets. */
-const listed = (causes: Causes): string => {
+const formatCauses = (causes: Causes): string => {
   const texts = [...new Set(causes.map(({ field, message }) => `${field}: ${message}`))]
   return texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`
 }
 export const invalidKind = (kind: string, group: string, name: string, causes: Causes): Status =>
-  failure(422, "Invalid", `${withGroup(kind, group)} "${name}" is invalid: ${listed(causes)}`,
-    { ...about(kind, group, name), causes })
+  failure(422, "Invalid", `${withGroup(kind, group)} "${name}" is invalid: ${formatCauses(causes)}`,
+    { ...detailsOf(kind, group, name), causes })
 export const invalid = (resource: string, name: string, causes: Causes): Status =>
   invalidKind(isResource(resource) ? kinds[resource].kind : resource, groupOf(resource), name, causes)
 /** A well-formed patch that does not apply to this object. */
@@ -74,9 +74,9 @@ export const notReady = (resource: string): Status =>
   failure(429, "TooManyRequests", `storage is (re)initializing: ${resource}`,
     { kind: resource, retryAfterSeconds: notReadyRetry_s })
 /** The pod's PodDisruptionBudget does not allow the eviction. */
-export const disruptive = (why: string, retryAfterSeconds?: number): Status => failure(429, "TooManyRequests",
+export const budgetViolation = (detail: string, retryAfterSeconds?: number): Status => failure(429, "TooManyRequests",
   "Cannot evict pod as it would violate the pod's disruption budget.", {
-    causes: [{ reason: "DisruptionBudget", message: why }],
+    causes: [{ reason: "DisruptionBudget", message: detail }],
     ...(retryAfterSeconds === undefined ? {} : { retryAfterSeconds })
   })
 export const shuttingDown: Status = failure(429, "TooManyRequests",

@@ -6,7 +6,7 @@
  */
 import { Effect } from "effect"
 import { decode, decodeValue, encode, keyFor, prefixOf, revisionOf, type Stored } from "#impl/api-server/codec.ts"
-import type { Answer, EtcdClient, EtcdFailed } from "#impl/api-server/etcd-client.ts"
+import type { SuccessResponse, EtcdClient, EtcdFailed } from "#impl/api-server/etcd-client.ts"
 import type { Parts } from "#impl/api-server/parts.ts"
 import { alreadyExists, ApiFailed, internalError, notFound, outcomeUnknown } from "#impl/api-server/status.ts"
 import type { Journal, StateOf } from "#impl/journal.ts"
@@ -38,7 +38,7 @@ export interface Written<O = ApiObject> {
 type KvEvent = EventOf<"kv">
 type State = StateOf<(typeof charts)["etcd.request"]>
 
-const failed = (failure: EtcdFailed): ApiFailed => new ApiFailed({
+const toApiFailure = (failure: EtcdFailed): ApiFailed => new ApiFailed({
   status: failure.effect === "unknown" ? outcomeUnknown(`etcdserver: ${failure.code}`)
     : internalError(`etcdserver: ${failure.code}`)
 })
@@ -76,7 +76,8 @@ export class Storage {
   list(resource: Resource, deadline_ms: number): Effect.Effect<ReadonlyArray<ApiObject>, ApiFailed> {
     const key = prefixOf(resource)
     return this.#client.request({ type: "range", key, prefix: true }, spaced("range", key), deadline_ms).pipe(
-      Effect.mapError(failed), Effect.map((answer) => answer.type === "range" ? answer.kvs.map(decode) : []))
+      Effect.mapError(toApiFailure),
+      Effect.map((response) => response.type === "range" ? response.kvs.map(decode) : []))
   }
 
   /** A dry run only checks that the name is free. */
@@ -118,9 +119,9 @@ export class Storage {
         isCurrent = true
       }
       const decision = decide(existing)
-      const isNothing = decision.type === "keep"
+      const isNoOp = decision.type === "keep"
         || (decision.type === "write" && existing !== undefined && self.#parts.isUnchanged(existing, decision.object))
-      if (decision.type === "refuse" || isNothing) {
+      if (decision.type === "refuse" || isNoOp) {
         if (!isCurrent) {
           existing = undefined
           continue
@@ -128,7 +129,7 @@ export class Storage {
         if (decision.type === "refuse") return yield* new ApiFailed({ status: decision.status })
         return { object: existing!, revision: revisionOf(existing!), outcome: "kept" } satisfies Written
       }
-      if (dryRun) return wouldBe(existing, decision)
+      if (dryRun) return dryRunResult(existing, decision)
       const result: Attempt = decision.type === "write"
         ? yield* self.#put(key, existing === undefined ? 0 : revisionOf(existing), decision.object, deadline_ms)
         : yield* self.#remove(key, existing!, decision.last ?? existing!, deadline_ms)
@@ -142,9 +143,9 @@ export class Storage {
     return Effect.suspend(() => {
       const id = this.#nextId()
       this.#wrote(id, { type: "kv.invoked", id, kind: "get", key, linearizable: true }, "pending")
-      return this.#ask(id, { type: "range", key }, spaced("range", key), deadline_ms, (answer) => {
-        const kv = answer.type === "range" ? answer.kvs[0] : undefined
-        this.#returned(id, "ok", answer.revision, kv?.modRevision ?? 0)
+      return this.#send(id, { type: "range", key }, spaced("range", key), deadline_ms, (response) => {
+        const kv = response.type === "range" ? response.kvs[0] : undefined
+        this.#returned(id, "ok", response.revision, kv?.modRevision ?? 0)
         return kv
       })
     })
@@ -174,34 +175,35 @@ export class Storage {
       const id = this.#nextId()
       this.#wrote(id, value === undefined ? { type: "kv.invoked", id, kind, key, expected, linearizable: true }
         : { type: "kv.invoked", id, kind, key, expected, linearizable: true, value }, "pending")
-      return this.#ask(id, {
+      return this.#send(id, {
         type: "txn", compare: this.#parts.compareRevision(key, expected), success: [operation],
         failure: [{ type: "range", key }]
-      }, spaced("txn", key), deadline_ms, (answer) => this.#attempted(id, kind, answer, done))
+      }, spaced("txn", key), deadline_ms, (response) => this.#attempted(id, kind, response, done))
     })
   }
 
-  #ask<A>(
-    id: string, request: Request, kind: string, deadline_ms: number, answered: (answer: Answer) => A
+  #send<A>(
+    id: string, request: Request, kind: string, deadline_ms: number, onResponse: (response: SuccessResponse) => A
   ): Effect.Effect<A, ApiFailed> {
     return Effect.matchEffect(this.#client.request(request, kind, deadline_ms), {
-      onSuccess: (answer) => Effect.succeed(answered(answer)),
+      onSuccess: (response) => Effect.succeed(onResponse(response)),
       onFailure: (failure) => {
         // A request without effect is recorded as unknown too, because it reveals nothing about the key.
         this.#wrote(id, { type: "kv.returned", id, outcome: "unknown", revision: 0 }, "unknown")
-        return Effect.fail(failed(failure))
+        return Effect.fail(toApiFailure(failure))
       }
     })
   }
 
-  #attempted(id: string, kind: "put" | "delete", answer: Answer, done: (revision: number) => Written): Attempt {
-    if (answer.type === "txn" && answer.succeeded) {
-      this.#returned(id, "ok", answer.revision, kind === "put" ? answer.revision : 0)
-      return { type: "done", written: done(answer.revision) }
+  #attempted(id: string, kind: "put" | "delete", response: SuccessResponse, done: (revision: number) =>
+    Written): Attempt {
+    if (response.type === "txn" && response.succeeded) {
+      this.#returned(id, "ok", response.revision, kind === "put" ? response.revision : 0)
+      return { type: "done", written: done(response.revision) }
     }
-    const found = answer.type === "txn" ? answer.results[0] : undefined
+    const found = response.type === "txn" ? response.results[0] : undefined
     const kv = found?.type === "range" ? found.kvs[0] : undefined
-    this.#returned(id, "failed", answer.revision, kv?.modRevision ?? 0)
+    this.#returned(id, "failed", response.revision, kv?.modRevision ?? 0)
     return { type: "changed", current: kv === undefined ? undefined : decode(kv) }
   }
 
@@ -217,7 +219,7 @@ export class Storage {
 }
 
 /** The response for a change that is not written. */
-const wouldBe = (existing: ApiObject | undefined, decision: Decision): Written => {
+const dryRunResult = (existing: ApiObject | undefined, decision: Decision): Written => {
   const isWrite = decision.type === "write"
   return {
     object: isWrite ? decision.object : existing!, revision: existing === undefined ? 0 : revisionOf(existing),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { patched } from "#impl/api-server/patch.ts"
+import { patchObject } from "#impl/api-server/patch.ts"
 import { BadPatch, strategicMerge } from "#impl/api-server/strategic-merge.ts"
 import { type ApiObject, kinds } from "#model/kinds.ts"
 
@@ -49,11 +49,11 @@ describe("a patch", () => {
   const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name: "a", labels: { x: "1" } },
     spec: { holderIdentity: "me" } } as unknown as ApiObject
   const codeOf = (patch: object, type: "json" | "merge" | "strategic", strict = false): number => {
-    const made = patched(kinds.leases, lease, patch, type, strict ? "Strict" : "Warn")
+    const made = patchObject(kinds.leases, lease, patch, type, strict ? "Strict" : "Warn")
     return made.type === "patched" ? 200 : made.status.code
   }
   it("of JSON patch operations is applied completely or not at all", () => {
-    const made = patched(kinds.leases, lease, [{ op: "add", path: "/metadata/labels/y", value: "2" }], "json")
+    const made = patchObject(kinds.leases, lease, [{ op: "add", path: "/metadata/labels/y", value: "2" }], "json")
     expect(made).toMatchObject({ type: "patched", object: { metadata: { labels: { x: "1", y: "2" } } } })
     expect(codeOf([{ op: "test", path: "/metadata/name", value: "b" }], "json")).toBe(422)
     expect(codeOf([{ op: "remove", path: "/metadata/labels/none" }], "json")).toBe(422)
@@ -63,7 +63,7 @@ describe("a patch", () => {
   it("is validated against the schema afterwards", () => {
     expect(codeOf({ spec: { leaseDurationSeconds: "long" } }, "merge")).toBe(422)
     expect(codeOf({ spec: { colour: "red" } }, "merge", true)).toBe(422)
-    expect(patched(kinds.leases, lease, { spec: { colour: "red" } })).toMatchObject(
+    expect(patchObject(kinds.leases, lease, { spec: { colour: "red" } })).toMatchObject(
       { type: "patched", object: { spec: { holderIdentity: "me" } }, warnings: ["unknown field \"spec.colour\""] })
     expect(codeOf({ kind: "Pod" }, "merge")).toBe(422)
   })

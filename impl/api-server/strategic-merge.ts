@@ -31,16 +31,16 @@ type KeyOf = (item: unknown) => unknown
  * two sequences are merged, a server-only element goes first if it preceded the other in the server's list.
  */
 const inOrder = (merged: List, named: List, original: List, keyOf: KeyOf): List => {
-  const placeIn = (list: List, item: unknown): number => list.findIndex((one) => equal(keyOf(one), keyOf(item)))
-  const sorted = (items: List, by: List): List => items.toSorted((a, b) => placeIn(by, a) - placeIn(by, b))
-  const ofPatch = sorted(merged.filter((item) => placeIn(named, item) >= 0), named)
-  const rest = sorted(merged.filter((item) => placeIn(named, item) < 0), original)
+  const indexIn = (list: List, item: unknown): number => list.findIndex((one) => equal(keyOf(one), keyOf(item)))
+  const sorted = (items: List, by: List): List => items.toSorted((a, b) => indexIn(by, a) - indexIn(by, b))
+  const patchItems = sorted(merged.filter((item) => indexIn(named, item) >= 0), named)
+  const rest = sorted(merged.filter((item) => indexIn(named, item) < 0), original)
   const result: Array<unknown> = []
   let next = 0
-  for (const item of ofPatch) {
-    const at = placeIn(original, item)
+  for (const item of patchItems) {
+    const at = indexIn(original, item)
     while (next < rest.length && at >= 0) {
-      const other = placeIn(original, rest[next])
+      const other = indexIn(original, rest[next])
       if (other < 0 || other >= at) break
       result.push(rest[next++])
     }
@@ -50,7 +50,7 @@ const inOrder = (merged: List, named: List, original: List, keyOf: KeyOf): List 
 }
 
 const mergeObjects = (target: List, patch: List, key: string, item: SchemaNode): List => {
-  const keyed = (one: unknown): unknown => {
+  const mergeKeyOf = (one: unknown): unknown => {
     const value = isRecord(one) ? one[key] : undefined
     if (value === undefined)
       throw new BadPatch(`map: ${JSON.stringify(one)} does not contain declared merge key: ${key}`)
@@ -61,8 +61,8 @@ const mergeObjects = (target: List, patch: List, key: string, item: SchemaNode):
   }
   const result = [...target]
   for (const one of patch as ReadonlyArray<Fields>) {
-    const wanted = keyed(one)
-    const at = result.findIndex((other) => isRecord(other) && equal(other[key], wanted))
+    const mergeKeyValue = mergeKeyOf(one)
+    const at = result.findIndex((other) => isRecord(other) && equal(other[key], mergeKeyValue))
     if (one[directive] === "delete") {
       if (at >= 0) result.splice(at, 1)
     } else if (at < 0) result.push(mergeMaps({}, one, item))
@@ -110,10 +110,11 @@ const applyDirectives = (
 }
 
 const mergeMaps = (target: Fields, patch: Fields, schema: SchemaNode): Fields => {
-  const what = patch[directive]
-  if (what === "replace") return withoutDirectives(patch)
-  if (what === "delete") return {}
-  if (what !== undefined && what !== "merge") throw new BadPatch(`Unknown patch type found: ${String(what)}`)
+  const patchDirective = patch[directive]
+  if (patchDirective === "replace") return withoutDirectives(patch)
+  if (patchDirective === "delete") return {}
+  if (patchDirective !== undefined
+    && patchDirective !== "merge") throw new BadPatch(`Unknown patch type found: ${String(patchDirective)}`)
   const result: Record<string, unknown> = { ...target }
   const retained = patch[retainKeys]
   if (Array.isArray(retained)) {

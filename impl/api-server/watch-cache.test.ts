@@ -2,7 +2,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { parseSelector, type Selection } from "#impl/api-server/selectors.ts"
-import { type CacheEvent, indexesOf, seenThrough, WatchCache } from "#impl/api-server/watch-cache.ts"
+import { type CacheEvent, indexesOf, eventTypeFor, WatchCache } from "#impl/api-server/watch-cache.ts"
 import { historyEvents_min, historyKept_ms } from "#model/limits/api-server.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { examplePod } from "#model/objects/examples.ts"
@@ -87,7 +87,7 @@ describe("the watch cache", () => {
       const from = cache.oldest + (number % (cache.revision - cache.oldest + 1))
       const seen = new Map([...states[from - 1]!].filter(([, object]) => selector.matches(object)))
       for (const event of cache.since(cache.positionAfter(from))) {
-        const type = seenThrough(selector.matches, event)
+        const type = eventTypeFor(selector.matches, event)
         if (type === "ADDED") expect(seen.has(event.key)).toBe(false)
         if (type === "MODIFIED" || type === "DELETED") expect(seen.has(event.key)).toBe(true)
         if (type === "DELETED") seen.delete(event.key)
@@ -103,7 +103,7 @@ describe("the watch cache", () => {
       const { events } = play(script)
       const selector = selectorOf(selected)
       for (const event of events) {
-        if (selector.index === undefined || seenThrough(selector.matches, event) === undefined) continue
+        if (selector.index === undefined || eventTypeFor(selector.matches, event) === undefined) continue
         expect(indexesOf(event)).toContain(selector.index)
       }
     }))

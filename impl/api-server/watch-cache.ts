@@ -137,12 +137,12 @@ export class WatchCache {
 }
 
 /** The event's type through a selector: an object that begins or ceases to match appears as added or deleted. */
-export const seenThrough = (
+export const eventTypeFor = (
   matches: (object: ApiObject) => boolean, event: CacheEvent
 ): "ADDED" | "MODIFIED" | "DELETED" | undefined => {
-  const now = event.object !== undefined && matches(event.object)
+  const matchesAfter = event.object !== undefined && matches(event.object)
   const before = event.previous !== undefined && matches(event.previous)
-  if (now) return before ? "MODIFIED" : "ADDED"
+  if (matchesAfter) return before ? "MODIFIED" : "ADDED"
   return before ? "DELETED" : undefined
 }
 
@@ -150,9 +150,9 @@ export const seenThrough = (
 export const indexesOf = (event: CacheEvent): ReadonlyArray<string> => {
   const object = event.object ?? event.previous!
   const found = [nameIndex(object)]
-  const now = event.object === undefined ? undefined : nodeIndex(event.object)
+  const after = event.object === undefined ? undefined : nodeIndex(event.object)
   const before = event.previous === undefined ? undefined : nodeIndex(event.previous)
-  if (now !== undefined) found.push(now)
-  if (before !== undefined && before !== now) found.push(before)
+  if (after !== undefined) found.push(after)
+  if (before !== undefined && before !== after) found.push(before)
   return found
 }

@@ -6,7 +6,7 @@
  */
 import { revisionOf, withVersion } from "#impl/api-server/codec.ts"
 import type { Selector, Selection } from "#impl/api-server/selectors.ts"
-import { type CacheEvent, seenThrough } from "#impl/api-server/watch-cache.ts"
+import { type CacheEvent, eventTypeFor } from "#impl/api-server/watch-cache.ts"
 import type { Journal, StateOf } from "#impl/journal.ts"
 import type { ServerFrame, WatchFrameEvent } from "#impl/ports/api.ts"
 import type { Connection, Process, Timer } from "#impl/ports.ts"
@@ -104,7 +104,7 @@ export class ServerWatch {
 
   deliver(frames: SharedFrames): void {
     const { event } = frames
-    const type = seenThrough(this.options.selector.matches, event)
+    const type = eventTypeFor(this.options.selector.matches, event)
     if (type === undefined) return
     this.#events += 1
     this.#digest = digested(this.#digest, type, event.revision)
@@ -130,14 +130,14 @@ export class ServerWatch {
   }
 
   #arm(): void {
-    const left_ms = this.#deadline_ms - this.#process.monotonic_ms()
-    const toBookmark_ms = Math.min(bookmarkPeriod_ms, left_ms - bookmarkBeforeDeadline_ms)
+    const timeoutRemaining_ms = this.#deadline_ms - this.#process.monotonic_ms()
+    const toBookmark_ms = Math.min(bookmarkPeriod_ms, timeoutRemaining_ms - bookmarkBeforeDeadline_ms)
     if (this.options.bookmarks && toBookmark_ms > 0) {
       this.#timer = this.#process.after(toBookmark_ms, () => {
         this.options.bookmarkDue(this)
         if (this.#isOpen) this.#arm()
       })
-    } else this.#timer = this.#process.after(Math.max(0, left_ms), () => this.options.timedOut(this))
+    } else this.#timer = this.#process.after(Math.max(0, timeoutRemaining_ms), () => this.options.timedOut(this))
   }
 
   /**

@@ -21,12 +21,12 @@ import { watchTimeout_min_ms } from "#model/limits/api-server.ts"
 import type { Status } from "#model/objects/status.ts"
 
 type Watch = Extract<Request, { readonly verb: "watch" }>
-type Refusal = Extract<EventOf<"serverWatch">, { readonly type: "serverWatch.refused" }>
+type RejectionEvent = Extract<EventOf<"serverWatch">, { readonly type: "serverWatch.refused" }>
 
 /** The connection that a watch is opened on. */
 export interface Client {
   readonly connection: Connection
-  readonly isWanted: (id: number) => boolean
+  readonly isOpening: (id: number) => boolean
   readonly opened: (id: number, watch: ServerWatch) => void
   readonly ended: (id: number) => void
 }
@@ -34,10 +34,10 @@ export interface Client {
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
 
 /** Records the rejection of a watch, whether it comes before the stream or as its only event. */
-const refused = (
-  context: ServerContext, asked: Incoming<Watch>, cacher: Cacher, reason: Refusal["reason"], requested: number
+const recordRejection = (
+  context: ServerContext, incoming: Incoming<Watch>, cacher: Cacher, reason: RejectionEvent["reason"], requested: number
 ): void => {
-  const { agent, entity, request } = asked
+  const { agent, entity, request } = incoming
   const { oldest, revision: current } = cacher.cache
   context.journal.wrote("api-server.watch", entity, {
     type: "serverWatch.refused", agent, ...scopeOf(request), requested, oldest, current, reason
@@ -58,69 +58,73 @@ const timeout_ms = (context: ServerContext, { agent, request }: Incoming<Watch>)
   return Math.floor(watchTimeout_min_ms * (1 + context.draws.unit("api-server/watchTimeout", `${agent}/${resource}`)))
 }
 
-const opened = (
-  context: ServerContext, client: Client, asked: Incoming<Watch>, cacher: Cacher, selector: Selector, required: number
+const createWatch = (
+  context: ServerContext, client: Client, incoming: Incoming<Watch>, cacher: Cacher, selector: Selector,
+  required: number
 ): ServerWatch => new ServerWatch(context.process, context.journal, client.connection, {
-  id: asked.id, entity: asked.entity, agent: asked.agent, selection: asked.request, selector, required,
-  bookmarks: asked.request.allowWatchBookmarks === true,
-  timeout_ms: timeout_ms(context, asked),
+  id: incoming.id, entity: incoming.entity, agent: incoming.agent, selection: incoming.request, selector, required,
+  bookmarks: incoming.request.allowWatchBookmarks === true,
+  timeout_ms: timeout_ms(context, incoming),
   bookmarkDue: (watch) => watch.bookmark(cacher.cache.revision),
   timedOut: (watch) => watch.close(cacher.cache.revision, "timeout"),
   ended: (watch) => {
     cacher.remove(watch)
-    client.ended(asked.id)
+    client.ended(incoming.id)
   }
 })
 
 /** Sends all current objects as ADDED, then later events. */
 const openWithState = (
-  context: ServerContext, client: Client, asked: Incoming<Watch>, cacher: Cacher, selector: Selector, required: number
+  context: ServerContext, client: Client, incoming: Incoming<Watch>, cacher: Cacher, selector: Selector,
+  required: number
 ): void => {
-  const watch = opened(context, client, asked, cacher, selector, required)
-  client.opened(asked.id, watch)
+  const watch = createWatch(context, client, incoming, cacher, selector, required)
+  client.opened(incoming.id, watch)
   watch.open(cacher.cache.revision, cacher.cache.list(selector), [])
   cacher.add(watch)
 }
 
 /** Replays the events after `revision`, then sends later ones. */
 const openAfter = (
-  context: ServerContext, client: Client, asked: Incoming<Watch>, cacher: Cacher, selector: Selector, revision: number
+  context: ServerContext, client: Client, incoming: Incoming<Watch>, cacher: Cacher, selector: Selector,
+  revision: number
 ): void => {
   const { cache } = cacher
   if (revision < cache.oldest) {
-    refused(context, asked, cacher, "Expired", revision)
-    endWithError(client, asked.id, expired(revision, cache.oldest))
+    recordRejection(context, incoming, cacher, "Expired", revision)
+    endWithError(client, incoming.id, expired(revision, cache.oldest))
     return
   }
-  const watch = opened(context, client, asked, cacher, selector, 0)
-  client.opened(asked.id, watch)
+  const watch = createWatch(context, client, incoming, cacher, selector, 0)
+  client.opened(incoming.id, watch)
   watch.open(revision, undefined, cache.since(context.parts.watchStart(cache, revision)))
   cacher.add(watch)
 }
 
 /** Whether the watch may begin now: it has not been cancelled, and the cache was not reset while it waited. */
 const mayBegin = (
-  context: ServerContext, client: Client, asked: Incoming<Watch>, cacher: Cacher, requested: number
+  context: ServerContext, client: Client, incoming: Incoming<Watch>, cacher: Cacher, requested: number
 ): Effect.Effect<boolean, ApiFailed> => Effect.suspend(() => {
-  if (!client.isWanted(asked.id)) return Effect.succeed(false)
+  if (!client.isOpening(incoming.id)) return Effect.succeed(false)
   if (cacher.cache.isReady) return Effect.succeed(true)
-  refused(context, asked, cacher, "TooManyRequests", requested)
-  return fail(notReady(asked.request.resource))
+  recordRejection(context, incoming, cacher, "TooManyRequests", requested)
+  return fail(notReady(incoming.request.resource))
 })
 
 /** Returns true once the cache has reached the revision. Otherwise the rejection has been sent. */
 const awaitRevision = (
-  context: ServerContext, client: Client, asked: Incoming<Watch>, cacher: Cacher, revision: number
+  context: ServerContext, client: Client, incoming: Incoming<Watch>, cacher: Cacher, revision: number
 ): Effect.Effect<boolean, ApiFailed> => cacher.waitUntil(revision).pipe(Effect.flatMap((isFresh) => {
-  if (isFresh || !cacher.cache.isReady) return mayBegin(context, client, asked, cacher, revision)
-  if (client.isWanted(asked.id)) {
-    refused(context, asked, cacher, "Timeout", revision)
-    endWithError(client, asked.id, tooLargeVersion(revision, cacher.cache.revision))
+  if (isFresh || !cacher.cache.isReady) return mayBegin(context, client, incoming, cacher, revision)
+  if (client.isOpening(incoming.id)) {
+    recordRejection(context, incoming, cacher, "Timeout", revision)
+    endWithError(client, incoming.id, tooLargeVersion(revision, cacher.cache.revision))
   }
   return Effect.succeed(false)
 }))
 
-const problemWith = ({ resourceVersion = "", resourceVersionMatch, sendInitialEvents }: Watch): string | undefined => {
+const checkWatchOptions =
+  ({ resourceVersion = "", resourceVersionMatch, sendInitialEvents }: Watch): string | undefined => {
   if (resourceVersion !== "" && parseRevision(resourceVersion) === undefined) return "invalid resourceVersion"
   if (sendInitialEvents === true && resourceVersionMatch !== "NotOlderThan") {
     return "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"
@@ -129,40 +133,41 @@ const problemWith = ({ resourceVersion = "", resourceVersionMatch, sendInitialEv
     ? "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided" : undefined
 }
 
-export const watch = (context: ServerContext, client: Client, asked: Incoming<Watch>): Effect.Effect<void, ApiFailed> =>
+export const watch = (context: ServerContext, client: Client, incoming: Incoming<Watch>): Effect.Effect<void,
+ApiFailed> =>
   {
-  const { request } = asked
+  const { request } = incoming
   const cacher = context.cachers[request.resource]
-  const problem = problemWith(request)
+  const problem = checkWatchOptions(request)
   const selector = parseSelector(request)
   if (problem !== undefined) return fail(badRequest(problem))
   if ("error" in selector) return fail(selector.error)
   const revision = parseRevision(request.resourceVersion ?? "")
-  const begins = mayBegin(context, client, asked, cacher, revision ?? 0)
+  const begins = mayBegin(context, client, incoming, cacher, revision ?? 0)
   if (request.sendInitialEvents === true) {
     const required = !cacher.cache.isReady ? Effect.succeed(0)
-      : revision === undefined ? requiredRevision(cacher, asked.deadline_ms) : Effect.succeed(revision)
+      : revision === undefined ? requiredRevision(cacher, incoming.deadline_ms) : Effect.succeed(revision)
     return Effect.flatMap(required, (needed) => Effect.map(begins, (mayOpen) => {
       if (!mayOpen) return
       // For resourceVersion 0 the initial events end at whatever revision the cache has.
       const atLeast = needed === 0 ? cacher.cache.revision : needed
-      openWithState(context, client, asked, cacher, selector, request.allowWatchBookmarks === true ? atLeast : 0)
+      openWithState(context, client, incoming, cacher, selector, request.allowWatchBookmarks === true ? atLeast : 0)
     }))
   }
   if (revision === 0) {
     return Effect.map(begins, (mayOpen) => {
-      if (mayOpen) openWithState(context, client, asked, cacher, selector, 0)
+      if (mayOpen) openWithState(context, client, incoming, cacher, selector, 0)
     })
   }
   if (!cacher.cache.isReady) return Effect.asVoid(begins)
   if (revision === undefined) {
-    return requiredRevision(cacher, asked.deadline_ms).pipe(
-      Effect.flatMap((needed) => awaitRevision(context, client, asked, cacher, needed)),
+    return requiredRevision(cacher, incoming.deadline_ms).pipe(
+      Effect.flatMap((needed) => awaitRevision(context, client, incoming, cacher, needed)),
       Effect.map((isReady) => {
-        if (isReady) openWithState(context, client, asked, cacher, selector, 0)
+        if (isReady) openWithState(context, client, incoming, cacher, selector, 0)
       }))
   }
-  return awaitRevision(context, client, asked, cacher, revision).pipe(Effect.map((isReady) => {
-    if (isReady) openAfter(context, client, asked, cacher, selector, revision)
+  return awaitRevision(context, client, incoming, cacher, revision).pipe(Effect.map((isReady) => {
+    if (isReady) openAfter(context, client, incoming, cacher, selector, revision)
   }))
 }

@@ -5,13 +5,13 @@
  * Source: apiserver registry/generic/registry/store.go; endpoints/handlers/{create,update,patch}.go.
  */
 import { Effect } from "effect"
-import { bound } from "#impl/api-server/binding.ts"
+import { withBinding } from "#impl/api-server/binding.ts"
 import { bodyOf } from "#impl/api-server/body.ts"
 import { keyFor, revisionOf } from "#impl/api-server/codec.ts"
 import type { ServerContext } from "#impl/api-server/context.ts"
-import { patched } from "#impl/api-server/patch.ts"
-import { otherUid } from "#impl/api-server/preconditions.ts"
-import { defaulted, named, type Part, prepareForCreate, prepareForUpdate, strategyOf, wrongNamespace }
+import { patchObject } from "#impl/api-server/patch.ts"
+import { uidMismatch } from "#impl/api-server/preconditions.ts"
+import { defaulted, withIdentity, type Part, prepareForCreate, prepareForUpdate, strategyOf, checkNamespace }
   from "#impl/api-server/registry.ts"
 import {
   ApiFailed, badRequest, invalidKind, modified, noSuchPath, notFound, plainError
@@ -25,7 +25,8 @@ import type { Binding, Pod } from "#model/objects/pod.ts"
 import { isStatus, type Status } from "#model/objects/status.ts"
 
 /** scale.ts handles the scale subresource. */
-type Ask<V extends Request["verb"]> = Exclude<Extract<Request, { readonly verb: V }>, { readonly subresource: "scale" }>
+type RequestOf<V extends Request["verb"]> = Exclude<Extract<Request, { readonly verb: V }>,
+{ readonly subresource: "scale" }>
 type Create = Extract<Request, { readonly verb: "create" }>
 type CreateBinding = Extract<Create, { readonly subresource: "binding" }>
 type CreateObject = Exclude<Create, { readonly subresource: string }>
@@ -39,7 +40,7 @@ export const releaseAllocations = (context: ServerContext, deadline_ms: number, 
   Effect.tap(result, (written) => written.outcome === "removed" && written.object.kind === "Service" && !dryRun
     ? context.services.removed(written, deadline_ms) : Effect.void)
 /** Adds warnings to the response. */
-const warned = (result: Result, warnings: ReadonlyArray<string>): Result =>
+const withWarnings = (result: Result, warnings: ReadonlyArray<string>): Result =>
   warnings.length === 0 ? result : Effect.map(result, (written) => ({ ...written, warnings }))
 
 /** Tries another generated name when the first is taken. */
@@ -47,7 +48,7 @@ export const create = (context: ServerContext, request: CreateObject, deadline_m
   const { dryRun = false, fieldValidation, namespace, resource } = request
   const body = bodyOf(kinds[resource], request.object, fieldValidation)
   if (body.type === "refused") return fail(body.status)
-  const mismatch = wrongNamespace(resource, namespace, body.object)
+  const mismatch = checkNamespace(resource, namespace, body.object)
   if (mismatch !== undefined) return fail(mismatch)
   const { metadata } = body.object
   const isVersioned = (metadata.resourceVersion ?? "") !== ""
@@ -55,9 +56,9 @@ export const create = (context: ServerContext, request: CreateObject, deadline_m
   const given = defaulted(resource, body.object)
   const attempt = (number: number): Result => Effect.suspend(() => {
     const now_ms = context.process.wall_ms()
-    const object = named(resource, namespace, given, now_ms, context.draws)
-    const store = (whole: ApiObject): Result => {
-      const prepared = prepareForCreate(resource, whole, now_ms)
+    const object = withIdentity(resource, namespace, given, now_ms, context.draws)
+    const store = (candidate: ApiObject): Result => {
+      const prepared = prepareForCreate(resource, candidate, now_ms)
       if (prepared.type === "refused") return fail(prepared.status)
       // Upstream's storage layer rejects this, so every other error comes first.
       if (isVersioned) return fail(plainError("resourceVersion should not be set on objects to be created"))
@@ -72,7 +73,7 @@ export const create = (context: ServerContext, request: CreateObject, deadline_m
     return number >= attempts_max ? created : created.pipe(Effect.catchTag("ApiFailed", (failure) =>
       failure.status.reason === "AlreadyExists" ? attempt(number + 1) : Effect.fail(failure)))
   })
-  return warned(attempt(1), body.warnings)
+  return withWarnings(attempt(1), body.warnings)
 }
 
 export const bind = (context: ServerContext, request: CreateBinding, deadline_ms: number): Result => {
@@ -89,7 +90,8 @@ export const bind = (context: ServerContext, request: CreateBinding, deadline_ms
     const refusal = context.parts.checkPreconditions("pods", existing, binding.metadata as Preconditions, key)
       ?? context.parts.checkBinding(existing as Pod, binding as Binding)
     if (refusal !== undefined) return refuse(refusal)
-    return { type: "write", object: bound(existing as Pod, binding as Binding, Math.floor(context.process.wall_ms())) }
+    return { type: "write",
+      object: withBinding(existing as Pod, binding as Binding, Math.floor(context.process.wall_ms())) }
   }
   const cached = context.cachers.pods.cache.get(key)
   return context.storage.change("pods", namespace, name, cached, decide, deadline_ms, dryRun)
@@ -114,7 +116,8 @@ const writeOrRemove = (context: ServerContext, existing: ApiObject, next: ApiObj
   return { type: "remove", last: next }
 }
 
-const unversioned = (resource: Resource, name: string): Status => invalidKind(resource, kinds[resource].group, name,
+const missingVersionError = (resource: Resource, name: string): Status =>
+  invalidKind(resource, kinds[resource].group, name,
   [invalidValue("metadata.resourceVersion", 0, "must be specified for an update")])
 
 interface Target {
@@ -129,7 +132,7 @@ interface Target {
 type Make = (existing: ApiObject | undefined) => ApiObject | Status
 
 /** Decides the replacement of `existing` by the complete object `given`. */
-const replaced = (
+const decideReplacement = (
   context: ServerContext, { name, part, resource }: Target, existing: ApiObject | undefined, given: ApiObject
 ): Decision => {
   if (existing === undefined) {
@@ -138,14 +141,14 @@ const replaced = (
   }
   const { resourceVersion = "" } = given.metadata
   if (resourceVersion === "" && !strategyOf(resource).allowsUnconditionalUpdate) {
-    return refuse(unversioned(resource, name))
+    return refuse(missingVersionError(resource, name))
   }
   const refusal = context.parts.checkPreconditions(resource, existing, { resourceVersion })
   if (refusal !== undefined) return refuse(refusal)
   const admitted = part === undefined ? context.admission.update(given, existing) : given
   const prepared = prepareForUpdate(resource, existing, admitted, part, context.process.wall_ms())
   if (prepared.type === "refused") return refuse(prepared.status)
-  const rejection = context.admission.rejects(prepared.object, existing)
+  const rejection = context.admission.validateSync(prepared.object, existing)
   return rejection === undefined ? writeOrRemove(context, existing, prepared.object) : refuse(rejection)
 }
 
@@ -153,11 +156,11 @@ const replaced = (
 export const change = (context: ServerContext, target: Target, make: Make): Result => {
   const { deadline_ms, dryRun, name, namespace, part, resource } = target
   const replace = (existing: ApiObject | undefined, given: ApiObject): Decision =>
-    replaced(context, target, existing, given)
+    decideReplacement(context, target, existing, given)
   if (resource === "services" && part === undefined) {
     // A change of a Service's type may increase its quota usage.
     return context.services.changing(target, make, replace, (decide, existing) => {
-      const next = context.admission.isCounted(namespace) ? decide() : undefined
+      const next = context.admission.hasQuota(namespace) ? decide() : undefined
       return next?.type !== "write" ? undefined
         : context.admission.validate({ resource, object: next.object, existing, deadline_ms, dryRun })
     })
@@ -178,44 +181,44 @@ const hasPart = (resource: Resource, part: Part): boolean => {
     || (part === "status" ? status : part === "finalize" ? validateFinalize : ephemeral) !== undefined
 }
 
-export const update = (context: ServerContext, request: Ask<"update">, deadline_ms: number): Result => {
+export const update = (context: ServerContext, request: RequestOf<"update">, deadline_ms: number): Result => {
   const { dryRun = false, fieldValidation, name, namespace, resource, subresource: part } = request
   const strategy = strategyOf(resource)
   if (!hasPart(resource, part)) return fail(noSuchPath)
   const body = bodyOf(kinds[resource], request.object, fieldValidation)
   if (body.type === "refused") return fail(body.status)
-  const { name: own = "", resourceVersion = "", uid = "" } = body.object.metadata
-  if (own !== name) {
-    return fail(badRequest(`the name of the object (${own}) does not match the name on the URL (${name})`))
+  const { name: bodyName = "", resourceVersion = "", uid = "" } = body.object.metadata
+  if (bodyName !== name) {
+    return fail(badRequest(`the name of the object (${bodyName}) does not match the name on the URL (${name})`))
   }
-  const mismatch = wrongNamespace(resource, namespace, body.object)
+  const mismatch = checkNamespace(resource, namespace, body.object)
   if (mismatch !== undefined) return fail(mismatch)
   const key = keyFor(resource, namespace, name)
   const given = defaulted(resource, body.object)
   const make: Make = (existing) => {
     if (existing !== undefined) return context.parts.checkPreconditions(resource, existing, { uid }, key) ?? given
     if (!strategy.allowsCreateOnUpdate) return notFound(resource, name)
-    if (uid !== "") return otherUid(resource, key, name, uid, "")
-    return resourceVersion === "" ? named(resource, namespace, given, context.process.wall_ms(), context.draws)
+    if (uid !== "") return uidMismatch(resource, key, name, uid, "")
+    return resourceVersion === "" ? withIdentity(resource, namespace, given, context.process.wall_ms(), context.draws)
       : modified(resource, name)
   }
-  return warned(change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make), body.warnings)
+  return withWarnings(change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make), body.warnings)
 }
 
 /** Without a resourceVersion the patch is applied to the current object, and retried on conflict. */
-export const patch = (context: ServerContext, request: Ask<"patch">, deadline_ms: number): Result => {
+export const patch = (context: ServerContext, request: RequestOf<"patch">, deadline_ms: number): Result => {
   const { dryRun = false, fieldValidation, name, namespace, resource, subresource: part, type } = request
   if (!hasPart(resource, part)) return fail(noSuchPath)
   let warnings: ReadonlyArray<string> = []
   const make: Make = (existing) => {
     if (existing === undefined) return notFound(resource, name)
-    const made = patched(kinds[resource], existing, request.patch, type, fieldValidation)
+    const made = patchObject(kinds[resource], existing, request.patch, type, fieldValidation)
     if (made.type === "refused") return made.status
     warnings = made.warnings
-    const own = made.object.metadata.name
-    return own === name ? defaulted(resource, made.object)
-      : badRequest(`the name of the object (${own}) does not match the name on the URL (${name})`)
+    const bodyName = made.object.metadata.name
+    return bodyName === name ? defaulted(resource, made.object)
+      : badRequest(`the name of the object (${bodyName}) does not match the name on the URL (${name})`)
   }
   const result = change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make)
-  return Effect.flatMap(result, (written) => warned(Effect.succeed(written), warnings))
+  return Effect.flatMap(result, (written) => withWarnings(Effect.succeed(written), warnings))
 }

@@ -7,20 +7,20 @@ import { Schema } from "effect"
 import { json } from "#model/events/json.ts"
 import type { Status } from "#model/objects/status.ts"
 
-const refusal = { status: json<Status>() }
+const rejectionFields = { status: json<Status>() }
 
-export class NotFound extends Schema.TaggedError<NotFound>()("NotFound", refusal) {}
+export class NotFound extends Schema.TaggedError<NotFound>()("NotFound", rejectionFields) {}
 /** The name is taken. With generateName, an unrelated object may hold it. */
-export class AlreadyExists extends Schema.TaggedError<AlreadyExists>()("AlreadyExists", refusal) {}
+export class AlreadyExists extends Schema.TaggedError<AlreadyExists>()("AlreadyExists", rejectionFields) {}
 /** The object was modified concurrently, or a precondition does not hold. */
-export class Conflict extends Schema.TaggedError<Conflict>()("Conflict", refusal) {}
+export class Conflict extends Schema.TaggedError<Conflict>()("Conflict", rejectionFields) {}
 /** The requested resourceVersion has been compacted (reasons Expired and Gone). */
-export class Expired extends Schema.TaggedError<Expired>()("Expired", refusal) {}
-export class Invalid extends Schema.TaggedError<Invalid>()("Invalid", refusal) {}
+export class Expired extends Schema.TaggedError<Expired>()("Expired", rejectionFields) {}
+export class Invalid extends Schema.TaggedError<Invalid>()("Invalid", rejectionFields) {}
 /** Returned once the Retry-After retries, if any, are exhausted. */
-export class TooManyRequests extends Schema.TaggedError<TooManyRequests>()("TooManyRequests", refusal) {}
+export class TooManyRequests extends Schema.TaggedError<TooManyRequests>()("TooManyRequests", rejectionFields) {}
 /** Any other rejection. No caller distinguishes these reasons by tag. */
-export class Refused extends Schema.TaggedError<Refused>()("Refused", refusal) {}
+export class Refused extends Schema.TaggedError<Refused>()("Refused", rejectionFields) {}
 /** No response: the request may or may not have taken effect. The caller must read the object to find out. */
 export class OutcomeUnknown extends Schema.TaggedError<OutcomeUnknown>()("OutcomeUnknown", {
   reason: Schema.Literals(["timeout", "connection lost"])
@@ -28,10 +28,10 @@ export class OutcomeUnknown extends Schema.TaggedError<OutcomeUnknown>()("Outcom
 /** The request was never sent: no API server could be reached. It had no effect. */
 export class Unreachable extends Schema.TaggedError<Unreachable>()("Unreachable", { address: Schema.String }) {}
 
-export type Refusal = NotFound | AlreadyExists | Conflict | Expired | Invalid | TooManyRequests | Refused
-export type ApiError = Refusal | OutcomeUnknown | Unreachable
+export type Rejection = NotFound | AlreadyExists | Conflict | Expired | Invalid | TooManyRequests | Refused
+export type ApiError = Rejection | OutcomeUnknown | Unreachable
 
-export const refused = (status: Status): Refusal => {
+export const errorFromStatus = (status: Status): Rejection => {
   switch (status.reason) {
     case "NotFound": return new NotFound({ status })
     case "AlreadyExists": return new AlreadyExists({ status })

@@ -8,14 +8,14 @@ import { Client } from "#impl/client.ts"
 import type { Process } from "#impl/ports.ts"
 import { TokenBucket } from "#impl/work-queue.ts"
 
-type Method = (...given: ReadonlyArray<unknown>) => Effect.Effect<unknown, unknown>
+type Method = (...args: ReadonlyArray<unknown>) => Effect.Effect<unknown, unknown>
 
-export const limited = (
+export const withRateLimit = (
   client: Client["Service"], process: Process["Service"], rate_per_s: number, burst: number
 ): Client["Service"] => {
   const bucket = new TokenBucket(rate_per_s, burst)
-  const throttled = (method: Method): Method => (...given) => {
-    const request = method(...given)
+  const throttled = (method: Method): Method => (...args) => {
+    const request = method(...args)
     return Effect.suspend(() => {
       const wait_ms = bucket.reserve(process.monotonic_ms())
       return wait_ms === 0 ? request : Effect.andThen(Effect.sleep(wait_ms), request)

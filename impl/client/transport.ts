@@ -13,7 +13,7 @@ import { SmallMap } from "#model/objects/small-map.ts"
 import { redialBackoff_max_ms, redialBackoff_ms } from "#model/limits/client.ts"
 
 /** How a request ended. "unsent": no server could be reached. "unknown": it may or may not have taken effect. */
-export type Answer =
+export type CallResult =
   | Extract<ServerFrame, { readonly type: "object" | "list" | "status" | "watching" }>
   | { readonly type: "unsent" }
   | { readonly type: "unknown"; readonly reason: "timeout" | "connection lost" }
@@ -24,7 +24,7 @@ interface Call {
   readonly id: number
   readonly frame: ClientFrame
   readonly kind: string
-  readonly cell: Cell<Answer>
+  readonly cell: Cell<CallResult>
   readonly onSent: (() => void) | undefined
   readonly timeout_ms: number
   timer: Timer | undefined
@@ -38,9 +38,9 @@ export interface CallOptions {
   readonly onSent?: (() => void) | undefined
 }
 
-export const unsent: Answer = { type: "unsent" }
-const timedOut: Answer = { type: "unknown", reason: "timeout" }
-const lost: Answer = { type: "unknown", reason: "connection lost" }
+export const unsent: CallResult = { type: "unsent" }
+const timedOut: CallResult = { type: "unknown", reason: "timeout" }
+const connectionLost: CallResult = { type: "unknown", reason: "connection lost" }
 
 export class Transport {
   readonly #process: Process["Service"]
@@ -62,12 +62,12 @@ export class Transport {
   }
 
   /** Sends the request under this id, which must not be in use, and waits for its outcome. */
-  call(id: number, request: Request, kind: string, options: CallOptions): Effect.Effect<Answer> {
+  call(id: number, request: Request, kind: string, options: CallOptions): Effect.Effect<CallResult> {
     return Effect.suspend(() => {
       const call: Call = {
         id, kind, isSent: false, onSent: options.onSent, timeout_ms: options.timeout_ms,
         frame: { type: "request", id, userAgent: this.#userAgent, request },
-        cell: this.#process.cell<Answer>(), timer: undefined
+        cell: this.#process.cell<CallResult>(), timer: undefined
       }
       this.#calls.set(id, call)
       this.#arm(call)
@@ -113,11 +113,11 @@ export class Transport {
     call.timer = this.#process.after(call.timeout_ms, () => this.#timeOut(call.id))
   }
 
-  #finish(call: Call, answer: Answer): void {
+  #finish(call: Call, result: CallResult): void {
     this.#calls.delete(call.id)
     call.timer?.cancel()
     call.timer = undefined
-    call.cell.succeed(answer)
+    call.cell.succeed(result)
   }
 
   #timeOut(id: number): void {
@@ -165,7 +165,7 @@ export class Transport {
     if (this.#connection !== connection) return
     this.#connection = undefined
     // Requests made between the close and its notification are still unsent, and wait for the next connection.
-    for (const call of this.#calls.values()) if (call.isSent) this.#finish(call, lost)
+    for (const call of this.#calls.values()) if (call.isSent) this.#finish(call, connectionLost)
     for (const [id, mailbox] of [...this.#watches]) {
       if (this.#calls.has(id)) continue
       this.#watches.delete(id)

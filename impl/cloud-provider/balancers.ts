@@ -22,7 +22,7 @@ interface Dependencies {
 interface Host {
   isInService: boolean
   /** The number of consecutive checks that contradict `isInService`. */
-  contrary: number
+  contraryChecks: number
 }
 interface Entry {
   balancer: Balancer
@@ -34,7 +34,7 @@ interface Entry {
 export class Balancers {
   readonly #on: Dependencies
   readonly #all = new Map<string, Entry>()
-  #made = 0
+  #createdCount = 0
 
   constructor(on: Dependencies) {
     this.#on = on
@@ -43,7 +43,7 @@ export class Balancers {
   /** Creates or updates the load balancer. */
   ensure({ check, hosts, name, ports }: Omit<Balancer, "ip">): Balancer {
     const before = this.#all.get(name)
-    const ip = before?.balancer.ip ?? `203.0.113.${1 + this.#made++ % 254}`
+    const ip = before?.balancer.ip ?? `203.0.113.${1 + this.#createdCount++ % 254}`
     const balancer = { name, ip, ports, hosts, check }
     const entry = before ?? { balancer, hosts: new Map<string, Host>(), rounds: 0 }
     entry.balancer = balancer
@@ -53,7 +53,7 @@ export class Balancers {
     for (const host of entry.hosts.keys()) if (!hosts.includes(host)) this.#deregister(entry, host)
     for (const host of hosts) {
       if (entry.hosts.has(host)) continue
-      entry.hosts.set(host, { isInService: false, contrary: 0 })
+      entry.hosts.set(host, { isInService: false, contraryChecks: 0 })
       this.#journalFor(entry, host)({ type: "balancerHost.registered" }, "outOfService")
     }
     this.#serve(entry)
@@ -90,26 +90,26 @@ export class Balancers {
     const to = hosts.addressOf(name)
     const port = balancer.check ?? balancer.ports[0]?.nodePort
     const path = balancer.check === undefined ? "" : "/healthz"
-    const asked = to === undefined || port === undefined ? Effect.succeed(false)
+    const check = to === undefined || port === undefined ? Effect.succeed(false)
       : Effect.map(network.request({
         from: { type: "node" }, to, port, path, timeout_ms: limits.checkTimeout_ms,
         id: `${balancer.name}/${name}.${rounds}`
       }), (response) => response.type === "answered" && (path === "" || response.code === 200))
-    return Effect.map(asked, (passed) => {
+    return Effect.map(check, (passed) => {
       if (entry.hosts.get(name) === host) this.#recordCheck(entry, name, host, passed)
     })
   }
 
   #recordCheck(entry: Entry, name: string, host: Host, passed: boolean): void {
-    host.contrary = passed === host.isInService ? 0 : host.contrary + 1
-    const isTurned = host.contrary >= (passed ? limits.healthyThreshold : limits.unhealthyThreshold)
-    if (isTurned) {
+    host.contraryChecks = passed === host.isInService ? 0 : host.contraryChecks + 1
+    const hasFlipped = host.contraryChecks >= (passed ? limits.healthyThreshold : limits.unhealthyThreshold)
+    if (hasFlipped) {
       host.isInService = passed
-      host.contrary = 0
+      host.contraryChecks = 0
     }
     this.#journalFor(entry, name)({ type: "balancerHost.checked", passed },
       host.isInService ? "inService" : "outOfService")
-    if (isTurned) this.#serve(entry)
+    if (hasFlipped) this.#serve(entry)
   }
 
   /** Publishes the targets. If every machine is unhealthy, the load balancer fails open and uses all of them. */

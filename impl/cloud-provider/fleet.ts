@@ -18,9 +18,9 @@ interface Dependencies {
 interface Group extends GroupConfig {
   size: number
   /** The ids of the instances that count towards its size. */
-  readonly has: Set<string>
+  readonly instanceIds: Set<string>
   /** The number of instances that it has launched. */
-  made: number
+  launchedCount: number
 }
 /** An instance's states over time, newest last, kept to serve stale reads. */
 type InstanceHistory = Array<{ readonly since_ms: number; readonly instance: Instance }>
@@ -35,7 +35,7 @@ export class Fleet {
     this.#on = on
     this.#quota = quota
     this.#groups = new Map(groups.map((config) =>
-      [config.name, { ...config, size: config.members.length, has: new Set<string>(), made: 0 }]))
+      [config.name, { ...config, size: config.members.length, instanceIds: new Set<string>(), launchedCount: 0 }]))
     for (const group of this.#groups.values()) {
       for (const name of group.members) {
         const { id } = this.#make(group, name, "running", -Infinity)
@@ -47,9 +47,9 @@ export class Fleet {
 
   /** The instances as they were `age_ms` ago. */
   instances(age_ms: number): ReadonlyArray<Instance> {
-    const then_ms = this.#on.process.monotonic_ms() - age_ms
-    return [...this.#instances.values()].flatMap((past) => {
-      const version = past.findLast(({ since_ms }) => since_ms <= then_ms)
+    const readAt_ms = this.#on.process.monotonic_ms() - age_ms
+    return [...this.#instances.values()].flatMap((history) => {
+      const version = history.findLast(({ since_ms }) => since_ms <= readAt_ms)
       return version === undefined ? [] : [version.instance]
     })
   }
@@ -70,7 +70,7 @@ export class Fleet {
   /** Returns false if the group is unknown, or the size is above its maximum or below its current instance count. */
   resize(name: string, size: number): boolean {
     const group = this.#groups.get(name)
-    if (group === undefined || size > group.size_max || size < group.has.size) return false
+    if (group === undefined || size > group.size_max || size < group.instanceIds.size) return false
     if (size === group.size) return true
     group.size = size
     this.#groupJournal(group)({ type: "instanceGroup.resized", size }, stateOf(group))
@@ -83,10 +83,10 @@ export class Fleet {
     const instance = this.#newest(id)
     if (instance === undefined || instance.state === "terminated") return false
     if (instance.state === "stopping") return true
-    this.#become(instance, "stopping")
+    this.#setState(instance, "stopping")
     this.#journalFor(id)({ type: "instance.stopping" }, "stopping")
     const group = this.#groups.get(instance.group)!
-    if (group.has.delete(id)) {
+    if (group.instanceIds.delete(id)) {
       group.size--
       this.#groupJournal(group)({ type: "instanceGroup.shrank", instance: id }, stateOf(group))
     }
@@ -100,33 +100,34 @@ export class Fleet {
   /** Marks a lost machine's instance as terminated after a detection delay. */
   lost(name: string): void {
     const { draws, process } = this.#on
-    const found = [...this.#instances.values()].findLast((past) => past.at(-1)!.instance.name === name)
+    const found = [...this.#instances.values()].findLast((history) => history.at(-1)!.instance.name === name)
     if (found === undefined) return
     const { id } = found.at(-1)!.instance
-    const seen_ms = limits.loss_ms_min + draws.below("cloud/loss", name, limits.loss_ms_max - limits.loss_ms_min)
-    process.after(seen_ms, () => this.#ended(id))
+    const detectionDelay_ms =
+      limits.loss_ms_min + draws.below("cloud/loss", name, limits.loss_ms_max - limits.loss_ms_min)
+    process.after(detectionDelay_ms, () => this.#ended(id))
   }
 
   #ended(id: string): void {
     const instance = this.#newest(id)!
     if (instance.state === "terminated") return
-    this.#become(instance, "terminated")
+    this.#setState(instance, "terminated")
     this.#journalFor(id)({ type: "instance.terminated" }, "terminated")
     const group = this.#groups.get(instance.group)!
-    if (!group.has.delete(id)) return
+    if (!group.instanceIds.delete(id)) return
     this.#groupJournal(group)({ type: "instanceGroup.lost", instance: id }, "short")
     this.#refill(group)
   }
 
   #refill(group: Group): void {
-    while (group.has.size < group.size) this.#launch(group)
+    while (group.instanceIds.size < group.size) this.#launch(group)
   }
 
   #launch(group: Group): void {
     const { draws, process } = this.#on
-    const name = `${group.name}-${++group.made}`
-    const isWithinQuota = [...this.#instances.values()].filter((past) =>
-      past.at(-1)!.instance.state !== "terminated").length < this.#quota
+    const name = `${group.name}-${++group.launchedCount}`
+    const isWithinQuota = [...this.#instances.values()].filter((history) =>
+      history.at(-1)!.instance.state !== "terminated").length < this.#quota
     const { id } = this.#make(group, name, "pending")
     this.#journalFor(id)({ type: "instance.requested", name, group: group.name }, "pending")
     this.#groupJournal(group)({ type: "instanceGroup.grew", instance: id }, stateOf(group))
@@ -139,7 +140,7 @@ export class Fleet {
       if (this.#on.hosts.has("soldOut")) return this.#failed(id, "InsufficientCapacity")
       const instance = this.#newest(id)!
       if (instance.state !== "pending") return
-      this.#become(instance, "running")
+      this.#setState(instance, "running")
       this.#journalFor(id)({ type: "instance.started" }, "running")
       this.#on.hosts.carry(name, group)
     })
@@ -148,7 +149,7 @@ export class Fleet {
   #failed(id: string, reason: "QuotaExceeded" | "InsufficientCapacity"): void {
     const instance = this.#newest(id)!
     if (instance.state !== "pending") return
-    this.#become(instance, "failed")
+    this.#setState(instance, "failed")
     this.#journalFor(id)({ type: "instance.failed", reason }, "failed")
     this.#on.process.after(limits.failedKept_ms, () => this.#ended(id))
   }
@@ -161,10 +162,10 @@ export class Fleet {
     const { capacity: { cpu, memory }, zone } = group
     const instance = { id, name, group: group.name, zone, type: `${cpu}x${memory}`, state }
     this.#instances.set(id, [{ since_ms, instance }])
-    group.has.add(id)
+    group.instanceIds.add(id)
     return instance
   }
-  #become(instance: Instance, state: Instance["state"]): void {
+  #setState(instance: Instance, state: Instance["state"]): void {
     this.#instances.get(instance.id)!.push({
       since_ms: this.#on.process.monotonic_ms(), instance: { ...instance, state }
     })
@@ -177,4 +178,4 @@ export class Fleet {
   }
 }
 
-const stateOf = ({ has, size }: Group) => has.size === size ? "whole" : "short"
+const stateOf = ({ instanceIds, size }: Group) => instanceIds.size === size ? "whole" : "short"

@@ -11,9 +11,9 @@ const addresses = new Map<string, { readonly range: Range; readonly formatted: A
 
 /** The usable address at this index, which excludes the network, bridge and broadcast addresses. */
 const addressAt = (podCIDR: string, index: number): string | undefined => {
-  let known = addresses.get(podCIDR)
-  if (known === undefined) addresses.set(podCIDR, known = { range: parseRange(podCIDR)!, formatted: [] })
-  const { range, formatted } = known
+  let cached = addresses.get(podCIDR)
+  if (cached === undefined) addresses.set(podCIDR, cached = { range: parseRange(podCIDR)!, formatted: [] })
+  const { range, formatted } = cached
   if (index < formatted.length) return formatted[index]
   const value = range.first + 2n + BigInt(index)
   return value >= range.first + sizeOf(range) - 1n ? undefined

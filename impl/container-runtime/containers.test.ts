@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { Containers, endOf, type Running } from "#impl/container-runtime/containers.ts"
+import { Containers, exitOf, type Running } from "#impl/container-runtime/containers.ts"
 import type { ContainerState } from "#impl/ports/runtime.ts"
 import type { Program } from "#model/objects/programs.ts"
 
@@ -18,16 +18,17 @@ describe("a program's exit", () => {
     ({ of: made("c", program), program, started_ms: 1_000, sigterm_ms, exit: undefined, isJournalled: false })
 
   it("is spontaneous only for jobs and crashers", () => {
-    expect(endOf(running({ kind: "job", run_ms: 500, exitCode: 3 }))).toMatchObject({ finished_ms: 1_500, exitCode: 3 })
-    expect(endOf(running({ kind: "crasher", run_ms: 10 }))).toMatchObject({ finished_ms: 1_010, exitCode: 1 })
-    expect(endOf(running({ kind: "server" }))).toBeUndefined()
-    expect(endOf(running({ kind: "stubborn" }))).toBeUndefined()
+    expect(exitOf(running({ kind: "job", run_ms: 500, exitCode: 3 }))).toMatchObject({ finished_ms: 1_500,
+      exitCode: 3 })
+    expect(exitOf(running({ kind: "crasher", run_ms: 10 }))).toMatchObject({ finished_ms: 1_010, exitCode: 1 })
+    expect(exitOf(running({ kind: "server" }))).toBeUndefined()
+    expect(exitOf(running({ kind: "stubborn" }))).toBeUndefined()
   })
   it("follows SIGTERM unless the program ignores it", () => {
-    expect(endOf(running({ kind: "server", stop_ms: 200 }, 2_000))).toMatchObject({ finished_ms: 2_200, exitCode: 0 })
-    expect(endOf(running({ kind: "job", run_ms: 9_000 }, 2_000)))
+    expect(exitOf(running({ kind: "server", stop_ms: 200 }, 2_000))).toMatchObject({ finished_ms: 2_200, exitCode: 0 })
+    expect(exitOf(running({ kind: "job", run_ms: 9_000 }, 2_000)))
       .toMatchObject({ finished_ms: 2_000, exitCode: 143, signal: 15 })
-    expect(endOf(running({ kind: "stubborn" }, 2_000))).toBeUndefined()
+    expect(exitOf(running({ kind: "stubborn" }, 2_000))).toBeUndefined()
   })
 })
 

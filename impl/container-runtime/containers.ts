@@ -34,7 +34,7 @@ export interface Running {
   isJournalled: boolean
 }
 
-const ownEndOf = ({ program, sigterm_ms, started_ms }: Running): Exit | undefined => {
+const ownExitOf = ({ program, sigterm_ms, started_ms }: Running): Exit | undefined => {
   const { exitCode = 0, kind, run_ms = 0, stop_ms = serverStop_ms } = program
   if (kind === "job" || kind === "crasher") {
     return sigterm_ms === undefined
@@ -46,10 +46,10 @@ const ownEndOf = ({ program, sigterm_ms, started_ms }: Running): Exit | undefine
 }
 
 /** The container's exit: the recorded one, or else its own or an OOM kill at its limit. Undefined if it never exits. */
-export const endOf = (container: Running): Exit | undefined => {
+export const exitOf = (container: Running): Exit | undefined => {
   if (container.exit !== undefined) return container.exit
   const { of: { memoryLimit = Infinity }, program, started_ms } = container
-  const end = ownEndOf(container)
+  const end = ownExitOf(container)
   const finished_ms = started_ms + exceedsIn_ms((age_ms) => memoryOf(program, age_ms), memoryLimit)
   return finished_ms < (end?.finished_ms ?? Infinity) ? bySigkill("oomKilled", finished_ms) : end
 }
@@ -109,7 +109,7 @@ export class Containers {
   nextShortage(): Shortage<Running> | undefined {
     return this.#memoryUsers.size === 0 ? undefined
       : shortageOf(this.#memoryUsers, this.#capacity_bytes, this.#enoughUntil_ms,
-        (one) => endOf(one)?.finished_ms ?? Infinity)
+        (one) => exitOf(one)?.finished_ms ?? Infinity)
   }
   /** Applies the OOM kills that have become due since the last call. */
   #applyOomKills(): void {
@@ -127,19 +127,19 @@ export class Containers {
   }
   /** The memory usage of each pod, in bytes. */
   readonly memoryByPod = (): ReadonlyMap<string, number> => {
-    const held = new Map<string, number>()
+    const bytesByPod = new Map<string, number>()
     for (const one of this.#memoryUsers) {
       const { of: { pod: { uid } }, program, started_ms } = one
-      const held_bytes = this.settle(one) === undefined ? memoryOf(program, this.#now() - started_ms) : 0
-      held.set(uid, (held.get(uid) ?? 0) + held_bytes)
+      const usage_bytes = this.settle(one) === undefined ? memoryOf(program, this.#now() - started_ms) : 0
+      bytesByPod.set(uid, (bytesByPod.get(uid) ?? 0) + usage_bytes)
     }
-    return held
+    return bytesByPod
   }
 
   /** Returns the container's exit, if it has exited by now. */
   settle(container: Running): Exit | undefined {
     this.#applyOomKills()
-    const end = endOf(container)
+    const end = exitOf(container)
     if (end === undefined || end.finished_ms > this.#now()) return undefined
     this.#memoryUsers.delete(container)
     return container.exit = end

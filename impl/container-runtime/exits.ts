@@ -6,13 +6,13 @@
  */
 import type { Process, Timer } from "#impl/ports.ts"
 import type { NodeNetwork } from "#impl/ports/node-network.ts"
-import { endOf, type Containers, type Exit, type Running } from "#impl/container-runtime/containers.ts"
+import { exitOf, type Containers, type Exit, type Running } from "#impl/container-runtime/containers.ts"
 import { labelsOf, type RuntimeState } from "#impl/container-runtime/state.ts"
 import type { ContainerState } from "#impl/ports/runtime.ts"
 import { unknownExitCode } from "#model/limits/container-runtime.ts"
 
 /** An exit that was not observed. */
-interface Unseen extends Pick<Exit, "exitCode" | "finished_ms"> {
+interface UnobservedExit extends Pick<Exit, "exitCode" | "finished_ms"> {
   readonly reason: "unknown"
 }
 
@@ -44,7 +44,7 @@ export class Exits {
   /** Sets a timer for the container's exit, if it will exit. */
   arm(running: Running): void {
     this.#armShortage()
-    const end = endOf(running)
+    const end = exitOf(running)
     if (end !== undefined) this.#wakeAt(end.finished_ms, running)
   }
   /** Sets timers to reap the containers that the machine's OOM killer has killed or will kill next. */
@@ -76,7 +76,7 @@ export class Exits {
     for (const { ended } of this.#stops.get(running) ?? []) ended()
     this.#armShortage()
   }
-  #ended(container: ContainerState, exit: Exit | Unseen, isJournalled: boolean): ContainerState {
+  #ended(container: ContainerState, exit: Exit | UnobservedExit, isJournalled: boolean): ContainerState {
     const { monotonic_ms, wall_ms } = this.#process
     const ended: ContainerState = {
       ...container, ...exit, state: "exited", finished_wall: wall_ms() - monotonic_ms() + exit.finished_ms

@@ -6,14 +6,14 @@
  */
 import { memoryOf, type Program } from "#model/objects/programs.ts"
 
-const usualScore = 1000
+const defaultOomScoreAdj = 1000
 const minute_ms = 60_000
 
 /** Time until a linearly growing usage exceeds the limit. NaN or Infinity if it never does. */
-export const exceedsIn_ms = (heldAfter: (ms: number) => number, limit_bytes: number): number => {
-  const held_bytes = heldAfter(0)
-  const growth_bytes = heldAfter(minute_ms) - held_bytes
-  return Math.max(0, Math.ceil((limit_bytes - held_bytes) / growth_bytes * minute_ms) + 1)
+export const exceedsIn_ms = (usageAfter: (ms: number) => number, limit_bytes: number): number => {
+  const usage_bytes = usageAfter(0)
+  const growth_bytes = usageAfter(minute_ms) - usage_bytes
+  return Math.max(0, Math.ceil((limit_bytes - usage_bytes) / growth_bytes * minute_ms) + 1)
 }
 
 /** What the OOM killer reads of a running container. */
@@ -37,14 +37,14 @@ export const shortageOf = <Running extends Consumer>(
   const holders = [...running].map((one) => ({ one, end_ms: endOf(one) }))
   let since_ms = from_ms
   for (const until_ms of [...holders.map(({ end_ms }) => end_ms), Infinity].toSorted((a, b) => a - b)) {
-    const there = holders.filter(({ end_ms }) => end_ms > since_ms).map(({ one }) => one)
+    const survivors = holders.filter(({ end_ms }) => end_ms > since_ms).map(({ one }) => one)
     const at_ms = since_ms + exceedsIn_ms((ms) =>
-      there.reduce((sum, { program, started_ms }) => sum + memoryOf(program, since_ms + ms - started_ms), 0),
+      survivors.reduce((sum, { program, started_ms }) => sum + memoryOf(program, since_ms + ms - started_ms), 0),
     capacity_bytes)
     if (at_ms < until_ms) {
-      const scoreOf = ({ of: { oomScoreAdj = usualScore }, program, started_ms }: Running): number =>
+      const scoreOf = ({ of: { oomScoreAdj = defaultOomScoreAdj }, program, started_ms }: Running): number =>
         oomScoreAdj + 1000 * memoryOf(program, at_ms - started_ms) / capacity_bytes
-      return { at_ms, victim: there.toSorted((a, b) => scoreOf(b) - scoreOf(a))[0]! }
+      return { at_ms, victim: survivors.toSorted((a, b) => scoreOf(b) - scoreOf(a))[0]! }
     }
     since_ms = Math.max(since_ms, until_ms)
   }

@@ -29,8 +29,8 @@ const file = "container-runtime/records"
 type Labelled = { readonly id: string; readonly state?: string }
 /** FNV-1a over the subject's ID and state, which suffices because a torn record lacks its last field. */
 const checksumOf = (data: unknown): number => {
-  const [, about] = Object.values(data as object) as [kind: string, about?: string | Labelled]
-  const text = typeof about === "object" ? `${about.id} ${about.state}` : String(about)
+  const [, subject] = Object.values(data as object) as [kind: string, about?: string | Labelled]
+  const text = typeof subject === "object" ? `${subject.id} ${subject.state}` : String(subject)
   let value = 0x811c9dc5
   for (let i = 0; i < text.length; i++) value = Math.imul(value ^ text.charCodeAt(i), 0x01000193)
   return value >>> 0

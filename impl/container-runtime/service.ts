@@ -117,8 +117,8 @@ const removeSandbox = (context: Context, id: string) => Effect.gen(function*() {
 const createContainer = (context: Context, call: Extract<Call, { verb: "createContainer" }>) =>
   Effect.gen(function*() {
     const { creations, records, state } = context
-    const { args: _args, sandbox: home, verb: _verb, ...asked } = call
-    const sandbox = state.content.sandboxes.get(home)
+    const { args: _args, sandbox: sandboxId, verb: _verb, ...config } = call
+    const sandbox = state.content.sandboxes.get(sandboxId)
     // If the caller is gone, the new kubelet may already have used this attempt number and removed that container.
     if (sandbox?.state !== "ready" || !state.content.images.has(call.image) || !context.isCallerConnected()) {
       return yield* refused
@@ -129,11 +129,11 @@ const createContainer = (context: Context, call: Extract<Call, { verb: "createCo
     if (isTaken) return yield* refused
     const id = context.draws.uuid("container-runtime/container", `${pod.uid}/${call.name}/${call.attempt}`)
     const program = inRun(programOf(call)!, call.attempt)
-    const container: ContainerState = { ...asked, id, sandbox: home, pod, program, state: "created" }
+    const container: ContainerState = { ...config, id, sandbox: sandboxId, pod, program, state: "created" }
     yield* records.append({ kind: "container", container })
     const { memoryLimit } = call
     state.wroteContainer(container, {
-      type: "container.created", ...labelsOf(container), name: call.name, attempt: call.attempt, sandbox: home,
+      type: "container.created", ...labelsOf(container), name: call.name, attempt: call.attempt, sandbox: sandboxId,
       image: call.image, program, ...(memoryLimit === undefined ? {} : { memoryLimit })
     }, "created")
     // Publish only once durable: the attempt becomes the restart count, which must survive a power loss.
@@ -141,7 +141,7 @@ const createContainer = (context: Context, call: Extract<Call, { verb: "createCo
     const synced = yield* Effect.exit(records.sync)
     creations.delete(id)
     state.putContainer(container)
-    if (!state.content.sandboxes.has(home)) yield* removeContainer(context, id)
+    if (!state.content.sandboxes.has(sandboxId)) yield* removeContainer(context, id)
     yield* synced
     return { type: "container", container } satisfies Answer
   })
@@ -170,15 +170,16 @@ const startContainer = (context: Context, id: string) => Effect.gen(function*() 
   context.containers.begun.add(id)
   yield* persist(context, { kind: "container", container: { ...created, state: "running" } })
   // The container may have been started or removed during the write.
-  const isThere = content.containers.get(id) === created && content.sandboxes.get(created.sandbox)?.state === "ready"
-  if (!isThere || !context.isCallerConnected()) return yield* refused
+  const isStillStartable = content.containers.get(id) === created
+    && content.sandboxes.get(created.sandbox)?.state === "ready"
+  if (!isStillStartable || !context.isCallerConnected()) return yield* refused
   const running = context.containers.prepare(created)
-  const how = begin(context, running)
+  const portConflict = begin(context, running)
   const started: ContainerState = {
     ...created, state: "running", started_ms: running.started_ms, started_wall: context.process.wall_ms()
   }
   context.state.wroteContainer(started, {
-    type: "container.started", ...labelsOf(started), name: started.name, attempt: started.attempt, ...how
+    type: "container.started", ...labelsOf(started), name: started.name, attempt: started.attempt, ...portConflict
   }, "running")
   context.state.putContainer(started)
   context.exits.arm(running)
@@ -213,8 +214,8 @@ const pull = (context: Context, image: string): Effect.Effect<string | undefined
 
 const pullImage = (context: Context, image: string) => Effect.gen(function*() {
   const { pulls, state } = context
-  const underWay = pulls.get(image)
-  if (underWay !== undefined) return yield* underWay.await
+  const pendingPull = pulls.get(image)
+  if (pendingPull !== undefined) return yield* pendingPull.await
   const outcome = context.process.cell<Answer, CallFailed>()
   pulls.set(image, outcome)
   state.wroteImage(image, { type: "image.pullBegan" }, "pulling")

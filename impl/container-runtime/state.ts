@@ -11,14 +11,14 @@ type Charts = typeof charts
 export class RuntimeState {
   readonly content: Content
   readonly #journal: Journal["Service"]
-  readonly #tellsOf: (sandbox: SandboxStatus) => boolean
+  readonly #isInSnapshot: (sandbox: SandboxStatus) => boolean
   readonly #subscribers = new Set<Connection>()
 
-  /** `tellsOf`: selects the sandboxes in a new subscriber's snapshot. */
-  constructor(content: Content, journal: Journal["Service"], tellsOf: (sandbox: SandboxStatus) => boolean) {
+  /** `isInSnapshot`: selects the sandboxes in a new subscriber's snapshot. */
+  constructor(content: Content, journal: Journal["Service"], isInSnapshot: (sandbox: SandboxStatus) => boolean) {
     this.content = content
     this.#journal = journal
-    this.#tellsOf = tellsOf
+    this.#isInSnapshot = isInSnapshot
   }
 
   get isNetworkReady(): boolean {
@@ -29,7 +29,7 @@ export class RuntimeState {
     this.#subscribers.add(connection)
     const frame: RuntimeFrame = {
       type: "snapshot",
-      sandboxes: [...this.content.sandboxes.values()].filter(this.#tellsOf),
+      sandboxes: [...this.content.sandboxes.values()].filter(this.#isInSnapshot),
       containers: [...this.content.containers.values()],
       networkReady: this.isNetworkReady
     }

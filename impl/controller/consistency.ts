@@ -5,7 +5,9 @@
  */
 export interface Behind {
   readonly resource: string
+  /** The revision of the controller's last write. The field names are those of the event `sync.stale`. */
   readonly wrote: number
+  /** The revision that the informer cache has reached. */
   readonly shown: number
 }
 
@@ -17,10 +19,10 @@ interface Written {
 
 export class Consistency {
   readonly #written = new Map<string, Written>()
-  readonly #shown: (resource: string) => number
+  readonly #cacheRevision: (resource: string) => number
 
-  constructor(shown: (resource: string) => number) {
-    this.#shown = shown
+  constructor(cacheRevision: (resource: string) => number) {
+    this.#cacheRevision = cacheRevision
   }
 
   /** Records a write for this key and UID. Writes for an earlier object of the same name are discarded. */
@@ -42,7 +44,7 @@ export class Consistency {
     const written = this.#written.get(key)
     if (written === undefined) return undefined
     for (const [resource, wrote] of written.revisions) {
-      const shown = this.#shown(resource)
+      const shown = this.#cacheRevision(resource)
       if (wrote > shown) return { resource, wrote, shown }
     }
     this.#written.delete(key)

@@ -11,13 +11,13 @@ import * as limits from "#model/limits/controller.ts"
 interface Expectation {
   /** Negative if more creations were observed than expected, which also counts as satisfied. */
   creates: number
-  /** UIDs. */
+  /** The UIDs of the objects whose deletion has not been observed yet. */
   readonly deletes: Set<string>
   readonly since_ms: number
 }
 
 export class Expectations {
-  readonly #known = new Map<string, Expectation>()
+  readonly #byKey = new Map<string, Expectation>()
   /** Keys whose last state in the journal is "outstanding". */
   readonly #recorded = new Set<string>()
   readonly #journal: Journal["Service"]
@@ -32,39 +32,39 @@ export class Expectations {
 
   set(key: string, creates: number, deletes: ReadonlyArray<string>): void {
     if (this.isExpired(key) && this.#recorded.has(key)) this.#record(key, { type: "expectations.expired" }, "met")
-    this.#known.set(key, { creates, deletes: new Set(deletes), since_ms: this.#now_ms() })
+    this.#byKey.set(key, { creates, deletes: new Set(deletes), since_ms: this.#now_ms() })
     this.#record(key, { type: "expectations.set", creates, deletes: deletes.length }, "outstanding")
   }
 
   creationObserved(key: string): void {
-    const expectation = this.#known.get(key)
+    const expectation = this.#byKey.get(key)
     if (expectation === undefined) return
     expectation.creates--
     this.#observed(key)
   }
 
   deletionObserved(key: string, uid: string): void {
-    if (this.#known.get(key)?.deletes.delete(uid) === true) this.#observed(key)
+    if (this.#byKey.get(key)?.deletes.delete(uid) === true) this.#observed(key)
   }
 
   forget(key: string): void {
-    this.#known.delete(key)
+    this.#byKey.delete(key)
     if (this.#recorded.has(key)) this.#record(key, { type: "expectations.forgotten" }, "met")
   }
 
   outstanding(key: string): number {
-    const expectation = this.#known.get(key)
+    const expectation = this.#byKey.get(key)
     return expectation === undefined ? 0 : Math.max(0, expectation.creates) + expectation.deletes.size
   }
 
   /** Undefined if the expectations are satisfied or have expired. */
   expiresIn_ms(key: string): number | undefined {
     if (this.outstanding(key) === 0 || this.isExpired(key)) return undefined
-    return this.#known.get(key)!.since_ms + limits.expectationsTimeout_ms - this.#now_ms()
+    return this.#byKey.get(key)!.since_ms + limits.expectationsTimeout_ms - this.#now_ms()
   }
 
   isExpired(key: string): boolean {
-    const expectation = this.#known.get(key)
+    const expectation = this.#byKey.get(key)
     return expectation !== undefined && this.#now_ms() - expectation.since_ms > limits.expectationsTimeout_ms
   }
 

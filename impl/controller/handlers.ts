@@ -25,9 +25,9 @@ export interface HandlerContext<O extends ApiObject> {
 export const objectHandlers = <O extends ApiObject>({ enqueue, gone }: HandlerContext<O>): Handlers<O> => ({
   added: (object) => enqueue(object, true),
   updated: (before, object) => {
-    const isOther = before.metadata.uid !== object.metadata.uid
-    if (isOther) gone(before)
-    enqueue(object, isOther || before.metadata.generation !== object.metadata.generation)
+    const isReplaced = before.metadata.uid !== object.metadata.uid
+    if (isReplaced) gone(before)
+    enqueue(object, isReplaced || before.metadata.generation !== object.metadata.generation)
   },
   deleted: (object) => {
     gone(object)
@@ -69,13 +69,13 @@ export const ownedHandlers = <O extends ApiObject>(context: HandlerContext<O>): 
     enqueue(owner)
   }
   const changed = (before: ApiObject, owned: ApiObject): void => {
-    const hasMoved = !equal(controllerOf(before), controllerOf(owned))
-    const left = hasMoved ? ownerOf(before) : undefined
-    if (left !== undefined) enqueue(left)
+    const hasControllerChanged = !equal(controllerOf(before), controllerOf(owned))
+    const formerOwner = hasControllerChanged ? ownerOf(before) : undefined
+    if (formerOwner !== undefined) enqueue(formerOwner)
     if (controllerOf(owned) !== undefined) {
       const owner = ownerOf(owned)
       if (owner !== undefined) enqueue(owner)
-    } else if (hasMoved || !equal(before.metadata.labels, owned.metadata.labels)) enqueueAdopters(owned)
+    } else if (hasControllerChanged || !equal(before.metadata.labels, owned.metadata.labels)) enqueueAdopters(owned)
   }
   return {
     added,

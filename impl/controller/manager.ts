@@ -5,7 +5,7 @@
  */
 import { Effect } from "effect"
 import { Client, make as makeClient } from "#impl/client.ts"
-import { limited } from "#impl/client/rate-limit.ts"
+import { withRateLimit } from "#impl/client/rate-limit.ts"
 import { Informers } from "#impl/informer.ts"
 import type { Journal } from "#impl/journal.ts"
 import { run as runElected } from "#impl/leader-election.ts"
@@ -14,36 +14,36 @@ import { type Draws, type Network, Process } from "#impl/ports.ts"
 import { controllerBurst, controllerRate_per_s } from "#model/limits/client.ts"
 
 /** The rate limit of each controller's client. */
-export interface RequestLimit {
+export interface RateLimit {
   readonly rate_per_s: number
   readonly burst: number
 }
-const usual: RequestLimit = { rate_per_s: controllerRate_per_s, burst: controllerBurst }
+const defaultRateLimit: RateLimit = { rate_per_s: controllerRate_per_s, burst: controllerBurst }
 
 export interface Manager {
   /** The name of the program and of its Lease. */
   readonly name: string
   /** In the order in which they start. */
   readonly controllers: ReadonlyArray<Controller>
-  readonly requests?: RequestLimit
+  readonly rateLimit?: RateLimit
   readonly informers: Effect.Effect<Informers["Service"], never, Client | Process | Journal | Draws>
-  readonly led: () => void
-  readonly started: (controller: string) => void
+  readonly onStartedLeading: () => void
+  readonly onControllerStarted: (controller: string) => void
 }
 
 export const runManager = (
-  { controllers, informers, led, name, requests = usual, started }: Manager
+  { controllers, informers, onStartedLeading, name, rateLimit = defaultRateLimit, onControllerStarted }: Manager
 ): Effect.Effect<never, never, Process | Network | Journal | Draws> => Effect.gen(function*() {
   const process = yield* Process
   const lead = Effect.gen(function*() {
     const client = yield* Client
-    led()
+    onStartedLeading()
     // The controllers run as one effect, so a defect in any of them crashes the process.
     const all = Effect.forEach(controllers, (controller) => {
-      started(controller.name)
+      onControllerStarted(controller.name)
       // Each controller has its own rate limit. The informers and the leader elector use separate clients.
       return Effect.provideService(controller.run, Client,
-        limited(client, process, requests.rate_per_s, requests.burst))
+        withRateLimit(client, process, rateLimit.rate_per_s, rateLimit.burst))
     }, { concurrency: "unbounded", discard: true })
     yield* Effect.provideService(all, Informers, yield* informers)
     return yield* Effect.never

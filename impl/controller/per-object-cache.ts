@@ -3,20 +3,20 @@
  * index. A sync evaluates all pods of a ReplicaSet, but usually only one has changed since the previous sync.
  */
 export class PerObjectCache<O, F> {
-  readonly #find: (object: O) => F
+  readonly #compute: (object: O) => F
   #objects: ReadonlyArray<O> = []
-  readonly #found: Array<F> = []
+  readonly #values: Array<F> = []
 
-  constructor(find: (object: O) => F) {
-    this.#find = find
+  constructor(compute: (object: O) => F) {
+    this.#compute = compute
   }
 
   /** Returns the value for each object, in order. The array is valid until the next call. */
   of(objects: ReadonlyArray<O>): ReadonlyArray<F> {
-    const [before, found] = [this.#objects, this.#found]
+    const [before, found] = [this.#objects, this.#values]
     if (objects === before) return found
     for (let i = 0; i < objects.length; i++) {
-      if (objects[i] !== before[i]) found[i] = this.#find(objects[i]!)
+      if (objects[i] !== before[i]) found[i] = this.#compute(objects[i]!)
     }
     found.length = objects.length
     this.#objects = objects
@@ -26,12 +26,12 @@ export class PerObjectCache<O, F> {
 
 /** Returns one cache per key object, for values that also depend on that key. Keys are held weakly. */
 export const perObjectCacheBy = <K extends object, O, F>(
-  find: (key: K, object: O) => F
+  compute: (key: K, object: O) => F
 ): (key: K) => PerObjectCache<O, F> => {
-  const known = new WeakMap<K, PerObjectCache<O, F>>()
+  const caches = new WeakMap<K, PerObjectCache<O, F>>()
   return (key) => {
-    let found = known.get(key)
-    if (found === undefined) known.set(key, found = new PerObjectCache((object) => find(key, object)))
+    let found = caches.get(key)
+    if (found === undefined) caches.set(key, found = new PerObjectCache((object) => compute(key, object)))
     return found
   }
 }

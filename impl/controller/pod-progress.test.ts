@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { none } from "#impl/controllers/job/back-off.ts"
+import { noBackOff } from "#impl/controllers/job/back-off.ts"
 import { tallyOf } from "#impl/controllers/job/tally.ts"
 import { writesOf } from "#impl/controllers/job/writes.ts"
 import { victims } from "#impl/controllers/replica-set/ranking.ts"
@@ -24,7 +24,7 @@ const job = { metadata: {}, spec: { parallelism: 1, completions: 1 }, status: {}
 describe.each([
   ["a ReplicaSet", (...pods: ReadonlyArray<Pod>) => victims(pods, [], 1, now_ms)[0]!.metadata.name],
   ["a Job", (...pods: ReadonlyArray<Pod>) =>
-    writesOf(job, tallyOf(job, pods), none, now_ms).writes[0]!.object.metadata!.name]
+    writesOf(job, tallyOf(job, pods), noBackOff, now_ms).writes[0]!.object.metadata!.name]
 ])("%s deletes first", (_owner, first) => {
   it("the pod whose sidecar restarted more often, even if it is older", () => {
     expect(first(pod("young", 1_000), pod("old", 900_000, [0, 2, 0]))).toBe("old")

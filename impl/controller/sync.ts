@@ -40,7 +40,7 @@ export type Write = Creation | Deletion
 /** The result of a sync's creations and deletions. */
 export interface Outcome {
   readonly created: number
-  /** UIDs, including those of objects that were already gone. */
+  /** The UIDs of the deleted objects, including those of objects that were already gone. */
   readonly deleted: ReadonlySet<string>
   readonly failure?: ApiError
 }
@@ -115,7 +115,7 @@ export class Sync<R extends Resource> {
 
   /** Releases and adopts the given objects, removing or adding the finalizer. Returns the adopted objects. */
   claim(releases: ReadonlyArray<ApiObject>, adopts: ReadonlyArray<ApiObject>, kind: Resource, finalizer?: string) {
-    const held = ({ metadata }: ApiObject, isOwn: boolean): ReadonlyArray<string> | undefined =>
+    const finalizersAfter = ({ metadata }: ApiObject, isOwn: boolean): ReadonlyArray<string> | undefined =>
       finalizer === undefined ? undefined
         : [...(metadata.finalizers ?? []).filter((one) => one !== finalizer), ...isOwn ? [finalizer] : []]
     return Effect.gen({ self: this }, function*() {
@@ -123,8 +123,8 @@ export class Sync<R extends Resource> {
       let failure: ApiError | undefined
       for (const object of releases) {
         const owners = (object.metadata.ownerReferences ?? []).filter((owner) => owner.uid !== uid)
-        const left = yield* Effect.result(this.#patchOwners(kind, object, owners, held(object, false)))
-        if (Result.isFailure(left) && !isGone(left.failure)) failure ??= left.failure
+        const release = yield* Effect.result(this.#patchOwners(kind, object, owners, finalizersAfter(object, false)))
+        if (Result.isFailure(release) && !isGone(release.failure)) failure ??= release.failure
       }
       const adopted: Array<ApiObject> = []
       if (adopts.length > 0) {
@@ -132,7 +132,7 @@ export class Sync<R extends Resource> {
         const reference = ownerReference(this.resource, this.object)
         for (const object of adopts) {
           const owners = [...object.metadata.ownerReferences ?? [], reference]
-          const adoption = yield* Effect.result(this.#patchOwners(kind, object, owners, held(object, true)))
+          const adoption = yield* Effect.result(this.#patchOwners(kind, object, owners, finalizersAfter(object, true)))
           if (Result.isSuccess(adoption)) {
             this.#noteWrite(kind, adoption.success)
             adopted.push(adoption.success)
@@ -187,8 +187,8 @@ export class Sync<R extends Resource> {
       const { uid } = object.metadata
       const removal = this.write({ verb: "delete", resource, uid },
         Effect.suspend(() => client.delete(resource, ...namespaceAndName(object))))
-      const whole = first === undefined ? removal : Effect.andThen(this.patch(resource, object, first), removal)
-      return Effect.match(whole, {
+      const deletion = first === undefined ? removal : Effect.andThen(this.patch(resource, object, first), removal)
+      return Effect.match(deletion, {
         onSuccess: () => undefined,
         onFailure: (error) => {
           expectations?.deletionObserved(this.key, uid)
@@ -244,7 +244,7 @@ export class Sync<R extends Resource> {
   make<K extends Resource>(resource: K, object: GivenObjects[K]): Effect.Effect<Objects[K], ApiError> {
     return Effect.tap(this.write({ verb: "create", resource },
       Effect.suspend(() => this.#shared.client.create(resource, object))),
-    (made) => Effect.sync(() => this.#noteWrite(resource, made)))
+    (created) => Effect.sync(() => this.#noteWrite(resource, created)))
   }
 
   /** Updates the status. After a failure, reads the live object and retries, at most `retries` times. */

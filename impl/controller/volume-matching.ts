@@ -14,47 +14,52 @@ export const isClaimedBy = ({ spec: { claimRef } }: PersistentVolume, { metadata
   claimRef !== undefined && claimRef.name === metadata.name && claimRef.namespace === metadata.namespace
     && ((claimRef.uid ?? "") === "" || claimRef.uid === metadata.uid)
 
-export const annotated = <O extends PersistentVolume | PersistentVolumeClaim>(
+export const withAnnotations = <O extends PersistentVolume | PersistentVolumeClaim>(
   object: O, names: ReadonlyArray<string>
 ): O => ({ ...object, metadata: { ...object.metadata,
   annotations: { ...object.metadata.annotations, ...Object.fromEntries(names.map((name) => [name, "yes"])) } } })
 
 /** Returns the volume with its claimRef set to the claim. */
-export const claimed = (volume: PersistentVolume, { metadata }: PersistentVolumeClaim): PersistentVolume => {
+export const withClaimRef = (volume: PersistentVolume, { metadata }: PersistentVolumeClaim): PersistentVolume => {
   const { name, namespace, resourceVersion, uid } = metadata
   if (volume.spec.claimRef?.uid === uid) return volume
-  const named = { ...volume, spec: { ...volume.spec,
+  const boundVolume = { ...volume, spec: { ...volume.spec,
     claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid, resourceVersion } } }
-  return volume.spec.claimRef === undefined ? annotated(named, [boundByController]) : named
+  return volume.spec.claimRef === undefined ? withAnnotations(boundVolume, [boundByController]) : boundVolume
 }
 
 const storageOf = (amounts: Readonly<Record<string, string>>): number => quantity(amounts["storage"] ?? "0")
-export const wantedBytes = ({ spec }: PersistentVolumeClaim): number => storageOf(spec.resources.requests)
+export const requestedBytes = ({ spec }: PersistentVolumeClaim): number => storageOf(spec.resources.requests)
 
 const isFree = ({ spec, status }: PersistentVolume): boolean =>
   spec.claimRef === undefined && status.phase === "Available"
-/** The checks that apply to pre-bound volumes too (index.go findByClaim). */
-const allows = ({ metadata, spec }: PersistentVolume, claim: PersistentVolumeClaim): boolean =>
-  metadata.deletionTimestamp === undefined && storageOf(spec.capacity) >= wantedBytes(claim)
+/**
+ * Whether the volume is not terminating and has the claim's size, volume mode, attributes class and access modes. These
+ * checks apply to pre-bound volumes too (index.go findByClaim).
+ */
+const meetsRequirements = ({ metadata, spec }: PersistentVolume, claim: PersistentVolumeClaim): boolean =>
+  metadata.deletionTimestamp === undefined && storageOf(spec.capacity) >= requestedBytes(claim)
     && spec.volumeMode === claim.spec.volumeMode
     && (spec.volumeAttributesClassName ?? "") === (claim.spec.volumeAttributesClassName ?? "")
     && claim.spec.accessModes.every((mode) => spec.accessModes.includes(mode))
 /** Deviates: The `volume.beta.kubernetes.io/storage-class` annotation is not read. */
-const hasSameClass = ({ spec }: PersistentVolume, { spec: wanted }: PersistentVolumeClaim): boolean =>
-  (spec.storageClassName ?? "") === (wanted.storageClassName ?? "")
+const hasSameClass = ({ spec }: PersistentVolume, { spec: claimSpec }: PersistentVolumeClaim): boolean =>
+  (spec.storageClassName ?? "") === (claimSpec.storageClassName ?? "")
 /** Whether the volume matches the claim's storage class and selector. */
-const fits = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean => hasSameClass(volume, claim)
+const matchesClassAndSelector = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
+  hasSameClass(volume, claim)
   && (claim.spec.selector === undefined || selects(claim.spec.selector, volume.metadata.labels ?? {}))
 
 /** Whether a claim may bind the unclaimed volume that it names. Source: checkVolumeSatisfyClaim, pv_controller.go. */
-export const satisfies = (volume: PersistentVolume, claim: PersistentVolumeClaim): boolean =>
-  allows(volume, claim) && hasSameClass(volume, claim)
+export const volumeSatisfiesClaim = (volume: PersistentVolume, claim: PersistentVolumeClaim): boolean =>
+  meetsRequirements(volume, claim) && hasSameClass(volume, claim)
 
 /**
  * Returns a volume that is pre-bound to the claim, or else the smallest available match. `isReachable` restricts the
- * search to one node: if the pre-bound volume is not reachable from it, there is no match.
+ * search to one node: if the pre-bound volume is not reachable from that node, there is no match. With
+ * `isPreBoundOnly`, available volumes are not considered.
  */
-export const matching = (
+export const findMatchingVolume = (
   claim: PersistentVolumeClaim, volumes: Iterable<PersistentVolume>,
   { isPreBoundOnly = false, isReachable = () => true }: {
     readonly isPreBoundOnly?: boolean
@@ -65,9 +70,9 @@ export const matching = (
   for (const volume of volumes) {
     const { spec } = volume
     const isPreBound = isClaimedBy(volume, claim)
-    if (!allows(volume, claim)) continue
+    if (!meetsRequirements(volume, claim)) continue
     if (isPreBound) return isReachable(volume) ? volume : undefined
-    if (isPreBoundOnly || !isFree(volume) || !fits(claim, volume) || !isReachable(volume)) continue
+    if (isPreBoundOnly || !isFree(volume) || !matchesClassAndSelector(claim, volume) || !isReachable(volume)) continue
     if (smallest === undefined || storageOf(spec.capacity) < storageOf(smallest.spec.capacity)) smallest = volume
   }
   return smallest

@@ -33,20 +33,20 @@ import { hasCondition } from "#model/objects/conditions.ts"
 type Volumes = "persistentvolumes"
 /** The time at which each VolumeAttachment was first found to be unneeded, by UID. */
 type Memory = Map<string, number>
-type SyncInput = Seen<Volumes, never, Own, Memory>
+type SyncInput = Seen<Volumes, never, OwnParts, Memory>
 
 export interface Parts extends kit.Parts {
   /** Whether an attachment blocks attaching to other nodes. By default even a pending or uncertain one does. */
   readonly excludes: (attachment: VolumeAttachment) => boolean
   /** Whether to force-detach a volume that the node still reports in use, given how long it has been unneeded. */
-  readonly forces: (node: Node | undefined, unwanted_ms: number) => boolean
+  readonly forces: (node: Node | undefined, unneeded_ms: number) => boolean
 }
-type Own = Pick<Parts, "excludes" | "forces">
+type OwnParts = Pick<Parts, "excludes" | "forces">
 
 const isOutOfService = (node: Node | undefined): boolean =>
   node?.spec.taints?.some(({ key }) => key === outOfService) === true
-const forces: Parts["forces"] = (node, unwanted_ms) => isOutOfService(node)
-  || (unwanted_ms >= unmountTimeout_ms && (node === undefined || !hasCondition(node.status, "Ready")))
+const forces: Parts["forces"] = (node, unneeded_ms) => isOutOfService(node)
+  || (unneeded_ms >= unmountTimeout_ms && (node === undefined || !hasCondition(node.status, "Ready")))
 
 const volumeOf = ({ spec: { source } }: VolumeAttachment): ReadonlyArray<string> =>
   source.persistentVolumeName === undefined ? [] : [source.persistentVolumeName]
@@ -59,7 +59,7 @@ const isTerminated = ({ metadata, status }: Pod): boolean => status.phase === "S
     && noneRuns(status.containerStatuses) && noneRuns(status.ephemeralContainerStatuses))
 
 /** The nodes of the pods that use the volume's claim and have not terminated. */
-const wantedOn = ({ metadata: { name }, spec: { claimRef } }: PersistentVolume, view: Informers["Service"]) => {
+const desiredNodesOf = ({ metadata: { name }, spec: { claimRef } }: PersistentVolume, view: Informers["Service"]) => {
   const nodes = new Set<string>()
   if (claimRef === undefined) return nodes
   const key = `${claimRef.namespace}/${claimRef.name}`
@@ -87,9 +87,10 @@ const updateVolumesAttached = (
   { client }: Services, nodeName: string, name: string, isAttached: boolean
 ): Effect.Effect<Node | undefined, ApiError> => Effect.gen(function*() {
   const node = yield* Effect.catchTag(client.get("nodes", "", nodeName), "NotFound", () => Effect.succeed(undefined))
-  const { volumesAttached: listed = [] } = node?.status ?? {}
-  if (node === undefined || listed.some((one) => one.name === name) === isAttached) return node
-  const volumesAttached = isAttached ? [...listed, { name, devicePath: "" }] : listed.filter((one) => one.name !== name)
+  const { volumesAttached: attachedVolumes = [] } = node?.status ?? {}
+  if (node === undefined || attachedVolumes.some((one) => one.name === name) === isAttached) return node
+  const volumesAttached = isAttached ? [...attachedVolumes, { name, devicePath: "" }]
+    : attachedVolumes.filter((one) => one.name !== name)
   const { resourceVersion } = node.metadata
   return yield* client.patchStatus("nodes", "", nodeName,
     { metadata: { resourceVersion }, status: { volumesAttached } })
@@ -100,17 +101,17 @@ const detach = (
   sync: Sync<Volumes>, { memory, object: volume, parts, view }: SyncInput, on: Services, attachment: VolumeAttachment
 ): Effect.Effect<number | undefined, ApiError> => Effect.gen(function*() {
   const { metadata: { name, uid }, spec: { nodeName } } = attachment
-  const unique = uniqueNameOf(volume)!
+  const uniqueName = uniqueNameOf(volume)!
   const now_ms = on.process.monotonic_ms()
   if (!memory.has(uid)) memory.set(uid, now_ms)
-  const unwanted_ms = now_ms - memory.get(uid)!
+  const unneeded_ms = now_ms - memory.get(uid)!
   const node = view.of("nodes").get(nodeName)
-  const isForced = parts.forces(node, unwanted_ms)
-  const left_ms = unwanted_ms < unmountTimeout_ms ? unmountTimeout_ms - unwanted_ms : undefined
-  if (!isForced && (node === undefined || isInUse(node, unique))) return left_ms
+  const isForced = parts.forces(node, unneeded_ms)
+  const unmountWaitRemaining_ms = unneeded_ms < unmountTimeout_ms ? unmountTimeout_ms - unneeded_ms : undefined
+  if (!isForced && (node === undefined || isInUse(node, uniqueName))) return unmountWaitRemaining_ms
   sync.acts()
-  const live = yield* updateVolumesAttached(on, nodeName, unique, false)
-  if (!isForced && live !== undefined && isInUse(live, unique)) return left_ms
+  const live = yield* updateVolumesAttached(on, nodeName, uniqueName, false)
+  if (!isForced && live !== undefined && isInUse(live, uniqueName)) return unmountWaitRemaining_ms
   yield* Effect.catchTag(sync.write({ verb: "delete", resource: "volumeattachments", uid },
     on.client.delete("volumeattachments", "", name, { preconditions: { uid } })), "NotFound", () => Effect.void)
   return undefined
@@ -127,28 +128,28 @@ const attach = (
   }), "AlreadyExists", () => Effect.void)
 }
 
-const act = (sync: Sync<Volumes>, seen: SyncInput, on: Services): Effect.Effect<number | undefined, ApiError> =>
+const act = (sync: Sync<Volumes>, input: SyncInput, on: Services): Effect.Effect<number | undefined, ApiError> =>
   Effect.gen(function*() {
-    const { memory, object: volume, parts, view } = seen
-    const unique = uniqueNameOf(volume)
-    if (unique === undefined) return undefined
-    const wanted = wantedOn(volume, view)
+    const { memory, object: volume, parts, view } = input
+    const uniqueName = uniqueNameOf(volume)
+    if (uniqueName === undefined) return undefined
+    const desiredNodes = desiredNodesOf(volume, view)
     const attachments = view.of("volumeattachments").index("volume", volumeOf)(volume.metadata.name)
     let again_ms = Infinity
     for (const attachment of attachments) {
       const { metadata: { deletionTimestamp, uid }, spec: { nodeName }, status } = attachment
-      if (wanted.has(nodeName)) memory.delete(uid)
+      if (desiredNodes.has(nodeName)) memory.delete(uid)
       if (deletionTimestamp !== undefined) continue
-      if (!wanted.has(nodeName)) {
-        again_ms = Math.min(again_ms, (yield* detach(sync, seen, on, attachment)) ?? Infinity)
+      if (!desiredNodes.has(nodeName)) {
+        again_ms = Math.min(again_ms, (yield* detach(sync, input, on, attachment)) ?? Infinity)
       } else if (status.attached) {
-        const listed = view.of("nodes").get(nodeName)?.status.volumesAttached
-        if (listed?.some(({ name }) => name === unique) === true) continue
+        const attachedVolumes = view.of("nodes").get(nodeName)?.status.volumesAttached
+        if (attachedVolumes?.some(({ name }) => name === uniqueName) === true) continue
         sync.acts()
-        yield* updateVolumesAttached(on, nodeName, unique, true)
+        yield* updateVolumesAttached(on, nodeName, uniqueName, true)
       }
     }
-    for (const nodeName of wanted) {
+    for (const nodeName of desiredNodes) {
       if (attachments.some(({ spec }) => spec.nodeName === nodeName)) continue
       if (!mayAttach(volume, nodeName, view)) continue
       // Deviates: No FailedAttachVolume Event is written while a single-node volume is attached to another node.
@@ -178,7 +179,7 @@ const attachedTo = ({ metadata: { name } }: Node, view: Informers["Service"]): R
 const neededOn = ({ metadata: { name } }: Node, view: Informers["Service"]): ReadonlyArray<string> => volumesOf(view,
   view.of("pods").index("node", ({ spec }) => [spec.nodeName ?? ""])(name).flatMap(claimsOf))
 
-export const controller = make<Volumes, never, Own, Memory>("persistentvolume-attach-detach-controller", {
+export const controller = make<Volumes, never, OwnParts, Memory>("persistentvolume-attach-detach-controller", {
   queue: "attach-detach", of: "persistentvolumes", workers, parts: { excludes: () => true, forces }, isConsistent: true,
   memory: () => new Map(),
   also: {

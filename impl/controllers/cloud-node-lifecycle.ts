@@ -31,21 +31,21 @@ const checkNode = (cloud: Cloud["Service"], { client, journal }: Services, parts
     const { name, resourceVersion } = node.metadata
     const record = journalOf(journal, "cloud-node-lifecycle.node", name)
     const taints = (node.spec.taints ?? []).filter(({ key }) => key !== limits.shutdownTaint)
-    const isMarked = taints.length !== (node.spec.taints ?? []).length
-    const mark = (marked: ReadonlyArray<Taint>, type: "cloudNode.shutDown" | "cloudNode.returned") =>
-      Effect.match(client.patch("nodes", "", name, { metadata: { resourceVersion }, spec: { taints: marked } }), {
+    const hasShutdownTaint = taints.length !== (node.spec.taints ?? []).length
+    const setTaints = (newTaints: ReadonlyArray<Taint>, type: "cloudNode.shutDown" | "cloudNode.returned") =>
+      Effect.match(client.patch("nodes", "", name, { metadata: { resourceVersion }, spec: { taints: newTaints } }), {
         onSuccess: () => record({ type }, "kept"),
         // The next pass retries.
         onFailure: () => {}
       })
-    if (isReady(node)) return isMarked ? yield* mark(taints, "cloudNode.returned") : undefined
+    if (isReady(node)) return hasShutdownTaint ? yield* setTaints(taints, "cloudNode.returned") : undefined
     const instanceStatus = yield* Effect.match(cloud.instance(name), {
       onSuccess: (instance): InstanceStatus =>
         parts.isGone(instance) ? "gone" : instance?.state === "stopped" ? "off" : "there",
       onFailure: (): InstanceStatus => "unknown"
     })
-    if (instanceStatus === "off" && !isMarked) {
-      return yield* mark([...taints, { key: limits.shutdownTaint, effect: "NoSchedule" }], "cloudNode.shutDown")
+    if (instanceStatus === "off" && !hasShutdownTaint) {
+      return yield* setTaints([...taints, { key: limits.shutdownTaint, effect: "NoSchedule" }], "cloudNode.shutDown")
     }
     if (instanceStatus !== "gone") return
     record({ type: "cloudNode.missed" }, "missed")
@@ -60,8 +60,8 @@ const name = "cloud-node-lifecycle-controller"
 export const controller = (replaced: Partial<Parts> = {}): CloudController => ({
   name,
   run: Effect.flatMap(Cloud, (cloud) => periodic(name, limits.period_ms, ["nodes"], (on) => Effect.sync(() => {
-    const each = checkNode(cloud, on, { ...defaultParts, ...replaced })
+    const check = checkNode(cloud, on, { ...defaultParts, ...replaced })
     const nodes = on.informers.of("nodes")
-    return { round: Effect.suspend(() => Effect.forEach([...nodes.values()], each, { discard: true })) }
+    return { round: Effect.suspend(() => Effect.forEach([...nodes.values()], check, { discard: true })) }
   })).run)
 })

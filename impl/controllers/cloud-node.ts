@@ -16,10 +16,11 @@ import type { CloudController } from "#impl/ports/controllers.ts"
 import * as limits from "#model/limits/controllers/cloud-node.ts"
 import type { Node } from "#model/objects/node.ts"
 
-const isNew = ({ spec }: Node): boolean => spec.taints?.some(({ key }) => key === limits.uninitializedTaint) === true
+const isUninitialized = ({ spec }: Node): boolean =>
+  spec.taints?.some(({ key }) => key === limits.uninitializedTaint) === true
 
 /** Returns the initialized Node. The labels are also set under their pre-1.17 names. */
-const initialised = (node: Node, { id, type, zone }: Instance): Node => ({
+const withInstanceMetadata = (node: Node, { id, type, zone }: Instance): Node => ({
   ...node,
   metadata: { ...node.metadata, labels: {
     ...node.metadata.labels,
@@ -36,16 +37,16 @@ const initialised = (node: Node, { id, type, zone }: Instance): Node => ({
 const initialise = (cloud: Cloud["Service"]) => (
   sync: Sync<"nodes">, { object, view }: Seen<"nodes", never, object>, { client }: Services
 ): Effect.Effect<undefined, ApiError | NotYet> => Effect.gen(function*() {
-  if (!isNew(object)) return undefined
+  if (!isUninitialized(object)) return undefined
   const { name } = object.metadata
   sync.acts()
   const instance = yield* Effect.mapError(cloud.instance(name), ({ reason }) => new NotYet(reason))
   if (instance === undefined) return yield* Effect.fail(new NotYet(name))
   const write = Effect.suspend((): Effect.Effect<Node | undefined, ApiError> => {
     const node = view.of("nodes").get(name)
-    return node === undefined || !isNew(node) ? Effect.undefined
+    return node === undefined || !isUninitialized(node) ? Effect.undefined
       : sync.write({ verb: "update", resource: "nodes", uid: node.metadata.uid },
-        client.update("nodes", initialised(node, instance)))
+        client.update("nodes", withInstanceMetadata(node, instance)))
   })
   yield* Effect.retry(write, {
     schedule: Schedule.spaced(limits.retry_ms), times: limits.tries_max - 1, while: ({ _tag }) => _tag === "Conflict"
@@ -58,7 +59,7 @@ const name = "cloud-node-controller"
 export const controller = (replaced: Partial<framework.Parts> = {}): CloudController => ({
   name,
   run: Effect.flatMap(Cloud, (cloud) => make<"nodes">(name, {
-    queue: "cloud_node", of: "nodes", workers: limits.workers, parts: {}, wakes: isNew,
+    queue: "cloud_node", of: "nodes", workers: limits.workers, parts: {}, wakes: isUninitialized,
     act: initialise(cloud)
   })(replaced).run)
 })

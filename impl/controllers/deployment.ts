@@ -17,13 +17,15 @@ import type * as framework from "#impl/controller.ts"
 import { type ApiError, hasCause, messageOf } from "#impl/client/errors.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import {
-  growth, isRescaled, rescaled, rolled, type Sets, type Sizes, split
+  scaleUpTarget, isRescaled, scaleProportionally, rolled, type Sets, type Sizes, split
 } from "#impl/controllers/deployment/scaling.ts"
 import {
-  byAge, hashOf, isOfTemplate, isRolling, newReplicaSet, annotated, resized, revisionAnnotation, revisionOf
+  byAge, hashOf, isOfTemplate, isRolling, newReplicaSet, withCurrentAnnotations, withReplicas, revisionAnnotation,
+  revisionOf
 } from "#impl/controllers/deployment/sets.ts"
 import {
-  conditionIn, countedStatus, hasDeadline, isComplete, overdueIn_ms, progress, rolloutStatus, withCondition
+  conditionIn, countedStatus, hasDeadline, isComplete, progressDeadlineIn_ms, progressingCondition, rolloutStatus,
+  withCondition
 } from "#impl/controllers/deployment/status.ts"
 import * as limits from "#model/limits/controllers/deployment.ts"
 import type { Deployment, DeploymentStatus } from "#model/objects/deployment.ts"
@@ -59,7 +61,7 @@ class Rollout {
       yield* this.#updatePausedCondition
       const sets = yield* this.#sets(false)
       if (spec.paused === true || isRescaled(this.#deployment, sets)) {
-        yield* this.#resize(rescaled(this.#deployment, sets))
+        yield* this.#resize(scaleProportionally(this.#deployment, sets))
         if (spec.paused === true) yield* this.#pruneHistory(sets)
         return yield* this.#report(sets, false)
       }
@@ -80,9 +82,9 @@ class Rollout {
   /** The Recreate strategy: all old pods are gone before the first new pod is created. */
   #recreate(sets: Sets): Effect.Effect<number | undefined, ApiError> {
     return Effect.gen({ self: this }, function*() {
-      const down: Sizes = sets.old.filter(({ spec }) => spec.replicas > 0).map((set) => [set, 0])
-      yield* this.#resize(down)
-      if (down.length > 0) return yield* this.#report(sets, true)
+      const scaleDowns: Sizes = sets.old.filter(({ spec }) => spec.replicas > 0).map((set) => [set, 0])
+      yield* this.#resize(scaleDowns)
+      if (scaleDowns.length > 0) return yield* this.#report(sets, true)
       const pods = this.#input.view.of("pods").index("controller", byController)
       const hasOldPods = sets.old.some(({ metadata, status }) => status.replicas > 0
         || pods(metadata.uid).some((pod) => !isOver(pod)))
@@ -115,30 +117,31 @@ class Rollout {
     })
   }
 
-  /** Returns the new ReplicaSet and the old ones. If `makes` is set, a missing new ReplicaSet is created. */
-  #sets(makes: boolean): Effect.Effect<Sets, ApiError> {
+  /** Returns the new ReplicaSet and the old ones. If `mayCreate` is set, a missing new ReplicaSet is created. */
+  #sets(mayCreate: boolean): Effect.Effect<Sets, ApiError> {
     return Effect.gen({ self: this }, function*() {
       const { wall_ms, parts } = this.#input
       const { current: found, old } = parts.split(this.#deployment, [...this.#input.owned].sort(byAge))
       const revision = Math.max(0, ...old.map(revisionOf)) + 1
-      if (found === undefined) return makes ? yield* this.#make(old, revision) : { current: undefined, old }
-      const current = yield* this.#update(found, annotated(this.#deployment, found, revision))
+      if (found === undefined) return mayCreate ? yield* this.#createNewSet(old, revision) : { current: undefined, old }
+      const current = yield* this.#update(found, withCurrentAnnotations(this.#deployment, found, revision))
       const { status } = this.#deployment
       if (current === found) {
         const isUpToDate = !hasDeadline(this.#deployment) || conditionIn(status, "Progressing") !== undefined
         yield* this.#put(isUpToDate ? status : withCondition(status,
-          progress("True", "FoundNewReplicaSet", `Found new replica set "${found.metadata.name}"`, wall_ms)),
+          progressingCondition("True", "FoundNewReplicaSet", `Found new replica set "${found.metadata.name}"`,
+            wall_ms)),
         `${revisionOf(current)}`)
       }
       return { current, old }
     })
   }
 
-  #make(old: ReadonlyArray<ReplicaSet>, revision: number): Effect.Effect<Sets, ApiError> {
+  #createNewSet(old: ReadonlyArray<ReplicaSet>, revision: number): Effect.Effect<Sets, ApiError> {
     return Effect.gen({ self: this }, function*() {
       const { wall_ms } = this.#input
       const deployment = this.#deployment
-      const replicas = growth(deployment, { current: undefined, old })
+      const replicas = scaleUpTarget(deployment, { current: undefined, old })
       const set = newReplicaSet(deployment, hashOf(deployment), replicas, revision)
       this.#begin()
       const creation = yield* Effect.result(this.#sync.write({ verb: "create", resource: "replicasets" },
@@ -147,21 +150,22 @@ class Rollout {
       const { status } = this.#deployment
       if (Result.isSuccess(creation)) {
         yield* this.#put(!hasDeadline(deployment) ? status : withCondition(status,
-          progress("True", "NewReplicaSetCreated", `Created new replica set "${name}"`, wall_ms)), `${revision}`)
+          progressingCondition("True", "NewReplicaSetCreated", `Created new replica set "${name}"`, wall_ms)),
+          `${revision}`)
         return { current: creation.success, old }
       }
       const { failure } = creation
       if (failure._tag === "AlreadyExists") {
-        const there = this.#input.view.of("replicasets").get(`${deployment.metadata.namespace}/${name}`)
-        const isOwn = there !== undefined && controllerOf(there)?.uid === deployment.metadata.uid
-          && isOfTemplate(deployment, there)
-        if (isOwn) return { current: there, old }
+        const existingSet = this.#input.view.of("replicasets").get(`${deployment.metadata.namespace}/${name}`)
+        const isOwn = existingSet !== undefined && controllerOf(existingSet)?.uid === deployment.metadata.uid
+          && isOfTemplate(deployment, existingSet)
+        if (isOwn) return { current: existingSet, old }
         // A hash collision, or a stale cache. Incrementing collisionCount changes the next hash.
-        if (there !== undefined) {
+        if (existingSet !== undefined) {
           yield* Effect.ignore(this.#put({ ...status, collisionCount: (status.collisionCount ?? 0) + 1 }))
         }
       } else if (hasDeadline(deployment) && !hasCause(failure, "NamespaceTerminating")) {
-        yield* Effect.ignore(this.#put(withCondition(status, progress("False", "ReplicaSetCreateError",
+        yield* Effect.ignore(this.#put(withCondition(status, progressingCondition("False", "ReplicaSetCreateError",
           `Failed to create new replica set "${name}": ${messageOf(failure)}`, wall_ms))))
       }
       return yield* Effect.fail(failure)
@@ -177,7 +181,7 @@ class Rollout {
 
   /** The status that follows still uses the ReplicaSets as observed; their update events requeue the key. */
   #resize(sizes: Sizes): Effect.Effect<void, ApiError> {
-    return Effect.forEach(sizes, ([set, size]) => this.#update(set, resized(this.#deployment, set, size)),
+    return Effect.forEach(sizes, ([set, size]) => this.#update(set, withReplicas(this.#deployment, set, size)),
       { discard: true })
   }
 
@@ -185,21 +189,21 @@ class Rollout {
   #pruneHistory({ old }: Sets): Effect.Effect<void, ApiError> {
     const live = old.filter(({ metadata }) => metadata.deletionTimestamp === undefined)
     const surplus = live.length - this.#deployment.spec.revisionHistoryLimit
-    const idle = surplus <= 0 ? [] : [...live].sort((a, b) => revisionOf(a) - revisionOf(b)).slice(0, surplus)
+    const emptySets = surplus <= 0 ? [] : [...live].sort((a, b) => revisionOf(a) - revisionOf(b)).slice(0, surplus)
       .filter(({ metadata, spec, status }) => spec.replicas === 0 && status.replicas === 0
         && (status.observedGeneration ?? 0) >= metadata.generation)
-    return Effect.forEach(idle, ({ metadata: { name, namespace, uid } }) => {
+    return Effect.forEach(emptySets, ({ metadata: { name, namespace, uid } }) => {
       this.#begin()
       return Effect.catchTag(this.#sync.write({ verb: "delete", resource: "replicasets", uid },
         Effect.suspend(() => this.#client.delete("replicasets", namespace, name))), "NotFound", () => Effect.void)
     }, { discard: true })
   }
 
-  #report(sets: Sets, rolls: boolean): Effect.Effect<number | undefined, ApiError> {
+  #report(sets: Sets, isRollout: boolean): Effect.Effect<number | undefined, ApiError> {
     const { wall_ms } = this.#input
-    const status = (rolls ? rolloutStatus : countedStatus)(this.#deployment, sets, wall_ms)
-    const overdue_ms = rolls && !isComplete(this.#deployment, status)
-      ? overdueIn_ms(this.#deployment, status, wall_ms) : undefined
+    const status = (isRollout ? rolloutStatus : countedStatus)(this.#deployment, sets, wall_ms)
+    const overdue_ms = isRollout && !isComplete(this.#deployment, status)
+      ? progressDeadlineIn_ms(this.#deployment, status, wall_ms) : undefined
     return Effect.as(this.#put(status), overdue_ms === undefined ? undefined : Math.max(0, overdue_ms) + 1_000)
   }
 
@@ -209,8 +213,8 @@ class Rollout {
     const isUpToDate = paused === (reason === "DeploymentPaused")
     if (!hasDeadline(this.#deployment) || isUpToDate || reason === "ProgressDeadlineExceeded") return Effect.void
     return this.#put(withCondition(status, paused
-      ? progress("Unknown", "DeploymentPaused", "Deployment is paused", this.#input.wall_ms)
-      : progress("Unknown", "DeploymentResumed", "Deployment is resumed", this.#input.wall_ms)))
+      ? progressingCondition("Unknown", "DeploymentPaused", "Deployment is paused", this.#input.wall_ms)
+      : progressingCondition("Unknown", "DeploymentResumed", "Deployment is resumed", this.#input.wall_ms)))
   }
 }
 
@@ -223,9 +227,9 @@ export const controller = make<"deployments", "replicasets", Pick<Parts, "rolled
         const owner = change === "deleted" ? controllerOf(pod) : undefined
         const { namespace } = pod.metadata
         const set = owner === undefined ? undefined : view.of("replicasets").get(`${namespace}/${owner.name}`)
-        const above = set === undefined ? undefined : controllerOf(set)
-        const key = `${namespace}/${above?.name}`
-        const deployment = above === undefined ? undefined : view.of("deployments").get(key)
+        const setOwner = set === undefined ? undefined : controllerOf(set)
+        const key = `${namespace}/${setOwner?.name}`
+        const deployment = setOwner === undefined ? undefined : view.of("deployments").get(key)
         return deployment !== undefined && !isRolling(deployment) ? [key] : []
       }
     },

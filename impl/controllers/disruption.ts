@@ -13,7 +13,7 @@ import { type ApiError, messageOf } from "#impl/client/errors.ts"
 import { controller as make, type Seen, type Services, together } from "#impl/controller.ts"
 import type * as kit from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
-import { needsScale, counted } from "#impl/controllers/disruption/counts.ts"
+import { needsScale, computeStatus } from "#impl/controllers/disruption/counts.ts"
 import { scaleOf, type Uncounted } from "#impl/controllers/disruption/scales.ts"
 import type { Informers } from "#impl/informer.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
@@ -59,7 +59,7 @@ const act = (
     const pods: Array<Pod> = []
     for (const pod of view.of("pods").values()) if (covers(budget, pod.metadata)) pods.push(pod)
     const expected = needsScale(budget) ? yield* scaleOf(pods, view, client) : pods.length
-    const { again_ms, status } = counted(budget, pods, expected, wall_ms)
+    const { again_ms, status } = computeStatus(budget, pods, expected, wall_ms)
     yield* report(status)
     return again_ms
   }).pipe(Effect.catch(failSafe))
@@ -74,8 +74,9 @@ const budgetsOf = (view: View, ...pods: ReadonlyArray<Parameters<typeof covers>[
   return keys
 }
 /** The PodDisruptionBudgets that cover the pod template, if spec.replicas has changed. */
-const whenScaled = (view: View, now: Deployment | ReplicaSet, before: typeof now | undefined): Array<string> => {
-  const { metadata: { namespace }, spec: { replicas, template } } = now
+const budgetsIfScaled =
+  (view: View, current: Deployment | ReplicaSet, before: typeof current | undefined): Array<string> => {
+  const { metadata: { namespace }, spec: { replicas, template } } = current
   return replicas === before?.spec.replicas ? [] : budgetsOf(view, { ...template.metadata, namespace })
 }
 
@@ -83,24 +84,25 @@ const budgets = make<"poddisruptionbudgets", never, Pick<Parts, "report">>("disr
   queue: "disruption", of: "poddisruptionbudgets", workers: limits.workers,
   also: {
     pods: (pod, view, _, before) => budgetsOf(view, pod.metadata, before?.metadata),
-    replicasets: (set, view, _, before) => whenScaled(view, set, before),
-    deployments: (one, view, _, before) => whenScaled(view, one, before)
+    replicasets: (set, view, _, before) => budgetsIfScaled(view, set, before),
+    deployments: (one, view, _, before) => budgetsIfScaled(view, one, before)
   },
   parts: { report: (sync, status) => sync.put(status) }, act
 })
 
 /** The DisruptionTarget condition of a pod that is still active, unless the kubelet set it and will act on it. */
-const staleIn = (pod: Pod): PodCondition | undefined =>
+const disruptionTargetOf = (pod: Pod): PodCondition | undefined =>
   !isActive(pod) ? undefined : pod.status.conditions?.find(({ reason, status, type }) =>
       type === "DisruptionTarget" && status === "True" && reason !== "TerminationByKubelet")
 
-const stale = make<"pods">("disruption-controller", {
-  queue: "stale_pod_disruption", of: "pods", wakes: (pod) => staleIn(pod) !== undefined, workers: limits.workers,
+const staleConditions = make<"pods">("disruption-controller", {
+  queue: "stale_pod_disruption", of: "pods", wakes: (pod) =>
+    disruptionTargetOf(pod) !== undefined, workers: limits.workers,
   parts: {}, act: (_, { object: pod, wall_ms }, { client }) => Effect.suspend(() => {
-    const condition = staleIn(pod)
+    const condition = disruptionTargetOf(pod)
     if (condition === undefined) return Effect.succeed(undefined)
-    const left_ms = millisOf(condition.lastTransitionTime!) + limits.staleCondition_ms - wall_ms
-    if (left_ms > 0) return Effect.succeed(left_ms)
+    const staleIn_ms = millisOf(condition.lastTransitionTime!) + limits.staleCondition_ms - wall_ms
+    if (staleIn_ms > 0) return Effect.succeed(staleIn_ms)
     const conditions = pod.status.conditions!.map((one): PodCondition => one !== condition ? one : {
       type: one.type, status: "False", observedGeneration: pod.metadata.generation, lastProbeTime: null,
       lastTransitionTime: timeOf(wall_ms)
@@ -109,4 +111,4 @@ const stale = make<"pods">("disruption-controller", {
   })
 })
 
-export const controller = (replaced: Partial<Parts> = {}): Controller => together(budgets(replaced), stale())
+export const controller = (replaced: Partial<Parts> = {}): Controller => together(budgets(replaced), staleConditions())

@@ -79,10 +79,10 @@ const servicesOf = (pod: Pod, view: View, before: Pod = pod): ReadonlyArray<stri
   const { labels, namespace } = pod.metadata
   const services = view.of("services").index("namespace", inNamespace)(namespace)
   if (services.length === 0) return []
-  const isNews = before === pod || hasChanged(before, pod)
+  const isExternalChange = before === pod || hasChanged(before, pod)
   return services.filter((service) => {
-    const [is, was] = [selects(service, labels), selects(service, before.metadata.labels)]
-    return isNews ? is || was : is !== was
+    const [selectsNow, selectedBefore] = [selects(service, labels), selects(service, before.metadata.labels)]
+    return isExternalChange ? selectsNow || selectedBefore : selectsNow !== selectedBefore
   }).map(keyOf)
 }
 
@@ -111,8 +111,8 @@ class Reconciler {
       return isManaged(slice) && this.#parts.isLoss(this.#own.ended(slice)) ? [serviceOf(slice)] : []
     }
     if (before !== undefined && serviceOf(before) !== serviceOf(slice)) return [serviceOf(before), serviceOf(slice)]
-    const hasPassed = before !== undefined && isManaged(before) !== isManaged(slice)
-    return hasPassed || (isManaged(slice) && this.#own.isNews(slice)) ? [serviceOf(slice)] : []
+    const hasManagerChanged = before !== undefined && isManaged(before) !== isManaged(slice)
+    return hasManagerChanged || (isManaged(slice) && this.#own.isExternalChange(slice)) ? [serviceOf(slice)] : []
   }
 
   readonly reconcile = (
@@ -129,30 +129,32 @@ class Reconciler {
     }
     const pods = view.of("pods").index("namespace", inNamespace)(service.metadata.namespace)
       .filter(({ metadata }) => selects(service, metadata.labels))
-    const since = this.#times.of(key, service, pods)
-    const { groups, lost } = groupsOf(service, pods, (name) => view.of("nodes").get(name))
+    const triggerTime = this.#times.of(key, service, pods)
+    const { groups, podsWithoutNode } = groupsOf(service, pods, (name) => view.of("nodes").get(name))
     const changes = pack(service, groups, slices, this.#endpoints_max, (slice) => this.#parts.isOwn(slice, service))
     const { creates, deletes, updates } = changes
-    if (creates.length + deletes.length + updates.length + lost.length === 0) return undefined
+    if (creates.length + deletes.length + updates.length + podsWithoutNode.length === 0) return undefined
     sync.plan([], false, true)
-    yield* this.#write(sync, client, changes, since)
-    if (lost.length > 0) return yield* Effect.fail(new NotYet(`nothing is known of the node of ${keyOf(lost[0]!)}`))
+    yield* this.#write(sync, client, changes, triggerTime)
+    if (podsWithoutNode.length > 0) {
+      return yield* Effect.fail(new NotYet(`nothing is known of the node of ${keyOf(podsWithoutNode[0]!)}`))
+    }
     return undefined
   })
 
   /** Applies the changes and stops at the first failure. NamespaceTerminating is not a failure. */
   #write(
     sync: Sync<"services">, client: Services["client"], { creates, deletes, updates }: Changes,
-    since: string | undefined
+    triggerTime: string | undefined
   ): Effect.Effect<void, ApiError> {
     const hasDeletionTimestamp = sync.object.metadata.deletionTimestamp !== undefined
-    const made = Effect.gen({ self: this }, function*() {
+    const writes = Effect.gen({ self: this }, function*() {
       for (const slice of hasDeletionTimestamp ? [] : creates) {
-        this.#own.wrote(yield* this.#parts.create(sync, client, withTriggerTime(slice, since)))
+        this.#own.wrote(yield* this.#parts.create(sync, client, withTriggerTime(slice, triggerTime)))
       }
       for (const slice of updates) {
         this.#own.wrote(yield* sync.write({ verb: "update", resource: "endpointslices" },
-          client.update("endpointslices", withTriggerTime(slice, since))))
+          client.update("endpointslices", withTriggerTime(slice, triggerTime))))
       }
       for (const slice of deletes) {
         const { name, namespace, uid } = slice.metadata
@@ -161,14 +163,14 @@ class Reconciler {
         this.#own.deleted(slice)
       }
     })
-    return Effect.catch(made, (error) => hasCause(error, "NamespaceTerminating") ? Effect.void : Effect.fail(error))
+    return Effect.catch(writes, (error) => hasCause(error, "NamespaceTerminating") ? Effect.void : Effect.fail(error))
   }
 }
 
-const trigger = "endpoints.kubernetes.io/last-change-trigger-time"
-const withTriggerTime = (slice: GivenEndpointSlice, since: string | undefined): GivenEndpointSlice => {
-  const { [trigger]: _, ...others } = slice.metadata?.annotations ?? {}
-  const annotations = since === undefined ? others : { ...others, [trigger]: since }
+const triggerTimeAnnotation = "endpoints.kubernetes.io/last-change-trigger-time"
+const withTriggerTime = (slice: GivenEndpointSlice, triggerTime: string | undefined): GivenEndpointSlice => {
+  const { [triggerTimeAnnotation]: _, ...others } = slice.metadata?.annotations ?? {}
+  const annotations = triggerTime === undefined ? others : { ...others, [triggerTimeAnnotation]: triggerTime }
   return { ...slice, metadata: { ...slice.metadata, annotations } }
 }
 

@@ -128,13 +128,13 @@ class Collector {
 
   #miss(identity: Identity): Effect.Effect<void, StillVirtual> {
     // During the GET, the object may have been observed, deleted and referenced again.
-    const isSupposed = this.#graph.get(identity.uid)?.isVirtual === true
-    if (isSupposed) this.#record.owner(identity.uid, { type: "garbageOwner.missed" }, "unasked")
+    const isVirtual = this.#graph.get(identity.uid)?.isVirtual === true
+    if (isVirtual) this.#record.owner(identity.uid, { type: "garbageOwner.missed" }, "unasked")
     return this.#graph.missed(identity) ? Effect.fail(new StillVirtual()) : Effect.void
   }
 
   /** Runs `act` in a `Sync` of the controller framework, so that each write is recorded in the journal. */
-  #acting<A, E>(
+  #inSync<A, E>(
     queue: string, node: Node, object: ApiObject, act: (sync: Sync<Resource>) => Effect.Effect<A, E>
   ): Effect.Effect<A, E> {
     const { identity } = node
@@ -151,18 +151,18 @@ class Collector {
       const { dangling, solid, waiting } = owners
       const dependents = node.dependents.size
       const isKept = solid.length > 0 && dangling.length + waiting.length === 0
-      const follows = solid.length === 0 && waiting.length > 0 && dependents > 0
+      const deletesInForeground = solid.length === 0 && waiting.length > 0 && dependents > 0
       this.#record.dependent(identity.uid, { type: "garbage.judged", solid: solid.length, dangling: dangling.length,
         waiting: waiting.length, dependents },
-      isKept ? "kept" : solid.length > 0 ? "losingOwners" : follows ? "following" : "condemned")
+      isKept ? "kept" : solid.length > 0 ? "losingOwners" : deletesInForeground ? "following" : "condemned")
       if (isKept) return Effect.void
-      return this.#acting(deletionsName, node, latest, (sync) => Effect.catchTag(
-        this.#carryOut(sync, node, latest, owners, follows), "NotFound",
+      return this.#inSync(deletionsName, node, latest, (sync) => Effect.catchTag(
+        this.#carryOut(sync, node, latest, owners, deletesInForeground), "NotFound",
         () => Effect.ignore(this.#miss(identity))))
     })
   }
 
-  #carryOut(sync: Sync<Resource>, node: Node, latest: ApiObject, owners: Owners, follows: boolean) {
+  #carryOut(sync: Sync<Resource>, node: Node, latest: ApiObject, owners: Owners, deletesInForeground: boolean) {
     return Effect.gen({ self: this }, function*() {
       const { identity } = node
       const { uid } = identity
@@ -170,12 +170,12 @@ class Collector {
         yield* this.#requests.detach(sync, identity, [...owners.dangling, ...owners.waiting].map((owner) => owner.uid))
         return this.#record.dependent(uid, { type: "garbage.detached" }, "kept")
       }
-      if (follows && [...node.dependents].some(({ isDeletingDependents }) => isDeletingDependents)) {
+      if (deletesInForeground && [...node.dependents].some(({ isDeletingDependents }) => isDeletingDependents)) {
         // Owner and dependents may block each other in a cycle.
         yield* this.#requests.unblock(sync, identity, node.owners)
         this.#record.dependent(uid, { type: "garbage.unblocked" }, "following")
       }
-      const policy = follows ? "Foreground" : policyOf(latest)
+      const policy = deletesInForeground ? "Foreground" : policyOf(latest)
       yield* this.#requests.delete(sync, latest, identity, policy)
       this.#record.dependent(uid, { type: "garbage.deleted", policy }, "kept")
     }).pipe(Effect.tapError((failure) => Effect.sync(() =>
@@ -228,9 +228,9 @@ class Collector {
 
   /** Removes the owner reference from every dependent, even if some patches fail. */
   #strip(sync: Sync<Resource>, owner: string, dependents: ReadonlyArray<Node>): Effect.Effect<void, Failure> {
-    const each = dependents.map(({ identity }) =>
+    const patches = dependents.map(({ identity }) =>
       Effect.result(Effect.catchTag(this.#requests.detach(sync, identity, [owner]), "NotFound", () => Effect.void)))
-    return Effect.flatMap(Effect.all(each, { concurrency: "unbounded" }), (all) => {
+    return Effect.flatMap(Effect.all(patches, { concurrency: "unbounded" }), (all) => {
       const failed = all.find(Result.isFailure)
       return failed === undefined ? Effect.void : Effect.fail(failed.failure)
     })
@@ -241,7 +241,7 @@ class Collector {
   ): Effect.Effect<void, Failure> {
     // Record the informers' revisions: the dependents come from the caches, while all other reads are live.
     for (const resource of resources) this.#on.informers.of(resource).tell()
-    return this.#acting(queue, node, latest, release)
+    return this.#inSync(queue, node, latest, release)
   }
 }
 

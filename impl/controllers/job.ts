@@ -11,17 +11,17 @@
  */
 import { Effect, Result } from "effect"
 import {
-  byController, controller as make, controllerOf, type Outcome as Done, type Seen, together
+  byController, controller as make, controllerOf, type Outcome as WriteOutcome, type Seen, together
 } from "#impl/controller.ts"
 import type * as framework from "#impl/controller.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import type { Sync } from "#impl/controller/sync.ts"
-import { after, type BackOff, none } from "#impl/controllers/job/back-off.ts"
-import { condition, deadline_ms, type Outcome, outcomeOf } from "#impl/controllers/job/outcome.ts"
+import { updateBackOff, type BackOff, noBackOff } from "#impl/controllers/job/back-off.ts"
+import { condition, activeDeadlineIn_ms, type Outcome, outcomeOf } from "#impl/controllers/job/outcome.ts"
 import { isTracked } from "#impl/controllers/job/pods.ts"
 import { type Tally, tallyOf } from "#impl/controllers/job/tally.ts"
-import { ended, settled, tracked } from "#impl/controllers/job/tracking.ts"
-import { deletions, type Wanted, withoutFinalizer, writesOf } from "#impl/controllers/job/writes.ts"
+import { withTerminalCondition, countReleasedPods, trackPods } from "#impl/controllers/job/tracking.ts"
+import { deletions, type PlannedWrites, withoutFinalizer, writesOf } from "#impl/controllers/job/writes.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import * as limits from "#model/limits/controllers/job.ts"
 import { hasCondition, withCondition } from "#model/objects/conditions.ts"
@@ -51,90 +51,94 @@ const suspendedCondition = ({ spec: { suspend }, status }: Job, now_ms: number):
     : suspend ? condition("Suspended", "True", "JobSuspended", "Job suspended", now_ms)
       : condition("Suspended", "False", "JobResumed", "Job resumed", now_ms)
 
-const completes = ({ spec: { completions } }: Job, succeeded: number, active: number): boolean =>
+const isComplete = ({ spec: { completions } }: Job, succeeded: number, active: number): boolean =>
   active === 0 && (completions === undefined ? succeeded > 0 : succeeded >= completions)
 
-interface Found {
+interface Computed {
   readonly status: JobStatus
   readonly outcome: Outcome | undefined
 }
 /** Computes the status and outcome after the writes. `isManaged`: this sync reconciled the number of active pods. */
-const foundOf = (
-  { mayAct, object: job, wall_ms }: SyncInput, tally: Tally, decided: Outcome | undefined, isManaged: boolean,
-  done: Done
-): Found => {
-  const gone = tally.active.filter(({ metadata }) => done.deleted.has(metadata.uid))
-  const active = tally.active.length - gone.length + done.created
-  const outcome = decided !== undefined ? active === 0 && mayAct ? decided : undefined
-    : completes(job, tally.succeeded, active)
+const computeStatus = (
+  { expectationsSatisfied, object: job, wall_ms }: SyncInput, tally: Tally, decidedOutcome: Outcome | undefined,
+  isManaged: boolean,
+  writeOutcome: WriteOutcome
+): Computed => {
+  const deletedPods = tally.active.filter(({ metadata }) => writeOutcome.deleted.has(metadata.uid))
+  const active = tally.active.length - deletedPods.length + writeOutcome.created
+  const outcome = decidedOutcome !== undefined ? active === 0 && expectationsSatisfied ? decidedOutcome : undefined
+    : isComplete(job, tally.succeeded, active)
       ? condition("SuccessCriteriaMet", "True", "CompletionsReached", "Reached expected number of succeeded pods",
         wall_ms) : undefined
-  const pause = isManaged && outcome === undefined ? suspendedCondition(job, wall_ms) : undefined
+  const suspension = isManaged && outcome === undefined ? suspendedCondition(job, wall_ms) : undefined
   const { active: _active, startTime, ...status } = job.status
   const now = job.spec.suspend ? undefined : timeOf(wall_ms)
-  const began = pause === undefined ? startTime ?? now : now
+  const newStartTime = suspension === undefined ? startTime ?? now : now
   return {
     outcome,
     status: {
-      ...status, ...(active === 0 ? {} : { active }), ready: tally.ready - gone.filter(isReady).length,
-      terminating: tally.terminating + gone.length, ...(began === undefined ? {} : { startTime: began }),
-      ...(pause === undefined ? {} : { conditions: withCondition(status.conditions ?? [], pause) })
+      ...status, ...(active === 0 ? {} : { active }), ready: tally.ready - deletedPods.filter(isReady).length,
+      terminating: tally.terminating + deletedPods.length,
+      ...(newStartTime === undefined ? {} : { startTime: newStartTime }),
+      ...(suspension === undefined ? {} : { conditions: withCondition(status.conditions ?? [], suspension) })
     }
   }
 }
 
 const act = (sync: Sync<"jobs">, input: SyncInput): Effect.Effect<number | undefined, ApiError> =>
   Effect.gen(function*() {
-    const { mayAct, memory, object: job, owned, parts, wall_ms } = input
+    const { expectationsSatisfied, memory, object: job, owned, parts, wall_ms } = input
     const tally = tallyOf(job, owned)
-    const backOff = after(memory.get(job.metadata.uid) ?? none, tally.newlySucceeded, tally.newlyFailed)
-    const decided = outcomeOf(job, tally, wall_ms)
-    const isManaged = decided === undefined && mayAct && job.metadata.deletionTimestamp === undefined
-    const { wait_ms = Infinity, writes }: Wanted = isManaged ? parts.writes(job, tally, backOff, wall_ms)
-      : { writes: decided === undefined ? [] : deletions(tally.active, false) }
-    let done: Done = { created: 0, deleted: new Set() }
+    const backOff = updateBackOff(memory.get(job.metadata.uid) ?? noBackOff, tally.newlySucceeded, tally.newlyFailed)
+    const decidedOutcome = outcomeOf(job, tally, wall_ms)
+    const isManaged = decidedOutcome === undefined && expectationsSatisfied
+      && job.metadata.deletionTimestamp === undefined
+    const { wait_ms = Infinity, writes }: PlannedWrites = isManaged ? parts.writes(job, tally, backOff, wall_ms)
+      : { writes: decidedOutcome === undefined ? [] : deletions(tally.active, false) }
+    let writeOutcome: WriteOutcome = { created: 0, deleted: new Set() }
     if (writes.length > 0) {
       sync.plan(writes, true, true)
       // A finishing Job deletes its pods even with unsatisfied expectations (deleteActivePods).
-      done = yield* sync.carryOut(writes, mayAct)
+      writeOutcome = yield* sync.carryOut(writes, expectationsSatisfied)
     }
-    const found = foundOf(input, tally, decided, isManaged, done)
-    yield* count(sync, input, tally, found, () => memory.set(job.metadata.uid, backOff))
-    if (done.failure !== undefined) return yield* Effect.fail(done.failure)
-    const again_ms = Math.min(wait_ms, deadline_ms(job, wall_ms))
-    return decided !== undefined || again_ms === Infinity ? undefined : again_ms
+    const computed = computeStatus(input, tally, decidedOutcome, isManaged, writeOutcome)
+    yield* trackFinishedPods(sync, input, tally, computed, () => memory.set(job.metadata.uid, backOff))
+    if (writeOutcome.failure !== undefined) return yield* Effect.fail(writeOutcome.failure)
+    const again_ms = Math.min(wait_ms, activeDeadlineIn_ms(job, wall_ms))
+    return decidedOutcome !== undefined || again_ms === Infinity ? undefined : again_ms
   })
 
 /**
  * Writes uncountedTerminatedPods, removes the pods' finalizers, then updates the counters. After a crash between two
  * steps, the next sync resumes from the stored state.
  */
-const count = (
-  sync: Sync<"jobs">, { object: job, owned, wall_ms }: SyncInput, tally: Tally, { outcome, status: found }: Found,
-  remember: () => void
+const trackFinishedPods = (
+  sync: Sync<"jobs">, { object: job, owned, wall_ms }: SyncInput, tally: Tally, { outcome, status: computed }: Computed,
+  saveBackOff: () => void
 ): Effect.Effect<void, ApiError> => Effect.gen(function*() {
   const put = (status: JobStatus, on: Job): Effect.Effect<Job, ApiError> => {
     sync.acts()
     return sync.put(status, on)
   }
-  const held = new Set(owned.filter(isTracked).map(({ metadata }) => metadata.uid))
-  const listed = tracked(job, settled(found, held), tally, outcome, wall_ms)
+  const trackedUids = new Set(owned.filter(isTracked).map(({ metadata }) => metadata.uid))
+  const tracking = trackPods(job, countReleasedPods(computed, trackedUids), tally, outcome, wall_ms)
   let written = job
-  if (!equal(listed.status, job.status)) {
-    written = yield* put(listed.status, job)
-    remember()
+  if (!equal(tracking.status, job.status)) {
+    written = yield* put(tracking.status, job)
+    saveBackOff()
   }
-  const removals = yield* Effect.all(listed.released.map((pod) => {
+  const removals = yield* Effect.all(tracking.released.map((pod) => {
     sync.acts()
     return Effect.result(sync.patch("pods", pod, withoutFinalizer))
   }), { concurrency: "unbounded" })
   let failure: ApiError | undefined
   for (const [i, removal] of removals.entries()) {
-    if (Result.isSuccess(removal) || removal.failure._tag === "NotFound") held.delete(listed.released[i]!.metadata.uid)
+    if (Result.isSuccess(removal)
+      || removal.failure._tag === "NotFound") trackedUids.delete(tracking.released[i]!.metadata.uid)
     else failure ??= removal.failure
   }
-  const counted = settled(written.status, held)
-  const status = failure === undefined ? ended(counted, listed) : counted
+  const counted = countReleasedPods(written.status, trackedUids)
+  const status = failure === undefined ? withTerminalCondition(counted, tracking) : counted
   if (status !== written.status) yield* put(status, written)
   if (failure !== undefined) return yield* Effect.fail(failure)
 })

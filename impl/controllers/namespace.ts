@@ -15,13 +15,13 @@ import { queueBackoff_ms, slowestRetry_ms } from "#model/limits/client.ts"
 import { syncDelay_ms, workers } from "#model/limits/controllers/namespace.ts"
 import { contentFinalizer, type Namespace } from "#model/objects/namespace.ts"
 
-interface Own {
+interface OwnParts {
   /** Reads the live namespace, since the cached one may be an earlier one of that name. Undefined if it is gone. */
   readonly live: (on: Services, cached: Namespace) => Effect.Effect<Namespace | undefined, ApiError>
   /** Whether other resources are kept until all pods are gone, since they may protect or serve the pods. */
   readonly waitsForPods: boolean
 }
-export type Parts = FrameworkParts & Own
+export type Parts = FrameworkParts & OwnParts
 
 const live = ({ client }: Services, { metadata: { name } }: Namespace) =>
   Effect.catchTag(client.get("namespaces", "", name), "NotFound", () => Effect.succeed(undefined))
@@ -33,29 +33,29 @@ const finalize = (sync: Sync<"namespaces">, on: Services, namespace: Namespace):
   return sync.write({ verb: "update", resource: "namespaces", subresource: "finalize", uid },
     on.client.finalize({ ...namespace, spec: { ...spec, finalizers } })).pipe(
     Effect.asVoid, Effect.catchTag("NotFound", () => Effect.void),
-    Effect.catchTag("Conflict", (conflict) => Effect.flatMap(live(on, namespace), (now) => now === undefined
-      ? Effect.void : now.metadata.uid === uid ? finalize(sync, on, now) : Effect.fail(conflict))))
+    Effect.catchTag("Conflict", (conflict) => Effect.flatMap(live(on, namespace), (current) => current === undefined
+      ? Effect.void : current.metadata.uid === uid ? finalize(sync, on, current) : Effect.fail(conflict))))
 }
 
 const act = (
-  sync: Sync<"namespaces">, { parts }: Seen<"namespaces", never, Own>, on: Services
+  sync: Sync<"namespaces">, { parts }: Seen<"namespaces", never, OwnParts>, on: Services
 ): Effect.Effect<number | undefined, ApiError | StillThere> => Effect.gen(function*() {
   sync.begin()
   const namespace = yield* parts.live(on, sync.object)
   if (namespace?.metadata.deletionTimestamp === undefined || (namespace.spec.finalizers ?? []).length === 0) return
   sync.plan([], false, true)
-  const left = yield* deleteContent(on, sync, namespace, parts.waitsForPods)
+  const remainder = yield* deleteContent(on, sync, namespace, parts.waitsForPods)
   const { conditions: before = [] } = namespace.status
-  const conditions = conditionsAfter(before, left, on.process.wall_ms())
+  const conditions = conditionsAfter(before, remainder, on.process.wall_ms())
   // The conditions are only informational, so a failed status update does not stop the deletion.
   const current = conditions === before ? namespace
     : yield* Effect.orElseSucceed(sync.put({ ...namespace.status, conditions }, namespace), () => namespace)
-  if (left.failures.length > 0) return yield* Effect.fail(left.failures[0]!)
-  if (left.estimate_s > 0) return (Math.floor(left.estimate_s / 2) + 1) * 1000
+  if (remainder.failures.length > 0) return yield* Effect.fail(remainder.failures[0]!)
+  if (remainder.estimate_s > 0) return (Math.floor(remainder.estimate_s / 2) + 1) * 1000
   return yield* Effect.as(finalize(sync, on, current), undefined)
 })
 
-export const controller = make<"namespaces", never, Own>("namespace-controller", {
+export const controller = make<"namespaces", never, OwnParts>("namespace-controller", {
   queue: "namespace", of: "namespaces", workers, delay_ms: syncDelay_ms, parts: { waitsForPods: true, live },
   limiter: { first_ms: queueBackoff_ms, max_ms: slowestRetry_ms["namespace"]! },
   wakes: ({ metadata }) => metadata.deletionTimestamp !== undefined, act

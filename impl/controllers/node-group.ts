@@ -17,7 +17,7 @@ import { scaleUpFor, type Simulate, templateOf } from "#impl/controllers/node-gr
 import {
   defaultScaleDownParts, ScaleDown, type ScaleDownParts, watched
 } from "#impl/controllers/node-group/scale-down.ts"
-import { type Census, censusOf, isWaiting, unregisteredOf } from "#impl/controllers/node-group/census.ts"
+import { type Census, censusOf, isUnschedulable, unregisteredOf } from "#impl/controllers/node-group/census.ts"
 import { journalOf, type StateOf } from "#impl/journal.ts"
 import { Cloud, type CloudFailed, type Instance, type InstanceGroup } from "#impl/ports/cloud.ts"
 import type { CloudController } from "#impl/ports/controllers.ts"
@@ -29,7 +29,7 @@ import { millisOf } from "#model/objects/time.ts"
 
 export interface Parts extends ScaleDownParts {
   /** The new target size of a group, by default relative to the size that the cloud reports. */
-  readonly sizeOf: (group: InstanceGroup, by: number, asked: number | undefined) => number
+  readonly sizeOf: (group: InstanceGroup, by: number, requestedSize: number | undefined) => number
   /** Whether upcoming machines count as capacity for unschedulable pods. */
   readonly countsUpcoming: boolean
 }
@@ -43,7 +43,7 @@ interface GroupState {
   state: State
   since_ms: number
   failures: number
-  asked: number | undefined
+  requestedSize: number | undefined
 }
 
 class Autoscaler {
@@ -56,12 +56,12 @@ class Autoscaler {
   /** When each machine without a Node was first seen, by instance ID. */
   #unregistered: ReadonlyMap<string, number> = new Map()
   /** The IDs of removed machines. The cloud may list them for a few more seconds, while its groups exclude them. */
-  readonly #returned = new Set<string>()
+  readonly #removedIds = new Set<string>()
 
   constructor(on: Services, cloud: Cloud["Service"], simulate: Simulate, parts: Parts) {
     this.#on = on
     this.#cloud = {
-      ...cloud, remove: (id) => Effect.tap(cloud.remove(id), () => Effect.sync(() => this.#returned.add(id)))
+      ...cloud, remove: (id) => Effect.tap(cloud.remove(id), () => Effect.sync(() => this.#removedIds.add(id)))
     }
     this.#simulate = simulate
     this.#parts = parts
@@ -71,12 +71,12 @@ class Autoscaler {
   /** One pass. A failed cloud call ends it. */
   readonly round: Effect.Effect<void> = Effect.ignore(Effect.gen({ self: this }, function*() {
     const groups = yield* this.#cloud.groups
-    const instances = (yield* this.#cloud.instances).filter(({ id }) => !this.#returned.has(id))
+    const instances = (yield* this.#cloud.instances).filter(({ id }) => !this.#removedIds.has(id))
     const { informers } = this.#on
     const nodes = [...informers.of("nodes").values()]
     const late = this.#lateOf(unregisteredOf(instances, nodes))
     const census = censusOf(groups, instances, nodes, [...informers.of("pods").values()], late)
-    for (const group of groups) this.#follow(group, census)
+    for (const group of groups) this.#updateGroupState(group, census)
     if (yield* this.#removeUnprovisioned(census)) return
     if (yield* this.#scaleUp(census)) return
     yield* this.#scaleDown.evaluate(census)
@@ -94,7 +94,7 @@ class Autoscaler {
   #stateOf(name: string): GroupState {
     let groupState = this.#groupStates.get(name)
     if (groupState === undefined) {
-      this.#groupStates.set(name, groupState = { state: "steady", since_ms: 0, failures: 0, asked: undefined })
+      this.#groupStates.set(name, groupState = { state: "steady", since_ms: 0, failures: 0, requestedSize: undefined })
     }
     return groupState
   }
@@ -109,17 +109,17 @@ class Autoscaler {
     this.#record(name, { type: "nodeGroup.failed", reason }, "backedOff")
   }
 
-  #follow({ name }: InstanceGroup, { upcoming }: Census): void {
+  #updateGroupState({ name }: InstanceGroup, { upcoming }: Census): void {
     const groupState = this.#stateOf(name)
-    const past_ms = this.#on.process.monotonic_ms() - groupState.since_ms
+    const elapsed_ms = this.#on.process.monotonic_ms() - groupState.since_ms
     if (groupState.state === "backedOff") {
       const backoff_ms = exponentialBackoff_ms(limits.backoff_ms, limits.backoff_ms_max, groupState.failures - 1)
-      if (past_ms >= backoff_ms) this.#record(name, { type: "nodeGroup.reopened" }, "steady")
+      if (elapsed_ms >= backoff_ms) this.#record(name, { type: "nodeGroup.reopened" }, "steady")
     } else if (groupState.state === "growing") {
       if (upcoming.get(name) === 0) {
         groupState.failures = 0
         this.#record(name, { type: "nodeGroup.completed" }, "steady")
-      } else if (past_ms >= limits.provision_ms_max) this.#failed(name, "timeout")
+      } else if (elapsed_ms >= limits.provision_ms_max) this.#failed(name, "timeout")
     }
   }
 
@@ -128,37 +128,37 @@ class Autoscaler {
     for (const { group } of failed) {
       if (this.#stateOf(group).state !== "backedOff") this.#failed(group, "no machine came")
     }
-    const spare = groups.flatMap(({ name, size, size_min }) => {
-      const left = size - failed.filter(({ group }) => group === name).length
-      return late.filter(({ group }) => group === name).slice(0, Math.max(0, left - size_min))
+    const removableLate = groups.flatMap(({ name, size, size_min }) => {
+      const remainingSize = size - failed.filter(({ group }) => group === name).length
+      return late.filter(({ group }) => group === name).slice(0, Math.max(0, remainingSize - size_min))
     })
-    const all = [...failed, ...spare]
+    const all = [...failed, ...removableLate]
     return Effect.as(Effect.forEach(all, ({ id }) => this.#cloud.remove(id), { discard: true }), all.length > 0)
   }
 
   /** Returns true if a scale-up was requested, or is postponed because all unschedulable pods are too new. */
   #scaleUp({ groups, nodes, pods, upcoming }: Census): Effect.Effect<boolean> {
     const { informers, process } = this.#on
-    const waiting = pods.filter(isWaiting)
-    if (waiting.length === 0) return Effect.succeed(false)
+    const unschedulablePods = pods.filter(isUnschedulable)
+    if (unschedulablePods.length === 0) return Effect.succeed(false)
     // More pods of the same batch may be about to arrive.
     const isYoung = ({ metadata }: Pod): boolean =>
       process.wall_ms() - millisOf(metadata.creationTimestamp) < limits.newPodAge_ms
-    if (waiting.every(isYoung)) return Effect.succeed(true)
-    const coming = !this.#parts.countsUpcoming ? [] : groups.flatMap((group) =>
+    if (unschedulablePods.every(isYoung)) return Effect.succeed(true)
+    const upcomingNodes = !this.#parts.countsUpcoming ? [] : groups.flatMap((group) =>
       Array.from({ length: upcoming.get(group.name)! }, (_, i) => templateOf(group, `coming-${i}`)))
-    const simulation = this.#simulate([...nodes, ...coming], pods)
-    const left = waiting.filter((pod) => simulation.place(pod) === undefined)
-    const open = groups.filter(({ name }) => this.#stateOf(name).state !== "backedOff")
-    const scaleUp = scaleUpFor(open, left, () => {
-      const fresh = this.#simulate([...nodes, ...coming], pods)
-      for (const pod of waiting) fresh.place(pod)
-      return fresh
+    const simulation = this.#simulate([...nodes, ...upcomingNodes], pods)
+    const unplacedPods = unschedulablePods.filter((pod) => simulation.place(pod) === undefined)
+    const eligibleGroups = groups.filter(({ name }) => this.#stateOf(name).state !== "backedOff")
+    const scaleUp = scaleUpFor(eligibleGroups, unplacedPods, () => {
+      const freshSimulation = this.#simulate([...nodes, ...upcomingNodes], pods)
+      for (const pod of unschedulablePods) freshSimulation.place(pod)
+      return freshSimulation
     })
     if (scaleUp === undefined) return Effect.succeed(false)
     const { by, group, pods: count } = scaleUp
-    const size = this.#parts.sizeOf(group, by, this.#stateOf(group.name).asked)
-    this.#stateOf(group.name).asked = size
+    const size = this.#parts.sizeOf(group, by, this.#stateOf(group.name).requestedSize)
+    this.#stateOf(group.name).requestedSize = size
     for (const kind of watched) informers.of(kind).tell()
     this.#record(group.name, { type: "nodeGroup.asked", size, by, pods: count }, "asking")
     this.#scaleDown.forget()

@@ -1,6 +1,6 @@
 /**
- * Spec: model/controllers/node-lifecycle.ts. node-lifecycle: detects unhealthy nodes, taints them and evicts their
- * pods.
+ * node-lifecycle: detects unhealthy nodes, taints them and evicts their pods. Spec:
+ * model/controllers/node-lifecycle.ts.
  *
  * Every 5 s a monitor pass checks all nodes, synchronously and without writes if nothing changed. A work queue then
  * syncs each node that needs it. Syncs depend on the current state, not on past events, so a new leader finishes
@@ -216,9 +216,9 @@ class NodeLifecycle implements Host {
   }
 
   reconsider(health: Health): void {
-    const wanted = evictingKeyOf(health.ready)
+    const desiredKey = evictingKeyOf(health.ready)
     health.hasTaintWork = noScheduleChange(health.node) !== undefined
-      || evictingKeys(health.node).some((key) => key !== wanted)
+      || evictingKeys(health.node).some((key) => key !== desiredKey)
     if (this.#needsWork(health, this.#process.monotonic_ms())) this.#queue.add(health.name)
   }
 
@@ -275,21 +275,21 @@ class NodeLifecycle implements Host {
   #correctEvictingTaints(health: Health) {
     return Effect.gen({ self: this }, function*() {
       const keys = evictingKeys(health.node)
-      const wanted = evictingKeyOf(health.ready)
+      const desiredKey = evictingKeyOf(health.ready)
       const change = (add: ReadonlyArray<EvictingKey>, remove: ReadonlyArray<EvictingKey>) => Effect.map(
         this.#writer.changeTaints(health.node, { add: add.map(evictingTaint), remove: remove.map(evictingTaint) }),
         (node) => this.adopt(health, node))
-      if (health.clear !== undefined || wanted === undefined) {
-        const why = health.clear ?? "ready"
+      if (health.clear !== undefined || desiredKey === undefined) {
+        const reason = health.clear ?? "ready"
         yield* change([], keys)
         health.clear = undefined
-        return this.#zones.clear(health, why)
+        return this.#zones.clear(health, reason)
       }
-      const wrong = keys.filter((key) => key !== wanted)
-      if (wrong.length === 0) return
-      yield* change([wanted], [])
-      yield* change([], wrong)
-      if (!this.#events.isRecorded(health, wanted)) this.#events.tainted(health, "nodeTaint.swapped", wanted)
+      const obsoleteKeys = keys.filter((key) => key !== desiredKey)
+      if (obsoleteKeys.length === 0) return
+      yield* change([desiredKey], [])
+      yield* change([], obsoleteKeys)
+      if (!this.#events.isRecorded(health, desiredKey)) this.#events.tainted(health, "nodeTaint.swapped", desiredKey)
     })
   }
 

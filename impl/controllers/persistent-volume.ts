@@ -23,17 +23,17 @@ export interface Parts extends kit.Parts, Own {}
 
 const claimOf = ({ spec: { claimRef } }: PersistentVolume): ReadonlyArray<string> =>
   claimRef === undefined ? [] : [`${claimRef.namespace}/${claimRef.name}`]
-const isWaiting = (claim: PersistentVolumeClaim): ReadonlyArray<string> =>
+const unboundIndex = (claim: PersistentVolumeClaim): ReadonlyArray<string> =>
   annotationOf(claim, bindCompleted) === undefined ? ["waiting"] : []
-const waiting = (view: Informers["Service"]): ReadonlyArray<string> =>
-  view.of("persistentvolumeclaims").index("waiting", isWaiting)("waiting").map(keyOf)
+const unboundClaims = (view: Informers["Service"]): ReadonlyArray<string> =>
+  view.of("persistentvolumeclaims").index("waiting", unboundIndex)("waiting").map(keyOf)
 
 const claims = make<"persistentvolumeclaims">("persistentvolume-binder-controller", {
   queue: "claims", of: "persistentvolumeclaims", workers, parts: {},
   also: {
     persistentvolumes: (volume, view, change) => volume.spec.claimRef !== undefined ? claimOf(volume)
-      : change === "deleted" ? [] : waiting(view),
-    storageclasses: (_class, view) => waiting(view)
+      : change === "deleted" ? [] : unboundClaims(view),
+    storageclasses: (_class, view) => unboundClaims(view)
   },
   act: syncClaim
 })

@@ -144,9 +144,9 @@ class Collector {
 
   /** Checks with a live GET whether the node is gone. If the request fails, the quarantine restarts. */
   #isMissing(name: string): Effect.Effect<boolean> {
-    const gone = { type: "nodeQuarantine.checked", isMissing: true } as const
+    const missingEvent = { type: "nodeQuarantine.checked", isMissing: true } as const
     if (!this.#parts.readsLiveNode) {
-      this.#writeNode(name, gone, "missing")
+      this.#writeNode(name, missingEvent, "missing")
       return Effect.succeed(true)
     }
     return Effect.match(this.#on.client.get("nodes", "", name), {

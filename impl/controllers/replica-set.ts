@@ -61,45 +61,45 @@ interface Counts {
   readonly status: Pick<ReplicaSetStatus, "replicas" | "fullyLabeledReplicas" | "readyReplicas" | "availableReplicas"
     | "terminatingReplicas">
   /** Time until the next ready pod reaches minReadySeconds (FindMinNextPodAvailabilityCheck). */
-  readonly next_ms: number
+  readonly nextAvailableIn_ms: number
 }
 const podsOf = perObjectCacheBy(({ template }: ReplicaSet["spec"], pod: Pod) => ({
   isActive: isActive(pod), isTerminating: isTerminating(pod), ready_ms: readySince(pod),
-  isLabelled: selects({ matchLabels: template.metadata.labels ?? {} }, pod.metadata.labels ?? {})
+  isFullyLabeled: selects({ matchLabels: template.metadata.labels ?? {} }, pod.metadata.labels ?? {})
 }))
 const countsOf = ({ spec }: ReplicaSet, owned: ReadonlyArray<Pod>, now_ms: number): Counts => {
   const minReady_ms = (spec.minReadySeconds ?? 0) * 1000
   let [replicas, fullyLabeledReplicas, readyReplicas, availableReplicas, terminatingReplicas] = [0, 0, 0, 0, 0]
-  let next_ms = Infinity
+  let nextAvailableIn_ms = Infinity
   for (const pod of podsOf(spec).of(owned)) {
     if (pod.isTerminating) terminatingReplicas++
     if (!pod.isActive) continue
     replicas++
-    if (pod.isLabelled) fullyLabeledReplicas++
+    if (pod.isFullyLabeled) fullyLabeledReplicas++
     if (pod.ready_ms === undefined) continue
     readyReplicas++
-    const left_ms = minReady_ms === 0 ? 0 : pod.ready_ms + minReady_ms - now_ms
-    if (left_ms <= 0) availableReplicas++
-    else next_ms = Math.min(next_ms, left_ms)
+    const availableIn_ms = minReady_ms === 0 ? 0 : pod.ready_ms + minReady_ms - now_ms
+    if (availableIn_ms <= 0) availableReplicas++
+    else nextAvailableIn_ms = Math.min(nextAvailableIn_ms, availableIn_ms)
   }
   const status = { replicas, fullyLabeledReplicas, readyReplicas, availableReplicas, terminatingReplicas }
-  return { status, next_ms }
+  return { status, nextAvailableIn_ms }
 }
 
-const counted = ["replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas",
+const countFields = ["replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas",
   "observedGeneration"] as const
 const isSame = (a: ReplicaSetStatus, b: ReplicaSetStatus): boolean =>
   a.terminatingReplicas === b.terminatingReplicas && a.conditions === b.conditions &&
-    counted.every((field) => (a[field] ?? 0) === (b[field] ?? 0))
+    countFields.every((field) => (a[field] ?? 0) === (b[field] ?? 0))
 
 export const plan = (
-  { mayAct, object, owned, parts, view, wall_ms }: Seen<"replicasets", "pods", Pick<Parts, "victims">>
+  { expectationsSatisfied, object, owned, parts, view, wall_ms }: Seen<"replicasets", "pods", Pick<Parts, "victims">>
 ): Plan<"replicasets"> => {
-  const { next_ms, status } = countsOf(object, owned, wall_ms)
+  const { nextAvailableIn_ms, status } = countsOf(object, owned, wall_ms)
   const difference = status.replicas - object.spec.replicas
   const count = Math.min(Math.abs(difference), limits.burstReplicas_max)
   let writes: ReadonlyArray<Write> = []
-  if (mayAct && object.metadata.deletionTimestamp === undefined) {
+  if (expectationsSatisfied && object.metadata.deletionTimestamp === undefined) {
     if (difference < 0) {
       const pod = podOf(object)
       writes = Array.from({ length: count }, () => ({ verb: "create", resource: "pods", object: pod }))
@@ -115,7 +115,7 @@ export const plan = (
         observedGeneration: object.metadata.generation, ...conditionsOf(object, difference, wall_ms, failure) }
       return isSame(object.status, after) ? undefined : after
     },
-    ...(next_ms === Infinity ? {} : { again_ms: next_ms })
+    ...(nextAvailableIn_ms === Infinity ? {} : { again_ms: nextAvailableIn_ms })
   }
 }
 

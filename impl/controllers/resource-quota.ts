@@ -33,13 +33,13 @@ export interface Parts extends framework.Parts {
     Effect.Effect<unknown, ApiError>
 }
 
-const counted = resources.filter((resource) => kinds[resource].namespaced)
+const namespacedResources = resources.filter((resource) => kinds[resource].namespaced)
 
 /** The total usage of the objects in the informer caches. */
 const usedOf = (quota: ResourceQuota, view: View, now_ms: number): Quantities => {
   const { metadata: { namespace }, spec: { hard = {} } } = quota
   let used: Quantities = {}
-  for (const resource of counted) {
+  for (const resource of namespacedResources) {
     const names = takenFrom(resource, Object.keys(hard))
     if (names.length === 0) continue
     used = { ...used, ...Object.fromEntries(names.map((name) => [name, "0"])) }
@@ -55,7 +55,7 @@ const usedOf = (quota: ResourceQuota, view: View, now_ms: number): Quantities =>
 const isUncounted = ({ spec, status: { hard, used = {} } }: ResourceQuota): boolean => {
   if (hard === undefined || !isSame(spec.hard ?? {}, hard)) return true
   const missing = Object.keys(hard).filter((name) => used[name] === undefined)
-  return missing.length > 0 && counted.some((resource) => takenFrom(resource, missing).length > 0)
+  return missing.length > 0 && namespacedResources.some((resource) => takenFrom(resource, missing).length > 0)
 }
 
 /** Whether the event may release quota. Additions are charged by admission in the API server. */
@@ -64,8 +64,8 @@ const releasesQuota = (object: ApiObject, change: ObjectChange, before?: ApiObje
   if (before!.metadata.uid !== object.metadata.uid) return true
   if (object.kind === "Service") return object.spec.type !== (before as typeof object).spec.type
   if (object.kind !== "Pod") return false
-  const was = before as typeof object
-  return isTerminating(was) !== isTerminating(object) || (isCharged(was, 0) && !isCharged(object, 0))
+  const oldPod = before as typeof object
+  return isTerminating(oldPod) !== isTerminating(object) || (isCharged(oldPod, 0) && !isCharged(object, 0))
 }
 const quotasOf = (resource: Resource) => (
   object: ApiObject, view: View, change: ObjectChange, before?: ApiObject
@@ -93,6 +93,6 @@ export const controller = make<"resourcequotas", never, Pick<Parts, "report">>("
   queue: "resourcequota_primary", of: "resourcequotas", workers: limits.workers,
   // A status update by admission does not trigger a recount.
   wakes: (quota, isNew) => isNew || isUncounted(quota),
-  also: Object.fromEntries(counted.map((resource) => [resource, quotasOf(resource)])),
+  also: Object.fromEntries(namespacedResources.map((resource) => [resource, quotasOf(resource)])),
   parts: { report: (sync, status) => sync.put(status) }, act
 })

@@ -34,17 +34,17 @@ class Router {
   readonly round: Effect.Effect<void> = Effect.ignore(Effect.gen({ self: this }, function*() {
     const routes = yield* this.#cloud.routes
     const nodes = [...this.#on.informers.of("nodes").values()].filter(({ spec }) => spec.podCIDR !== undefined)
-    const isOf = ({ metadata, spec }: Node) => ({ node, range }: Route): boolean =>
+    const isRouteOf = ({ metadata, spec }: Node) => ({ node, range }: Route): boolean =>
       node === metadata.name && range === spec.podCIDR
     for (const route of routes) {
-      if (nodes.some((node) => isOf(node)(route))) continue
+      if (nodes.some((node) => isRouteOf(node)(route))) continue
       yield* Effect.match(this.#cloud.unroute(route.name), {
         onFailure: () => {},
         onSuccess: () => this.#record(route.node, { type: "nodeRoute.removed", range: route.range })
       })
     }
     for (const node of nodes) {
-      const isRouted = routes.some(isOf(node)) || (yield* this.#create(node))
+      const isRouted = routes.some(isRouteOf(node)) || (yield* this.#create(node))
       yield* this.#updateCondition(node, isRouted)
     }
   }))
@@ -65,11 +65,11 @@ class Router {
 
   /** Updates the NetworkUnavailable condition if it has changed. The next pass retries after a failure. */
   #updateCondition({ metadata: { name }, status }: Node, isRouted: boolean): Effect.Effect<void> {
-    const wanted = conditionOf(isRouted)
-    const now = status.conditions?.find(({ type }) => type === limits.condition)
-    if (now?.status === wanted.status && now.reason === wanted.reason) return Effect.void
+    const desired = conditionOf(isRouted)
+    const current = status.conditions?.find(({ type }) => type === limits.condition)
+    if (current?.status === desired.status && current.reason === desired.reason) return Effect.void
     const time = timeOf(this.#on.process.wall_ms())
-    const condition = { type: limits.condition, ...wanted, lastHeartbeatTime: time, lastTransitionTime: time }
+    const condition = { type: limits.condition, ...desired, lastHeartbeatTime: time, lastTransitionTime: time }
     return Effect.ignore(this.#on.client.patchStatus("nodes", "", name, { status: { conditions: [condition] } },
       "strategic"))
   }

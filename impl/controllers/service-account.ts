@@ -9,8 +9,8 @@ import { defaultAccount, workers } from "#model/limits/controllers/service-accou
 
 const plan = ({ object, view }: Seen<"namespaces", never, {}>): Plan<"namespaces"> => {
   const { metadata: { name: namespace }, status: { phase } } = object
-  const isThere = view.of("serviceaccounts").get(`${namespace}/${defaultAccount}`) !== undefined
-  return { writes: phase !== "Active" || isThere ? [] : [{
+  const exists = view.of("serviceaccounts").get(`${namespace}/${defaultAccount}`) !== undefined
+  return { writes: phase !== "Active" || exists ? [] : [{
     verb: "create", resource: "serviceaccounts", mayExist: true,
     object: { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: defaultAccount, namespace } }
   }] }

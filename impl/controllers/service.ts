@@ -35,7 +35,8 @@ export const defaultParts: Parts = {
   mayHaveBalancer: ({ metadata }) => metadata.deletionTimestamp === undefined
 }
 
-const isBalanced = ({ spec }: Service): boolean => spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined
+const needsLoadBalancer = ({ spec }: Service): boolean =>
+  spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined
 const hasFinalizer = ({ metadata }: Service): boolean => metadata.finalizers?.includes(limits.cleanupFinalizer) === true
 const nameOf = ({ metadata }: Service): string => `a${metadata.uid.split("-").join("")}`.slice(0, limits.name_max)
 const isHost = ({ metadata, spec }: Node): boolean => metadata.deletionTimestamp === undefined
@@ -56,7 +57,7 @@ const syncService = (cloud: Cloud["Service"]) => (
   const setFinalizers = (finalizers: ReadonlyArray<string>) => sync.write({ verb: "patch", resource: "services", uid },
     Effect.suspend(() => on.client.patch("services", namespace, name, { metadata: { resourceVersion, finalizers } })))
   const remove = cloudCall(cloud.unbalance(nameOf(object)))
-  if (!isBalanced(object) || !parts.mayHaveBalancer(object)) {
+  if (!needsLoadBalancer(object) || !parts.mayHaveBalancer(object)) {
     if (!hasFinalizer(object)) return undefined
     sync.plan([], false, true)
     // A terminating Service that other finalizers keep must not advertise the deleted load balancer.
@@ -74,11 +75,11 @@ const syncService = (cloud: Cloud["Service"]) => (
   const desired = JSON.stringify([hosts, ports, check])
   if (memory.get(uid) === desired && object.status.loadBalancer.ingress !== undefined) return undefined
   sync.plan([], false, true)
-  const kept = hasFinalizer(object) ? object
+  const withFinalizer = hasFinalizer(object) ? object
     : yield* parts.hold(setFinalizers([...others, limits.cleanupFinalizer]), object, on, remove)
   const ip = yield* cloudCall(cloud.balance({ name: nameOf(object), ports, hosts, check }))
   if (object.status.loadBalancer.ingress?.[0]?.ip !== ip) {
-    yield* sync.put({ ...kept.status, loadBalancer: { ingress: [{ ip, ipMode: "VIP" }] } }, kept)
+    yield* sync.put({ ...withFinalizer.status, loadBalancer: { ingress: [{ ip, ipMode: "VIP" }] } }, withFinalizer)
   }
   memory.set(uid, desired)
   return undefined
@@ -91,10 +92,10 @@ export const controller = (replaced: Partial<Parts> = {}): CloudController => ({
   run: Effect.flatMap(Cloud, (cloud) => make<"services", never, Parts, Memory>(name, {
     queue: "service_lb", of: "services", workers: limits.workers, parts: defaultParts, memory: () => new Map(),
     limiter: { first_ms: limits.retry_ms, max_ms: limits.retry_ms_max },
-    wakes: (service) => isBalanced(service) || hasFinalizer(service),
+    wakes: (service) => needsLoadBalancer(service) || hasFinalizer(service),
     also: {
       nodes: (node, view, change, before) => change === "updated" && isHost(node) === isHost(before!) ? []
-        : [...view.of("services").values()].filter(isBalanced).map(keyOf)
+        : [...view.of("services").values()].filter(needsLoadBalancer).map(keyOf)
     },
     act: syncService(cloud)
   })(replaced).run)

@@ -17,28 +17,28 @@ export interface Parts extends framework.Parts {
   /** Reads the live Job, since its TTL may have been extended after the cached version. */
   readonly live: (on: Services, cached: Job) => Effect.Effect<Job | undefined, ApiError>
 }
-type Own = Pick<Parts, "live">
+type OwnParts = Pick<Parts, "live">
 
-const finish = ({ status }: Job) => status.conditions?.find(({ status: is, type }) =>
+const finishedCondition = ({ status }: Job) => status.conditions?.find(({ status: is, type }) =>
   is === "True" && (type === "Complete" || type === "Failed"))
 
 /** Time until the Job expires. Undefined if it has no TTL, is unfinished or is already terminating. */
-const left_ms = (job: Job, wall_ms: number): number | undefined => {
+const ttlRemaining_ms = (job: Job, wall_ms: number): number | undefined => {
   const { metadata: { deletionTimestamp }, spec: { ttlSecondsAfterFinished } } = job
-  const end = finish(job)
+  const end = finishedCondition(job)
   if (ttlSecondsAfterFinished === undefined || deletionTimestamp !== undefined || end === undefined) return undefined
   return millisOf(end.lastTransitionTime!) + ttlSecondsAfterFinished * 1_000 - wall_ms
 }
 
 const act = (
-  sync: Sync<"jobs">, { object, parts, wall_ms }: Seen<"jobs", never, Own>, on: Services
+  sync: Sync<"jobs">, { object, parts, wall_ms }: Seen<"jobs", never, OwnParts>, on: Services
 ): Effect.Effect<number | undefined, ApiError> => Effect.gen(function*() {
-  const cached_ms = left_ms(object, wall_ms)
-  if (cached_ms === undefined || cached_ms > 0) return cached_ms
+  const cachedRemaining_ms = ttlRemaining_ms(object, wall_ms)
+  if (cachedRemaining_ms === undefined || cachedRemaining_ms > 0) return cachedRemaining_ms
   sync.begin()
   const job = yield* parts.live(on, object)
-  const now_ms = job === undefined ? undefined : left_ms(job, on.process.wall_ms())
-  if (now_ms === undefined || now_ms > 0) return now_ms
+  const liveRemaining_ms = job === undefined ? undefined : ttlRemaining_ms(job, on.process.wall_ms())
+  if (liveRemaining_ms === undefined || liveRemaining_ms > 0) return liveRemaining_ms
   const { name, namespace = "", uid } = job!.metadata
   sync.plan([], false, true)
   yield* sync.write({ verb: "delete", resource: "jobs", uid }, on.client.delete("jobs", namespace, name,
@@ -46,12 +46,12 @@ const act = (
   return undefined
 })
 
-export const controller = make<"jobs", never, Own>("ttl-after-finished-controller", {
+export const controller = make<"jobs", never, OwnParts>("ttl-after-finished-controller", {
   queue: "ttl_jobs_to_delete", of: "jobs", workers,
   parts: {
     live: ({ client }, { metadata: { name, namespace = "" } }) =>
       Effect.catchTag(client.get("jobs", namespace, name), "NotFound", () => Effect.succeed(undefined))
   },
   wakes: (job) => job.metadata.deletionTimestamp === undefined && job.spec.ttlSecondsAfterFinished !== undefined
-    && finish(job) !== undefined, act
+    && finishedCondition(job) !== undefined, act
 })

@@ -30,10 +30,10 @@ const startPreVote = (raft: Raft, now_ms: number): void => {
     campaign(raft, now_ms)
     return
   }
-  ask(raft, "preVote", raft.term + 1)
+  requestVotes(raft, "preVote", raft.term + 1)
 }
 
-const ask = (raft: Raft, type: "preVote" | "vote", term: number): void => {
+const requestVotes = (raft: Raft, type: "preVote" | "vote", term: number): void => {
   const message: VoteRequest = { type, term, lastIndex: Log.lastIndex(raft.log), lastTerm: Log.lastTerm(raft.log) }
   for (const peer of raft.peers) send(raft, peer, message)
 }
@@ -46,7 +46,7 @@ const granters = (raft: Raft): ReadonlyArray<string> => {
 
 const campaign = (raft: Raft, now_ms: number): void => {
   becomeCandidate(raft, granters(raft), now_ms)
-  ask(raft, "vote", raft.term)
+  requestVotes(raft, "vote", raft.term)
   // The candidate's own vote counts only once it is durable, so it is delivered as a message after the sync.
   send(raft, raft.id, { type: "voteResponse", term: raft.term, granted: true })
 }

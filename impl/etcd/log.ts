@@ -34,8 +34,8 @@ export const slice = (log: Log, from: number, count: number): ReadonlyArray<Entr
 
 /** Raft §5.4.1: the log whose last entry has the later term, or else the longer log, is the more up to date. */
 export const isUpToDate = (log: Log, index: number, term: number): boolean => {
-  const mine = lastTerm(log)
-  return term > mine || (term === mine && index >= lastIndex(log))
+  const ownLastTerm = lastTerm(log)
+  return term > ownLastTerm || (term === ownLastTerm && index >= lastIndex(log))
 }
 
 export const append = (log: Log, entry: Entry): void => {

@@ -29,7 +29,7 @@ export interface Member {
   readonly hub: Watch.Hub
   /** Applies a transaction. It must depend only on the store and the command, or members diverge. */
   readonly apply: (store: Mvcc.Store, transaction: Extract<Command, { readonly type: "txn" }>) => Response
-  readonly known: ReplayCache | undefined
+  readonly replayCache: ReplayCache | undefined
   applied: number
   appliedTerm: number
   /**
@@ -153,9 +153,9 @@ export const recordPersisted = (
     const { index, term } = entries[first]!
     const inTerm = acceptedIn[first]!
     while (next < entries.length && entries[next]!.term === term && acceptedIn[next] === inTerm) next++
-    const plain = { type: "entry.persisted", from: index, to: entries[next - 1]!.index, term } as const
-    const told = inTerm === term ? plain : { ...plain, inTerm }
-    journal.wrote("etcd.disk", process.name, isFound ? { ...told, found: true } : told, "read")
+    const baseEvent = { type: "entry.persisted", from: index, to: entries[next - 1]!.index, term } as const
+    const event = inTerm === term ? baseEvent : { ...baseEvent, inTerm }
+    journal.wrote("etcd.disk", process.name, isFound ? { ...event, found: true } : event, "read")
   }
 }
 
@@ -177,7 +177,7 @@ const applyCommitted = (member: Member): void => {
     const waiter = member.waiters.get(entry.proposal)
     if (waiter !== undefined && response !== undefined) waiter(response)
     if (entry.index % checkpoint_entries === 0) {
-      remember(member.known, { entry, proposals: member.appliedProposals, store: member.store })
+      remember(member.replayCache, { entry, proposals: member.appliedProposals, store: member.store })
     }
   }
   member.onApplied()

@@ -52,7 +52,7 @@ export interface Outbound {
 /** The state that must be durable before any message that depends on it is sent. */
 export interface HardState {
   readonly term: number
-  /** "" for none. */
+  /** The member that got this member's vote in `term`, or "" if there is none. */
   readonly vote: string
   readonly commit: number
 }

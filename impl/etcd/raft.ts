@@ -67,7 +67,7 @@ export interface Raft {
   role: Role
   term: number
   vote: string
-  /** "" while unknown. */
+  /** The id of the leader, or "" while it is unknown. */
   leader: string
   commit: number
   /** The responses to the current candidacy, by member. */
@@ -158,16 +158,19 @@ const leaveRole = (raft: Raft): void => {
   raft.earlyReads = []
 }
 
-/** Becomes a follower of `leader` ("" if unknown) in `term`. `why` is the event to record in place of raft.followed. */
+/**
+ * Becomes a follower of `leader` ("" if unknown) in `term`. `eventType` is the event to record in place of
+ * raft.followed.
+ */
 export const becomeFollower = (
-  raft: Raft, term: number, leader: string, now_ms: number, why?: "raft.outvoted" | "raft.quorumLost"
+  raft: Raft, term: number, leader: string, now_ms: number, eventType?: "raft.outvoted" | "raft.quorumLost"
 ): void => {
   leaveRole(raft)
   if (term !== raft.term) setTermAndVote(raft, term, "")
   raft.role = "follower"
   raft.leader = leader
   resetElectionTimer(raft, now_ms)
-  record(raft, why === undefined ? { type: "raft.followed", term, leader } : { type: why, term })
+  record(raft, eventType === undefined ? { type: "raft.followed", term, leader } : { type: eventType, term })
 }
 
 export const becomePreCandidate = (raft: Raft, now_ms: number): void => {

@@ -86,10 +86,10 @@ export const tickLeader = (raft: Raft, now_ms: number): void => {
 }
 
 /** The highest value that a majority has reached; `own` is this member's. */
-const quorumValue = (raft: Raft, own: number, of: (progress: Progress) => number): number => {
+const quorumValue = (raft: Raft, own: number, valueOf: (progress: Progress) => number): number => {
   const values = [own]
   for (const progress of raft.progress.values()) {
-    const value = of(progress)
+    const value = valueOf(progress)
     // Insertion sort, highest first: there are only a few members, and this runs for every acknowledgement.
     values.push(value)
     for (let i = values.length - 1; i > 0 && values[i - 1]! < value; i--) {
@@ -177,13 +177,13 @@ export const readIndex = (raft: Raft, from: string, id: number): void => {
 
 const confirmReads = (raft: Raft): void => {
   const confirmed = quorumValue(raft, raft.readSequence, (progress) => progress.readAck)
-  let done = 0
+  let confirmedCount = 0
   for (const read of raft.reads) {
     if (read.sequence > confirmed) break
     answerRead(raft, read.from, read.id, read.index)
-    done++
+    confirmedCount++
   }
-  if (done > 0) raft.reads.splice(0, done)
+  if (confirmedCount > 0) raft.reads.splice(0, confirmedCount)
 }
 
 export const answerRead = (raft: Raft, from: string, id: number, index: number): void => {

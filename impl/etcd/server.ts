@@ -19,7 +19,7 @@ interface Pending {
   readonly deadline_ms: number
   readonly respond: (response: Response) => void
   isDone: boolean
-  /** "" for a read. */
+  /** The id of the raft proposal, or "" for a read. */
   readonly proposal: string
 }
 interface Read {
@@ -95,7 +95,7 @@ const write = (server: Server, respond: (response: Response) => void, command: C
     return
   }
   const proposal = `${process.name}#${process.incarnation}-${++server.proposals}`
-  const pending = expect(server, respond, proposal)
+  const pending = addPending(server, respond, proposal)
   member.waiters.set(proposal, (response) => finish(server, pending, response))
   if (raft.role === "leader") {
     propose(raft, proposal, command)
@@ -108,7 +108,7 @@ const read = (server: Server, respond: (response: Response) => void, serve: () =
     respond(noLeader)
     return
   }
-  server.waiting.push({ pending: expect(server, respond, ""), serve })
+  server.waiting.push({ pending: addPending(server, respond, ""), serve })
   if (server.round === undefined) startRound(server)
 }
 
@@ -117,10 +117,10 @@ const startRound = (server: Server): void => {
   server.waiting = []
   if (reads.length === 0) return
   server.round = { id: ++server.readRound, reads, timer: retryLater(server) }
-  askLeader(server, server.readRound)
+  requestReadIndex(server, server.readRound)
 }
 
-const askLeader = (server: Server, id: number): void => {
+const requestReadIndex = (server: Server, id: number): void => {
   const { member } = server
   const { raft } = member
   if (raft.role === "leader") {
@@ -134,7 +134,7 @@ const retryLater = (server: Server): Timer => server.member.process.after(readIn
   const { round } = server
   if (round === undefined) return
   round.timer = retryLater(server)
-  askLeader(server, round.id)
+  requestReadIndex(server, round.id)
 })
 
 const confirmRound = (server: Server, id: number, index: number): void => {
@@ -156,7 +156,7 @@ const serveConfirmed = (server: Server): void => {
   }
 }
 
-const expect = (server: Server, respond: (response: Response) => void, proposal: string): Pending => {
+const addPending = (server: Server, respond: (response: Response) => void, proposal: string): Pending => {
   const deadline_ms = server.member.process.monotonic_ms() + requestTimeout_ms
   const pending: Pending = { deadline_ms, respond, isDone: false, proposal }
   server.expiries.push(pending)
@@ -174,8 +174,8 @@ const armExpiry = (server: Server): void => {
   const now_ms = server.member.process.monotonic_ms()
   const isOver = (pending: Pending): boolean => pending.isDone || pending.deadline_ms <= now_ms
   const firstOpen = server.expiries.findIndex((pending) => !isOver(pending))
-  const over = server.expiries.splice(0, firstOpen === -1 ? server.expiries.length : firstOpen)
-  for (const pending of over) if (!pending.isDone) finish(server, pending, timedOut)
+  const finished = server.expiries.splice(0, firstOpen === -1 ? server.expiries.length : firstOpen)
+  for (const pending of finished) if (!pending.isDone) finish(server, pending, timedOut)
   const next = server.expiries[0]
   server.expiryTimer = next === undefined ? undefined
     : server.member.process.after(next.deadline_ms - now_ms, () => armExpiry(server))

@@ -19,7 +19,7 @@ export const defaultRaftParts: RaftParts = {
   mayCommit: isOfOwnTerm
 }
 
-type Termed = Exclude<Message, { readonly type:
+type MessageWithTerm = Exclude<Message, { readonly type:
   "propose" | "readIndex" | "readIndexResponse" | "bootstrapQuery" | "bootstrapAnswer" }>
 
 export const step = (raft: Raft, from: string, message: Message, now_ms: number): void => {
@@ -41,14 +41,14 @@ export const step = (raft: Raft, from: string, message: Message, now_ms: number)
   if (message.term > raft.term) {
     if (!enterLaterTerm(raft, from, message, now_ms)) return
   } else if (message.term < raft.term) {
-    answerEarlierTerm(raft, from, message)
+    respondToEarlierTerm(raft, from, message)
     return
   }
   stepInTerm(raft, from, message, now_ms)
 }
 
 /** Returns whether the message should be processed further. */
-const enterLaterTerm = (raft: Raft, from: string, message: Termed, now_ms: number): boolean => {
+const enterLaterTerm = (raft: Raft, from: string, message: MessageWithTerm, now_ms: number): boolean => {
   if ((message.type === "vote" || message.type === "preVote") && isInLease(raft, now_ms)) return false
   // Neither a pre-vote nor its grant, which carries the requested term, raises the term.
   if (message.type === "preVote" || (message.type === "preVoteResponse" && message.granted)) return true
@@ -57,7 +57,7 @@ const enterLaterTerm = (raft: Raft, from: string, message: Termed, now_ms: numbe
   return true
 }
 
-const answerEarlierTerm = (raft: Raft, from: string, message: Termed): void => {
+const respondToEarlierTerm = (raft: Raft, from: string, message: MessageWithTerm): void => {
   if (message.type === "append" || message.type === "heartbeat") {
     // Informs the stale leader of the later term. Otherwise a member that returned with it would be ignored forever.
     send(raft, from, { type: "appendResponse", term: raft.term, index: 0, rejected: false, hintIndex: 0, hintTerm: 0 })
@@ -66,7 +66,7 @@ const answerEarlierTerm = (raft: Raft, from: string, message: Termed): void => {
   }
 }
 
-const stepInTerm = (raft: Raft, from: string, message: Termed, now_ms: number): void => {
+const stepInTerm = (raft: Raft, from: string, message: MessageWithTerm, now_ms: number): void => {
   switch (message.type) {
     case "vote":
     case "preVote":

@@ -30,9 +30,9 @@ export interface ReplayCache {
 const byLog = new WeakMap<DiskRecord, ReplayCache>()
 
 const cacheOf = (file: ReadonlyArray<DiskRecord>): ReplayCache | undefined => {
-  const known = file[0] && byLog.get(file[0])
+  const replayCache = file[0] && byLog.get(file[0])
   // If the disk lost the tail of the file, the records at that position differ now.
-  return known !== undefined && file[known.records - 1] === known.last ? known : undefined
+  return replayCache !== undefined && file[replayCache.records - 1] === replayCache.last ? replayCache : undefined
 }
 
 /** Copying the store takes milliseconds; replaying this many entries takes seconds. */
@@ -43,32 +43,32 @@ export interface Read extends Pick<Replay, "torn" | "isCorrupt" | "lastChecksum"
   readonly records: number
   readonly state: Replayed
   /** Undefined if the file has no valid record. */
-  readonly known: ReplayCache | undefined
+  readonly replayCache: ReplayCache | undefined
 }
 
 export const read = (file: ReadonlyArray<DiskRecord>): Read => {
-  const known = cacheOf(file)
-  const { records: begin, valid: before, state: was } = known ?? { records: 0, valid: 0, state: nothing }
-  const { isCorrupt, lastChecksum, records, torn } = verify(file.slice(begin), known?.last.checksum ?? seed)
-  const state = records.length === 0 ? was : replay(records, was)
+  const replayCache = cacheOf(file)
+  const { records: begin, valid: before, state: cachedState } = replayCache ?? { records: 0, valid: 0, state: nothing }
+  const { isCorrupt, lastChecksum, records, torn } = verify(file.slice(begin), replayCache?.last.checksum ?? seed)
+  const state = records.length === 0 ? cachedState : replay(records, cachedState)
   const valid = before + records.length
   const last = records.at(-1)
-  if (isCorrupt || last === undefined) return { isCorrupt, lastChecksum, torn, records: valid, state, known }
-  const now: ReplayCache = { records: file.length - torn, last, valid, state,
-    ...(known?.applied === undefined ? {} : { applied: known.applied }) }
-  byLog.set(file[0]!, now)
-  return { isCorrupt, lastChecksum, torn, records: valid, state, known: now }
+  if (isCorrupt || last === undefined) return { isCorrupt, lastChecksum, torn, records: valid, state, replayCache }
+  const updated: ReplayCache = { records: file.length - torn, last, valid, state,
+    ...(replayCache?.applied === undefined ? {} : { applied: replayCache.applied }) }
+  byLog.set(file[0]!, updated)
+  return { isCorrupt, lastChecksum, torn, records: valid, state, replayCache: updated }
 }
 
 /** A copy of the last checkpoint of these entries, or undefined if the store must be rebuilt from the start. */
 export const appliedOf = (
-  known: ReplayCache | undefined, { entries, hardState }: Replayed
+  replayCache: ReplayCache | undefined, { entries, hardState }: Replayed
 ): Applied | undefined => {
-  if (known?.applied === undefined || known.applied.entry.index > hardState.commit) return undefined
-  const { entry, proposals, store } = known.applied
+  if (replayCache?.applied === undefined || replayCache.applied.entry.index > hardState.commit) return undefined
+  const { entry, proposals, store } = replayCache.applied
   return entries[entry.index - 1] === entry ? { entry, proposals: proposals.copy(), store: Mvcc.copyOf(store) }
     : undefined
 }
-export const remember = (known: ReplayCache | undefined, { entry, proposals, store }: Applied): void => {
-  if (known !== undefined) known.applied = { entry, proposals: proposals.copy(), store: Mvcc.copyOf(store) }
+export const remember = (replayCache: ReplayCache | undefined, { entry, proposals, store }: Applied): void => {
+  if (replayCache !== undefined) replayCache.applied = { entry, proposals: proposals.copy(), store: Mvcc.copyOf(store) }
 }

@@ -59,9 +59,9 @@ const matches = (previous: number, { checksum: stored, data }: DiskRecord): bool
  * A torn record stays in the file. The next record is chained to the one before it, which proves that its writer had
  * skipped the torn one. Any other mismatching record is corruption, unless it is the very last.
  */
-export const verify = (records: ReadonlyArray<DiskRecord>, begun = seed): Replay => {
+export const verify = (records: ReadonlyArray<DiskRecord>, initialChecksum = seed): Replay => {
   const valid: Array<DiskRecord> = []
-  let lastChecksum = begun
+  let lastChecksum = initialChecksum
   let torn = 0
   for (const [i, record] of records.entries()) {
     if (matches(lastChecksum, record)) {

@@ -71,7 +71,7 @@ export const open = (
 
 const none: ReadonlyArray<WatchEvent> = []
 /** Avoids an allocation in the common case of a single event. */
-const matching = ({ events }: Revision, prefix: string): ReadonlyArray<WatchEvent> =>
+const eventsWithPrefix = ({ events }: Revision, prefix: string): ReadonlyArray<WatchEvent> =>
   events.length !== 1 ? events.filter(({ kv }) => hasPrefix(kv.key, prefix))
     : hasPrefix(events[0]!.kv.key, prefix) ? events : none
 
@@ -83,7 +83,7 @@ const catchUp = (hub: Hub, watch: Watch): void => {
   if (watch.start > hub.store.revision) return
   const all: Array<WatchEvent> = []
   for (const revision of since(hub.store, watch.start)) {
-    const events = matching(revision, watch.prefix)
+    const events = eventsWithPrefix(revision, watch.prefix)
     if (events.length === 0) continue
     recordSent(hub, watch, revision.revision, events)
     all.push(...events)
@@ -94,7 +94,7 @@ const catchUp = (hub: Hub, watch: Watch): void => {
 
 export const notify = (hub: Hub, revision: Revision): void => {
   for (const [prefix, watches] of hub.byPrefix) {
-    const events = matching(revision, prefix)
+    const events = eventsWithPrefix(revision, prefix)
     if (events.length === 0) continue
     for (const watch of watches) {
       if (watch.start > revision.revision) continue
@@ -138,12 +138,12 @@ export const cancelAll = (hub: Hub): void => {
   for (const watches of hub.byPrefix.values()) for (const watch of watches) cancel(hub, watch, "noLeader")
 }
 
-export const close = (hub: Hub, client: Client, id: number, answer: boolean): void => {
+export const close = (hub: Hub, client: Client, id: number, sendsResponse: boolean): void => {
   const watch = client.watches.get(id)
   if (watch === undefined) return
   forget(hub, watch)
   record(hub, watch, { type: "etcdWatch.closed" }, "closed")
-  if (answer) sendTo(client, { type: "watchCanceled", id, reason: "closed", compactRevision: 0 })
+  if (sendsResponse) sendTo(client, { type: "watchCanceled", id, reason: "closed", compactRevision: 0 })
 }
 
 export const closeAll = (hub: Hub, client: Client): void => {

@@ -15,7 +15,7 @@ export class Bmc {
   /** The BMC's own start or reset, and the timeout that it gives the operating system for a soft power-off. */
   #startup: Running | undefined
   #softOffTimer: Running | undefined
-  #isOffWanted = false
+  #isOffDesired = false
   /** Whether the operating system reacts to the power button. */
   #heedsButton = true
   /** Only a virtual machine can lack a hypervisor. */
@@ -30,7 +30,7 @@ export class Bmc {
   }
 
   get isSwitchedOff(): boolean {
-    return this.#isOffWanted && this.#state.now.power === "off"
+    return this.#isOffDesired && this.#state.now.power === "off"
   }
 
   /** Mains power fails. */
@@ -85,21 +85,21 @@ export class Bmc {
 
   /** Powers off through the BMC, which requests a soft shutdown first and cuts the power after a timeout. */
   switchOff(heeds: boolean): void {
-    if (this.#isOffWanted) return
-    this.#isOffWanted = true
+    if (this.#isOffDesired) return
+    this.#isOffDesired = true
     this.#heedsButton = heeds
     this.reconcile()
   }
 
   switchBackOn(): void {
-    if (!this.#isOffWanted) return
-    this.#isOffWanted = false
+    if (!this.#isOffDesired) return
+    this.#isOffDesired = false
     this.cancelSoftOff()
     this.reconcile()
   }
 
   get #mayStart(): boolean {
-    return !this.#isOffWanted && this.#state.now.bmc === "up" && this.#state.now.cpu === "ok" && this.#hasHypervisor
+    return !this.#isOffDesired && this.#state.now.bmc === "up" && this.#state.now.cpu === "ok" && this.#hasHypervisor
   }
   /** True if the machine is halted or hung, and a reset would recover it. */
   get #needsReset(): boolean {
@@ -111,7 +111,7 @@ export class Bmc {
   reconcile(): void {
     const { bmc, power } = this.#state.now
     if (bmc !== "up" || power === "gone") return
-    if (this.#isOffWanted) {
+    if (this.#isOffDesired) {
       if (power !== "off") this.#requestSoftOff()
     } else if (power === "off" && this.#mayStart) this.#host.run(this.#startOnCommand())
     else if (this.#needsReset) this.#host.run(this.#resetOnCommand())

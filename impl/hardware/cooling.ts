@@ -10,7 +10,7 @@ import * as limits from "#model/limits/hardware.ts"
  * Throttles the CPUs.
  * Deviates: A thermally throttled processor pauses at intervals; a real one runs evenly slower.
  */
-const throttled = ({ draw, stall }: Chassis): Effect.Effect<never> => Effect.gen(function* () {
+const throttle = ({ draw, stall }: Chassis): Effect.Effect<never> => Effect.gen(function* () {
   while (true) {
     yield* Effect.sleep(draw("throttled run", limits.throttledRun_ms_min, limits.throttledRun_ms_max))
     stall(true)
@@ -38,7 +38,7 @@ export class Cooling {
   overheat(trips: boolean): void {
     if (this.#state.now.cpu === "throttled" || this.#state.now.power === "gone") return
     this.#state.record({ type: "machine.cpuChanged", cpu: "throttled" }, { cpu: "throttled" })
-    this.#heat = [this.#chassis.run(throttled(this.#chassis))]
+    this.#heat = [this.#chassis.run(throttle(this.#chassis))]
     if (!trips) return
     this.#heat.push(this.#chassis.run(Effect.gen({ self: this }, function* () {
       yield* this.#host.delay("trip", limits.trip_ms_min, limits.trip_ms_max)

@@ -19,8 +19,8 @@ export class VirtualMachine {
   readonly #hardware: Hardware
   #state: State = "absent"
   /** The number of hosts that it has run on. */
-  #moves = 0
-  #under: Running | undefined
+  #hostCount = 0
+  #operation: Running | undefined
 
   constructor(chassis: Chassis, hardware: Hardware) {
     this.#chassis = chassis
@@ -28,61 +28,61 @@ export class VirtualMachine {
   }
 
   place(): void {
-    this.#happened({ type: "vm.placed", host: this.#nextHost() }, "running")
+    this.#record({ type: "vm.placed", host: this.#nextHost() }, "running")
   }
 
   /** Live migration: the machine pauses briefly and resumes on another host. */
   migrate(): void {
-    if (this.#state !== "running" || !this.#isThere) return
+    if (this.#state !== "running" || !this.#exists) return
     const pause_ms = this.#chassis.draw("migration", limits.migrationPause_ms_min, limits.migrationPause_ms_max)
-    this.#happened({ type: "vm.paused" }, "moving")
+    this.#record({ type: "vm.paused" }, "moving")
     this.#chassis.move(true)
-    this.#under = this.#chassis.run(Effect.gen({ self: this }, function* () {
+    this.#operation = this.#chassis.run(Effect.gen({ self: this }, function* () {
       yield* Effect.sleep(pause_ms)
       this.#chassis.move(false)
-      if (!this.#isThere) return
-      this.#happened({ type: "vm.resumed", host: this.#nextHost() }, "running")
+      if (!this.#exists) return
+      this.#record({ type: "vm.resumed", host: this.#nextHost() }, "running")
     }))
   }
 
   /** The host fails, and the machine loses its memory. */
   loseHost(): void {
-    if (this.#state !== "running" || !this.#isThere) return
-    this.#happened({ type: "vm.hostFailed" }, "homeless")
+    if (this.#state !== "running" || !this.#exists) return
+    this.#record({ type: "vm.hostFailed" }, "homeless")
     this.#hardware.bmc.loseHypervisor()
   }
   restart(): void {
     if (this.#state !== "homeless") return
-    this.#happened({ type: "vm.restarted", host: this.#nextHost() }, "running")
+    this.#record({ type: "vm.restarted", host: this.#nextHost() }, "running")
     this.#hardware.bmc.findHypervisor()
   }
 
-  /** The provider reclaims the machine after the notice period, then calls `then`. */
-  reclaim(notice_ms: number, then: () => void): void {
-    if (this.#state !== "running" || !this.#isThere) return
-    this.#happened({ type: "vm.noticed", notice_ms }, "noticed")
-    this.#under = this.#chassis.run(Effect.gen({ self: this }, function* () {
+  /** The provider reclaims the machine after the notice period, then calls `onReclaimed`. */
+  reclaim(notice_ms: number, onReclaimed: () => void): void {
+    if (this.#state !== "running" || !this.#exists) return
+    this.#record({ type: "vm.noticed", notice_ms }, "noticed")
+    this.#operation = this.#chassis.run(Effect.gen({ self: this }, function* () {
       yield* Effect.sleep(notice_ms)
-      if (!this.#isThere) return
-      this.#happened({ type: "vm.reclaimed" }, "absent")
-      then()
+      if (!this.#exists) return
+      this.#record({ type: "vm.reclaimed" }, "absent")
+      onReclaimed()
     }))
   }
 
   /** The provider cancels the reclamation. */
   keep(): void {
-    if (this.#state !== "noticed" || !this.#isThere) return
-    this.#under?.interrupt()
-    this.#happened({ type: "vm.kept" }, "running")
+    if (this.#state !== "noticed" || !this.#exists) return
+    this.#operation?.interrupt()
+    this.#record({ type: "vm.kept" }, "running")
   }
 
-  get #isThere(): boolean {
+  get #exists(): boolean {
     return this.#hardware.power !== "gone"
   }
   #nextHost(): string {
-    return `${this.#chassis.name}/host-${++this.#moves}`
+    return `${this.#chassis.name}/host-${++this.#hostCount}`
   }
-  #happened(event: EventOf<"vm">, state: State): void {
+  #record(event: EventOf<"vm">, state: State): void {
     this.#state = state
     this.#chassis.wroteVm(event, state)
   }

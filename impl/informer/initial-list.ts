@@ -8,7 +8,7 @@
  */
 import { Effect } from "effect"
 import type { Client, ListOptions, WatchStream } from "#impl/client.ts"
-import { type ApiError, OutcomeUnknown, refused } from "#impl/client/errors.ts"
+import { type ApiError, OutcomeUnknown, errorFromStatus } from "#impl/client/errors.ts"
 import { type ApiObject, type Objects, type Resource, keyOf } from "#model/kinds.ts"
 
 export type Selectors = Pick<ListOptions, "namespace" | "fieldSelector" | "labelSelector">
@@ -39,7 +39,7 @@ const streamingList: InitialList = Effect.fnUntraced(
       if (event === "closed") return yield* new OutcomeUnknown({ reason: "connection lost" })
       if (event.type === "ERROR") {
         stream.cancel()
-        return yield* refused(event.status)
+        return yield* errorFromStatus(event.status)
       }
       if (event.type === "BOOKMARK") {
         if (!event.initialEventsEnd) continue

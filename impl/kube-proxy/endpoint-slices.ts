@@ -46,12 +46,13 @@ export class EndpointSlices {
    * Deviates: a relabelled EndpointSlice is removed from its former Service; kube-proxy keeps it there.
    */
   update(before: Slice | undefined, slice: Slice | undefined): boolean {
-    const was = before === undefined ? undefined : serviceOf(before)
-    const is = slice === undefined ? undefined : serviceOf(slice)
-    const hasLeft = was !== undefined && was !== is && this.#change(was, before!.metadata.name, undefined)
+    const oldService = before === undefined ? undefined : serviceOf(before)
+    const newService = slice === undefined ? undefined : serviceOf(slice)
+    const hasLeftService = oldService !== undefined && oldService !== newService
+      && this.#change(oldService, before!.metadata.name, undefined)
     // Deviates: Only IPv4 EndpointSlices are used; a dual-stack cluster has a proxier per family.
-    if (is === undefined || slice!.addressType !== "IPv4") return hasLeft
-    return this.#change(is, slice!.metadata.name, slice) || hasLeft
+    if (newService === undefined || slice!.addressType !== "IPv4") return hasLeftService
+    return this.#change(newService, slice!.metadata.name, slice) || hasLeftService
   }
 
   #change(service: string, name: string, slice: Slice | undefined): boolean {
@@ -83,7 +84,10 @@ export class EndpointSlices {
     return changed
   }
 
-  /** As of the last checkout. If an address is in several slices, a non-terminating entry wins, then the later one. */
+  /**
+   * Returns the Service's endpoints as of the last checkout. If an address is in several slices, a non-terminating
+   * entry wins, then the later one.
+   */
   endpointsOf(service: string): EndpointsByPort {
     const byPort = new Map<string, Map<string, Endpoint>>()
     for (const { endpoints, ports } of this.#byService.get(service)?.applied.values() ?? []) {

@@ -44,7 +44,7 @@ export class Proxier {
   #needsFull = true
   #fullAt_ms = 0
   #wake: Cell<void>
-  #overdue: Timer | undefined
+  #healthTimer: Timer | undefined
 
   constructor(dependencies: Dependencies) {
     this.#on = dependencies
@@ -63,13 +63,13 @@ export class Proxier {
 
   #changed(): void {
     if (this.#state === "starting") return
-    this.#overdue ??= this.#waiting()
+    this.#healthTimer ??= this.#startHealthTimer()
     if (this.#state === "syncing") this.#record({ type: "proxier.changed" }, "overtaken")
     else if (this.#state === "clean" || this.#state === "failed") this.#record({ type: "proxier.changed" }, "dirty")
     this.#wake.succeed(undefined)
   }
 
-  #waiting(): Timer {
+  #startHealthTimer(): Timer {
     return this.#on.process.after(limits.healthTimeout_ms, () => {
       this.#health = "unhealthy"
       this.#record({ type: "proxier.becameUnhealthy" }, this.#state)
@@ -101,7 +101,7 @@ export class Proxier {
       const full = this.#needsFull || now_ms - this.#fullAt_ms >= limits.fullSyncPeriod_ms
       tell()
       this.#record({ type: "proxier.syncBegan", full }, "syncing")
-      this.#renew(full)
+      this.#updateRules(full)
       const rules = [...this.#rules.values()].flat()
       const failure = yield* Effect.match(network.writeRules(rules), {
         onSuccess: () => undefined, onFailure: ({ reason }) => reason
@@ -115,9 +115,9 @@ export class Proxier {
       }
       if (full) this.#fullAt_ms = now_ms
       this.#health = "healthy"
-      this.#overdue?.cancel()
-      this.#overdue = isOvertaken ? this.#waiting() : undefined
-      const checks = this.#check()
+      this.#healthTimer?.cancel()
+      this.#healthTimer = isOvertaken ? this.#startHealthTimer() : undefined
+      const checks = this.#serveHealthChecks()
       this.#record({ type: "proxier.synced", rules, ...(checks.length === 0 ? {} : { checks }) },
         isOvertaken ? "dirty" : "clean")
       return true
@@ -125,13 +125,13 @@ export class Proxier {
   }
 
   /** Serves the load balancers' checks for local endpoints (pkg/proxy/healthcheck/service_health.go). */
-  #check(): ReadonlyArray<HealthCheck> {
+  #serveHealthChecks(): ReadonlyArray<HealthCheck> {
     const checks = [...this.services.keys].flatMap((service) => {
       const port = this.services.portsOf(service)[0]?.checkPort
       if (port === undefined) return []
-      const here = [...this.slices.endpointsOf(service).values()].flat()
+      const localEndpoints = [...this.slices.endpointsOf(service).values()].flat()
         .filter(({ isLocal, ready }) => isLocal && ready)
-      return [{ service, port, endpoints: new Set(here.map(({ ip }) => ip)).size }]
+      return [{ service, port, endpoints: new Set(localEndpoints.map(({ ip }) => ip)).size }]
     })
     const counts = new Map(checks.map(({ endpoints, port }) => [port, endpoints]))
     this.#on.network.serve((port) => {
@@ -141,7 +141,7 @@ export class Proxier {
     return checks
   }
 
-  #renew(full: boolean): void {
+  #updateRules(full: boolean): void {
     const changed = new Set([...this.services.checkout(), ...this.slices.checkout()])
     if (full) this.#rules.clear()
     // A deleted Service keeps an empty list until the next full sync.

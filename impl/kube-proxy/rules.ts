@@ -14,7 +14,7 @@ const reject: Verdict = { type: "reject" }
 const drop: Verdict = { type: "drop" }
 
 /** The ready endpoints or, if there are none, those that are terminating and still serving. */
-const usable = (endpoints: ReadonlyArray<Endpoint>): ReadonlyArray<Endpoint> => {
+const usableEndpoints = (endpoints: ReadonlyArray<Endpoint>): ReadonlyArray<Endpoint> => {
   const ready = endpoints.filter((one) => one.ready)
   return ready.length > 0 ? ready : endpoints.filter(({ serving, terminating }) => serving && terminating)
 }
@@ -24,9 +24,10 @@ const verdictOf = (endpoints: ReadonlyArray<Endpoint>): Verdict => endpoints.len
 
 const ruleOf = (service: string, port: ServicePort, endpoints: ReadonlyArray<Endpoint>): ServiceRule => {
   const { frontend, isExternalLocal, isInternalLocal, name } = port
-  const anywhere = usable(endpoints)
-  const toAll = anywhere.length === 0 ? reject : verdictOf(anywhere)
-  const toLocal = anywhere.length === 0 ? reject : verdictOf(usable(endpoints.filter(({ isLocal }) => isLocal)))
+  const clusterEndpoints = usableEndpoints(endpoints)
+  const toAll = clusterEndpoints.length === 0 ? reject : verdictOf(clusterEndpoints)
+  const toLocal = clusterEndpoints.length === 0 ? reject
+    : verdictOf(usableEndpoints(endpoints.filter(({ isLocal }) => isLocal)))
   return {
     service: `${service}:${name}`, ...frontend, internal: isInternalLocal ? toLocal : toAll,
     external: isExternalLocal ? toLocal : toAll, externalFromHere: toAll

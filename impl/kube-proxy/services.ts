@@ -63,7 +63,7 @@ export class Services {
     return changed
   }
 
-  /** As of the last checkout. */
+  /** The keys of the Services that had ports at the last checkout. */
   get keys(): Iterable<string> {
     return this.#applied.keys()
   }

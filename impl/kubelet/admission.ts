@@ -65,15 +65,16 @@ export const missingFor = (pod: Pod, active: Iterable<Pod>, node: NodeInfo): Amo
   for (const resource in requests) {
     // An extended resource that the node lacks may be cluster-level (removeMissingExtendedResources).
     if (allocatable[resource] === undefined && isExtended(resource)) continue
-    const asked = requests[resource]!
+    const requested = requests[resource]!
     let free = allocatable[resource] ?? 0
     for (const other of others) free -= other[resource] ?? 0
-    if (asked > 0 && asked > free) missing[resource] = asked - free
+    if (requested > 0 && requested > free) missing[resource] = requested - free
   }
   return missing
 }
 
-const rejected = (reason: string, message: string): Rejection => ({ reason, message: `Pod was rejected: ${message}` })
+const rejectionOf = (reason: string, message: string): Rejection =>
+  ({ reason, message: `Pod was rejected: ${message}` })
 
 /** `active`: the pods that were admitted earlier and may still use their requested resources. */
 export type Admit = (pod: Pod, active: Iterable<Pod>, node: NodeInfo) => Rejection | undefined
@@ -81,12 +82,12 @@ export type Admit = (pod: Pod, active: Iterable<Pod>, node: NodeInfo) => Rejecti
 /** The order in which shortfalls are reported (fitsRequest); any other resource comes after these. */
 const reportedFirst = ["pods", "cpu", "memory", "ephemeral-storage"]
 
-const outOf = (pod: Pod, missing: Amounts, node: NodeInfo): Rejection | undefined => {
+const checkResources = (pod: Pod, missing: Amounts, node: NodeInfo): Rejection | undefined => {
   const resource = reportedFirst.find((name) => name in missing) ?? Object.keys(missing)[0]
   if (resource === undefined) return undefined
   const requested = requestsOf(pod.spec)[resource]!
   const capacity = amountsOf(node.allocatable)[resource] ?? 0
-  return rejected(`OutOf${resource}`,
+  return rejectionOf(`OutOf${resource}`,
     `Node didn't have enough resource: ${resource}, requested: ${requested}, used: ${
       missing[resource]! + capacity - requested}, capacity: ${capacity}`)
 }
@@ -94,12 +95,12 @@ const outOf = (pod: Pod, missing: Amounts, node: NodeInfo): Rejection | undefine
 /** The handlers run in upstream's order: eviction manager, predicates, shutdown manager. */
 export const admit: Admit = (pod, active, node) => {
   if (!isCritical(pod) && !toleratesPressure(pod, node.pressures)) {
-    return rejected("Evicted", `The node had condition: [${namesOf(node.pressures)}]. `)
+    return rejectionOf("Evicted", `The node had condition: [${namesOf(node.pressures)}]. `)
   }
-  const shortfall = outOf(pod, missingFor(pod, active, node), node)
+  const shortfall = checkResources(pod, missingFor(pod, active, node), node)
   const mismatch = matchesNode(pod.spec, node) ? undefined
-    : rejected("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector")
+    : rejectionOf("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector")
   // Preemption cannot help a critical pod that does not match its node (HandleAdmissionFailure).
   return (isCritical(pod) ? mismatch ?? shortfall : shortfall ?? mismatch)
-    ?? (node.isShuttingDown ? rejected("NodeShutdown", "Pod was rejected as the node is shutting down.") : undefined)
+    ?? (node.isShuttingDown ? rejectionOf("NodeShutdown", "Pod was rejected as the node is shutting down.") : undefined)
 }

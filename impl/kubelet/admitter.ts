@@ -17,8 +17,8 @@ interface Dependencies {
   readonly node: () => NodeInfo
   readonly pods: NodePods
   readonly preempt: (victims: ReadonlyArray<Pod>, preemptor: Pod) => void
-  /** Reads the Node from the API server, then calls `then`. */
-  readonly refreshNode: (then: () => void) => void
+  /** Reads the Node from the API server, then calls `callback`. */
+  readonly refreshNode: (callback: () => void) => void
   readonly again: (pod: Pod) => void
 }
 
@@ -44,8 +44,8 @@ export class Admitter {
       return this.#recheckWithLiveNode(pod)
     }
     if (rejection === undefined || !isCritical(pod) || !rejection.reason.startsWith("OutOf")) return rejection
-    const staying = pods.active(uid).filter((other) => !pods.isLeaving(other.metadata.uid))
-    const victims = victimsFor(pod, staying, missingFor(pod, staying, node()))
+    const remainingPods = pods.active(uid).filter((other) => !pods.isLeaving(other.metadata.uid))
+    const victims = victimsFor(pod, remainingPods, missingFor(pod, remainingPods, node()))
     if (victims === undefined) return rejection
     if (victims.length > 0) preempt(victims, pod)
     this.#waiting.set(uid, pod)

@@ -17,7 +17,7 @@ interface Verdict {
   readonly isTrue: boolean
 }
 const satisfied: Verdict = { isTrue: true }
-const over: Partial<Record<PodPhase, Verdict>> =
+const terminalVerdicts: Partial<Record<PodPhase, Verdict>> =
   { Succeeded: { isTrue: false, reason: "PodCompleted" }, Failed: { isTrue: false, reason: "PodFailed" } }
 
 const namesOf = (all: ReadonlyArray<{ readonly name: string }>): string => `[${all.map(({ name }) => name).join(" ")}]`
@@ -27,11 +27,12 @@ const condition = (
   before: ReadonlyArray<PodCondition>, type: string, { isTrue, message, reason }: Verdict, wall_ms: number
 ): PodCondition => {
   const status = isTrue ? "True" : "False"
-  const known = before.find((one) => one.type === type)
+  const existing = before.find((one) => one.type === type)
   // Reusing the object lets later status comparisons succeed by identity.
-  if (known?.status === status && known.reason === reason && known.message === message) return known
+  if (existing?.status === status && existing.reason === reason && existing.message === message) return existing
   return {
-    type, status, lastTransitionTime: known?.status === status ? known.lastTransitionTime ?? null : timeOf(wall_ms),
+    type, status,
+    lastTransitionTime: existing?.status === status ? existing.lastTransitionTime ?? null : timeOf(wall_ms),
     ...(reason === undefined ? {} : { reason }), ...(message === undefined ? {} : { message })
   }
 }
@@ -63,16 +64,16 @@ const initialised = (
 ): Verdict => {
   if (phase === "Succeeded") return { isTrue: true, reason: "PodCompleted" }
   if (inits.length === 0 || containers.some(({ state }) => state.waiting === undefined)) return satisfied
-  const left = inits.filter((one) => !isComplete(pod, one))
+  const incomplete = inits.filter((one) => !isComplete(pod, one))
   // An initialized pod stays initialized while its init containers run again (RestartAllContainersOnContainerExits).
   const wasInitialised = hasCondition({ conditions: before }, "Initialized")
-  const message = `containers with incomplete status: ${namesOf(left)}`
-  return left.length === 0 || wasInitialised ? satisfied
+  const message = `containers with incomplete status: ${namesOf(incomplete)}`
+  return incomplete.length === 0 || wasInitialised ? satisfied
     : { isTrue: false, reason: "ContainersNotInitialized", message }
 }
 
 const containersReady = (pod: Pod, { containers, inits, phase }: PodState): Verdict => {
-  const ended = over[phase]
+  const ended = terminalVerdicts[phase]
   if (ended !== undefined) return ended
   const sidecars = inits.filter((one) => isSidecarOf(pod, one))
   if (containers.every(({ ready }) => ready) && sidecars.every(({ ready }) => ready)) return satisfied
@@ -84,10 +85,10 @@ const containersReady = (pod: Pod, { containers, inits, phase }: PodState): Verd
 const ready = ({ spec, status }: Pod, containers: Verdict): Verdict => {
   if (!containers.isTrue) return containers
   const messages = (spec.readinessGates ?? []).flatMap(({ conditionType }) => {
-    const known = status.conditions?.find(({ type }) => type === conditionType)
-    if (known?.status === "True") return []
-    return known === undefined ? `corresponding condition of pod readiness gate "${conditionType}" does not exist.`
-      : `the status of pod readiness gate "${conditionType}" is not "True", but ${known.status}`
+    const existing = status.conditions?.find(({ type }) => type === conditionType)
+    if (existing?.status === "True") return []
+    return existing === undefined ? `corresponding condition of pod readiness gate "${conditionType}" does not exist.`
+      : `the status of pod readiness gate "${conditionType}" is not "True", but ${existing.status}`
   })
   return messages.length === 0 ? containers
     : { isTrue: false, reason: "ReadinessGatesNotReady", message: messages.join(", ") }

@@ -25,7 +25,7 @@ export interface StatusInput {
 export type ProbeResultsOf = (run: Pick<Run, "id" | "name">) => ProbeResults
 
 /** Returns the object without its undefined fields. */
-export const given = <T extends object>(all: { readonly [Field in keyof T]: T[Field] | undefined }): T => {
+export const withoutUndefined = <T extends object>(all: { readonly [Field in keyof T]: T[Field] | undefined }): T => {
   const found: Partial<T> = {}
   for (const field in all) if (all[field] !== undefined) found[field] = all[field]
   return found as T
@@ -38,7 +38,7 @@ const reasonOf = ({ byNode, exitCode, reason }: Run): string =>
 /** The API server serializes an unset timestamp as null, because the Go field is not a pointer. */
 const noTimestamp = null as unknown as string
 const terminatedOf = (run: Run): ContainerState => ({
-  terminated: given<NonNullable<ContainerState["terminated"]>>({
+  terminated: withoutUndefined<NonNullable<ContainerState["terminated"]>>({
     exitCode: run.exitCode!,
     reason: reasonOf(run),
     containerID: run.id,
@@ -47,17 +47,17 @@ const terminatedOf = (run: Run): ContainerState => ({
     finishedAt: timeOf(run.finished_wall!)
   })
 })
-const unknownEnd: ContainerState = { terminated:
+const unknownTermination: ContainerState = { terminated:
   { exitCode: lostExitCode, reason: "ContainerStatusUnknown", startedAt: noTimestamp, finishedAt: noTimestamp } }
 
 /** The previous termination according to the pod's status, since the runtime may have removed that container. */
 const lastReported = (pod: Pod, name: string): { readonly lastState: ContainerState } => {
   const reported = statusOf(pod, name)
-  return { lastState: given({ terminated: reported?.state.terminated ?? reported?.lastState.terminated }) }
+  return { lastState: withoutUndefined({ terminated: reported?.state.terminated ?? reported?.lastState.terminated }) }
 }
 
 /** The default waiting reason, which is PodInitializing in a pod with init containers. */
-const usualReason = ({ spec }: Pod): string =>
+const defaultWaitingReason = ({ spec }: Pod): string =>
   (spec.initContainers?.length ?? 0) > 0 ? "PodInitializing" : "ContainerCreating"
 
 export const containerStatus = (input: StatusInput, { image, name }: Container): ContainerStatus => {
@@ -74,7 +74,7 @@ export const containerStatus = (input: StatusInput, { image, name }: Container):
     return { ...common, ...last, state, ...input.probeResults(latest), restartCount: latest.attempt,
       containerID: latest.id }
   }
-  const reason = waiting.get(name) ?? usualReason(pod)
+  const reason = waiting.get(name) ?? defaultWaitingReason(pod)
   if (latest?.state === "exited") {
     const ended = terminatedOf(latest)
     const isOver = isTerminating || isTerminated
@@ -86,7 +86,7 @@ export const containerStatus = (input: StatusInput, { image, name }: Container):
       containerID: latest.id }
   }
   if (latest === undefined) return withoutRun(input, name, image, reason)
-  if (isTerminated) return { ...common, ...last, state: unknownEnd, restartCount: latest.attempt }
+  if (isTerminated) return { ...common, ...last, state: unknownTermination, restartCount: latest.attempt }
   return { ...common, ...last, state: { waiting: { reason } }, restartCount: latest.attempt }
 }
 
@@ -97,13 +97,14 @@ const withoutRun = (input: StatusInput, name: string, image: string, reason: str
   const restartCount = reported?.restartCount ?? 0
   const common = { name, image, imageID: "", ready: false, started: false, restartCount, lastState: {} }
   if (!hasRun(reported)) return { ...common, state: { waiting: { reason } } }
-  const lastEnd: ContainerState = reported!.state.terminated === undefined
+  const lastTermination: ContainerState = reported!.state.terminated === undefined
     ? reported!.lastState.terminated === undefined || reported!.state.running !== undefined
-      ? unknownEnd : reported!.lastState
+      ? unknownTermination : reported!.lastState
     : { terminated: reported!.state.terminated }
   const willRestart = !isTerminated && !isTerminating
-    && restarts(policyFor(pod.spec, name), lastEnd.terminated!.exitCode)
-  return willRestart ? { ...common, state: { waiting: { reason } }, lastState: lastEnd } : { ...common, state: lastEnd }
+    && restarts(policyFor(pod.spec, name), lastTermination.terminated!.exitCode)
+  return willRestart ? { ...common, state: { waiting: { reason } }, lastState: lastTermination }
+    : { ...common, state: lastTermination }
 }
 
 /** An init container is ready once it has succeeded. A sidecar is ready like a regular container. */
@@ -121,6 +122,6 @@ export const ephemeralStatus = (input: StatusInput, container: Container): Conta
 }
 
 /** In a terminated pod, a container that never ran counts as terminated (TerminatePod in status_manager.go). */
-export const asEnded = (status: ContainerStatus): ContainerStatus =>
+export const asTerminated = (status: ContainerStatus): ContainerStatus =>
   status.state.terminated === undefined && status.lastState.terminated === undefined
-    ? { ...status, state: unknownEnd } : status
+    ? { ...status, state: unknownTermination } : status

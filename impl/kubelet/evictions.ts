@@ -60,7 +60,7 @@ export class Evictions {
         if (this.#scarce === "disk") yield* Effect.andThen(workers.removeDead, this.#on.images.deleteUnused)
         const victims = this.#synchronize(workers)
         if (victims.length === 0) yield* Effect.sleep(limits.evictionPeriod_ms)
-        for (const victim of victims) yield* this.#gone(workers, victim)
+        for (const victim of victims) yield* this.#awaitCleanup(workers, victim)
       }
     })
   }
@@ -73,12 +73,12 @@ export class Evictions {
   /** Evicts all pods that exceed an emptyDir limit or, if there are none and the node is under pressure, one pod. */
   #synchronize(workers: PodWorkers): ReadonlyArray<Pod> {
     const running = workers.pods.running()
-    const above = running.flatMap((pod) => this.#evictOverfull(workers, pod))
+    const overLimitPods = running.flatMap((pod) => this.#evictOverfull(workers, pod))
     const scarce = this.#scarce
-    if (above.length > 0 || scarce === undefined) return above
-    const held = this.#on.machine.memoryByPod()
+    if (overLimitPods.length > 0 || scarce === undefined) return overLimitPods
+    const memoryByPod = this.#on.machine.memoryByPod()
     const uses: Readonly<Record<Resource, (one: Pod) => number>> = {
-      memory: ({ metadata: { uid } }) => held.get(uid) ?? 0, disk: (pod) => this.#diskOf(pod),
+      memory: ({ metadata: { uid } }) => memoryByPod.get(uid) ?? 0, disk: (pod) => this.#diskOf(pod),
       pid: ({ metadata: { uid } }) => workers.pods.containersRunning(uid)
     }
     const victims = firstToEvict(names[scarce], running.map((pod) => ({ pod, used: uses[scarce](pod) })))
@@ -112,7 +112,7 @@ export class Evictions {
   }
 
   /** Waits until the pod has released its resources, for at most `evictionCleanup_ms_max`. */
-  #gone(workers: PodWorkers, { metadata: { uid } }: Pod): Effect.Effect<void> {
+  #awaitCleanup(workers: PodWorkers, { metadata: { uid } }: Pod): Effect.Effect<void> {
     return Effect.gen({ self: this }, function*() {
       const until_ms = this.#on.process.monotonic_ms() + limits.evictionCleanup_ms_max
       while (workers.pods.holds(uid) && this.#on.process.monotonic_ms() < until_ms) {
@@ -134,29 +134,29 @@ export class Evictions {
   #observe(resource: Resource): void {
     const now_ms = this.#on.process.monotonic_ms()
     const level = this.#level(resource)
-    const known = this.#shortages.get(resource)
-    if (level === undefined) return known === undefined ? undefined : this.#eased(resource, known, now_ms)
-    if (known === undefined || known.state === "lately") {
+    const shortage = this.#shortages.get(resource)
+    if (level === undefined) return shortage === undefined ? undefined : this.#eased(resource, shortage, now_ms)
+    if (shortage === undefined || shortage.state === "lately") {
       const state = level === "hard" ? "short" : "scarce"
       this.#shortages.set(resource, { state, since_ms: now_ms, seen_ms: now_ms })
       return this.#wrote(resource, { type: "shortage.observed", isHard: level === "hard" }, state)
     }
-    known.seen_ms = now_ms
+    shortage.seen_ms = now_ms
     // Each threshold has its own grace period, so evictions pause when only the soft one is still crossed.
     const isHard = level === "hard"
-    const state = isHard || now_ms >= known.since_ms + limits.softEvictionGrace_ms ? "short" : "scarce"
-    if (state === known.state) return
-    this.#become(resource, known,
+    const state = isHard || now_ms >= shortage.since_ms + limits.softEvictionGrace_ms ? "short" : "scarce"
+    if (state === shortage.state) return
+    this.#transition(resource, shortage,
       state === "short" && !isHard ? { type: "shortage.lasted" } : { type: "shortage.observed", isHard }, state)
   }
-  #eased(resource: Resource, known: Shortage, now_ms: number): void {
-    if (known.state !== "lately") this.#become(resource, known, { type: "shortage.eased" }, "lately")
-    if (now_ms < known.seen_ms + limits.pressureTransitionPeriod_ms) return
+  #eased(resource: Resource, shortage: Shortage, now_ms: number): void {
+    if (shortage.state !== "lately") this.#transition(resource, shortage, { type: "shortage.eased" }, "lately")
+    if (now_ms < shortage.seen_ms + limits.pressureTransitionPeriod_ms) return
     this.#shortages.delete(resource)
-    this.#wrote(resource, { type: "shortage.over", seen_ms: known.seen_ms }, "enough")
+    this.#wrote(resource, { type: "shortage.over", seen_ms: shortage.seen_ms }, "enough")
   }
-  #become(resource: Resource, known: Shortage, event: Event, state: State): void {
-    known.state = state
+  #transition(resource: Resource, shortage: Shortage, event: Event, state: State): void {
+    shortage.state = state
     this.#wrote(resource, event, state)
   }
   #wrote(resource: Resource, event: Event, state: State): void {

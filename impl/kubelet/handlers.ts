@@ -17,7 +17,7 @@ export type Handler = Pick<Probe, "exec" | "httpGet" | "tcpSocket">
 /** The handler could not be run, which counts as neither success nor failure. */
 const noOutcome: RuntimeFailed = { message: "the probe could not be made" }
 const success: Outcome = { isSuccess: true, why: "" }
-const failure = (why: string): Outcome => ({ isSuccess: false, why })
+const failure = (reason: string): Outcome => ({ isSuccess: false, why: reason })
 
 /** Resolves a port number or name. Undefined if the container has no port of that name. */
 const portOf = ({ ports = [] }: Container, port: number | string): number | undefined =>
@@ -54,9 +54,9 @@ export class Handlers {
   #exec({ id }: Run, command: ReadonlyArray<string>, timeout_ms: number): Effect.Effect<Outcome, RuntimeFailed> {
     return Effect.flatMap(Effect.suspend(() => this.#runtime.begin(
       { verb: "execSync", id, command, timeout_ms }, timeout_ms + runtimeRequestTimeout_ms
-    ).answer), (answer) => {
-      if (answer.type !== "exec") return Effect.fail(noOutcome)
-      const { exitCode } = answer
+    ).answer), (response) => {
+      if (response.type !== "exec") return Effect.fail(noOutcome)
+      const { exitCode } = response
       return Effect.succeed(exitCode === 0 ? success
         : failure(exitCode === undefined ? "timedOut" : `exit code ${exitCode}`))
     })

@@ -13,12 +13,12 @@ import type { Process } from "#impl/ports.ts"
 import type { ContainerState as Run } from "#impl/ports/runtime.ts"
 import type { Container } from "#model/objects/pod.ts"
 
-const withdrawn: RuntimeFailed = { message: "the hook is withdrawn" }
+const cancelled: RuntimeFailed = { message: "the hook is withdrawn" }
 
 /** Tolerance for rounding between two readings of the same clock. */
-const rounding_ms = 1
+const clockTolerance_ms = 1
 
-type When = "postStart" | "preStop"
+type HookName = "postStart" | "preStop"
 
 export class Hooks {
   readonly #process: Process["Service"]
@@ -36,7 +36,7 @@ export class Hooks {
     return Effect.suspend(() => {
       const began_ms = this.#process.monotonic_ms()
       return Effect.map(this.#run(worker, container, run, "preStop", grace_s),
-        () => Math.floor((this.#process.monotonic_ms() - began_ms + rounding_ms) / 1000))
+        () => Math.floor((this.#process.monotonic_ms() - began_ms + clockTolerance_ms) / 1000))
     })
   }
 
@@ -45,22 +45,22 @@ export class Hooks {
     return this.#run(worker, container, run, "postStart", hookTimeout_s)
   }
 
-  #run(worker: Worker, container: Container, run: Run, when: When, limit_s: number
+  #run(worker: Worker, container: Container, run: Run, hookName: HookName, limit_s: number
   ): Effect.Effect<boolean, RuntimeFailed> {
-    const hook = container.lifecycle![when]!
+    const hook = container.lifecycle![hookName]!
     const process = this.#process
     return Effect.suspend(() => {
-      const isOver = process.cell<boolean, RuntimeFailed>()
-      worker.cancels.push(() => isOver.fail(withdrawn))
+      const result = process.cell<boolean, RuntimeFailed>()
+      worker.cancels.push(() => result.fail(cancelled))
       const { sleep } = hook
       process.after(Math.min(limit_s, sleep?.seconds ?? limit_s) * 1000, () =>
-        isOver.succeed(sleep !== undefined))
+        result.succeed(sleep !== undefined))
       if (sleep === undefined) {
-        const id = `${run.id}/${when}/${process.monotonic_ms()}`
+        const id = `${run.id}/${hookName}/${process.monotonic_ms()}`
         process.fork(Effect.match(this.#handlers.run(hook, container, run, limit_s * 1000, id),
-          { onSuccess: ({ isSuccess }) => isOver.succeed(isSuccess), onFailure: () => isOver.succeed(false) }))
+          { onSuccess: ({ isSuccess }) => result.succeed(isSuccess), onFailure: () => result.succeed(false) }))
       }
-      return isOver.await
+      return result.await
     })
   }
 }

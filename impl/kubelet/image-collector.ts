@@ -15,14 +15,14 @@ import { imageDetectionPeriod_ms, imageListPeriod_ms, imageMinimumGcAge_ms } fro
 import type { Node } from "#model/objects/node.ts"
 import { sizeOfImage, withTag } from "#model/objects/programs.ts"
 
-type Listed = NonNullable<Node["status"]["images"]>
+type NodeImages = NonNullable<Node["status"]["images"]>
 
 export class ImageCollector {
   readonly #process: Process["Service"]
   readonly #runtime: RuntimeClient
   /** When each image was first detected. */
   #detected = new Map<string, number>()
-  #listed: Listed = []
+  #listed: NodeImages = []
 
   constructor(process: Process["Service"], runtime: RuntimeClient) {
     this.#process = process
@@ -36,7 +36,7 @@ export class ImageCollector {
    * The images for the Node's status, largest first.
    * Deviates: A Node's status lists all of its images, not only the largest 50.
    */
-  get listed(): Listed {
+  get listed(): NodeImages {
     return this.#listed
   }
   readonly list: Effect.Effect<never> = Effect.suspend(() =>
@@ -48,7 +48,7 @@ export class ImageCollector {
   }
 
   readonly #images = Effect.suspend(() => Effect.map(this.#runtime.call({ verb: "listImages" }),
-    (answer) => (answer as Extract<Answer, { readonly type: "images" }>).images))
+    (response) => (response as Extract<Answer, { readonly type: "images" }>).images))
   readonly #list = Effect.map(this.#images, (images) => {
     this.#listed = images.map((name) => ({ names: [withTag(name)], sizeBytes: sizeOfImage(name) }))
       .sort((a, b) => b.sizeBytes - a.sizeBytes || (a.names[0]! < b.names[0]! ? -1 : 1))

@@ -37,10 +37,10 @@ export class Images {
   }
 
   /**
-   * Pulls the container's image if its pull policy requires it. `abandon` receives a function that cancels the wait.
+   * Pulls the container's image if its pull policy requires it. `onCancel` receives a function that cancels the wait.
    */
   ensure(
-    uid: string, { image, imagePullPolicy }: Container, abandon: (stop: () => void) => void
+    uid: string, { image, imagePullPolicy }: Container, onCancel: (stop: () => void) => void
   ): Effect.Effect<NoImage | undefined, RuntimeFailed> {
     return Effect.gen({ self: this }, function*() {
       if (imagePullPolicy !== "Always" && (yield* this.#isPresent(image))) return undefined
@@ -48,7 +48,7 @@ export class Images {
       const key = `${uid}_${image}`
       if (this.#isInBackOff(key)) return { reason: "ImagePullBackOff" } satisfies NoImage
       const outcome = this.#process.cell<boolean>()
-      abandon(() => outcome.succeed(false))
+      onCancel(() => outcome.succeed(false))
       this.#queue.push({ image, outcome })
       this.#next()
       if (yield* outcome.await) return undefined
@@ -65,7 +65,7 @@ export class Images {
 
   #isPresent(image: string): Effect.Effect<boolean, RuntimeFailed> {
     return Effect.map(this.#runtime.call({ verb: "imageStatus", image }),
-      (answer) => (answer as Extract<Answer, { readonly type: "image" }>).present)
+      (response) => (response as Extract<Answer, { readonly type: "image" }>).present)
   }
 
   #next(): void {

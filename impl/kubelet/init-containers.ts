@@ -49,15 +49,16 @@ export const initialisationOf = (
   if (isCutOff(pod, view, sandbox)) return { start: [], isDone: false, done: 0, hasFailed: true }
   const inits = initsOf(pod.spec)
   const latest = inits.map(({ name }) => runsOf(view, name)[0])
-  const isHere = (run: ContainerState | undefined): run is ContainerState =>
+  const isInSandbox = (run: ContainerState | undefined): run is ContainerState =>
     run !== undefined && run.sandbox === sandbox?.id
   /** Restarts the earlier sidecars that are not running. Later containers do not wait for these restarts. */
   const sidecarsBefore = (end: number): Array<Start> => inits.slice(0, end).flatMap((init, i) =>
-    isSidecar(init) && !(isHere(latest[i]) && latest[i].state === "running") ? [nextRun(pod, init, latest[i])] : [])
+    isSidecar(init) && !(isInSandbox(latest[i]) && latest[i].state === "running") ? [nextRun(pod, init, latest[i])]
+      : [])
   if (hasBegun(pod, view) && sandbox !== undefined) {
     return { start: sidecarsBefore(inits.length), isDone: true, done: inits.length, hasFailed: false }
   }
-  const last = latest.findLastIndex(isHere)
+  const last = latest.findLastIndex(isInSandbox)
   const progress = last < 0 ? "done" : progressOf(pod, inits[last]!, latest[last]!, restarts, hasStarted)
   const done = progress === "done" ? last + 1 : last
   const isDone = done === inits.length

@@ -25,7 +25,7 @@ export interface Dependencies {
 }
 type Volume = NonNullable<PodSpec["volumes"]>[number]
 type Source = NonNullable<NonNullable<Volume["projected"]>["sources"]>[number]
-interface Chosen {
+interface KeySelection {
   readonly items?: ReadonlyArray<{ readonly key: string; readonly path: string }>
   readonly optional?: boolean
 }
@@ -40,11 +40,11 @@ const isToken = ({ projected }: Volume): boolean =>
   projected?.sources?.some(({ serviceAccountToken }) => serviceAccountToken !== undefined) === true
 
 /** Maps an object's keys to files: all keys, or only those in `items`. */
-const chosen = (data: Files, { items, optional }: Chosen): Read => {
+const selectKeys = (data: Files, { items, optional }: KeySelection): Read => {
   if (items === undefined) return Effect.succeed(data)
-  const there = items.filter(({ key }) => ownValue(data, key) !== undefined)
-  return there.length < items.length && optional !== true ? notYet
-    : Effect.succeed(Object.fromEntries(there.map(({ key, path }) => [path, data[key]!])))
+  const presentItems = items.filter(({ key }) => ownValue(data, key) !== undefined)
+  return presentItems.length < items.length && optional !== true ? notYet
+    : Effect.succeed(Object.fromEntries(presentItems.map(({ key, path }) => [path, data[key]!])))
 }
 
 /** Resolves a downward API field path such as "metadata.name" or "metadata.labels['app']". */
@@ -139,11 +139,11 @@ export class LocalVolumes {
   }
 
   #object(
-    wanted: Chosen, get: Effect.Effect<{ readonly data?: Files }, { readonly _tag: string }>
+    selection: KeySelection, get: Effect.Effect<{ readonly data?: Files }, { readonly _tag: string }>
   ): Read {
     return Effect.matchEffect(get, {
-      onSuccess: ({ data = {} }) => chosen(data, wanted),
-      onFailure: ({ _tag }) => _tag === "NotFound" && wanted.optional === true ? Effect.succeed({}) : notYet
+      onSuccess: ({ data = {} }) => selectKeys(data, selection),
+      onFailure: ({ _tag }) => _tag === "NotFound" && selection.optional === true ? Effect.succeed({}) : notYet
     })
   }
 }

@@ -43,7 +43,7 @@ export interface NodeAgentDependencies {
 }
 
 /** A Node as the kubelet registers it, without the metadata that the API server assigns. */
-type FreshNode = Omit<Node, "metadata"> & { readonly metadata: GivenMeta }
+type InitialNode = Omit<Node, "metadata"> & { readonly metadata: GivenMeta }
 
 type Explanation = readonly [reason: string, message: string]
 
@@ -77,15 +77,15 @@ export class NodeAgent {
     return this.#on.machine.name
   }
   /** The newest known Node, or else the one that will be registered. */
-  node(): FreshNode {
-    return this.#node ?? this.fresh()
+  node(): InitialNode {
+    return this.#node ?? this.initialNode()
   }
   readonly observe = (node: Node): void => {
     if (this.#node === undefined || versionOf(node) > versionOf(this.#node)) this.#node = node
   }
   /** The Node against which pods are admitted. */
-  known(isTrusted: (up_ms: number) => boolean): FreshNode {
-    return isTrusted(this.#on.process.monotonic_ms() - this.#began_ms) ? this.node() : this.fresh()
+  known(isTrusted: (up_ms: number) => boolean): InitialNode {
+    return isTrusted(this.#on.process.monotonic_ms() - this.#began_ms) ? this.node() : this.initialNode()
   }
   /** Refreshes the Node with a live GET (getNodeSync, kubelet_nodecache.go). */
   readonly refreshNode: Effect.Effect<void> = Effect.suspend(() =>
@@ -103,9 +103,9 @@ export class NodeAgent {
     let changed = false
     const set = (type: string, isTrue: boolean, [reason, message]: Explanation): NodeCondition => {
       const status = isTrue ? "True" : "False"
-      const known = before?.find((one) => one.type === type)
-      const lastTransitionTime = known?.status === status ? known.lastTransitionTime ?? now : now
-      if (known?.status !== status || known.reason !== reason) changed = true
+      const existing = before?.find((one) => one.type === type)
+      const lastTransitionTime = existing?.status === status ? existing.lastTransitionTime ?? now : now
+      if (existing?.status !== status || existing.reason !== reason) changed = true
       return { type, status, reason, message, lastTransitionTime, lastHeartbeatTime: now }
     }
     const own = [
@@ -124,7 +124,7 @@ export class NodeAgent {
   }
 
   /** The initial Node, as the kubelet registers it. */
-  fresh(): FreshNode {
+  initialNode(): InitialNode {
     const { capacity, labels, name, taints } = this.#on.machine
     return {
       apiVersion: "v1",
@@ -149,15 +149,15 @@ export class NodeAgent {
   /** Creates the Node, or adopts an existing one and updates its default labels. Retries until it succeeds. */
   register(): Effect.Effect<void> {
     const { client, journal, machine } = this.#on
-    const once = Effect.gen({ self: this }, function*() {
-      const created = yield* Effect.match(client.create("nodes", this.fresh()), {
+    const tryRegister = Effect.gen({ self: this }, function*() {
+      const created = yield* Effect.match(client.create("nodes", this.initialNode()), {
         onSuccess: (node) => node,
         onFailure: (error) => error
       })
       if (!("_tag" in created)) return { node: created, created: true }
       if (created._tag !== "AlreadyExists") return yield* Effect.fail(created)
       const node = yield* client.get("nodes", "", this.name)
-      const all = Object.entries(this.fresh().metadata.labels!)
+      const all = Object.entries(this.initialNode().metadata.labels!)
       const labels = Object.fromEntries(all.filter(([key]) => defaultLabel.test(key)))
       const isSame = Object.keys(labels).every((key) => node.metadata.labels?.[key] === labels[key])
       return { node: isSame ? node : yield* client.patch("nodes", "", this.name, { metadata: { labels } }),
@@ -166,12 +166,12 @@ export class NodeAgent {
     return Effect.gen({ self: this }, function*() {
       let delay_ms = limits.registrationRetryBase_ms
       for (;;) {
-        const done = yield* Effect.match(once, { onSuccess: (one) => one, onFailure: () => undefined })
-        if (done !== undefined) {
-          this.observe(done.node)
+        const result = yield* Effect.match(tryRegister, { onSuccess: (one) => one, onFailure: () => undefined })
+        if (result !== undefined) {
+          this.observe(result.node)
           this.#isRegistered = true
           journal.wrote("kubelet.process", this.name, {
-            type: "kubelet.registered", bootId: machine.bootId(), created: done.created
+            type: "kubelet.registered", bootId: machine.bootId(), created: result.created
           }, (this.#on.hasPods() ? "ready" : "registered") satisfies StateOf<(typeof charts)["kubelet.process"]>)
           return
         }

@@ -58,7 +58,7 @@ export class NodePods {
     return [...this.#runtime.view(uid).containers.values()].filter(({ state }) => state === "running").length
   }
   /** Whether the pod's containers are meant to run. */
-  isWanted(uid: string): boolean {
+  shouldRun(uid: string): boolean {
     return this.#workers.get(uid)?.state === "syncing"
   }
   /** Whether the pod is being evicted, preempted or stopped by a shutdown. */

@@ -5,7 +5,7 @@
  */
 import { conditionsOf, isComplete, isOwned, isSidecarOf } from "#impl/kubelet/conditions.ts"
 import {
-  ephemeralStatus, asEnded, containerStatus, given, initStatus, type StatusInput, type ProbeResultsOf
+  ephemeralStatus, asTerminated, containerStatus, withoutUndefined, initStatus, type StatusInput, type ProbeResultsOf
 } from "#impl/kubelet/container-status.ts"
 import { hasBegun, newestSandbox, policyFor, policyOf } from "#impl/kubelet/runs.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
@@ -46,17 +46,17 @@ const phaseOf = (
   const { pod, restarts, view } = input
   const isInitialised = hasBegun(pod, view)
   let isPending = false
-  let doesRun = false
+  let isSidecarRunning = false
   for (const status of inits) {
     const { lastState, name, started, state } = status
     const end = state.terminated ?? lastState.terminated
     if (isSidecarOf(pod, status)) {
-      if (state.running !== undefined) doesRun = true
+      if (state.running !== undefined) isSidecarRunning = true
       if (state.running === undefined ? end === undefined : !isInitialised && started !== true) isPending = true
     } else if (state.running !== undefined || end === undefined) isPending = true
     else if (end.exitCode !== 0 && !restarts(policyFor(pod.spec, name), end.exitCode)) return "Failed"
   }
-  return isPending ? "Pending" : doesRun && isTerminal(phase) ? "Running" : phase
+  return isPending ? "Pending" : isSidecarRunning && isTerminal(phase) ? "Running" : phase
 }
 
 const none: ReadonlyArray<ContainerStatus> = []
@@ -74,8 +74,8 @@ const statusesOf = (input: StatusInput): Readonly<Record<"containers" | "inits",
   const isInitialised = inits.every((one) => isComplete(pod, one) || isSidecarOf(pod, one) && one.state.terminated)
   if (!isTerminated) return { containers, inits }
   // The first init container counts as terminated even if it never ran (initializedContainers in status_manager.go).
-  return { containers: isInitialised ? containers.map(asEnded) : containers,
-    inits: inits.map((one, index) => index === 0 ? asEnded(one) : one) }
+  return { containers: isInitialised ? containers.map(asTerminated) : containers,
+    inits: inits.map((one, index) => index === 0 ? asTerminated(one) : one) }
 }
 
 /**
@@ -92,7 +92,7 @@ export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: 
   const sandbox = newestSandbox(view)
   const conditions = conditionsOf(pod, { phase, containers, inits, hasSandbox: sandbox?.state === "ready" },
     before.conditions ?? noConditions, wall_ms)
-  return given({
+  return withoutUndefined({
     phase,
     qosClass: pod.status.qosClass,
     conditions,
@@ -110,11 +110,12 @@ export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: 
 export const withProbeResults = (
   pod: Pod, status: PodStatus, probeResults: ProbeResultsOf, wall_ms: number
 ): PodStatus => {
-  const now = (one: ContainerStatus): ContainerStatus => one.state.running === undefined ? one
+  const withResults = (one: ContainerStatus): ContainerStatus => one.state.running === undefined ? one
     : { ...one, ...probeResults({ id: one.containerID!, name: one.name }) }
   const { conditions: before, containerStatuses, initContainerStatuses } = status
-  const containers = pod.spec.containers.map(({ name }) => now(containerStatuses!.find((one) => one.name === name)!))
-  const inits = initContainerStatuses?.map((one) => isSidecarOf(pod, one) ? now(one) : one)
+  const containers =
+    pod.spec.containers.map(({ name }) => withResults(containerStatuses!.find((one) => one.name === name)!))
+  const inits = initContainerStatuses?.map((one) => isSidecarOf(pod, one) ? withResults(one) : one)
   const hasSandbox = hasCondition(status, "PodReadyToStartContainers")
   const conditions = conditionsOf(pod, { phase: status.phase, containers, inits: inits ?? none, hasSandbox }, before!,
     wall_ms)

@@ -13,7 +13,7 @@ export class PodCidr {
   readonly #runtime: RuntimeClient
   readonly #changed: () => void
   /** The Node's podCIDR, and the one that the runtime has acknowledged. */
-  #wanted: string | undefined
+  #desired: string | undefined
   #acknowledged: string | undefined
   #isUpdating = false
 
@@ -25,13 +25,13 @@ export class PodCidr {
 
   /** If the Node loses its podCIDR, or is re-created without one, the previous podCIDR stays in effect. */
   readonly follow = ({ spec: { podCIDR } }: Node): void => {
-    if (podCIDR !== undefined) this.#wanted = podCIDR
+    if (podCIDR !== undefined) this.#desired = podCIDR
     this.push()
   }
 
   /** Sends the podCIDR to the runtime unless it has acknowledged it. */
   push(): void {
-    const podCIDR = this.#wanted
+    const podCIDR = this.#desired
     if (podCIDR === undefined || podCIDR === this.#acknowledged) return
     if (this.#isUpdating || !this.#runtime.isConnected) return
     this.#isUpdating = true

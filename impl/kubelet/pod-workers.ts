@@ -41,21 +41,21 @@ export class PodWorkers {
     this.pods = new NodePods(this.#workers, dependencies.runtime)
     this.#admitter = new Admitter({ parts: dependencies.parts, node: dependencies.node, pods: this.pods,
       preempt: (victims, preemptor) => this.#preempt(victims, preemptor),
-      refreshNode: (then) => dependencies.process.fork(Effect.map(dependencies.refreshNode, then)),
+      refreshNode: (callback) => dependencies.process.fork(Effect.map(dependencies.refreshNode, callback)),
       again: (pod) => this.onPod(pod) })
     this.#loop = new WorkerLoop(dependencies, (worker) => this.#terminated(worker))
   }
 
   /** Handles an added or updated pod. */
   onPod(pod: Pod): void {
-    const known = this.#workers.get(pod.metadata.uid)
-    if (known === undefined) return this.#add(pod)
-    known.pod = pod
-    known.isGone = false
+    const existing = this.#workers.get(pod.metadata.uid)
+    if (existing === undefined) return this.#add(pod)
+    existing.pod = pod
+    existing.isGone = false
     if (!isStatic(pod)) this.#on.statuses.seen(pod)
-    if (pod.metadata.deletionTimestamp !== undefined) requestTermination(known, "deleted")
-    else if (isTerminal(pod.status.phase)) requestTermination(known, "finished")
-    this.#loop.wake(known)
+    if (pod.metadata.deletionTimestamp !== undefined) requestTermination(existing, "deleted")
+    else if (isTerminal(pod.status.phase)) requestTermination(existing, "finished")
+    this.#loop.wake(existing)
   }
 
   /** Handles a pod that was removed from the API or from the static pod manifests. */
@@ -121,10 +121,10 @@ export class PodWorkers {
     if (worker !== undefined) this.#loop.report(worker)
   }
   /** Evicts a pod. It fails with the given reason, unless all of its containers exit with 0. */
-  evict(uid: string, why: Rejection, grace_s = Infinity): void {
+  evict(uid: string, rejection: Rejection, grace_s = Infinity): void {
     const worker = this.#workers.get(uid)
     if (worker === undefined) return
-    worker.rejection = { ...why, unlessSucceeded: true }
+    worker.rejection = { ...rejection, unlessSucceeded: true }
     requestTermination(worker, "evicted", grace_s)
     this.#loop.wake(worker)
   }
@@ -132,9 +132,9 @@ export class PodWorkers {
     const { name, namespace, uid } = preemptor.metadata
     this.#on.journal.preempted(uid, { type: "podWorker.preempted", namespace, pod: name,
       victims: victims.map((one) => one.metadata.uid), ...(isStatic(preemptor) ? { isStatic: true } : {}) })
-    const why = { reason: "Preempting", message: "Preempted in order to admit critical pod",
+    const rejection = { reason: "Preempting", message: "Preempted in order to admit critical pod",
       disrupts: "Pod was preempted by Kubelet to accommodate a critical pod." }
-    for (const victim of victims) this.evict(victim.metadata.uid, why)
+    for (const victim of victims) this.evict(victim.metadata.uid, rejection)
   }
 
   #create(uid: string, pod: Pod | undefined): Worker {

@@ -12,13 +12,13 @@ const isPreemptable = (preemptor: Pod, other: Pod): boolean =>
   !isCritical(other) || priorityOf(preemptor) > priorityOf(other)
 
 /** The amounts that are still missing once the given pods are gone. */
-const without = (missing: Amounts, gone: ReadonlyArray<Pod>): Amounts => {
-  const left: Record<string, number> = {}
+const missingAfter = (missing: Amounts, gone: ReadonlyArray<Pod>): Amounts => {
+  const remaining: Record<string, number> = {}
   for (const resource in missing) {
     const amount = gone.reduce((sum, { spec }) => sum - (requestsOf(spec)[resource] ?? 0), missing[resource]!)
-    if (amount > 0) left[resource] = amount
+    if (amount > 0) remaining[resource] = amount
   }
-  return left
+  return remaining
 }
 const isEnough = (missing: Amounts): boolean => Object.keys(missing).length === 0
 
@@ -35,13 +35,13 @@ const isSmaller = (one: Pod, other: Pod): boolean => {
 }
 
 /** Greedily picks a small set of pods that together free the missing amounts. */
-const nearest = (pods: ReadonlyArray<Pod>, missing: Amounts): ReadonlyArray<Pod> => {
+const pickByDistance = (pods: ReadonlyArray<Pod>, missing: Amounts): ReadonlyArray<Pod> => {
   if (isEnough(missing)) return []
   const best = pods.reduce((chosen, pod) => {
-    const further = distance(missing, pod) - distance(missing, chosen)
-    return further < 0 || (further === 0 && isSmaller(pod, chosen)) ? pod : chosen
+    const difference = distance(missing, pod) - distance(missing, chosen)
+    return difference < 0 || (difference === 0 && isSmaller(pod, chosen)) ? pod : chosen
   })
-  return [best, ...nearest(pods.filter((pod) => pod !== best), without(missing, [best]))]
+  return [best, ...pickByDistance(pods.filter((pod) => pod !== best), missingAfter(missing, [best]))]
 }
 
 /** Prefers BestEffort, then Burstable, then Guaranteed victims. Undefined if preemption cannot free enough. */
@@ -49,10 +49,11 @@ export const victimsFor = (
   preemptor: Pod, pods: ReadonlyArray<Pod>, missing: Amounts
 ): ReadonlyArray<Pod> | undefined => {
   const others = pods.filter((pod) => isPreemptable(preemptor, pod))
-  if (!isEnough(without(missing, others))) return undefined
+  if (!isEnough(missingAfter(missing, others))) return undefined
   const ofClass = (qosClass: string): ReadonlyArray<Pod> => others.filter(({ status }) => status.qosClass === qosClass)
   const [bestEffort, burstable, guaranteed] = [ofClass("BestEffort"), ofClass("Burstable"), ofClass("Guaranteed")]
-  const last = nearest(guaranteed, without(missing, [...bestEffort, ...burstable]))
-  const middle = nearest(burstable, without(missing, [...bestEffort, ...last]))
-  return [...nearest(bestEffort, without(missing, [...middle, ...last])), ...middle, ...last]
+  const guaranteedVictims = pickByDistance(guaranteed, missingAfter(missing, [...bestEffort, ...burstable]))
+  const burstableVictims = pickByDistance(burstable, missingAfter(missing, [...bestEffort, ...guaranteedVictims]))
+  return [...pickByDistance(bestEffort, missingAfter(missing, [...burstableVictims, ...guaranteedVictims])),
+    ...burstableVictims, ...guaranteedVictims]
 }

@@ -25,17 +25,18 @@ export const thresholdsOf: Thresholds = ({ failureThreshold = 3, successThreshol
 
 /**
  * Override point: whether a container that is found running keeps `started` or `ready` from the pod's status.
- * `wasThere`: it started well before the kubelet did.
+ * `predatesKubelet`: it started well before the kubelet did.
  * Deviates: The kubelet takes over `started` and `ready` from the pod's status only for the same container ID.
  * Kubernetes also takes them over from another instance of the container.
  */
-export type Stays = (kind: ProbeKind, run: Run, status: PodStatus, wasThere: boolean) => boolean
-export const stays: Stays = (kind, { id }, { containerStatuses = [], initContainerStatuses = [] }, wasThere) => wasThere
+export type Stays = (kind: ProbeKind, run: Run, status: PodStatus, predatesKubelet: boolean) => boolean
+export const stays: Stays = (kind, { id }, { containerStatuses = [], initContainerStatuses = [] }, predatesKubelet) =>
+  predatesKubelet
   && [...containerStatuses, ...initContainerStatuses].some(({ containerID, ready, started }) =>
     containerID === id && (kind === "readiness" ? ready : started === true))
 
 /** A timer may fire a fraction of a millisecond early; its tick still counts as elapsed. */
-const rounding_ms = 1
+const timerTolerance_ms = 1
 
 export class Probe {
   readonly kind: ProbeKind
@@ -104,8 +105,8 @@ export class Probe {
 
   /** The next tick after `now_ms` at which initialDelaySeconds has elapsed. */
   next_ms(now_ms: number): number {
-    const least_ms = Math.max(now_ms, (this.run?.started_ms ?? 0) + this.delay_ms)
-    const ticks = Math.max(0, Math.floor((least_ms + rounding_ms - this.base_ms) / this.period_ms) + 1)
+    const earliest_ms = Math.max(now_ms, (this.run?.started_ms ?? 0) + this.delay_ms)
+    const ticks = Math.max(0, Math.floor((earliest_ms + timerTolerance_ms - this.base_ms) / this.period_ms) + 1)
     return this.base_ms + ticks * this.period_ms
   }
 }

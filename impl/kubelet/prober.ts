@@ -55,17 +55,17 @@ export class Prober {
 
   /** Creates the probes of a new worker's pod, and starts them for containers that are already running. */
   add(worker: Worker, pod: Pod): void {
-    const made: Array<Probe> = []
+    const probes: Array<Probe> = []
     for (const container of lastingOf(pod.spec)) {
       for (const kind in kinds) {
         const spec = container[kinds[kind as ProbeKind]]
         if (spec === undefined) continue
         const probe = new Probe(kind as ProbeKind, container, spec, this.#on.parts.thresholds, 0)
         probe.base_ms = this.#firstTick_ms(worker, probe)
-        made.push(probe)
+        probes.push(probe)
       }
     }
-    worker.probes = made
+    worker.probes = probes
     this.observeAll(worker)
   }
 
@@ -79,9 +79,9 @@ export class Prober {
   /** Handles a container update from the runtime. */
   observed(worker: Worker, run: Run): void {
     if (run.state !== "running") return
-    const begun = worker.probes.filter(({ container, run: before }) =>
+    const probesToBegin = worker.probes.filter(({ container, run: before }) =>
       container.name === run.name && before?.id !== run.id)
-    for (const probe of begun) this.#begin(worker, probe, run)
+    for (const probe of probesToBegin) this.#begin(worker, probe, run)
     this.#scheduleAll(worker, run)
   }
 
@@ -91,8 +91,9 @@ export class Prober {
   }
 
   #begin(worker: Worker, probe: Probe, run: Run): void {
-    const wasThere = run.started_ms! < this.#started_ms - restartedProbes_ms
-    const stays = probe.kind !== "liveness" && this.#on.parts.stays(probe.kind, run, worker.pod!.status, wasThere)
+    const predatesKubelet = run.started_ms! < this.#started_ms - restartedProbes_ms
+    const stays = probe.kind !== "liveness"
+      && this.#on.parts.stays(probe.kind, run, worker.pod!.status, predatesKubelet)
     probe.timer?.cancel()
     probe.timer = undefined
     probe.begin(run, stays)

@@ -16,8 +16,8 @@ export interface Candidate {
 
 /** Sort key, lowest first: usage above the request, then priority, then the size of the excess. */
 const rankOf = (resource: Scarce, { pod: { spec }, used }: Candidate): ReadonlyArray<number> => {
-  const above = used - (requestsOf(spec)[resource] ?? 0)
-  return [resource === "pids" || above > 0 ? 0 : 1, spec.priority ?? 0, -above]
+  const excess = used - (requestsOf(spec)[resource] ?? 0)
+  return [resource === "pids" || excess > 0 ? 0 : 1, spec.priority ?? 0, -excess]
 }
 
 /** Returns at most one pod, never a critical one. Ties go to the earliest candidate. */

@@ -23,8 +23,9 @@ const none: ReadonlyArray<PodCondition> = []
  * Sets the phase Failed and its reason. An evicted pod whose containers all exit with 0 stays Succeeded and has no
  * reason, because generateAPIPodStatus keeps the earlier phase only over a computed one that is not terminal.
  */
-const failed = (status: PodStatus, { disrupts, unlessSucceeded, ...why }: Rejection, wall_ms: number): PodStatus => ({
-  ...status, ...(unlessSucceeded && status.phase === "Succeeded" ? {} : { phase: "Failed", ...why }),
+const withFailure =
+  (status: PodStatus, { disrupts, unlessSucceeded, ...reasonAndMessage }: Rejection, wall_ms: number): PodStatus => ({
+  ...status, ...(unlessSucceeded && status.phase === "Succeeded" ? {} : { phase: "Failed", ...reasonAndMessage }),
   ...(disrupts === undefined ? {} : { conditions: withDisruption(status.conditions ?? none, disrupts, wall_ms) })
 })
 
@@ -71,6 +72,6 @@ export class Reporter {
     }
     const status = this.#on.parts.statusFor(input, before, !isTerminated)
     this.#on.statuses.set(worker, isTerminated && worker.rejection !== undefined
-      ? failed(status, worker.rejection, input.wall_ms) : status)
+      ? withFailure(status, worker.rejection, input.wall_ms) : status)
   }
 }

@@ -21,10 +21,10 @@ export interface PodView {
   readonly sandboxes: Map<string, SandboxStatus>
   readonly containers: Map<string, ContainerState>
 }
-const nothing: PodView = { sandboxes: new Map(), containers: new Map() }
+const emptyView: PodView = { sandboxes: new Map(), containers: new Map() }
 
 const notConnected: RuntimeFailed = { message: "the runtime is not connected" }
-const lost: RuntimeFailed = { message: "the connection to the runtime is lost" }
+const connectionLost: RuntimeFailed = { message: "the connection to the runtime is lost" }
 const timedOut: RuntimeFailed = { message: "the runtime has not answered in time" }
 const cancelled: RuntimeFailed = { message: "the call was cancelled" }
 
@@ -56,10 +56,10 @@ export class RuntimeClient {
   /** The runtime's last reported NetworkReady condition: it can assign pod IPs. */
   networkIsReady = false
 
-  readonly #hears: EventFilter
+  readonly #eventFilter: EventFilter
 
-  constructor(process: Process["Service"], network: Network["Service"], address: string, hears: EventFilter) {
-    this.#hears = hears
+  constructor(process: Process["Service"], network: Network["Service"], address: string, eventFilter: EventFilter) {
+    this.#eventFilter = eventFilter
     this.#process = process
     this.#network = network
     this.#address = address
@@ -69,7 +69,7 @@ export class RuntimeClient {
     return this.#connection?.isOpen === true
   }
   view(uid: string): PodView {
-    return this.#views.get(uid) ?? nothing
+    return this.#views.get(uid) ?? emptyView
   }
   uids(): ReadonlyArray<string> {
     return [...this.#views.keys()]
@@ -102,7 +102,7 @@ export class RuntimeClient {
   }
   #closed(): void {
     this.#connection = undefined
-    for (const id of this.#pending.keys()) this.#settle(id, (cell) => cell.fail(lost))
+    for (const id of this.#pending.keys()) this.#settle(id, (cell) => cell.fail(connectionLost))
     this.#process.after(runtimeRedial_ms, () => this.#dial())
   }
 
@@ -123,7 +123,7 @@ export class RuntimeClient {
       case "snapshot":
         this.#connection = connection
         return this.#replaced(frame)
-      default: if (this.#hears(this.#process.monotonic_ms() - this.lastStatus_ms!)) this.#changed(frame)
+      default: if (this.#eventFilter(this.#process.monotonic_ms() - this.lastStatus_ms!)) this.#changed(frame)
     }
   }
   #changed(frame: Extract<RuntimeFrame, { readonly type: "sandbox" | "container" | "removed" }>): void {
@@ -158,8 +158,8 @@ export class RuntimeClient {
     if (sandboxes.size + containers.size === 0) this.#views.delete(uid)
   }
   #viewOf(uid: string): PodView {
-    const known = this.#views.get(uid)
-    if (known !== undefined) return known
+    const existing = this.#views.get(uid)
+    if (existing !== undefined) return existing
     const view: PodView = { sandboxes: new Map(), containers: new Map() }
     this.#views.set(uid, view)
     return view
@@ -174,14 +174,14 @@ export class RuntimeClient {
     if (connection?.isOpen !== true) return { answer: Effect.fail(notConnected), cancel: () => {} }
     const id = this.#nextId++
     const cell = this.#process.cell<Answer, RuntimeFailed>()
-    const withdraw = (why: RuntimeFailed): void => this.#settle(id, () => {
+    const abort = (failure: RuntimeFailed): void => this.#settle(id, () => {
       connection.send({ type: "cancel", id }, "cancel")
-      cell.fail(why)
+      cell.fail(failure)
     })
-    const timer = this.#process.after(timeout_ms, () => withdraw(timedOut))
+    const timer = this.#process.after(timeout_ms, () => abort(timedOut))
     this.#pending.set(id, { cell, timer })
     connection.send({ type: "call", id, call }, call.verb)
-    return { answer: cell.await, cancel: () => withdraw(cancelled) }
+    return { answer: cell.await, cancel: () => abort(cancelled) }
   }
   call(call: Call): Effect.Effect<Answer, RuntimeFailed> {
     return Effect.suspend(() => this.begin(call).answer)

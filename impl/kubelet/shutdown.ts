@@ -23,7 +23,7 @@ interface Dependencies {
   readonly began: () => void
 }
 const message = "Pod was terminated in response to imminent node shutdown."
-const why = { reason: "Terminated", message, disrupts: message }
+const shutdownRejection = { reason: "Terminated", message, disrupts: message }
 
 /** The index of the last period whose priority the pod reaches; the first period if it reaches none. */
 const periodOf = ({ spec: { priority = 0 } }: Pod): number =>
@@ -58,12 +58,12 @@ export class Shutdown {
         const group = pods.filter((pod) => periodOf(pod) === index).map(({ metadata: { uid } }) => uid)
         if (group.length === 0) continue
         this.#wrote({ type: "shutdown.advanced", priority, grace_s, pods: group }, "stopping")
-        for (const uid of group) workers.evict(uid, why, grace_s)
-        yield* this.#gone(workers, group, grace_s * 1000)
+        for (const uid of group) workers.evict(uid, shutdownRejection, grace_s)
+        yield* this.#awaitCleanup(workers, group, grace_s * 1000)
       }
     })
   }
-  #gone(workers: PodWorkers, group: ReadonlyArray<string>, wait_ms: number): Effect.Effect<void> {
+  #awaitCleanup(workers: PodWorkers, group: ReadonlyArray<string>, wait_ms: number): Effect.Effect<void> {
     const { process } = this.#on
     return Effect.gen(function*() {
       const until_ms = process.monotonic_ms() + wait_ms

@@ -20,7 +20,7 @@ import type { Container, Pod } from "#model/objects/pod.ts"
 import { amount } from "#model/objects/quantity.ts"
 
 /** The call determines the type of the runtime's response. */
-type AnswerOf<Type extends Answer["type"]> = Extract<Answer, { readonly type: Type }>
+type ResponseOf<Type extends Answer["type"]> = Extract<Answer, { readonly type: Type }>
 
 export class Starter {
   readonly #process: Process["Service"]
@@ -80,7 +80,7 @@ export class Starter {
   }
   #sandbox({ metadata: { name, namespace, uid } }: Pod, attempt: number): Effect.Effect<SandboxStatus, RuntimeFailed> {
     return Effect.map(this.#runtime.call({ verb: "runSandbox", pod: { uid, namespace, name }, attempt }),
-      (answer) => (answer as AnswerOf<"sandbox">).sandbox)
+      (response) => (response as ResponseOf<"sandbox">).sandbox)
   }
 
   #startOne(worker: Worker, sandbox: string, start: Start): Effect.Effect<void, RuntimeFailed> {
@@ -99,11 +99,11 @@ export class Starter {
         ...allowanceOf(worker.pod!, container, this.#memory_bytes)
       })
       yield* abortIfTerminating(worker)
-      const isHooked = container.lifecycle?.postStart !== undefined
-      if (isHooked) worker.hooked = container.name
-      const { id } = (created as AnswerOf<"container">).container
+      const hasPostStart = container.lifecycle?.postStart !== undefined
+      if (hasPostStart) worker.hooked = container.name
+      const { id } = (created as ResponseOf<"container">).container
       const started = yield* runtime.call({ verb: "startContainer", id })
-      if (isHooked) yield* this.#hook(worker, container, (started as AnswerOf<"container">).container)
+      if (hasPostStart) yield* this.#hook(worker, container, (started as ResponseOf<"container">).container)
     })
   }
 

@@ -38,7 +38,7 @@ interface Dependencies {
 export class StaticPods {
   readonly #on: Dependencies
   /** The static pods in the manifests, by UID. */
-  #wanted = new Map<string, Pod>()
+  #desired = new Map<string, Pod>()
   /** The mirror pods, by the name that they share with their static pods. */
   readonly #mirrors = new Map<string, Pod>()
   readonly #busy = new Set<string>()
@@ -60,9 +60,9 @@ export class StaticPods {
     onFailure: () => void this.#on.process.after(manifestsCheck_ms, () => this.#on.process.fork(this.load)),
     onSuccess: (records) => {
       const pods = records.map(({ data }) => staticPod(data as Manifest, this.#on.machine))
-      const before = this.#wanted
-      this.#wanted = new Map(pods.map((pod) => [pod.metadata.uid, pod]))
-      for (const [uid, pod] of before) if (!this.#wanted.has(uid)) this.#on.workers.onPodGone(pod)
+      const before = this.#desired
+      this.#desired = new Map(pods.map((pod) => [pod.metadata.uid, pod]))
+      for (const [uid, pod] of before) if (!this.#desired.has(uid)) this.#on.workers.onPodGone(pod)
       if (this.#hasBegun) this.begin()
       this.isKnown.succeed(undefined)
     }
@@ -72,13 +72,13 @@ export class StaticPods {
   begin(): void {
     this.#hasBegun = true
     const { parts, statuses, workers } = this.#on
-    for (const [uid, pod] of this.#wanted) {
+    for (const [uid, pod] of this.#desired) {
       // The mirror may have been observed before its manifest, or may remain from the pod's previous run.
       const mirror = this.#mirrors.get(pod.metadata.name)
-      if (mirror !== undefined && isOf(mirror, pod)) statuses.seen(mirror, uid)
+      if (mirror !== undefined && isMirrorOf(mirror, pod)) statuses.seen(mirror, uid)
       const isOver = this.#ended.has(uid) && !parts.startsAgain(uid)
-      const isHeld = parts.waitsForNamesake(pod) && workers.pods.hasNamesake(pod)
-      if (!workers.pods.has(uid) && !isHeld && !isOver) workers.onPod(pod)
+      const isBlocked = parts.waitsForNamesake(pod) && workers.pods.hasNamesake(pod)
+      if (!workers.pods.has(uid) && !isBlocked && !isOver) workers.onPod(pod)
     }
     this.mirrorAll()
   }
@@ -101,7 +101,7 @@ export class StaticPods {
   seen(mirror: Pod): void {
     const pod = this.#ofName(mirror.metadata.name)
     this.#mirrors.set(mirror.metadata.name, mirror)
-    if (pod !== undefined && isOf(mirror, pod)) this.#on.statuses.seen(mirror, pod.metadata.uid)
+    if (pod !== undefined && isMirrorOf(mirror, pod)) this.#on.statuses.seen(mirror, pod.metadata.uid)
     this.#reconcile(mirror.metadata.name)
   }
   gone({ metadata: { name } }: Pod): void {
@@ -109,7 +109,7 @@ export class StaticPods {
   }
 
   #ofName(name: string): Pod | undefined {
-    for (const pod of this.#wanted.values()) if (pod.metadata.name === name) return pod
+    for (const pod of this.#desired.values()) if (pod.metadata.name === name) return pod
     return undefined
   }
   mirrorsListed(): void {
@@ -118,7 +118,7 @@ export class StaticPods {
   }
   /** Reconciles all mirror pods. Also called when the Node appears, since a mirror needs it as its owner. */
   mirrorAll(): void {
-    for (const { metadata } of this.#wanted.values()) this.#reconcile(metadata.name)
+    for (const { metadata } of this.#desired.values()) this.#reconcile(metadata.name)
     for (const name of this.#mirrors.keys()) this.#reconcile(name)
   }
 
@@ -139,15 +139,15 @@ export class StaticPods {
   #next(name: string): Effect.Effect<unknown, unknown> | undefined {
     const { client, machine, node, parts, workers } = this.#on
     const pod = this.#ofName(name)
-    const made = this.#mirrors.get(name)
-    if (made !== undefined && this.#on.hasGone(made)) this.#mirrors.delete(name)
+    const knownMirror = this.#mirrors.get(name)
+    if (knownMirror !== undefined && this.#on.hasGone(knownMirror)) this.#mirrors.delete(name)
     const mirror = this.#mirrors.get(name)
     if (mirror !== undefined) {
       const { deletionTimestamp, namespace, uid } = mirror.metadata
       // A mirror is kept for as long as its pod has a worker or a running sandbox.
-      const isRight = pod === undefined ? workers.pods.isNamed(name)
-        : isOf(mirror, pod) && !(isTerminal(mirror.status.phase) && workers.pods.isWanted(pod.metadata.uid))
-      if (isRight && deletionTimestamp === undefined) return undefined
+      const isUpToDate = pod === undefined ? workers.pods.isNamed(name)
+        : isMirrorOf(mirror, pod) && !(isTerminal(mirror.status.phase) && workers.pods.shouldRun(pod.metadata.uid))
+      if (isUpToDate && deletionTimestamp === undefined) return undefined
       return Effect.map(client.delete("pods", namespace, name, { gracePeriodSeconds: 0, preconditions: { uid } }),
         () => void this.#mirrors.delete(name))
     }
@@ -157,8 +157,8 @@ export class StaticPods {
     return Effect.map(parts.shows(client.create("pods", { apiVersion: "v1", kind: "Pod", spec: pod.spec, metadata: {
       name, namespace, annotations: { ...annotations, [mirrorKey]: uid },
       ownerReferences: [{ apiVersion: "v1", kind: "Node", name: machine, uid: owner.metadata.uid, controller: true }]
-    } }), owner), (made) => this.seen(made))
+    } }), owner), (knownMirror) => this.seen(knownMirror))
   }
 }
 
-const isOf = ({ metadata }: Pod, pod: Pod): boolean => metadata.annotations?.[mirrorKey] === pod.metadata.uid
+const isMirrorOf = ({ metadata }: Pod, pod: Pod): boolean => metadata.annotations?.[mirrorKey] === pod.metadata.uid

@@ -37,7 +37,8 @@ interface Entry {
 const versionOf = (pod: Pod): number => Number(pod.metadata.resourceVersion)
 
 /** A merge patch keeps omitted fields, so fields that the kubelet no longer reports must be set to null. */
-const withdrawn = (shown: PodStatus): object => Object.fromEntries(Object.keys(shown).map((key) => [key, null]))
+const nullFieldsOf = (apiStatus: PodStatus): object =>
+  Object.fromEntries(Object.keys(apiStatus).map((key) => [key, null]))
 
 export class StatusManager {
   readonly #process: Process["Service"]
@@ -57,8 +58,8 @@ export class StatusManager {
   }
 
   #of(uid: string): Entry {
-    const known = this.#entries.get(uid)
-    if (known !== undefined) return known
+    const existing = this.#entries.get(uid)
+    if (existing !== undefined) return existing
     const entry: Entry = { api: undefined, generated: undefined, isFinished: false, isQueued: false, timer: undefined }
     this.#entries.set(uid, entry)
     return entry
@@ -128,18 +129,19 @@ export class StatusManager {
     }))
   }
 
-  #patch(entry: Entry, { metadata, status: shown }: Pod, { status, worker }: Generated): Effect.Effect<void, ApiError> {
+  #patch(entry: Entry, { metadata, status: apiStatus }: Pod, { status, worker }: Generated): Effect.Effect<void,
+  ApiError> {
     const { name, namespace, resourceVersion, uid } = metadata
     const own = status.conditions!.filter(isOwned)
-    const others = (shown.conditions ?? []).filter(({ type }) => !own.some((one) => one.type === type))
+    const others = (apiStatus.conditions ?? []).filter(({ type }) => !own.some((one) => one.type === type))
     const patch = { metadata: { uid, resourceVersion },
-      status: { ...withdrawn(shown), ...status, conditions: [...others, ...own] } }
+      status: { ...nullFieldsOf(apiStatus), ...status, conditions: [...others, ...own] } }
     return Effect.map(this.#client.patchStatus("pods", namespace, name, patch), (pod) => {
       // The watch event arrived before the response: the pod is gone and its worker removed.
       if (entry.api?.metadata.uid !== uid) return
       this.#journal.worker(worker, {
         type: "podStatus.posted", phase: pod.status.phase, ready: hasCondition(status, "Ready"),
-        revision: versionOf(pod), ...(isTerminal(shown.phase) ? { shown: shown.phase } : {}),
+        revision: versionOf(pod), ...(isTerminal(apiStatus.phase) ? { shown: apiStatus.phase } : {}),
         ...(isMirror(pod) ? { mirror: uid } : {})
       })
       this.#updateFromResponse(entry, pod)

@@ -45,10 +45,10 @@ export class Stopper {
     const container = worker.pod && containerNamed(worker.pod.spec, run.name)
     return Effect.gen({ self: this }, function*() {
       yield* abortIfTerminating(worker)
-      const hooked_s = yield* this.#hooks.preStop(worker, container, run, grace_s)
-      const waited_s = order === undefined ? 0 : yield* order.wait(run.name, grace_s - hooked_s)
+      const hookDuration_s = yield* this.#hooks.preStop(worker, container, run, grace_s)
+      const waited_s = order === undefined ? 0 : yield* order.wait(run.name, grace_s - hookDuration_s)
       yield* abortIfTerminating(worker)
-      const grace_ms = stopGrace_ms(grace_s - hooked_s - waited_s)
+      const grace_ms = stopGrace_ms(grace_s - hookDuration_s - waited_s)
       const call = this.#runtime.begin({ verb: "stopContainer", id: run.id, grace_ms },
         grace_ms + runtimeRequestTimeout_ms)
       worker.cancels.push(call.cancel)
@@ -82,14 +82,14 @@ export class Stopper {
   }
 
   /** Removes the sandboxes of a pod that is gone from the API and has stopped. Retries until it succeeds. */
-  removeRemains(uid: string, isBack: () => boolean): void {
+  removeRemains(uid: string, hasReturned: () => boolean): void {
     const runtime = this.#runtime
     // A static pod can return with the same UID and create a new sandbox.
     const remove = Effect.forEach([...runtime.view(uid).sandboxes.keys()], (id) =>
-      Effect.suspend(() => isBack() ? Effect.void : runtime.call({ verb: "removeSandbox", id })))
+      Effect.suspend(() => hasReturned() ? Effect.void : runtime.call({ verb: "removeSandbox", id })))
     this.#process.fork(Effect.match(remove, {
       onSuccess: () => {},
-      onFailure: () => void this.#process.after(syncErrorBackOff_ms, () => this.removeRemains(uid, isBack))
+      onFailure: () => void this.#process.after(syncErrorBackOff_ms, () => this.removeRemains(uid, hasReturned))
     }))
   }
 }

@@ -10,24 +10,24 @@ import type { PodSpec } from "#model/objects/pod.ts"
 import { sidecarsOf } from "#model/objects/pod/roles.ts"
 
 /** Tolerance for rounding between two readings of the same clock. */
-const rounding_ms = 1
+const clockTolerance_ms = 1
 
 interface Gate {
   /** The containers that must exit before this sidecar is stopped. */
-  readonly left: Set<string>
+  readonly runningDependents: Set<string>
   readonly opened: Cell<void>
 }
 
 export class TerminationOrder {
   readonly #process: Process["Service"]
-  /** By sidecar name. */
-  readonly #all = new Map<string, Gate>()
+  /** The gate of each sidecar, by its name. */
+  readonly #gates = new Map<string, Gate>()
 
   constructor(process: Process["Service"], spec: PodSpec, running: ReadonlyArray<string>) {
     this.#process = process
     const dependents = spec.containers.map(({ name }) => name)
     for (const { name } of sidecarsOf(spec).toReversed()) {
-      this.#all.set(name, { left: new Set(dependents), opened: process.cell<void>() })
+      this.#gates.set(name, { runningDependents: new Set(dependents), opened: process.cell<void>() })
       dependents.push(name)
     }
     for (const name of dependents) if (!running.includes(name)) this.ended(name)
@@ -36,19 +36,19 @@ export class TerminationOrder {
   /** Waits until the container may be stopped. Returns the grace period used, in whole seconds. */
   wait(name: string, grace_s: number): Effect.Effect<number> {
     return Effect.suspend(() => {
-      const opened = this.#all.get(name)?.opened
+      const opened = this.#gates.get(name)?.opened
       if (opened === undefined || opened.isDone) return Effect.succeed(0)
       const began_ms = this.#process.monotonic_ms()
       this.#process.after(grace_s * 1000, () => opened.succeed(undefined))
       return Effect.map(opened.await, () =>
-        Math.floor((this.#process.monotonic_ms() - began_ms + rounding_ms) / 1000))
+        Math.floor((this.#process.monotonic_ms() - began_ms + clockTolerance_ms) / 1000))
     })
   }
 
   ended(name: string): void {
-    for (const { opened, left } of this.#all.values()) {
-      left.delete(name)
-      if (left.size === 0) opened.succeed(undefined)
+    for (const { opened, runningDependents } of this.#gates.values()) {
+      runningDependents.delete(name)
+      if (runningDependents.size === 0) opened.succeed(undefined)
     }
   }
 }

@@ -48,7 +48,7 @@ export class VolumeManager {
   readonly #on: Dependencies
   readonly #local: LocalVolumes
   /** The volumes that each pod waits for or has mounted, by pod UID. */
-  readonly #wanted = new Map<string, ReadonlyArray<string>>()
+  readonly #desired = new Map<string, ReadonlyArray<string>>()
   readonly #waiting = new Set<Waiting>()
   /** The lowest revision of the Node whose volumesAttached can be trusted. */
   #trustedFrom = 0
@@ -67,9 +67,9 @@ export class VolumeManager {
   /** Sets up all of the pod's volumes. `onCancel` receives a function that cancels the wait for an attachment. */
   mount(pod: Pod, onCancel: OnCancel): Effect.Effect<void, RuntimeFailed> {
     const hasClaims = pod.spec.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined)
-    const isLocal = this.#local.setUp(pod)
-    return hasClaims !== true ? isLocal
-      : Effect.andThen(isLocal, Effect.catch(this.#mountClaimed(pod, onCancel), () => notYet))
+    const localSetUp = this.#local.setUp(pod)
+    return hasClaims !== true ? localSetUp
+      : Effect.andThen(localSetUp, Effect.catch(this.#mountClaimed(pod, onCancel), () => notYet))
   }
 
   #mountClaimed(pod: Pod, onCancel: OnCancel): Effect.Effect<void, ApiError | RuntimeFailed | StorageFailed> {
@@ -82,7 +82,7 @@ export class VolumeManager {
         volumes.push([name, yield* this.#volumeOf(pod, claim.claimName)])
       }
       if (volumes.length === 0) return
-      this.#wanted.set(uid, volumes.map(([, one]) => uniqueNameOf(one)!))
+      this.#desired.set(uid, volumes.map(([, one]) => uniqueNameOf(one)!))
       yield* this.#post
       for (const [name, one] of volumes) {
         yield* this.#attached(uniqueNameOf(one)!, onCancel)
@@ -113,15 +113,15 @@ export class VolumeManager {
     })
   }
 
-  /** Unmounts all of the pod's volumes, then calls `then`. */
-  unmount(uid: string, then: () => void): void {
+  /** Unmounts all of the pod's volumes, then calls `onUnmounted`. */
+  unmount(uid: string, onUnmounted: () => void): void {
     this.#local.tearDown(uid)
     const mounts = this.#mountsOf(uid)
-    const wasWanted = this.#wanted.delete(uid)
-    if (mounts.length === 0 && !wasWanted) return then()
+    const wasDesired = this.#desired.delete(uid)
+    if (mounts.length === 0 && !wasDesired) return onUnmounted()
     this.#on.process.fork(Effect.gen({ self: this }, function*() {
       for (const { volume } of mounts) yield* this.#on.volumes.unmount(uid, volume)
-      then()
+      onUnmounted()
       yield* this.#release
     }))
   }
@@ -160,7 +160,7 @@ export class VolumeManager {
   }
 
   get #inUse(): ReadonlyArray<string> {
-    return [...new Set([...this.#on.volumes.mounts().map(nameOf), ...[...this.#wanted.values()].flat()])].sort()
+    return [...new Set([...this.#on.volumes.mounts().map(nameOf), ...[...this.#desired.values()].flat()])].sort()
   }
   #isReported(node: Node): boolean {
     return inUseOf(node).join() === this.#inUse.join()
@@ -197,8 +197,8 @@ export class VolumeManager {
   #attached(volume: string, onCancel: OnCancel): Effect.Effect<void, RuntimeFailed> {
     const { node, process } = this.#on
     return Effect.suspend(() => {
-      const known = node.get(process.machine)
-      if (known !== undefined && this.#isAttached(known, volume)) return Effect.void
+      const cachedNode = node.get(process.machine)
+      if (cachedNode !== undefined && this.#isAttached(cachedNode, volume)) return Effect.void
       const waiting: Waiting = { volume, cell: process.cell<void, RuntimeFailed>() }
       this.#waiting.add(waiting)
       const cancel = (): void => waiting.cell.fail(notReady)

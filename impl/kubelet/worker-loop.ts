@@ -89,8 +89,8 @@ export class WorkerLoop {
     this.#starter.forget(worker)
   }
   /** Removes the sandboxes of a pod that is gone, unless it returns with the same UID. */
-  removeRemains(uid: string, isBack: () => boolean): void {
-    this.#stopper.removeRemains(uid, isBack)
+  removeRemains(uid: string, hasReturned: () => boolean): void {
+    this.#stopper.removeRemains(uid, hasReturned)
   }
 
   /**
@@ -151,9 +151,10 @@ export class WorkerLoop {
     if (activeDeadlineSeconds === undefined) return false
     const { process, statuses } = this.#on
     const { startTime } = statuses.current(worker.uid)!
-    const left_ms = millisOf(startTime!) + activeDeadlineSeconds * 1000 - process.wall_ms()
-    if (left_ms > 0) {
-      worker.deadline = process.after(Math.min(Math.ceil(left_ms), limits.podResync_ms), () => this.wake(worker))
+    const deadlineRemaining_ms = millisOf(startTime!) + activeDeadlineSeconds * 1000 - process.wall_ms()
+    if (deadlineRemaining_ms > 0) {
+      worker.deadline =
+        process.after(Math.min(Math.ceil(deadlineRemaining_ms), limits.podResync_ms), () => this.wake(worker))
       return false
     }
     worker.rejection = deadlineExceeded
@@ -163,8 +164,8 @@ export class WorkerLoop {
 
   #sync(worker: Worker, pod: Pod): void {
     if (this.#enforceDeadline(worker, pod)) return this.wake(worker)
-    const condemned = this.#prober.containersToKill(worker)
-    if (condemned.length > 0) return this.#renew(worker, this.#replace(worker, pod, condemned))
+    const kills = this.#prober.containersToKill(worker)
+    if (kills.length > 0) return this.#renew(worker, this.#replace(worker, pod, kills))
     const view = this.#on.runtime.view(worker.uid)
     const actions = actionsFor(pod, view, this.#on.parts.shouldRestart,
       (run) => this.#prober.probeResults(worker, run).started)
@@ -184,8 +185,8 @@ export class WorkerLoop {
   }
 
   /** Kills and restarts the containers that failed a liveness or startup probe. The rest of the pod keeps running. */
-  #replace(worker: Worker, pod: Pod, condemned: ReadonlyArray<ProbeKill>): Effect.Effect<unknown, RuntimeFailed> {
-    return Effect.forEach(condemned, ({ grace_s, run }) => {
+  #replace(worker: Worker, pod: Pod, kills: ReadonlyArray<ProbeKill>): Effect.Effect<unknown, RuntimeFailed> {
+    return Effect.forEach(kills, ({ grace_s, run }) => {
       const next = successorOf(pod, this.#on.runtime.view(worker.uid), run)
       return Effect.andThen(this.#stopper.kill(worker, run, grace_s),
         Effect.suspend(() => next === undefined ? Effect.void : this.#starter.replace(worker, run, next)))

@@ -80,9 +80,9 @@ const aborted: Effect.Effect<never, RuntimeFailed> = Effect.fail({ message: "the
 export const abortIfTerminating = (worker: Worker): Effect.Effect<void, RuntimeFailed> =>
   Effect.suspend(() => worker.pending === undefined ? Effect.void : aborted)
 /** Registers a cancel function, and calls it at once if a termination was requested since the previous wait. */
-export const cancelOnTermination = (worker: Worker) => (withdraw: () => void): void => {
-  worker.cancels.push(withdraw)
-  if (worker.pending !== undefined) withdraw()
+export const cancelOnTermination = (worker: Worker) => (cancelWait: () => void): void => {
+  worker.cancels.push(cancelWait)
+  if (worker.pending !== undefined) cancelWait()
 }
 
 /** The pod's grace period: that of its deletion, or else that of its spec. */

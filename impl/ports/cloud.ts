@@ -91,7 +91,7 @@ export class Cloud extends Context.Service<Cloud, {
   readonly resize: (group: string, size: number) => Effect.Effect<void, CloudFailed>
   readonly remove: (id: string) => Effect.Effect<void, CloudFailed>
   /** Creates or updates a load balancer and returns its address. */
-  readonly balance: (wish: Omit<Balancer, "ip">) => Effect.Effect<string, CloudFailed>
+  readonly balance: (spec: Omit<Balancer, "ip">) => Effect.Effect<string, CloudFailed>
   readonly unbalance: (name: string) => Effect.Effect<void, CloudFailed>
   readonly routes: Effect.Effect<ReadonlyArray<Route>, CloudFailed>
   readonly route: (route: Route) => Effect.Effect<void, CloudFailed>

@@ -23,19 +23,19 @@ export interface Chassis {
   readonly wrote: (event: EventOf<"machine">, state: StateValue) => void
   readonly wroteVm: (event: EventOf<"vm">, state: StateValue) => void
   /** Sets whether the machine's kernel responds to packets (with refusals, resets and acknowledgements). */
-  readonly online: (answers: boolean) => void
+  readonly online: (isOnline: boolean) => void
   /** Discards everything in memory at once: processes, containers and unsynced disk writes. */
   readonly loseMemory: (reason: "power lost" | "kernel panic" | "reset") => void
   /** Stops all processes until the machine loses its memory. */
   readonly freeze: () => void
   /** Pauses or resumes all processes. */
-  readonly stall: (isStill: boolean) => void
+  readonly stall: (isStalled: boolean) => void
   /** Pauses the whole machine and blocks its network while it migrates to another host. */
   readonly move: (isMoving: boolean) => void
   /** Kills a random process with SIGBUS, because memory that it reads has failed. */
   readonly damage: () => void
   /** Sets whether a flapping NIC has a carrier. */
-  readonly carrier: (isThere: boolean) => void
+  readonly carrier: (hasCarrier: boolean) => void
   readonly startUnits: () => void
   /** Sends SIGTERM to every process, and SIGKILL after the supervisor's timeout. Succeeds once all have exited. */
   readonly stopUnits: Effect.Effect<void>

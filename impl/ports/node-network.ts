@@ -22,7 +22,7 @@ export type Origin =
   | { readonly type: "sandbox"; readonly id: string }
   | { readonly type: "node" }
 
-export interface Question {
+export interface NetworkRequest {
   readonly from: Origin
   /** An IP: of a pod, a Service, a node, or 127.0.0.1 (of the sandbox, or of the node). */
   readonly to: string
@@ -82,10 +82,10 @@ export class NodeNetwork extends Context.Service<NodeNetwork, {
   /** Frees the ports of an exited container and resets its connections. */
   readonly close: (sandbox: string, container: string) => void
   /**
-   * Sets the process's host network server, replacing the previous one. `answer` returns the status code for a port, or
-   * undefined if the process does not listen there. The server ends with the process.
+   * Sets the process's host network server, replacing the previous one. `statusCodeOf` returns the status code for a
+   * port, or undefined if the process does not listen there. The server ends with the process.
    */
-  readonly serve: (answer: (port: number) => number | undefined) => void
+  readonly serve: (statusCodeOf: (port: number) => number | undefined) => void
   /** Sends one request over a new connection. The effect never fails: every outcome is a Response. */
-  readonly request: (question: Question) => Effect.Effect<Response>
+  readonly request: (request: NetworkRequest) => Effect.Effect<Response>
 }>()("impl/NodeNetwork") {}

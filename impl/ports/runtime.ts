@@ -39,7 +39,7 @@ export interface ContainerState {
   readonly reason?: "exited" | "killed" | "oomKilled" | "unknown"
   /** OOM-killed because the machine, not the container, ran out of memory. */
   readonly byNode?: true
-  /** In bytes. */
+  /** The container's memory limit in bytes. */
   readonly memoryLimit?: number
   readonly oomScoreAdj?: number
 }

@@ -139,8 +139,8 @@ export class SchedulerCache implements Snapshot {
     const before = info?.node
     if (info === undefined || before === undefined) return undefined
     readNode(info, undefined)
-    const place = this.nodes.indexOf(info)
-    if (place >= 0) this.nodes.splice(place, 1)
+    const index = this.nodes.indexOf(info)
+    if (index >= 0) this.nodes.splice(index, 1)
     if (info.pods.size === 0) this.#byName.delete(name)
     this.#write.node(name, { type: "schedulerNode.removed" }, "absent")
     return { kind: "nodeDeleted", before }

@@ -1,5 +1,5 @@
 /** Builds the PodScheduled condition, which explains why a pod has not been scheduled. */
-import type { Refusal } from "#impl/scheduler/framework.ts"
+import type { Rejection } from "#impl/scheduler/framework.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { timeOf } from "#model/objects/time.ts"
 
@@ -24,10 +24,10 @@ export const failurePatch = (
   const isNominated = (pod.status.nominatedNodeName ?? "") === nominated
   if (isUpToDate && isNominated) return undefined
   // An unchanged status keeps its lastTransitionTime, even a missing one: SchedulingGated is set without it.
-  const since_ms = before?.status === "False" ? before.lastTransitionTime : timeOf(now_ms)
+  const transitionTime = before?.status === "False" ? before.lastTransitionTime : timeOf(now_ms)
   const condition: PodCondition = {
     type: "PodScheduled", status: "False", reason, message, observedGeneration,
-    ...(since_ms === undefined ? {} : { lastTransitionTime: since_ms })
+    ...(transitionTime === undefined ? {} : { lastTransitionTime: transitionTime })
   }
   return {
     // The preconditions protect other clients' conditions, and a re-created pod of the same name.
@@ -40,25 +40,26 @@ export const failurePatch = (
 }
 
 /** Counts the nodes for each reason. One node may have several reasons. */
-export const reasonsOf = (refusals: Iterable<Refusal>): Readonly<Record<string, number>> => {
+export const reasonsOf = (rejections: Iterable<Rejection>): Readonly<Record<string, number>> => {
   const counts: Record<string, number> = {}
-  for (const { reasons } of refusals) for (const reason of reasons) counts[reason] = (counts[reason] ?? 0) + 1
+  for (const { reasons } of rejections) for (const reason of reasons) counts[reason] = (counts[reason] ?? 0) + 1
   return counts
 }
 
-export const sentence = (nodes: number, reasons: Readonly<Record<string, number>>): string =>
+export const fitErrorMessage = (nodes: number, reasons: Readonly<Record<string, number>>): string =>
   `0/${nodes} nodes are available: ${
     Object.entries(reasons).map(([reason, count]) => `${count} ${reason}`).sort().join(", ")}.`
 
 /**
  * Builds Kubernetes' message. `preemption` explains why preemption did not help. The text about claims comes from the
- * DynamicResources plugin, which has none to deallocate. `rejected` is a PreFilter failure: that plugin's PreFilter has
- * not run then, so it finds no cycle state and reports "not found".
+ * DynamicResources plugin, which has none to deallocate. `preFilterRejection` is a PreFilter failure: that plugin's
+ * PreFilter has not run then, so it finds no cycle state and reports "not found".
  * Source: FitError.Error in pkg/scheduler/framework/types.go, v1.36.
  */
 export const messageOf = (
-  nodes: number, reasons: Readonly<Record<string, number>>, preemption?: string, rejected?: string
+  nodes: number, reasons: Readonly<Record<string, number>>, preemption?: string, preFilterRejection?: string
 ): string =>
   nodes === 0 ? "no nodes available to schedule pods"
-    : rejected !== undefined ? `0/${nodes} nodes are available: ${rejected}. not found`
-    : `${sentence(nodes, reasons)}${preemption === undefined ? "" : ` no new claims to deallocate, ${preemption}`}`
+    : preFilterRejection !== undefined ? `0/${nodes} nodes are available: ${preFilterRejection}. not found`
+    : `${fitErrorMessage(nodes, reasons)}${preemption === undefined ? "" : ` no new claims to deallocate,
+    ${preemption}`}`

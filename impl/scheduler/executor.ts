@@ -19,21 +19,21 @@ import { timeOf } from "#model/objects/time.ts"
 
 type Api = typeof Client.Service
 
-const mark = (scheduler: string, now_ms: number): PodCondition => ({
+const disruptionCondition = (scheduler: string, now_ms: number): PodCondition => ({
   type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler",
   message: `${scheduler}: preempting to accommodate a higher priority pod`, lastTransitionTime: timeOf(now_ms)
 })
 
-const isMarked = ({ pod }: PodInfo, { message }: PodCondition): boolean =>
+const hasDisruptionCondition = ({ pod }: PodInfo, { message }: PodCondition): boolean =>
   pod.status.conditions?.some((one) => one.message === message) === true
 
 /** If the name has been reused, the UID mismatch makes a patch Invalid and a deletion a Conflict. */
-const gone: ReadonlyArray<ApiError["_tag"]> = ["NotFound", "Conflict", "Invalid"]
+const goneErrors: ReadonlyArray<ApiError["_tag"]> = ["NotFound", "Conflict", "Invalid"]
 /** Returns false instead of failing if the pod is gone or was replaced. */
 const unlessGone = (request: Effect.Effect<unknown, ApiError>): Effect.Effect<boolean, ApiError> =>
   Effect.matchEffect(request, {
     onSuccess: () => Effect.succeed(true),
-    onFailure: (error) => gone.includes(error._tag) ? Effect.succeed(false) : Effect.fail(error)
+    onFailure: (error) => goneErrors.includes(error._tag) ? Effect.succeed(false) : Effect.fail(error)
   })
 
 const isTransient = ({ _tag }: ApiError): boolean => _tag === "Unreachable" || _tag === "Refused"
@@ -41,9 +41,9 @@ const isTransient = ({ _tag }: ApiError): boolean => _tag === "Unreachable" || _
 /** Retries transient failures, with a new request each time. */
 const withRetries = Effect.fnUntraced(function*(request: () => Effect.Effect<unknown, ApiError>) {
   for (const wait_ms of limits.patchRetries_ms) {
-    const tried = yield* Effect.result(request())
-    if (tried._tag === "Success") return
-    if (!isTransient(tried.failure)) return yield* Effect.fail(tried.failure)
+    const result = yield* Effect.result(request())
+    if (result._tag === "Success") return
+    if (!isTransient(result.failure)) return yield* Effect.fail(result.failure)
     yield* Effect.sleep(wait_ms)
   }
   yield* request()
@@ -53,15 +53,15 @@ const withRetries = Effect.fnUntraced(function*(request: () => Effect.Effect<unk
 const deleteVictim = Effect.fnUntraced(function*(client: Api, victim: PodInfo, condition: PodCondition) {
   const { generation, name, namespace, uid } = victim.pod.metadata
   const patch = { metadata: { uid }, status: { conditions: [{ ...condition, observedGeneration: generation }] } }
-  const isThere = isMarked(victim, condition) ||
+  const exists = hasDisruptionCondition(victim, condition) ||
     (yield* unlessGone(withRetries(() => client.patchStatus("pods", namespace, name, patch, "strategic"))))
-  if (isThere) yield* unlessGone(client.delete("pods", namespace, name, { preconditions: { uid } }))
+  if (exists) yield* unlessGone(client.delete("pods", namespace, name, { preconditions: { uid } }))
 })
 
 const isNominated = ({ status }: PodInfo["pod"]): boolean => status.nominatedNodeName !== undefined
 
 /** Clears the nominations of lower-priority pods for the node, so that they can be scheduled elsewhere at once. */
-const release = (client: Api, preemptor: PodInfo, nominated: ReadonlyArray<PodInfo>) => Effect.forEach(
+const clearLowerNominations = (client: Api, preemptor: PodInfo, nominated: ReadonlyArray<PodInfo>) => Effect.forEach(
   nominated.filter(({ pod, priority }) => priority < preemptor.priority && isNominated(pod)),
   ({ pod }) => {
     // Another preemptor may have cleared it in the meantime.
@@ -75,16 +75,16 @@ const release = (client: Api, preemptor: PodInfo, nominated: ReadonlyArray<PodIn
 export const execute = (
   client: Api, nominator: Nominator, preemptor: PodInfo, { node, victims }: Candidate, now_ms: number
 ): Effect.Effect<boolean> => {
-  const condition = mark(preemptor.pod.spec.schedulerName, now_ms)
-  const staying = victims.filter(({ pod }) => pod.metadata.deletionTimestamp === undefined)
-  const last = staying.at(-1)
+  const condition = disruptionCondition(preemptor.pod.spec.schedulerName, now_ms)
+  const victimsToDelete = victims.filter(({ pod }) => pod.metadata.deletionTimestamp === undefined)
+  const last = victimsToDelete.at(-1)
   return Effect.match(Effect.gen(function*() {
-    const released = yield* Effect.result(release(client, preemptor, nominator.on(node.name)))
-    const deletions = yield* Effect.forEach(staying.slice(0, -1), (victim) =>
+    const clearing = yield* Effect.result(clearLowerNominations(client, preemptor, nominator.on(node.name)))
+    const deletions = yield* Effect.forEach(victimsToDelete.slice(0, -1), (victim) =>
       Effect.result(deleteVictim(client, victim, condition)), { concurrency: "unbounded" })
     const failed = deletions.find(Result.isFailure)
     if (failed !== undefined) return yield* Effect.fail(failed.failure)
     if (last !== undefined) yield* deleteVictim(client, last, condition)
-    return released._tag === "Success"
-  }), { onSuccess: (hasReleased) => hasReleased, onFailure: () => false })
+    return clearing._tag === "Success"
+  }), { onSuccess: (hasCleared) => hasCleared, onFailure: () => false })
 }

@@ -10,7 +10,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 export interface Snapshot {
-  /** In the order in which they were added. */
+  /** The nodes, in the order in which they were added. */
   readonly nodes: ReadonlyArray<NodeInfo>
   /** Labels by the name of the namespace, for terms that select namespaces. */
   readonly namespaces?: ReadonlyMap<string, Labels>
@@ -19,14 +19,14 @@ export interface Snapshot {
 }
 
 /** Why a filter rejected a node, with Kubernetes' messages. */
-export interface Refusal {
+export interface Rejection {
   readonly reasons: ReadonlyArray<string>
   /** UnschedulableAndUnresolvable: removing pods from the node would not help. */
-  readonly isFinal: boolean
+  readonly isUnresolvable: boolean
 }
-export const refusal = (reason: string, isFinal: boolean): Refusal => ({ reasons: [reason], isFinal })
+export const rejection = (reason: string, isUnresolvable: boolean): Rejection => ({ reasons: [reason], isUnresolvable })
 
-export type Filter = (node: NodeInfo) => Refusal | undefined
+export type Filter = (node: NodeInfo) => Rejection | undefined
 
 /** An event that may requeue an unschedulable pod. For an update, `before` is the previous version. */
 export type ClusterEvent =
@@ -37,33 +37,35 @@ export type ClusterEvent =
   | { readonly kind: "assignedPodAdded"; readonly pod: PodInfo }
   | { readonly kind: "assignedPodUpdated"; readonly pod: PodInfo; readonly before: Pod }
   /**
-   * Capacity was freed: a pod was deleted or a binding failed. `isNominee`: only a nomination ended, which had not
-   * blocked pods of higher priority. `hasNewNomination`: the pod is now nominated for another node.
+   * Capacity was freed: a pod was deleted or a binding failed. `wasOnlyNominated` means that the pod was never on the
+   * node and its nomination ended; a nomination does not block pods of higher priority. `hasNewNomination` means that
+   * the pod is now nominated for another node.
    */
-  | { readonly kind: "assignedPodDeleted"; readonly pod: PodInfo; readonly isNominee?: boolean
+  | { readonly kind: "assignedPodDeleted"; readonly pod: PodInfo; readonly wasOnlyNominated?: boolean
       readonly hasNewNomination?: boolean }
   /** A pending pod's labels changed, or it gained tolerations. */
-  | { readonly kind: "podUpdated"; readonly pod: PodInfo; readonly before: Pod; readonly labels: boolean
-      readonly tolerations: boolean }
-  /** "<namespace>/<name>" */
+  | { readonly kind: "podUpdated"; readonly pod: PodInfo; readonly before: Pod; readonly hasLabelChange: boolean
+      readonly hasNewTolerations: boolean }
+  /** A PersistentVolumeClaim, or a volume or class that concerns it, changed. `claim` is "<namespace>/<name>". */
   | { readonly kind: "claimChanged"; readonly claim: string }
 
 export interface Plugin {
   readonly name: string
   /** PreFilter: rejects the pod before any node is evaluated. Such a rejection never leads to preemption. */
-  readonly rejects?: (pod: PodInfo, snapshot: Snapshot) => Refusal | undefined
+  readonly preFilter?: (pod: PodInfo, snapshot: Snapshot) => Rejection | undefined
   /**
    * Called once per cycle; returns the node filter for this pod. Undefined if every node passes, regardless of the pods
-   * on it. `dependsOnOtherNodes`: the result for a node depends on pods on other nodes.
+   * on it.
    */
   readonly filter?: (pod: PodInfo, snapshot: Snapshot) => Filter | undefined
+  /** Whether the filter's result for a node depends on the pods on other nodes. */
   readonly dependsOnOtherNodes?: boolean
   /** Returns integers from 0 to 100 in the order of `feasible`, or undefined if all nodes score the same. */
   readonly score?: (pod: PodInfo, feasible: ReadonlyArray<NodeInfo>, snapshot: Snapshot) =>
     ReadonlyArray<number> | undefined
   readonly weight?: number
   /** The queueing hint: whether to retry a pod that this plugin rejected. If absent, every event requeues the pod. */
-  readonly helps?: (event: ClusterEvent, pod: PodInfo) => boolean
+  readonly queueingHint?: (event: ClusterEvent, pod: PodInfo) => boolean
 }
 
 /** Builds a snapshot directly from objects, without a scheduler cache. */
@@ -81,11 +83,11 @@ export const snapshotOf = (nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>)
 }
 
 /** Scales arbitrary counts to scores from 0 to 100. Source: plugins/helper/normalize_score.go, v1.36. */
-export const normalized = (counts: ReadonlyArray<number>, isReversed: boolean): ReadonlyArray<number> => {
-  let most = 0
-  for (const count of counts) if (count > most) most = count
+export const normalizeScores = (counts: ReadonlyArray<number>, isReversed: boolean): ReadonlyArray<number> => {
+  let highest = 0
+  for (const count of counts) if (count > highest) highest = count
   return counts.map((count) => {
-    const score = most === 0 ? 0 : Math.floor(100 * count / most)
+    const score = highest === 0 ? 0 : Math.floor(100 * count / highest)
     return isReversed ? 100 - score : score
   })
 }

@@ -9,20 +9,20 @@ import { isAssigned, nominationEnded, type Parts, type SchedulerState } from "#i
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
-type Known = Pick<SchedulerState, "queue" | "cache" | "nominator">
+type HandlerState = Pick<SchedulerState, "queue" | "cache" | "nominator">
 
 /** The scheduler has one profile. Pods of other schedulers count only once they are bound. */
 const isResponsibleFor = ({ spec }: Pod): boolean => spec.schedulerName === "default-scheduler"
 
 export const podHandlers = (
-  known: Known, isSamePod: Parts["isSamePod"], isBinding: (uid: string) => boolean
+  state: HandlerState, isSamePod: Parts["isSamePod"], isBinding: (uid: string) => boolean
 ): Handlers<Pod> => {
-  const { cache, nominator, queue } = known
+  const { cache, nominator, queue } = state
   const added = (pod: Pod): void => {
     const { uid } = pod.metadata
     if (isAssigned(pod)) {
       const info = podInfo(pod)
-      nominationEnded(known, uid)
+      nominationEnded(state, uid)
       cache.confirm(info, pod.spec.nodeName!)
       queue.moved({ kind: "assignedPodAdded", pod: info })
       queue.remove(uid, "bound")
@@ -33,15 +33,15 @@ export const podHandlers = (
     }
   }
   /** Updates a pending pod. An in-memory nomination is kept unless nominatedNodeName changes to another value. */
-  const waitingUpdated = (before: Pod, pod: Pod): void => {
+  const pendingUpdated = (before: Pod, pod: Pod): void => {
     const { uid } = pod.metadata
     queue.update(pod)
-    const [was = "", is = ""] = [before.status.nominatedNodeName, pod.status.nominatedNodeName]
+    const [oldNomination = "", newNomination = ""] = [before.status.nominatedNodeName, pod.status.nominatedNodeName]
     const entry = queue.find(uid)
-    if (was === is || entry === undefined || cache.pod(pod) !== undefined) return
-    if (is === nominator.nodeOf(uid)) return
-    nominationEnded(known, uid)
-    if (is !== "") nominator.nominate(entry.info, is)
+    if (oldNomination === newNomination || entry === undefined || cache.pod(pod) !== undefined) return
+    if (newNomination === nominator.nodeOf(uid)) return
+    nominationEnded(state, uid)
+    if (newNomination !== "") nominator.nominate(entry.info, newNomination)
   }
   /** Updates a bound pod in the cache: plugins read its labels, deletionTimestamp and conditions. */
   const assignedUpdated = (before: Pod, pod: Pod): void => {
@@ -57,7 +57,7 @@ export const podHandlers = (
   }
   const deleted = (pod: Pod): void => {
     const { uid } = pod.metadata
-    nominationEnded(known, uid)
+    nominationEnded(state, uid)
     const removed = cache.remove(pod)
     if (removed !== undefined) queue.moved({ kind: "assignedPodDeleted", pod: removed.info })
     // If the pod was bound and deleted during a watch gap, nothing will confirm the assumption. While a binding is in
@@ -73,7 +73,7 @@ export const podHandlers = (
         added(pod)
       } else if (isAssigned(before)) assignedUpdated(before, pod)
       else if (isAssigned(pod)) added(pod)
-      else waitingUpdated(before, pod)
+      else pendingUpdated(before, pod)
     },
     deleted
   }

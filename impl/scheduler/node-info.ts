@@ -13,24 +13,26 @@ export interface PodInfo {
   readonly priority: number
   readonly requests: Amounts
   /** The requests that are not zero. */
-  readonly asks: ReadonlyArray<readonly [resource: string, amount: number]>
+  readonly positiveRequests: ReadonlyArray<readonly [resource: string, amount: number]>
   readonly scored: Scored
   /** Whether the pod has inter-pod affinity or anti-affinity. */
-  readonly isAffine: boolean
+  readonly hasPodAffinity: boolean
 }
 
-const nonZeroRequests = new WeakMap<Amounts, PodInfo["asks"]>()
+const nonZeroRequests = new WeakMap<Amounts, PodInfo["positiveRequests"]>()
 
 export const podInfo = (pod: Pod): PodInfo => {
   const { affinity, priority = 0 } = pod.spec
   const requests = requestsOf(pod.spec)
-  let asks = nonZeroRequests.get(requests)
-  if (asks === undefined) {
-    asks = Object.entries(requests).filter(([, amount]) => amount > 0)
-    nonZeroRequests.set(requests, asks)
+  let positiveRequests = nonZeroRequests.get(requests)
+  if (positiveRequests === undefined) {
+    positiveRequests = Object.entries(requests).filter(([, amount]) => amount > 0)
+    nonZeroRequests.set(requests, positiveRequests)
   }
-  return { uid: pod.metadata.uid, key: keyOf(pod), pod, priority, requests, asks, scored: scoredRequestsOf(pod.spec),
-    isAffine: affinity !== undefined && (affinity.podAffinity !== undefined || affinity.podAntiAffinity !== undefined) }
+  return { uid: pod.metadata.uid, key: keyOf(pod), pod, priority, requests, positiveRequests,
+    scored: scoredRequestsOf(pod.spec),
+    hasPodAffinity: affinity !== undefined
+      && (affinity.podAffinity !== undefined || affinity.podAntiAffinity !== undefined) }
 }
 
 export type Labels = Readonly<Record<string, string>>
@@ -48,7 +50,7 @@ export interface NodeInfo {
   /** The pods that make up `used`, by UID. */
   readonly pods: Map<string, PodInfo>
   /** The number of pods with inter-pod affinity or anti-affinity. */
-  affine: number
+  podsWithAffinity: number
   unschedulable: boolean
   /** `hardTaints`: NoSchedule and NoExecute. `softTaints`: PreferNoSchedule. */
   hardTaints: ReadonlyArray<Taint>
@@ -57,14 +59,14 @@ export interface NodeInfo {
   images: ReadonlyMap<string, number>
 }
 
-const none: Amounts = {}
+const noAmounts: Amounts = {}
 const noLabels: Labels = {}
 const noTaints: ReadonlyArray<Taint> = []
 const noImages: NodeInfo["images"] = new Map()
 
 export const emptyNodeInfo = (name: string): NodeInfo => ({
-  name, node: undefined, labels: noLabels, allocatable: none, used: { cpu: 0, memory: 0, pods: 0 },
-  scored: { cpu: 0, memory: 0 }, pods: new Map(), affine: 0, unschedulable: false,
+  name, node: undefined, labels: noLabels, allocatable: noAmounts, used: { cpu: 0, memory: 0, pods: 0 },
+  scored: { cpu: 0, memory: 0 }, pods: new Map(), podsWithAffinity: 0, unschedulable: false,
   hardTaints: noTaints, softTaints: noTaints, images: noImages
 })
 
@@ -75,25 +77,26 @@ export const readNode = (info: NodeInfo, node: Node | undefined): void => {
   info.node = node
   const taints = node?.spec.taints ?? noTaints
   info.labels = node?.metadata.labels ?? noLabels
-  info.allocatable = node?.status.allocatable === undefined ? none : amountsOf(node.status.allocatable)
+  info.allocatable = node?.status.allocatable === undefined ? noAmounts : amountsOf(node.status.allocatable)
   info.unschedulable = node?.spec.unschedulable === true
   info.images = node?.status.images === undefined ? noImages : sizesOf(node.status.images)
   info.hardTaints = taints.filter((taint) => taint.effect !== "PreferNoSchedule")
   info.softTaints = taints.filter((taint) => taint.effect === "PreferNoSchedule")
 }
 
-const count = (node: NodeInfo, pod: PodInfo, sign: 1 | -1): void => {
-  for (const [resource, amount] of pod.asks) node.used[resource] = (node.used[resource] ?? 0) + sign * amount
+const adjustTotals = (node: NodeInfo, pod: PodInfo, sign: 1 | -1): void => {
+  for (const [resource, amount] of pod.positiveRequests) node.used[resource] =
+    (node.used[resource] ?? 0) + sign * amount
   node.scored.cpu += sign * pod.scored.cpu
   node.scored.memory += sign * pod.scored.memory
-  if (pod.isAffine) node.affine += sign
+  if (pod.hasPodAffinity) node.podsWithAffinity += sign
 }
 export const addPod = (node: NodeInfo, pod: PodInfo): void => {
-  count(node, pod, 1)
+  adjustTotals(node, pod, 1)
   node.pods.set(pod.uid, pod)
 }
 export const removePod = (node: NodeInfo, pod: PodInfo): void => {
-  count(node, pod, -1)
+  adjustTotals(node, pod, -1)
   node.pods.delete(pod.uid)
 }
 

@@ -4,7 +4,7 @@ import type { Plugin, Snapshot } from "#impl/scheduler/framework.ts"
 import type { NodeInfo, PodInfo } from "#impl/scheduler/node-info.ts"
 import type { Nominator } from "#impl/scheduler/nominator.ts"
 import type { Nominated } from "#impl/scheduler/placement.ts"
-import { type Given, preempt, type Preemption } from "#impl/scheduler/preemption.ts"
+import { type PreemptionInput, preempt, type Preemption } from "#impl/scheduler/preemption.ts"
 import { best, defaultPlugins } from "#impl/scheduler/plugins.ts"
 import { defaultQueueParts, type QueuedPod, type QueueParts, type SchedulingQueue } from "#impl/scheduler/queue.ts"
 import type { Draws } from "#impl/ports.ts"
@@ -35,7 +35,7 @@ export interface Parts {
   /** The nominated pods, which count on a node in addition to its bound pods. */
   readonly nominated: (nominator: Nominator) => Nominated
   /** Chooses a node and victims for an unschedulable pod. */
-  readonly preempt: (given: Given) => Preemption
+  readonly preempt: (given: PreemptionInput) => Preemption
   /** Updates the pod's nomination after a failed scheduling attempt. */
   readonly nominate: (state: SchedulerState, pod: PodInfo, preemption: Preemption | undefined) => void
   /** Undoes the cycle's assumption and requeues the pod. */
@@ -51,9 +51,9 @@ const bindingFailed: Parts["bindingFailed"] = ({ queue, cache, current }, pod) =
   // Other pods may now use the capacity that was reserved for it.
   cache.forget(pod.info.pod)
   queue.moved({ kind: "assignedPodDeleted", pod: pod.info })
-  const now = current(key)
-  if (now === undefined || now.metadata.uid !== uid) queue.remove(uid, "deleted")
-  else if (isAssigned(now)) queue.remove(uid, "bound")
+  const latest = current(key)
+  if (latest === undefined || latest.metadata.uid !== uid) queue.remove(uid, "deleted")
+  else if (isAssigned(latest)) queue.remove(uid, "bound")
   else queue.returnError(pod)
 }
 
@@ -62,13 +62,13 @@ export const nominationEnded = (
   { nominator, queue }: Pick<SchedulerState, "nominator" | "queue">, uid: string, hasNewNomination = false
 ): void => {
   const pod = nominator.end(uid)
-  if (pod !== undefined) queue.moved({ kind: "assignedPodDeleted", pod, isNominee: true, hasNewNomination })
+  if (pod !== undefined) queue.moved({ kind: "assignedPodDeleted", pod, wasOnlyNominated: true, hasNewNomination })
 }
 
 /** Only a pod that is still pending may keep a nomination. */
 const nominate: Parts["nominate"] = (state, pod, preemption) => {
-  const now = state.current(pod.key)
-  const isWaiting = now?.metadata.uid === pod.uid && !isAssigned(now)
+  const latest = state.current(pod.key)
+  const isWaiting = latest?.metadata.uid === pod.uid && !isAssigned(latest)
   if (preemption?.kind === "waits" && isWaiting) return
   const node = preemption?.kind === "chosen" && isWaiting ? preemption.candidate.node.name : undefined
   // Requeue the pods that the old nomination blocked (hasNominatedNodeNameChanged, eventhandlers.go v1.36).

@@ -2,7 +2,7 @@ import { expect, test } from "vitest"
 import { SchedulerCache, defaultCacheParts } from "#impl/scheduler/cache.ts"
 import { messageOf, reasonsOf } from "#impl/scheduler/condition.ts"
 import { podInfo } from "#impl/scheduler/node-info.ts"
-import { PodFilters, enough, Placer } from "#impl/scheduler/placement.ts"
+import { PodFilters, feasibleNodesToFind, Placer } from "#impl/scheduler/placement.ts"
 import { best, defaultPlugins } from "#impl/scheduler/plugins.ts"
 import type { Volumes } from "#impl/scheduler/volumes.ts"
 import { exampleNode, examplePod } from "#model/objects/examples.ts"
@@ -23,7 +23,7 @@ const cluster = (...nodes: ReadonlyArray<Node>) => {
     cache, place,
     why: (one: Pod): string => {
       const placement = place(one)
-      return placement.node === undefined ? messageOf(placement.nodes, reasonsOf(placement.refusals.values()))
+      return placement.node === undefined ? messageOf(placement.nodes, reasonsOf(placement.rejections.values()))
         : placement.node
     }
   }
@@ -60,9 +60,9 @@ test("without any nodes no plugin is reported as the cause, even if a claim is m
   const { cache, place } = cluster()
   cache.volumes = { claim: () => undefined } as unknown as Volumes
   const claiming = pod("p", "1", { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "gone" } }] })
-  expect(place(claiming)).toMatchObject({ node: undefined, nodes: 0, refusedBy: [] })
+  expect(place(claiming)).toMatchObject({ node: undefined, nodes: 0, rejectedBy: [] })
   cache.setNode(node("a"))
-  expect(place(claiming)).toMatchObject({ refusedBy: [{ name: "VolumeRestrictions" }] })
+  expect(place(claiming)).toMatchObject({ rejectedBy: [{ name: "VolumeRestrictions" }] })
 })
 
 test("pods with the same hostPort, or with anti-affinity, are placed on different nodes", () => {
@@ -82,7 +82,8 @@ test("pods with the same hostPort, or with anti-affinity, are placed on differen
 })
 
 test("only part of a large cluster is evaluated, starting from a different node each time", () => {
-  expect([enough(99), enough(100), enough(500), enough(5000)]).toEqual([100, 100, 230, 500])
+  expect([feasibleNodesToFind(99), feasibleNodesToFind(100), feasibleNodesToFind(500),
+    feasibleNodesToFind(5000)]).toEqual([100, 100, 230, 500])
   const { cache, place } = cluster(...Array.from({ length: 500 }, (_, i) => node(`n${i}`)))
   const chosen = new Set<string>()
   for (let i = 0; i < 100; i++) {

@@ -3,14 +3,14 @@
  * Source: pkg/scheduler/schedule_one.go findNodesThatPassFilters, numFeasibleNodesToFind, selectHost;
  * framework/runtime/framework.go RunFilterPluginsWithNominatedPods, v1.36.
  */
-import type { Filter, Plugin, Refusal, Snapshot } from "#impl/scheduler/framework.ts"
+import type { Filter, Plugin, Rejection, Snapshot } from "#impl/scheduler/framework.ts"
 import { addPod, copyOf, type NodeInfo, type PodInfo } from "#impl/scheduler/node-info.ts"
 import * as limits from "#model/limits/scheduler.ts"
 
 /** Returns the pods that are nominated for a node. */
 export type Nominated = (node: string) => ReadonlyArray<PodInfo>
 
-export interface Refused extends Refusal {
+export interface PluginRejection extends Rejection {
   readonly by: Plugin
 }
 
@@ -23,15 +23,15 @@ export interface Unplaced {
   readonly node: undefined
   readonly nodes: number
   /** The plugins that rejected a node, in execution order. */
-  readonly refusedBy: ReadonlyArray<Plugin>
-  readonly refusals: ReadonlyMap<NodeInfo, Refused>
+  readonly rejectedBy: ReadonlyArray<Plugin>
+  readonly rejections: ReadonlyMap<NodeInfo, PluginRejection>
   /** The reason why a PreFilter rejected the pod, in which case no node was evaluated. */
-  readonly rejected?: string
+  readonly preFilterRejection?: string
 }
 export type Placement = Placed | Unplaced
 
 /** The number of feasible nodes after which the search stops. In a small cluster, all nodes are evaluated. */
-export const enough = (nodes: number): number => {
+export const feasibleNodesToFind = (nodes: number): number => {
   const percent = Math.max(limits.feasibleNodesPercent_min,
     limits.feasibleNodesPercent_base - Math.floor(nodes / limits.nodesPerPercent))
   return Math.max(limits.feasibleNodes_min, Math.floor(nodes * percent / 100))
@@ -41,7 +41,7 @@ export const enough = (nodes: number): number => {
 export class PodFilters {
   readonly pod: PodInfo
   /** Set if a PreFilter rejected the pod. The remaining plugins are not run then. */
-  readonly rejected: Refused | undefined
+  readonly preFilterRejection: PluginRejection | undefined
   readonly #snapshot: Snapshot
   readonly #nominated: Nominated
   readonly #plugins: Array<Plugin> = []
@@ -53,9 +53,9 @@ export class PodFilters {
     this.#snapshot = snapshot
     this.#nominated = nominated
     for (const plugin of plugins) {
-      const why = plugin.rejects?.(pod, snapshot)
-      if (why === undefined) continue
-      this.rejected = { ...why, by: plugin }
+      const result = plugin.preFilter?.(pod, snapshot)
+      if (result === undefined) continue
+      this.preFilterRejection = { ...result, by: plugin }
       return
     }
     for (const plugin of plugins) {
@@ -75,43 +75,43 @@ export class PodFilters {
    * Runs the filters on a node. If pods of equal or higher priority are nominated for it, the node must pass both with
    * and without them: they may be scheduled elsewhere, so they cannot satisfy an affinity term.
    */
-  refusing(node: NodeInfo): Refused | undefined {
+  runFilters(node: NodeInfo): PluginRejection | undefined {
     const nominated = this.#nominated(node.name)
-    if (nominated.length === 0) return this.#first(this.#filters, node)
+    if (nominated.length === 0) return this.#firstRejection(this.#filters, node)
     const competing = nominated.filter(({ priority, uid }) => priority >= this.pod.priority && uid !== this.pod.uid)
     if (competing.length > 0) {
-      const then = copyOf(node)
-      for (const pod of competing) addPod(then, pod)
-      const refused = this.#first(this.#filtersWith(node, then), then)
-      if (refused !== undefined) return refused
+      const withNominated = copyOf(node)
+      for (const pod of competing) addPod(withNominated, pod)
+      const rejection = this.#firstRejection(this.#filtersWith(node, withNominated), withNominated)
+      if (rejection !== undefined) return rejection
     }
-    return this.#first(this.#filters, node)
+    return this.#firstRejection(this.#filters, node)
   }
 
-  /** Returns the same filters for a snapshot in which `now` replaces `node`. */
-  where(node: NodeInfo, now: NodeInfo): PodFilters {
-    const demands = new PodFilters([], this.pod, this.#with(node, now), this.#nominated)
-    demands.#plugins.push(...this.#plugins)
-    demands.#filters.push(...this.#filtersWith(node, now))
-    demands.#dependsOnOtherNodes = this.#dependsOnOtherNodes
-    return demands
+  /** Returns the same filters for a snapshot in which `replacement` replaces `node`. */
+  withNode(node: NodeInfo, replacement: NodeInfo): PodFilters {
+    const podFilters = new PodFilters([], this.pod, this.#snapshotWith(node, replacement), this.#nominated)
+    podFilters.#plugins.push(...this.#plugins)
+    podFilters.#filters.push(...this.#filtersWith(node, replacement))
+    podFilters.#dependsOnOtherNodes = this.#dependsOnOtherNodes
+    return podFilters
   }
 
-  #first(filters: ReadonlyArray<Filter>, node: NodeInfo): Refused | undefined {
+  #firstRejection(filters: ReadonlyArray<Filter>, node: NodeInfo): PluginRejection | undefined {
     for (let i = 0; i < filters.length; i++) {
-      const refusal = filters[i]!(node)
-      if (refusal !== undefined) return { ...refusal, by: this.#plugins[i]! }
+      const rejection = filters[i]!(node)
+      if (rejection !== undefined) return { ...rejection, by: this.#plugins[i]! }
     }
     return undefined
   }
 
-  #with(node: NodeInfo, now: NodeInfo): Snapshot {
+  #snapshotWith(node: NodeInfo, replacement: NodeInfo): Snapshot {
     if (!this.#dependsOnOtherNodes) return this.#snapshot
-    return { ...this.#snapshot, nodes: this.#snapshot.nodes.map((one) => one === node ? now : one) }
+    return { ...this.#snapshot, nodes: this.#snapshot.nodes.map((one) => one === node ? replacement : one) }
   }
-  #filtersWith(node: NodeInfo, now: NodeInfo): ReadonlyArray<Filter> {
+  #filtersWith(node: NodeInfo, replacement: NodeInfo): ReadonlyArray<Filter> {
     if (!this.#dependsOnOtherNodes) return this.#filters
-    const snapshot = this.#with(node, now)
+    const snapshot = this.#snapshotWith(node, replacement)
     return this.#plugins.map((plugin, i) => plugin.dependsOnOtherNodes !== true ? this.#filters[i]!
       : plugin.filter!(this.pod, snapshot) ?? acceptAll)
   }
@@ -135,31 +135,32 @@ export class Placer {
     this.#tieBreak = tieBreak
   }
 
-  place(demands: PodFilters, snapshot: Snapshot): Placement {
-    const { pod, rejected } = demands
+  place(podFilters: PodFilters, snapshot: Snapshot): Placement {
+    const { pod, preFilterRejection } = podFilters
     const { nodes } = snapshot
     // Without any nodes, no plugin is reported as the cause (ErrNoNodesAvailable).
-    if (rejected !== undefined && nodes.length > 0) {
-      return { node: undefined, nodes: nodes.length, refusedBy: [rejected.by], rejected: rejected.reasons.join(),
-        refusals: new Map(nodes.map((node) => [node, rejected])) }
+    if (preFilterRejection !== undefined && nodes.length > 0) {
+      return { node: undefined, nodes: nodes.length, rejectedBy: [preFilterRejection.by],
+        preFilterRejection: preFilterRejection.reasons.join(),
+        rejections: new Map(nodes.map((node) => [node, preFilterRejection])) }
     }
     // Try the nominated node first: preemption freed capacity there, and the pod likely fits nowhere else.
-    const kept = pod.pod.status.nominatedNodeName
-    const node = kept === undefined ? undefined : nodes.find(({ name }) => name === kept)
-    if (node !== undefined && demands.refusing(node) === undefined) {
+    const nominatedName = pod.pod.status.nominatedNodeName
+    const node = nominatedName === undefined ? undefined : nodes.find(({ name }) => name === nominatedName)
+    if (node !== undefined && podFilters.runFilters(node) === undefined) {
       return { node: node.name, feasible: 1, evaluated: 1 }
     }
     const count = nodes.length
-    const wanted = enough(count)
+    const feasible_max = feasibleNodesToFind(count)
     const feasible: Array<NodeInfo> = []
-    const refusals = new Map<NodeInfo, Refused>()
+    const rejections = new Map<NodeInfo, PluginRejection>()
     let evaluated = 0
-    while (evaluated < count && feasible.length < wanted) {
+    while (evaluated < count && feasible.length < feasible_max) {
       const node = nodes[(this.#start + evaluated) % count]!
       evaluated++
-      const refused = demands.refusing(node)
-      if (refused === undefined) feasible.push(node)
-      else refusals.set(node, refused)
+      const rejection = podFilters.runFilters(node)
+      if (rejection === undefined) feasible.push(node)
+      else rejections.set(node, rejection)
     }
     this.#start = count === 0 ? 0 : (this.#start + evaluated) % count
     if (feasible.length > 0) {
@@ -167,8 +168,8 @@ export class Placer {
       const node = best.length === 1 ? best[0]! : this.#tieBreak(pod, best)
       return { node: node.name, feasible: feasible.length, evaluated }
     }
-    const refusing = new Set([...refusals.values()].map(({ by }) => by))
-    const refusedBy = this.#plugins.filter((plugin) => refusing.has(plugin))
-    return { node: undefined, nodes: count, refusedBy, refusals }
+    const rejecting = new Set([...rejections.values()].map(({ by }) => by))
+    const rejectedBy = this.#plugins.filter((plugin) => rejecting.has(plugin))
+    return { node: undefined, nodes: count, rejectedBy, rejections }
   }
 }

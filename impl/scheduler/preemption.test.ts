@@ -19,10 +19,10 @@ const pod = (name: string, cpu: string, priority: number, on?: string, spec: Par
 
 const push = (preemptor: Pod, pods: ReadonlyArray<Pod>, budgets: ReadonlyArray<PodDisruptionBudget> = []) => {
   const snapshot = snapshotOf([node("n1"), node("n2")], pods)
-  const demands = new PodFilters(defaultPlugins, podInfo(preemptor), snapshot, () => [])
-  const refusals = new Map(snapshot.nodes.map((one) => [one, demands.refusing(one)!]))
-  const placement = { node: undefined, nodes: 2, refusedBy: [], refusals }
-  const found = preempt({ demands, placement, budgets, offset: () => 0, now_ms: 0 })
+  const podFilters = new PodFilters(defaultPlugins, podInfo(preemptor), snapshot, () => [])
+  const rejections = new Map(snapshot.nodes.map((one) => [one, podFilters.runFilters(one)!]))
+  const placement = { node: undefined, nodes: 2, rejectedBy: [], rejections }
+  const found = preempt({ podFilters, placement, budgets, offset: () => 0, now_ms: 0 })
   return found.kind !== "chosen" ? found.message
     : [found.candidate.node.name, ...found.candidate.victims.map(({ pod: { metadata } }) => metadata.name)].join(" ")
 }

@@ -4,8 +4,8 @@
  * Source: plugins/defaultpreemption/default_preemption.go, framework/preemption/preemption.go, v1.36.
  * Deviates: Preemption has no extenders and treats pods of a pod group like any others.
  */
-import { reasonsOf, sentence } from "#impl/scheduler/condition.ts"
-import type { Refusal } from "#impl/scheduler/framework.ts"
+import { reasonsOf, fitErrorMessage } from "#impl/scheduler/condition.ts"
+import type { Rejection } from "#impl/scheduler/framework.ts"
 import { addPod, copyOf, type NodeInfo, type PodInfo, removePod } from "#impl/scheduler/node-info.ts"
 import type { PodFilters, Unplaced } from "#impl/scheduler/placement.ts"
 import * as limits from "#model/limits/scheduler.ts"
@@ -27,8 +27,8 @@ export type Preemption =
   /** `message` goes into the PodScheduled condition. "none" ends an existing nomination; "waits" keeps it. */
   | { readonly kind: "none" | "waits"; readonly message: string }
 
-export interface Given {
-  readonly demands: PodFilters
+export interface PreemptionInput {
+  readonly podFilters: PodFilters
   readonly placement: Unplaced
   readonly budgets: ReadonlyArray<Budget>
   /** Returns the index at which the search starts, given the number of nodes to search. */
@@ -40,12 +40,12 @@ const isTerminatingByPreemption = ({ metadata, status }: Pod): boolean => metada
   status.conditions?.find(({ type }) => type === "DisruptionTarget")?.reason === "PreemptionByScheduler"
 
 /** Why the pod may not preempt now. */
-const ineligible = ({ pod, priority }: PodInfo, refusals: Unplaced["refusals"]): string | undefined => {
+const checkEligibility = ({ pod, priority }: PodInfo, rejections: Unplaced["rejections"]): string | undefined => {
   if (pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never."
   const { nominatedNodeName: name = "" } = pod.status
   if (name === "") return undefined
-  for (const [node, { isFinal }] of refusals) {
-    if (node.name !== name || isFinal) continue
+  for (const [node, { isUnresolvable }] of rejections) {
+    if (node.name !== name || isUnresolvable) continue
     for (const other of node.pods.values()) {
       if (other.priority < priority && isTerminatingByPreemption(other.pod)) {
         return "not eligible due to a terminating pod on the nominated node."
@@ -83,30 +83,30 @@ export const splitByViolation = (
   return { violating: victims.filter((one) => violating.has(one)), others }
 }
 
-const noVictims: Refusal = { reasons: ["No preemption victims found for incoming pod"], isFinal: true }
-const unhelpful: Refusal = { reasons: ["Preemption is not helpful for scheduling"], isFinal: true }
+const noVictims: Rejection = { reasons: ["No preemption victims found for incoming pod"], isUnresolvable: true }
+const notHelpful: Rejection = { reasons: ["Preemption is not helpful for scheduling"], isUnresolvable: true }
 
 /** Removes all lower-priority pods, then reprieves as many as possible, the most important first. */
 export const victimsOn = (
-  node: NodeInfo, { budgets, demands, now_ms }: Pick<Given, "budgets" | "demands" | "now_ms">
-): Candidate | Refusal => {
-  const lower = [...node.pods.values()].filter(({ priority }) => priority < demands.pod.priority)
-  if (lower.length === 0) return noVictims
-  const then = copyOf(node)
-  const refusing = (): Refusal | undefined => demands.where(node, then).refusing(then)
-  for (const pod of lower) removePod(then, pod)
-  const refusal = refusing()
-  if (refusal !== undefined) return refusal
-  const { others, violating } = splitByViolation(lower.toSorted(byImportance(now_ms)), budgets)
+  node: NodeInfo, { budgets, podFilters, now_ms }: Pick<PreemptionInput, "budgets" | "podFilters" | "now_ms">
+): Candidate | Rejection => {
+  const lowerPriorityPods = [...node.pods.values()].filter(({ priority }) => priority < podFilters.pod.priority)
+  if (lowerPriorityPods.length === 0) return noVictims
+  const trialNode = copyOf(node)
+  const runFilters = (): Rejection | undefined => podFilters.withNode(node, trialNode).runFilters(trialNode)
+  for (const pod of lowerPriorityPods) removePod(trialNode, pod)
+  const rejection = runFilters()
+  if (rejection !== undefined) return rejection
+  const { others, violating } = splitByViolation(lowerPriorityPods.toSorted(byImportance(now_ms)), budgets)
   const reprieve = (pod: PodInfo): boolean => {
-    addPod(then, pod)
-    if (refusing() === undefined) return true
-    removePod(then, pod)
+    addPod(trialNode, pod)
+    if (runFilters() === undefined) return true
+    removePod(trialNode, pod)
     return false
   }
-  const broken = violating.filter((pod) => !reprieve(pod))
-  const victims = [...broken, ...others.filter((pod) => !reprieve(pod))]
-  return { node, victims: victims.toSorted(byImportance(now_ms)), violations: broken.length }
+  const violatingVictims = violating.filter((pod) => !reprieve(pod))
+  const victims = [...violatingVictims, ...others.filter((pod) => !reprieve(pod))]
+  return { node, victims: victims.toSorted(byImportance(now_ms)), violations: violatingVictims.length }
 }
 
 /**
@@ -128,21 +128,21 @@ const isCheaper = (a: ReadonlyArray<number>, b: ReadonlyArray<number>): boolean 
 export const cheapest = (candidates: ReadonlyArray<Candidate>, now_ms: number): Candidate =>
   candidates.reduce((best, one) => isCheaper(cost(one, now_ms), cost(best, now_ms)) ? one : best)
 
-export const preempt = (given: Given): Preemption => {
-  const { demands, now_ms, offset, placement: { nodes, refusals } } = given
-  const why = ineligible(demands.pod, refusals)
-  if (why !== undefined) return { kind: "waits", message: `preemption: ${why}` }
-  const promising = [...refusals].filter(([, { isFinal }]) => !isFinal).map(([node]) => node)
-  const enough = Math.min(promising.length, Math.max(limits.preemptionCandidates_min,
-    Math.floor(promising.length * limits.preemptionCandidatesPercent_min / 100)))
-  const start = promising.length === 0 ? 0 : offset(promising.length)
+export const preempt = (input: PreemptionInput): Preemption => {
+  const { podFilters, now_ms, offset, placement: { nodes, rejections } } = input
+  const reason = checkEligibility(podFilters.pod, rejections)
+  if (reason !== undefined) return { kind: "waits", message: `preemption: ${reason}` }
+  const potentialNodes = [...rejections].filter(([, { isUnresolvable }]) => !isUnresolvable).map(([node]) => node)
+  const candidates_max = Math.min(potentialNodes.length, Math.max(limits.preemptionCandidates_min,
+    Math.floor(potentialNodes.length * limits.preemptionCandidatesPercent_min / 100)))
+  const start = potentialNodes.length === 0 ? 0 : offset(potentialNodes.length)
   const candidates: Array<Candidate> = []
-  const reasons: Array<Refusal> = Array.from({ length: nodes - promising.length }, () => unhelpful)
-  for (let i = 0; i < promising.length; i++) {
-    const found = victimsOn(promising[(start + i) % promising.length]!, given)
-    if (!("victims" in found)) reasons.push(found)
-    else if (candidates.push(found) >= enough && candidates.some(({ violations }) => violations === 0)) break
+  const reasons: Array<Rejection> = Array.from({ length: nodes - potentialNodes.length }, () => notHelpful)
+  for (let i = 0; i < potentialNodes.length; i++) {
+    const result = victimsOn(potentialNodes[(start + i) % potentialNodes.length]!, input)
+    if (!("victims" in result)) reasons.push(result)
+    else if (candidates.push(result) >= candidates_max && candidates.some(({ violations }) => violations === 0)) break
   }
   return candidates.length > 0 ? { kind: "chosen", candidate: cheapest(candidates, now_ms) }
-    : { kind: "none", message: `preemption: ${sentence(nodes, reasonsOf(reasons))}` }
+    : { kind: "none", message: `preemption: ${fitErrorMessage(nodes, reasonsOf(reasons))}` }
 }

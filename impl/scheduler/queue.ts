@@ -27,7 +27,7 @@ export interface QueuedPod {
   errors: number
   backoffUntil_ms: number
   /** The plugins that rejected a node in the last attempt. */
-  refusedBy: ReadonlyArray<Plugin>
+  rejectedBy: ReadonlyArray<Plugin>
   /** The pod's victims are being deleted. No event requeues it until that has finished. */
   isPreempting: boolean
   /** An event that would have requeued the pod occurred during its preemption. */
@@ -42,9 +42,9 @@ export interface QueueParts {
 }
 
 const isWakeUp = (event: ClusterEvent, pod: QueuedPod): boolean =>
-  !(event.kind === "assignedPodDeleted" && event.isNominee === true && event.pod.priority < pod.info.priority) &&
+  !(event.kind === "assignedPodDeleted" && event.wasOnlyNominated === true && event.pod.priority < pod.info.priority) &&
   !(event.kind === "assignedPodDeleted" && event.hasNewNomination === true && event.pod.uid === pod.info.uid) &&
-  pod.refusedBy.some((plugin) => plugin.helps?.(event, pod.info) !== false)
+  pod.rejectedBy.some((plugin) => plugin.queueingHint?.(event, pod.info) !== false)
 
 export const defaultQueueParts: QueueParts = {
   replayInFlight: (events, pod) => events.some((event) => isWakeUp(event, pod)),
@@ -100,7 +100,7 @@ export class SchedulingQueue {
     if (this.#pods.has(pod.metadata.uid)) return
     const entry: QueuedPod = {
       info: podInfo(pod), timestamp_ms: this.#process.monotonic_ms(), state: "active",
-      isError: false, attempts: 0, unschedulable: 0, errors: 0, backoffUntil_ms: 0, refusedBy: [],
+      isError: false, attempts: 0, unschedulable: 0, errors: 0, backoffUntil_ms: 0, rejectedBy: [],
       isPreempting: false, hasMissedWakeUp: false
     }
     this.#pods.set(entry.info.uid, entry)
@@ -120,10 +120,11 @@ export class SchedulingQueue {
     const before = info.pod
     info.pod = pod
     if (entry.state === "gated" && !isGated(pod)) this.#activate(entry, { type: "schedulingQueue.ungated" })
-    const labels = !sameRecord(before.metadata.labels, pod.metadata.labels)
+    const hasLabelChange = !sameRecord(before.metadata.labels, pod.metadata.labels)
     // Tolerations can only be added, so comparing lengths is enough.
-    const tolerations = before.spec.tolerations?.length !== pod.spec.tolerations?.length
-    if (labels || tolerations) this.moved({ kind: "podUpdated", pod: info, before, labels, tolerations })
+    const hasNewTolerations = before.spec.tolerations?.length !== pod.spec.tolerations?.length
+    if (!hasLabelChange && !hasNewTolerations) return
+    this.moved({ kind: "podUpdated", pod: info, before, hasLabelChange, hasNewTolerations })
   }
 
   remove(uid: string, reason: "bound" | "deleted"): void {
@@ -148,10 +149,10 @@ export class SchedulingQueue {
     return entry
   }
 
-  returnUnschedulable(entry: QueuedPod, refusedBy: ReadonlyArray<Plugin>): void {
+  returnUnschedulable(entry: QueuedPod, rejectedBy: ReadonlyArray<Plugin>): void {
     if (entry.state !== "inFlight") return
     this.#inFlight--
-    entry.refusedBy = refusedBy
+    entry.rejectedBy = rejectedBy
     entry.isError = false
     entry.errors = 0
     entry.unschedulable++
@@ -161,7 +162,7 @@ export class SchedulingQueue {
     this.#startBackoff(entry, entry.unschedulable)
     entry.state = woken ? "backoff" : "unschedulable"
     this.#write(entry.info.uid, { type: "schedulingQueue.returned", reason: "unschedulable",
-      plugins: refusedBy.map(({ name }) => name), failures: entry.unschedulable, woken }, entry.state)
+      plugins: rejectedBy.map(({ name }) => name), failures: entry.unschedulable, woken }, entry.state)
     if (woken) this.#enterBackoff(entry)
     else this.#enterUnschedulable(entry)
   }

@@ -29,8 +29,8 @@ export class Simulation {
   place(pod: Pod): string | undefined {
     const info = podInfo(pod)
     for (const node of this.#nodes) if (node.pods.has(info.uid)) removePod(node, node.pods.get(info.uid)!)
-    const demands = new PodFilters(defaultPlugins, info, { nodes: this.#nodes }, () => [])
-    const found = this.#nodes.find((node) => demands.refusing(node) === undefined)
+    const podFilters = new PodFilters(defaultPlugins, info, { nodes: this.#nodes }, () => [])
+    const found = this.#nodes.find((node) => podFilters.runFilters(node) === undefined)
     if (found !== undefined) addPod(found, info)
     return found?.name
   }

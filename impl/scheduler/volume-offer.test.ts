@@ -22,23 +22,24 @@ const volumes = [volume("big", "9Gi", "a"), volume("small", "1Gi", "a"), volume(
   volume("far", "1Gi", "b")]
 const had = (waiting: ReadonlyArray<PersistentVolumeClaim>, canProvision = false, all = volumes) => {
   const offer = offerOf(waiting, all, node, () => canProvision)
-  return offer && { orders: offer.orders.map(({ metadata }) => metadata.name),
+  return offer && { claimsToProvision: offer.claimsToProvision.map(({ metadata }) => metadata.name),
     bindings: offer.bindings.map((one) => `${one.claim.metadata.name} ${one.volume.metadata.name}`) }
 }
 
 it("the smallest claim is matched first, to the smallest volume that fits", () => {
-  expect(had([claim("y", "4Gi"), claim("x", "1Gi")])).toEqual({ bindings: ["x small", "y middle"], orders: [] })
+  expect(had([claim("y", "4Gi"), claim("x", "1Gi")])).toEqual({ bindings: ["x small", "y middle"],
+    claimsToProvision: [] })
 })
 it("a claim without a matching volume is provisioned, if its class has a provisioner", () => {
   expect(had([claim("x", "10Gi")])).toBeUndefined()
-  expect(had([claim("x", "10Gi")], true)).toEqual({ bindings: [], orders: ["x"] })
+  expect(had([claim("x", "10Gi")], true)).toEqual({ bindings: [], claimsToProvision: ["x"] })
 })
 it("a claim with a selected node is provisioned on that node only", () => {
-  expect(had([claim("x", "1Gi", { [selectedNode]: "a" })], true)).toEqual({ bindings: [], orders: ["x"] })
+  expect(had([claim("x", "1Gi", { [selectedNode]: "a" })], true)).toEqual({ bindings: [], claimsToProvision: ["x"] })
   expect(had([claim("x", "1Gi", { [selectedNode]: "b" })], true)).toBeUndefined()
 })
 it("a pre-bound volume matches only its own claim", () => {
   const kept = volume("kept", "9Gi", "a", { namespace: "default", name: "x" })
-  expect(had([claim("x", "1Gi")], false, [...volumes, kept])).toEqual({ bindings: ["x kept"], orders: [] })
+  expect(had([claim("x", "1Gi")], false, [...volumes, kept])).toEqual({ bindings: ["x kept"], claimsToProvision: [] })
   expect(had([claim("y", "9Gi")], false, [kept])).toBeUndefined()
 })

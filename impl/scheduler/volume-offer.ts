@@ -4,7 +4,7 @@
  * Source: framework/plugins/volumebinding/binder.go FindPodVolumes, findMatchingVolumes, checkVolumeProvisions, v1.36.
  * Deviates: A StorageClass's `allowedTopologies` and a driver's storage capacity are ignored.
  */
-import { matching, wantedBytes } from "#impl/controller/volume-matching.ts"
+import { findMatchingVolume, requestedBytes } from "#impl/controller/volume-matching.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
@@ -17,7 +17,7 @@ export interface Place {
 export interface Offer {
   readonly bindings: ReadonlyArray<{ readonly claim: PersistentVolumeClaim; readonly volume: PersistentVolume }>
   /** The claims that need a volume provisioned. */
-  readonly orders: ReadonlyArray<PersistentVolumeClaim>
+  readonly claimsToProvision: ReadonlyArray<PersistentVolumeClaim>
 }
 
 /** Whether the node matches the volume's node affinity, if it has one. */
@@ -26,22 +26,22 @@ export const isReachable = ({ spec }: PersistentVolume, { labels, name }: Place)
 
 /** Returns undefined if some claim can be neither bound nor provisioned on the node. */
 export const offerOf = (
-  waiting: ReadonlyArray<PersistentVolumeClaim>, volumes: Iterable<PersistentVolume>, place: Place,
+  unboundClaims: ReadonlyArray<PersistentVolumeClaim>, volumes: Iterable<PersistentVolume>, place: Place,
   canProvision: (claim: PersistentVolumeClaim) => boolean
 ): Offer | undefined => {
   const bindings: Array<Offer["bindings"][number]> = []
-  const orders: Array<PersistentVolumeClaim> = []
-  const left = new Set(volumes)
-  for (const claim of waiting.toSorted((a, b) => wantedBytes(a) - wantedBytes(b))) {
-    const chosen = annotationOf(claim, selectedNode)
-    if (chosen !== undefined && chosen !== place.name) return undefined
-    const volume = chosen !== undefined ? undefined
-      : matching(claim, left, { isReachable: (one) => isReachable(one, place) })
+  const claimsToProvision: Array<PersistentVolumeClaim> = []
+  const unusedVolumes = new Set(volumes)
+  for (const claim of unboundClaims.toSorted((a, b) => requestedBytes(a) - requestedBytes(b))) {
+    const selectedNodeName = annotationOf(claim, selectedNode)
+    if (selectedNodeName !== undefined && selectedNodeName !== place.name) return undefined
+    const volume = selectedNodeName !== undefined ? undefined
+      : findMatchingVolume(claim, unusedVolumes, { isReachable: (one) => isReachable(one, place) })
     if (volume !== undefined) {
-      left.delete(volume)
+      unusedVolumes.delete(volume)
       bindings.push({ claim, volume })
-    } else if (canProvision(claim)) orders.push(claim)
+    } else if (canProvision(claim)) claimsToProvision.push(claim)
     else return undefined
   }
-  return { bindings, orders }
+  return { bindings, claimsToProvision }
 }

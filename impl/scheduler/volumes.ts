@@ -12,7 +12,7 @@ import type { Informer, Informers } from "#impl/informer.ts"
 import type { Cell, Process } from "#impl/ports.ts"
 import type { NodeInfo } from "#impl/scheduler/node-info.ts"
 import { isReachable, type Offer, offerOf } from "#impl/scheduler/volume-offer.ts"
-import { claimed } from "#impl/controller/volume-matching.ts"
+import { withClaimRef } from "#impl/controller/volume-matching.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
@@ -34,13 +34,13 @@ const nodeIsGone = "failed to get node: not found"
 export const isBound = (claim: PersistentVolumeClaim): boolean =>
   (claim.spec.volumeName ?? "") !== "" && annotationOf(claim, bindCompleted) !== undefined
 
-const nothing: Offer = { bindings: [], orders: [] }
+const emptyOffer: Offer = { bindings: [], claimsToProvision: [] }
 
 export class Volumes {
   readonly #claims: Informer<PersistentVolumeClaim>
   readonly #volumes: Informer<PersistentVolume>
   readonly #classes: ReturnType<typeof classesOf>
-  readonly #nodes: ReturnType<typeof nodesOf>
+  readonly #csiNodes: ReturnType<typeof csiNodesOf>
   readonly #nodeObjects: Informer<Node>
   readonly #pods: Informer<Pod>
   readonly #client: Client["Service"]
@@ -49,7 +49,7 @@ export class Volumes {
   readonly #assumed = new Map<string, string>()
   /** The volumes reserved for each pod that is being bound, by pod UID. */
   readonly #offers = new Map<string, Offer>()
-  readonly #waiting = new Set<Cell<void>>()
+  readonly #waiters = new Set<Cell<void>>()
 
   constructor(
     informers: Informers["Service"], pods: Informer<Pod>, client: Client["Service"], process: Process["Service"]
@@ -58,7 +58,7 @@ export class Volumes {
     this.#claims = informers.of("persistentvolumeclaims")
     this.#volumes = informers.of("persistentvolumes")
     this.#classes = classesOf(informers)
-    this.#nodes = nodesOf(informers)
+    this.#csiNodes = csiNodesOf(informers)
     this.#nodeObjects = informers.of("nodes")
     this.#client = client
     this.#process = process
@@ -72,8 +72,8 @@ export class Volumes {
    */
   follow(moved: (key: string) => void): void {
     const wakeWaiters = (): void => {
-      for (const cell of this.#waiting) cell.succeed(undefined)
-      this.#waiting.clear()
+      for (const cell of this.#waiters) cell.succeed(undefined)
+      this.#waiters.clear()
     }
     const claimChanged = (claim: PersistentVolumeClaim): void => {
       moved(keyOf(claim))
@@ -101,7 +101,7 @@ export class Volumes {
   }
   get synced(): Effect.Effect<void> {
     return Effect.asVoid(Effect.all([this.#claims.synced, this.#volumes.synced, this.#classes.synced,
-      this.#nodes.synced]))
+      this.#csiNodes.synced]))
   }
 
   claim(key: string): PersistentVolumeClaim | undefined {
@@ -117,32 +117,33 @@ export class Volumes {
   }
   /** The node's attach limit from its CSINode; undefined if it has none. */
   limitOf(node: string): number | undefined {
-    return this.#nodes.get(node)?.spec.drivers.find(({ name }) => name === driver)?.allocatable?.count
+    return this.#csiNodes.get(node)?.spec.drivers.find(({ name }) => name === driver)?.allocatable?.count
   }
 
   /** Returns a function that finds volumes on a node for the pod's unbound claims; see `offerOf`. */
   offers(pod: Pod): (node: NodeInfo) => Offer | undefined {
-    const waiting = claimsOf(pod).flatMap((key) => {
+    const unboundClaims = claimsOf(pod).flatMap((key) => {
       const claim = this.claim(key)
       return claim === undefined || isBound(claim) ? [] : [claim]
     })
-    const given = new Map(Array.from(this.#offers.values(), ({ bindings }) => bindings).flat()
+    const reservations = new Map(Array.from(this.#offers.values(), ({ bindings }) => bindings).flat()
       .map(({ claim, volume }) => [volume.metadata.name, claim]))
     const volumes = Array.from(this.#volumes.values(), (volume) => {
-      const claim = given.get(volume.metadata.name)
-      return claim === undefined ? volume : claimed(volume, claim)
+      const claim = reservations.get(volume.metadata.name)
+      return claim === undefined ? volume : withClaimRef(volume, claim)
     })
     const canProvision = ({ spec: { storageClassName = "" } }: PersistentVolumeClaim): boolean =>
       (this.#classes.get(storageClassName)?.provisioner ?? noProvisioner) !== noProvisioner
     const isAssumedOn = (node: string) => (claim: PersistentVolumeClaim): boolean =>
       (this.#assumed.get(keyOf(claim)) ?? node) === node
-    return (node) => waiting.every(isAssumedOn(node.name)) ? offerOf(waiting, volumes, node, canProvision) : undefined
+    return (node) =>
+      unboundClaims.every(isAssumedOn(node.name)) ? offerOf(unboundClaims, volumes, node, canProvision) : undefined
   }
   reserve(pod: Pod, node: NodeInfo): void {
     const offer = this.offers(pod)(node)
     if (offer === undefined) return
     this.#offers.set(pod.metadata.uid, offer)
-    for (const claim of offer.orders) this.#assumed.set(keyOf(claim), node.name)
+    for (const claim of offer.claimsToProvision) this.#assumed.set(keyOf(claim), node.name)
   }
   unreserve(pod: Pod): void {
     this.#offers.delete(pod.metadata.uid)
@@ -151,15 +152,15 @@ export class Volumes {
 
   /**
    * Writes the volumes' claimRefs and the claims' selected-node annotations, then waits until the claims are bound or
-   * the pod or its node is gone. A failure does not roll back the writes. `announce` runs first, unless all claims are
-   * bound already.
+   * the pod or its node is gone. A failure does not roll back the writes. `publishNomination` runs first, unless all
+   * claims are bound already.
    * Deviates: The scheduler checks a pod's claims whenever one changes; Kubernetes polls every second. The message of a
    * failure does not name the object.
    * Deviates: If another client reverts the scheduler's write to a claim or volume, the scheduler notices only when the
    * binding times out.
    */
   preBind(
-    pod: Pod, node: NodeInfo | undefined, announce: Effect.Effect<void>
+    pod: Pod, node: NodeInfo | undefined, publishNomination: Effect.Effect<void>
   ): Effect.Effect<void, ApiError | NotBound> {
     const until_ms = this.#process.monotonic_ms() + bindTimeout_ms
     const claims = claimsOf(pod)
@@ -169,32 +170,32 @@ export class Volumes {
       if (node === undefined) return yield* notBound(nodeIsGone)
       if (claims.some((key) => uids.get(key) === undefined)) return yield* notBound(claimIsGone)
       const offer = this.#offers.get(pod.metadata.uid)
-        ?? (claims.every((key) => isBound(this.claim(key)!)) ? nothing : undefined)
+        ?? (claims.every((key) => isBound(this.claim(key)!)) ? emptyOffer : undefined)
       // The reservation failed: another pod took the volume after this pod was filtered.
       if (offer === undefined) return yield* notBound("the volume is reserved for another claim")
-      if (offer.bindings.length + offer.orders.length > 0) yield* announce
+      if (offer.bindings.length + offer.claimsToProvision.length > 0) yield* publishNomination
       for (const { claim, volume } of offer.bindings) {
-        yield* this.#client.update("persistentvolumes", claimed(volume, claim))
+        yield* this.#client.update("persistentvolumes", withClaimRef(volume, claim))
       }
-      for (const claim of offer.orders) {
+      for (const claim of offer.claimsToProvision) {
         if (annotationOf(claim, selectedNode) === node.name) continue
         const { name, namespace, resourceVersion } = claim.metadata
         yield* this.#client.patch("persistentvolumeclaims", namespace, name,
           { metadata: { resourceVersion, annotations: { [selectedNode]: node.name } } })
       }
-      const whyObsolete = (): string | undefined => node.node === undefined ? nodeIsGone
+      const checkObsolete = (): string | undefined => node.node === undefined ? nodeIsGone
         : claims.some((key) => this.claim(key)?.metadata.uid !== uids.get(key)) ? claimIsGone : undefined
       while (!this.#isReady(claims)) {
         const isGone = this.#pods.get(keyOf(pod))?.metadata.uid !== pod.metadata.uid
         // Check before the first wait too: the pod may have been deleted while the claims were written.
-        const why = isGone ? "pod does not exist any more" : whyObsolete()
-        if (why !== undefined) return yield* notBound(why)
+        const reason = isGone ? "pod does not exist any more" : checkObsolete()
+        if (reason !== undefined) return yield* notBound(reason)
         if (this.#process.monotonic_ms() >= until_ms) return yield* notBound("context deadline exceeded")
-        yield* this.#change(until_ms)
+        yield* this.#awaitChange(until_ms)
       }
-      const isThere = claims.every((key) => isReachable(this.volumeOf(key)!, node))
-      const why = whyObsolete() ?? (isThere ? undefined : "pv node affinity doesn't match node")
-      if (why !== undefined) return yield* notBound(why)
+      const areReachable = claims.every((key) => isReachable(this.volumeOf(key)!, node))
+      const reason = checkObsolete() ?? (areReachable ? undefined : "pv node affinity doesn't match node")
+      if (reason !== undefined) return yield* notBound(reason)
     })
   }
 
@@ -205,14 +206,14 @@ export class Volumes {
     })
   }
   /** Waits until a relevant object changes or `until_ms` is reached. */
-  #change(until_ms: number): Effect.Effect<void> {
+  #awaitChange(until_ms: number): Effect.Effect<void> {
     return Effect.suspend(() => {
       const cell = this.#process.cell<void>()
-      this.#waiting.add(cell)
+      this.#waiters.add(cell)
       const timer = this.#process.after(until_ms - this.#process.monotonic_ms(), () => cell.succeed(undefined))
       return Effect.ensuring(cell.await, Effect.sync(() => timer.cancel()))
     })
   }
 }
 const classesOf = (informers: Informers["Service"]) => informers.of("storageclasses")
-const nodesOf = (informers: Informers["Service"]) => informers.of("csinodes")
+const csiNodesOf = (informers: Informers["Service"]) => informers.of("csinodes")

@@ -18,38 +18,38 @@ const talker = Effect.gen(function* () {
   const disk = yield* Disk
   const draws = yield* Draws
   const journal = yield* Journal
-  let said = 0
+  let eventCount = 0
   // This program has no chart: its events are only compared between runs.
   const wrote = journal.wrote as (chart: string, entity: string, event: Event, state: string) => void
-  const say = (what: string): void => wrote("talk.said", `${said++}`,
+  const record = (what: string): void => wrote("talk.said", `${eventCount++}`,
     { type: "process.crashed", process: process.name, reason: `${process.incarnation} ${what}` }, "talking")
   const peers = names.map((name) => `talker/${name}`).filter((name) => name !== process.name)
   network.receive((from, { n }) => {
-    say(`${n} from ${from}`)
+    record(`${n} from ${from}`)
     if (n > 0) network.send(from, { n: n - 1 }, "count")
   })
-  const hear = (connection: Connection): void => connection.handle({
+  const handleConnection = (connection: Connection): void => connection.handle({
     frame: ({ n }) => {
-      say(`frame ${n} of ${connection.peer}`)
+      record(`frame ${n} of ${connection.peer}`)
       if (n > 0) connection.send({ n: n - 1 }, "frame")
     },
-    closed: (reason) => say(`${connection.peer} ${reason}`)
+    closed: (reason) => record(`${connection.peer} ${reason}`)
   })
-  network.listen(hear)
+  network.listen(handleConnection)
   yield* Effect.forkChild(Effect.forever(Effect.gen(function* () {
     yield* Effect.sleep(500 + (yield* Random.nextIntBetween(0, 1_000)))
-    yield* Effect.result(disk.append("talk/log", { data: said, checksum: said }, 1))
+    yield* Effect.result(disk.append("talk/log", { data: eventCount, checksum: eventCount }, 1))
     const outcome = yield* Effect.result(disk.sync("talk/log"))
-    say(`synced ${outcome._tag}`)
+    record(`synced ${outcome._tag}`)
   })))
   for (;;) {
     yield* Effect.sleep(200 + draws.below("talk/pause", process.name, 700))
     const peer = peers[draws.below("talk/peer", process.name, 2)]!
     network.send(peer, { n: 6 }, "count")
     const dialled = yield* Effect.result(network.dial(peer))
-    say(`dial ${dialled._tag}`)
+    record(`dial ${dialled._tag}`)
     if (dialled._tag === "Failure") continue
-    hear(dialled.success)
+    handleConnection(dialled.success)
     dialled.success.send({ n: 5 }, "frame")
   }
 })

@@ -32,9 +32,9 @@ export class MachineDisk {
   #files = new Map<string, File>()
   #used_bytes = 0
   /** Watchers of dead processes are never removed; notifying them has no effect. */
-  readonly #watchers: Array<{ readonly file: string; readonly tell: () => void }> = []
+  readonly #watchers: Array<{ readonly file: string; readonly notify: () => void }> = []
   /** Counts cache losses. A sync that began before a loss makes nothing durable. */
-  #era = 0
+  #cacheLosses = 0
 
   constructor(machine: string, chance: Chance) {
     this.#machine = machine
@@ -50,24 +50,24 @@ export class MachineDisk {
       sync: (file: string) => this.#sync(file, owner),
       read: (file: string) => this.#read(file),
       remove: (file: string) => this.#remove(file),
-      watch: (file: string, task: () => void) => void this.#watchers.push({ file, tell: () => owner.schedule(task) })
+      watch: (file: string, task: () => void) => void this.#watchers.push({ file, notify: () => owner.schedule(task) })
     }
   }
 
   /** Edits and syncs a file from outside any process, as an administrator would. False if the disk rejects it. */
   place(name: string, change: (records: ReadonlyArray<DiskRecord>) => ReadonlyArray<DiskRecord>): boolean {
-    if (this.#refusal(name, 0) !== undefined || this.state === "full") return false
+    if (this.#checkWritable(name, 0) !== undefined || this.state === "full") return false
     const file = this.#open(name)
     file.records = [...change(file.records)]
     file.synced = file.records.length
     file.replaced = undefined
-    for (const watcher of this.#watchers) if (watcher.file === name) watcher.tell()
+    for (const watcher of this.#watchers) if (watcher.file === name) watcher.notify()
     return true
   }
 
   #append(name: string, record: DiskRecord, size_bytes: number): Effect.Effect<void, DiskFailed> {
     return Effect.suspend(() => {
-      const failure = this.#refusal(name, size_bytes)
+      const failure = this.#checkWritable(name, size_bytes)
       if (failure !== undefined) return Effect.fail(failure)
       const file = this.#open(name)
       file.records.push(record)
@@ -81,7 +81,7 @@ export class MachineDisk {
     name: string, records: ReadonlyArray<DiskRecord>, size_bytes: number
   ): Effect.Effect<void, DiskFailed> {
     return Effect.suspend(() => {
-      const failure = this.#refusal(name, size_bytes)
+      const failure = this.#checkWritable(name, size_bytes)
       if (failure !== undefined) return Effect.fail(failure)
       const file = this.#open(name)
       this.#used_bytes += size_bytes - file.size_bytes
@@ -97,7 +97,7 @@ export class MachineDisk {
   #sync(name: string, owner: ProcessScheduler): Effect.Effect<void, DiskFailed> {
     return suspension<void, DiskFailed>((resume) => {
       const file = this.#open(name)
-      const era = this.#era
+      const cacheLosses = this.#cacheLosses
       const { records } = file
       const written = records.length
       const draws = file.draws ??= this.#chance.stream("disk/sync", `${this.#machine} ${name}`)
@@ -107,7 +107,7 @@ export class MachineDisk {
       const latency_us = min + Math.floor((max - min) * u * u * u)
       owner.kernel.at(owner.kernel.now_us + latency_us, () => {
         // The sync completes even if the calling process has died, but not if the page cache was lost.
-        if (era !== this.#era) return
+        if (cacheLosses !== this.#cacheLosses) return
         if (this.state === "io") {
           return owner.schedule(() => resume(Effect.fail(new DiskFailed({ reason: "io", file: name }))))
         }
@@ -128,7 +128,7 @@ export class MachineDisk {
 
   #remove(name: string): Effect.Effect<void, DiskFailed> {
     return Effect.suspend(() => {
-      const failure = this.#refusal(name, 0)
+      const failure = this.#checkWritable(name, 0)
       if (failure !== undefined) return Effect.fail(failure)
       this.#used_bytes -= this.#files.get(name)?.size_bytes ?? 0
       this.#files.delete(name)
@@ -138,7 +138,7 @@ export class MachineDisk {
 
   /** Discards the page cache, and with it data that was not yet durable. */
   loseCache(): void {
-    this.#era++
+    this.#cacheLosses++
     for (const [name, file] of this.#files) {
       if (file.replaced === undefined && file.synced === file.records.length) continue
       const draws = this.#chance.stream("disk/powerLoss", `${this.#machine} ${name}`)
@@ -146,9 +146,9 @@ export class MachineDisk {
         file.records = [...file.replaced]
       } else {
         const durable = file.replaced === undefined ? file.synced : file.renamed
-        const survives = durable + draws.below(file.records.length - durable + 1)
-        const torn = survives < file.records.length && draws.unit() < limits.tornProbability
-        file.records = [...file.records.slice(0, survives), ...(torn ? [tear(file.records[survives]!)] : [])]
+        const survivorCount = durable + draws.below(file.records.length - durable + 1)
+        const torn = survivorCount < file.records.length && draws.unit() < limits.tornProbability
+        file.records = [...file.records.slice(0, survivorCount), ...(torn ? [tear(file.records[survivorCount]!)] : [])]
       }
       file.replaced = undefined
       file.synced = file.records.length
@@ -157,7 +157,7 @@ export class MachineDisk {
 
   /** Replaces the disk with an empty one. */
   replaceByEmpty(): void {
-    this.#era++
+    this.#cacheLosses++
     this.#files = new Map()
     this.#used_bytes = 0
   }
@@ -170,7 +170,7 @@ export class MachineDisk {
     return file
   }
 
-  #refusal(file: string, size_bytes: number): DiskFailed | undefined {
+  #checkWritable(file: string, size_bytes: number): DiskFailed | undefined {
     if (this.state === "full" || this.state === "readonly" || this.state === "io") {
       // An unlink needs no space.
       if (this.state !== "full" || size_bytes > 0) return new DiskFailed({ reason: this.state, file })

@@ -95,11 +95,11 @@ export class Faults {
     const healthy = new Set(machines ?? this.#machines.keys())
     let changesLinks = false
     for (const active of this.#active) {
-      const concerned = this.#concerned(active.fault)
-      for (const name of concerned) if (healthy.has(name)) active.healed.add(name)
+      const affected = this.#affectedMachines(active.fault)
+      for (const name of affected) if (healthy.has(name)) active.healed.add(name)
       const { isGray, isPartial, onLink } = effectOf(active.fault)
       const isGrayFailure = isGray === true || isPartial?.(active.fault) === true
-      if (isGrayFailure || concerned.every((name) => active.healed.has(name))) this.#end(active)
+      if (isGrayFailure || affected.every((name) => active.healed.has(name))) this.#end(active)
       else changesLinks ||= onLink !== undefined
     }
     if (changesLinks) this.#world.network.reviewLinks()
@@ -115,15 +115,15 @@ export class Faults {
     let blocked = isMoving || isPeerMoving
       || from === "down" || from === "rxOnly" || to === "down" || to === "txOnly"
     let extra_ms = 0
-    let passes = 1
+    let deliveryProbability = 1
     for (const { fault, healed } of this.#onLinks) {
       if (healed.has(link.from) && healed.has(link.to)) continue
       const part = effectOf(fault).onLink!(fault, link, this.#targets)
       blocked ||= part.blocked ?? false
       extra_ms = Math.max(extra_ms, part.extra_ms ?? 0)
-      passes *= 1 - (part.loss ?? 0)
+      deliveryProbability *= 1 - (part.loss ?? 0)
     }
-    return { blocked, extra_ms, loss: 1 - passes }
+    return { blocked, extra_ms, loss: 1 - deliveryProbability }
   }
 
   #setActive(active: ReadonlyArray<Active>): void {
@@ -148,7 +148,7 @@ export class Faults {
     this.#world.lines.wrote("world", clock_ms, "run.fault", String(fault.id), event, state)
   }
 
-  #concerned(fault: Fault): ReadonlyArray<string> {
+  #affectedMachines(fault: Fault): ReadonlyArray<string> {
     const { machineOf } = this.#targets
     if ("machine" in fault) return [fault.machine]
     if ("process" in fault) return [machineOf(fault.process)]

@@ -52,14 +52,14 @@ export class Heap<A extends Scheduled> {
     for (let i = (kept.length - 2) >> 2; i >= 0; i--) this.#down(i, kept[i]!)
   }
 
-  #isBefore({ order, time_us }: A, place: number): boolean {
-    const other_us = this.#times_us[place]!
-    return time_us < other_us || (time_us === other_us && order < this.#entries[place]!.order)
+  #isBefore({ order, time_us }: A, position: number): boolean {
+    const other_us = this.#times_us[position]!
+    return time_us < other_us || (time_us === other_us && order < this.#entries[position]!.order)
   }
-  #put(place: number, entry: A): void {
-    this.#entries[place] = entry
-    this.#times_us[place] = entry.time_us
-    entry.index = place
+  #put(position: number, entry: A): void {
+    this.#entries[position] = entry
+    this.#times_us[position] = entry.time_us
+    entry.index = position
   }
 
   #up(from: number, entry: A): void {

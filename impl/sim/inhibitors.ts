@@ -5,10 +5,10 @@
 export class Inhibitors {
   readonly #holders = new Map<string, (release: () => void) => void>()
   readonly #waiting = new Set<string>()
-  #goOn: (() => void) | undefined
+  #onReleased: (() => void) | undefined
 
-  hold(process: string, asked: (release: () => void) => void): void {
-    this.#holders.set(process, asked)
+  hold(process: string, onShutdown: (release: () => void) => void): void {
+    this.#holders.set(process, onShutdown)
   }
   /** Releases the lock of a process that has exited. */
   drop(process: string): void {
@@ -16,25 +16,25 @@ export class Inhibitors {
     this.#release(process)
   }
 
-  /** Notifies the holders. `schedule` runs a task in a process; `goOn` is called once, possibly synchronously. */
-  ask(schedule: (process: string, task: () => void) => void, goOn: () => void): void {
-    if (this.#holders.size === 0) return goOn()
-    this.#goOn = goOn
+  /** Notifies the holders. `schedule` runs a task in a process; `onReleased` is called once, possibly synchronously. */
+  notifyHolders(schedule: (process: string, task: () => void) => void, onReleased: () => void): void {
+    if (this.#holders.size === 0) return onReleased()
+    this.#onReleased = onReleased
     for (const process of this.#holders.keys()) this.#waiting.add(process)
-    for (const [process, asked] of this.#holders) schedule(process, () => asked(() => this.#release(process)))
+    for (const [process, onShutdown] of this.#holders) schedule(process, () => onShutdown(() => this.#release(process)))
   }
   #release(process: string): void {
     if (this.#waiting.delete(process) && this.#waiting.size === 0) this.proceed()
   }
   /** Proceeds with the shutdown without waiting for the remaining holders. */
   proceed(): void {
-    const goOn = this.#goOn
+    const onReleased = this.#onReleased
     this.forget()
-    goOn?.()
+    onReleased?.()
   }
   /** Cancels the pending shutdown, because the machine is already down. */
   forget(): void {
-    this.#goOn = undefined
+    this.#onReleased = undefined
     this.#waiting.clear()
   }
 }

@@ -48,8 +48,8 @@ export class Lines {
     if (this.#listen === undefined || this.#groundTruth === undefined) return
     const clock_ms = Math.floor(this.#kernel.now_us / 1_000)
     for (const change of changes) {
-      const told = this.#groundTruth(revision, change)
-      if (told !== undefined) this.wrote("etcd", clock_ms, told.chart, told.entity, told.event, told.state)
+      const truth = this.#groundTruth(revision, change)
+      if (truth !== undefined) this.wrote("etcd", clock_ms, truth.chart, truth.entity, truth.event, truth.state)
     }
   }
 }

@@ -43,7 +43,7 @@ export const noCause = -1
  * step number `step` (a step with several queued tasks) the task at index `which` runs next. Each choice names its own
  * step, so removing one does not shift the others.
  */
-const reach = 16
+const choiceRange = 16
 /** Far above what 15,000 pods need in one simulated second (measured: 62,664 steps, 25,254 events). */
 const stepsPerSecond_max = 2_000_000
 const linesPerSecond_max = 1_000_000
@@ -51,12 +51,12 @@ const linesPerSecond_max = 1_000_000
 const messagesPerSecond_max = 1_000_000 // ASSUMED
 const second_us = 1_000_000
 /** The number of steps, events or messages just below the limit that are sampled to name a livelock's actors. */
-const sampled = 1_000
+const sampleSize = 1_000
 
 /** Timers due within this time are mostly messages, disk syncs and raft heartbeats. The value does not affect runs. */
 const soon_us = 150_000 // ASSUMED
 
-const nothing: Task = () => {}
+const noOp: Task = () => {}
 const ring = <A>(size: number, empty: A): Array<A> => Array.from({ length: size }, () => empty)
 
 class Timer implements Scheduled {
@@ -78,7 +78,7 @@ class Timer implements Scheduled {
   /** A timer that has fired may still be in the run queue, for minutes if its process is paused. */
   cancel(): void {
     if (this.index >= 0) this.leave()
-    else this.task = nothing
+    else this.task = noOp
   }
   leave(): void {
     this.#heap.remove(this)
@@ -106,9 +106,9 @@ export class Kernel {
   readonly #bound: number
   #order = 0
   /** Steps, events and messages in the current simulated second, and the time at which it ends. */
-  #stepsNow = 0
-  #linesNow = 0
-  #messagesNow = 0
+  #stepsThisSecond = 0
+  #linesThisSecond = 0
+  #messagesThisSecond = 0
   #secondEnds_us = second_us
   /** Set when a task was aborted for emitting too many events or messages. The next step ends the simulation. */
   #overrun: Livelock | undefined
@@ -121,15 +121,15 @@ export class Kernel {
   #count = 0
 
   constructor(choices: ReadonlyArray<number> = [], stepsPerSecond = stepsPerSecond_max) {
-    const real = choices.filter((choice) => choice % reach !== 0)
-    const made = new Map(real.map((choice) => [this.#stepOf(choice), choice]))
-    this.#choices = [...made.values()].sort((a, b) => a - b)
+    const effectiveChoices = choices.filter((choice) => choice % choiceRange !== 0)
+    const choiceByStep = new Map(effectiveChoices.map((choice) => [this.#stepOf(choice), choice]))
+    this.#choices = [...choiceByStep.values()].sort((a, b) => a - b)
     this.#nextChoiceAt = this.#stepOf(this.#choices[0])
     this.#bound = stepsPerSecond
   }
 
   #stepOf(choice: number | undefined): number {
-    return choice === undefined ? -1 : Math.floor(choice / reach)
+    return choice === undefined ? -1 : Math.floor(choice / choiceRange)
   }
 
   get timersArmed(): number {
@@ -221,22 +221,22 @@ export class Kernel {
     this.now_us = time_us
     if (time_us < this.#secondEnds_us) return
     this.#secondEnds_us = time_us - time_us % second_us + second_us
-    this.#stepsNow = 0
-    this.#linesNow = 0
-    this.#messagesNow = 0
+    this.#stepsThisSecond = 0
+    this.#linesThisSecond = 0
+    this.#messagesThisSecond = 0
     this.#sample = undefined
   }
 
   /** Counts an event. Throws Livelock into the calling task once the per-second limit is reached. */
   wroteLine(actor: string): void {
-    if (++this.#linesNow <= linesPerSecond_max - sampled) return
-    this.#mayOverrun(actor, "lines", this.#linesNow, linesPerSecond_max)
+    if (++this.#linesThisSecond <= linesPerSecond_max - sampleSize) return
+    this.#mayOverrun(actor, "lines", this.#linesThisSecond, linesPerSecond_max)
   }
 
   /** Like `wroteLine`, for a message. Lost messages count too. */
   sentMessage(actor: string): void {
-    if (++this.#messagesNow <= messagesPerSecond_max - sampled) return
-    this.#mayOverrun(actor, "messages", this.#messagesNow, messagesPerSecond_max)
+    if (++this.#messagesThisSecond <= messagesPerSecond_max - sampleSize) return
+    this.#mayOverrun(actor, "messages", this.#messagesThisSecond, messagesPerSecond_max)
   }
 
   #mayOverrun(actor: string, of: Livelock["of"], count: number, bound: number): void {
@@ -284,7 +284,7 @@ export class Kernel {
     const choice = this.#choices[this.choicesUsed++]!
     this.#nextChoiceAt = this.#stepOf(this.#choices[this.choicesUsed])
     const mask = this.#tasks.length - 1
-    const chosen = choice % reach % this.#count
+    const chosen = choice % choiceRange % this.#count
     if (chosen === 0) return
     const from = (this.#head + chosen) & mask
     const task = this.#tasks[from]
@@ -305,8 +305,8 @@ export class Kernel {
   #step(actor: string): void {
     this.steps++
     if (this.#overrun !== undefined) throw this.#overrun
-    if (++this.#stepsNow <= this.#bound - sampled) return
-    const livelock = this.#nearBound(actor, "steps", this.#stepsNow, this.#bound)
+    if (++this.#stepsThisSecond <= this.#bound - sampleSize) return
+    const livelock = this.#nearBound(actor, "steps", this.#stepsThisSecond, this.#bound)
     if (livelock !== undefined) throw livelock
   }
 
@@ -321,8 +321,8 @@ export class Kernel {
 
   #grow(): void {
     const size = this.#tasks.length
-    const unroll = <A>(full: Array<A>, empty: A): Array<A> =>
-      [...full.slice(this.#head), ...full.slice(0, this.#head), ...ring(size, empty)]
+    const unroll = <A>(buffer: Array<A>, empty: A): Array<A> =>
+      [...buffer.slice(this.#head), ...buffer.slice(0, this.#head), ...ring(size, empty)]
     this.#tasks = unroll<Work | undefined>(this.#tasks, undefined)
     this.#owners = unroll<Owner | undefined>(this.#owners, undefined)
     this.#causes = unroll(this.#causes, noCause)

@@ -38,7 +38,7 @@ export interface MachineConfig {
 
 export type Pressure = "hard" | "soft"
 const none: ReadonlyMap<string, number> = new Map()
-const nothingHeld = (): ReadonlyMap<string, number> => none
+const noMemoryUsage = (): ReadonlyMap<string, number> => none
 
 export class SimMachine {
   readonly name: string
@@ -60,7 +60,7 @@ export class SimMachine {
   readonly #world: Surroundings
   readonly #memory = new Map<string, { readonly value: unknown; readonly kill: (value: never) => void }>()
   readonly #pressures = new Map<Resource, Pressure>()
-  #memoryByPod = nothingHeld
+  #memoryByPod = noMemoryUsage
   /** The handlers to call when the containers are killed, by process. */
   readonly #containerHandlers = new Map<string, ReadonlyArray<() => void>>()
   #allStopped: (() => void) | undefined
@@ -139,13 +139,13 @@ export class SimMachine {
     if (rate === this.clock.rate) return
     const { kernel } = this.#world
     const due = new Map<object, number>()
-    const isHere = (owner: object): boolean => owner instanceof ProcessScheduler && owner.clock === this.clock
-    kernel.retime(isHere, (timer) => {
+    const isOnMachine = (owner: object): boolean => owner instanceof ProcessScheduler && owner.clock === this.clock
+    kernel.retime(isOnMachine, (timer) => {
       due.set(timer, this.clock.monotonic_us(timer.time_us))
       return timer.time_us
     })
     this.clock.setRate(rate, kernel.now_us)
-    kernel.retime(isHere, (timer) => this.clock.instantOf(due.get(timer)!))
+    kernel.retime(isOnMachine, (timer) => this.clock.instantOf(due.get(timer)!))
     this.hardware.components.clockRateChanged(rate)
   }
 
@@ -166,16 +166,16 @@ export class SimMachine {
         this.#memoryByPod = memoryByPod
       },
       runtimeLatency_ms: () => this.runtimeLatency_ms,
-      delaysShutdown: (asked) => {
-        if (!scheduler.dead) this.#inhibitors.hold(process, asked)
+      delaysShutdown: (onShutdown) => {
+        if (!scheduler.dead) this.#inhibitors.hold(process, onShutdown)
       },
       onContainersKilled: (task) => {
         if (scheduler.dead) return
         this.#containerHandlers.set(process, [...this.#containerHandlers.get(process) ?? [], task])
       },
       memory: <A>(key: string, make: () => A, kill: (value: A) => void): A => {
-        const kept = this.#memory.get(key)
-        if (kept !== undefined) return kept.value as A
+        const existing = this.#memory.get(key)
+        if (existing !== undefined) return existing.value as A
         const value = make()
         this.#memory.set(key, { value, kill })
         return value
@@ -198,7 +198,7 @@ export class SimMachine {
   #clearMemory(quietly: boolean): void {
     const values = [...this.#memory.values()]
     this.#memory.clear()
-    this.#memoryByPod = nothingHeld
+    this.#memoryByPod = noMemoryUsage
     for (const { value, kill } of values) kill(value as never)
     this.nodeNetwork.forget(quietly)
     this.#world.storage.forget(this.name)
@@ -220,16 +220,16 @@ export class SimMachine {
         if (process.state === "terminating") process.vanish("hung")
         else process.pause("freeze")
       }),
-      stall: (isStill) => this.#eachProcess((process) => {
-        if (isStill) process.pause("stall")
+      stall: (isStalled) => this.#eachProcess((process) => {
+        if (isStalled) process.pause("stall")
         else process.resume("stall")
       }),
       damage: () => {
         const running = this.processes.filter(({ state }) => state === "running")
         running[chance.stream("hardware/damage", this.name).below(running.length)]?.crash("SIGBUS")
       },
-      carrier: (isThere) => {
-        this.nic = isThere ? "up" : "down"
+      carrier: (hasCarrier) => {
+        this.nic = hasCarrier ? "up" : "down"
         network.reviewLinks()
       }
     }
@@ -254,8 +254,8 @@ export class SimMachine {
       wroteVm: (event, state) =>
         world.lines.wrote(`machine/${name}`, this.monotonic_ms, "hardware.virtualMachine", name, event, state),
       ...this.#interruptions(),
-      online: (answers) => {
-        this.isOnline = answers
+      online: (isOnline) => {
+        this.isOnline = isOnline
       },
       loseMemory: (reason) => {
         this.#allStopped = undefined
@@ -280,7 +280,7 @@ export class SimMachine {
         const schedule = (name: string, task: () => void): void =>
           this.processes.find((one) => one.name === name)?.schedule(task)
         const timeout = this.firmware.after(limits.inhibitDelay_ms_max, () => this.#inhibitors.proceed())
-        this.#inhibitors.ask(schedule, () => {
+        this.#inhibitors.notifyHolders(schedule, () => {
           timeout.cancel()
           // Deferred, because a lock holder may be exiting right now. The machine may have lost its memory by then.
           this.firmware.schedule(() => {

@@ -115,10 +115,11 @@ export class SimNetwork {
 
   /** Resets, or silently severs, every connection between two machines. */
   breakConnections(a: string, b: string, how: "reset" | "sever"): void {
-    const concerned = [...this.#addresses.values()].flatMap((address) => address.machine !== a && address.machine !== b
+    const affectedEnds =
+      [...this.#addresses.values()].flatMap((address) => address.machine !== a && address.machine !== b
       ? [] : [...address.ends].filter(({ path: { link } }) =>
         (link.from === a && link.to === b) || (link.from === b && link.to === a)))
-    for (const end of concerned) end[how]()
+    for (const end of affectedEnds) end[how]()
   }
 
   /** Withholds matching frames from the process, in order. Held frames that no longer match are delivered. */
@@ -174,8 +175,8 @@ export class SimNetwork {
       // One draw decides both loss and duplication: above the loss threshold it is still uniform.
       if (u > 1 - limits.duplicationProbability * (1 - link.loss)) {
         const delay_us = 1 + draws.below(limits.duplicateDelay_us_max + link.extra_us)
-        const again_us = this.#kernel.now_us + latency_us + delay_us
-        this.#kernel.at(again_us, () => this.#arrive(link, target, from.name, message))
+        const duplicate_us = this.#kernel.now_us + latency_us + delay_us
+        this.#kernel.at(duplicate_us, () => this.#arrive(link, target, from.name, message))
       }
     }
     this.#kernel.at(this.#kernel.now_us + latency_us, () => this.#arrive(link, target, from.name, message))
@@ -220,19 +221,19 @@ export class SimNetwork {
       // The target stopped responding while the SYN was in flight. A connection created now would never notice.
       if (isSilent()) return dial.retry()
       // The response is sent immediately and arrives after the latency of the return link.
-      const answer_us = this.#kernel.now_us + back.link.latency_us(back.kind("dial"))
+      const response_us = this.#kernel.now_us + back.link.latency_us(back.kind("dial"))
       const { scheduler, accept } = target
       if (scheduler === undefined || accept === undefined) {
-        return dial.answer(answer_us, () => dial.refused())
+        return dial.answer(response_us, () => dial.refused())
       }
-      const here = new End(owner, out, this.#wire, over)
-      const there = new End(scheduler, back, this.#wire, over)
-      here.other = there
-      there.other = here
-      from.ends.add(here)
-      target.ends.add(there)
-      scheduler.schedule(() => accept(there))
-      dial.answer(answer_us, () => dial.connected(here), here)
+      const clientEnd = new End(owner, out, this.#wire, over)
+      const serverEnd = new End(scheduler, back, this.#wire, over)
+      clientEnd.other = serverEnd
+      serverEnd.other = clientEnd
+      from.ends.add(clientEnd)
+      target.ends.add(serverEnd)
+      scheduler.schedule(() => accept(serverEnd))
+      dial.answer(response_us, () => dial.connected(clientEnd), clientEnd)
     })
     return true
   }

@@ -2,7 +2,7 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { Process } from "#impl/ports.ts"
 import {
-  type Backend, type Listener, NodeNetwork, type Question, type Response, type ServiceRule, type Verdict
+  type Backend, type Listener, NodeNetwork, type NetworkRequest, type Response, type ServiceRule, type Verdict
 } from "#impl/ports/node-network.ts"
 import { World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
@@ -25,7 +25,7 @@ interface Played {
 }
 interface Scene {
   readonly rules?: ReadonlyArray<ServiceRule>
-  readonly asks?: Partial<Question>
+  readonly asks?: Partial<NetworkRequest>
   /** The client's machine. "a" and "b" have the Service rules; "out" has none. */
   readonly client?: "a" | "b" | "out"
   readonly listener?: Partial<Listener>
@@ -136,7 +136,7 @@ describe("a request", () => {
 
   it("to localhost reaches a sibling container, but not from another pod or from the node", () => {
     const asks = { to: "127.0.0.1", port: 8080 }
-    const ask = (from: Question["from"]) => play({ asks: { ...asks, from } }).responses[0]
+    const ask = (from: NetworkRequest["from"]) => play({ asks: { ...asks, from } }).responses[0]
     expect(ask({ type: "sandbox", id: "s-a" })).toEqual({ type: "answered", code: 200, by: "c-a" })
     expect(ask({ type: "sandbox", id: "s-b" })).toEqual({ type: "reset" })
     expect(ask({ type: "node" })).toEqual({ type: "refused" })

@@ -4,7 +4,7 @@
  */
 import { Effect, Exit, Scheduler } from "effect"
 import {
-  type Listener, type NodeNetwork, type Question, type Response, RulesNotWritten, type ServiceRule
+  type Listener, type NodeNetwork, type NetworkRequest, type Response, RulesNotWritten, type ServiceRule
 } from "#impl/ports/node-network.ts"
 import { Exchange } from "#impl/sim/node-network/exchange.ts"
 import type { Fabric } from "#impl/sim/node-network/fabric.ts"
@@ -21,7 +21,7 @@ export class SimNodeNetwork implements NetworkNode {
   /** The number of times the machine lost its memory. */
   boots = 0
   /** The time until which a writer holds the rules lock. */
-  #locked_us = 0
+  #lockedUntil_us = 0
   /** Deviates: Only one process per machine, kube-proxy, can listen on the host network. */
   #server: Server | undefined
   readonly #fabric: Fabric
@@ -65,10 +65,10 @@ export class SimNodeNetwork implements NetworkNode {
   }
 
   /** Sends a request from this machine on behalf of the calling process, which may run on another machine. */
-  ask(question: Question): Effect.Effect<Response> {
+  ask(question: NetworkRequest): Effect.Effect<Response> {
     return Effect.flatMap(Scheduler.Scheduler, (scheduler) => this.request(question, scheduler as ProcessScheduler))
   }
-  request(question: Question, owner: ProcessScheduler): Effect.Effect<Response> {
+  request(question: NetworkRequest, owner: ProcessScheduler): Effect.Effect<Response> {
     const { from } = question
     return suspension<Response>((resume) => {
       const namespace = from.type === "sandbox" ? this.#namespaces.get(from.id) : undefined
@@ -86,7 +86,7 @@ export class SimNodeNetwork implements NetworkNode {
   /** Clears the state when the machine loses its memory. If `quietly` is set, its kernel sends no resets. */
   forget(quietly: boolean): void {
     this.boots++
-    this.#locked_us = 0
+    this.#lockedUntil_us = 0
     for (const sandbox of this.sandboxes) {
       if (quietly) for (const exchange of [...this.#namespaces.get(sandbox)!.serving]) exchange.lost()
       this.#removeNamespace(sandbox)
@@ -103,8 +103,8 @@ export class SimNodeNetwork implements NetworkNode {
       const time_us = draws.between(limits.writeRules_us_min, limits.writeRules_us_max)
       const { boots } = this
       // Writers queue for the lock, so an old table never overwrites a newer one.
-      this.#locked_us = Math.max(kernel.now_us, this.#locked_us) + time_us
-      kernel.at(this.#locked_us, () => {
+      this.#lockedUntil_us = Math.max(kernel.now_us, this.#lockedUntil_us) + time_us
+      kernel.at(this.#lockedUntil_us, () => {
         if (boots !== this.boots) return
         if (!isLocked) this.rules.write(table)
         const reason = "another app is currently holding the xtables lock"
@@ -115,7 +115,7 @@ export class SimNodeNetwork implements NetworkNode {
   }
 
   #addNamespace(sandbox: string, ip: string, podUid: string): void {
-    const namespace: Namespace = { ip, podUid, listeners: new Map(), serving: new Set(), asking: new Set() }
+    const namespace: Namespace = { ip, podUid, listeners: new Map(), serving: new Set(), outgoing: new Set() }
     this.#namespaces.set(sandbox, namespace)
     this.#byIP.set(ip, namespace)
     this.#fabric.settle(ip, this)
@@ -130,7 +130,7 @@ export class SimNodeNetwork implements NetworkNode {
       this.#fabric.leave(namespace.ip, this)
     }
     for (const exchange of [...namespace.serving]) exchange.dropped()
-    for (const exchange of [...namespace.asking]) exchange.reset()
+    for (const exchange of [...namespace.outgoing]) exchange.reset()
   }
 
   #listen(sandbox: string, port: number, listener: Listener): boolean {

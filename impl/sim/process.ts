@@ -52,7 +52,7 @@ export class SimProcess {
   #failures = 0
   #restartAfterStop_ms: number | undefined
   /** The reasons for which the process is paused. It resumes when none is left. */
-  readonly #held = new Set<Hold>()
+  readonly #pauseReasons = new Set<Hold>()
 
   constructor(world: Surroundings, machine: ProcessHost, name: string, program: Program) {
     this.#world = world
@@ -77,7 +77,7 @@ export class SimProcess {
     }
     this.#current = current
     this.#address.scheduler = scheduler
-    this.#became("running", { type: "process.started", process: this.name, incarnation: this.incarnation })
+    this.#transition("running", { type: "process.started", process: this.name, incarnation: this.incarnation })
     scheduler.schedule(() => {
       current.main = this.#run(current, this.#program)
     })
@@ -89,7 +89,7 @@ export class SimProcess {
     const ran_us = this.#world.kernel.now_us - this.#current!.startedAt_us
     this.#failures = ran_us >= limits.restartDelayReset_ms * 1_000 ? 1 : this.#failures + 1
     this.#dispose(false)
-    this.#became("stopped", { type: "process.crashed", process: this.name, reason })
+    this.#transition("stopped", { type: "process.crashed", process: this.name, reason })
     const backOff_ms = limits.restartDelay_ms * limits.restartDelayFactor ** (this.#failures - 1)
     this.#restartAfter(restart_ms ?? Math.min(backOff_ms, limits.restartDelay_ms_max))
     this.machine.processEnded()
@@ -101,13 +101,13 @@ export class SimProcess {
     this.#failures = 0
     if (this.state === "stopped") return
     this.#dispose(true)
-    this.#became("stopped", { type: "process.crashed", process: this.name, reason })
+    this.#transition("stopped", { type: "process.crashed", process: this.name, reason })
   }
 
   /** SIGTERM. Without `restart_ms` the process stays down until it is started explicitly. */
   stop(restart_ms?: number): void {
     // A hung kernel delivers no signals. The process comes back together with its machine.
-    if (this.#held.has("freeze")) return
+    if (this.#pauseReasons.has("freeze")) return
     this.#restartAfterStop_ms = restart_ms
     if (this.state === "stopped") {
       this.#restart?.cancel()
@@ -115,8 +115,8 @@ export class SimProcess {
       return
     }
     if (this.state === "terminating") return
-    for (const why of this.#held) this.resume(why)
-    this.#became("terminating", { type: "process.terminating", process: this.name })
+    for (const reason of this.#pauseReasons) this.resume(reason)
+    this.#transition("terminating", { type: "process.terminating", process: this.name })
     const current = this.#current!
     this.#killer = this.machine.firmware.after(limits.stopTimeout_ms, () => this.#killed())
     current.scheduler.schedule(() => {
@@ -125,18 +125,18 @@ export class SimProcess {
     })
   }
 
-  pause(why: Hold = "signal"): void {
+  pause(reason: Hold = "signal"): void {
     if (this.state !== "running" && this.state !== "paused") return
-    this.#held.add(why)
+    this.#pauseReasons.add(reason)
     if (this.state === "paused") return
     this.#current!.scheduler.pause()
-    this.#became("paused", { type: "process.paused", process: this.name })
+    this.#transition("paused", { type: "process.paused", process: this.name })
     this.#world.network.processPaused(this.#address)
   }
 
-  resume(why: Hold = "signal"): void {
-    if (!this.#held.delete(why) || this.#held.size > 0 || this.state !== "paused") return
-    this.#became("running", { type: "process.resumed", process: this.name })
+  resume(reason: Hold = "signal"): void {
+    if (!this.#pauseReasons.delete(reason) || this.#pauseReasons.size > 0 || this.state !== "paused") return
+    this.#transition("running", { type: "process.resumed", process: this.name })
     this.#current!.scheduler.resume()
     this.#world.network.processResumed(this.#address)
   }
@@ -149,13 +149,13 @@ export class SimProcess {
   #killed(): void {
     if (this.state !== "terminating") return
     this.#dispose(false)
-    this.#became("stopped", { type: "process.crashed", process: this.name, reason: "killed" })
+    this.#transition("stopped", { type: "process.crashed", process: this.name, reason: "killed" })
     this.#endOfStop()
   }
 
   #stopped(): void {
     this.#dispose(false)
-    this.#became("stopped", { type: "process.stopped", process: this.name })
+    this.#transition("stopped", { type: "process.stopped", process: this.name })
     this.#endOfStop()
   }
 
@@ -166,7 +166,7 @@ export class SimProcess {
 
   #dispose(machineIsLost: boolean): void {
     this.#killer?.cancel()
-    this.#held.clear()
+    this.#pauseReasons.clear()
     this.#current!.scheduler.kill()
     this.#current = undefined
     this.machine.forgetHandlers(this.name)
@@ -204,7 +204,7 @@ export class SimProcess {
     else if (fiber === current.main) this.crash("exited")
   }
 
-  #became(state: State, event: EventOf<"process">): void {
+  #transition(state: State, event: EventOf<"process">): void {
     this.state = state
     this.machine.wroteProcess(this.name, event, state)
   }

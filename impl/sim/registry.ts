@@ -21,7 +21,7 @@ export class Registry {
     image: string, identity: string, isCached: boolean, owner: ProcessScheduler
   ): Effect.Effect<void, ImagePullFailed> {
     return Effect.suspend(() => {
-      if (this.isDown || !isKnownImage(image)) return this.#refuse(image, owner)
+      if (this.isDown || !isKnownImage(image)) return this.#reject(image, owner)
       const u = isCached ? 0 : this.#chance.stream("registry/pull", `${image} ${identity}`).unit()
       const pull_ms = limits.pull_ms_min + Math.floor((limits.pull_ms_max - limits.pull_ms_min) * u * u)
       return Effect.flatMap(owner.sleep(pull_ms), () =>
@@ -30,7 +30,7 @@ export class Registry {
     })
   }
 
-  #refuse(image: string, owner: ProcessScheduler): Effect.Effect<void, ImagePullFailed> {
+  #reject(image: string, owner: ProcessScheduler): Effect.Effect<void, ImagePullFailed> {
     const reason = this.isDown ? "registry unavailable" as const : "not found" as const
     return Effect.andThen(owner.sleep(limits.pullRefused_ms), Effect.fail(new ImagePullFailed({ image, reason })))
   }

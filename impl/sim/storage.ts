@@ -31,7 +31,7 @@ export class SimStorage {
   readonly #world: Pick<CoreServices, "kernel" | "chance" | "lines">
   readonly #volumes = new Map<string, Volume>()
   readonly #byName = new Map<string, Volume>()
-  /** By machine. */
+  /** The mounts of each machine, keyed by pod UID and volume name. */
   readonly #mounts = new Map<string, Map<string, Mounted>>()
   /** The number of times each machine lost its memory. */
   readonly #losses = new Map<string, number>()
@@ -91,19 +91,19 @@ export class SimStorage {
       const draws = chance.stream(`storage/${what}`, identity)
       const outcome = draws.unit()
       const took_ms = draws.between(limits.storageCall_ms_min, limits.storageCall_ms_max)
-      const answer = (at_us: number, exit: () => Exit.Exit<A, StorageFailed>): void => void kernel.at(at_us, () => {
-        const made = exit()
-        owner.schedule(() => resume(made))
+      const respondAt = (at_us: number, exit: () => Exit.Exit<A, StorageFailed>): void => void kernel.at(at_us, () => {
+        const result = exit()
+        owner.schedule(() => resume(result))
       })
       const ready_us = kernel.now_us + took_ms * 1_000
-      if (outcome < limits.storageRefuses) answer(ready_us, () => Exit.fail(failure("unavailable")))
+      if (outcome < limits.storageRefuses) respondAt(ready_us, () => Exit.fail(failure("unavailable")))
       else if (outcome < limits.storageRefuses + limits.storageStaysSilent) {
         kernel.at(ready_us, () => void operation())
-        answer(kernel.now_us + limits.storageTimeout_ms * 1_000, () => Exit.fail(failure("no answer")))
+        respondAt(kernel.now_us + limits.storageTimeout_ms * 1_000, () => Exit.fail(failure("no answer")))
       } else {
-        answer(ready_us, () => {
-          const done = operation()
-          return done instanceof StorageFailed ? Exit.fail(done) : Exit.succeed(done)
+        respondAt(ready_us, () => {
+          const result = operation()
+          return result instanceof StorageFailed ? Exit.fail(result) : Exit.succeed(result)
         })
       }
       return () => {}
@@ -111,8 +111,8 @@ export class SimStorage {
   }
 
   #create(name: string, size: string): string {
-    const known = this.#byName.get(name)
-    if (known !== undefined) return known.handle
+    const existing = this.#byName.get(name)
+    if (existing !== undefined) return existing.handle
     const handle = `vol-${this.#world.chance.uuid("storage/handle", name)}`
     const volume: Volume = { handle, name, nodes: new Set(), records: 0, isDeleted: false }
     this.#volumes.set(handle, volume)
@@ -176,21 +176,21 @@ export class SimStorage {
   #use(machine: string, user: User, isNew: boolean): void {
     if (!user.runs()) return
     const { container, podUid, write_ms } = user
-    let isThere = false
+    let hasVolume = false
     for (const name of user.volumes) {
       const mount = this.#mounts.get(machine)?.get(keyOf(podUid, name))
       if (mount === undefined) {
-        if (this.local.use(machine, user, name, isNew)) isThere = true
+        if (this.local.use(machine, user, name, isNew)) hasVolume = true
         continue
       }
-      isThere = true
+      hasVolume = true
       const volume = this.#volumes.get(mount.handle)!
       const by = { node: machine, podUid, volume: name, container }
       if (volume.isDeleted) continue
       if (isNew) this.#record(volume, { type: "volume.read", ...by, records: volume.records })
       if (write_ms !== undefined) this.#record(volume, { type: "volume.written", ...by, records: ++volume.records })
     }
-    if (!isThere || write_ms === undefined) return
+    if (!hasVolume || write_ms === undefined) return
     const { kernel } = this.#world
     const losses = this.#lossesOf(machine)
     kernel.at(kernel.now_us + write_ms * 1_000, () => {

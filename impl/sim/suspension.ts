@@ -9,7 +9,7 @@ import { type Effect, Effectable, type Fiber } from "effect"
 
 interface Waiting {
   readonly evaluate: (effect: Effect.Effect<unknown, unknown>) => void
-  readonly yieldWith: (leave: () => void) => Effect.Effect<never>
+  readonly yieldWith: (cleanUp: () => void) => Effect.Effect<never>
 }
 
 /** Starts the wait, and returns the cleanup to run when the fiber is resumed or interrupted. */
@@ -29,15 +29,15 @@ const prototype = Effectable.Prototype<Suspended>({
     const ready = this.poll?.()
     if (ready !== undefined) return ready
     const waiting = fiber as unknown as Waiting
-    let waits = true
-    const leave = this.register((result) => {
-      if (!waits) return
-      waits = false
+    let isWaiting = true
+    const cleanUp = this.register((result) => {
+      if (!isWaiting) return
+      isWaiting = false
       waiting.evaluate(result)
     })
     return waiting.yieldWith(() => {
-      waits = false
-      leave()
+      isWaiting = false
+      cleanUp()
     })
   }
 })

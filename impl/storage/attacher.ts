@@ -22,12 +22,12 @@ import { attacherFinalizer, driver } from "#model/objects/volume-constants.ts"
 type Attachments = "volumeattachments"
 type Observed = Seen<Attachments, never, object>
 
-const isHeld = ({ metadata }: { readonly metadata: { readonly finalizers?: ReadonlyArray<string> } }): boolean =>
+const hasFinalizer = ({ metadata }: { readonly metadata: { readonly finalizers?: ReadonlyArray<string> } }): boolean =>
   metadata.finalizers?.includes(attacherFinalizer) === true
 const isDue = ({ metadata, spec, status }: VolumeAttachment): boolean => spec.attacher === driver
-  && (metadata.deletionTimestamp === undefined ? !status.attached : isHeld({ metadata }))
-const hold = { metadata: { finalizers: [attacherFinalizer] } }
-const release = { metadata: { "$deleteFromPrimitiveList/finalizers": [attacherFinalizer] } }
+  && (metadata.deletionTimestamp === undefined ? !status.attached : hasFinalizer({ metadata }))
+const addFinalizer = { metadata: { finalizers: [attacherFinalizer] } }
+const removeFinalizer = { metadata: { "$deleteFromPrimitiveList/finalizers": [attacherFinalizer] } }
 
 const report = (
   sync: Sync<Attachments>, { client }: Services, { metadata: { name, resourceVersion, uid } }: VolumeAttachment,
@@ -44,15 +44,15 @@ const attach = (
   if (volume.metadata.deletionTimestamp !== undefined) {
     return yield* Effect.fail(new NotYet("its PersistentVolume is marked for deletion"))
   }
-  if (!isHeld(volume)) yield* sync.patch("persistentvolumes", volume, hold)
-  const held = isHeld(attachment) ? attachment
-    : yield* sync.patch("volumeattachments", attachment, hold) as Effect.Effect<VolumeAttachment, ApiError>
-  const done = yield* Effect.result(orRetry(storage.attach(volume.spec.csi.volumeHandle, nodeName)))
-  if (Result.isSuccess(done)) return yield* report(sync, on, held, { attached: true, attachError: null })
-  const message = done.failure.what
-  yield* Effect.ignore(report(sync, on, held,
+  if (!hasFinalizer(volume)) yield* sync.patch("persistentvolumes", volume, addFinalizer)
+  const withFinalizer = hasFinalizer(attachment) ? attachment
+    : yield* sync.patch("volumeattachments", attachment, addFinalizer) as Effect.Effect<VolumeAttachment, ApiError>
+  const result = yield* Effect.result(orRetry(storage.attach(volume.spec.csi.volumeHandle, nodeName)))
+  if (Result.isSuccess(result)) return yield* report(sync, on, withFinalizer, { attached: true, attachError: null })
+  const message = result.failure.what
+  yield* Effect.ignore(report(sync, on, withFinalizer,
     { attachError: { message, time: timeOf(on.process.wall_ms()) } }))
-  return yield* Effect.fail(done.failure)
+  return yield* Effect.fail(result.failure)
 })
 
 const detach = (
@@ -62,17 +62,17 @@ const detach = (
   const handle = view.of("persistentvolumes").get(source.persistentVolumeName ?? "")?.spec.csi?.volumeHandle
   // The PersistentVolume exists unless its finalizer was removed externally.
   if (handle !== undefined) yield* orRetry(storage.detach(handle, nodeName))
-  yield* Effect.catchTag(sync.patch("volumeattachments", attachment, release), "NotFound", () => Effect.void)
+  yield* Effect.catchTag(sync.patch("volumeattachments", attachment, removeFinalizer), "NotFound", () => Effect.void)
 })
 
 export const attacher = (storage: Storage["Service"]): Controller =>
   make<Attachments>("csi-attacher", {
     queue: "csi-attacher", of: "volumeattachments", workers: driverWorkers, limiter,
     parts: {}, wakes: isDue, also: { persistentvolumes: () => [] },
-    act: (sync, seen, on) => Effect.suspend(() => {
-      if (!isDue(seen.object)) return Effect.succeed(undefined)
+    act: (sync, input, on) => Effect.suspend(() => {
+      if (!isDue(input.object)) return Effect.succeed(undefined)
       sync.acts()
-      return Effect.as(seen.object.metadata.deletionTimestamp === undefined ? attach(storage, sync, seen, on)
-        : detach(storage, sync, seen), undefined)
+      return Effect.as(input.object.metadata.deletionTimestamp === undefined ? attach(storage, sync, input, on)
+        : detach(storage, sync, input), undefined)
     })
   })()

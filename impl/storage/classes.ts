@@ -8,11 +8,11 @@ import { driverWorkers } from "#model/limits/storage.ts"
 import { defaultClassAnnotation, type GivenStorageClass } from "#model/objects/storage-class.ts"
 import { byLabel, driver, inOneZone } from "#model/objects/volume-constants.ts"
 
-const classOf = (name: string, own: Partial<GivenStorageClass>, isDefault = false): GivenStorageClass => ({
-  apiVersion: "storage.k8s.io/v1", kind: "StorageClass", provisioner: driver, ...own,
+const classOf = (name: string, fields: Partial<GivenStorageClass>, isDefault = false): GivenStorageClass => ({
+  apiVersion: "storage.k8s.io/v1", kind: "StorageClass", provisioner: driver, ...fields,
   metadata: { name, ...(isDefault ? { annotations: { [defaultClassAnnotation]: "true" } } : {}) }
 })
-const all: ReadonlyArray<GivenStorageClass> = [
+const storageClasses: ReadonlyArray<GivenStorageClass> = [
   classOf("standard", { volumeBindingMode: "WaitForFirstConsumer" }, true),
   classOf("immediate", { volumeBindingMode: "Immediate" }),
   classOf("zonal", { volumeBindingMode: "WaitForFirstConsumer", parameters: { [inOneZone]: "true" } }),
@@ -21,13 +21,13 @@ const all: ReadonlyArray<GivenStorageClass> = [
   classOf("labelled", { volumeBindingMode: "WaitForFirstConsumer", parameters: { [inOneZone]: byLabel } }),
   classOf("kept", { volumeBindingMode: "Immediate", reclaimPolicy: "Retain" })
 ]
-const home = "kube-system"
+const triggerNamespace = "kube-system"
 
 export const classes = make<"namespaces">("csi-driver", {
   queue: "csi-classes", of: "namespaces", workers: driverWorkers, parts: {},
-  wakes: ({ metadata }) => metadata.name === home, also: { storageclasses: () => [] },
+  wakes: ({ metadata }) => metadata.name === triggerNamespace, also: { storageclasses: () => [] },
   act: (sync, { view }) => Effect.gen(function*() {
-    for (const one of all) {
+    for (const one of storageClasses) {
       if (view.of("storageclasses").get(one.metadata!.name!) !== undefined) continue
       sync.acts()
       yield* Effect.catchTag(sync.make("storageclasses", one), "AlreadyExists", () => Effect.void)

@@ -25,29 +25,30 @@ export interface Parts {
 const guard: Parts["guard"] = ({ metadata: { resourceVersion, uid } }) => ({ uid, resourceVersion })
 
 const hasDeletionTimestamp = ({ metadata }: PersistentVolume): boolean => metadata.deletionTimestamp !== undefined
-const has = ({ metadata }: PersistentVolume, finalizer: string): boolean =>
+const hasFinalizer = ({ metadata }: PersistentVolume, finalizer: string): boolean =>
   metadata.finalizers?.includes(finalizer) === true
 /** True for a released volume that this driver provisioned and whose reclaim policy is Delete. */
 const shouldReclaim = (volume: PersistentVolume): boolean => volume.status.phase === "Released"
   && volume.spec.persistentVolumeReclaimPolicy === "Delete" && annotationOf(volume, provisionedBy) === driver
 /** Also true for a volume that a user deleted. Its data is kept unless the reclaim policy requires deletion. */
-const concerns = (volume: PersistentVolume): boolean =>
+const needsSync = (volume: PersistentVolume): boolean =>
   shouldReclaim(volume) ||
-  (hasDeletionTimestamp(volume) && (has(volume, provisionerFinalizer) || has(volume, attacherFinalizer)))
+  (hasDeletionTimestamp(volume)
+    && (hasFinalizer(volume, provisionerFinalizer) || hasFinalizer(volume, attacherFinalizer)))
 
-const without = (...finalizers: ReadonlyArray<string>): object =>
+const withoutFinalizers = (...finalizers: ReadonlyArray<string>): object =>
   ({ metadata: { "$deleteFromPrimitiveList/finalizers": finalizers } })
 
 export const deleter = (storage: Storage["Service"], replaced: Partial<Parts>): Controller =>
   make<"persistentvolumes", never, Parts>("csi-deleter", {
-    queue: "csi-deleter", of: "persistentvolumes", workers: driverWorkers, limiter, parts: { guard }, wakes: concerns,
+    queue: "csi-deleter", of: "persistentvolumes", workers: driverWorkers, limiter, parts: { guard }, wakes: needsSync,
     also: {
       volumeattachments: ({ spec: { source } }, _view, change) =>
         change === "deleted" && source.persistentVolumeName !== undefined ? [source.persistentVolumeName] : []
     },
     act: (sync, { object: volume, parts, view }, { client }) => Effect.gen(function*() {
       const { metadata: { name, uid }, spec: { csi }, status: { phase } } = volume
-      if (!concerns(volume) || phase === "Bound") return undefined
+      if (!needsSync(volume) || phase === "Bound") return undefined
       // The deletion of a VolumeAttachment enqueues the volume again.
       for (const { spec } of view.of("volumeattachments").values()) {
         if (spec.source.persistentVolumeName === name) return undefined
@@ -57,9 +58,10 @@ export const deleter = (storage: Storage["Service"], replaced: Partial<Parts>): 
         yield* sync.write({ verb: "delete", resource: "persistentvolumes", uid },
           client.delete("persistentvolumes", "", name, { preconditions: parts.guard(volume) }))
       }
-      const isGone = shouldReclaim(volume)
-      if (isGone && csi !== undefined) yield* orRetry(storage.remove(csi.volumeHandle))
-      yield* Effect.catchTag(sync.patch("persistentvolumes", volume, without(provisionerFinalizer, attacherFinalizer)),
+      const deletesData = shouldReclaim(volume)
+      if (deletesData && csi !== undefined) yield* orRetry(storage.remove(csi.volumeHandle))
+      yield* Effect.catchTag(sync.patch("persistentvolumes", volume,
+        withoutFinalizers(provisionerFinalizer, attacherFinalizer)),
         "NotFound", () => Effect.void)
       return undefined
     })

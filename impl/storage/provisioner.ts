@@ -44,14 +44,14 @@ const zoneFor = (
     : Effect.catchTag(Effect.map(client.get("nodes", "", node), ({ metadata }) => metadata.labels?.[zoneLabel]),
       "NotFound", () => Effect.succeed(undefined))
 }
-const placeIn = (zone: string): Pick<NonNullable<GivenPersistentVolume["spec"]>, "nodeAffinity"> => ({
+const affinityFor = (zone: string): Pick<NonNullable<GivenPersistentVolume["spec"]>, "nodeAffinity"> => ({
   nodeAffinity: { required: { nodeSelectorTerms: [
     { matchExpressions: [{ key: zoneLabel, operator: "In", values: [zone] }] }
   ] } }
 })
 
 const volumeFor = (
-  claim: PersistentVolumeClaim, one: StorageClass, handle: string, zone: string | undefined
+  claim: PersistentVolumeClaim, storageClass: StorageClass, handle: string, zone: string | undefined
 ): GivenPersistentVolume => {
   const { metadata: { name, namespace, uid }, spec } = claim
   return {
@@ -61,9 +61,9 @@ const volumeFor = (
     spec: {
       accessModes: spec.accessModes, capacity: { storage: spec.resources.requests["storage"]! },
       claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid },
-      csi: { driver, volumeHandle: handle }, persistentVolumeReclaimPolicy: one.reclaimPolicy,
-      storageClassName: one.metadata.name, volumeMode: spec.volumeMode,
-      ...(zone === undefined || one.parameters?.[inOneZone] === byLabel ? {} : placeIn(zone))
+      csi: { driver, volumeHandle: handle }, persistentVolumeReclaimPolicy: storageClass.reclaimPolicy,
+      storageClassName: storageClass.metadata.name, volumeMode: spec.volumeMode,
+      ...(zone === undefined || storageClass.parameters?.[inOneZone] === byLabel ? {} : affinityFor(zone))
     }
   }
 }
@@ -74,16 +74,18 @@ export const provisioner = (storage: Storage["Service"]): Controller =>
     wakes: wantsVolume,
     also: { persistentvolumes: () => [], storageclasses: () => [] },
     act: (sync, { object: claim, view }, { client }) => Effect.gen(function*() {
-      const one = view.of("storageclasses").get(claim.spec.storageClassName ?? "")
+      const storageClass = view.of("storageclasses").get(claim.spec.storageClassName ?? "")
       if (!wantsVolume(claim) || view.of("persistentvolumes").get(nameFor(claim)) !== undefined) return undefined
-      if (one === undefined) return yield* Effect.fail(new NotYet("its StorageClass"))
-      const waits = one.volumeBindingMode === "WaitForFirstConsumer" && annotationOf(claim, selectedNode) === undefined
-      if (waits) return undefined
+      if (storageClass === undefined) return yield* Effect.fail(new NotYet("its StorageClass"))
+      const waitsForConsumer = storageClass.volumeBindingMode === "WaitForFirstConsumer"
+        && annotationOf(claim, selectedNode) === undefined
+      if (waitsForConsumer) return undefined
       sync.acts()
-      const zone = yield* zoneFor(claim, one, client)
+      const zone = yield* zoneFor(claim, storageClass, client)
       const handle = yield* orRetry(storage.create(nameFor(claim), claim.spec.resources.requests["storage"]!))
       yield* Effect.catchTag(sync.write({ verb: "create", resource: "persistentvolumes" },
-        client.create("persistentvolumes", volumeFor(claim, one, handle, zone))), "AlreadyExists", () => Effect.void)
+        client.create("persistentvolumes", volumeFor(claim, storageClass, handle, zone))), "AlreadyExists", () =>
+          Effect.void)
       return undefined
     })
   })()

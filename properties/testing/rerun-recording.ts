@@ -3,7 +3,7 @@
  * happens when the condition that the recording waited for holds in the simulator, or else after the recorded delay.
  */
 import { Effect } from "effect"
-import { type Answer, Transport } from "#impl/client/transport.ts"
+import { type CallResult, Transport } from "#impl/client/transport.ts"
 import { build } from "#impl/cluster.ts"
 import { Network, Process } from "#impl/ports.ts"
 import type { World } from "#impl/sim/world.ts"
@@ -200,7 +200,7 @@ const dead = (process: string): Fault =>
   ({ type: "process.crash", process, restart_ms: never_ms, id: 0, at_ms: 1 })
 const never_ms = 1e9
 
-const codeOf = (answer: Answer): number => answer.type === "object" ? answer.code
+const codeOf = (answer: CallResult): number => answer.type === "object" ? answer.code
   : answer.type === "status" ? answer.status.code ?? 200 : answer.type === "list" ? 200 : 500
 
 /** `listen` receives every event of the run. */

@@ -21,35 +21,35 @@ export const rangesOf = ({ limitranges: { cache } }: Cachers, namespace: string)
     : cache.list({ index: undefined, matches: ({ metadata }) => metadata.namespace === namespace }) as
       ReadonlyArray<LimitRange>
 
-interface Bounded {
+interface DefaultedSpec {
   readonly spec: Pod["spec"]
   /** The annotation's text on what was defaulted; "" if nothing was. */
   readonly messages: string
 }
 /** Cached, so that the pods of one template keep sharing their spec. */
-const known = new WeakMap<LimitRange, WeakMap<object, Bounded>>()
+const defaultsCache = new WeakMap<LimitRange, WeakMap<object, DefaultedSpec>>()
 
-const fill = (range: LimitRange, spec: Pod["spec"]): Bounded => {
+const applyDefaults = (range: LimitRange, spec: Pod["spec"]): DefaultedSpec => {
   const items = range.spec.limits.filter(({ type }) => type === "Container")
   const [limits, requests] = (["default", "defaultRequest"] as const).map((bound): Quantities =>
     Object.assign({}, ...items.map((item) => item[bound])))
   const messages: Array<string> = []
-  const filled = (what: string) => (container: Container): Container => {
+  const containerDefaulter = (what: string) => (container: Container): Container => {
     const { resources } = container
-    const missing = (which: "limits" | "requests", usual: Quantities): Quantities => {
-      const names = Object.keys(usual).filter((name) => resources?.[which]?.[name] === undefined).toSorted()
+    const missing = (which: "limits" | "requests", defaults: Quantities): Quantities => {
+      const names = Object.keys(defaults).filter((name) => resources?.[which]?.[name] === undefined).toSorted()
       if (names.length > 0) messages.push(`${names.join(", ")} ${which.slice(0, -1)} for ${what} ${container.name}`)
-      return Object.fromEntries(names.map((name) => [name, usual[name]!]))
+      return Object.fromEntries(names.map((name) => [name, defaults[name]!]))
     }
-    const own = { requests: missing("requests", requests!), limits: missing("limits", limits!) }
-    const whole = (which: "limits" | "requests"): object => {
-      const amounts = { ...resources?.[which], ...own[which] }
+    const addedDefaults = { requests: missing("requests", requests!), limits: missing("limits", limits!) }
+    const mergedField = (which: "limits" | "requests"): object => {
+      const amounts = { ...resources?.[which], ...addedDefaults[which] }
       return Object.keys(amounts).length === 0 ? {} : { [which]: amounts }
     }
-    return { ...container, resources: { ...resources, ...whole("requests"), ...whole("limits") } }
+    return { ...container, resources: { ...resources, ...mergedField("requests"), ...mergedField("limits") } }
   }
-  const containers = spec.containers.map(filled("container"))
-  const initContainers = spec.initContainers?.map(filled("init container"))
+  const containers = spec.containers.map(containerDefaulter("container"))
+  const initContainers = spec.initContainers?.map(containerDefaulter("init container"))
   return messages.length === 0 ? { spec, messages: "" } : { messages: messages.join("; "),
     spec: { ...spec, containers, ...(initContainers === undefined ? {} : { initContainers }) } }
 }
@@ -57,11 +57,11 @@ const fill = (range: LimitRange, spec: Pod["spec"]): Bounded => {
 /** Adds the default requests and limits that the pod's containers omit. */
 export const withDefaultLimits = (pod: Pod, ranges: ReadonlyArray<LimitRange>): Pod =>
   ranges.reduce((before: Pod, range): Pod => {
-    let bySpec = known.get(range)
-    if (bySpec === undefined) known.set(range, bySpec = new WeakMap())
-    let made = bySpec.get(before.spec)
-    if (made === undefined) bySpec.set(before.spec, made = fill(range, before.spec))
-    const { messages, spec } = made
+    let bySpec = defaultsCache.get(range)
+    if (bySpec === undefined) defaultsCache.set(range, bySpec = new WeakMap())
+    let result = bySpec.get(before.spec)
+    if (result === undefined) bySpec.set(before.spec, result = applyDefaults(range, before.spec))
+    const { messages, spec } = result
     if (messages === "") return before
     const annotations = { ...before.metadata.annotations, [annotation]: `LimitRanger plugin set: ${messages}` }
     return { ...before, spec, metadata: { ...before.metadata, annotations } }
@@ -73,47 +73,48 @@ interface Resources {
   readonly limits: Quantities
 }
 
-const complaints = ({ max = none, maxLimitRequestRatio = none, min = none, type }: LimitRangeItem,
+const violationsOf = ({ max = none, maxLimitRequestRatio = none, min = none, type }: LimitRangeItem,
   { limits, requests }: Resources
 ): ReadonlyArray<string> => {
   const messages: Array<string> = []
-  for (const [name, least] of Object.entries(min)) {
+  for (const [name, minimum] of Object.entries(min)) {
     const [request, limit] = [requests[name], limits[name]]
-    const rule = `minimum ${name} usage per ${type} is ${least}`
+    const rule = `minimum ${name} usage per ${type} is ${minimum}`
     if (request === undefined) messages.push(`${rule}.  No request is specified`)
-    else if (compareQuantities(request, least) < 0) messages.push(`${rule}, but request is ${request}`)
-    else if (limit !== undefined && compareQuantities(limit, least) < 0) messages.push(`${rule}, but limit is ${limit}`)
+    else if (compareQuantities(request, minimum) < 0) messages.push(`${rule}, but request is ${request}`)
+    else if (limit !== undefined
+      && compareQuantities(limit, minimum) < 0) messages.push(`${rule}, but limit is ${limit}`)
   }
-  for (const [name, most] of Object.entries(max)) {
+  for (const [name, maximum] of Object.entries(max)) {
     const [request, limit] = [requests[name], limits[name]]
-    const rule = `maximum ${name} usage per ${type} is ${most}`
+    const rule = `maximum ${name} usage per ${type} is ${maximum}`
     if (limit === undefined) messages.push(`${rule}.  No limit is specified`)
-    else if (compareQuantities(limit, most) > 0) messages.push(`${rule}, but limit is ${limit}`)
-    else if (compareQuantities(request, most) > 0) messages.push(`${rule}, but request is ${request}`)
+    else if (compareQuantities(limit, maximum) > 0) messages.push(`${rule}, but limit is ${limit}`)
+    else if (compareQuantities(request, maximum) > 0) messages.push(`${rule}, but request is ${request}`)
   }
-  for (const [name, widest] of Object.entries(maxLimitRequestRatio)) {
+  for (const [name, ratio_max] of Object.entries(maxLimitRequestRatio)) {
     const [request = "0", limit = "0"] = [requests[name], limits[name]]
-    const rule = `${name} max limit to request ratio per ${type} is ${widest}`
+    const rule = `${name} max limit to request ratio per ${type} is ${ratio_max}`
     const ratio = quantity(limit) / quantity(request)
     if (quantity(request) === 0) messages.push(`${rule}, but no request is specified or request is 0`)
     else if (quantity(limit) === 0) messages.push(`${rule}, but no limit is specified or limit is 0`)
-    else if (ratio > quantity(widest)) messages.push(`${rule}, but provided ratio is ${ratio.toFixed(6)}`)
+    else if (ratio > quantity(ratio_max)) messages.push(`${rule}, but provided ratio is ${ratio.toFixed(6)}`)
   }
   return messages
 }
 
-const most = (a: string, b: string): string => compareQuantities(a, b) < 0 ? b : a
-const together = (spec: PodSpec, which: "limits" | "requests"): Quantities =>
-  totalOf(spec, ({ resources }) => resources?.[which] ?? none, addQuantities, most)
+const maxQuantity = (a: string, b: string): string => compareQuantities(a, b) < 0 ? b : a
+const podTotal = (spec: PodSpec, which: "limits" | "requests"): Quantities =>
+  totalOf(spec, ({ resources }) => resources?.[which] ?? none, addQuantities, maxQuantity)
 
 /** The reason for rejecting the pod, or undefined if it is within all limits. */
-export const beyondLimits = ({ spec }: Pod, ranges: ReadonlyArray<LimitRange>): string | undefined => {
+export const checkLimits = ({ spec }: Pod, ranges: ReadonlyArray<LimitRange>): string | undefined => {
   for (const range of ranges) {
     const messages = range.spec.limits.flatMap((item) => item.type === "Pod"
-      ? complaints(item, { requests: together(spec, "requests"), limits: together(spec, "limits") })
+      ? violationsOf(item, { requests: podTotal(spec, "requests"), limits: podTotal(spec, "limits") })
       : item.type !== "Container" ? []
       : [...spec.containers, ...spec.initContainers ?? []].flatMap(({ resources }) =>
-        complaints(item, { requests: resources?.requests ?? none, limits: resources?.limits ?? none })))
+        violationsOf(item, { requests: resources?.requests ?? none, limits: resources?.limits ?? none })))
     const distinct = [...new Set(messages)]
     if (distinct.length > 0) return distinct.length === 1 ? distinct[0] : `[${distinct.join(", ")}]`
   }

@@ -18,22 +18,22 @@ const immortal: ReadonlySet<string> = new Set(["default", "kube-system", "kube-p
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
 
 export class NamespaceLifecycle {
-  readonly #around: Base
+  readonly #base: Base
   /** For namespaces whose deletion this server was asked for: the monotonic time until which the cache is bypassed. */
   readonly #liveLookupUntil = new Map<string, number>()
 
-  constructor(around: Base) {
-    this.#around = around
+  constructor(base: Base) {
+    this.#base = base
   }
 
   #cached(name: string): Namespace | undefined {
-    return this.#around.cachers.namespaces.cache.get(keyFor("namespaces", "", name)) as Namespace | undefined
+    return this.#base.cachers.namespaces.cache.get(keyFor("namespaces", "", name)) as Namespace | undefined
   }
 
   #needsLiveLookup(name: string): boolean {
     const until_ms = this.#liveLookupUntil.get(name)
     if (until_ms === undefined) return false
-    if (until_ms > this.#around.process.monotonic_ms()) return true
+    if (until_ms > this.#base.process.monotonic_ms()) return true
     this.#liveLookupUntil.delete(name)
     return false
   }
@@ -41,18 +41,19 @@ export class NamespaceLifecycle {
   create(
     resource: Resource, { metadata: { name, namespace = "" } }: ApiObject, deadline_ms: number
   ): Effect.Effect<void, ApiFailed> {
-    const known = this.#cached(namespace)
-    if (known !== undefined && known.status.phase !== "Terminating" && !this.#needsLiveLookup(namespace)) {
+    const cachedNamespace = this.#cached(namespace)
+    if (cachedNamespace !== undefined && cachedNamespace.status.phase !== "Terminating"
+      && !this.#needsLiveLookup(namespace)) {
       return Effect.void
     }
     return Effect.gen({ self: this }, function* () {
-      let found = known
+      let found = cachedNamespace
       if (found === undefined) {
         yield* Effect.sleep(missingNamespaceWait_ms)
         found = this.#cached(namespace)
       }
       const isLive = found === undefined || (this.#needsLiveLookup(namespace) && found.status.phase === "Active")
-      if (isLive) found = (yield* this.#around.storage.get("namespaces", "", namespace, deadline_ms)) as Namespace
+      if (isLive) found = (yield* this.#base.storage.get("namespaces", "", namespace, deadline_ms)) as Namespace
       if (found!.status.phase !== "Terminating") return
       yield* fail(forbiddenTo(resource, name,
         `unable to create new content in namespace ${namespace} because it is being terminated`, [{
@@ -65,7 +66,7 @@ export class NamespaceLifecycle {
   remove(name: string): Effect.Effect<void, ApiFailed> {
     return Effect.suspend(() => {
       if (immortal.has(name)) return fail(forbiddenTo("namespaces", name, "this namespace may not be deleted"))
-      this.#liveLookupUntil.set(name, this.#around.process.monotonic_ms() + forceLiveLookup_ms)
+      this.#liveLookupUntil.set(name, this.#base.process.monotonic_ms() + forceLiveLookup_ms)
       return Effect.void
     })
   }

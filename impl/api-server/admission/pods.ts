@@ -25,7 +25,7 @@ const defaultClass = ({ priorityclasses: { cache } }: Cachers): PriorityClass | 
     ReadonlyArray<PriorityClass>).toSorted((a, b) => a.value - b.value)[0]
 
 /** Rejects a second default class (validatePriorityClass). Returns undefined if the class is admitted. */
-export const secondDefault = (one: PriorityClass, isNew: boolean, cachers: Cachers): Status | undefined => {
+export const checkSingleDefault = (one: PriorityClass, isNew: boolean, cachers: Cachers): Status | undefined => {
   const other = one.globalDefault === true ? defaultClass(cachers)?.metadata.name : undefined
   return other === undefined || (!isNew && other === one.metadata.name) ? undefined
     : forbiddenTo("priorityclasses", one.metadata.name,
@@ -45,31 +45,31 @@ const classOf = (name: string, cachers: Cachers): Class | undefined => {
     : { name: first.metadata.name, value: first.value, preemptionPolicy: first.preemptionPolicy }
 }
 
-const prioritised = new WeakMap<object, Pod["spec"]>()
+const specsWithPriority = new WeakMap<object, Pod["spec"]>()
 
 /** Resolves the pod's priorityClassName to its priority and preemptionPolicy. */
 export const withPriority = (pod: Pod, cachers: Cachers): Effect.Effect<Pod, ApiFailed> => {
-  const { preemptionPolicy, priority: said, priorityClassName = "" } = pod.spec
-  const refuse = (why: string): Effect.Effect<never, ApiFailed> =>
-    Effect.fail(new ApiFailed({ status: forbiddenTo("pods", pod.metadata.name, why) }))
+  const { preemptionPolicy, priority: requestedPriority, priorityClassName = "" } = pod.spec
+  const reject = (reason: string): Effect.Effect<never, ApiFailed> =>
+    Effect.fail(new ApiFailed({ status: forbiddenTo("pods", pod.metadata.name, reason) }))
   const found = classOf(priorityClassName, cachers)
-  if (found === undefined) return refuse(`no PriorityClass with name ${priorityClassName} was found`)
+  if (found === undefined) return reject(`no PriorityClass with name ${priorityClassName} was found`)
   const { name, preemptionPolicy: policy, value } = found
-  if (said !== undefined && said !== value) {
-    return refuse(`the integer value of priority (${said}) must not be provided in pod spec; priority admission `
-      + `controller computed ${value} from the given PriorityClass name`)
+  if (requestedPriority !== undefined && requestedPriority !== value) {
+    return reject(`the integer value of priority (${requestedPriority}) must not be provided in pod spec; `
+      + `priority admission controller computed ${value} from the given PriorityClass name`)
   }
   if (preemptionPolicy !== undefined && preemptionPolicy !== policy) {
-    return refuse(`the string value of PreemptionPolicy (${preemptionPolicy}) must not be provided in pod spec; `
+    return reject(`the string value of PreemptionPolicy (${preemptionPolicy}) must not be provided in pod spec; `
       + `priority admission controller computed ${policy} from the given PriorityClass name`)
   }
-  const before = prioritised.get(pod.spec)
+  const before = specsWithPriority.get(pod.spec)
   if (before?.priority === value && before.preemptionPolicy === policy && (before.priorityClassName ?? "") === name) {
     return Effect.succeed({ ...pod, spec: before })
   }
   const spec: Pod["spec"] = { ...pod.spec, priority: value, preemptionPolicy: policy,
     ...(name === "" ? {} : { priorityClassName: name }) }
-  prioritised.set(pod.spec, spec)
+  specsWithPriority.set(pod.spec, spec)
   return Effect.succeed({ ...pod, spec })
 }
 
@@ -87,18 +87,18 @@ const evictionTaints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unre
 const toleratesNoExecute = ({ effect, key, operator }: Toleration, taint: string): boolean =>
   (key === taint || (key === undefined && operator === "Exists")) && (effect === undefined || effect === "NoExecute")
 
-const tolerant = new WeakMap<object, Pod["spec"]>()
+const specsWithTolerations = new WeakMap<object, Pod["spec"]>()
 
 /** Adds 300 s tolerations for not-ready and unreachable, unless the pod already tolerates them. */
 export const withDefaultTolerations = (pod: Pod): Pod => {
-  const before = tolerant.get(pod.spec)
+  const before = specsWithTolerations.get(pod.spec)
   if (before !== undefined) return before === pod.spec ? pod : { ...pod, spec: before }
   const { tolerations = [] } = pod.spec
   const missing = evictionTaints.filter((taint) => !tolerations.some((one) => toleratesNoExecute(one, taint)))
   const added = missing.map((key): Toleration =>
     ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: defaultTolerationSeconds_s }))
   const spec: Pod["spec"] = added.length === 0 ? pod.spec : { ...pod.spec, tolerations: [...tolerations, ...added] }
-  tolerant.set(pod.spec, spec)
-  tolerant.set(spec, spec)
+  specsWithTolerations.set(pod.spec, spec)
+  specsWithTolerations.set(spec, spec)
   return { ...pod, spec }
 }

@@ -34,10 +34,10 @@ const format = (amounts: Quantities): string =>
   Object.keys(amounts).toSorted().map((name) => `${name}=${amounts[name]}`).join(",")
 
 /** The non-zero increase in usage. */
-const addition = ({ existing, object, resource }: Entry, now_ms: number): Quantities => {
-  const now = usageOf(resource, object, now_ms)
+const usageIncrease = ({ existing, object, resource }: Entry, now_ms: number): Quantities => {
+  const current = usageOf(resource, object, now_ms)
   const before = existing === undefined ? {} : usageOf(resource, existing, now_ms)
-  return Object.fromEntries(Object.entries(now).map(([name, amount]) =>
+  return Object.fromEntries(Object.entries(current).map(([name, amount]) =>
     [name, ownValue(before, name) === undefined ? amount : subtractQuantities(amount, ownValue(before, name))] as const)
     .filter(([, amount]) => compareQuantities(amount, "0") > 0))
 }
@@ -50,22 +50,22 @@ const charge = (quotas: ReadonlyArray<ResourceQuota>, entry: Entry, now_ms: numb
     const { metadata: { name }, status: { hard = {}, used = {} } } = quota
     const names = takenFrom(resource, Object.keys(hard))
     if (names.length === 0 || !isInScope(quota, object)) continue
-    const lacking = object.kind === "Pod"
+    const unspecifiedResources = object.kind === "Pod"
       ? missingResources(object.spec, names) : new Map<string, ReadonlyArray<string>>()
-    if (lacking.size > 0) {
-      const missing = [...lacking].toSorted(([a], [b]) => a < b ? -1 : 1)
+    if (unspecifiedResources.size > 0) {
+      const missing = [...unspecifiedResources].toSorted(([a], [b]) => a < b ? -1 : 1)
         .map(([one, containers]) => `${one} for: ${[...new Set(containers)].toSorted().join(",")}`)
       return `failed quota: ${name}: must specify ${missing.join("; ")}`
     }
     if (names.some((one) => used[one] === undefined)) {
       return `status unknown for quota: ${name}, resources: ${[...names].toSorted().join(",")}`
     }
-    const more = only(addition(entry, now_ms), names)
-    if (Object.keys(more).length === 0) continue
-    const next = sum(used, more)
-    const exceeded = Object.keys(more).filter((one) => compareQuantities(next[one], hard[one]) > 0)
+    const increase = only(usageIncrease(entry, now_ms), names)
+    if (Object.keys(increase).length === 0) continue
+    const next = sum(used, increase)
+    const exceeded = Object.keys(increase).filter((one) => compareQuantities(next[one], hard[one]) > 0)
     if (exceeded.length > 0) {
-      return `exceeded quota: ${name}, requested: ${format(only(more, exceeded))}, `
+      return `exceeded quota: ${name}, requested: ${format(only(increase, exceeded))}, `
         + `used: ${format(only(used, exceeded))}, limited: ${format(only(hard, exceeded))}`
     }
     charged.push({ quota, used: next })
@@ -74,26 +74,27 @@ const charge = (quotas: ReadonlyArray<ResourceQuota>, entry: Entry, now_ms: numb
 }
 
 export class Quotas {
-  readonly #around: Base
+  readonly #base: Base
   /** The quotas as this server last wrote them, which its cache may not have yet. */
   readonly #written = new Map<string, ResourceQuota>()
   /** Serializes the requests of each namespace. */
-  readonly #turns = new Map<string, Semaphore.Semaphore>()
+  readonly #locks = new Map<string, Semaphore.Semaphore>()
 
-  constructor(around: Base) {
-    this.#around = around
+  constructor(base: Base) {
+    this.#base = base
   }
 
   /** The namespace's quotas, as far as this server knows them. */
   of(namespace: string): ReadonlyArray<ResourceQuota> {
-    const { cache } = this.#around.cachers.resourcequotas
+    const { cache } = this.#base.cachers.resourcequotas
     if (cache.size === 0) return []
-    const shown = cache.list({ index: undefined, matches: ({ metadata }) => metadata.namespace === namespace }) as
+    const cachedQuotas =
+      cache.list({ index: undefined, matches: ({ metadata }) => metadata.namespace === namespace }) as
       ReadonlyArray<ResourceQuota>
-    return shown.map((quota) => {
+    return cachedQuotas.map((quota) => {
       const { uid } = quota.metadata
-      const own = this.#written.get(uid)
-      if (own !== undefined && revisionOf(own) > revisionOf(quota)) return own
+      const lastWritten = this.#written.get(uid)
+      if (lastWritten !== undefined && revisionOf(lastWritten) > revisionOf(quota)) return lastWritten
       this.#written.delete(uid)
       return quota
     })
@@ -103,49 +104,50 @@ export class Quotas {
   admit(entry: Entry): Effect.Effect<void, ApiFailed> | undefined {
     const { namespace } = entry.object.metadata
     if (namespace === undefined || this.of(namespace).length === 0) return undefined
-    let turns = this.#turns.get(namespace)
-    if (turns === undefined) this.#turns.set(namespace, turns = Semaphore.makeUnsafe(1))
-    const until_ms = Math.min(entry.deadline_ms, this.#around.process.monotonic_ms() + quotaEvaluation_ms)
-    return turns.withPermits(1)(Effect.suspend(() => this.#admitted(entry, this.of(namespace), until_ms, 1)))
+    let lock = this.#locks.get(namespace)
+    if (lock === undefined) this.#locks.set(namespace, lock = Semaphore.makeUnsafe(1))
+    const until_ms = Math.min(entry.deadline_ms, this.#base.process.monotonic_ms() + quotaEvaluation_ms)
+    return lock.withPermits(1)(Effect.suspend(() => this.#chargeWithRetries(entry, this.of(namespace), until_ms, 1)))
   }
 
-  #admitted(
+  #chargeWithRetries(
     entry: Entry, quotas: ReadonlyArray<ResourceQuota>, until_ms: number, attempt: number
   ): Effect.Effect<void, ApiFailed> {
     return Effect.gen({ self: this }, function* () {
-      const { process } = this.#around
+      const { process } = this.#base
       const { dryRun, object: { metadata: { name, namespace = "" } }, resource } = entry
       const charged = charge(quotas, entry, process.wall_ms())
       if (typeof charged === "string") return yield* new ApiFailed({ status: forbiddenTo(resource, name, charged) })
       if (dryRun) return
       const failed = new Set<string>()
-      let last: ApiFailed | undefined
+      let lastFailure: ApiFailed | undefined
       for (const one of charged) {
         const result = yield* Effect.result(this.#write(one, until_ms))
         if (Result.isSuccess(result)) continue
-        last = result.failure
+        lastFailure = result.failure
         failed.add(one.quota.metadata.name)
       }
-      if (last === undefined) return
+      if (lastFailure === undefined) return
       if (process.monotonic_ms() >= until_ms) {
         return yield* new ApiFailed({ status: internalError("resource quota evaluation timed out") })
       }
-      if (attempt === quotaAttempts_max) return yield* last
+      if (attempt === quotaAttempts_max) return yield* lastFailure
       // Retries only the quotas whose write failed; the others are already charged.
-      const again = this.of(namespace).filter(({ metadata }) => failed.has(metadata.name))
-      yield* this.#admitted(entry, again, until_ms, attempt + 1)
+      const quotasToRetry = this.of(namespace).filter(({ metadata }) => failed.has(metadata.name))
+      yield* this.#chargeWithRetries(entry, quotasToRetry, until_ms, attempt + 1)
     })
   }
 
   #write({ quota, used }: Charged[number], deadline_ms: number): Effect.Effect<void, ApiFailed> {
-    const { parts, storage } = this.#around
+    const { parts, storage } = this.#base
     const { name, namespace, uid } = quota.metadata
     return Effect.map(storage.change("resourcequotas", namespace, name, quota, (existing) => {
-      const now = existing as ResourceQuota | undefined
-      if (now === undefined || now.metadata.uid !== uid) {
+      const current = existing as ResourceQuota | undefined
+      if (current === undefined || current.metadata.uid !== uid) {
         return { type: "refuse", status: notFound("resourcequotas", name) }
       }
-      return parts.mayCharge(quota, now) ? { type: "write", object: { ...now, status: { ...now.status, used } } }
+      return parts.mayCharge(quota, current)
+        ? { type: "write", object: { ...current, status: { ...current.status, used } } }
         : { type: "refuse", status: modified("resourcequotas", name) }
     }, deadline_ms), ({ object }) => {
       this.#written.set(uid, object as ResourceQuota)

@@ -33,7 +33,7 @@ const tokenSource: NonNullable<Volume["projected"]> = {
 }
 
 /** A random-looking suffix that depends only on the text (FNV-1a). */
-const lettersOf = (text: string): string => {
+const suffixOf = (text: string): string => {
   let hash = 0x811c9dc5
   for (let i = 0; i < text.length; i += 1) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193) >>> 0
   let letters = ""
@@ -45,7 +45,7 @@ const lettersOf = (text: string): string => {
 }
 
 type Containers = ReadonlyArray<Container>
-const mounted = (containers: Containers, name: string): Containers => {
+const withTokenMount = (containers: Containers, name: string): Containers => {
   const isMounted = ({ volumeMounts = [] }: Container): boolean =>
     volumeMounts.some(({ mountPath }) => mountPath === tokenPath)
   return containers.every(isMounted) ? containers : containers.map((one) => isMounted(one) ? one
@@ -55,34 +55,34 @@ const mounted = (containers: Containers, name: string): Containers => {
 /** Adds the token's volume, and mounts it in each container that has nothing at its path. */
 const withToken = (spec: Pod["spec"], account: string): Pod["spec"] => {
   const { containers, initContainers, volumes = [] } = spec
-  const given = volumes.find((one) => one.name.startsWith(`${tokenVolume}-`))
-  const name = given?.name ?? `${tokenVolume}-${lettersOf(account)}`
-  const mountedContainers = mounted(containers, name)
-  const mountedInit = initContainers === undefined ? undefined : mounted(initContainers, name)
+  const existingVolume = volumes.find((one) => one.name.startsWith(`${tokenVolume}-`))
+  const name = existingVolume?.name ?? `${tokenVolume}-${suffixOf(account)}`
+  const mountedContainers = withTokenMount(containers, name)
+  const mountedInit = initContainers === undefined ? undefined : withTokenMount(initContainers, name)
   if (mountedContainers === containers && mountedInit === initContainers) return spec
   return {
     ...spec, containers: mountedContainers, ...(mountedInit === undefined ? {} : { initContainers: mountedInit }),
-    ...(given === undefined ? { volumes: [...volumes, { name, projected: tokenSource }] } : {})
+    ...(existingVolume === undefined ? { volumes: [...volumes, { name, projected: tokenSource }] } : {})
   }
 }
 
 /** The admitted specs, by original spec and ServiceAccount. */
-const accounted = new WeakMap<object, Map<string, Pod["spec"]>>()
+const admittedSpecs = new WeakMap<object, Map<string, Pod["spec"]>>()
 
 const asAccount = (spec: Pod["spec"], account: ServiceAccount): Pod["spec"] => {
   const { automountServiceAccountToken = true, imagePullSecrets = [], metadata: { name, namespace } } = account
   const isMounted = spec.automountServiceAccountToken ?? automountServiceAccountToken
   const key = `${namespace}/${name}/${isMounted}/${imagePullSecrets.map((one) => one.name ?? "").join()}`
-  const known = accounted.get(spec)
-  const before = known?.get(key)
+  const specByAccount = admittedSpecs.get(spec)
+  const before = specByAccount?.get(key)
   if (before !== undefined) return before
-  const own: Pod["spec"] = { ...spec, serviceAccountName: name, serviceAccount: name }
-  const pulling = imagePullSecrets.length === 0 || (spec.imagePullSecrets ?? []).length > 0 ? own
-    : { ...own, imagePullSecrets: imagePullSecrets.map((one) => ({ name: one.name ?? "" })) }
-  const made = isMounted ? withToken(pulling, `${namespace}/${name}`) : pulling
-  if (known === undefined) accounted.set(spec, new Map([[key, made]]))
-  else known.set(key, made)
-  return made
+  const namedSpec: Pod["spec"] = { ...spec, serviceAccountName: name, serviceAccount: name }
+  const specWithPullSecrets = imagePullSecrets.length === 0 || (spec.imagePullSecrets ?? []).length > 0 ? namedSpec
+    : { ...namedSpec, imagePullSecrets: imagePullSecrets.map((one) => ({ name: one.name ?? "" })) }
+  const admittedSpec = isMounted ? withToken(specWithPullSecrets, `${namespace}/${name}`) : specWithPullSecrets
+  if (specByAccount === undefined) admittedSpecs.set(spec, new Map([[key, admittedSpec]]))
+  else specByAccount.set(key, admittedSpec)
+  return admittedSpec
 }
 
 /**
@@ -94,23 +94,23 @@ const find = (
   const cached = cachers.serviceaccounts.cache.get(keyFor("serviceaccounts", namespace, name))
   if (cached !== undefined) return Effect.succeed(cached as ServiceAccount)
   const wait_ms = serviceAccountRetry_min_ms * (1 + draws.unit("api-server/serviceAccount", `${namespace}/${name}`))
-  const attempt = (left: number): Effect.Effect<ServiceAccount, ApiFailed> =>
+  const attempt = (attemptsRemaining: number): Effect.Effect<ServiceAccount, ApiFailed> =>
     storage.get("serviceaccounts", namespace, name, deadline_ms).pipe(
       Effect.map((account) => account as ServiceAccount),
-      Effect.catchTag("ApiFailed", (failure) => left > 1 && failure.status.reason === "NotFound"
-        ? Effect.flatMap(Effect.sleep(wait_ms), () => attempt(left - 1)) : Effect.fail(failure)))
+      Effect.catchTag("ApiFailed", (failure) => attemptsRemaining > 1 && failure.status.reason === "NotFound"
+        ? Effect.flatMap(Effect.sleep(wait_ms), () => attempt(attemptsRemaining - 1)) : Effect.fail(failure)))
   return attempt(name === defaultAccount ? serviceAccountAttempts_max : 1)
 })
 
 export const withServiceAccount = (
-  around: Base, pod: Pod, deadline_ms: number
+  base: Base, pod: Pod, deadline_ms: number
 ): Effect.Effect<Pod, ApiFailed> => {
   const { name, namespace } = pod.metadata
   const { serviceAccountName = "" } = pod.spec
-  const wanted = serviceAccountName === "" ? defaultAccount : serviceAccountName
-  return find(around, namespace, wanted, deadline_ms).pipe(
+  const accountName = serviceAccountName === "" ? defaultAccount : serviceAccountName
+  return find(base, namespace, accountName, deadline_ms).pipe(
     Effect.mapError((failure) => new ApiFailed({ status: failure.status.reason !== "NotFound" ? failure.status
-      : forbiddenTo("pods", name, `error looking up service account ${namespace}/${wanted}: `
-        + `serviceaccount "${wanted}" not found`) })),
+      : forbiddenTo("pods", name, `error looking up service account ${namespace}/${accountName}: `
+        + `serviceaccount "${accountName}" not found`) })),
     Effect.map((account) => ({ ...pod, spec: asAccount(pod.spec, account) })))
 }

@@ -16,15 +16,15 @@ const protections: Readonly<Record<string, string>> =
 
 export const withProtection = <O extends ApiObject>(object: O): O => {
   const { finalizers = [] } = object.metadata
-  const own = protections[object.kind]
-  return own === undefined || finalizers.includes(own) ? object
-    : { ...object, metadata: { ...object.metadata, finalizers: [...finalizers, own] } }
+  const finalizer = protections[object.kind]
+  return finalizer === undefined || finalizers.includes(finalizer) ? object
+    : { ...object, metadata: { ...object.metadata, finalizers: [...finalizers, finalizer] } }
 }
 
 export const withDefaultClass = (claim: PersistentVolumeClaim, { storageclasses }: Cachers): PersistentVolumeClaim => {
   if (claim.spec.storageClassName !== undefined || storageclasses.cache.size === 0) return claim
-  const usual = defaultClassAmong(
+  const defaultClass = defaultClassAmong(
     storageclasses.cache.list({ index: undefined, matches: () => true }) as ReadonlyArray<StorageClass>)
-  return usual === undefined ? claim
-    : { ...claim, spec: { ...claim.spec, storageClassName: usual.metadata.name } }
+  return defaultClass === undefined ? claim
+    : { ...claim, spec: { ...claim.spec, storageClassName: defaultClass.metadata.name } }
 }

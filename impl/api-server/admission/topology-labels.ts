@@ -7,10 +7,10 @@
 import type { Base } from "#impl/api-server/base.ts"
 import { keyFor } from "#impl/api-server/codec.ts"
 
-const copied = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"]
+const topologyKeys = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"]
 
-export const ofNode = ({ cachers }: Base, node: string): Readonly<Record<string, string>> | undefined => {
+export const topologyLabelsOf = ({ cachers }: Base, node: string): Readonly<Record<string, string>> | undefined => {
   const { labels = {} } = cachers.nodes.cache.get(keyFor("nodes", "", node))?.metadata ?? {}
-  const found = copied.filter((key) => labels[key] !== undefined).map((key) => [key, labels[key]!] as const)
+  const found = topologyKeys.filter((key) => labels[key] !== undefined).map((key) => [key, labels[key]!] as const)
   return found.length === 0 ? undefined : Object.fromEntries(found)
 }

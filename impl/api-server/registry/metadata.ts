@@ -27,7 +27,7 @@ export const specOf = (object: object): unknown => (object as { readonly spec?: 
 export const statusOf = (object: object): unknown => (object as { readonly status?: unknown }).status
 
 /** Returns the old value if the new one is equal, so that later comparisons succeed by identity. */
-export const kept = <A>(before: A, after: A): A => (equal(before, after) ? before : after)
+export const reuseIfEqual = <A>(before: A, after: A): A => (equal(before, after) ? before : after)
 
 type Owned = Pick<GivenMeta, "namespace" | "generation"> & Pick<ObjectMeta, "name" | "uid" | "creationTimestamp">
 
@@ -50,12 +50,12 @@ export const metaForUpdate = (existing: ObjectMeta, given: GivenMeta): ObjectMet
   if (generation !== undefined) next.generation = generation
   if (end !== undefined) next.deletionTimestamp = end
   if (deletionGracePeriodSeconds !== undefined) next.deletionGracePeriodSeconds = deletionGracePeriodSeconds
-  return kept(existing, next)
+  return reuseIfEqual(existing, next)
 }
 
 /** The object without its metadata, except for the labels. */
 const contentOf = (object: ApiObject): object => ({ ...object, metadata: object.metadata.labels ?? {} })
-const isCounted: Readonly<Record<Generations, (existing: ApiObject, next: ApiObject) => boolean>> = {
+const changesGeneration: Readonly<Record<Generations, (existing: ApiObject, next: ApiObject) => boolean>> = {
   given: () => false,
   fixed: () => false,
   spec: (existing, next) => !equal(specOf(existing), specOf(next)),
@@ -66,5 +66,5 @@ const isCounted: Readonly<Record<Generations, (existing: ApiObject, next: ApiObj
 
 /** Increments the generation if an update of the main resource changes what the kind counts. */
 export const withGeneration = <O extends ApiObject>(resource: Resource, existing: O, next: O): O =>
-  isCounted[kinds[resource].generations](existing, next)
+  changesGeneration[kinds[resource].generations](existing, next)
     ? { ...next, metadata: { ...next.metadata, generation: (existing.metadata.generation ?? 0) + 1 } } : next

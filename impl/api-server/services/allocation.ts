@@ -54,50 +54,54 @@ class PendingAllocation {
 
   address(service: Service): Effect.Effect<Service, ApiFailed> {
     const { deadline_ms, dryRun } = this.#request
-    const [asked = ""] = service.spec.clusterIPs ?? []
-    const taken = asked === "" ? takeAnyAddress(this.#context, service, deadline_ms, dryRun)
-      : takeAddress(this.#context, asked, service, deadline_ms, dryRun)
+    const [requested = ""] = service.spec.clusterIPs ?? []
+    const taken = requested === "" ? takeAnyAddress(this.#context, service, deadline_ms, dryRun)
+      : takeAddress(this.#context, requested, service, deadline_ms, dryRun)
     return Effect.map(taken, (address) => {
       this.#addresses.push(address)
       return { ...service, spec: { ...service.spec, clusterIP: address.ip, clusterIPs: [address.ip] } }
     })
   }
 
-  #port({ metadata: { name, namespace } }: Service, field: string, asked: number): Effect.Effect<number, ApiFailed> {
-    const taken = asked === 0 ? this.#ports.takeAny(`${namespace}/${name}`, this.#request)
-      : Effect.as(this.#ports.take(name, field, asked, this.#request), asked)
+  #port({ metadata: { name, namespace } }: Service, field: string, requested: number): Effect.Effect<number,
+  ApiFailed> {
+    const taken = requested === 0 ? this.#ports.takeAny(`${namespace}/${name}`, this.#request)
+      : Effect.as(this.#ports.take(name, field, requested, this.#request), requested)
     return Effect.tap(taken, (port) => Effect.sync(() => this.#taken.push(port)))
   }
 
-  /** Two ports with the same number and different protocols share a node port. `known`: those already allocated. */
-  nodePorts(service: Service, known: ReadonlyArray<number>): Effect.Effect<Service, ApiFailed> {
+  /**
+   * Two ports with the same number and different protocols share a node port. `existingPorts`: those already allocated.
+   */
+  nodePorts(service: Service, existingPorts: ReadonlyArray<number>): Effect.Effect<Service, ApiFailed> {
     return Effect.gen({ self: this }, function* () {
       const { ports = [], type } = service.spec
       if (type !== "NodePort" && type !== "LoadBalancer") return service
       const byPort = new Map<number, number>()
-      const made: Array<ServicePort> = []
+      const allocatedPorts: Array<ServicePort> = []
       for (const [i, port] of ports.entries()) {
-        const own = port.nodePort ?? 0
+        const givenNodePort = port.nodePort ?? 0
         const others = ports.filter((other) => other.port === port.port)
-        const asked = own > 0 ? own
+        const requested = givenNodePort > 0 ? givenNodePort
           : byPort.get(port.port) ?? others.find(({ nodePort = 0 }) => nodePort > 0)?.nodePort ?? 0
-        if (asked === 0 && !needsNodePorts(service.spec)) {
-          made.push(port)
+        if (requested === 0 && !needsNodePorts(service.spec)) {
+          allocatedPorts.push(port)
           continue
         }
-        const nodePort = asked > 0 && (known.includes(asked) || this.#taken.includes(asked)) ? asked
-          : yield* this.#port(service, `spec.ports[${i}].nodePort`, asked)
+        const nodePort = requested > 0 && (existingPorts.includes(requested) || this.#taken.includes(requested))
+          ? requested
+          : yield* this.#port(service, `spec.ports[${i}].nodePort`, requested)
         byPort.set(port.port, nodePort)
-        made.push({ ...port, nodePort })
+        allocatedPorts.push({ ...port, nodePort })
       }
-      return { ...service, spec: { ...service.spec, ports: made } }
+      return { ...service, spec: { ...service.spec, ports: allocatedPorts } }
     })
   }
 
-  healthCheckPort(service: Service, known: ReadonlyArray<number>): Effect.Effect<Service, ApiFailed> {
-    const { healthCheckNodePort: asked = 0 } = service.spec
-    return !needsHealthCheck(service.spec) || known.includes(asked) ? Effect.succeed(service)
-      : Effect.map(this.#port(service, "spec.healthCheckNodePort", asked), (healthCheckNodePort) =>
+  healthCheckPort(service: Service, existingPorts: ReadonlyArray<number>): Effect.Effect<Service, ApiFailed> {
+    const { healthCheckNodePort: requested = 0 } = service.spec
+    return !needsHealthCheck(service.spec) || existingPorts.includes(requested) ? Effect.succeed(service)
+      : Effect.map(this.#port(service, "spec.healthCheckNodePort", requested), (healthCheckNodePort) =>
         ({ ...service, spec: { ...service.spec, healthCheckNodePort } }))
   }
 
@@ -131,7 +135,7 @@ export class Allocation {
         Effect.tapError(({ status }) => status.code === 504 ? Effect.void : allocation.revert))
       if (request.dryRun) return written
       if (written.outcome === "removed") yield* this.removed(written, request.deadline_ms)
-      else if (existing !== undefined) yield* this.#giveBack(existing, written, request.deadline_ms)
+      else if (existing !== undefined) yield* this.#releaseUnused(existing, written, request.deadline_ms)
       return written
     })
   }
@@ -154,13 +158,13 @@ export class Allocation {
         const version = existing?.metadata.resourceVersion
         const store: Store = (service) => {
           const admitted = admit(() => replace(existing, service), existing)
-          const stored = storage.change("services", namespace, name, existing, (now) =>
-            now?.metadata.resourceVersion === version ? replace(now, service)
+          const stored = storage.change("services", namespace, name, existing, (current) =>
+            current?.metadata.resourceVersion === version ? replace(current, service)
               : { type: "refuse", status: changedMeanwhile }, deadline_ms, dryRun)
           return admitted === undefined ? stored : Effect.andThen(admitted, stored)
         }
-        const whole = { ...given, metadata: { ...given.metadata, namespace } } as Service
-        const written = yield* this.writing(whole, existing as Service | undefined, target, store).pipe(
+        const namespacedService = { ...given, metadata: { ...given.metadata, namespace } } as Service
+        const written = yield* this.writing(namespacedService, existing as Service | undefined, target, store).pipe(
           Effect.catchTag("ApiFailed", (failure) =>
             failure.status === changedMeanwhile ? Effect.undefined : Effect.fail(failure)))
         if (written !== undefined) return written
@@ -179,14 +183,14 @@ export class Allocation {
       const isFresh = existing === undefined || existing.spec.type === "ExternalName"
       const addressed = isFresh && spec.type !== "ExternalName" && spec.clusterIP !== headless
         ? yield* allocation.address(service) : service
-      const known = existing === undefined ? [] : portsOf(existing.spec)
-      return yield* Effect.flatMap(allocation.nodePorts(addressed, known), (one) =>
-        allocation.healthCheckPort(one, known))
+      const existingPorts = existing === undefined ? [] : portsOf(existing.spec)
+      return yield* Effect.flatMap(allocation.nodePorts(addressed, existingPorts), (one) =>
+        allocation.healthCheckPort(one, existingPorts))
     })
   }
 
   /** Releases the addresses and ports that the Service no longer has. */
-  #giveBack(before: Service, { object, revision }: Written, deadline_ms: number): Effect.Effect<void> {
+  #releaseUnused(before: Service, { object, revision }: Written, deadline_ms: number): Effect.Effect<void> {
     const { spec } = object as Service
     const [addresses, ports] = [addressesOf(spec), portsOf(spec)]
     return Effect.andThen(

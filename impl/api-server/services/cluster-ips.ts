@@ -9,7 +9,7 @@
 import { Effect } from "effect"
 import { keyFor, revisionOf } from "#impl/api-server/codec.ts"
 import type { Base } from "#impl/api-server/base.ts"
-import { named, prepareForCreate } from "#impl/api-server/registry.ts"
+import { withIdentity, prepareForCreate } from "#impl/api-server/registry.ts"
 import { ApiFailed, internalError, invalid, notFound } from "#impl/api-server/status.ts"
 import { invalidValue } from "#model/objects/causes.ts"
 import { isWithin, parseAddress, parseRange, type Range, showAddress, showRange, sizeOf } from "#model/objects/ip.ts"
@@ -49,8 +49,8 @@ const addressOf = (ip: string, { metadata }: Service) => ({
   spec: { parentRef: { resource: "services", namespace: metadata.namespace, name: metadata.name } }
 }) as const
 
-const refused = ({ metadata, spec }: Service, why: string): ApiFailed => new ApiFailed({
-  status: invalid("services", metadata.name, [invalidValue("spec.clusterIPs", spec.clusterIPs ?? [""], why)])
+const invalidClusterIP = ({ metadata, spec }: Service, reason: string): ApiFailed => new ApiFailed({
+  status: invalid("services", metadata.name, [invalidValue("spec.clusterIPs", spec.clusterIPs ?? [""], reason)])
 })
 
 type Outcome = TakenAddress | "taken"
@@ -61,7 +61,7 @@ export const createAddress = (
 ): Effect.Effect<Outcome, ApiFailed> => Effect.suspend(() => {
   const now_ms = context.process.wall_ms()
   const prepared = prepareForCreate("ipaddresses",
-    named("ipaddresses", "", addressOf(ip, service), now_ms, context.draws), now_ms)
+    withIdentity("ipaddresses", "", addressOf(ip, service), now_ms, context.draws), now_ms)
   if (prepared.type === "refused") return Effect.fail(new ApiFailed({ status: prepared.status }))
   return context.storage.create("ipaddresses", prepared.object, deadline_ms).pipe(
     Effect.map(({ revision }): Outcome => ({ ip, revision })),
@@ -77,7 +77,7 @@ export const takeAddress = (
 ): Effect.Effect<TakenAddress, ApiFailed> => {
   const address = parseAddress(ip)!
   const range = rangesOf(context).find((one) => isWithin(one, address))
-  const fail = (why: string) => Effect.fail(refused(service, `failed to allocate IP ${ip}: ${why}`))
+  const fail = (reason: string) => Effect.fail(invalidClusterIP(service, `failed to allocate IP ${ip}: ${reason}`))
   if (range === undefined) return fail("the provided network does not match the current range")
   const offset = address.value - range.first
   if (offset === 0n || offset === sizeOf(range) - 1n) {
@@ -93,8 +93,8 @@ const candidates = function* (context: Base, range: Range, identity: string): Ge
   // Excludes the network and the broadcast address.
   const count = Number(sizeOf(range)) - 2
   if (count <= 0) return
-  const below = staticBand(count)
-  for (const [first, size] of [[below, count - below], [0, below]] as const) {
+  const lowerBandSize = staticBand(count)
+  for (const [first, size] of [[lowerBandSize, count - lowerBandSize], [0, lowerBandSize]] as const) {
     if (size === 0) continue
     const start = context.draws.below("api-server/clusterIP", identity, size)
     for (let i = 0; i < size; i += 1) {
@@ -113,7 +113,8 @@ export const takeAnyAddress = (
     for (const ip of candidates(context, range, `${namespace}/${name}`)) {
       if (context.cachers.ipaddresses.cache.get(keyFor("ipaddresses", "", ip)) !== undefined) continue
       const outcome = yield* createAddress(context, ip, service, deadline_ms).pipe(Effect.catchTag("ApiFailed",
-        (failure) => Effect.fail(failure.status.reason === "Invalid" ? refused(service, describe(failure.status))
+        (failure) => Effect.fail(failure.status.reason === "Invalid"
+          ? invalidClusterIP(service, describe(failure.status))
           : failure)))
       if (outcome !== "taken") return outcome
     }

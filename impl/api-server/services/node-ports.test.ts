@@ -29,9 +29,9 @@ it("the allocation is read again until it is known to be empty", () => {
   Effect.runSync(ports.read(0))
   state.isLosing = true
   Effect.runSync(ports.free([30_000], 0))
-  expect(ports.mayHaveSome).toBe(true)
+  expect(ports.mayHaveAllocations).toBe(true)
   state.isLosing = false
   Effect.runSync(ports.free([30_000], 0))
   Effect.runSync(ports.read(0))
-  expect(ports.mayHaveSome).toBe(false)
+  expect(ports.mayHaveAllocations).toBe(false)
 })

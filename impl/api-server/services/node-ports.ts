@@ -46,15 +46,15 @@ export class NodePorts {
   /** The ports as this server last wrote or read them. */
   #remembered: ReadonlyArray<number> = []
   #hasRead = false
-  #mayHaveSome = true
+  #mayHaveAllocations = true
 
   constructor(context: Base) {
     this.#context = context
   }
 
   /** False if no port was allocated at this server's last read, and it has attempted no write since. */
-  get mayHaveSome(): boolean {
-    return this.#mayHaveSome
+  get mayHaveAllocations(): boolean {
+    return this.#mayHaveAllocations
   }
 
   /** Reads the allocation from etcd; undefined if it was never created. */
@@ -63,7 +63,7 @@ export class NodePorts {
       const stored = found as unknown as RangeAllocation | undefined
       if (!this.#hasRead) this.#remembered = stored?.data ?? []
       this.#hasRead = true
-      this.#mayHaveSome = stored !== undefined && stored.data.length > 0
+      this.#mayHaveAllocations = stored !== undefined && stored.data.length > 0
       return stored
     })
   }
@@ -82,7 +82,7 @@ export class NodePorts {
       const data = [...next].toSorted((a, b) => a - b)
       if (!dryRun) {
         this.#remembered = data
-        this.#mayHaveSome = true
+        this.#mayHaveAllocations = true
       }
       const metadata = stored?.metadata ?? {
         name, uid: draws.uuid("api-server/uid", name), creationTimestamp: timeOf(process.wall_ms()), resourceVersion: ""
@@ -94,12 +94,12 @@ export class NodePorts {
 
   /** Allocates the port that a client requested in `field`. */
   take(service: string, field: string, port: number, request: Request): Effect.Effect<void, ApiFailed> {
-    const refused = (why: string): ApiFailed =>
-      new ApiFailed({ status: invalid("services", service, [invalidValue(field, port, why)]) })
+    const invalidPort = (reason: string): ApiFailed =>
+      new ApiFailed({ status: invalid("services", service, [invalidValue(field, port, reason)]) })
     if (port < nodePort_min || port > nodePort_max) {
-      return Effect.fail(refused("provided port is not in the valid range. The range of valid ports is " + range))
+      return Effect.fail(invalidPort("provided port is not in the valid range. The range of valid ports is " + range))
     }
-    return this.change((taken) => taken.has(port) ? refused("provided port is already allocated")
+    return this.change((taken) => taken.has(port) ? invalidPort("provided port is already allocated")
       : new Set([...taken, port]), request)
   }
 

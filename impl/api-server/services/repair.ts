@@ -23,7 +23,7 @@ import type { Service } from "#model/objects/service.ts"
 import { hasClusterIP } from "#model/objects/service/addresses.ts"
 
 const everything = { index: undefined, matches: () => true } as const
-const has = (service: Service | undefined, ip: string): boolean =>
+const hasAddress = (service: Service | undefined, ip: string): boolean =>
   service !== undefined && hasClusterIP(service.spec) && service.spec.clusterIPs?.includes(ip) === true
 
 export class Repair {
@@ -49,8 +49,9 @@ export class Repair {
       }
       for (const address of ipaddresses.cache.list(everything) as ReadonlyArray<IPAddress>) {
         const { labels = {}, name, uid } = address.metadata
-        const isOurs = labels[managedByLabel] === managedBy
-        if (isOurs && !has(this.#cached(address), name) && this.#isOld(uid, before)) yield* this.#release(address)
+        const isManaged = labels[managedByLabel] === managedBy
+        if (isManaged && !hasAddress(this.#cached(address), name)
+          && this.#isLeaked(uid, before)) yield* this.#release(address)
       }
       yield* this.#releasePorts(new Set(all.flatMap(({ spec }) => portsOf(spec))), before)
     }).pipe(Effect.ignore)
@@ -61,10 +62,10 @@ export class Repair {
   }
 
   /** Whether the allocation has had no Service for longer than a creation can take. */
-  #isOld(what: string, before: ReadonlyMap<string, number>): boolean {
+  #isLeaked(key: string, before: ReadonlyMap<string, number>): boolean {
     const now_ms = this.#context.process.monotonic_ms()
-    const since_ms = before.get(what) ?? now_ms
-    this.#suspects.set(what, since_ms)
+    const since_ms = before.get(key) ?? now_ms
+    this.#suspects.set(key, since_ms)
     return now_ms - since_ms >= leakGrace_ms
   }
 
@@ -78,30 +79,30 @@ export class Repair {
 
   /** Recreates the IPAddress, if the stored Service still has that address. */
   #restore({ metadata: { name, namespace } }: Service, ip: string): Effect.Effect<void, ApiFailed> {
-    return Effect.flatMap(this.#stored(namespace, name), (service) => has(service, ip)
+    return Effect.flatMap(this.#stored(namespace, name), (service) => hasAddress(service, ip)
       ? Effect.asVoid(createAddress(this.#context, ip, service!, this.#deadline_ms)) : Effect.void)
   }
 
   #release(address: IPAddress): Effect.Effect<void, ApiFailed> {
     const { name, namespace = "" } = address.spec.parentRef
-    return Effect.flatMap(this.#stored(namespace, name ?? ""), (service) => has(service, address.metadata.name)
+    return Effect.flatMap(this.#stored(namespace, name ?? ""), (service) => hasAddress(service, address.metadata.name)
       ? Effect.void
       : freeAddress(this.#context, address.metadata.name, revisionOf(address), this.#deadline_ms))
   }
 
   #releasePorts(used: ReadonlySet<number>, before: ReadonlyMap<string, number>): Effect.Effect<void, ApiFailed> {
     const { ports } = this.#context.services
-    if (!ports.mayHaveSome && used.size === 0) return Effect.void
+    if (!ports.mayHaveAllocations && used.size === 0) return Effect.void
     return Effect.gen({ self: this }, function* () {
       const stored = yield* ports.read(this.#deadline_ms)
-      const lacking = [...used].filter((port) => stored?.data.includes(port) !== true)
-      const leaked = (stored?.data ?? []).filter((port) => !used.has(port) && this.#isOld(`port ${port}`, before))
-      if (lacking.length === 0 && leaked.length === 0) return
+      const unallocatedPorts = [...used].filter((port) => stored?.data.includes(port) !== true)
+      const leaked = (stored?.data ?? []).filter((port) => !used.has(port) && this.#isLeaked(`port ${port}`, before))
+      if (unallocatedPorts.length === 0 && leaked.length === 0) return
       // Lists the Services from etcd, and writes only if the allocation has not changed meanwhile.
       const services = yield* this.#context.storage.list("services", this.#deadline_ms)
-      const now = new Set(services.flatMap((one) => portsOf((one as Service).spec)))
+      const portsInUse = new Set(services.flatMap((one) => portsOf((one as Service).spec)))
       yield* ports.change((taken) =>
-        new Set([...[...taken].filter((port) => !leaked.includes(port)), ...now]),
+        new Set([...[...taken].filter((port) => !leaked.includes(port)), ...portsInUse]),
       { deadline_ms: this.#deadline_ms, expected: stored === undefined ? 0 : Number(stored.metadata.resourceVersion) })
     })
   }

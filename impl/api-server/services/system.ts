@@ -44,7 +44,7 @@ const serviceOf = (flags: Flags) => {
   } as const
 }
 
-const isThere = <E extends ApiFailed>(made: Effect.Effect<unknown, E>): Effect.Effect<boolean> => made.pipe(
+const succeedsOrExists = <E extends ApiFailed>(write: Effect.Effect<unknown, E>): Effect.Effect<boolean> => write.pipe(
   Effect.as(true), Effect.catch((failure) => Effect.succeed(failure.status.reason === "AlreadyExists")))
 
 const deadline = (context: ServerContext): number => context.process.monotonic_ms() + requestTimeout_ms
@@ -54,7 +54,8 @@ const markReady = (context: ServerContext, { status, ...found }: ServiceCIDR): E
   if ((status.conditions ?? []).some(({ type }) => type === "Ready")) return Effect.succeed(true)
   const conditions = [{ type: "Ready", status: "True", reason: "", message: "Kubernetes default Service CIDR is ready",
     lastTransitionTime: timeOf(context.process.wall_ms()) }] as const
-  return isThere(update(context, { verb: "update", resource: "servicecidrs", subresource: "status", namespace: "", name,
+  return succeedsOrExists(update(context,
+    { verb: "update", resource: "servicecidrs", subresource: "status", namespace: "", name,
     object: { ...found, status: { conditions } } }, deadline(context)))
 }
 
@@ -63,14 +64,15 @@ const makeMissing = (context: ServerContext, flags: Flags): Effect.Effect<boolea
   const { servicecidrs, services } = context.cachers
   const found = servicecidrs.cache.get(keyFor("servicecidrs", "", name)) as ServiceCIDR | undefined
   if (found === undefined) {
-    yield* isThere(create(context, { verb: "create", resource: "servicecidrs", namespace: "", object: rangeOf(flags) },
+    yield* succeedsOrExists(create(context,
+      { verb: "create", resource: "servicecidrs", namespace: "", object: rangeOf(flags) },
       deadline(context)))
     return false
   }
   if (!(yield* markReady(context, found))) return false
   if (services.cache.get(keyFor("services", "default", name)) !== undefined) return true
   const request = { verb: "create", resource: "services", namespace: "default", object: serviceOf(flags) } as const
-  return yield* isThere(create(context, request, deadline(context)))
+  return yield* succeedsOrExists(create(context, request, deadline(context)))
 })
 
 /** Recreates both objects if they are deleted, and runs the repair loop. */

@@ -24,29 +24,32 @@ export const allOf = ({ current, old }: Sets): ReadonlyArray<ReplicaSet> =>
   current === undefined ? old : [...old, current]
 const totalReplicas = (sets: ReadonlyArray<ReplicaSet>): number =>
   sets.reduce((sum, { spec }) => sum + spec.replicas, 0)
-const available = (sets: ReadonlyArray<ReplicaSet>): number =>
+const availableReplicasOf = (sets: ReadonlyArray<ReplicaSet>): number =>
   sets.reduce((sum, { status }) => sum + (status.availableReplicas ?? 0), 0)
 const isActive = ({ spec }: ReplicaSet): boolean => spec.replicas > 0
 
 /** The size to which the new ReplicaSet may scale up. */
-export const growth = (deployment: Deployment, sets: Sets): number => {
+export const scaleUpTarget = (deployment: Deployment, sets: Sets): number => {
   const { replicas } = deployment.spec
   if (!isRolling(deployment)) return replicas
-  const has = sets.current?.spec.replicas ?? 0
+  const currentReplicas = sets.current?.spec.replicas ?? 0
   const headroom = replicas + margins(deployment).surge - totalReplicas(allOf(sets))
-  return headroom <= 0 ? has : has + Math.min(headroom, replicas - has)
+  return headroom <= 0 ? currentReplicas : currentReplicas + Math.min(headroom, replicas - currentReplicas)
 }
 
-/** Distributes a scale-down of up to `most` replicas, oldest ReplicaSet first and at most `may(set)` from each. */
-const shrunk = (
-  sets: ReadonlyArray<ReplicaSet>, most: number, may: (set: ReplicaSet) => number
+/**
+ * Distributes a scale-down of up to `replicas_max` replicas, oldest ReplicaSet first and at most `limitOf(set)` from
+ * each.
+ */
+const distributeScaleDown = (
+  sets: ReadonlyArray<ReplicaSet>, replicas_max: number, limitOf: (set: ReplicaSet) => number
 ): Map<string, number> => {
   const taken = new Map<string, number>()
-  let left = most
+  let remaining = replicas_max
   for (const set of sets) {
-    const less = Math.max(0, Math.min(left, may(set)))
-    taken.set(set.metadata.uid, less)
-    left -= less
+    const reduction = Math.max(0, Math.min(remaining, limitOf(set)))
+    taken.set(set.metadata.uid, reduction)
+    remaining -= reduction
   }
   return taken
 }
@@ -58,20 +61,22 @@ export const rolled = (deployment: Deployment, sets: Sets): Sizes => {
   const { replicas } = deployment.spec
   const { current, old } = sets
   if (current === undefined) return []
-  const size = current.spec.replicas > replicas ? replicas : growth(deployment, sets)
+  const size = current.spec.replicas > replicas ? replicas : scaleUpTarget(deployment, sets)
   if (size !== current.spec.replicas) return [[current, size]]
   const active = old.filter(isActive)
-  const least = replicas - margins(deployment).unavailable
-  const spare = totalReplicas(allOf(sets)) - least - unavailableOf(current)
-  if (spare <= 0) return []
+  const available_min = replicas - margins(deployment).unavailable
+  const scaleDown_max = totalReplicas(allOf(sets)) - available_min - unavailableOf(current)
+  if (scaleDown_max <= 0) return []
   // A ReplicaSet with more available pods than replicas still counts pods that are about to be deleted. The step ends
-  // there, unless the older ReplicaSets use up the allowance first (cleanupUnhealthyReplicas).
+  // at that ReplicaSet, unless the older ReplicaSets use up the allowance first (cleanupUnhealthyReplicas).
   const stale = active.findIndex((set) => unavailableOf(set) < 0)
-  const unhealthy = shrunk(stale < 0 ? active : active.slice(0, stale), spare, unavailableOf)
-  const isCutShort = stale >= 0 && [...unhealthy.values()].reduce((sum, less) => sum + less, 0) < spare
-  const left = (set: ReplicaSet): number => set.spec.replicas - (unhealthy.get(set.metadata.uid) ?? 0)
-  const surplus = shrunk(active, isCutShort ? 0 : available([...active, current]) - least, left)
-  return active.map((set) => [set, left(set) - surplus.get(set.metadata.uid)!] as const)
+  const unhealthy = distributeScaleDown(stale < 0 ? active : active.slice(0, stale), scaleDown_max, unavailableOf)
+  const isCutShort = stale >= 0
+    && [...unhealthy.values()].reduce((sum, reduction) => sum + reduction, 0) < scaleDown_max
+  const healthyReplicas = (set: ReplicaSet): number => set.spec.replicas - (unhealthy.get(set.metadata.uid) ?? 0)
+  const surplus = distributeScaleDown(active,
+    isCutShort ? 0 : availableReplicasOf([...active, current]) - available_min, healthyReplicas)
+  return active.map((set) => [set, healthyReplicas(set) - surplus.get(set.metadata.uid)!] as const)
     .filter(([set, size]) => size !== set.spec.replicas)
 }
 
@@ -87,30 +92,31 @@ const shareOf = (deployment: Deployment, set: ReplicaSet): number => {
   const { spec: { replicas }, status } = deployment
   if (replicas === 0) return -set.spec.replicas
   const before = maxReplicasOf(set) || (status.replicas ?? 0)
-  const most = replicas + margins(deployment).surge
-  return before === 0 ? 0 : Math.round((set.spec.replicas * most) / before) - set.spec.replicas
+  const replicas_max = replicas + margins(deployment).surge
+  return before === 0 ? 0 : Math.round((set.spec.replicas * replicas_max) / before) - set.spec.replicas
 }
 
 /** Scales the only active ReplicaSet to spec.replicas, or several proportionally, the largest first. */
-export const rescaled = (deployment: Deployment, sets: Sets): Sizes => {
+export const scaleProportionally = (deployment: Deployment, sets: Sets): Sizes => {
   const { replicas } = deployment.spec
   const active = allOf(sets).filter(isActive)
   if (active.length <= 1) {
-    const only = active[0] ?? sets.current ?? sets.old.at(-1)
-    return only === undefined || only.spec.replicas === replicas ? [] : [[only, replicas]]
+    const onlySet = active[0] ?? sets.current ?? sets.old.at(-1)
+    return onlySet === undefined || onlySet.spec.replicas === replicas ? [] : [[onlySet, replicas]]
   }
   if (isSaturated(deployment, sets.current)) return sets.old.filter(isActive).map((set) => [set, 0])
   if (!isRolling(deployment)) return []
   const change = (replicas === 0 ? 0 : replicas + margins(deployment).surge) - totalReplicas(active)
   const sorted = [...active].sort((a, b) =>
     b.spec.replicas - a.spec.replicas || (change > 0 ? byAge(b, a) : byAge(a, b)))
-  let done = 0
+  let distributed = 0
   const sizes = sorted.map((set): [ReplicaSet, number] => {
     const share = shareOf(deployment, set)
-    const more = change === done ? 0 : change > 0 ? Math.min(share, change - done) : Math.max(share, change - done)
-    done += more
-    return [set, set.spec.replicas + more]
+    const delta = change === distributed ? 0 : change > 0 ? Math.min(share, change - distributed)
+      : Math.max(share, change - distributed)
+    distributed += delta
+    return [set, set.spec.replicas + delta]
   })
-  if (change !== 0) sizes[0]![1] = Math.max(0, sizes[0]![1] + change - done)
+  if (change !== 0) sizes[0]![1] = Math.max(0, sizes[0]![1] + change - distributed)
   return sizes
 }

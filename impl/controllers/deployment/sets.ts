@@ -71,7 +71,7 @@ export const hashOf = ({ spec, status }: Deployment): string => {
   return [...`${hash}`].map((digit) => alphabet[digit.charCodeAt(0) % alphabet.length]).join("")
 }
 
-const sized = ({ spec: { replicas } }: Deployment, surge: number): Annotations =>
+const replicaAnnotations = ({ spec: { replicas } }: Deployment, surge: number): Annotations =>
   ({ [desiredAnnotation]: `${replicas}`, [maxAnnotation]: `${replicas + surge}` })
 
 /** The new ReplicaSet's annotations: it gets the highest revision, and its previous one joins the history. */
@@ -82,12 +82,12 @@ const annotationsFor = (deployment: Deployment, before: Annotations, revision: n
   if (Number(old ?? 0) >= revision) return merged
   const history = [...(before[historyAnnotation] ?? "").split(","), old ?? ""].filter((one) => one !== "")
   while (history.join(",").length > limits.revisionHistory_max) history.shift()
-  const remembered = history.length === 0 ? {} : { [historyAnnotation]: history.join(",") }
-  return { ...merged, [revisionAnnotation]: `${revision}`, ...remembered }
+  const historyEntry = history.length === 0 ? {} : { [historyAnnotation]: history.join(",") }
+  return { ...merged, [revisionAnnotation]: `${revision}`, ...historyEntry }
 }
 
 /** Returns the new ReplicaSet with current annotations and minReadySeconds; the same object if nothing changes. */
-export const annotated = (deployment: Deployment, set: ReplicaSet, revision: number): ReplicaSet => {
+export const withCurrentAnnotations = (deployment: Deployment, set: ReplicaSet, revision: number): ReplicaSet => {
   const annotations = annotationsFor(deployment, annotationsOf(set), revision)
   const { minReadySeconds = 0 } = deployment.spec
   if (equal(annotations, annotationsOf(set)) && (set.spec.minReadySeconds ?? 0) === minReadySeconds) return set
@@ -97,8 +97,8 @@ export const annotated = (deployment: Deployment, set: ReplicaSet, revision: num
 }
 
 /** Returns the ReplicaSet with the given replicas and current desired-replicas and max-replicas annotations. */
-export const resized = (deployment: Deployment, set: ReplicaSet, replicas: number): ReplicaSet => {
-  const annotations = { ...annotationsOf(set), ...sized(deployment, margins(deployment).surge) }
+export const withReplicas = (deployment: Deployment, set: ReplicaSet, replicas: number): ReplicaSet => {
+  const annotations = { ...annotationsOf(set), ...replicaAnnotations(deployment, margins(deployment).surge) }
   return set.spec.replicas === replicas && equal(annotations, annotationsOf(set)) ? set
     : { ...set, metadata: { ...set.metadata, annotations }, spec: { ...set.spec, replicas } }
 }
@@ -108,15 +108,16 @@ export const newReplicaSet = (
 ): GivenReplicaSet => {
   const { metadata: { name, namespace }, spec: { minReadySeconds, selector, template } } = deployment
   const labels = { ...template.metadata.labels, [hashLabel]: hash }
-  const chosen: LabelSelector = { ...selector, matchLabels: { ...selector.matchLabels, [hashLabel]: hash } }
+  const hashSelector: LabelSelector = { ...selector, matchLabels: { ...selector.matchLabels, [hashLabel]: hash } }
   return {
     apiVersion: "apps/v1", kind: "ReplicaSet",
     metadata: {
       name: `${name.slice(0, name_max - 1 - hash.length)}-${hash}`,
       namespace, labels, ownerReferences: [ownerReference("deployments", deployment)],
-      annotations: { ...annotationsFor(deployment, {}, revision), ...sized(deployment, margins(deployment).surge) }
+      annotations: { ...annotationsFor(deployment, {}, revision),
+        ...replicaAnnotations(deployment, margins(deployment).surge) }
     },
-    spec: { replicas, selector: chosen, ...(minReadySeconds === undefined ? {} : { minReadySeconds }),
+    spec: { replicas, selector: hashSelector, ...(minReadySeconds === undefined ? {} : { minReadySeconds }),
       template: { ...template, metadata: { ...template.metadata, labels } } }
   }
 }

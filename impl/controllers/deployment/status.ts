@@ -14,7 +14,7 @@ export const hasDeadline = ({ spec }: Deployment): boolean => spec.progressDeadl
 
 export const conditionIn = ({ conditions = [] }: DeploymentStatus, type: string): DeploymentCondition | undefined =>
   conditions.find((one) => one.type === type)
-const without = (status: DeploymentStatus, type: string): DeploymentStatus => {
+const withoutCondition = (status: DeploymentStatus, type: string): DeploymentStatus => {
   const { conditions = [], ...rest } = status
   const others = conditions.filter((one) => one.type !== type)
   return others.length === conditions.length ? status : others.length === 0 ? rest : { ...rest, conditions: others }
@@ -24,7 +24,7 @@ export const withCondition = (status: DeploymentStatus, condition: DeploymentCon
   const before = conditionIn(status, condition.type)
   if (before?.status === condition.status && before.reason === condition.reason) return status
   const since = before?.status === condition.status ? before.lastTransitionTime : condition.lastTransitionTime
-  const { conditions = [] } = without(status, condition.type)
+  const { conditions = [] } = withoutCondition(status, condition.type)
   const updated = since === undefined ? condition : { ...condition, lastTransitionTime: since }
   return { ...status, conditions: [...conditions, updated] }
 }
@@ -32,12 +32,12 @@ const newCondition = (
   type: string, status: "True" | "False" | "Unknown", reason: string, message: string, now_ms: number
 ): DeploymentCondition =>
   ({ type, status, reason, message, lastUpdateTime: timeOf(now_ms), lastTransitionTime: timeOf(now_ms) })
-export const progress = (
+export const progressingCondition = (
   status: "True" | "False" | "Unknown", reason: string, message: string, now_ms: number
 ): DeploymentCondition => newCondition(progressing, status, reason, message, now_ms)
 
-const sum = (sets: ReadonlyArray<ReplicaSet>, of: (set: ReplicaSet) => number | undefined): number =>
-  sets.reduce((total, set) => total + (of(set) ?? 0), 0)
+const sum = (sets: ReadonlyArray<ReplicaSet>, countOf: (set: ReplicaSet) => number | undefined): number =>
+  sets.reduce((total, set) => total + (countOf(set) ?? 0), 0)
 
 /** The status with the replica counts and the Available condition. */
 export const countedStatus = (deployment: Deployment, sets: Sets, now_ms: number): DeploymentStatus => {
@@ -67,7 +67,7 @@ export const isComplete = ({ metadata, spec: { replicas } }: Deployment, status:
   [status.updatedReplicas, status.replicas, status.availableReplicas].every((number) => (number ?? 0) === replicas)
     && (status.observedGeneration ?? 0) >= metadata.generation
 
-const progresses = ({ status: before }: Deployment, after: DeploymentStatus): boolean => {
+const hasProgressed = ({ status: before }: Deployment, after: DeploymentStatus): boolean => {
   const old = ({ replicas = 0, updatedReplicas = 0 }: DeploymentStatus): number => replicas - updatedReplicas
   return (after.updatedReplicas ?? 0) > (before.updatedReplicas ?? 0) || old(after) < old(before)
     || (after.readyReplicas ?? 0) > (before.readyReplicas ?? 0)
@@ -75,7 +75,8 @@ const progresses = ({ status: before }: Deployment, after: DeploymentStatus): bo
 }
 
 /** Time left until the progress deadline. Undefined if no deadline applies. */
-export const overdueIn_ms = (deployment: Deployment, status: DeploymentStatus, now_ms: number): number | undefined => {
+export const progressDeadlineIn_ms =
+  (deployment: Deployment, status: DeploymentStatus, now_ms: number): number | undefined => {
   const condition = conditionIn(status, progressing)
   const since = condition?.lastUpdateTime
   if (!hasDeadline(deployment) || condition === undefined || since === undefined || since === null) return undefined
@@ -91,16 +92,17 @@ const withProgress = (
   if (isOver) return status
   if (isComplete(deployment, status)) {
     return withCondition(status,
-      progress("True", "NewReplicaSetAvailable", `${name} has successfully progressed.`, now_ms))
+      progressingCondition("True", "NewReplicaSetAvailable", `${name} has successfully progressed.`, now_ms))
   }
-  if (progresses(deployment, status)) {
-    const condition = progress("True", "ReplicaSetUpdated", `${name} is progressing.`, now_ms)
+  if (hasProgressed(deployment, status)) {
+    const condition = progressingCondition("True", "ReplicaSetUpdated", `${name} is progressing.`, now_ms)
     const since = before?.status === "True" ? before.lastTransitionTime : undefined
-    return withCondition(without(status, progressing),
+    return withCondition(withoutCondition(status, progressing),
       since === undefined ? condition : { ...condition, lastTransitionTime: since })
   }
-  return (overdueIn_ms(deployment, status, now_ms) ?? 1) >= 0 ? status
-    : withCondition(status, progress("False", "ProgressDeadlineExceeded", `${name} has timed out progressing.`, now_ms))
+  return (progressDeadlineIn_ms(deployment, status, now_ms) ?? 1) >= 0 ? status
+    : withCondition(status,
+      progressingCondition("False", "ProgressDeadlineExceeded", `${name} has timed out progressing.`, now_ms))
 }
 
 /** Like `countedStatus`, with the Progressing and ReplicaFailure conditions. */
@@ -109,10 +111,10 @@ export const rolloutStatus = (deployment: Deployment, sets: Sets, now_ms: number
   const name = sets.current === undefined ? `Deployment "${deployment.metadata.name}"`
     : `ReplicaSet "${sets.current.metadata.name}"`
   const status = hasDeadline(deployment) ? withProgress(deployment, counted, name, now_ms)
-    : without(counted, progressing)
+    : withoutCondition(counted, progressing)
   const failure = [...sets.current === undefined ? [] : [sets.current], ...sets.old]
     .flatMap((set) => set.status.conditions ?? []).find(({ type }) => type === "ReplicaFailure")
-  if (failure === undefined) return without(status, "ReplicaFailure")
+  if (failure === undefined) return withoutCondition(status, "ReplicaFailure")
   const since = failure.lastTransitionTime
   return withCondition(status, { ...failure, ...(since === undefined ? {} : { lastUpdateTime: since }) })
 }

@@ -40,13 +40,13 @@ const disruptedOf = (budget: Budget, pods: ReadonlyArray<Pod>, now_ms: number): 
 
 const isHealthy = (pod: Pod): boolean => pod.metadata.deletionTimestamp === undefined && isReady(pod)
 
-export interface Counted {
+export interface ComputedStatus {
   readonly status: Budget["status"]
   readonly again_ms: number | undefined
 }
-export const counted = (
+export const computeStatus = (
   budget: Budget, pods: ReadonlyArray<Pod>, expected: number, now_ms: number
-): Counted => {
+): ComputedStatus => {
   // A budget with neither field expects no pods, so it allows no disruption.
   const expectedPods = (budget.spec.maxUnavailable ?? budget.spec.minAvailable) === undefined ? 0 : expected
   const { again_ms, pods: disruptedPods } = disruptedOf(budget, pods, now_ms)

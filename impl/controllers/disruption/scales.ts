@@ -59,14 +59,14 @@ export const scaleOf = (
   pods: ReadonlyArray<Pod>, view: Informers["Service"], client: Client["Service"]
 ): Effect.Effect<number, ApiError | Uncounted> => Effect.gen(function* () {
   const scales = new Map<string, number>()
-  const known = new Set<string>()
+  const countedOwners = new Set<string>()
   for (const pod of pods) {
     const { metadata: { name, namespace } } = pod
     const reference = controllerOf(pod)
-    if (reference === undefined || known.has(reference.uid)) continue
+    if (reference === undefined || countedOwners.has(reference.uid)) continue
     const scale = cachedScale(view, namespace, reference) ?? (yield* liveScale(client, namespace, reference))
     if (scale === undefined) return yield* Effect.fail(new Uncounted(`found no controllers for pod "${name}"`))
-    known.add(reference.uid)
+    countedOwners.add(reference.uid)
     scales.set(scale.uid, scale.replicas)
   }
   return [...scales.values()].reduce((total, replicas) => total + replicas, 0)

@@ -67,13 +67,13 @@ const endpointOf = (service: Service, pod: Pod, node: Node | undefined, family: 
   }
 }
 
-/** Groups the endpoints by ports. `lost` lists the pods that were skipped because their Node is unknown. */
+/** Groups the endpoints by ports. `podsWithoutNode` lists the pods that were skipped because their Node is unknown. */
 export const groupsOf = (
   service: Service, pods: Iterable<Pod>, nodeOf: (name: string) => Node | undefined
-): { readonly groups: ReadonlyMap<string, Group>; readonly lost: ReadonlyArray<Pod> } => {
+): { readonly groups: ReadonlyMap<string, Group>; readonly podsWithoutNode: ReadonlyArray<Pod> } => {
   const family = familyOf(service)
   const groups = new Map<string, Group>()
-  const lost: Array<Pod> = []
+  const podsWithoutNode: Array<Pod> = []
   for (const pod of pods) {
     if (isOver(pod) || (pod.status.podIPs ?? []).length === 0) continue
     const ports = portsOf(service, pod)
@@ -82,11 +82,11 @@ export const groupsOf = (
     if (group === undefined) groups.set(key, group = { ports, endpoints: new Map() })
     const node = nodeOf(pod.spec.nodeName ?? "")
     if (node === undefined && service.spec.publishNotReadyAddresses !== true) {
-      lost.push(pod)
+      podsWithoutNode.push(pod)
       continue
     }
     const endpoint = endpointOf(service, pod, node, family)
     if (endpoint.addresses.length > 0) group.endpoints.set(identityOf(endpoint), endpoint)
   }
-  return { groups, lost }
+  return { groups, podsWithoutNode }
 }

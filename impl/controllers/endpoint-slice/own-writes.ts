@@ -17,8 +17,8 @@ export const serviceOf = ({ metadata: { labels = {}, namespace } }: EndpointSlic
   `${namespace}/${labels[serviceName] ?? ""}`
 
 export class OwnWrites {
-  /** By Service, then by UID. */
-  readonly #known = new Map<string, Map<string, Awaited>>()
+  /** The awaited writes, by Service key and then by slice UID. */
+  readonly #byService = new Map<string, Map<string, Awaited>>()
 
   wrote(slice: EndpointSlice): void {
     const { generation, resourceVersion, uid } = slice.metadata
@@ -28,40 +28,40 @@ export class OwnWrites {
     this.#of(slice).set(slice.metadata.uid, "gone")
   }
   forget(service: string): void {
-    this.#known.delete(service)
+    this.#byService.delete(service)
   }
 
   /** Whether the cached slice predates the controller's last write or deletion of it. */
   isOlder({ metadata: { generation, uid } }: EndpointSlice, service: string): boolean {
-    const awaited = this.#known.get(service)?.get(uid)
+    const awaited = this.#byService.get(service)?.get(uid)
     return awaited !== undefined && (awaited === "gone" || awaited.generation > generation)
   }
   /** Whether a written slice is missing from the cache because the informer has not reached its revision. */
-  lacks(slices: ReadonlyArray<EndpointSlice>, service: string, shown: number): boolean {
-    const isThere = (uid: string): boolean => slices.some(({ metadata }) => metadata.uid === uid)
-    for (const [uid, awaited] of this.#known.get(service) ?? []) {
-      if (awaited !== "gone" && awaited.revision > shown && !isThere(uid)) return true
+  lacks(slices: ReadonlyArray<EndpointSlice>, service: string, cacheRevision: number): boolean {
+    const isCached = (uid: string): boolean => slices.some(({ metadata }) => metadata.uid === uid)
+    for (const [uid, awaited] of this.#byService.get(service) ?? []) {
+      if (awaited !== "gone" && awaited.revision > cacheRevision && !isCached(uid)) return true
     }
     return false
   }
 
   /** Whether another client created or modified the slice. */
-  isNews(slice: EndpointSlice): boolean {
-    const awaited = this.#known.get(serviceOf(slice))?.get(slice.metadata.uid)
+  isExternalChange(slice: EndpointSlice): boolean {
+    const awaited = this.#byService.get(serviceOf(slice))?.get(slice.metadata.uid)
     return awaited === undefined || awaited === "gone" || slice.metadata.generation > awaited.generation
   }
   /** Forgets a deleted slice. Returns what was expected of it, or undefined if this leader never wrote it. */
   ended(slice: EndpointSlice): Awaited | undefined {
-    const known = this.#known.get(serviceOf(slice))
-    const awaited = known?.get(slice.metadata.uid)
-    known?.delete(slice.metadata.uid)
+    const byUid = this.#byService.get(serviceOf(slice))
+    const awaited = byUid?.get(slice.metadata.uid)
+    byUid?.delete(slice.metadata.uid)
     return awaited
   }
 
   #of(slice: EndpointSlice): Map<string, Awaited> {
     const service = serviceOf(slice)
-    let known = this.#known.get(service)
-    if (known === undefined) this.#known.set(service, known = new Map())
-    return known
+    let byUid = this.#byService.get(service)
+    if (byUid === undefined) this.#byService.set(service, byUid = new Map())
+    return byUid
   }
 }

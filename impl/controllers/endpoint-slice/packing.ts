@@ -15,7 +15,7 @@ import type { Service } from "#model/objects/service.ts"
 
 export const managedBy = "endpointslice.kubernetes.io/managed-by"
 export const serviceName = "kubernetes.io/service-name"
-const isHeadless = "service.kubernetes.io/headless"
+const headlessLabel = "service.kubernetes.io/headless"
 export const controllerName = "endpointslice-controller.k8s.io"
 
 export interface Changes {
@@ -27,11 +27,11 @@ export interface Changes {
 
 const endpointsIn = ({ endpoints }: EndpointSlice): ReadonlyArray<Endpoint> => endpoints ?? []
 
-const reserved: ReadonlySet<string> = new Set([managedBy, serviceName, isHeadless])
-const without = (labels: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> =>
+const reserved: ReadonlySet<string> = new Set([managedBy, serviceName, headlessLabel])
+const withoutReserved = (labels: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(labels).filter(([key]) => !reserved.has(key)))
 const labelsFor = ({ metadata: { labels, name }, spec: { clusterIP = "" } }: Service) => ({
-  ...without(labels), ...(clusterIP === "" || clusterIP === "None" ? { [isHeadless]: "" } : {}),
+  ...withoutReserved(labels), ...(clusterIP === "" || clusterIP === "None" ? { [headlessLabel]: "" } : {}),
   [serviceName]: name, [managedBy]: controllerName
 })
 
@@ -51,25 +51,25 @@ interface Draft {
   isChanged: boolean
 }
 
-/** Keeps and refreshes the slice's endpoints that are still desired, and removes them from `wanted`. */
-const kept = (slice: EndpointSlice, wanted: Map<string, Endpoint>): Draft => {
+/** Keeps and refreshes the slice's endpoints that are still desired, and removes them from `desired`. */
+const draftOf = (slice: EndpointSlice, desired: Map<string, Endpoint>): Draft => {
   const endpoints: Array<Endpoint> = []
   let isChanged = false
   for (const endpoint of endpointsIn(slice)) {
     const identity = identityOf(endpoint)
-    const now = wanted.get(identity)
-    wanted.delete(identity)
-    if (now !== undefined) endpoints.push(now)
-    isChanged ||= now === undefined || !equal(now, endpoint)
+    const desiredEndpoint = desired.get(identity)
+    desired.delete(identity)
+    if (desiredEndpoint !== undefined) endpoints.push(desiredEndpoint)
+    isChanged ||= desiredEndpoint === undefined || !equal(desiredEndpoint, endpoint)
   }
   return { slice, endpoints, isChanged }
 }
 
-const fill = (endpoints: Array<Endpoint>, wanted: Map<string, Endpoint>, max: number): void => {
-  for (const [identity, endpoint] of wanted) {
+const fill = (endpoints: Array<Endpoint>, desired: Map<string, Endpoint>, max: number): void => {
+  for (const [identity, endpoint] of desired) {
     if (endpoints.length >= max) return
     endpoints.push(endpoint)
-    wanted.delete(identity)
+    desired.delete(identity)
   }
 }
 
@@ -86,25 +86,26 @@ interface Packed {
 const packGroup = (
   service: Service, group: Group, slices: ReadonlyArray<EndpointSlice>, max: number, packed: Packed
 ): void => {
-  const wanted = new Map(group.endpoints)
+  const desired = new Map(group.endpoints)
   const labels = labelsFor(service)
-  const drafts = slices.map((slice) => kept(slice, wanted))
+  const drafts = slices.map((slice) => draftOf(slice, desired))
   const isEmptied = ({ endpoints, isChanged }: Draft): boolean => isChanged && endpoints.length === 0
   packed.deletes.push(...drafts.filter(isEmptied).map(({ slice }) => slice))
-  const staying = drafts.filter((draft) => !isEmptied(draft))
-  for (const draft of staying) draft.isChanged ||= !equal(without(draft.slice.metadata.labels), without(labels))
-  const changed = staying.filter(({ isChanged }) => isChanged)
+  const remainingDrafts = drafts.filter((draft) => !isEmptied(draft))
+  for (const draft of remainingDrafts) draft.isChanged ||= !equal(withoutReserved(draft.slice.metadata.labels),
+    withoutReserved(labels))
+  const changed = remainingDrafts.filter(({ isChanged }) => isChanged)
   for (const { endpoints } of changed.toSorted((a, b) => b.endpoints.length - a.endpoints.length)) {
-    fill(endpoints, wanted, max)
+    fill(endpoints, desired, max)
   }
-  while (wanted.size > 0) {
-    const target = wanted.size < max ? sliceWithCapacity(wanted.size, staying, max) : undefined
+  while (desired.size > 0) {
+    const target = desired.size < max ? sliceWithCapacity(desired.size, remainingDrafts, max) : undefined
     const endpoints = target?.endpoints ?? []
-    fill(endpoints, wanted, max)
+    fill(endpoints, desired, max)
     if (target === undefined) packed.creates.push(sliceFor(service, group, endpoints))
     else target.isChanged = true
   }
-  for (const { endpoints, isChanged, slice } of staying) {
+  for (const { endpoints, isChanged, slice } of remainingDrafts) {
     if (isChanged) packed.updates.push({ ...slice, metadata: { ...slice.metadata, labels }, endpoints })
   }
 }
@@ -114,16 +115,16 @@ const isPlaceholder = (service: Service, { addressType, endpoints, metadata, por
   && equal(metadata.labels, labelsFor(service))
 
 /** Merges a deletion and a creation into one update, which saves a write and leaves no gap in the endpoints. */
-const paired = (
+const reuseDeletedSlices = (
   service: Service, { creates, deletes, updates }: Packed, isOwn: (slice: EndpointSlice) => boolean
 ): Changes => {
-  const left: Array<EndpointSlice> = []
+  const remainingDeletes: Array<EndpointSlice> = []
   for (const slice of deletes) {
     const replacement = isOwn(slice) && slice.addressType === familyOf(service) ? creates.pop() : undefined
-    if (replacement === undefined) left.push(slice)
+    if (replacement === undefined) remainingDeletes.push(slice)
     else updates.push({ ...replacement, metadata: { ...replacement.metadata, name: slice.metadata.name } })
   }
-  return { creates, updates, deletes: left }
+  return { creates, updates, deletes: remainingDeletes }
 }
 
 /** `isOwn`: whether a slice belongs to this Service rather than to an earlier one of the same name. */
@@ -148,5 +149,5 @@ export const pack = (
     }
     packed.creates.push(sliceFor(service, { ports: [] }, []))
   }
-  return paired(service, packed, isOwn)
+  return reuseDeletedSlices(service, packed, isOwn)
 }

@@ -7,7 +7,7 @@
 import type { Pod } from "#model/objects/pod.ts"
 import type { Service } from "#model/objects/service.ts"
 
-interface Seen {
+interface Timestamps {
   readonly service: string
   /** The lastTransitionTime of the Ready condition, by pod name. */
   readonly pods: ReadonlyMap<string, string>
@@ -15,26 +15,26 @@ interface Seen {
 
 /** Timestamps are RFC 3339 strings with a resolution of one second, so they compare as strings. */
 export class TriggerTimes {
-  readonly #seen = new Map<string, Seen>()
+  readonly #lastSynced = new Map<string, Timestamps>()
 
   /** Returns the trigger time, or undefined if no timestamp has advanced since the previous sync. */
   of(key: string, { metadata: { creationTimestamp } }: Service, pods: Iterable<Pod>): string | undefined {
-    const before = this.#seen.get(key)
+    const before = this.#lastSynced.get(key)
     const timestamps = new Map<string, string>()
-    const fresh: Array<string> = []
+    const newTimestamps: Array<string> = []
     for (const { metadata: { name }, status: { conditions } } of pods) {
       const timestamp = conditions?.find(({ type }) => type === "Ready")?.lastTransitionTime ?? ""
       if (timestamp === "") continue
       timestamps.set(name, timestamp)
-      if (timestamp > (before?.pods.get(name) ?? "")) fresh.push(timestamp)
+      if (timestamp > (before?.pods.get(name) ?? "")) newTimestamps.push(timestamp)
     }
-    this.#seen.set(key, { service: creationTimestamp, pods: timestamps })
+    this.#lastSynced.set(key, { service: creationTimestamp, pods: timestamps })
     if (before === undefined) return creationTimestamp
-    if (creationTimestamp > before.service) fresh.push(creationTimestamp)
-    return fresh.toSorted()[0]
+    if (creationTimestamp > before.service) newTimestamps.push(creationTimestamp)
+    return newTimestamps.toSorted()[0]
   }
 
   forget(key: string): void {
-    this.#seen.delete(key)
+    this.#lastSynced.delete(key)
   }
 }

@@ -9,7 +9,7 @@ import { absentOwners_max } from "#model/limits/controllers/garbage-collector.ts
 export class AbsentOwners {
   readonly #identify: (identity: Identity) => string
   /** The least recently used first. */
-  readonly #known = new Set<string>()
+  readonly #keys = new Set<string>()
 
   constructor(identify: (identity: Identity) => string) {
     this.#identify = identify
@@ -17,14 +17,14 @@ export class AbsentOwners {
 
   add(identity: Identity): void {
     const name = this.#identify(identity)
-    this.#known.delete(name)
-    this.#known.add(name)
-    if (this.#known.size > absentOwners_max) for (const oldest of this.#known) return void this.#known.delete(oldest)
+    this.#keys.delete(name)
+    this.#keys.add(name)
+    if (this.#keys.size > absentOwners_max) for (const oldest of this.#keys) return void this.#keys.delete(oldest)
   }
 
   has(identity: Identity): boolean {
-    const isKnown = this.#known.has(this.#identify(identity))
-    if (isKnown) this.add(identity)
-    return isKnown
+    const isAbsent = this.#keys.has(this.#identify(identity))
+    if (isAbsent) this.add(identity)
+    return isAbsent
   }
 }

@@ -66,8 +66,8 @@ export const resourceOf = ({ apiVersion, kind }: Pick<Identity, "apiVersion" | "
 /** Resolves an owner reference of a dependent in `namespace` to the owner's identity. */
 export const ownerIdentity = ({ apiVersion, kind, name, uid }: OwnerReference, namespace: string): Identity => {
   const resource = resourceOf({ apiVersion, kind })
-  const isClustered = resource !== undefined && !kinds[resource].namespaced
-  return { apiVersion, kind, name, uid, namespace: isClustered ? "" : namespace }
+  const isClusterScoped = resource !== undefined && !kinds[resource].namespaced
+  return { apiVersion, kind, name, uid, namespace: isClusterScoped ? "" : namespace }
 }
 const identityOf = (resource: Resource, { metadata: { name, namespace = "", uid } }: ApiObject): Identity =>
   ({ apiVersion: apiVersionOf(kinds[resource]), kind: kinds[resource].kind, name, namespace, uid })
@@ -76,7 +76,7 @@ const isBlocking = ({ blockOwnerDeletion }: OwnerReference): boolean => blockOwn
 export const blockingDependents = ({ dependents, identity: { uid } }: Node): ReadonlyArray<Node> =>
   [...dependents].filter(({ owners }) => owners.some((owner) => owner.uid === uid && isBlocking(owner)))
 
-const none: ReadonlyArray<OwnerReference> = []
+const noOwners: ReadonlyArray<OwnerReference> = []
 
 export class Graph {
   readonly #nodes = new Map<string, Node>()
@@ -98,7 +98,7 @@ export class Graph {
       this.deleted(before)
       before = undefined
     }
-    const { deletionTimestamp, ownerReferences: owners = none, uid } = object.metadata
+    const { deletionTimestamp, ownerReferences: owners = noOwners, uid } = object.metadata
     let node = this.#nodes.get(uid)
     if (node === undefined) {
       node = { identity: identityOf(resource, object), isVirtual: false, owners, dependents: new Set(),
@@ -135,13 +135,13 @@ export class Graph {
     const node = this.#nodes.get(identity.uid)
     if (node === undefined) return false
     const isSame = this.#hasIdentity(node, identity)
-    const [agreeing, others] = this.#partition(node, identity)
+    const [matchingDependents, others] = this.#partition(node, identity)
     if (node.isVirtual ? others.length === 0 : isSame) {
       this.#remove(node)
       return false
     }
-    if (agreeing.length > 0) this.#callbacks.absent(identity)
-    agreeing.forEach(this.#callbacks.attemptToDelete)
+    if (matchingDependents.length > 0) this.#callbacks.absent(identity)
+    matchingDependents.forEach(this.#callbacks.attemptToDelete)
     if (!node.isVirtual || !isSame) return false
     node.identity = this.#nextIdentity(node, others)
     this.#callbacks.supposed(node)
@@ -187,7 +187,7 @@ export class Graph {
     for (const reference of owners) {
       let owner = this.#nodes.get(reference.uid)
       if (owner === undefined) {
-        owner = { identity: ownerIdentity(reference, node.identity.namespace), isVirtual: true, owners: none,
+        owner = { identity: ownerIdentity(reference, node.identity.namespace), isVirtual: true, owners: noOwners,
           dependents: new Set([node]), isBeingDeleted: false, isDeletingDependents: false }
         this.#nodes.set(reference.uid, owner)
         this.#callbacks.supposed(owner)
@@ -210,9 +210,10 @@ export class Graph {
     const isIn = (all: ReadonlyArray<OwnerReference>) => ({ uid }: OwnerReference): boolean =>
       all.some((other) => other.uid === uid)
     for (const owner of before) {
-      const now = owners.find(({ uid }) => uid === owner.uid)
-      const free = isBlocking(owner) && (now === undefined || !isBlocking(now)) ? this.#nodes.get(owner.uid) : undefined
-      if (free !== undefined) this.#callbacks.attemptToDelete(free)
+      const current = owners.find(({ uid }) => uid === owner.uid)
+      const unblockedOwner = isBlocking(owner) && (current === undefined || !isBlocking(current))
+        ? this.#nodes.get(owner.uid) : undefined
+      if (unblockedOwner !== undefined) this.#callbacks.attemptToDelete(unblockedOwner)
     }
     node.owners = owners
     this.#leave(node, before.filter((owner) => !isIn(owners)(owner)))

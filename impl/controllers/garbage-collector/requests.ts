@@ -38,11 +38,11 @@ export type Writing = Pick<Sync<Resource>, "write">
 
 export class Requests {
   readonly #client: Client["Service"]
-  readonly #get: (...of: [resource: Resource, namespace: string, name: string]) => Effect.Effect<ApiObject, ApiError>
+  readonly #get: (...args: [resource: Resource, namespace: string, name: string]) => Effect.Effect<ApiObject, ApiError>
 
   constructor(on: Services, { get }: Parts) {
     this.#client = on.client
-    this.#get = (...of) => get(on, ...of)
+    this.#get = (...args) => get(on, ...args)
   }
 
   /** Reads the live object. Returns undefined if it does not exist or has another UID. */
@@ -57,52 +57,52 @@ export class Requests {
   }
 
   /** Deletes the object. After a conflict, retries only if its UID and owner references are unchanged. */
-  delete(by: Writing, { metadata }: ApiObject, identity: Identity, propagationPolicy: PropagationPolicy) {
+  delete(writer: Writing, { metadata }: ApiObject, identity: Identity, propagationPolicy: PropagationPolicy) {
     const resource = resourceOf(identity)!
     const { name, namespace = "", ownerReferences, resourceVersion, uid } = metadata
     const remove = (preconditions: { readonly uid: string; readonly resourceVersion?: string }) =>
-      by.write({ verb: "delete", resource, uid },
+      writer.write({ verb: "delete", resource, uid },
         this.#client.delete(resource, namespace, name, { preconditions, propagationPolicy }))
     return Effect.catchTag(remove({ uid, resourceVersion }), "Conflict", (conflict) =>
-      Effect.flatMap(this.#client.get(resource, namespace, name), (now) =>
-        now.metadata.uid === uid && equal(now.metadata.ownerReferences, ownerReferences)
+      Effect.flatMap(this.#client.get(resource, namespace, name), (current) =>
+        current.metadata.uid === uid && equal(current.metadata.ownerReferences, ownerReferences)
           ? remove({ uid }) : Effect.fail(conflict)))
   }
 
   /** Removes the references to these owner UIDs, if present. */
-  detach(by: Writing, identity: Identity, owners: ReadonlyArray<string>): Effect.Effect<void, ApiError> {
+  detach(writer: Writing, identity: Identity, owners: ReadonlyArray<string>): Effect.Effect<void, ApiError> {
     const ownerReferences = owners.map((uid) => ({ $patch: "delete", uid }))
-    return this.#patch(by, identity, { uid: identity.uid, ownerReferences }, "strategic")
+    return this.#patch(writer, identity, { uid: identity.uid, ownerReferences }, "strategic")
   }
 
   /** Sets blockOwnerDeletion to false on the object's blocking owner references. */
-  unblock(by: Writing, identity: Identity, owners: ReadonlyArray<OwnerReference>): Effect.Effect<void, ApiError> {
+  unblock(writer: Writing, identity: Identity, owners: ReadonlyArray<OwnerReference>): Effect.Effect<void, ApiError> {
     const ownerReferences = owners.filter(({ blockOwnerDeletion }) => blockOwnerDeletion === true)
       .map((owner) => ({ ...owner, blockOwnerDeletion: false }))
-    return this.#patch(by, identity, { uid: identity.uid, ownerReferences }, "strategic")
+    return this.#patch(writer, identity, { uid: identity.uid, ownerReferences }, "strategic")
   }
 
   /** Removes the finalizer, retrying on conflicts. Succeeds if the object is already gone. */
-  release(by: Writing, identity: Identity, finalizer: string): Effect.Effect<void, Failure> {
+  release(writer: Writing, identity: Identity, finalizer: string): Effect.Effect<void, Failure> {
     return Effect.gen({ self: this }, function*() {
       for (let tries = 1, wait_ms = releaseBackoff_ms; ; tries++, wait_ms *= 5) {
         const owner = yield* this.live(identity)
         const { finalizers = [], resourceVersion } = owner?.metadata ?? {}
         if (!finalizers.includes(finalizer)) return
         const others = finalizers.filter((one) => one !== finalizer)
-        const done = yield* Effect.result(
-          this.#patch(by, identity, { resourceVersion, finalizers: others }, "merge"))
-        if (done._tag === "Success" || done.failure._tag === "NotFound") return
-        if (done.failure._tag !== "Conflict" || tries >= releaseTries_max) return yield* Effect.fail(done.failure)
+        const result = yield* Effect.result(
+          this.#patch(writer, identity, { resourceVersion, finalizers: others }, "merge"))
+        if (result._tag === "Success" || result.failure._tag === "NotFound") return
+        if (result.failure._tag !== "Conflict" || tries >= releaseTries_max) return yield* Effect.fail(result.failure)
         yield* Effect.sleep(wait_ms)
       }
     })
   }
 
-  #patch(by: Writing, identity: Identity, metadata: object, type: PatchType): Effect.Effect<void, ApiError> {
+  #patch(writer: Writing, identity: Identity, metadata: object, type: PatchType): Effect.Effect<void, ApiError> {
     const { name, namespace, uid } = identity
     const resource = resourceOf(identity)!
-    return Effect.asVoid(by.write({ verb: "patch", resource, uid },
+    return Effect.asVoid(writer.write({ verb: "patch", resource, uid },
       this.#client.patch(resource, namespace, name, { metadata }, type)))
   }
 }

@@ -10,20 +10,22 @@ import type { Pod } from "#model/objects/pod.ts"
 
 export interface BackOff {
   readonly failures: number
+  /** When the last failed pod finished. */
   readonly last_ms: number
 }
-export const none: BackOff = { failures: 0, last_ms: 0 }
+export const noBackOff: BackOff = { failures: 0, last_ms: 0 }
 
 /** Returns the back-off state after these pods have finished. */
-export const after = (before: BackOff, succeeded: ReadonlyArray<Pod>, failed: ReadonlyArray<Pod>): BackOff => {
+export const updateBackOff = (before: BackOff, succeeded: ReadonlyArray<Pod>, failed: ReadonlyArray<Pod>): BackOff => {
   const lastSuccess_ms = Math.max(-Infinity, ...succeeded.map(endedAt_ms))
-  const later = failed.map(endedAt_ms).filter((at_ms) => at_ms > lastSuccess_ms)
-  const since = succeeded.length === 0 ? before : none
-  return later.length === 0 ? since : { failures: since.failures + later.length, last_ms: Math.max(...later) }
+  const newFailureTimes = failed.map(endedAt_ms).filter((at_ms) => at_ms > lastSuccess_ms)
+  const base = succeeded.length === 0 ? before : noBackOff
+  return newFailureTimes.length === 0 ? base
+    : { failures: base.failures + newFailureTimes.length, last_ms: Math.max(...newFailureTimes) }
 }
 
-/** The remaining delay; 0 if there were no failures. */
-export const left_ms = ({ failures, last_ms }: BackOff, now_ms: number): number => {
-  const whole_ms = exponentialBackoff_ms(limits.podBackOff_ms, limits.podBackOff_ms_max, failures - 1)
-  return Math.max(0, last_ms + whole_ms - now_ms)
+/** The time until the next pod may be created; 0 if there were no failures. */
+export const backoffRemaining_ms = ({ failures, last_ms }: BackOff, now_ms: number): number => {
+  const backoff_ms = exponentialBackoff_ms(limits.podBackOff_ms, limits.podBackOff_ms_max, failures - 1)
+  return Math.max(0, last_ms + backoff_ms - now_ms)
 }

@@ -36,36 +36,39 @@ const hasRestartedTooOften = ({ spec }: Job, pods: ReadonlyArray<Pod>): boolean 
 }
 
 /** Time left until activeDeadlineSeconds; Infinity if it is unset or the Job is suspended. The first sync starts it. */
-export const deadline_ms = ({ spec, status }: Job, now_ms: number): number =>
+export const activeDeadlineIn_ms = ({ spec, status }: Job, now_ms: number): number =>
   spec.activeDeadlineSeconds === undefined || spec.suspend ? Infinity
     : spec.activeDeadlineSeconds * 1_000 - (status.startTime === undefined ? 0 : now_ms - millisOf(status.startTime))
 
-const failure = (job: Job, { completed, failed, failedIndexes, pods }: Tally, now_ms: number):
+const failureReasonOf = (job: Job, { completed, failed, failedIndexes, pods }: Tally, now_ms: number):
   readonly [reason: string, message: string] | undefined => {
   const { backoffLimit, completions = 0, maxFailedIndexes } = job.spec
-  const policy = pods.filter((pod) => hasFailed(job, pod)).map((pod) => failureOf(job, pod).message)
+  const policyMessage = pods.filter((pod) => hasFailed(job, pod)).map((pod) => failureOf(job, pod).message)
     .find((message) => message !== undefined)
-  if (policy !== undefined) return ["PodFailurePolicy", policy]
+  if (policyMessage !== undefined) return ["PodFailurePolicy", policyMessage]
   if (failed > backoffLimit || hasRestartedTooOften(job, pods)) {
     return ["BackoffLimitExceeded", "Job has reached the specified backoff limit"]
   }
-  if (deadline_ms(job, now_ms) <= 0) return ["DeadlineExceeded", "Job was active longer than specified deadline"]
-  const ended = failedIndexes?.size ?? 0
-  if (ended > (maxFailedIndexes ?? Infinity)) {
+  if (activeDeadlineIn_ms(job, now_ms) <= 0) return ["DeadlineExceeded",
+    "Job was active longer than specified deadline"]
+  const failedIndexCount = failedIndexes?.size ?? 0
+  if (failedIndexCount > (maxFailedIndexes ?? Infinity)) {
     return ["MaxFailedIndexesExceeded", "Job has exceeded the specified maximal number of failed indexes"]
   }
-  return ended > 0 && ended + completed.size >= completions ? ["FailedIndexes", "Job has failed indexes"] : undefined
+  return failedIndexCount > 0 && failedIndexCount + completed.size >= completions
+    ? ["FailedIndexes", "Job has failed indexes"] : undefined
 }
 
 /** Undefined while the Job has neither succeeded nor failed. */
 export const outcomeOf = (job: Job, tally: Tally, now_ms: number): Outcome | undefined => {
-  const known = (type: Type) => job.status.conditions?.find((one) => one.type === type && one.status === "True")
-  const success = known("SuccessCriteriaMet")
+  const trueCondition = (type: Type) => job.status.conditions?.find((one) => one.type === type && one.status === "True")
+  const success = trueCondition("SuccessCriteriaMet")
   if (success !== undefined) return success as Outcome
-  const target = known("FailureTarget")
+  const target = trueCondition("FailureTarget")
   if (target !== undefined) return terminalCondition(target, "Failed", now_ms)
-  const failed = failure(job, tally, now_ms)
+  const failed = failureReasonOf(job, tally, now_ms)
   if (failed !== undefined) return condition("FailureTarget", "True", ...failed, now_ms)
-  const met = successOf(job, tally.completed)
-  return met === undefined ? undefined : condition("SuccessCriteriaMet", "True", "SuccessPolicy", met, now_ms)
+  const successMessage = successOf(job, tally.completed)
+  return successMessage === undefined ? undefined
+    : condition("SuccessCriteriaMet", "True", "SuccessPolicy", successMessage, now_ms)
 }

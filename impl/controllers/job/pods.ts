@@ -36,18 +36,19 @@ export const failuresBefore = (pod: Pod): number => numberIn(pod, failuresAnnota
 export const ignoredBefore = (pod: Pod): number => numberIn(pod, ignoredAnnotation) || 0
 
 /** The latest finish time of the containers. NaN if one may still be running; -Infinity if there are none. */
-const lastOf_ms = (containers: ReadonlyArray<ContainerStatus>): number =>
+const lastFinishedAt_ms = (containers: ReadonlyArray<ContainerStatus>): number =>
   Math.max(...containers.map(({ state }) => state.terminated?.finishedAt ? millisOf(state.terminated.finishedAt) : NaN))
 
 /** The pod's finish time: from its containers, else when it became unready, else when it was deleted or created. */
 export const endedAt_ms = ({ metadata, spec, status }: Pod): number => {
   const { containerStatuses = [], initContainerStatuses = [] } = status
   const sidecars = sidecarsOf(spec).map(({ name }) => name)
-  const ended_ms = Math.max(lastOf_ms(containerStatuses) || -Infinity,
-    lastOf_ms(initContainerStatuses.filter(({ name }) => sidecars.includes(name))))
+  const ended_ms = Math.max(lastFinishedAt_ms(containerStatuses) || -Infinity,
+    lastFinishedAt_ms(initContainerStatuses.filter(({ name }) => sidecars.includes(name))))
   if (Number.isFinite(ended_ms)) return ended_ms
-  const unready = status.conditions?.find((one) => one.type === "Ready" && one.status === "False")?.lastTransitionTime
-  if (unready) return millisOf(unready)
+  const unreadySince =
+    status.conditions?.find((one) => one.type === "Ready" && one.status === "False")?.lastTransitionTime
+  if (unreadySince) return millisOf(unreadySince)
   const { creationTimestamp, deletionGracePeriodSeconds = 0, deletionTimestamp } = metadata
   return deletionTimestamp === undefined ? millisOf(creationTimestamp)
     : millisOf(deletionTimestamp) - deletionGracePeriodSeconds * 1_000

@@ -14,7 +14,7 @@ export interface Failure {
   /** Set if the whole Job fails, with the reason. */
   readonly message?: string
 }
-const usual: Failure = { action: "Count", counts: true }
+const defaultFailure: Failure = { action: "Count", counts: true }
 
 const byExitCode = (
   { metadata, status }: Pod, { containerName, operator, values }: NonNullable<Rule["onExitCodes"]>
@@ -29,7 +29,7 @@ const byExitCode = (
 }
 const byCondition = ({ metadata, status }: Pod, { onPodConditions = [] }: Rule): string | undefined => {
   const found = status.conditions?.find((one) =>
-    onPodConditions.some((asked) => asked.type === one.type && asked.status === one.status))
+    onPodConditions.some((pattern) => pattern.type === one.type && pattern.status === one.status))
   return found === undefined ? undefined : `Pod ${metadata.namespace}/${metadata.name} has condition ${found.type}`
 }
 
@@ -37,22 +37,24 @@ const byCondition = ({ metadata, status }: Pod, { onPodConditions = [] }: Rule):
 export const failureOf = ({ spec: { podFailurePolicy } }: Job, pod: Pod): Failure => {
   for (const [i, rule] of (podFailurePolicy?.rules ?? []).entries()) {
     const { action } = rule
-    const why = rule.onExitCodes === undefined ? byCondition(pod, rule) : byExitCode(pod, rule.onExitCodes)
-    if (why === undefined) continue
-    return action === "FailJob" ? { action, counts: true, message: `${why} matching FailJob rule at index ${i}` }
+    const description = rule.onExitCodes === undefined ? byCondition(pod, rule) : byExitCode(pod, rule.onExitCodes)
+    if (description === undefined) continue
+    return action === "FailJob"
+      ? { action, counts: true, message: `${description} matching FailJob rule at index ${i}` }
       : { action, counts: action !== "Ignore" }
   }
-  return usual
+  return defaultFailure
 }
 
 /** Returns a message that names the first satisfied successPolicy rule, if any. */
 export const successOf = ({ spec }: Job, succeeded: Indexes): string | undefined => {
   const { completions = 0, successPolicy } = spec
-  const met = (successPolicy?.rules ?? []).findIndex(({ succeededCount = Infinity, succeededIndexes }) => {
+  const ruleIndex = (successPolicy?.rules ?? []).findIndex(({ succeededCount = Infinity, succeededIndexes }) => {
     if (succeededIndexes === undefined) return succeeded.size >= succeededCount
-    const wanted = [...indexesOf(succeededIndexes, completions)]
-    // `wanted` is empty if all its indexes are at or above spec.completions; then only succeededCount applies.
-    return wanted.filter((index) => succeeded.has(index)).length >= Math.min(wanted.length || Infinity, succeededCount)
+    const requiredIndexes = [...indexesOf(succeededIndexes, completions)]
+    // `requiredIndexes` is empty if all its indexes are at or above spec.completions; then only succeededCount applies.
+    return requiredIndexes.filter((index) =>
+      succeeded.has(index)).length >= Math.min(requiredIndexes.length || Infinity, succeededCount)
   })
-  return met < 0 ? undefined : `Matched rules at index ${met}`
+  return ruleIndex < 0 ? undefined : `Matched rules at index ${ruleIndex}`
 }

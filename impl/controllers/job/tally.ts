@@ -35,18 +35,19 @@ export const uncountedOf = ({ uncountedTerminatedPods = {} }: JobStatus) => ({
   succeeded: uncountedTerminatedPods.succeeded ?? [], failed: uncountedTerminatedPods.failed ?? []
 })
 
-const isIndexOver = (job: Job, pod: Pod): boolean => {
+const failsIndex = (job: Job, pod: Pod): boolean => {
   if (!hasFailed(job, pod)) return false
   const { action, counts: isCounted } = failureOf(job, pod)
   return action === "FailIndex" || (isCounted && failuresBefore(pod) >= job.spec.backoffLimitPerIndex!)
 }
 
-const awaitedOf = (job: Job, tracked: ReadonlyArray<Pod>, done: ReadonlyArray<Indexes>): Tally["awaited"] => {
+const awaitedOf =
+  (job: Job, tracked: ReadonlyArray<Pod>, excludedIndexes: ReadonlyArray<Indexes>): Tally["awaited"] => {
   const awaited = new Map<number, Pod>()
   const rank = (pod: Pod): number => failuresBefore(pod) + ignoredBefore(pod)
   for (const pod of tracked) {
     const index = indexOf(job, pod)
-    if (index === undefined || !hasFailed(job, pod) || done.some((one) => one.has(index))) continue
+    if (index === undefined || !hasFailed(job, pod) || excludedIndexes.some((one) => one.has(index))) continue
     const before = awaited.get(index)
     if (before === undefined || (rank(before) <= rank(pod) && endedAt_ms(pod) >= endedAt_ms(before))) {
       awaited.set(index, pod)
@@ -62,17 +63,18 @@ export const tallyOf = (job: Job, pods: ReadonlyArray<Pod>): Tally => {
   const { spec, status } = job
   const uncounted = uncountedOf(status)
   const tracked = pods.filter(isTracked)
-  const news = (as: "succeeded" | "failed", has: (pod: Pod) => boolean): ReadonlyArray<Pod> => tracked.filter((pod) =>
-    !uncounted[as].includes(pod.metadata.uid) && counts(job, pod) && has(pod))
-  const newlySucceeded = news("succeeded", (pod) => pod.status.phase === "Succeeded")
-  const newlyFailed = news("failed", (pod) => hasFailed(job, pod))
+  const newlyFinished = (list: "succeeded" | "failed", matches: (pod: Pod) => boolean): ReadonlyArray<Pod> =>
+    tracked.filter((pod) =>
+    !uncounted[list].includes(pod.metadata.uid) && counts(job, pod) && matches(pod))
+  const newlySucceeded = newlyFinished("succeeded", (pod) => pod.status.phase === "Succeeded")
+  const newlyFailed = newlyFinished("failed", (pod) => hasFailed(job, pod))
   const active = pods.filter(isActive)
   const counted = indexesOf(status.completedIndexes ?? "", spec.completions ?? 0)
   const completed = new Set([...counted,
     ...indexesOfPods(job, tracked.filter((pod) => pod.status.phase === "Succeeded"))])
   const failedIndexes = spec.backoffLimitPerIndex === undefined ? undefined
     : new Set([...indexesOf(status.failedIndexes ?? "", spec.completions ?? 0),
-      ...indexesOfPods(job, tracked.filter((pod) => isIndexOver(job, pod)))])
+      ...indexesOfPods(job, tracked.filter((pod) => failsIndex(job, pod)))])
   return {
     pods, active, ready: active.filter(isReady).length, terminating: pods.filter(isTerminating).length,
     newlySucceeded, newlyFailed,

@@ -21,14 +21,18 @@ import type { Pod } from "#model/objects/pod.ts"
 const listOf = (failed: ReadonlyArray<string>, succeeded: ReadonlyArray<string>) =>
   ({ ...(failed.length === 0 ? {} : { failed }), ...(succeeded.length === 0 ? {} : { succeeded }) })
 
-/** Moves pods from uncountedTerminatedPods to the counters, except those that still have the finalizer (`held`). */
-export const settled = (status: JobStatus, held: ReadonlySet<string>): JobStatus => {
-  const listed = uncountedOf(status)
-  const left = (as: "failed" | "succeeded"): ReadonlyArray<string> => listed[as].filter((uid) => held.has(uid))
-  const counted = (["failed", "succeeded"] as const).filter((as) => left(as).length < listed[as].length)
-    .map((as) => [as, (status[as] ?? 0) + listed[as].length - left(as).length] as const)
+/**
+ * Moves pods from uncountedTerminatedPods to the counters, except those that still have the finalizer (`trackedUids`).
+ */
+export const countReleasedPods = (status: JobStatus, trackedUids: ReadonlySet<string>): JobStatus => {
+  const uncounted = uncountedOf(status)
+  const stillUncounted = (list: "failed" | "succeeded"): ReadonlyArray<string> =>
+    uncounted[list].filter((uid) => trackedUids.has(uid))
+  const counted =
+    (["failed", "succeeded"] as const).filter((list) => stillUncounted(list).length < uncounted[list].length)
+    .map((list) => [list, (status[list] ?? 0) + uncounted[list].length - stillUncounted(list).length] as const)
   return counted.length === 0 ? status : { ...status, ...Object.fromEntries(counted),
-    uncountedTerminatedPods: listOf(left("failed"), left("succeeded")) }
+    uncountedTerminatedPods: listOf(stillUncounted("failed"), stillUncounted("succeeded")) }
 }
 
 export interface Tracked {
@@ -36,7 +40,7 @@ export interface Tracked {
   /** The pods whose finalizers may be removed once the status is written. */
   readonly released: ReadonlyArray<Pod>
   /** False if the limit on uncounted pods was reached, which defers the rest to the next sync. */
-  readonly isWhole: boolean
+  readonly hasAllPods: boolean
   /** The terminal condition to add once all pods are counted. */
   readonly end: Outcome | undefined
 }
@@ -57,15 +61,15 @@ const withOutcome = (
 }
 
 /** Computes the status to write before any finalizer is removed. */
-export const tracked = (
+export const trackPods = (
   job: Job, before: JobStatus, tally: Tally, outcome: Outcome | undefined, now_ms: number
 ): Tracked => {
-  const listed = uncountedOf(before)
-  const [failed, succeeded] = [new Set(listed.failed), new Set(listed.succeeded)]
+  const uncounted = uncountedOf(before)
+  const [failed, succeeded] = [new Set(uncounted.failed), new Set(uncounted.succeeded)]
   const newIndexes = new Set<number>()
   const released: Array<Pod> = []
   const isFailing = outcome !== undefined && outcome.type !== "SuccessCriteriaMet"
-  let isWhole = true
+  let hasAllPods = true
   for (const pod of tally.pods) {
     if (!isTracked(pod) || !canRemoveFinalizer(job, tally, pod, outcome !== undefined)) continue
     released.push(pod)
@@ -75,8 +79,8 @@ export const tracked = (
       if (!isIndexed(job)) succeeded.add(uid)
       else if (index !== undefined) newIndexes.add(index)
     } else if ((hasFailed(job, pod) || isFailing) && counts(job, pod) && failureOf(job, pod).counts) failed.add(uid)
-    isWhole = newIndexes.size + succeeded.size + failed.size < limits.uncounted_max
-    if (!isWhole) break
+    hasAllPods = newIndexes.size + succeeded.size + failed.size < limits.uncounted_max
+    if (!hasAllPods) break
   }
   // Includes pods that counted as failed while terminating and then succeeded, unless their index has failed.
   const completed = new Set([...tally.counted, ...newIndexes,
@@ -89,12 +93,12 @@ export const tracked = (
   const status = {
     ...(isIndexed(job) ? rest : before), uncountedTerminatedPods: listOf([...failed], [...succeeded]), ...indexes
   }
-  return { released, isWhole, ...withOutcome(status, outcome, now_ms) }
+  return { released, hasAllPods, ...withOutcome(status, outcome, now_ms) }
 }
 
 /** Adds the terminal condition once all pods are counted and none is terminating. The interim one is already set. */
-export const ended = (status: JobStatus, { end, isWhole }: Tracked): JobStatus =>
-  end === undefined || !isWhole || status.terminating !== 0 ? status : {
+export const withTerminalCondition = (status: JobStatus, { end, hasAllPods }: Tracked): JobStatus =>
+  end === undefined || !hasAllPods || status.terminating !== 0 ? status : {
     ...status, conditions: [...status.conditions!, end],
     ...(end.type === "Complete" ? { completionTime: end.lastTransitionTime! } : {})
   }

@@ -4,7 +4,7 @@
  */
 import { ownerReference, type Write } from "#impl/controller.ts"
 import { byRestarts, phaseRank, readySince } from "#impl/controller/pod-progress.ts"
-import { type BackOff, left_ms } from "#impl/controllers/job/back-off.ts"
+import { type BackOff, backoffRemaining_ms } from "#impl/controllers/job/back-off.ts"
 import {
   endedAt_ms, failuresAnnotation, failuresBefore, ignoredAnnotation, ignoredBefore, indexAnnotation, indexOf, isTracked,
   replacesOnlyFailed
@@ -35,9 +35,9 @@ const victims = (job: Job, active: ReadonlyArray<Pod>, atLeast: number): Readonl
     const index = indexOf(job, pod)
     return index !== undefined && !sorted.slice(i + 1).some((other) => indexOf(job, other) === index)
   }
-  const left = isIndexed(job) ? sorted.filter(isLast) : sorted
-  const doubled = isIndexed(job) ? sorted.filter((pod, i) => !isLast(pod, i)) : []
-  return [...doubled, ...left.slice(0, Math.max(0, atLeast - doubled.length))]
+  const uniquePods = isIndexed(job) ? sorted.filter(isLast) : sorted
+  const duplicates = isIndexed(job) ? sorted.filter((pod, i) => !isLast(pod, i)) : []
+  return [...duplicates, ...uniquePods.slice(0, Math.max(0, atLeast - duplicates.length))]
 }
 
 const indexVariable = "JOB_COMPLETION_INDEX"
@@ -101,12 +101,12 @@ const missingIndexes = (job: Job, { active, completed, failedIndexes, pods }: Ta
 }
 
 /** A delayed sync is never sooner than a batched one (enqueueSyncJobWithDelay). */
-const waiting = (wait_ms: number): Wanted => ({ writes: [], wait_ms: Math.max(wait_ms, limits.batch_ms) })
+const waitFor = (wait_ms: number): PlannedWrites => ({ writes: [], wait_ms: Math.max(wait_ms, limits.batch_ms) })
 
-const creations = (job: Job, tally: Tally, count: number, backOff: BackOff, now_ms: number): Wanted => {
+const creations = (job: Job, tally: Tally, count: number, backOff: BackOff, now_ms: number): PlannedWrites => {
   if (job.spec.backoffLimitPerIndex === undefined) {
-    const wait_ms = left_ms(backOff, now_ms)
-    if (wait_ms > 0) return waiting(wait_ms)
+    const wait_ms = backoffRemaining_ms(backOff, now_ms)
+    if (wait_ms > 0) return waitFor(wait_ms)
   }
   if (!isIndexed(job)) {
     const object = podOf(job, undefined, undefined)
@@ -115,30 +115,30 @@ const creations = (job: Job, tally: Tally, count: number, backOff: BackOff, now_
   const { awaited } = tally
   const waits = new Map(missingIndexes(job, tally, count).map((index) => {
     const last = awaited.get(index)
-    return [index, last === undefined ? 0 : left_ms(
+    return [index, last === undefined ? 0 : backoffRemaining_ms(
       { failures: failuresBefore(last) + ignoredBefore(last) + 1, last_ms: endedAt_ms(last) }, now_ms)]
   }))
   const due = [...waits].filter(([, wait_ms]) => wait_ms === 0).map(([index]) => index)
-  if (due.length === 0) return waiting(Math.min(...waits.values()))
+  if (due.length === 0) return waitFor(Math.min(...waits.values()))
   return { writes: due.map((index) =>
     ({ verb: "create", resource: "pods", object: podOf(job, index, awaited.get(index)) })) }
 }
 
-export interface Wanted {
+export interface PlannedWrites {
   readonly writes: ReadonlyArray<Write>
   /** Set if pods are missing but the back-off has not expired. */
   readonly wait_ms?: number
 }
 
 /** Returns either deletions or creations, never both. */
-export const writesOf = (job: Job, tally: Tally, backOff: BackOff, now_ms: number): Wanted => {
+export const writesOf = (job: Job, tally: Tally, backOff: BackOff, now_ms: number): PlannedWrites => {
   const { completions, parallelism, suspend } = job.spec
   const { active, succeeded, terminating } = tally
   if (suspend) return { writes: deletions(victims(job, active, active.length), true) }
-  const wanted = completions === undefined ? succeeded > 0 ? active.length : parallelism
+  const desiredActive = completions === undefined ? succeeded > 0 ? active.length : parallelism
     : Math.max(0, Math.min(parallelism, completions - succeeded))
-  const surplus = victims(job, active, Math.max(0, active.length - wanted)).slice(0, limits.burst_max)
+  const surplus = victims(job, active, Math.max(0, active.length - desiredActive)).slice(0, limits.burst_max)
   if (surplus.length > 0) return { writes: deletions(surplus, true) }
-  const missing = wanted - active.length - (replacesOnlyFailed(job) ? terminating : 0)
+  const missing = desiredActive - active.length - (replacesOnlyFailed(job) ? terminating : 0)
   return missing <= 0 ? { writes: [] } : creations(job, tally, Math.min(missing, limits.burst_max), backOff, now_ms)
 }

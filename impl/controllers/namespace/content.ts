@@ -16,7 +16,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
 import { millisOf, timeOf } from "#model/objects/time.ts"
 
-interface Left {
+interface Remainder {
   /** The estimated remaining time; 0 if there is nothing known to wait for. */
   estimate_s: number
   /** Remaining objects by resource and by finalizer. Other resources are not counted while pods remain. */
@@ -26,33 +26,36 @@ interface Left {
 }
 
 /** The longest grace period of the unfinished pods, or 0 if it has elapsed since the namespace was deleted. */
-const graceOf = (pods: ReadonlyArray<Pod>, since_ms: number): number => {
+const gracePeriodOf_s = (pods: ReadonlyArray<Pod>, elapsed_ms: number): number => {
   const grace_s = Math.max(0, ...pods.map((pod) => isOver(pod) ? 0 : pod.spec.terminationGracePeriodSeconds ?? 0))
-  return since_ms >= grace_s * 1000 ? 0 : grace_s
+  return elapsed_ms >= grace_s * 1000 ? 0 : grace_s
 }
 
 export const deleteContent = (
   { client, process }: Services, sync: Sync<"namespaces">, { metadata }: Namespace, waitsForPods: boolean
-): Effect.Effect<Left> => Effect.gen(function*() {
+): Effect.Effect<Remainder> => Effect.gen(function*() {
   const { deletionTimestamp, name: namespace, uid } = metadata
-  const left: Left = { estimate_s: 0, remaining: new Map(), finalizers: new Map(), failures: [] }
-  const empty = (resource: Resource) => Effect.gen(function*() {
+  const remainder: Remainder = { estimate_s: 0, remaining: new Map(), finalizers: new Map(), failures: [] }
+  const deleteAllOf = (resource: Resource) => Effect.gen(function*() {
     const grace_s = resource !== "pods" ? 0
-      : graceOf((yield* client.list("pods", { namespace })).items, process.wall_ms() - millisOf(deletionTimestamp!))
+      : gracePeriodOf_s((yield* client.list("pods", { namespace })).items,
+        process.wall_ms() - millisOf(deletionTimestamp!))
     yield* sync.write({ verb: "deletecollection", resource, uid },
       client.deleteCollection(resource, { namespace, propagationPolicy: "Background" }))
     const { items } = yield* client.list(resource, { namespace })
     if (items.length === 0) return
-    left.remaining.set(resource, items.length)
-    const held = items.flatMap(({ metadata: { finalizers = [] } }) => finalizers)
-    for (const finalizer of held) left.finalizers.set(finalizer, (left.finalizers.get(finalizer) ?? 0) + 1)
-    if (grace_s === 0 && held.length === 0) return yield* Effect.fail(new StillThere(`${resource} in ${namespace}`))
-    left.estimate_s = Math.max(left.estimate_s, grace_s === 0 ? finalizerEstimate_s : grace_s)
-  }).pipe(Effect.catch((failure) => Effect.sync(() => void left.failures.push(failure))))
-  yield* empty("pods")
-  if (waitsForPods && left.remaining.has("pods")) return left
+    remainder.remaining.set(resource, items.length)
+    const itemFinalizers = items.flatMap(({ metadata: { finalizers = [] } }) => finalizers)
+    for (const finalizer of itemFinalizers) remainder.finalizers.set(finalizer,
+      (remainder.finalizers.get(finalizer) ?? 0) + 1)
+    if (grace_s === 0
+      && itemFinalizers.length === 0) return yield* Effect.fail(new StillThere(`${resource} in ${namespace}`))
+    remainder.estimate_s = Math.max(remainder.estimate_s, grace_s === 0 ? finalizerEstimate_s : grace_s)
+  }).pipe(Effect.catch((failure) => Effect.sync(() => void remainder.failures.push(failure))))
+  yield* deleteAllOf("pods")
+  if (waitsForPods && remainder.remaining.has("pods")) return remainder
   const others = resources.filter((one) => kinds[one].namespaced && one !== "pods")
-  return yield* Effect.as(Effect.forEach(others, empty), left)
+  return yield* Effect.as(Effect.forEach(others, deleteAllOf), remainder)
 })
 
 /** The condition is False (healthy) if `details` is empty. */
@@ -62,9 +65,10 @@ const condition = (
   ? { type, status: "False", reason: okReason, message: okMessage }
   : { type, status: "True", reason, message: `${message}: ${[...details].sort().join(", ")}` }
 
-const conditionsFor = ({ failures, finalizers, remaining }: Left) => {
-  const counts = <K>(of: ReadonlyMap<K, number>, words: (key: K, count: number) => string): ReadonlyArray<string> =>
-    remaining.has("pods") ? [] : [...of].map(([key, count]) => `${words(key, count)} resource instances`)
+const conditionsFor = ({ failures, finalizers, remaining }: Remainder) => {
+  const counts =
+    <K>(countByKey: ReadonlyMap<K, number>, describe: (key: K, count: number) => string): ReadonlyArray<string> =>
+    remaining.has("pods") ? [] : [...countByKey].map(([key, count]) => `${describe(key, count)} resource instances`)
   return [
     condition("NamespaceDeletionDiscoveryFailure", "ResourcesDiscovered", "All resources successfully discovered"),
     condition("NamespaceDeletionGroupVersionParsingFailure", "ParsedGroupVersions",
@@ -83,7 +87,8 @@ const conditionsFor = ({ failures, finalizers, remaining }: Left) => {
 }
 
 /** Returns the updated conditions; the same array if nothing changes. */
-export const conditionsAfter = (before: ReadonlyArray<NamespaceCondition>, left: Left, now_ms: number) =>
-  conditionsFor(left).reduce((now, one) => now.some(({ message, reason, status, type }) => type === one.type
-    && status === one.status && reason === one.reason && message === one.message) ? now
-    : withCondition(now, { ...one, lastTransitionTime: timeOf(now_ms) }), before)
+export const conditionsAfter = (before: ReadonlyArray<NamespaceCondition>, remainder: Remainder, now_ms: number) =>
+  conditionsFor(remainder).reduce((conditions, one) =>
+    conditions.some(({ message, reason, status, type }) => type === one.type
+    && status === one.status && reason === one.reason && message === one.message) ? conditions
+    : withCondition(conditions, { ...one, lastTransitionTime: timeOf(now_ms) }), before)

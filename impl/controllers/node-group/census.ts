@@ -29,7 +29,7 @@ const isReady = ({ status }: Node): boolean =>
 
 export const isOver = ({ status: { phase } }: Pod): boolean => phase === "Succeeded" || phase === "Failed"
 /** Whether the pod is unschedulable. Checks nodeName too: a late write can leave the condition on a bound pod. */
-export const isWaiting = ({ metadata, spec, status }: Pod): boolean => metadata.deletionTimestamp === undefined
+export const isUnschedulable = ({ metadata, spec, status }: Pod): boolean => metadata.deletionTimestamp === undefined
   && (spec.nodeName ?? "") === "" && (spec.priority ?? 0) >= limits.priority_min
   && status.conditions?.some(({ reason }) => reason === "Unschedulable") === true
 
@@ -48,12 +48,13 @@ export const censusOf = (
   groups: ReadonlyArray<InstanceGroup>, instances: ReadonlyArray<Instance>, nodes: ReadonlyArray<Node>,
   pods: ReadonlyArray<Pod>, late: ReadonlyArray<Instance>
 ): Census => {
-  const known = new Set(nodes.flatMap((node) => hasTaint(node, uninitializedTaint) ? [] : [node.metadata.name]))
-  const there = running(instances).filter((one) => known.has(one.name) || late.includes(one))
+  const initializedNodes =
+    new Set(nodes.flatMap((node) => hasTaint(node, uninitializedTaint) ? [] : [node.metadata.name]))
+  const notUpcoming = running(instances).filter((one) => initializedNodes.has(one.name) || late.includes(one))
   return {
     groups, instances: new Map(running(instances).map((one) => [one.name, one])),
     upcoming: new Map(groups.map(({ name, size }) =>
-      [name, Math.max(0, size - there.filter(({ group }) => group === name).length)])),
+      [name, Math.max(0, size - notUpcoming.filter(({ group }) => group === name).length)])),
     failed: instances.filter(({ state }) => state === "failed"),
     late, ready: nodes.filter(isReady), nodes, pods: pods.filter((pod) => !isOver(pod))
   }

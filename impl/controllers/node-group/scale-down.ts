@@ -32,7 +32,7 @@ const utilizationOf = (node: Node, pods: ReadonlyArray<Pod>): number => {
 }
 
 /** The pod as its controller would re-create it, without a nodeName. */
-const unbound = ({ spec: { nodeName: _, ...spec }, ...pod }: Pod): Pod => ({ ...pod, spec })
+const withoutNodeName = ({ spec: { nodeName: _, ...spec }, ...pod }: Pod): Pod => ({ ...pod, spec })
 
 export interface ScaleDownParts {
   /** Whether the pod may be evicted. By default, only if it has a controller to replace it. */
@@ -75,9 +75,11 @@ export class ScaleDown {
   evaluate(census: Census): Effect.Effect<void> {
     if (this.#isDraining) return Effect.void
     // Remove leftover taints: the drain was abandoned, or an earlier leader started it.
-    const left = census.nodes.filter((node) => hasTaint(node, taint.key) && census.instances.has(node.metadata.name))
-    return left.length === 0 ? Effect.sync(() => this.#choose(census))
-      : Effect.forEach(left, ({ metadata }) => Effect.ignore(this.#mark(metadata.name, false)), { discard: true })
+    const taintedNodes =
+      census.nodes.filter((node) => hasTaint(node, taint.key) && census.instances.has(node.metadata.name))
+    return taintedNodes.length === 0 ? Effect.sync(() => this.#choose(census))
+      : Effect.forEach(taintedNodes, ({ metadata }) =>
+        Effect.ignore(this.#setTaint(metadata.name, false)), { discard: true })
   }
 
   #choose(census: Census): void {
@@ -113,7 +115,7 @@ export class ScaleDown {
     if (!hasSpare || utilizationOf(node, pods) >= limits.utilization_max) return undefined
     if (!pods.every((pod) => this.#isEvictable(pod))) return undefined
     const others = this.#simulate(ready.filter((one) => one !== node), all)
-    return pods.every((pod) => others.place(unbound(pod)) !== undefined) ? instance : undefined
+    return pods.every((pod) => others.place(withoutNodeName(pod)) !== undefined) ? instance : undefined
   }
 
   #removeNode(name: string, { id }: Instance): Effect.Effect<void> {
@@ -140,16 +142,16 @@ export class ScaleDown {
   #drain(name: string, id: string): Effect.Effect<void, string> {
     const { process } = this.#on
     return Effect.gen({ self: this }, function*() {
-      yield* this.#mark(name, true)
+      yield* this.#setTaint(name, true)
       yield* Effect.sleep(limits.taintSettles_ms)
       const until_ms = process.monotonic_ms() + limits.eviction_ms_max
       const pods = yield* this.#podsOn(name)
       if (!pods.every((pod) => this.#parts.mayLeave(pod))) return yield* Effect.fail("a pod that nobody would replace")
       for (const pod of pods) yield* this.#evict(pod, until_ms)
-      const gone_ms = process.monotonic_ms() + limits.grace_ms_max
+      const terminationDeadline_ms = process.monotonic_ms() + limits.grace_ms_max
       const uids = new Set(pods.map(({ metadata }) => metadata.uid))
       while ((yield* this.#podsOn(name)).some(({ metadata }) => uids.has(metadata.uid))) {
-        if (process.monotonic_ms() >= gone_ms) return yield* Effect.fail("pods did not stop")
+        if (process.monotonic_ms() >= terminationDeadline_ms) return yield* Effect.fail("pods did not stop")
         yield* Effect.sleep(limits.taintSettles_ms)
       }
       yield* Effect.mapError(this.#cloud.remove(id), ({ reason }) => reason)
@@ -172,15 +174,15 @@ export class ScaleDown {
   }
 
   /** Adds or removes the taint. Other clients write taints too, so the patch has a resourceVersion precondition. */
-  #mark(name: string, isLeaving: boolean): Effect.Effect<void, string> {
+  #setTaint(name: string, isTainted: boolean): Effect.Effect<void, string> {
     const { client } = this.#on
-    const once = Effect.flatMap(Effect.suspend(() => client.get("nodes", "", name)), (node) => {
+    const patchTaints = Effect.flatMap(Effect.suspend(() => client.get("nodes", "", name)), (node) => {
       const others = (node.spec.taints ?? []).filter(({ key }) => key !== taint.key)
       const { resourceVersion } = node.metadata
       return client.patch("nodes", "", name,
-        { metadata: { resourceVersion }, spec: { taints: isLeaving ? [...others, taint] : others } })
+        { metadata: { resourceVersion }, spec: { taints: isTainted ? [...others, taint] : others } })
     })
-    const again = Effect.catchTag(once, "Conflict", () => once)
-    return Effect.mapError(Effect.asVoid(again), reasonOf)
+    const withRetry = Effect.catchTag(patchTaints, "Conflict", () => patchTaints)
+    return Effect.mapError(Effect.asVoid(withRetry), reasonOf)
   }
 }

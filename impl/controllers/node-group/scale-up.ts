@@ -15,9 +15,9 @@ export interface Simulation {
 }
 export type Simulate = (nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>) => Simulation
 
-/** The Node that a new machine of the group will have once it is ready. `which` makes its name unique. */
-export const templateOf = ({ capacity, name: group, zone }: InstanceGroup, which: string): Node => {
-  const name = `${group}-${which}`
+/** The Node that a new machine of the group will have once it is ready. `suffix` makes its name unique. */
+export const templateOf = ({ capacity, name: group, zone }: InstanceGroup, suffix: string): Node => {
+  const name = `${group}-${suffix}`
   return {
     metadata: { name,
       labels: { ...platformLabels, "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone } },
@@ -27,36 +27,37 @@ export const templateOf = ({ capacity, name: group, zone }: InstanceGroup, which
 
 export interface ScaleUp {
   readonly group: InstanceGroup
+  /** The number of machines to add. */
   readonly by: number
   /** The number of pods that become schedulable. */
   readonly pods: number
 }
 
 /** First-fit bin packing: adds template nodes one at a time, and keeps each only if a pod fits on it. */
-const packed = (group: InstanceGroup, waiting: ReadonlyArray<Pod>, simulation: Simulation): ScaleUp => {
+const binPack = (group: InstanceGroup, unschedulablePods: ReadonlyArray<Pod>, simulation: Simulation): ScaleUp => {
   const headroom = group.size_max - group.size
-  const own = new Set<string | undefined>()
+  const addedNodes = new Set<string | undefined>()
   let pods = 0
-  for (const pod of waiting) {
+  for (const pod of unschedulablePods) {
     let node = simulation.place(pod)
-    if (node === undefined && own.size < headroom) {
-      const fresh = templateOf(group, `new-${own.size}`)
-      simulation.add(fresh)
+    if (node === undefined && addedNodes.size < headroom) {
+      const newNode = templateOf(group, `new-${addedNodes.size}`)
+      simulation.add(newNode)
       node = simulation.place(pod)
-      if (node === undefined) simulation.remove(fresh.metadata.name)
-      else own.add(node)
+      if (node === undefined) simulation.remove(newNode.metadata.name)
+      else addedNodes.add(node)
     }
-    if (own.has(node)) pods++
+    if (addedNodes.has(node)) pods++
   }
-  return { group, by: own.size, pods }
+  return { group, by: addedNodes.size, pods }
 }
 
 /**
- * Picks the group that fits the most pods, then the one that needs the fewest machines. `waiting`: the pods that fit on
- * no existing or upcoming node.
+ * Picks the group that fits the most pods, then the one that needs the fewest machines. `unschedulablePods`: the pods
+ * that fit on no existing or upcoming node.
  */
 export const scaleUpFor = (
-  groups: ReadonlyArray<InstanceGroup>, waiting: ReadonlyArray<Pod>, begin: () => Simulation
+  groups: ReadonlyArray<InstanceGroup>, unschedulablePods: ReadonlyArray<Pod>, newSimulation: () => Simulation
 ): ScaleUp | undefined =>
-  groups.map((group) => packed(group, waiting, begin())).filter(({ by }) => by > 0)
+  groups.map((group) => binPack(group, unschedulablePods, newSimulation())).filter(({ by }) => by > 0)
     .toSorted((a, b) => b.pods - a.pods || a.by - b.by)[0]

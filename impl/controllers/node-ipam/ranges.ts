@@ -8,59 +8,60 @@
 import { overlap, parseRange, type Range, showRange, sizeOf } from "#model/objects/ip.ts"
 
 export class Ranges {
-  readonly #whole: Range
+  readonly #clusterCidr: Range
   /** The prefix length of each subnet. */
   readonly #prefix: number
   readonly #size: bigint
   readonly #count: number
   /** Node UIDs by subnet index. */
   readonly #holders = new Map<number, string>()
-  readonly #places = new Map<string, number>()
+  readonly #indexByNode = new Map<string, number>()
   #next = 0
 
-  constructor(whole: string, maskSize: number) {
-    this.#whole = parseRange(whole)!
+  constructor(clusterCidr: string, maskSize: number) {
+    this.#clusterCidr = parseRange(clusterCidr)!
     this.#prefix = maskSize
-    this.#size = sizeOf({ ...this.#whole, prefix: maskSize })
-    this.#count = Number(sizeOf(this.#whole) / this.#size)
+    this.#size = sizeOf({ ...this.#clusterCidr, prefix: maskSize })
+    this.#count = Number(sizeOf(this.#clusterCidr) / this.#size)
   }
 
   /** Returns the podCIDR allocated to this Node earlier, or else the next free one. Undefined if none is free. */
   take(uid: string): string | undefined {
-    const had = this.#places.get(uid)
-    if (had !== undefined) return this.#text(had)
+    const allocatedIndex = this.#indexByNode.get(uid)
+    if (allocatedIndex !== undefined) return this.#cidrAt(allocatedIndex)
     if (this.#holders.size >= this.#count) return undefined
     while (this.#holders.has(this.#next)) this.#next = (this.#next + 1) % this.#count
-    const place = this.#next
-    this.#next = (place + 1) % this.#count
-    this.#holders.set(place, uid)
-    this.#places.set(uid, place)
-    return this.#text(place)
+    const index = this.#next
+    this.#next = (index + 1) % this.#count
+    this.#holders.set(index, uid)
+    this.#indexByNode.set(uid, index)
+    return this.#cidrAt(index)
   }
 
   /** Marks these CIDRs as the Node's, regardless of how they were assigned. */
   occupy(uid: string, cidrs: ReadonlyArray<string>): void {
-    for (const place of this.#placesIn(cidrs)) if (!this.#holders.has(place)) this.#holders.set(place, uid)
+    for (const index of this.#indexesIn(cidrs)) if (!this.#holders.has(index)) this.#holders.set(index, uid)
   }
 
   /** Frees those of the CIDRs that the Node owns. */
   release(uid: string, cidrs: ReadonlyArray<string>): void {
-    for (const place of this.#placesIn(cidrs)) if (this.#holders.get(place) === uid) this.#holders.delete(place)
-    this.#places.delete(uid)
+    for (const index of this.#indexesIn(cidrs)) if (this.#holders.get(index) === uid) this.#holders.delete(index)
+    this.#indexByNode.delete(uid)
   }
 
-  #text(place: number): string {
-    return showRange({ ...this.#whole, first: this.#whole.first + BigInt(place) * this.#size, prefix: this.#prefix })
+  #cidrAt(index: number): string {
+    return showRange({ ...this.#clusterCidr, first: this.#clusterCidr.first + BigInt(index) * this.#size,
+      prefix: this.#prefix })
   }
 
   /** The indexes of the subnets that the CIDRs overlap. A manually set podCIDR may overlap several, or none. */
-  *#placesIn(cidrs: ReadonlyArray<string>): Generator<number> {
+  *#indexesIn(cidrs: ReadonlyArray<string>): Generator<number> {
     for (const text of cidrs) {
       const range = parseRange(text)
-      if (range === undefined || !overlap(range, this.#whole)) continue
-      const from = Number((range.first - this.#whole.first) / this.#size)
-      const last = Number((range.first + sizeOf(range) - 1n - this.#whole.first) / this.#size)
-      for (let place = Math.max(0, from); place <= Math.min(this.#count - 1, last); place++) yield place
+      if (range === undefined || !overlap(range, this.#clusterCidr)) continue
+      const from = Number((range.first - this.#clusterCidr.first) / this.#size)
+      const last = Number((range.first + sizeOf(range) - 1n - this.#clusterCidr.first) / this.#size)
+      for (let index = Math.max(0, from); index <= Math.min(this.#count - 1, last); index++) yield index
     }
   }
 }

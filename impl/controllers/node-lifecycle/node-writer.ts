@@ -23,7 +23,7 @@ export interface NodeWriter {
   readonly markNotReady: (pods: ReadonlyArray<Pod>) => Effect.Effect<number, ApiError>
 }
 
-const expiring = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"]
+const kubeletConditions = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"]
 
 export const unknownReason = (node: Node): "NodeStatusUnknown" | "NodeStatusNeverUpdated" =>
   conditionOf(node, "Ready") === undefined ? "NodeStatusNeverUpdated" : "NodeStatusUnknown"
@@ -31,20 +31,20 @@ export const unknownReason = (node: Node): "NodeStatusUnknown" | "NodeStatusNeve
 /** Sets the conditions that the kubelet maintains to Unknown. Others, such as NetworkUnavailable, are unchanged. */
 const unknownConditions = (node: Node, now: Time): ReadonlyArray<NodeCondition> => {
   const present = node.status.conditions ?? []
-  const never = expiring.filter((type) => !present.some((condition) => condition.type === type))
+  const neverPosted = kubeletConditions.filter((type) => !present.some((condition) => condition.type === type))
     .map((type): NodeCondition => ({
       type, status: "Unknown", reason: "NodeStatusNeverUpdated", message: "Kubelet never posted node status.",
       lastHeartbeatTime: node.metadata.creationTimestamp, lastTransitionTime: now
     }))
-  const stopped = present.map((condition): NodeCondition =>
-    !expiring.includes(condition.type) || condition.status === "Unknown" ? condition : {
+  const stoppedPosting = present.map((condition): NodeCondition =>
+    !kubeletConditions.includes(condition.type) || condition.status === "Unknown" ? condition : {
       ...condition, status: "Unknown", reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status.",
       lastTransitionTime: now
     })
-  return [...stopped, ...never]
+  return [...stoppedPosting, ...neverPosted]
 }
 
-const notReady = (pod: Pod, now: Time): Pod => ({
+const withNotReady = (pod: Pod, now: Time): Pod => ({
   ...pod,
   status: {
     ...pod.status,
@@ -78,7 +78,7 @@ export const makeNodeWriter = (client: Client["Service"], process: Process["Serv
     let failure: ApiError | undefined
     for (const pod of pods) {
       if (!isReady(pod)) continue
-      const marked = yield* Effect.result(client.updateStatus("pods", notReady(pod, timeOf(process.wall_ms()))))
+      const marked = yield* Effect.result(client.updateStatus("pods", withNotReady(pod, timeOf(process.wall_ms()))))
       if (marked._tag === "Success") written += 1
       else if (marked.failure._tag !== "NotFound") failure = marked.failure
     }

@@ -100,16 +100,16 @@ export class TaintEviction {
   #consider(pod: Pod, taints: ReadonlyArray<Taint>): void {
     const { uid } = pod.metadata
     const key = this.#parts.keyOf(pod)
-    const known = this.#evictions.get(key)
-    if (pod.metadata.deletionTimestamp !== undefined && known === undefined) return
+    const existing = this.#evictions.get(key)
+    if (pod.metadata.deletionTimestamp !== undefined && existing === undefined) return
     const seconds = toleratedSeconds(taints, pod.spec.tolerations)
     if (seconds === undefined) return this.#parts.cancelsTimer(taints) ? this.#cancel(key) : undefined
     // A running timer is kept as long as every taint is tolerated, even if only for 0 s (processPodOnNode).
     const isTolerated = (taint: Taint): boolean =>
       pod.spec.tolerations?.some((one) => toleratesTaint(one, taint)) === true
-    if (known !== undefined && (known.timer === undefined || taints.every(isTolerated))) return
-    known?.timer?.cancel()
-    const eviction: Eviction = known ?? {
+    if (existing !== undefined && (existing.timer === undefined || taints.every(isTolerated))) return
+    existing?.timer?.cancel()
+    const eviction: Eviction = existing ?? {
       key, uid, namespace: pod.metadata.namespace, name: pod.metadata.name, node: pod.spec.nodeName ?? "",
       timer: undefined, isDone: false
     }
@@ -127,11 +127,11 @@ export class TaintEviction {
   }
 
   #cancel(key: string): void {
-    const known = this.#evictions.get(key)
-    if (known === undefined) return
-    known.timer?.cancel()
+    const existing = this.#evictions.get(key)
+    if (existing === undefined) return
+    existing.timer?.cancel()
     this.#evictions.delete(key)
-    if (!known.isDone) this.#wrote(known.uid, { type: "taintEviction.cancelled" }, "none")
+    if (!existing.isDone) this.#wrote(existing.uid, { type: "taintEviction.cancelled" }, "none")
   }
 
   /** Runs the evictions that are due, each in its own fiber. */
@@ -153,8 +153,8 @@ export class TaintEviction {
         if (isCancelled()) return
         if (outcome === "deleted" || outcome._tag === "NotFound") {
           eviction.isDone = true
-          const how = outcome === "deleted" ? outcome : "not found"
-          return this.#wrote(uid, { type: "taintEviction.done", outcome: how }, "none")
+          const result = outcome === "deleted" ? outcome : "not found"
+          return this.#wrote(uid, { type: "taintEviction.done", outcome: result }, "none")
         }
         const isLast = tries % evictionTries_max === 0
         if (isLast) this.#wrote(uid, { type: "taintEviction.failed", reason: reasonOf(outcome) }, "evicting")

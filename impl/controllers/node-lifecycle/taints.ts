@@ -29,28 +29,28 @@ export interface TaintChange {
   readonly remove: ReadonlyArray<Taint>
 }
 
-const has = (node: Node, key: string, effect: Taint["effect"]): boolean =>
+const hasTaint = (node: Node, key: string, effect: Taint["effect"]): boolean =>
   node.spec.taints?.some((taint) => taint.key === key && taint.effect === effect) ?? false
 
 /** The change that makes the NoSchedule taints match the conditions; undefined if they already do. */
 export const noScheduleChange = (node: Node): TaintChange | undefined => {
-  const wanted = new Set<string>()
+  const desiredKeys = new Set<string>()
   for (const [type, status, key] of conditionTaints) {
-    if (conditionOf(node, type)?.status === status) wanted.add(key)
+    if (conditionOf(node, type)?.status === status) desiredKeys.add(key)
   }
-  if (node.spec.unschedulable === true) wanted.add(unschedulableKey)
-  const add = [...wanted].filter((key) => !has(node, key, "NoSchedule"))
+  if (node.spec.unschedulable === true) desiredKeys.add(unschedulableKey)
+  const add = [...desiredKeys].filter((key) => !hasTaint(node, key, "NoSchedule"))
     .map((key): Taint => ({ key, effect: "NoSchedule" }))
   // Deviates: A Node that has never posted a status keeps the taint that admission added until its kubelet reports;
   // Kubernetes removes it.
   const remove = readyOf(node) === "none" ? [] : (node.spec.taints ?? []).filter((taint) =>
-    taint.effect === "NoSchedule" && managedKeys.has(taint.key) && !wanted.has(taint.key))
+    taint.effect === "NoSchedule" && managedKeys.has(taint.key) && !desiredKeys.has(taint.key))
   return add.length === 0 && remove.length === 0 ? undefined : { add, remove }
 }
 
 export const evictingTaint = (key: EvictingKey): Taint => ({ key, effect: "NoExecute" })
 export const evictingKeys = (node: Node): ReadonlyArray<EvictingKey> =>
-  ([notReadyKey, unreachableKey] as const).filter((key) => has(node, key, "NoExecute"))
+  ([notReadyKey, unreachableKey] as const).filter((key) => hasTaint(node, key, "NoExecute"))
 
 /** The key of the NoExecute taint that the Ready condition requires, if any. */
 export const evictingKeyOf = (ready: Ready): EvictingKey | undefined =>
@@ -60,8 +60,8 @@ export const evictingKeyOf = (ready: Ready): EvictingKey | undefined =>
 export const withTaints = (node: Node, change: TaintChange, now_ms: number): ReadonlyArray<Taint> | undefined => {
   const taints = node.spec.taints ?? []
   const kept = taints.filter((taint) =>
-    !change.remove.some((gone) => gone.key === taint.key && gone.effect === taint.effect))
-  const added = change.add.filter((taint) => !has(node, taint.key, taint.effect))
+    !change.remove.some((removed) => removed.key === taint.key && removed.effect === taint.effect))
+  const added = change.add.filter((taint) => !hasTaint(node, taint.key, taint.effect))
   if (kept.length === taints.length && added.length === 0) return undefined
   return [...kept, ...added.map((taint) => ({ ...taint, timeAdded: timeOf(now_ms) }))]
 }

@@ -39,14 +39,14 @@ export class ZoneEvictor {
   readonly #events: TraceEvents
   readonly #host: Host
   /** Zones whose next token is due. */
-  readonly #turns: Mailbox<Zone>
+  readonly #dueZones: Mailbox<Zone>
 
   constructor(process: Process["Service"], writer: NodeWriter, events: TraceEvents, host: Host) {
     this.#process = process
     this.#writer = writer
     this.#events = events
     this.#host = host
-    this.#turns = process.mailbox<Zone>()
+    this.#dueZones = process.mailbox<Zone>()
   }
 
   zoneOf(health: Health): Zone {
@@ -82,16 +82,16 @@ export class ZoneEvictor {
   }
 
   /** Dequeues the node and records that it has no NoExecute taint. */
-  clear(health: Health, why: "ready" | "seen" | "gone" | "disruption" | "removed"): void {
+  clear(health: Health, reason: "ready" | "seen" | "gone" | "disruption" | "removed"): void {
     this.#zones.get(health.zone)?.queue.delete(health)
-    this.#events.cleared(health, why)
+    this.#events.cleared(health, reason)
   }
 
   /** handleDisruption. If all zones are fully disrupted, the fault is more likely in the control plane. */
   handleDisruption(counts: ReadonlyMap<Zone, Count>, now_ms: number): void {
     const next = [...counts].map(([zone, { ready, notReady }]) =>
       ({ zone, ready, notReady, disruption: disruptionOf(ready, notReady) }))
-    // A zone whose nodes are all excluded has no say, and always taints at the normal rate.
+    // A zone whose nodes are all excluded does not count for the full disruption, and always taints at the normal rate.
     const counted = next.filter(({ ready, notReady }) => ready + notReady > 0)
     const allAreFull = counted.every(({ disruption }) => disruption === "full")
     const wereStopped = counted.every(({ zone }) => zone.state === "stopped")
@@ -121,13 +121,13 @@ export class ZoneEvictor {
     if (wait_ms === undefined) return
     zone.isArmed = true
     // Cap the wait, since the zone's rate may change in the meantime.
-    this.#process.after(Math.min(wait_ms, longestWait_ms), () => this.#turns.send(zone))
+    this.#process.after(Math.min(wait_ms, longestWait_ms), () => this.#dueZones.send(zone))
   }
 
   /** Taints one node at a time across all zones, as in Kubernetes. */
   readonly run: Effect.Effect<never> = Effect.gen({ self: this }, function*() {
     for (;;) {
-      const zone = yield* this.#turns.take
+      const zone = yield* this.#dueZones.take
       const health = zone.head
       if (health !== undefined && zone.bucket.tryTake(this.#process.monotonic_ms())) {
         this.#events.zone(zone, { type: "zone.tokenTaken", node: health.name }, zone.state)
@@ -149,7 +149,7 @@ export class ZoneEvictor {
       this.#host.reconsider(health)
     })
     return Effect.catch(added, (error) => Effect.sync(() => {
-      zone.again(health)
+      zone.requeue(health)
       this.#events.health(health, { type: "nodeHealth.writeFailed", reason: reasonOf(error) })
     }))
   }

@@ -85,7 +85,7 @@ export class Zone {
   }
 
   /** Moves the node to the back of the queue, if it is still queued. */
-  again(health: Health): void {
+  requeue(health: Health): void {
     if (this.queue.delete(health)) this.queue.add(health)
   }
 }

@@ -11,7 +11,7 @@ import type { ApiError } from "#impl/client/errors.ts"
 import type { Seen, Services } from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import { bind } from "#impl/controllers/persistent-volume/binding.ts"
-import { isClaimedBy, matching, satisfies } from "#impl/controller/volume-matching.ts"
+import { isClaimedBy, findMatchingVolume, volumeSatisfiesClaim } from "#impl/controller/volume-matching.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { defaultClassAmong, type StorageClass } from "#model/objects/storage-class.ts"
@@ -20,25 +20,25 @@ import { annotationOf, bindCompleted, provisioner, selectedNode } from "#model/o
 type Claims = "persistentvolumeclaims"
 type SyncInput = Seen<Claims, never, object>
 type Done = Effect.Effect<undefined, ApiError>
-const nothing: Done = Effect.succeed(undefined)
+const noWrite: Done = Effect.succeed(undefined)
 
 /** Annotates the claim so that the StorageClass's external provisioner creates a volume. */
 const requestProvisioning = (
-  sync: Sync<Claims>, claim: PersistentVolumeClaim, one: StorageClass | undefined, { client }: Services
+  sync: Sync<Claims>, claim: PersistentVolumeClaim, storageClass: StorageClass | undefined, { client }: Services
 ): Done => {
-  if (one === undefined || claim.metadata.deletionTimestamp !== undefined
-    || annotationOf(claim, provisioner) === one.provisioner) return nothing
+  if (storageClass === undefined || claim.metadata.deletionTimestamp !== undefined
+    || annotationOf(claim, provisioner) === storageClass.provisioner) return noWrite
   const { name, namespace, resourceVersion, uid } = claim.metadata
   sync.acts()
   return Effect.as(sync.write({ verb: "patch", resource: "persistentvolumeclaims", uid },
     client.patch("persistentvolumeclaims", namespace, name,
-      { metadata: { resourceVersion, annotations: { [provisioner]: one.provisioner } } })), undefined)
+      { metadata: { resourceVersion, annotations: { [provisioner]: storageClass.provisioner } } })), undefined)
 }
 
 /** Assigns the default StorageClass to a claim that predates it and has none. Source: assignDefaultStorageClass. */
 const assignClass = (sync: Sync<Claims>, { object: claim, view }: SyncInput, { client }: Services): Done => {
   const defaultClass = defaultClassAmong(view.of("storageclasses").values())
-  if (defaultClass === undefined || claim.metadata.deletionTimestamp !== undefined) return nothing
+  if (defaultClass === undefined || claim.metadata.deletionTimestamp !== undefined) return noWrite
   sync.acts()
   return Effect.as(sync.write({ verb: "update", resource: "persistentvolumeclaims", uid: claim.metadata.uid },
     client.update("persistentvolumeclaims",
@@ -47,7 +47,7 @@ const assignClass = (sync: Sync<Claims>, { object: claim, view }: SyncInput, { c
 
 /** Sets the phase of a claim without a volume. Lost: its volume is gone or is bound to another claim. */
 const setPhase = (sync: Sync<Claims>, claim: PersistentVolumeClaim, phase: "Pending" | "Lost"): Done => {
-  if (claim.status.phase === phase) return nothing
+  if (claim.status.phase === phase) return noWrite
   sync.acts()
   const { accessModes: _modes, capacity: _capacity, ...status } = claim.status
   return Effect.as(sync.put({ ...status, phase }), undefined)
@@ -59,34 +59,35 @@ const bestMatch = (
 ): PersistentVolume | undefined => {
   const counts = new Set(volumes.map(({ spec }) => spec.accessModes.length))
   for (const count of [...counts].toSorted((a, b) => a - b)) {
-    const volume = matching(claim, volumes.filter(({ spec }) => spec.accessModes.length === count), { isPreBoundOnly })
+    const volume =
+      findMatchingVolume(claim, volumes.filter(({ spec }) => spec.accessModes.length === count), { isPreBoundOnly })
     if (volume !== undefined) return volume
   }
   return undefined
 }
 
-const syncUnbound = (sync: Sync<Claims>, seen: SyncInput, on: Services): Done => {
-  const { object: claim, view } = seen
+const syncUnbound = (sync: Sync<Claims>, input: SyncInput, on: Services): Done => {
+  const { object: claim, view } = input
   const volumes = view.of("persistentvolumes")
   const { storageClassName = "", volumeName = "" } = claim.spec
   if (volumeName !== "") {
     const volume = volumes.get(volumeName)
     const mayBind = volume !== undefined
-      && (volume.spec.claimRef === undefined ? satisfies(volume, claim) : isClaimedBy(volume, claim))
+      && (volume.spec.claimRef === undefined ? volumeSatisfiesClaim(volume, claim) : isClaimedBy(volume, claim))
     return mayBind ? bind(sync, claim, volume, on) : setPhase(sync, claim, "Pending")
   }
-  const one = storageClassName === "" ? undefined : view.of("storageclasses").get(storageClassName)
-  const isDelayed = one?.volumeBindingMode === "WaitForFirstConsumer"
-  const waits = isDelayed && annotationOf(claim, selectedNode) === undefined
+  const storageClass = storageClassName === "" ? undefined : view.of("storageclasses").get(storageClassName)
+  const isDelayed = storageClass?.volumeBindingMode === "WaitForFirstConsumer"
+  const waitsForConsumer = isDelayed && annotationOf(claim, selectedNode) === undefined
   const volume = bestMatch(claim, [...volumes.values()], isDelayed)
   if (volume !== undefined) return bind(sync, claim, volume, on)
-  if (claim.spec.storageClassName === undefined) return assignClass(sync, seen, on)
-  return waits ? nothing : requestProvisioning(sync, claim, one, on)
+  if (claim.spec.storageClassName === undefined) return assignClass(sync, input, on)
+  return waitsForConsumer ? noWrite : requestProvisioning(sync, claim, storageClass, on)
 }
 
-export const syncClaim = (sync: Sync<Claims>, seen: SyncInput, on: Services): Done => Effect.suspend(() => {
-  const { object: claim, view } = seen
-  if (annotationOf(claim, bindCompleted) === undefined) return syncUnbound(sync, seen, on)
+export const syncClaim = (sync: Sync<Claims>, input: SyncInput, on: Services): Done => Effect.suspend(() => {
+  const { object: claim, view } = input
+  if (annotationOf(claim, bindCompleted) === undefined) return syncUnbound(sync, input, on)
   const { volumeName = "" } = claim.spec
   const cached = view.of("persistentvolumes").get(volumeName)
   if (volumeName === "") return setPhase(sync, claim, "Lost")

@@ -32,13 +32,13 @@ type Done = Effect.Effect<undefined, ApiError>
 /** Clears the binding. A claimRef that a user set is kept, without its UID. */
 const unbind = (sync: Sync<"persistentvolumes">, volume: PersistentVolume, { client }: Services): Done => {
   const { claimRef, ...spec } = volume.spec
-  const { [boundByController]: own, ...annotations } = volume.metadata.annotations ?? {}
-  const { uid: _uid, ...kept } = claimRef ?? {}
+  const { [boundByController]: wasBoundByController, ...annotations } = volume.metadata.annotations ?? {}
+  const { uid: _uid, ...refWithoutUid } = claimRef ?? {}
   sync.acts()
   return Effect.as(sync.write({ verb: "update", resource: "persistentvolumes", uid: volume.metadata.uid },
     client.update("persistentvolumes", {
       ...volume, metadata: { ...volume.metadata, annotations },
-      spec: own === undefined ? { ...spec, claimRef: kept } : spec
+      spec: wasBoundByController === undefined ? { ...spec, claimRef: refWithoutUid } : spec
     })), undefined)
 }
 
@@ -46,23 +46,23 @@ export const syncVolume = (
   sync: Sync<"persistentvolumes">, { object: volume, parts, view }: Seen<"persistentvolumes", never, Parts>,
   on: Services
 ): Done => Effect.gen(function*() {
-  const become = (phase: Phase): Done => {
+  const setPhase = (phase: Phase): Done => {
     const isSettled = volume.status.phase === phase || (phase === "Released" && volume.status.phase === "Failed")
     if (isSettled) return Effect.succeed(undefined)
     sync.acts()
     return Effect.as(sync.put({ phase }), undefined)
   }
   const { claimRef } = volume.spec
-  if ((claimRef?.uid ?? "") === "") return yield* become("Available")
+  if ((claimRef?.uid ?? "") === "") return yield* setPhase("Available")
   const { name, namespace, uid } = claimRef!
   const cached = parts.cachedClaim(view, `${namespace}/${name}`)
   const claim = cached?.metadata.uid === uid ? cached : yield* parts.liveClaim(on, claimRef!)
-  if (claim === undefined || claim.metadata.uid !== uid) return yield* become("Released")
+  if (claim === undefined || claim.metadata.uid !== uid) return yield* setPhase("Released")
   const { volumeName = "" } = claim.spec
   // The claim's sync completes the binding.
   if (volumeName === "") return undefined
-  if (volumeName === volume.metadata.name) return yield* become("Bound")
+  if (volumeName === volume.metadata.name) return yield* setPhase("Bound")
   const isDisposable = annotationOf(volume, provisionedBy) !== undefined
     && volume.spec.persistentVolumeReclaimPolicy === "Delete"
-  return yield* isDisposable ? become("Released") : unbind(sync, volume, on)
+  return yield* isDisposable ? setPhase("Released") : unbind(sync, volume, on)
 })

@@ -31,13 +31,13 @@ const compareAges = (a: Ranked, b: Ranked, a_ms: number, b_ms: number, now_ms: n
  * unspecified.
  */
 const compare = (a: Ranked, b: Ranked, now_ms: number): number => {
-  const i = a.ranks.findIndex((rank, place) => rank !== b.ranks[place])
+  const i = a.ranks.findIndex((rank, index) => rank !== b.ranks[index])
   if (i >= 0) return a.ranks[i]! - b.ranks[i]!
   if (a.ready_ms !== b.ready_ms) return compareAges(a, b, a.ready_ms, b.ready_ms, now_ms)
   const restarts = byRestarts(a.pod, b.pod)
   if (restarts !== 0) return restarts
-  const [aMade_ms, bMade_ms] = [a.pod, b.pod].map(({ metadata }) => millisOf(metadata.creationTimestamp))
-  return aMade_ms === bMade_ms ? 0 : compareAges(a, b, aMade_ms!, bMade_ms!, now_ms)
+  const [aCreated_ms, bCreated_ms] = [a.pod, b.pod].map(({ metadata }) => millisOf(metadata.creationTimestamp))
+  return aCreated_ms === bCreated_ms ? 0 : compareAges(a, b, aCreated_ms!, bCreated_ms!, now_ms)
 }
 
 /** Picks `count` of a ReplicaSet's active pods to delete. `related`: the pods that count for co-location on a node. */

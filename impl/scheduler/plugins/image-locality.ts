@@ -13,15 +13,15 @@ const sizeOn = ({ images }: NodeInfo, name: string): number => images.get(name) 
 export const imageLocality: Plugin = {
   name: "ImageLocality",
   score: ({ pod: { spec } }, feasible, { nodes }) => {
-    const wanted = [...spec.initContainers ?? [], ...spec.containers].map(({ image }) => withTag(image))
+    const images = [...spec.initContainers ?? [], ...spec.containers].map(({ image }) => withTag(image))
     /** Weighting by spread keeps all pods from going to the first node that pulled the image. */
-    const shares = wanted.map((name) => nodes.filter((node) => sizeOn(node, name) > 0).length / nodes.length)
-    const most = limits.imageThreshold_bytes_max * wanted.length
+    const shares = images.map((name) => nodes.filter((node) => sizeOn(node, name) > 0).length / nodes.length)
+    const threshold_bytes_max = limits.imageThreshold_bytes_max * images.length
     return feasible.map((node) => {
-      const sum = wanted.reduce((total, name, i) => total + Math.floor(sizeOn(node, name) * shares[i]!), 0)
-      const clamped = Math.min(most, Math.max(limits.imageThreshold_bytes_min, sum))
+      const sum = images.reduce((total, name, i) => total + Math.floor(sizeOn(node, name) * shares[i]!), 0)
+      const clamped = Math.min(threshold_bytes_max, Math.max(limits.imageThreshold_bytes_min, sum))
       return Math.floor(limits.nodeScore_max * (clamped - limits.imageThreshold_bytes_min) /
-        (most - limits.imageThreshold_bytes_min))
+        (threshold_bytes_max - limits.imageThreshold_bytes_min))
     })
   },
   weight: limits.imageLocalityWeight

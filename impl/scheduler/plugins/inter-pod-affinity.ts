@@ -3,7 +3,7 @@
  * nodes with the same value of a label.
  * Source: plugins/interpodaffinity, kube-scheduler/framework/types.go AffinityTerm, v1.36.
  */
-import { type ClusterEvent, type Plugin, refusal, type Snapshot } from "#impl/scheduler/framework.ts"
+import { type ClusterEvent, type Plugin, rejection, type Snapshot } from "#impl/scheduler/framework.ts"
 import type { Labels, NodeInfo, PodInfo } from "#impl/scheduler/node-info.ts"
 import * as limits from "#model/limits/scheduler.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -11,9 +11,9 @@ import { selects } from "#model/objects/label-selector.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
 
-const affinityMismatch = refusal("node(s) didn't match pod affinity rules", true)
-const antiAffinityMismatch = refusal("node(s) didn't match pod anti-affinity rules", false)
-const existingAntiAffinityMismatch = refusal("node(s) didn't satisfy existing pods anti-affinity rules", false)
+const affinityMismatch = rejection("node(s) didn't match pod affinity rules", true)
+const antiAffinityMismatch = rejection("node(s) didn't match pod anti-affinity rules", false)
+const existingAntiAffinityMismatch = rejection("node(s) didn't satisfy existing pods anti-affinity rules", false)
 
 type Affinity = NonNullable<GivenPodSpec["affinity"]>
 type Side = NonNullable<Affinity["podAffinity"]>
@@ -31,17 +31,18 @@ const noLabels: Labels = {}
 
 /** Whether `owner`'s term matches `other`. The default namespace is the owner's; a missing selector matches no pod. */
 const termMatches = (
-  { labelSelector, namespaces = none, namespaceSelector }: Term, owner: Pod, other: Pod, known: Namespaces
+  { labelSelector, namespaces = none, namespaceSelector }: Term, owner: Pod, other: Pod, namespaceLabels: Namespaces
 ): boolean => {
   const { labels = noLabels, namespace } = other.metadata
-  const isThere = namespaces.length === 0 && namespaceSelector === undefined ? namespace === owner.metadata.namespace
+  const isNamespaceSelected = namespaces.length === 0 && namespaceSelector === undefined
+    ? namespace === owner.metadata.namespace
     : namespaces.includes(namespace) ||
-      namespaceSelector !== undefined && selects(namespaceSelector, known?.get(namespace) ?? noLabels)
-  return isThere && labelSelector !== undefined && selects(labelSelector, labels)
+      namespaceSelector !== undefined && selects(namespaceSelector, namespaceLabels?.get(namespace) ?? noLabels)
+  return isNamespaceSelected && labelSelector !== undefined && selects(labelSelector, labels)
 }
 /** A single pod must match all the terms. */
-const allTermsMatch = (terms: ReadonlyArray<Term>, owner: Pod, other: Pod, known: Namespaces): boolean =>
-  terms.length > 0 && terms.every((term) => termMatches(term, owner, other, known))
+const allTermsMatch = (terms: ReadonlyArray<Term>, owner: Pod, other: Pod, namespaceLabels: Namespaces): boolean =>
+  terms.length > 0 && terms.every((term) => termMatches(term, owner, other, namespaceLabels))
 
 /** Counts by topology key and domain. */
 class Domains {
@@ -54,9 +55,9 @@ class Domains {
   add(key: string, labels: Labels, amount: number): void {
     const value = ownValue(labels, key)
     if (value === undefined) return
-    let ofKey = this.#counts.get(key)
-    if (ofKey === undefined) this.#counts.set(key, ofKey = new Map())
-    ofKey.set(value, (ofKey.get(value) ?? 0) + amount)
+    let countByDomain = this.#counts.get(key)
+    if (countByDomain === undefined) this.#counts.set(key, countByDomain = new Map())
+    countByDomain.set(value, (countByDomain.get(value) ?? 0) + amount)
   }
   has(key: string, labels: Labels): boolean {
     return this.#counts.get(key)?.has(labels[key]!) === true
@@ -74,21 +75,21 @@ class Domains {
 }
 
 /** If no pod has affinity terms, the plugin can skip scanning the pods. */
-const hasNoTerms = ({ isAffine }: PodInfo, nodes: ReadonlyArray<NodeInfo>): boolean =>
-  !isAffine && nodes.every(({ affine }) => affine === 0)
+const hasNoTerms = ({ hasPodAffinity }: PodInfo, nodes: ReadonlyArray<NodeInfo>): boolean =>
+  !hasPodAffinity && nodes.every(({ podsWithAffinity }) => podsWithAffinity === 0)
 
 const filter: Plugin["filter"] = (info, { namespaces, nodes }) => {
   if (hasNoTerms(info, nodes)) return undefined
   const { pod } = info
-  const near = requiredAffinity(pod)
-  const away = requiredAntiAffinity(pod)
-  const hasRequiredTerms = near.length + away.length > 0
+  const affinityTerms = requiredAffinity(pod)
+  const antiAffinityTerms = requiredAntiAffinity(pod)
+  const hasRequiredTerms = affinityTerms.length + antiAffinityTerms.length > 0
   const affinityCounts = new Domains()
   const antiAffinityCounts = new Domains()
   const existingAntiAffinityCounts = new Domains()
   for (const node of nodes) {
-    if (!hasRequiredTerms && node.affine === 0) continue
-    for (const { isAffine: isOtherAffine, pod: other } of node.pods.values()) {
+    if (!hasRequiredTerms && node.podsWithAffinity === 0) continue
+    for (const { hasPodAffinity: isOtherAffine, pod: other } of node.pods.values()) {
       if (isOtherAffine) {
         for (const term of requiredAntiAffinity(other)) {
           if (termMatches(term, other, pod, namespaces)) {
@@ -96,42 +97,44 @@ const filter: Plugin["filter"] = (info, { namespaces, nodes }) => {
           }
         }
       }
-      if (allTermsMatch(near, pod, other, namespaces)) {
-        for (const { topologyKey } of near) affinityCounts.add(topologyKey, node.labels, 1)
+      if (allTermsMatch(affinityTerms, pod, other, namespaces)) {
+        for (const { topologyKey } of affinityTerms) affinityCounts.add(topologyKey, node.labels, 1)
       }
-      for (const term of away) {
+      for (const term of antiAffinityTerms) {
         if (termMatches(term, pod, other, namespaces)) antiAffinityCounts.add(term.topologyKey, node.labels, 1)
       }
     }
   }
   if (!hasRequiredTerms && existingAntiAffinityCounts.isEmpty) return undefined
   // The first pod of a group with affinity to itself has no matching pod yet, and is allowed.
-  const isFirst = affinityCounts.isEmpty && allTermsMatch(near, pod, pod, namespaces)
+  const isFirst = affinityCounts.isEmpty && allTermsMatch(affinityTerms, pod, pod, namespaces)
   return ({ labels }) => {
-    for (const { topologyKey } of near) {
+    for (const { topologyKey } of affinityTerms) {
       if (ownValue(labels, topologyKey) === undefined || !isFirst && !affinityCounts.has(topologyKey, labels)) {
         return affinityMismatch
       }
     }
-    for (const { topologyKey } of away) if (antiAffinityCounts.has(topologyKey, labels)) return antiAffinityMismatch
+    for (const { topologyKey } of antiAffinityTerms) if (antiAffinityCounts.has(topologyKey,
+      labels)) return antiAffinityMismatch
     return existingAntiAffinityCounts.hasAny(labels) ? existingAntiAffinityMismatch : undefined
   }
 }
 
 /** Adds the weights of both pods' terms that match the other pod: positive for affinity, negative for anti-affinity. */
-const weigh = (domains: Domains, pod: Pod, other: Pod, { labels }: NodeInfo, known: Namespaces): void => {
+const weigh = (domains: Domains, pod: Pod, other: Pod, { labels }: NodeInfo, namespaceLabels: Namespaces): void => {
   for (const [owner, target] of [[pod, other], [other, pod]] as const) {
     const { podAffinity, podAntiAffinity } = owner.spec.affinity ?? {}
     for (const { podAffinityTerm: term, weight } of preferred(podAffinity)) {
-      if (termMatches(term, owner, target, known)) domains.add(term.topologyKey, labels, weight)
+      if (termMatches(term, owner, target, namespaceLabels)) domains.add(term.topologyKey, labels, weight)
     }
     for (const { podAffinityTerm: term, weight } of preferred(podAntiAffinity)) {
-      if (termMatches(term, owner, target, known)) domains.add(term.topologyKey, labels, -weight)
+      if (termMatches(term, owner, target, namespaceLabels)) domains.add(term.topologyKey, labels, -weight)
     }
   }
   // An existing pod's required affinity for the incoming pod also attracts it.
   for (const term of requiredAffinity(other)) {
-    if (termMatches(term, other, pod, known)) domains.add(term.topologyKey, labels, limits.requiredAffinityWeight)
+    if (termMatches(term, other, pod, namespaceLabels)) domains.add(term.topologyKey, labels,
+      limits.requiredAffinityWeight)
   }
 }
 
@@ -142,16 +145,16 @@ const score: Plugin["score"] = (info, feasible, { namespaces, nodes }) => {
   const hasPreferredTerms = preferred(podAffinity).length + preferred(podAntiAffinity).length > 0
   const domains = new Domains()
   for (const node of nodes) {
-    if (!hasPreferredTerms && node.affine === 0) continue
+    if (!hasPreferredTerms && node.podsWithAffinity === 0) continue
     for (const other of node.pods.values()) {
-      if (hasPreferredTerms || other.isAffine) weigh(domains, pod, other.pod, node, namespaces)
+      if (hasPreferredTerms || other.hasPodAffinity) weigh(domains, pod, other.pod, node, namespaces)
     }
   }
   if (domains.isEmpty) return undefined
   const sums = feasible.map(({ labels }) => domains.sum(labels))
-  const least = Math.min(...sums)
-  const range = Math.max(...sums) - least
-  return sums.map((sum) => range === 0 ? 0 : Math.floor(limits.nodeScore_max * ((sum - least) / range)))
+  const lowest = Math.min(...sums)
+  const range = Math.max(...sums) - lowest
+  return sums.map((sum) => range === 0 ? 0 : Math.floor(limits.nodeScore_max * ((sum - lowest) / range)))
 }
 
 /**
@@ -159,28 +162,29 @@ const score: Plugin["score"] = (info, feasible, { namespaces, nodes }) => {
  * changes. Kubernetes checks only the pod's own terms, so the pod waits for up to five minutes
  * (`isSchedulableAfterNodeChange`).
  */
-const helps = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
-  const near = requiredAffinity(pod)
-  const away = requiredAntiAffinity(pod)
+const queueingHint = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
+  const affinityTerms = requiredAffinity(pod)
+  const antiAffinityTerms = requiredAntiAffinity(pod)
   switch (event.kind) {
     case "nodeAdded":
-      return away.length > 0 || near.length === 0
-        || near.some(({ topologyKey }) => event.node.labels[topologyKey] !== undefined)
+      return antiAffinityTerms.length > 0 || affinityTerms.length === 0
+        || affinityTerms.some(({ topologyKey }) => event.node.labels[topologyKey] !== undefined)
     case "nodeUpdated": {
       const { labels } = event.node
       const { labels: before = noLabels } = event.before.metadata
-      return near.some(({ topologyKey: key }) =>
+      return affinityTerms.some(({ topologyKey: key }) =>
         ownValue(labels, key) !== undefined && ownValue(labels, key) !== before[key]) ||
-        away.some(({ topologyKey: key }) => before[key] !== undefined && ownValue(labels, key) !== before[key]) ||
-        (near.length === 0 && !equal(labels, before))
+        antiAffinityTerms.some(({ topologyKey: key }) =>
+          before[key] !== undefined && ownValue(labels, key) !== before[key]) ||
+        (affinityTerms.length === 0 && !equal(labels, before))
     }
-    case "assignedPodAdded": return allTermsMatch(near, pod, event.pod.pod, undefined)
-    case "assignedPodUpdated": return allTermsMatch(near, pod, event.pod.pod, undefined)
-      || anyTermMatches(away, pod, event.before)
-    case "assignedPodDeleted": return anyTermMatches(away, pod, event.pod.pod)
+    case "assignedPodAdded": return allTermsMatch(affinityTerms, pod, event.pod.pod, undefined)
+    case "assignedPodUpdated": return allTermsMatch(affinityTerms, pod, event.pod.pod, undefined)
+      || anyTermMatches(antiAffinityTerms, pod, event.before)
+    case "assignedPodDeleted": return anyTermMatches(antiAffinityTerms, pod, event.pod.pod)
       || anyTermMatches(requiredAntiAffinity(event.pod.pod), event.pod.pod, pod)
     // Other pods' anti-affinity may match the old labels, or affinity may match only the new ones.
-    case "podUpdated": return event.pod.uid === uid && event.labels
+    case "podUpdated": return event.pod.uid === uid && event.hasLabelChange
     case "nodeDeleted":
     case "claimChanged": return false
   }
@@ -193,5 +197,6 @@ const anyTermMatches = (terms: ReadonlyArray<Term>, owner: Pod, other: Pod): boo
   terms.some((term) => termMatches(term, owner, other, undefined))
 
 export const interPodAffinity: Plugin = {
-  name: "InterPodAffinity", filter, dependsOnOtherNodes: true, score, weight: limits.interPodAffinityWeight, helps
+  name: "InterPodAffinity", filter, dependsOnOtherNodes: true, score, weight: limits.interPodAffinityWeight,
+  queueingHint
 }

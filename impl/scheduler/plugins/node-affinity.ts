@@ -4,13 +4,13 @@
  * Deviates: All nodes are evaluated for a pod whose required affinity names its nodes in `matchFields`. Kubernetes
  * evaluates only those, and reports the others as "didn't satisfy plugin(s) [NodeAffinity]".
  */
-import { normalized, type Plugin, refusal } from "#impl/scheduler/framework.ts"
+import { normalizeScores, type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import type { Labels, NodeInfo, PodInfo } from "#impl/scheduler/node-info.ts"
 import * as limits from "#model/limits/scheduler.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
-const unselected = refusal("node(s) didn't match Pod's node affinity/selector", true)
+const affinityMismatch = rejection("node(s) didn't match Pod's node affinity/selector", true)
 
 const requiredOf = ({ spec: { affinity } }: Pod) =>
   affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution
@@ -32,12 +32,12 @@ const preferenceOf = ({ pod }: PodInfo, { labels, name }: NodeInfo): number => {
 export const nodeAffinity: Plugin = {
   name: "NodeAffinity",
   filter: ({ pod }) => pod.spec.nodeSelector === undefined && requiredOf(pod) === undefined ? undefined
-    : ({ labels, name }) => selectsNode(pod, labels, name) ? undefined : unselected,
+    : ({ labels, name }) => selectsNode(pod, labels, name) ? undefined : affinityMismatch,
   score: (pod, feasible) =>
     pod.pod.spec.affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution === undefined ? undefined
-      : normalized(feasible.map((node) => preferenceOf(pod, node)), false),
+      : normalizeScores(feasible.map((node) => preferenceOf(pod, node)), false),
   weight: limits.nodeAffinityWeight,
-  helps: (event, { pod }) => {
+  queueingHint: (event, { pod }) => {
     switch (event.kind) {
       case "nodeAdded": return selectsNode(pod, event.node.labels, event.node.name)
       case "nodeUpdated": return selectsNode(pod, event.node.labels, event.node.name) &&

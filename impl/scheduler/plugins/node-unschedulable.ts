@@ -1,23 +1,23 @@
 /**
  * NodeUnschedulable: rejects cordoned nodes unless the pod tolerates them. Source: plugins/nodeunschedulable, v1.36.
  */
-import { type Plugin, refusal } from "#impl/scheduler/framework.ts"
+import { type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { tolerates } from "#impl/scheduler/node-info.ts"
 import type { Taint } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 const taint: Taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }
-const cordoned = refusal("node(s) were unschedulable", true)
+const cordoned = rejection("node(s) were unschedulable", true)
 const toleratesCordon = ({ spec }: Pod): boolean => tolerates(spec.tolerations, taint)
 
 export const nodeUnschedulable: Plugin = {
   name: "NodeUnschedulable",
   filter: ({ pod }) => (node) => node.unschedulable && !toleratesCordon(pod) ? cordoned : undefined,
-  helps: (event, { pod, uid }) => {
+  queueingHint: (event, { pod, uid }) => {
     switch (event.kind) {
       case "nodeAdded": return !event.node.unschedulable
       case "nodeUpdated": return event.before.spec.unschedulable === true && !event.node.unschedulable
-      case "podUpdated": return event.pod.uid === uid && event.tolerations && toleratesCordon(pod)
+      case "podUpdated": return event.pod.uid === uid && event.hasNewTolerations && toleratesCordon(pod)
       default: return false
     }
   }

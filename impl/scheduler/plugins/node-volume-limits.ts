@@ -3,25 +3,25 @@
  * Source: plugins/nodevolumelimits/csi.go, v1.36.
  * Deviates: Volume limits do not count attachments whose pods are gone. There is one CSI driver, with a fixed limit.
  */
-import { type Plugin, refusal } from "#impl/scheduler/framework.ts"
+import { type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"
 
-const full = refusal("node(s) exceed max volume count", false)
+const limitExceeded = rejection("node(s) exceed max volume count", false)
 
 export const nodeVolumeLimits: Plugin = {
   name: "NodeVolumeLimits",
   filter: ({ pod }, { volumes }) => {
-    const wanted = claimsOf(pod)
-    if (wanted.length === 0 || volumes === undefined) return undefined
+    const podClaims = claimsOf(pod)
+    if (podClaims.length === 0 || volumes === undefined) return undefined
     return ({ name, pods }) => {
       const limit = volumes.limitOf(name)
       if (limit === undefined) return undefined
-      const there = new Set<string>()
-      for (const other of pods.values()) for (const key of claimsOf(other.pod)) there.add(key)
-      const added = wanted.filter((key) => !there.has(key)).length
-      return added > 0 && there.size + added > limit ? full : undefined
+      const claimsOnNode = new Set<string>()
+      for (const other of pods.values()) for (const key of claimsOf(other.pod)) claimsOnNode.add(key)
+      const newClaimCount = podClaims.filter((key) => !claimsOnNode.has(key)).length
+      return newClaimCount > 0 && claimsOnNode.size + newClaimCount > limit ? limitExceeded : undefined
     }
   },
-  helps: (event, { pod }) => event.kind === "nodeAdded"
+  queueingHint: (event, { pod }) => event.kind === "nodeAdded"
     || (event.kind === "assignedPodDeleted" && claimsOf(event.pod.pod).length > 0 && claimsOf(pod).length > 0)
 }

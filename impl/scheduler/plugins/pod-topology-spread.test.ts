@@ -11,5 +11,5 @@ const tainted = (key: string) =>
 test.each([["a", false], ["b", true]])("taints are compared by value: a, then %s, requeues: %s", (key, wakes) => {
   const node = emptyNodeInfo("n")
   readNode(node, tainted(key))
-  expect(podTopologySpread.helps?.({ kind: "nodeUpdated", node, before: tainted("a") }, pod)).toBe(wakes)
+  expect(podTopologySpread.queueingHint?.({ kind: "nodeUpdated", node, before: tainted("a") }, pod)).toBe(wakes)
 })

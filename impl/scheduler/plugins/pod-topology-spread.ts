@@ -6,7 +6,7 @@
  * Deviates: The default topology spread constraints, for pods that a Service, ReplicaSet or StatefulSet selects, are
  * not applied.
  */
-import { type ClusterEvent, type Plugin, refusal } from "#impl/scheduler/framework.ts"
+import { type ClusterEvent, type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { type Labels, type NodeInfo, type PodInfo, toleratesAll } from "#impl/scheduler/node-info.ts"
 import { selectsNode } from "#impl/scheduler/plugins/node-affinity.ts"
 import * as limits from "#model/limits/scheduler.ts"
@@ -16,8 +16,9 @@ import type { LabelSelector } from "#model/objects/metadata.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
 
-const uneven = refusal("node(s) didn't match pod topology spread constraints", false)
-const nowhere = refusal("node(s) didn't match pod topology spread constraints (missing required label)", true)
+const skewExceeded = rejection("node(s) didn't match pod topology spread constraints", false)
+const missingTopologyLabel =
+  rejection("node(s) didn't match pod topology spread constraints (missing required label)", true)
 
 type Constraint = NonNullable<GivenPodSpec["topologySpreadConstraints"]>[number]
 const hostname = "kubernetes.io/hostname"
@@ -28,9 +29,9 @@ const labelsOf = ({ metadata }: Pod): Labels => metadata.labels ?? noLabels
 /** The constraint's selector, extended with the pod's own values for matchLabelKeys. */
 const selectorOf = ({ labelSelector, matchLabelKeys = [] }: Constraint, pod: Pod): LabelSelector | undefined => {
   if (labelSelector === undefined || matchLabelKeys.length === 0) return labelSelector
-  const own = matchLabelKeys.flatMap((key) => ownValue(labelsOf(pod), key) === undefined
+  const podLabels = matchLabelKeys.flatMap((key) => ownValue(labelsOf(pod), key) === undefined
     ? [] : [[key, labelsOf(pod)[key]!]])
-  return { ...labelSelector, matchLabels: { ...Object.fromEntries(own), ...labelSelector.matchLabels } }
+  return { ...labelSelector, matchLabels: { ...Object.fromEntries(podLabels), ...labelSelector.matchLabels } }
 }
 const isSelected = (selector: LabelSelector | undefined, pod: Pod): boolean =>
   selector !== undefined && selects(selector, labelsOf(pod))
@@ -49,12 +50,13 @@ const isIncluded = ({ nodeAffinityPolicy, nodeTaintsPolicy }: Constraint, pod: P
   (nodeTaintsPolicy !== "Honor" || toleratesAll(pod, node.hardTaints))
 
 /** Counts the node's matching pods, excluding terminating ones. An empty selector matches no pod. */
-const matching = (selector: LabelSelector | undefined, { metadata }: Pod, { pods }: NodeInfo): number => {
+const countMatchingPods = (selector: LabelSelector | undefined, { metadata }: Pod, { pods }: NodeInfo): number => {
   if (selector === undefined || isEmptySelector(selector)) return 0
   let count = 0
   for (const { pod } of pods.values()) {
-    const { deletionTimestamp, namespace: of } = pod.metadata
-    if (deletionTimestamp === undefined && of === metadata.namespace && selects(selector, labelsOf(pod))) count++
+    const { deletionTimestamp, namespace: podNamespace } = pod.metadata
+    if (deletionTimestamp === undefined && podNamespace === metadata.namespace
+      && selects(selector, labelsOf(pod))) count++
   }
   return count
 }
@@ -63,23 +65,23 @@ const filter: Plugin["filter"] = ({ pod }, { nodes }) => {
   const constraints = constraintsOf(pod, "DoNotSchedule")
   if (constraints === undefined) return undefined
   const candidates = nodes.filter(({ labels }) => hasKeys(labels, constraints))
-  const demands = constraints.map((constraint) => {
+  const skewLimits = constraints.map((constraint) => {
     const { maxSkew, minDomains = 1, topologyKey: key } = constraint
     const selector = selectorOf(constraint, pod)
     const counts = new Map<string, number>()
     for (const node of candidates) {
       if (!isIncluded(constraint, pod, node)) continue
       const domain = node.labels[key]!
-      counts.set(domain, (counts.get(domain) ?? 0) + matching(selector, pod, node))
+      counts.set(domain, (counts.get(domain) ?? 0) + countMatchingPods(selector, pod, node))
     }
-    const least = counts.size < minDomains ? 0 : Math.min(...counts.values())
-    return { key, counts, most: maxSkew + least - (isSelected(selector, pod) ? 1 : 0) }
+    const lowest = counts.size < minDomains ? 0 : Math.min(...counts.values())
+    return { key, counts, count_max: maxSkew + lowest - (isSelected(selector, pod) ? 1 : 0) }
   })
   return ({ labels }) => {
-    for (const { counts, key, most } of demands) {
+    for (const { counts, key, count_max } of skewLimits) {
       const domain = ownValue(labels, key)
-      if (domain === undefined) return nowhere
-      if ((counts.get(domain) ?? 0) > most) return uneven
+      if (domain === undefined) return missingTopologyLabel
+      if ((counts.get(domain) ?? 0) > count_max) return skewExceeded
     }
     return undefined
   }
@@ -97,26 +99,26 @@ const score: Plugin["score"] = ({ pod }, feasible, { nodes }) => {
     for (const node of counts.size === 0 ? [] : nodes) {
       const before = hasKeys(node.labels, constraints) ? counts.get(node.labels[key]!) : undefined
       if (before === undefined || !isIncluded(constraint, pod, node)) continue
-      counts.set(node.labels[key]!, before + matching(selector, pod, node))
+      counts.set(node.labels[key]!, before + countMatchingPods(selector, pod, node))
     }
     // The weight makes many small domains count as much as a few large ones.
     const weight = Math.log((key === hostname ? scored.length : counts.size) + 2)
     for (const node of scored) {
-      const count = key === hostname ? matching(selector, pod, node) : counts.get(node.labels[key]!)!
+      const count = key === hostname ? countMatchingPods(selector, pod, node) : counts.get(node.labels[key]!)!
       sums.set(node, sums.get(node)! + (count * weight + (maxSkew - 1)))
     }
   }
   const rounded = [...sums.values()].map(Math.round)
-  const most = Math.max(0, ...rounded)
-  const least = Math.min(...rounded)
+  const highest = Math.max(0, ...rounded)
+  const lowest = Math.min(...rounded)
   return feasible.map((node) => {
     const sum = sums.get(node)
-    return sum === undefined ? 0 : most === 0 ? limits.nodeScore_max
-      : Math.floor(limits.nodeScore_max * (most + least - Math.round(sum)) / most)
+    return sum === undefined ? 0 : highest === 0 ? limits.nodeScore_max
+      : Math.floor(limits.nodeScore_max * (highest + lowest - Math.round(sum)) / highest)
   })
 }
 
-const helps = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
+const queueingHint = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
   const constraints = constraintsOf(pod, "DoNotSchedule") ?? []
   const isCounted = (other: Pod, by: Constraint): boolean =>
     other.metadata.namespace === pod.metadata.namespace && isSelected(selectorOf(by, pod), other)
@@ -126,9 +128,9 @@ const helps = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
     case "nodeUpdated": {
       const { labels } = event.node
       const { metadata: { labels: before = noLabels }, spec } = event.before
-      const hasNow = hasKeys(labels, constraints)
+      const hasAllKeys = hasKeys(labels, constraints)
       const hasSameTaints = equal(spec.taints ?? [], event.node.node?.spec.taints ?? [])
-      return hasNow !== hasKeys(before, constraints) || hasNow && (!hasSameTaints ||
+      return hasAllKeys !== hasKeys(before, constraints) || hasAllKeys && (!hasSameTaints ||
         constraints.some(({ topologyKey: key }) => ownValue(labels, key) !== before[key]))
     }
     case "assignedPodAdded":
@@ -137,11 +139,12 @@ const helps = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
       return constraints.some((one) => isCounted(event.before, one) !== isCounted(event.pod.pod, one))
     case "podUpdated": return event.pod.uid === uid && constraints.some((one) =>
       isCounted(event.before, one) !== isCounted(pod, one) ||
-      one.nodeTaintsPolicy === "Honor" && event.tolerations)
+      one.nodeTaintsPolicy === "Honor" && event.hasNewTolerations)
     case "claimChanged": return false
   }
 }
 
 export const podTopologySpread: Plugin = {
-  name: "PodTopologySpread", filter, dependsOnOtherNodes: true, score, weight: limits.podTopologySpreadWeight, helps
+  name: "PodTopologySpread", filter, dependsOnOtherNodes: true, score, weight: limits.podTopologySpreadWeight,
+  queueingHint
 }

@@ -2,32 +2,32 @@
  * VolumeBinding: accepts only nodes that can reach the pod's bound volumes and can bind or provision its other claims.
  * Source: plugins/volumebinding/volume_binding.go PreFilter, Filter, binder.go FindPodVolumes, v1.36.
  */
-import { type Plugin, refusal } from "#impl/scheduler/framework.ts"
+import { type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { isReachable } from "#impl/scheduler/volume-offer.ts"
 import { isBound } from "#impl/scheduler/volumes.ts"
 import { equal } from "#model/objects/equality.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"
 
-const elsewhere = "node(s) didn't find available persistent volumes to bind"
-const unreachable = "node(s) didn't match PersistentVolume's node affinity"
-const unbound = refusal("pod has unbound immediate PersistentVolumeClaims", true)
+const bindConflict = "node(s) didn't find available persistent volumes to bind"
+const nodeAffinityConflict = "node(s) didn't match PersistentVolume's node affinity"
+const unboundImmediateClaims = rejection("pod has unbound immediate PersistentVolumeClaims", true)
 
 export const volumeBinding: Plugin = {
   name: "VolumeBinding",
   /** All claims exist here; otherwise VolumeRestrictions has already rejected the pod. */
-  rejects: ({ pod }, { volumes }) => {
+  preFilter: ({ pod }, { volumes }) => {
     const claims = volumes === undefined ? [] : claimsOf(pod).map((key) => volumes.claim(key)!)
     for (const { metadata: { deletionTimestamp, name }, spec, status } of claims) {
       if (status.phase === "Lost") {
-        return refusal(`persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${spec.volumeName}"`,
+        return rejection(`persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${spec.volumeName}"`,
           true)
       }
-      if (deletionTimestamp !== undefined) return refusal(`persistentvolumeclaim "${name}" is being deleted`, true)
+      if (deletionTimestamp !== undefined) return rejection(`persistentvolumeclaim "${name}" is being deleted`, true)
     }
     // A claim with a volumeName counts as Immediate, regardless of its class's binding mode.
     const isWaiting = claims.some((claim) => !isBound(claim)
       && ((claim.spec.volumeName ?? "") !== "" || !volumes!.waitsForConsumer(claim)))
-    return isWaiting ? unbound : undefined
+    return isWaiting ? unboundImmediateClaims : undefined
   },
   filter: ({ pod }, { volumes }) => {
     const keys = volumes === undefined ? [] : claimsOf(pod)
@@ -35,12 +35,12 @@ export const volumeBinding: Plugin = {
     const bound = keys.flatMap((key) => isBound(volumes.claim(key)!) ? [volumes.volumeOf(key)!] : [])
     const offers = volumes.offers(pod)
     return (node) => {
-      const reasons = bound.every((volume) => isReachable(volume, node)) ? [] : [unreachable]
-      if (offers(node) === undefined) reasons.push(elsewhere)
-      return reasons.length === 0 ? undefined : { reasons, isFinal: true }
+      const reasons = bound.every((volume) => isReachable(volume, node)) ? [] : [nodeAffinityConflict]
+      if (offers(node) === undefined) reasons.push(bindConflict)
+      return reasons.length === 0 ? undefined : { reasons, isUnresolvable: true }
     }
   },
-  helps: (event, { pod }) => event.kind === "nodeAdded"
+  queueingHint: (event, { pod }) => event.kind === "nodeAdded"
     || (event.kind === "nodeUpdated" && !equal(event.node.labels, event.before.metadata.labels ?? {}))
     || (event.kind === "claimChanged" && claimsOf(pod).includes(event.claim))
 }

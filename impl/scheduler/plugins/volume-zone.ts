@@ -3,34 +3,34 @@
  * Source: plugins/volumezone/volume_zone.go, v1.36.
  * Deviates: VolumeZone does not read the `failure-domain.beta` labels from before Kubernetes 1.17.
  */
-import { type Plugin, refusal } from "#impl/scheduler/framework.ts"
+import { type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import type { Labels } from "#impl/scheduler/node-info.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"
 
-const elsewhere = refusal("node(s) had no available volume zone", true)
+const zoneConflict = rejection("node(s) had no available volume zone", true)
 const keys = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"] as const
 
 /** A volume may be in several zones: "zone-a__zone-b". A node with neither label matches every volume. */
-const isThere = (volume: Labels, node: Labels): boolean => keys.every((key) => node[key] === undefined)
+const matchesZone = (volume: Labels, node: Labels): boolean => keys.every((key) => node[key] === undefined)
   || keys.every((key) => volume[key] === undefined || volume[key].split("__").includes(node[key] ?? ""))
 
 export const volumeZone: Plugin = {
   name: "VolumeZone",
   /** Checks only claims that have a volume. VolumeBinding rejects the others, or binds them on the chosen node. */
-  rejects: ({ pod }, { volumes }) => {
+  preFilter: ({ pod }, { volumes }) => {
     const missing = volumes === undefined ? [] : claimsOf(pod).flatMap((key) => {
       const { volumeName = "" } = volumes.claim(key)!.spec
       return volumeName === "" || volumes.volumeOf(key) !== undefined ? [] : [volumeName]
     })
-    return missing.length === 0 ? undefined : refusal(`persistentvolume "${missing[0]}" not found`, true)
+    return missing.length === 0 ? undefined : rejection(`persistentvolume "${missing[0]}" not found`, true)
   },
   filter: ({ pod }, { volumes }) => {
     const labels = volumes === undefined ? []
       : claimsOf(pod).map((key): Labels => volumes.volumeOf(key)?.metadata.labels ?? {})
     return labels.length === 0 ? undefined
-      : (node) => labels.every((one) => isThere(one, node.labels)) ? undefined : elsewhere
+      : (node) => labels.every((one) => matchesZone(one, node.labels)) ? undefined : zoneConflict
   },
-  helps: (event, { pod }) => event.kind === "nodeAdded"
+  queueingHint: (event, { pod }) => event.kind === "nodeAdded"
     || (event.kind === "nodeUpdated"
       && keys.some((key) => event.node.labels[key] !== event.before.metadata.labels?.[key]))
     || (event.kind === "claimChanged" && claimsOf(pod).includes(event.claim))

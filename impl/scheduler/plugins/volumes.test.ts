@@ -19,39 +19,39 @@ const pod = podInfo({
 } as unknown as Pod)
 const claim = { metadata: { annotations: { [bindCompleted]: "yes" } }, spec: { volumeName: "v" }, status: {} }
 
-const refusedBy = (
-  plugin: typeof volumeZone, volume: object | undefined, wanted: object = claim
+const rejectedBy = (
+  plugin: typeof volumeZone, volume: object | undefined, podClaim: object = claim
 ): ReadonlyArray<string> => {
-  const volumes = { claim: () => wanted, volumeOf: () => volume, waitsForConsumer: () => true,
-    offers: () => () => ({ bindings: [], orders: [] })
+  const volumes = { claim: () => podClaim, volumeOf: () => volume, waitsForConsumer: () => true,
+    offers: () => () => ({ bindings: [], claimsToProvision: [] })
   } as unknown as Volumes
   const snapshot = { ...snapshotOf(nodes, []), volumes }
-  if (plugin.rejects!(pod, snapshot) !== undefined) return ["all"]
+  if (plugin.preFilter!(pod, snapshot) !== undefined) return ["all"]
   const filter = plugin.filter!(pod, snapshot)
   return snapshot.nodes.filter((one) => filter?.(one) !== undefined).map(({ name }) => name)
 }
 
 describe("a volume in one zone", () => {
   it("restricts nodes by its zone label, and a node without that label matches (VolumeZone)", () => {
-    expect(refusedBy(volumeZone, { metadata: { labels: { [zoneLabel]: "zone-a" } }, spec: {} })).toEqual(["b"])
-    expect(refusedBy(volumeZone, { metadata: { labels: { [zoneLabel]: "zone-a__zone-b" } }, spec: {} })).toEqual([])
-    expect(refusedBy(volumeZone, { metadata: {}, spec: {} })).toEqual([])
-    expect(refusedBy(volumeZone, undefined)).toEqual(["all"])
+    expect(rejectedBy(volumeZone, { metadata: { labels: { [zoneLabel]: "zone-a" } }, spec: {} })).toEqual(["b"])
+    expect(rejectedBy(volumeZone, { metadata: { labels: { [zoneLabel]: "zone-a__zone-b" } }, spec: {} })).toEqual([])
+    expect(rejectedBy(volumeZone, { metadata: {}, spec: {} })).toEqual([])
+    expect(rejectedBy(volumeZone, undefined)).toEqual(["all"])
   })
   it("restricts nodes by its node affinity (VolumeBinding)", () => {
     const terms = [{ matchExpressions: [{ key: zoneLabel, operator: "In", values: ["zone-b"] }] }]
     const spec = { nodeAffinity: { required: { nodeSelectorTerms: terms } } }
-    expect(refusedBy(volumeBinding, { metadata: {}, spec })).toEqual(["a", "bare"])
-    expect(refusedBy(volumeBinding, { metadata: {}, spec: {} })).toEqual([])
+    expect(rejectedBy(volumeBinding, { metadata: {}, spec })).toEqual(["a", "bare"])
+    expect(rejectedBy(volumeBinding, { metadata: {}, spec: {} })).toEqual([])
   })
 })
 
 it("a pod whose claim names a volume waits until it is bound, regardless of the binding mode", () => {
   const waiting = (spec: object): object => ({ metadata: {}, spec, status: {} })
-  expect(refusedBy(volumeBinding, undefined, waiting({ volumeName: "v" }))).toEqual(["all"])
-  expect(refusedBy(volumeBinding, undefined, waiting({}))).toEqual([])
+  expect(rejectedBy(volumeBinding, undefined, waiting({ volumeName: "v" }))).toEqual(["all"])
+  expect(rejectedBy(volumeBinding, undefined, waiting({}))).toEqual([])
 })
 
 it("a claim with the bind-completed annotation but no volumeName is not bound", () => {
-  expect(refusedBy(volumeBinding, undefined, { ...claim, spec: {} })).toEqual([])
+  expect(rejectedBy(volumeBinding, undefined, { ...claim, spec: {} })).toEqual([])
 })

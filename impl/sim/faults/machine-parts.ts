@@ -4,10 +4,10 @@ import type { FaultEffects } from "#impl/sim/faults/effect.ts"
 export const partEffects: FaultEffects<"memory.fail" | "cooling.fail" | "kernel.hang"> = {
   "memory.fail": {
     apply: (fault, { inForce, machine }) => {
-      const here = inForce("memory.fail").filter((other) => other.machine === fault.machine)
+      const machineFaults = inForce("memory.fail").filter((other) => other.machine === fault.machine)
       const hardware = machine(fault.machine)?.hardware
-      if (!here.includes(fault)) {
-        if (here.length === 0) hardware?.setDimms("ok")
+      if (!machineFaults.includes(fault)) {
+        if (machineFaults.length === 0) hardware?.setDimms("ok")
       } else if (fault.hits === "nothing") hardware?.setDimms("corrected")
       else hardware?.setDimms("uncorrected", fault.hits)
     }
@@ -24,9 +24,9 @@ export const partEffects: FaultEffects<"memory.fail" | "cooling.fail" | "kernel.
   "kernel.hang": {
     apply: (fault, { inForce, machine }) => {
       const hardware = machine(fault.machine)?.hardware
-      const here = inForce("kernel.hang").filter((other) => other.machine === fault.machine)
-      if (here.includes(fault)) hardware?.host.hang(fault.isWatched)
-      else if (here.length === 0) hardware?.bmc.requestReset()
+      const machineFaults = inForce("kernel.hang").filter((other) => other.machine === fault.machine)
+      if (machineFaults.includes(fault)) hardware?.host.hang(fault.isWatched)
+      else if (machineFaults.length === 0) hardware?.bmc.requestReset()
     }
   }
 }

@@ -2,19 +2,19 @@
 import type { FaultEffects, Targets } from "#impl/sim/faults/effect.ts"
 
 /** A machine loses power if both of its feeds have failed or a `machine.powerLoss` fault is active. */
-const supply = (fault: { readonly machine: string }, { inForce, machine }: Targets): void => {
+const updateSupply = (fault: { readonly machine: string }, { inForce, machine }: Targets): void => {
   const hardware = machine(fault.machine)?.hardware
-  const isHere = (other: { readonly machine: string }): boolean => other.machine === fault.machine
-  const failed = new Set(inForce("supply.fail").filter(isHere).map(({ feed }) => feed)).size
+  const isOnMachine = (other: { readonly machine: string }): boolean => other.machine === fault.machine
+  const failed = new Set(inForce("supply.fail").filter(isOnMachine).map(({ feed }) => feed)).size
   hardware?.components.setSupply(failed === 0 ? "redundant" : "single")
-  if (failed === 2 || inForce("machine.powerLoss").some(isHere)) hardware?.bmc.losePower()
+  if (failed === 2 || inForce("machine.powerLoss").some(isOnMachine)) hardware?.bmc.losePower()
   else hardware?.bmc.restorePower()
 }
 
 export const powerEffects: FaultEffects<"machine.powerLoss" | "supply.fail" | "bmc.fail" | "machine.switchOff"
   | "machine.kernelPanic" | "machine.reboot"> = {
-  "machine.powerLoss": { apply: supply },
-  "supply.fail": { apply: supply },
+  "machine.powerLoss": { apply: updateSupply },
+  "supply.fail": { apply: updateSupply },
   "bmc.fail": {
     apply: (fault, { inForce, machine }) => {
       const hardware = machine(fault.machine)?.hardware

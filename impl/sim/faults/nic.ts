@@ -2,22 +2,22 @@
 import type { Nic } from "#impl/hardware/components.ts"
 import type { FaultEffects, Targets } from "#impl/sim/faults/effect.ts"
 
-const review = (fault: { readonly machine: string }, { inForce, machine, network }: Targets): void => {
+const updateNic = (fault: { readonly machine: string }, { inForce, machine, network }: Targets): void => {
   const target = machine(fault.machine)
   if (target === undefined) return
-  const isHere = (other: { readonly machine: string }): boolean => other.machine === fault.machine
-  const state = together(inForce("nic.fail").filter(isHere).map((one) => one.state))
-  target.setNic(state === "up" && inForce("nic.flap").some(isHere) ? "flapping" : state)
+  const isOnMachine = (other: { readonly machine: string }): boolean => other.machine === fault.machine
+  const state = combineStates(inForce("nic.fail").filter(isOnMachine).map((one) => one.state))
+  target.setNic(state === "up" && inForce("nic.flap").some(isOnMachine) ? "flapping" : state)
   network.reviewLinks()
 }
 
 export const nicEffects: FaultEffects<"nic.fail" | "nic.flap"> = {
-  "nic.fail": { apply: review },
-  "nic.flap": { apply: review, isGray: true }
+  "nic.fail": { apply: updateNic },
+  "nic.flap": { apply: updateNic, isGray: true }
 }
 
 /** Combines several faults of one NIC: a direction is blocked if any of them blocks it. */
-const together = (states: ReadonlyArray<Exclude<Nic, "up" | "flapping">>): Nic => {
+const combineStates = (states: ReadonlyArray<Exclude<Nic, "up" | "flapping">>): Nic => {
   const [first] = states
   if (first === undefined) return "up"
   return states.every((state) => state === first) ? first : "down"

@@ -6,8 +6,8 @@ export const runtimeEffects: FaultEffects<"runtime.slow"> = {
     apply: (fault, { inForce, machine }) => {
       const target = machine(fault.machine)
       if (target === undefined) return
-      const here = inForce("runtime.slow").filter((other) => other.machine === fault.machine)
-      target.runtimeLatency_ms = Math.max(0, ...here.map(({ latency_ms }) => latency_ms))
+      const machineFaults = inForce("runtime.slow").filter((other) => other.machine === fault.machine)
+      target.runtimeLatency_ms = Math.max(0, ...machineFaults.map(({ latency_ms }) => latency_ms))
     }
   }
 }

@@ -4,7 +4,7 @@ import type { ServerFrame as ApiFrame } from "#impl/ports/api.ts"
 import type { ServerFrame as EtcdFrame } from "#impl/ports/etcd.ts"
 
 /** Excludes the response to the watch request itself, because flow control does not apply to headers. */
-const streamed: ReadonlySet<string> = new Set<(ApiFrame | EtcdFrame)["type"]>(
+const streamFrameTypes: ReadonlySet<string> = new Set<(ApiFrame | EtcdFrame)["type"]>(
   ["event", "watchClosed", "watchCreated", "watchEvents", "watchCanceled"])
 
 export const watchEffects: FaultEffects<"watch.hold"> = {
@@ -13,10 +13,10 @@ export const watchEffects: FaultEffects<"watch.hold"> = {
     apply: (fault, { inForce, network }) => {
       const resources = inForce("watch.hold").filter(({ process }) => process === fault.process)
         .map(({ resource }) => resource)
-      const isWhole = resources.includes(undefined)
+      const holdsAllResources = resources.includes(undefined)
       network.hold(fault.process, resources.length === 0 ? undefined : (frame, kind) =>
-        streamed.has((frame as ApiFrame | EtcdFrame).type)
-        && (isWhole || resources.some((resource) => kind === `watch ${resource}`)))
+        streamFrameTypes.has((frame as ApiFrame | EtcdFrame).type)
+        && (holdsAllResources || resources.some((resource) => kind === `watch ${resource}`)))
     }
   }
 }

@@ -50,7 +50,7 @@ export class End implements Connection, LinkListener {
   readonly #inbox = new Parcels()
   /** Frames that have arrived but that a fault withholds from the process. */
   #held: Array<Parcel> = []
-  #lastHeard_us: number
+  #lastReceived_us: number
   #keepAlive: Timer | undefined
 
   constructor(owner: ProcessScheduler, path: Path, wire: Wire, socket: Socket) {
@@ -58,7 +58,7 @@ export class End implements Connection, LinkListener {
     this.path = path
     this.#wire = wire
     this.#socket = socket
-    this.#lastHeard_us = owner.kernel.now_us
+    this.#lastReceived_us = owner.kernel.now_us
     path.link.listeners.add(this)
   }
 
@@ -83,11 +83,11 @@ export class End implements Connection, LinkListener {
   }
 
   /** Closes this end (by its process, keep-alive or process death). The peer is notified after the pending frames. */
-  end(tell: Reason): void {
+  end(peerReason: Reason): void {
     if (!this.isOpen) return
     this.isOpen = false
     this.#keepAlive?.cancel()
-    this.#post(undefined, tell, "close")
+    this.#post(undefined, peerReason, "close")
     this.#settle()
   }
 
@@ -180,7 +180,7 @@ export class End implements Connection, LinkListener {
       return
     }
     if (!this.isOpen) return
-    this.#lastHeard_us = this.owner.kernel.now_us
+    this.#lastReceived_us = this.owner.kernel.now_us
     if (parcel.frame !== undefined && this.#wire.isHeld(this.path.from, parcel.frame, parcel.kind)) {
       this.#held.push(parcel)
     } else this.#deliver(parcel)
@@ -249,19 +249,19 @@ export class End implements Connection, LinkListener {
   suspect(): void {
     if (!this.isOpen || this.#socket === "unix" || (this.#keepAlive !== undefined && this.#keepAlive.index >= 0)) return
     const { kernel } = this.owner
-    const quiet = kernel.now_us - this.#lastHeard_us
-    const periods = Math.max(1, Math.ceil(quiet / readIdle_us))
-    this.#keepAlive = kernel.at(this.#lastHeard_us + periods * readIdle_us, this.#ping)
+    const idle_us = kernel.now_us - this.#lastReceived_us
+    const periods = Math.max(1, Math.ceil(idle_us / readIdle_us))
+    this.#keepAlive = kernel.at(this.#lastReceived_us + periods * readIdle_us, this.#ping)
   }
 
   readonly #ping = (): void => {
     // A paused process sends no ping. `ownerResumed` arms the keep-alive again.
     if (!this.isOpen || !this.#isImpaired || this.owner.paused) return
     const { kernel } = this.owner
-    if (kernel.now_us - this.#lastHeard_us < readIdle_us) return this.suspect()
-    const answered = this.other.lost && !this.#severed && !this.path.link.blocked && !this.other.path.link.blocked
+    if (kernel.now_us - this.#lastReceived_us < readIdle_us) return this.suspect()
+    const isResetByPeer = this.other.lost && !this.#severed && !this.path.link.blocked && !this.other.path.link.blocked
       && this.#wire.answers(this.path.link.to)
-    if (answered) return this.#breakOff("reset")
+    if (isResetByPeer) return this.#breakOff("reset")
     this.#keepAlive = kernel.at(kernel.now_us + pingTimeout_us, this.#pingTimedOut)
   }
 

@@ -8,8 +8,8 @@ import * as limits from "#model/limits/hardware.ts"
 
 /** Caches one failure per address: creating an Error costs more than the dial, and clients redial endlessly. */
 const byAddress = <E>(make: (address: string) => E): (address: string) => Effect.Effect<never, E> => {
-  const known = new Map<string, Effect.Effect<never, E>>()
-  return (address) => known.get(address) ?? known.set(address, Effect.fail(make(address))).get(address)!
+  const cache = new Map<string, Effect.Effect<never, E>>()
+  return (address) => cache.get(address) ?? cache.set(address, Effect.fail(make(address))).get(address)!
 }
 const refusedBy = byAddress((address) => new ConnectionRefused({ address }))
 const timedOutAt = byAddress((address) => new DialTimedOut({ address }))

@@ -4,7 +4,7 @@
  * Deviates: A request to a pod travels with the first packet. A connection notices an unreported container exit only
  * when its response is due.
  */
-import type { Backend, Listener, Question, Response, ServiceRule, Verdict } from "#impl/ports/node-network.ts"
+import type { Backend, Listener, NetworkRequest, Response, ServiceRule, Verdict } from "#impl/ports/node-network.ts"
 import type { Serving } from "#impl/ports/cloud.ts"
 import type { Stream } from "#impl/sim/draws.ts"
 import type { Timer } from "#impl/sim/kernel.ts"
@@ -23,7 +23,7 @@ export class Exchange implements Connection {
   readonly #client: NetworkNode
   /** The client's network namespace, if the client is a container. */
   readonly #namespace: Namespace | undefined
-  readonly #question: Question
+  readonly #request: NetworkRequest
   readonly #done: (response: Response) => void
   readonly #draws: Stream
   #isOver = false
@@ -38,25 +38,25 @@ export class Exchange implements Connection {
   #route: Route
   #boots: ReadonlyArray<number> = []
   #isAccepted = false
-  #there: { readonly namespace: Namespace; readonly listener: Listener } | undefined
+  #acceptedBy: { readonly namespace: Namespace; readonly listener: Listener } | undefined
 
   constructor(
-    fabric: Fabric, client: NetworkNode, namespace: Namespace | undefined, question: Question,
+    fabric: Fabric, client: NetworkNode, namespace: Namespace | undefined, request: NetworkRequest,
     done: (response: Response) => void
   ) {
     this.#fabric = fabric
     this.#client = client
     this.#namespace = namespace
-    this.#question = question
+    this.#request = request
     this.#done = done
-    this.#draws = fabric.world.chance.identities("node-network/packet")(question.id)
+    this.#draws = fabric.world.chance.identities("node-network/packet")(request.id)
     this.#route = [client]
   }
 
   begin(): void {
-    const { port, service, timeout_ms, to } = this.#question
+    const { port, service, timeout_ms, to } = this.#request
     this.#fabric.open.add(this)
-    this.#namespace?.asking.add(this)
+    this.#namespace?.outgoing.add(this)
     if (service !== undefined) {
       const podUid = this.#namespace?.podUid
       this.#wrote({ type: "connection.sent", node: this.#client.machine.name, service, to, port, timeout_ms,
@@ -88,17 +88,17 @@ export class Exchange implements Connection {
     this.#isSevered = true
   }
   isHeldBy(container: string): boolean {
-    return this.#there?.listener.container === container
+    return this.#acceptedBy?.listener.container === container
   }
   /** The program that was handling the request has exited. Its kernel sends one reset. */
   dropped(): void {
-    if (this.#there === undefined) return
+    if (this.#acceptedBy === undefined) return
     this.#leave()
-    this.#back(() => this.reset())
+    this.#carryBack(() => this.reset())
   }
   /** The server's whole machine is down, so no reset is sent. */
   lost(): void {
-    this.#there = undefined
+    this.#acceptedBy = undefined
     this.#isSevered = true
   }
 
@@ -112,29 +112,29 @@ export class Exchange implements Connection {
       this.#retransmission = this.#client.machine.firmware.after(wait_ms, () => this.#send())
     }
     this.#synsSent++
-    const { port, to } = this.#question
-    const here = this.#client
-    if (this.#backend !== undefined) return this.#go(this.#backend)
-    if (isLoopback(to)) return this.#arrive(here, this.#namespace, port)
-    const rule = here.rules.ofClusterIP(to, port)
-    if (rule !== undefined) return this.#applyRule(here, rule, rule.internal, "clusterIP")
+    const { port, to } = this.#request
+    const client = this.#client
+    if (this.#backend !== undefined) return this.#sendToBackend(this.#backend)
+    if (isLoopback(to)) return this.#arrive(client, this.#namespace, port)
+    const rule = client.rules.ofClusterIP(to, port)
+    if (rule !== undefined) return this.#applyRule(client, rule, rule.internal, "clusterIP")
     const balancer = this.#fabric.world.cloud.serving.get(to)
     if (balancer !== undefined) return this.#balance(balancer)
     const node = this.#fabric.node(to)
-    if (node === undefined) return this.#go({ ip: to, port })
+    if (node === undefined) return this.#sendToBackend({ ip: to, port })
     this.#sendToNode(node, port)
   }
 
   #sendToNode(node: NetworkNode, port: number): void {
     this.#relay = node === this.#client ? undefined : node
-    this.#route = this.#way()
+    this.#route = this.#routeToRelay()
     this.#carry(this.#route, () => this.#arriveAtNode(node, port))
   }
 
   /** Picks the same machine for every retransmission, as long as the load balancer's targets do not change. */
   #balance({ name, ports, to }: Serving): void {
-    const frontend = ports.find(({ port }) => port === this.#question.port)
-    const draw = this.#fabric.world.chance.identities("cloud/balancer")(this.#question.id).unit()
+    const frontend = ports.find(({ port }) => port === this.#request.port)
+    const draw = this.#fabric.world.chance.identities("cloud/balancer")(this.#request.id).unit()
     const node = this.#fabric.node(to[Math.floor(draw * to.length)] ?? "")
     if (frontend === undefined || node === undefined) return
     this.#wrote({ type: "connection.balanced", balancer: name, node: node.machine.name }, "sent")
@@ -145,7 +145,7 @@ export class Exchange implements Connection {
   #arriveAtNode(node: NetworkNode, port: number): void {
     const rule = node.rules.ofNodePort(port)
     const server = rule === undefined ? node.serverAt(port) : undefined
-    if (server !== undefined) return this.#ask(server, port)
+    if (server !== undefined) return this.#deliverToHostServer(server, port)
     if (rule === undefined) return this.#refused(node, "machine")
     this.#applyRule(node, rule, node === this.#client ? rule.externalFromHere : rule.external, "nodePort")
   }
@@ -154,81 +154,81 @@ export class Exchange implements Connection {
    * The kernel accepts the connection; the process responds when it next runs.
    * Deviates: A process on the host network that dies after the kernel accepted a connection sends no reset.
    */
-  #ask({ answer, owner }: Server, port: number): void {
+  #deliverToHostServer({ answer, owner }: Server, port: number): void {
     if (this.#isAccepted) return
     this.#retransmission?.cancel()
     this.#isAccepted = true
     this.#boots = this.#route.map(({ boots }) => boots)
     owner.schedule(() => {
       const code = answer(port)
-      if (code !== undefined) this.#answer({ type: "answered", code, by: "machine" }, limits.retransmission_ms)
+      if (code !== undefined) this.#sendResponse({ type: "answered", code, by: "machine" }, limits.retransmission_ms)
     })
   }
 
   /** Deviates: A client in a pod keeps its source address on the way to another node, as an external client does. */
   #applyRule(node: NetworkNode, rule: ServiceRule, verdict: Verdict, via: Via): void {
     // A retransmission on a slow link goes to the same backend as the first packet.
-    if (this.#backend !== undefined) return this.#go(this.#backend)
+    if (this.#backend !== undefined) return this.#sendToBackend(this.#backend)
     if (verdict.type === "reject") return this.#refused(node, "rule")
     const from = this.#namespace?.ip ?? this.#client.ip
     const { chance, kernel } = this.#fabric.world
     const backend = verdict.type === "drop" ? undefined : node.rules.choose(rule, verdict.backends, from,
-      kernel.now_us, () => chance.identities("node-network/backend")(this.#question.id).unit())
+      kernel.now_us, () => chance.identities("node-network/backend")(this.#request.id).unit())
     const at = { node: node.machine.name, rule: rule.service }
     if (backend === undefined) return this.#wrote({ type: "connection.dropped", ...at }, "sent")
     this.#backend = backend
     this.#wrote({ type: "connection.routed", ...at, via, from, local: node === this.#client, ...backend }, "routed")
-    this.#go(backend)
+    this.#sendToBackend(backend)
   }
 
-  #way(): Route {
+  #routeToRelay(): Route {
     return this.#relay === undefined ? [this.#client] : [this.#client, this.#relay]
   }
-  #go(backend: Backend): void {
-    const way = this.#way()
-    const last = way.at(-1)!
+  #sendToBackend(backend: Backend): void {
+    const routeToRelay = this.#routeToRelay()
+    const last = routeToRelay.at(-1)!
     // Local pods take precedence: if the Node was re-created, its podCIDR may have been assigned to another node.
-    const home = last.at(backend.ip) === undefined ? this.#fabric.homeOf(backend.ip) : last
+    const targetNode = last.at(backend.ip) === undefined ? this.#fabric.homeOf(backend.ip) : last
     // No pod has that IP now, so the packet is lost.
-    if (home === undefined) return
-    this.#route = last === home ? way : [...way, home]
-    this.#carry(this.#route, () => this.#arrive(home, home.at(backend.ip), backend.port))
+    if (targetNode === undefined) return
+    this.#route = last === targetNode ? routeToRelay : [...routeToRelay, targetNode]
+    this.#carry(this.#route, () => this.#arrive(targetNode, targetNode.at(backend.ip), backend.port))
   }
 
-  #arrive(home: NetworkNode, namespace: Namespace | undefined, port: number): void {
+  #arrive(targetNode: NetworkNode, namespace: Namespace | undefined, port: number): void {
     if (this.#isAccepted) return
     const listener = namespace?.listeners.get(port)
     // A released pod IP does not respond; the node's loopback address does.
-    if (namespace === undefined && !isLoopback(this.#question.to)) return
-    if (namespace === undefined || listener?.accepts() !== true) return this.#refused(home, "machine")
+    if (namespace === undefined && !isLoopback(this.#request.to)) return
+    if (namespace === undefined || listener?.accepts() !== true) return this.#refused(targetNode, "machine")
     this.#retransmission?.cancel()
     this.#isAccepted = true
-    this.#there = { namespace, listener }
+    this.#acceptedBy = { namespace, listener }
     namespace.serving.add(this)
     this.#boots = this.#route.map(({ boots }) => boots)
     const { container } = listener
-    this.#wrote({ type: "connection.arrived", node: home.machine.name, podUid: namespace.podUid, container,
+    this.#wrote({ type: "connection.arrived", node: targetNode.machine.name, podUid: namespace.podUid, container,
       ip: namespace.ip, port }, "arrived")
-    const { path } = this.#question
+    const { path } = this.#request
     const reply = path === "" ? { code: 0, after_ms: 0 } : listener.serve(path)
     if (reply === undefined) return
     const answer = (): void => {
-      if (this.#there === undefined) return
+      if (this.#acceptedBy === undefined) return
       if (!listener.runs()) return this.dropped()
       this.#leave()
-      this.#answer({ type: "answered", code: reply.code, by: container }, limits.retransmission_ms)
+      this.#sendResponse({ type: "answered", code: reply.code, by: container }, limits.retransmission_ms)
     }
     if (reply.after_ms === 0) answer()
-    else home.machine.firmware.after(reply.after_ms, answer)
+    else targetNode.machine.firmware.after(reply.after_ms, answer)
   }
 
   // Back to the client.
 
-  #answer(response: Extract<Response, { type: "answered" }>, again_ms: number): void {
+  #sendResponse(response: Extract<Response, { type: "answered" }>, retransmit_ms: number): void {
     if (this.#isOver || this.#isSevered) return
-    this.#back(() => this.#end(response, { type: "connection.answered", code: response.code }))
-    this.#retransmission = this.#route.at(-1)!.machine.firmware.after(again_ms,
-      () => this.#answer(response, 2 * again_ms))
+    this.#carryBack(() => this.#end(response, { type: "connection.answered", code: response.code }))
+    this.#retransmission = this.#route.at(-1)!.machine.firmware.after(retransmit_ms,
+      () => this.#sendResponse(response, 2 * retransmit_ms))
   }
 
   #refused(node: NetworkNode, by: "rule" | "machine"): void {
@@ -238,7 +238,7 @@ export class Exchange implements Connection {
   }
 
   /** Carries a packet back to the client. A node that has rebooted since the accept resets the connection. */
-  #back(arrive: () => void): void {
+  #carryBack(arrive: () => void): void {
     this.#carry(this.#route.toReversed(), () => {
       if (this.#boots.some((boots, i) => boots !== this.#route[i]!.boots)) this.reset()
       else arrive()
@@ -260,21 +260,21 @@ export class Exchange implements Connection {
   }
 
   #leave(): void {
-    this.#there?.namespace.serving.delete(this)
-    this.#there = undefined
+    this.#acceptedBy?.namespace.serving.delete(this)
+    this.#acceptedBy = undefined
   }
   #forget(): void {
     this.#retransmission?.cancel()
     this.#deadline?.cancel()
     this.#leave()
     this.#fabric.open.delete(this)
-    this.#namespace?.asking.delete(this)
+    this.#namespace?.outgoing.delete(this)
   }
 
   #wrote(event: EventOf<"connection">, state: State): void {
-    if (this.#question.service === undefined) return
+    if (this.#request.service === undefined) return
     const { machine } = this.#client
     this.#fabric.world.lines.wrote(`network/${machine.name}`, machine.monotonic_ms, "node-network.connection",
-      this.#question.id, event, state)
+      this.#request.id, event, state)
   }
 }

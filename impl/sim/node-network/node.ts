@@ -20,7 +20,7 @@ export interface Namespace {
   readonly listeners: Map<number, Listener>
   /** The connections that its containers accepted, and those that they opened. */
   readonly serving: Set<Connection>
-  readonly asking: Set<Connection>
+  readonly outgoing: Set<Connection>
 }
 
 /** A process that listens on the host network. */

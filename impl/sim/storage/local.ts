@@ -7,7 +7,7 @@ import { record_bytes } from "#model/limits/storage.ts"
 import { contentOf } from "#model/objects/volume-constants.ts"
 import type { charts } from "#model/storage.ts"
 
-const placeOf = (machine: string, podUid: string, volume: string): string => `${machine} ${podUid} ${volume}`
+const volumeKeyOf = (machine: string, podUid: string, volume: string): string => `${machine} ${podUid} ${volume}`
 
 export class LocalVolumes {
   readonly #world: Pick<CoreServices, "kernel" | "lines">
@@ -23,22 +23,24 @@ export class LocalVolumes {
   }
 
   bind(machine: string, podUid: string, volume: string, path: string): void {
-    this.#bound.set(placeOf(machine, podUid, volume), `${machine}:${path}`)
+    this.#bound.set(volumeKeyOf(machine, podUid, volume), `${machine}:${path}`)
   }
   usedBytes(machine: string, podUid: string, volume: string): number {
-    return (this.#directories.get(this.#bound.get(placeOf(machine, podUid, volume)) ?? "") ?? 0) * record_bytes
+    return (this.#directories.get(this.#bound.get(volumeKeyOf(machine, podUid, volume)) ?? "") ?? 0) * record_bytes
   }
   write(machine: string, podUid: string, volume: string, files: Files): void {
-    this.#files.set(placeOf(machine, podUid, volume), files)
+    this.#files.set(volumeKeyOf(machine, podUid, volume), files)
   }
   /** Removes the pod's private directories and files from the machine. */
   remove(machine: string, podUid: string): void {
-    for (const [place, directory] of this.#bound) {
-      if (!place.startsWith(`${machine} ${podUid} `)) continue
-      this.#bound.delete(place)
+    for (const [volumeKey, directory] of this.#bound) {
+      if (!volumeKey.startsWith(`${machine} ${podUid} `)) continue
+      this.#bound.delete(volumeKey)
       if (directory.includes(podUid)) this.#lose(directory)
     }
-    for (const place of this.#files.keys()) if (place.startsWith(`${machine} ${podUid} `)) this.#files.delete(place)
+    for (const volumeKey of this.#files.keys()) {
+      if (volumeKey.startsWith(`${machine} ${podUid} `)) this.#files.delete(volumeKey)
+    }
   }
   loseDisk(machine: string): void {
     for (const directory of this.#directories.keys()) if (directory.startsWith(`${machine}:`)) this.#lose(directory)
@@ -50,15 +52,15 @@ export class LocalVolumes {
 
   /** Performs the program's reads and writes. Returns false if the pod has no such local volume. */
   use(machine: string, { container, podUid, write_ms }: User, volume: string, isNew: boolean): boolean {
-    const place = placeOf(machine, podUid, volume)
-    const files = this.#files.get(place)
+    const volumeKey = volumeKeyOf(machine, podUid, volume)
+    const files = this.#files.get(volumeKey)
     const reader = `${container} ${volume}`
     const content = files && contentOf(files)
     if (content !== undefined && content !== this.#read.get(reader)) {
       this.#read.set(reader, content)
       this.#record("storage.files", reader, { type: "files.read", podUid, volume, content }, "read")
     }
-    const directory = this.#bound.get(place)
+    const directory = this.#bound.get(volumeKey)
     if (directory === undefined) return files !== undefined
     const by = { podUid, volume, container }
     const records = this.#directories.get(directory) ?? 0

@@ -4,7 +4,7 @@
  */
 import { Effect } from "effect"
 import * as apiServer from "#impl/api-server.ts"
-import { type Answer, Transport } from "#impl/client/transport.ts"
+import { type CallResult, Transport } from "#impl/client/transport.ts"
 import * as etcd from "#impl/etcd.ts"
 import type { Request } from "#impl/ports/api.ts"
 import { Network, Process } from "#impl/ports.ts"
@@ -67,7 +67,7 @@ class Player {
     this.#transport = new Transport(process, network, "api-server", "driver")
   }
 
-  #call(request: Request): Effect.Effect<Answer> {
+  #call(request: Request): Effect.Effect<CallResult> {
     return this.#transport.call(this.#id++, request, request.verb, { timeout_ms: requestTimeout_ms })
   }
 
@@ -108,7 +108,7 @@ class Player {
     return this.#catchUp(recorded)
   }
 
-  #compareResponses(recorded: Recorded, resource: Resource, request: Request, response: Answer): void {
+  #compareResponses(recorded: Recorded, resource: Resource, request: Request, response: CallResult): void {
     const verdict = { recorded, resource, verb: verbOf(request), later: undefined }
     if (response.type !== "object" && response.type !== "list" && response.type !== "status") {
       this.verdicts.push({ ...verdict, differs: [`no answer: ${response.type}`], sameWords: undefined })

@@ -29,13 +29,13 @@ export type Decider = (decision: Decision) => ReadonlyArray<string>
 export const scheduler: Decider = ({ nodes, pod, pods }) => {
   const snapshot = snapshotOf(nodes, pods)
   const info = podInfo(pod)
-  const demands = new PodFilters(defaultPlugins, info, snapshot, () => [])
-  const refusals = snapshot.nodes.map((node) => demands.refusing(node))
-  const feasible = snapshot.nodes.filter((_, i) => refusals[i] === undefined)
+  const podFilters = new PodFilters(defaultPlugins, info, snapshot, () => [])
+  const rejections = snapshot.nodes.map((node) => podFilters.runFilters(node))
+  const feasible = snapshot.nodes.filter((_, i) => rejections[i] === undefined)
   if (feasible.length > 0) return best(defaultPlugins, info, feasible, snapshot).map(({ name }) => name)
-  const refused = new Map(snapshot.nodes.map((node, i) => [node, refusals[i]!]))
-  const placement = { node: undefined, nodes: nodes.length, refusedBy: [], refusals: refused }
-  const preemption = preempt({ demands, placement, budgets: [], offset: () => 0, now_ms: 0 })
+  const refused = new Map(snapshot.nodes.map((node, i) => [node, rejections[i]!]))
+  const placement = { node: undefined, nodes: nodes.length, rejectedBy: [], rejections: refused }
+  const preemption = preempt({ podFilters, placement, budgets: [], offset: () => 0, now_ms: 0 })
   return [messageOf(nodes.length, reasonsOf(refused.values()),
     preemption.kind === "chosen" ? undefined : preemption.message)]
 }

@@ -1,6 +1,6 @@
 /** The shell in which users run commands: on their own machine, on a node, or in a container. */
 import { Context, type Effect } from "effect"
-import type { Question, Response } from "#impl/ports/node-network.ts"
+import type { NetworkRequest, Response } from "#impl/ports/node-network.ts"
 import type { OperationOf } from "#model/events/operations.ts"
 import type { Manifest } from "#model/objects/pod/static.ts"
 import type { Service } from "#model/objects/service.ts"
@@ -20,5 +20,5 @@ export class Shell extends Context.Service<Shell, {
   /**
    * Sends a request, like curl. From a pod it uses the first sandbox on that node, or the node itself if there is none.
    */
-  readonly request: (place: Place, question: Omit<Question, "from">) => Effect.Effect<Response>
+  readonly request: (place: Place, question: Omit<NetworkRequest, "from">) => Effect.Effect<Response>
 }>()("harness/Shell") {}

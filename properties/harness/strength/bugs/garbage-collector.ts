@@ -4,7 +4,7 @@
  */
 import { Effect } from "effect"
 import { notFound } from "#impl/api-server/status.ts"
-import { refused } from "#impl/client/errors.ts"
+import { errorFromStatus } from "#impl/client/errors.ts"
 import { defaultParts } from "#impl/controllers/garbage-collector.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
@@ -54,7 +54,7 @@ export const bugs: ReadonlyArray<Bug> = [{
     garbageCollector: {
       get: ({ informers }, resource, namespace, name) => {
         const object = informers.of(resource).get(namespace === "" ? name : `${namespace}/${name}`)
-        return object === undefined ? Effect.fail(refused(notFound(resource, name))) : Effect.succeed(object)
+        return object === undefined ? Effect.fail(errorFromStatus(notFound(resource, name))) : Effect.succeed(object)
       }
     }
   }
