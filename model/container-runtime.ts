@@ -84,18 +84,18 @@ interface ContainerContext {
 }
 
 /** Tolerance for rounding between two readings of the same clock. */
-const rounding_ms = 1
+const clockTolerance_ms = 1
 
 const endsByItself = (context: ContainerContext, code: number, finished_ms: number): boolean => {
   const program = context.program
   if (program === undefined || program.kind === "server" || program.kind === "stubborn") return false
   const expected = program.kind === "crasher" ? 1 : program.exitCode ?? 0
-  return code === expected && finished_ms >= context.started_ms + (program.run_ms ?? 0) - rounding_ms
+  return code === expected && finished_ms >= context.started_ms + (program.run_ms ?? 0) - clockTolerance_ms
 }
 const endsBySigterm = (context: ContainerContext, code: number, finished_ms: number): boolean => {
   const program = context.program
   if (program === undefined || program.kind === "stubborn") return false
-  const least_ms = context.sigterm_ms - rounding_ms
+  const least_ms = context.sigterm_ms - clockTolerance_ms
   if (program.kind !== "server") return code === defaults.sigtermExitCode && finished_ms >= least_ms
   const stop_ms = program.stop_ms ?? context.limits.serverStop_ms
   return code === (program.exitCode ?? 0) && finished_ms >= least_ms + stop_ms
@@ -117,7 +117,7 @@ const endsByForce = (context: ContainerContext, event: Exited): boolean => event
 
 /** An exit after SIGTERM: as the program specifies, in response to the signal, or by force. */
 const endsWhileStopping = (context: ContainerContext, event: Exited): boolean =>
-  event.finished_ms <= event.clock_ms + rounding_ms && (event.reason === "exited"
+  event.finished_ms <= event.clock_ms + clockTolerance_ms && (event.reason === "exited"
     ? endsBySigterm(context, event.exitCode, event.finished_ms)
       || endsByItself(context, event.exitCode, event.finished_ms)
     : endsByForce(context, event))
@@ -132,10 +132,10 @@ const container = setup({
   guards: {
     graceIsLawful: ({ context, event }) =>
       event.type === "container.stopping" && event.grace_ms >= context.limits.stopGrace_min_ms,
-    graceIsOver: ({ context, event }) => event.clock_ms >= context.killNotBefore_ms - rounding_ms,
+    graceIsOver: ({ context, event }) => event.clock_ms >= context.killNotBefore_ms - clockTolerance_ms,
     /** The container exited as its program specifies, or was killed by the kernel or by the stop of its sandbox. */
     endIsLawfulRunning: ({ context, event }) => event.type === "container.exited"
-      && event.finished_ms <= event.clock_ms + rounding_ms
+      && event.finished_ms <= event.clock_ms + clockTolerance_ms
       && (event.reason === "exited" ? endsByItself(context, event.exitCode, event.finished_ms)
         : endsByForce(context, event)),
     endIsLawfulStopping: ({ context, event }) => event.type === "container.exited" && endsWhileStopping(context, event),

@@ -252,7 +252,7 @@ export const charts = { "controller.sync": sync, "controller.expectations": expe
 /** The writes of a sync so far, including failed ones. */
 export interface Written<Owned extends ApiObject> {
   readonly creations: number
-  /** UIDs. */
+  /** The UIDs of the objects whose deletion the sync has requested. */
   readonly deletions: ReadonlySet<string>
   /** True if a creation or deletion has failed. */
   readonly hasFailed: boolean
@@ -286,10 +286,10 @@ const isMet = (
   { key, operator, values = [] }: NonNullable<LabelSelector["matchExpressions"]>[number],
   labels: Readonly<Record<string, string>>
 ): boolean => {
-  const isThere = Object.hasOwn(labels, key)
-  if (operator === "Exists") return isThere
-  if (operator === "DoesNotExist") return !isThere
-  return (operator === "In") === (isThere && values.includes(labels[key]!))
+  const hasKey = Object.hasOwn(labels, key)
+  if (operator === "Exists") return hasKey
+  if (operator === "DoesNotExist") return !hasKey
+  return (operator === "In") === (hasKey && values.includes(labels[key]!))
 }
 
 /** True if the selector is not empty and the object's labels meet all its requirements. */
@@ -303,12 +303,13 @@ export const isSelected = ({ matchExpressions = [], matchLabels = {} }: LabelSel
 /** Invariant 81: exactly one owner reference was added or removed, and nothing else changed. */
 export const isOwnersChange = (before: ApiObject, after: ApiObject): boolean => {
   const [had, has] = [before.metadata.ownerReferences ?? [], after.metadata.ownerReferences ?? []]
-  const left = had.filter((owner) => !has.some((other) => equal(owner, other)))
-  const came = has.filter((owner) => !had.some((other) => equal(owner, other)))
+  const removedOwners = had.filter((owner) => !has.some((other) => equal(owner, other)))
+  const addedOwners = has.filter((owner) => !had.some((other) => equal(owner, other)))
   const rest = ({ metadata, ...object }: ApiObject) => {
     const { managedFields: _, ownerReferences: __, resourceVersion: ___, ...others } = metadata
     return { ...object, metadata: others }
   }
-  return left.length + came.length === 1 && had.length + came.length === has.length + left.length
+  return removedOwners.length + addedOwners.length === 1
+    && had.length + addedOwners.length === has.length + removedOwners.length
     && equal(rest(before), rest(after))
 }

@@ -52,7 +52,7 @@ export const StateValue: Schema.Codec<StateValue> = Schema.Union([
 
 /** One line of a trace. See docs/trace-format.md. */
 export const Line = Schema.Struct({
-  /** 0, 1, 2, … without gaps. */
+  /** The event's position in the trace: 0, 1, 2, … without gaps. */
   seq: Schema.Number,
   /** Simulated time, for ordering and display. */
   at_ms: Schema.Number,

@@ -44,7 +44,7 @@ import {
 } from "#model/objects/service-account.ts"
 import { type GivenServiceCIDR, guaranteedServiceCIDR, type ServiceCIDR } from "#model/objects/service-cidr.ts"
 
-/** As stored, by resource. */
+/** The type of each resource's objects, as the API server stores them. */
 export interface Objects {
   readonly pods: Pod
   readonly nodes: Node

@@ -52,7 +52,7 @@ interface StatusContext {
 }
 
 /** Rounding of a tick may shorten a period by this much. */
-const rounding_ms = 1
+const tickTolerance_ms = 1
 
 type Posted = Extract<Judged<EventOf<"nodeStatus">>, { readonly type: "nodeStatus.posted" }>
 /**
@@ -60,7 +60,8 @@ type Posted = Extract<Judged<EventOf<"nodeStatus">>, { readonly type: "nodeStatu
  * failed also draws a new delay (tryUpdateNodeStatus).
  */
 const isDue = ({ limits, posted_ms }: StatusContext, { changed, clock_ms }: Posted): boolean =>
-  changed || clock_ms >= posted_ms + limits.nodeStatusReportFrequency_ms * (1 - nodeStatusReportJitter) - rounding_ms
+  changed
+  || clock_ms >= posted_ms + limits.nodeStatusReportFrequency_ms * (1 - nodeStatusReportJitter) - tickTolerance_ms
 
 const nodeStatus = setup({
   types: {} as {

@@ -54,30 +54,32 @@ const withoutScheduled = ({ conditions = [], nominatedNodeName: _nominated, ...r
  * A binding sets nodeName once, on a live pod without scheduling gates, and otherwise only marks it as scheduled. It
  * bypasses the update strategy, so the generation does not increase (setPodNodeAndMetadata).
  */
-const bindingIsLawful = (context: Context, before: Pod, pod: Pod): boolean =>
+const bindingIsValid = (context: Context, before: Pod, pod: Pod): boolean =>
   context.nodeName === "" && !isGated(before) && context.deletionTimestamp === undefined
   && pod.metadata.deletionTimestamp === undefined
   && equal({ ...before.spec, nodeName: nodeOf(pod) }, pod.spec)
   && equal(withoutScheduled(before.status), withoutScheduled(pod.status))
 
-const plain = (container: Container): object => ({ ...container, image: "", resources: {}, resizePolicy: [] })
+const withoutMutableFields = (container: Container): object =>
+  ({ ...container, image: "", resources: {}, resizePolicy: [] })
 /** Each container is unchanged except for its image, resources and resizePolicy. */
-const areContainersKept = (before: ReadonlyArray<Container> = [], now: ReadonlyArray<Container> = []): boolean =>
-  before.length === now.length && before.every((one, index) => equal(plain(one), plain(now[index]!)))
-/** True if `now` still has every element of `before`. */
-const isKept = (before: ReadonlyArray<unknown> = [], now: ReadonlyArray<unknown> = []): boolean =>
-  before.every((one) => now.some((other) => equal(one, other)))
+const areContainersKept = (before: ReadonlyArray<Container> = [], after: ReadonlyArray<Container> = []): boolean =>
+  before.length === after.length
+    && before.every((one, index) => equal(withoutMutableFields(one), withoutMutableFields(after[index]!)))
+/** True if `after` still has every element of `before`. */
+const isKept = (before: ReadonlyArray<unknown> = [], after: ReadonlyArray<unknown> = []): boolean =>
+  before.every((one) => after.some((other) => equal(one, other)))
 /** The tolerationSeconds of an existing toleration may change (validateOnlyAddedTolerations). */
 const withoutSeconds = ({ tolerationSeconds: _, ...rest }: { readonly tolerationSeconds?: number }): object => rest
 /** activeDeadlineSeconds may be set or lowered. */
-const isDeadlineLawful = (before = Infinity, now = Infinity): boolean => now >= 0 && now <= before
+const isDeadlineValid = (before = Infinity, after = Infinity): boolean => after >= 0 && after <= before
 
 /**
  * An update may change images and resources (by resize), add tolerations and ephemeral containers, remove scheduling
  * gates, lower the deadline, and change the placement of a gated pod. Source: apis/core/validation ValidatePodUpdate,
  * ValidatePodResize, ValidatePodEphemeralContainersUpdate, v1.36.
  */
-const specIsLawful = (before: Pod, pod: Pod): boolean => {
+const specIsValid = (before: Pod, pod: Pod): boolean => {
   const { activeDeadlineSeconds: deadlineBefore, affinity: affinityBefore, containers: containersBefore,
     ephemeralContainers: ephemeralBefore, initContainers: initBefore, nodeSelector: selectorBefore,
     schedulingGates: gatesBefore = [], terminationGracePeriodSeconds: graceBefore, tolerations: toleratedBefore,
@@ -88,13 +90,13 @@ const specIsLawful = (before: Pod, pod: Pod): boolean => {
     && areContainersKept(initBefore, initContainers) && isKept(ephemeralBefore, ephemeralContainers)
     && isKept(toleratedBefore?.map(withoutSeconds), tolerations?.map(withoutSeconds))
     && isKept(schedulingGates, gatesBefore)
-    && isDeadlineLawful(deadlineBefore, activeDeadlineSeconds)
+    && isDeadlineValid(deadlineBefore, activeDeadlineSeconds)
     && (graceBefore === terminationGracePeriodSeconds || (graceBefore < 0 && terminationGracePeriodSeconds === 1))
     && (gatesBefore.length > 0 || (equal(affinityBefore, affinity) && equal(selectorBefore, nodeSelector)))
 }
 
 /** An unbound or terminal pod is deleted with a grace period of 0. */
-const graceIsLawful = (context: Context, pod: Pod): boolean => context.deletionTimestamp !== undefined
+const gracePeriodIsValid = (context: Context, pod: Pod): boolean => context.deletionTimestamp !== undefined
   || pod.metadata.deletionTimestamp === undefined || (context.nodeName !== "" && !isTerminal(context.phase))
   || pod.metadata.deletionGracePeriodSeconds === 0
 
@@ -108,17 +110,17 @@ const updateFault = ({ context, event }: Args): string | undefined => {
   const isSuccessor = (ownValue(successors, context.phase)?.includes(pod.status.phase) ?? true)
     || (context.phase === "Running" && pod.status.phase === "Pending" && beginsAgain(pod))
   if (!isSuccessor) return `its phase cannot go from ${context.phase} to ${pod.status.phase}`
-  if (!graceIsLawful(context, pod)) return "it gets a grace period although it is unbound or terminal"
+  if (!gracePeriodIsValid(context, pod)) return "it gets a grace period although it is unbound or terminal"
   if (context.deletionTimestamp === undefined && pod.metadata.deletionTimestamp !== undefined) {
     return changes.spec || changes.status ? "the write that deletes it also changes its spec or status" : undefined
   }
   if (!changes.spec) return undefined
   if (isBinding) {
-    return bindingIsLawful(context, before, pod) ? undefined
+    return bindingIsValid(context, before, pod) ? undefined
       : "a binding may only set nodeName and PodScheduled, on a live pod without scheduling gates"
   }
   if (changes.status) return "one write changes both its spec and its status"
-  return specIsLawful(before, pod) ? undefined : "an immutable field of its spec changed"
+  return specIsValid(before, pod) ? undefined : "an immutable field of its spec changed"
 }
 const isLawfulUpdate = (args: Args): boolean => updateFault(args) === undefined
 

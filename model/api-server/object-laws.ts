@@ -116,16 +116,16 @@ export const deletionIsLawful = (before: Remembered, meta: ObjectMeta, resource:
 }
 
 /** The garbage collector's finalizers, which a later DELETE may still add. Source: apiserver registry store.go. */
-const ofCollector: ReadonlyArray<string> = ["orphan", "foregroundDeletion"]
-const finalizersAreLawful = (before: Remembered, meta: ObjectMeta): boolean => before.deletionTimestamp === undefined
+const collectorFinalizers: ReadonlyArray<string> = ["orphan", "foregroundDeletion"]
+const finalizersAreValid = (before: Remembered, meta: ObjectMeta): boolean => before.deletionTimestamp === undefined
   || (meta.finalizers ?? []).every((finalizer) => before.finalizers.includes(finalizer) ||
-    ofCollector.includes(finalizer))
+    collectorFinalizers.includes(finalizer))
 
 /**
  * The generation increases by 1 for a change that the kind counts, and when the deletion begins. If `isCounted` is
  * undefined, it may increase or stay.
  */
-const generationIsLawful = (
+const generationIsValid = (
   before: Remembered, { deletionTimestamp, generation }: ObjectMeta, isCounted: boolean | undefined
 ): boolean => {
   if (before.generation === undefined) return generation === undefined
@@ -173,7 +173,7 @@ const isCountedBy = (generations: Generations, event: Updated, changes: Changes)
 const isCountedRightly = (before: Remembered, event: Updated, changes: Changes, known?: boolean): boolean => {
   const generations = generationsOf(event.resource)
   return generations === undefined
-    || generationIsLawful(before, metaOf(event), known ?? isCountedBy(generations, event, changes))
+    || generationIsValid(before, metaOf(event), known ?? isCountedBy(generations, event, changes))
 }
 
 /**
@@ -185,7 +185,7 @@ export const isLawfulChange = (
 ): boolean => {
   const meta = metaOf(event)
   return isSameObject(before, event) && deletionIsLawful(before, meta, event.resource)
-    && finalizersAreLawful(before, meta)
+    && finalizersAreValid(before, meta)
     && isCountedRightly(before, event, changes, isCounted)
     && (changes.spec || changes.status
       || !equal(withoutVersion(event.previous as ApiObject), withoutVersion(objectOf(event))))

@@ -22,7 +22,7 @@ interface Laws<O, Stage extends string> {
   readonly isSound: Law<[object: O]>
   /** Applies to the first version. */
   readonly isFresh?: Law<[object: O]>
-  /** Applies to each update. */
+  /** The validation rule that each update of an object must satisfy. */
   readonly mayBecome?: Law<[before: O, now: O, changes: Changes]>
 }
 const rulesOf = <A extends ReadonlyArray<unknown>>(cause: string, law: Law<A> = []): Rules<A> =>

@@ -33,17 +33,18 @@ export const isTrue = (conditions: Conditions, type: string): boolean =>
 
 /** A condition whose status is unchanged keeps its lastTransitionTime. */
 export const keepTheirTimes = (before: Conditions, after: Conditions): boolean => (after ?? []).every((condition) => {
-  const was = conditionOf(before, condition.type)
-  return was === undefined || was.status !== condition.status || was.lastTransitionTime === condition.lastTransitionTime
+  const previous = conditionOf(before, condition.type)
+  return previous === undefined || previous.status !== condition.status
+    || previous.lastTransitionTime === condition.lastTransitionTime
 })
 
 /** A condition with unchanged status and reason is not rewritten, unless `isRefreshed` allows it. */
 export const areNotRefreshed = (
   before: Conditions, after: Conditions, isRefreshed: (condition: Condition) => boolean = () => false
 ): boolean => (after ?? []).every((condition) => {
-  const was = conditionOf(before, condition.type)
-  return was === undefined || was.status !== condition.status || was.reason !== condition.reason
-    || isRefreshed(condition) || equal(was, condition)
+  const previous = conditionOf(before, condition.type)
+  return previous === undefined || previous.status !== condition.status || previous.reason !== condition.reason
+    || isRefreshed(condition) || equal(previous, condition)
 })
 
 /** No condition type occurs twice. */

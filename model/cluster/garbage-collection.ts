@@ -51,8 +51,8 @@ const copy = setup({
     on: { "copy.showed": { actions: "show" } } } }
 })
 const showed = (as: string): EventValue => ({ type: "copy.showed", as })
-const shown = (at: At, name: string): string => at(`copy of ${name}`).context.as
-const hasListed = (at: At): boolean => objects.every((name) => shown(at, name) !== "unlisted")
+const observedState = (at: At, name: string): string => at(`copy of ${name}`).context.as
+const hasListed = (at: At): boolean => objects.every((name) => observedState(at, name) !== "unlisted")
 const isIdle = (at: At, name: string): boolean =>
   at.underWay(`requests for ${name}`) === 0 && at.underWay(`answers for ${name}`) === 0
 
@@ -69,8 +69,8 @@ const release: Component = {
   chart: charts["garbage-collector.release"], entity: "owner",
   does: ({ state }) => state === "held" ? [{
     event: { type: "garbageRelease.began", dependents: 0 },
-    if: (at) => hasListed(at) && shown(at, "owner") === "waiting"
-      && dependents.every((name) => shown(at, name) !== "live")
+    if: (at) => hasListed(at) && observedState(at, "owner") === "waiting"
+      && dependents.every((name) => observedState(at, name) !== "live")
   }] : [{ event: { type: "garbageRelease.failed", reason: "unknown" }, if: (at) => isIdle(at, "owner") }]
 }
 /** The collector's attempt to delete a dependent, by what a live GET of its owner finds. */
@@ -80,7 +80,7 @@ const attempt = (name: string): Component => ({
     const judged = (found: "removed" | "terminating") => ({
       event: { type: "garbage.judged", solid: 0, dangling: Number(found === "removed"),
         waiting: Number(found === "terminating"), dependents: 0 },
-      if: (at: At) => hasListed(at) && shown(at, name) === "live" && shown(at, "owner") !== "live"
+      if: (at: At) => hasListed(at) && observedState(at, name) === "live" && observedState(at, "owner") !== "live"
         && at("owner").state === found
     })
     return state === "kept" ? [judged("removed"), judged("terminating")]
@@ -91,16 +91,16 @@ const attempt = (name: string): Component => ({
 const channelsOf = (name: string): Readonly<Record<string, Channel>> => {
   const isOwner = name === "owner"
   const collector = isOwner ? "release" : `attempt at ${name}`
-  const done = isOwner ? { type: "garbageRelease.ended" } : { type: "garbage.deleted", policy: "Background" }
+  const completion = isOwner ? { type: "garbageRelease.ended" } : { type: "garbage.deleted", policy: "Background" }
   return {
     [`watch of ${name}`]: { from: name, to: `copy of ${name}`, kind: "stream", capacity: 4, sends: {
       "object.created": () => showed("live"), "object.updated": () => showed("waiting"),
       "object.deleted": () => showed("gone") } },
     [`requests for ${name}`]: { from: collector, to: name, kind: "datagram", lossy: true, capacity: 2,
       sends: { [isOwner ? "garbageRelease.began" : "garbage.judged"]: () => removed(name) },
-      refused: { through: `answers for ${name}`, with: () => done } },
+      refused: { through: `answers for ${name}`, with: () => completion } },
     [`answers for ${name}`]: { from: name, to: collector, kind: "stream", lossy: true, capacity: 2,
-      sends: { "object.deleted": () => done } }
+      sends: { "object.deleted": () => completion } }
   }
 }
 

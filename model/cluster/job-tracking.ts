@@ -46,7 +46,7 @@ interface Status {
   readonly isMet: boolean
   readonly isComplete: boolean
 }
-const fresh: Status = { revision: 1, listed: [], completed: [], failed: 0, isStarted: false, isMet: false,
+const initialStatus: Status = { revision: 1, listed: [], completed: [], failed: 0, isStarted: false, isMet: false,
   isComplete: false }
 type StatusEvent =
   | { readonly type: "status.started" | "status.met" | "status.completed" }
@@ -135,7 +135,7 @@ const status: Component = {
       complete: assign(({ context, event }) => written(context, () => ({ isComplete: true }), event))
     }
   }).createMachine({
-    context: fresh,
+    context: initialStatus,
     initial: "committed",
     states: { committed: { description: "The Job's committed status.", on: {
       "status.started": { actions: "start" }, "status.succeeded": { actions: "succeed" },
@@ -181,10 +181,11 @@ const common = (status: Status): object => ({ revision: status.revision, resourc
 const updated = ({ after, before }: Step): EventValue =>
   ({ type: "object.updated", ...common(after.context), previous: jobAt(before.context) })
 
-const shown = (pods: ReadonlyArray<PodIs>, id: number): EventValue => ({ type: "informer.showed", id, ...pods[id]! })
+const informerEvent = (pods: ReadonlyArray<PodIs>, id: number): EventValue =>
+  ({ type: "informer.showed", id, ...pods[id]! })
 const showed = ({ after, event }: Step): EventValue => {
   const { pods } = after.context as Pods
-  return shown(pods, event.type === "pod.made" ? pods.length - 1 : event["id"] as number)
+  return informerEvent(pods, event.type === "pod.made" ? pods.length - 1 : event["id"] as number)
 }
 const channels: Readonly<Record<string, Channel>> = {
   shown: { from: "pods", to: "controller", kind: "stream", capacity: 9,
@@ -213,11 +214,11 @@ export const jobTracking = (size: Size): Scope => ({
   says: `an indexed Job of ${indexes.length}, ${size.failures} pod that fails, a controller that dies at any write`,
   components: {
     pods: podsOf(size), controller, status,
-    job: { chart: charts["job.job"], entity: name, begins: [{ type: "object.created", ...common(fresh) }] }
+    job: { chart: charts["job.job"], entity: name, begins: [{ type: "object.created", ...common(initialStatus) }] }
   },
   channels,
   faults: { crashes: { "controller-manager": { of: ["controller"], times: size.crashes,
-    then: (at) => podsAt(at).map((_, id) => ({ through: "shown", message: shown(podsAt(at), id) })) } } },
+    then: (at) => podsAt(at).map((_, id) => ({ through: "shown", message: informerEvent(podsAt(at), id) })) } } },
   labels,
   always: {
     "no index has two pods that run": (at) => indexes.every((index) =>

@@ -88,7 +88,7 @@ const record = (revision: number, holder: string, transitions: number, duration_
 })
 const specOf = (event: EventValue): { holderIdentity: string; leaseTransitions: number } =>
   (event["object"] as any).spec
-const told = (type: string, event: EventValue): EventValue => ({ type, revision: event["revision"],
+const recordEvent = (type: string, event: EventValue): EventValue => ({ type, revision: event["revision"],
   holder: specOf(event).holderIdentity, transitions: specOf(event).leaseTransitions })
 
 const candidateOf = (me: string, { leaseDuration_ms }: Size): Component => ({
@@ -129,8 +129,8 @@ const leaseOf = ({ leaseDuration_ms, revision_max }: Size): Component => ({
 const channelsOf = (me: string, { leaseDuration_ms }: Size): Readonly<Record<string, Channel>> => {
   const isMine = (event: EventValue): boolean => specOf(event).holderIdentity === me
   const accepted = ({ event }: Step): EventValue | undefined =>
-    isMine(event) ? told("write.accepted", event) : undefined
-  const seen = ({ event }: Step): EventValue => told("record.seen", event)
+    isMine(event) ? recordEvent("write.accepted", event) : undefined
+  const seen = ({ event }: Step): EventValue => recordEvent("record.seen", event)
   const part = (from: string, to: string, sends: Channel["sends"]): Channel =>
     ({ from, to, kind: "joint", refused: "dropped", sends })
   return {

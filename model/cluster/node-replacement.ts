@@ -91,7 +91,7 @@ const groupOf = ({ pods }: Size): Component => ({
   ]
 })
 
-const asked = (size: number, by: number): EventValue => ({ type: "nodeGroup.asked", size, by, pods: by })
+const scaleUpEvent = (size: number, by: number): EventValue => ({ type: "nodeGroup.asked", size, by, pods: by })
 const autoscalerOf = ({ pods }: Size): Component => ({
   chart: nodeGroup["node-group.group"], instants: ["since_ms"], horizon_ms: 0,
   canonical: (context) => ({ ...context, since_ms: 0 }),
@@ -106,7 +106,7 @@ const autoscalerOf = ({ pods }: Size): Component => ({
     }
     const counts = Array.from({ length: pods + 2 }, (_, i) => i + 1)
     return [
-      ...counts.flatMap((size) => counts.map((by): LocalStep => ({ event: asked(size, by),
+      ...counts.flatMap((size) => counts.map((by): LocalStep => ({ event: scaleUpEvent(size, by),
         if: (at) => by === waiting(at) - upcoming(at) && size === at("group").context.size + by }))),
       ...state === "growing"
         ? [{ event: { type: "nodeGroup.completed" }, if: (at: At) => upcoming(at) === 0 }] : []

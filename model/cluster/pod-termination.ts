@@ -94,13 +94,14 @@ const containerOf = ({ program }: Size): Component => ({
 
 const terminating = { type: "podWorker.terminating", grace_s, reason: "deleted" }
 /** The pod worker's events for an observed version of the pod. */
-const shown = (life: string): ReadonlyArray<EventValue> => life === "terminating" ? [terminating]
+const workerEventsFor = (life: string): ReadonlyArray<EventValue> => life === "terminating" ? [terminating]
   : life === "live" ? [{ type: "podWorker.started", namespace: "default", pod }]
     : [{ type: "podWorker.forgotten" }, { ...terminating, reason: "orphan" }]
 
 const channels: Readonly<Record<string, Channel>> = {
   shown: { from: "pod", to: "worker", kind: "stream", capacity: 4, sends: {
-    "object.updated": ({ before, after }) => lifeOf(before) !== lifeOf(after) ? shown(lifeOf(after)) : undefined,
+    "object.updated": ({ before, after }) =>
+      lifeOf(before) !== lifeOf(after) ? workerEventsFor(lifeOf(after)) : undefined,
     "object.deleted": () => ({ type: "podWorker.forgotten" }) } },
   stop: { from: "worker", to: "container", kind: "joint", refused: "dropped", sends: {
     "podWorker.terminating": () => ({ type: "container.stopping", grace_ms: grace_s * 1000 }) } },
@@ -108,15 +109,15 @@ const channels: Readonly<Record<string, Channel>> = {
     "end.reported": () => podUpdated(pod, deleted, ended),
     "deletion.asked": () => podUpdated(pod, ended, released) },
   // A rejection means that the write had already happened or the pod is gone. Both count as success.
-  refused: { through: "answers", with: ({ revision }) => answer(revision as number) } },
+  refused: { through: "answers", with: ({ revision }) => responseEvent(revision as number) } },
   answers: { from: "pod", to: "status", kind: "stream", lossy: true, capacity: 2, sends: {
     "object.updated": ({ event }) => (event["revision"] as number) > deleted.revision
-      ? answer(event["revision"] as number) : undefined } },
+      ? responseEvent(event["revision"] as number) : undefined } },
   posted: { from: "status", to: "worker", kind: "joint", refused: "dropped", sends: {
     "end.taken": () => ({ type: "podStatus.posted", phase, ready: false, revision: ended.revision }),
     "deletion.taken": () => ({ type: "podStatus.deleted", uid: pod, phase }) } }
 }
-const answer = (revision: number): EventValue =>
+const responseEvent = (revision: number): EventValue =>
   ({ type: revision === ended.revision ? "end.taken" : "deletion.taken" })
 
 const labels: Labels = {
@@ -139,7 +140,7 @@ export const podTermination = (size: Size): Scope => ({
   channels,
   ticks_ms: [1_000],
   faults: { losses: size.losses, crashes: { kubelet: { of: ["worker", "status"], times: size.crashes,
-    then: (at) => shown(lifeOf(at("pod"))).map((message) => ({ through: "shown", message })) } } },
+    then: (at) => workerEventsFor(lifeOf(at("pod"))).map((message) => ({ through: "shown", message })) } } },
   labels,
   always: {
     "the object is removed only after its container has stopped": (at) =>

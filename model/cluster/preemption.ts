@@ -69,8 +69,8 @@ class Rules {
   /** The nodes on which preemption would free enough capacity. */
   candidates(at: At, pod: string): ReadonlyArray<string> {
     const all = nodes.filter((node) => at(`seen ${victims[node]}`).state !== "gone" && !this.isKept(at, node, pod))
-    const lawful = all.filter((node) => victims[node] !== inBudget)
-    return lawful.length > 0 ? lawful : all
+    const withinBudget = all.filter((node) => victims[node] !== inBudget)
+    return withinBudget.length > 0 ? withinBudget : all
   }
   waits(at: At, pod: string): boolean {
     const { node } = at(`nomination ${pod}`).context
@@ -126,7 +126,7 @@ const preemptionOf = (pod: string): Component => ({
 
 const channelsOf = (pod: string): Readonly<Record<string, Channel>> => {
   const joint = (from: string, to: string, sends: Channel["sends"]): Channel => ({ from, to, kind: "joint", sends })
-  const own = (make: (event: EventValue) => EventValue | undefined): Channel["sends"][string] =>
+  const ifOwnPod = (make: (event: EventValue) => EventValue | undefined): Channel["sends"][string] =>
     ({ event }) => event["uid"] === pod ? make(event) : undefined
   const began = ({ keeps }: EventValue): EventValue | undefined => keeps === "" ? undefined
     : { type: "preemption.began", pod, node: keeps, victims: [victims[keeps as string]],
@@ -135,16 +135,17 @@ const channelsOf = (pod: string): Readonly<Record<string, Channel>> => {
     [`pop ${pod}`]: joint(`queue ${pod}`, "cycle", {
       "schedulingQueue.popped": () => ({ type: "scheduling.began", uid: pod, pod, revision: 0 }) }),
     [`return ${pod}`]: joint("cycle", `queue ${pod}`, {
-      "scheduling.placed": own(() => ({ type: "schedulingQueue.removed", reason: "bound" })),
-      "scheduling.failed": own(() => ({ type: "schedulingQueue.returned", reason: "unschedulable",
+      "scheduling.placed": ifOwnPod(() => ({ type: "schedulingQueue.removed", reason: "bound" })),
+      "scheduling.failed": ifOwnPod(() => ({ type: "schedulingQueue.returned", reason: "unschedulable",
         plugins: ["NodeResourcesFit"], failures: 1, woken: false })) }),
     [`nominate ${pod}`]: { ...joint("cycle", `nomination ${pod}`, {
-      "scheduling.placed": own(() => ({ type: "podNomination.ended" })),
-      "scheduling.failed": own(({ keeps }) => keeps === "" ? undefined : { type: "podNomination.began", node: keeps })
+      "scheduling.placed": ifOwnPod(() => ({ type: "podNomination.ended" })),
+      "scheduling.failed": ifOwnPod(({ keeps }) =>
+        keeps === "" ? undefined : { type: "podNomination.began", node: keeps })
     }), refused: "dropped" },
-    [`preempt ${pod}`]: joint("cycle", `preemption ${pod}`, { "scheduling.failed": own(began) }),
+    [`preempt ${pod}`]: joint("cycle", `preemption ${pod}`, { "scheduling.failed": ifOwnPod(began) }),
     [`assume ${pod}`]: joint("cycle", `cache ${pod}`, {
-      "scheduling.placed": own(({ node }) => ({ type: "schedulerCache.assumed", node, requests: { pods: 1 } })) }),
+      "scheduling.placed": ifOwnPod(({ node }) => ({ type: "schedulerCache.assumed", node, requests: { pods: 1 } })) }),
     // A binding is resent until it gets a response. The scope scheduling covers its failures.
     [`bind ${pod}`]: { from: `cache ${pod}`, to: `pod ${pod}`, kind: "datagram", capacity: 2, sends: {
       "schedulerCache.assumed": ({ event: { node } }) =>
@@ -157,7 +158,7 @@ const channelsOf = (pod: string): Readonly<Record<string, Channel>> => {
   }
 }
 
-const shown = (life: string): EventValue | undefined => life === "terminating" ? { type: "victim.left" }
+const victimEvent = (life: string): EventValue | undefined => life === "terminating" ? { type: "victim.left" }
   : life === "removed" ? { type: "victim.went" } : undefined
 
 const labels: Labels = {
@@ -180,7 +181,7 @@ const labels: Labels = {
 
 export const preemption = ({ losses, preemptors }: Size): Scope => {
   const rules = new Rules(preemptors)
-  const each = <A>(make: (pod: string) => Readonly<Record<string, A>>): Readonly<Record<string, A>> =>
+  const perPreemptor = <A>(make: (pod: string) => Readonly<Record<string, A>>): Readonly<Record<string, A>> =>
     Object.assign({}, ...preemptors.map(make))
   return {
     name: "preemption",
@@ -190,17 +191,17 @@ export const preemption = ({ losses, preemptors }: Size): Scope => {
         does: ({ context, state }) => state === "idle" ? [] : rules.decisions(context.uid) },
       ...Object.fromEntries(nodes.flatMap((node) =>
         [[`pod ${victims[node]}`, victimOn(node)], [`seen ${victims[node]}`, { chart: sight }]])),
-      ...each<Component>((pod) => ({
+      ...perPreemptor<Component>((pod) => ({
         [`pod ${pod}`]: { chart: podCharts["pod.pod"], entity: pod, begins: [podCreated(pod, { revision: 1 })] },
         [`queue ${pod}`]: queueOf(pod, rules), [`cache ${pod}`]: { chart: charts["scheduler.cachePod"] },
         [`nomination ${pod}`]: { chart: charts["scheduler.nomination"] }, [`preemption ${pod}`]: preemptionOf(pod)
       }))
     },
     channels: {
-      ...each(channelsOf),
+      ...perPreemptor(channelsOf),
       ...Object.fromEntries(nodes.map((node) => [`shown ${victims[node]}`, {
         from: `pod ${victims[node]}`, to: `seen ${victims[node]}`, kind: "stream", capacity: 3, sends: {
-          "object.updated": ({ after }) => shown(lifeOf(after)), "object.deleted": () => shown("removed") }
+          "object.updated": ({ after }) => victimEvent(lifeOf(after)), "object.deleted": () => victimEvent("removed") }
       } satisfies Channel]))
     },
     faults: { losses },

@@ -67,9 +67,9 @@ const setsOf = ({ losses }: Size): Component => ({
 /** The controller's next scaling step for the observed state; undefined if it waits. */
 const nextOf = (seen: Groups): { readonly set: Which; readonly asked: number } | undefined => {
   const { old, new: current } = seen
-  const room = replicas + maxSurge - sum(seen, "asked")
-  if (current.asked < replicas && room > 0) {
-    return { set: "new", asked: Math.min(replicas, current.asked + room) }
+  const headroom = replicas + maxSurge - sum(seen, "asked")
+  if (current.asked < replicas && headroom > 0) {
+    return { set: "new", asked: Math.min(replicas, current.asked + headroom) }
   }
   const spare = sum(seen, "asked") - replicas - (current.asked - current.available)
   if (old.asked === 0 || spare <= 0) return undefined
@@ -160,8 +160,8 @@ const deploymentAt = ({ isComplete, isTold, revision, seen }: Status): object =>
 const common = (of: Status): object => ({ revision: of.revision, resource: "deployments",
   key: `/registry/deployments/default/${name}`, object: deploymentAt(of) })
 
-const shown = (set: Which, sets: Groups): EventValue => ({ type: "informer.showed", set, ...sets[set] })
-const showed = ({ after, event }: Step): EventValue => shown(event["set"] as Which, after.context)
+const informerEvent = (set: Which, sets: Groups): EventValue => ({ type: "informer.showed", set, ...sets[set] })
+const showed = ({ after, event }: Step): EventValue => informerEvent(event["set"] as Which, after.context)
 const channels: Readonly<Record<string, Channel>> = {
   shown: { from: "sets", to: "controller", kind: "stream", capacity: 8,
     sends: { "set.resized": showed, "set.served": showed, "set.lost": showed } },
@@ -200,7 +200,7 @@ export const rollingUpdate = (size: Size): Scope => ({
   },
   channels,
   faults: { crashes: { "controller-manager": { of: ["controller"], times: size.crashes,
-    then: (at) => which.map((set) => ({ through: "shown", message: shown(set, setsAt(at)) })) } } },
+    then: (at) => which.map((set) => ({ through: "shown", message: informerEvent(set, setsAt(at)) })) } } },
   labels,
   always: {
     "no more pods are asked for than replicas and surge": (at) => sum(setsAt(at), "asked") <= replicas + maxSurge,

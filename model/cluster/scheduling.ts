@@ -86,15 +86,16 @@ const bindingOf = (pod: string): Component => ({
 
 const channelsOf = (pod: string, nodes: ReadonlyArray<string>): Readonly<Record<string, Channel>> => {
   const joint = (from: string, to: string, sends: Channel["sends"]): Channel => ({ from, to, kind: "joint", sends })
-  const only = (event: EventValue, sent: EventValue): EventValue | undefined => event["uid"] === pod ? sent : undefined
+  const ifOwnPod = (event: EventValue, sent: EventValue): EventValue | undefined =>
+    event["uid"] === pod ? sent : undefined
   return {
     [`pop ${pod}`]: joint(`queue ${pod}`, "cycle", {
       "schedulingQueue.popped": () => ({ type: "scheduling.began", uid: pod, pod }) }),
     [`assume ${pod}`]: joint("cycle", `cache ${pod}`, {
       "scheduling.placed": ({ event }) =>
-        only(event, { type: "schedulerCache.assumed", node: event["node"], requests }) }),
+        ifOwnPod(event, { type: "schedulerCache.assumed", node: event["node"], requests }) }),
     [`bind ${pod}`]: joint("cycle", `binding ${pod}`, {
-      "scheduling.placed": ({ event }) => only(event, { type: "podBinding.began", pod, node: event["node"] }) }),
+      "scheduling.placed": ({ event }) => ifOwnPod(event, { type: "podBinding.began", pod, node: event["node"] }) }),
     // The informer may have confirmed the pod meanwhile, in which case there is nothing to forget.
     [`forget ${pod}`]: { ...joint(`binding ${pod}`, `cache ${pod}`, {
       "podBinding.failed": ({ event }) => ({ type: "schedulerCache.forgotten", node: event["node"] }) }),
@@ -116,12 +117,12 @@ const channelsOf = (pod: string, nodes: ReadonlyArray<string>): Readonly<Record<
     [`answers ${pod}`]: { from: `pod ${pod}`, to: `binding ${pod}`, kind: "stream", lossy: true, capacity: 2,
       sends: { "object.updated": ({ event }) => ({ type: "podBinding.succeeded", node: nodeIn(event) }) } },
     [`shown ${pod}`]: { from: `pod ${pod}`, to: `informer ${pod}`, kind: "stream", capacity: 2,
-      sends: { "object.updated": ({ event }) => shown(nodeIn(event)) } }
+      sends: { "object.updated": ({ event }) => informerEvent(nodeIn(event)) } }
   }
 }
 
 const added = (pod: string): EventValue => ({ type: "schedulingQueue.added", pod, priority: 0, gated: false })
-const shown = (node: string): EventValue => ({ type: "informer.showed", node })
+const informerEvent = (node: string): EventValue => ({ type: "informer.showed", node })
 const nodeOf = (at: At, pod: string): string => at(`pod ${pod}`).context.nodeName
 
 const labels: Labels = {
@@ -156,7 +157,7 @@ export const scheduling = (size: Size): Scope => {
     channels: Object.assign({}, ...pods.map((pod) => channelsOf(pod, nodes))),
     faults: { losses: size.losses, crashes: { scheduler: { times: size.crashes,
       of: ["cycle", ...pods.flatMap((pod) => [`informer ${pod}`, `queue ${pod}`, `cache ${pod}`, `binding ${pod}`])],
-      then: (at) => pods.map((pod) => ({ through: `shown ${pod}`, message: shown(nodeOf(at, pod)) })) } } },
+      then: (at) => pods.map((pod) => ({ through: `shown ${pod}`, message: informerEvent(nodeOf(at, pod)) })) } } },
     labels,
     always: {
       "a pod that the scheduler knows bound is bound there": (at) => pods.every((pod) =>

@@ -89,7 +89,7 @@ const second_ms = 1_000
 const limits = { minSyncPeriod_ms: second_ms, syncPeriod_ms: 2 * second_ms }
 const rulesOf = (at: At): string => (at("proxier").state as { readonly rules: string }).rules
 
-const shown = (revision: number): EventValue => ({ type: "informer.showed", revision })
+const informerEvent = (revision: number): EventValue => ({ type: "informer.showed", revision })
 
 /** The proxier writes the informer's current state. The scope has no hourly sync and no health checks. */
 const proxierOf = ({ changes }: Size): Component => ({
@@ -104,7 +104,7 @@ const proxierOf = ({ changes }: Size): Component => ({
 
 const channels: Readonly<Record<string, Channel>> = {
   shown: { from: "slice", to: "informer", kind: "stream", capacity: 3, sends: {
-    "object.updated": ({ event }) => shown(event["revision"] as number) } },
+    "object.updated": ({ event }) => informerEvent(event["revision"] as number) } },
   // The proxier accepts whichever of the two events applies.
   heard: { from: "informer", to: "proxier", kind: "joint", refused: "dropped", sends: {
     "informer.showed": () => [{ type: "proxier.initialized" }, { type: "proxier.changed" }] } },
@@ -138,7 +138,7 @@ export const serviceEndpoints = (size: Size): Scope => ({
   says: `endpoints that change ${size.changes} times, a kube-proxy and a node that restart, failed rule writes`,
   components: {
     slice: sliceOf(size),
-    informer: { chart: informer, begins: [shown(1)] },
+    informer: { chart: informer, begins: [informerEvent(1)] },
     proxier: { ...proxierOf(size), begins: [{ type: "proxier.initialized" }] },
     kernel: kernelOf(size)
   },
@@ -166,4 +166,4 @@ export const serviceEndpoints = (size: Size): Scope => ({
   }
 })
 /** The informer's initial list after a restart. */
-const listed = (at: At) => [{ through: "shown", message: shown(committed(at)) }]
+const listed = (at: At) => [{ through: "shown", message: informerEvent(committed(at)) }]

@@ -133,7 +133,7 @@ const channels: Readonly<Record<string, Channel>> = {
   } }
 }
 
-const each = (at: At, holds: (node: Node, name: Name) => boolean): boolean =>
+const everyNode = (at: At, holds: (node: Node, name: Name) => boolean): boolean =>
   nodes.every((name) => holds((at("cluster").context as Cluster)[name], name))
 const podIsServed = (at: At): boolean => {
   const cluster: Cluster = at("cluster").context
@@ -165,13 +165,13 @@ export const volumeAttachment = (size: Size): Scope => ({
   labels,
   always: {
     "the volume is attached to one node at most": (at) => at("volume").state !== "shared",
-    "no node loses a volume that it has mounted": (at) => each(at, ({ isAttached, isMounted }) =>
+    "no node loses a volume that it has mounted": (at) => everyNode(at, ({ isAttached, isMounted }) =>
       !isMounted || isAttached)
   },
   sometimes: {
-    "a dead node loses its volume by force": (at) => !each(at, ({ isForced }) => !isForced),
+    "a dead node loses its volume by force": (at) => !everyNode(at, ({ isForced }) => !isForced),
     "the pod moves while its old node has the volume mounted": (at) =>
-      !each(at, ({ isMounted }, name) => !isMounted || at("cluster").context.pod === name)
+      !everyNode(at, ({ isMounted }, name) => !isMounted || at("cluster").context.pod === name)
   },
   leadsTo: {
     "wherever the pod goes it comes to have its volume": { from: (at) => !podIsServed(at), to: podIsServed }

@@ -27,7 +27,7 @@ export const needsVolumes = (pod: Pod): boolean => {
 }
 
 const isAttached = ({ object }: ObjectEvent): boolean => (object as VolumeAttachment).status.attached
-const isLawful = (args: Args): boolean => isLawfulUpdate(args) && (args.event.type !== "object.updated"
+const isValid = (args: Args): boolean => isLawfulUpdate(args) && (args.event.type !== "object.updated"
   || equal((args.event.previous as VolumeAttachment).spec, (args.event.object as VolumeAttachment).spec))
 
 const volumeAttachment = setup({
@@ -37,9 +37,9 @@ const volumeAttachment = setup({
     isSeenAttaching: ({ event }: Args) => isLive(event) && !isAttached(event) && isLawfulSight(event),
     isSeenAttached: ({ event }: Args) => isLive(event) && isAttached(event) && isLawfulSight(event),
     isSeenTerminating: ({ event }: Args) => !isLive(event) && isLawfulSight(event),
-    staysAttaching: (args: Args) => isLive(args.event) && !isAttached(args.event) && isLawful(args),
-    isAttached: (args: Args) => isLive(args.event) && isAttached(args.event) && isLawful(args),
-    ...endings(isLawful)
+    staysAttaching: (args: Args) => isLive(args.event) && !isAttached(args.event) && isValid(args),
+    isAttached: (args: Args) => isLive(args.event) && isAttached(args.event) && isValid(args),
+    ...endings(isValid)
   },
   actions: { remember: assign(({ event }) => remember(event)) }
 }).createMachine({

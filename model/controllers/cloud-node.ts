@@ -40,8 +40,8 @@ export const invalidInitialization = (before: Node, after: Node, known: Known | 
   if (!equal(after.metadata.labels, labels)) {
     return `with labels ${JSON.stringify(after.metadata.labels)}, expected ${JSON.stringify(labels)}`
   }
-  const left = had.filter(({ key }) => key !== uninitializedTaint)
-  return equal({ ...spec, taints }, { ...rest, taints: left }) ? undefined
+  const remainingTaints = had.filter(({ key }) => key !== uninitializedTaint)
+  return equal({ ...spec, taints }, { ...rest, taints: remainingTaints }) ? undefined
     : `and its spec changed from ${JSON.stringify(before.spec)} to ${JSON.stringify(after.spec)}`
 }
 /** @deprecated Use `invalidInitialization`. */

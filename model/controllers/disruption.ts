@@ -28,13 +28,13 @@ const grantsOf = ({ metadata, status }: Budget): Grants =>
 const isSafe = ({ status }: Budget): boolean => {
   const { conditions, currentHealthy = 0, desiredHealthy = 0, disruptionsAllowed = 0, expectedPods = 0,
     observedGeneration } = status
-  const said = conditionOf(conditions, "DisruptionAllowed")
+  const condition = conditionOf(conditions, "DisruptionAllowed")
   return areNatural(currentHealthy, desiredHealthy, disruptionsAllowed, expectedPods)
     && disruptionsAllowed <= Math.max(0, currentHealthy - desiredHealthy)
-    && (said === undefined ? disruptionsAllowed === 0 : (disruptionsAllowed > 0
-      ? said.status === "True" && said.reason === "SufficientPods"
-      : said.status === "False" && (said.reason === "InsufficientPods" || said.reason === "SyncFailed"))
-      && (said as Observing).observedGeneration === observedGeneration)
+    && (condition === undefined ? disruptionsAllowed === 0 : (disruptionsAllowed > 0
+      ? condition.status === "True" && condition.reason === "SufficientPods"
+      : condition.status === "False" && (condition.reason === "InsufficientPods" || condition.reason === "SyncFailed"))
+      && (condition as Observing).observedGeneration === observedGeneration)
 }
 /** Once the current generation is observed, desiredHealthy equals an integer minAvailable. */
 const desiredMatchesSpec = ({ metadata, spec: { maxUnavailable, minAvailable }, status }: Budget): boolean =>

@@ -29,7 +29,7 @@ const keepsItsConditions = (event: ObjectEvent): boolean => {
   const after = new Set((namespaceOf(event).status.conditions ?? []).map(({ type }) => type))
   return before.every(({ type }) => after.has(type))
 }
-const isLawful = (args: Args): boolean =>
+const isValid = (args: Args): boolean =>
   isLawfulUpdate(args) && phaseMatches(args.event) && keepsItsConditions(args.event)
 
 const namespace = setup({
@@ -39,10 +39,10 @@ const namespace = setup({
     isSeenActive: ({ event }: Args) => !isTerminating(event) && isLawfulSight(event) && phaseMatches(event),
     isSeenTerminating: ({ event }: Args) => isTerminating(event) && holdsContent(event) && isLawfulSight(event),
     isSeenFinalized: ({ event }: Args) => isTerminating(event) && !holdsContent(event) && isLawfulSight(event),
-    staysActive: (args: Args) => !isTerminating(args.event) && isLawful(args),
-    beginsToTerminate: (args: Args) => isTerminating(args.event) && holdsContent(args.event) && isLawful(args),
-    staysTerminating: (args: Args) => holdsContent(args.event) && isLawful(args),
-    isFinalized: (args: Args) => !holdsContent(args.event) && isLawful(args),
+    staysActive: (args: Args) => !isTerminating(args.event) && isValid(args),
+    beginsToTerminate: (args: Args) => isTerminating(args.event) && holdsContent(args.event) && isValid(args),
+    staysTerminating: (args: Args) => holdsContent(args.event) && isValid(args),
+    isFinalized: (args: Args) => !holdsContent(args.event) && isValid(args),
     /** The write that removes the last finalizer deletes the namespace. */
     isRemoved: ({ context, event }: Args) =>
       graceIsOver(context) && isUnheld(context) && isLawfulRemoval(context, event)

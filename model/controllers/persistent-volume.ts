@@ -32,12 +32,12 @@ const staysItself = (event: ObjectEvent): boolean => {
   const [before, after] = [event.previous as PersistentVolume, volumeOf(event)]
   return before.spec.csi?.volumeHandle === after.spec.csi?.volumeHandle
 }
-const isVolumeLawful = (args: Args): boolean => isLawfulUpdate(args) && staysItself(args.event)
+const isVolumeValid = (args: Args): boolean => isLawfulUpdate(args) && staysItself(args.event)
 /** `isHeld` requires claimRef to have a UID, or to have none: claimRef is written before the phase. */
 const isIn = (phase: string, isHeld?: boolean) => ({ event }: Args): boolean => isLive(event)
   && volumeOf(event).status.phase === phase && (isHeld === undefined || (holderOf(volumeOf(event)) !== "") === isHeld)
 const volumeBecomes = (phase: string, isHeld?: boolean) => (args: Args): boolean =>
-  isIn(phase, isHeld)(args) && isVolumeLawful(args)
+  isIn(phase, isHeld)(args) && isVolumeValid(args)
 const volumeSeen = (phase: string) => (args: Args): boolean => isIn(phase)(args) && isLawfulSight(args.event)
 
 const persistentVolume = setup({
@@ -51,7 +51,7 @@ const persistentVolume = setup({
     staysAvailable: volumeBecomes("Available"), becomesBound: volumeBecomes("Bound", true),
     staysBound: volumeBecomes("Bound"), becomesReleased: volumeBecomes("Released", true),
     staysReleased: (args: Args) => volumeBecomes("Released")(args) || volumeBecomes("Failed")(args),
-    ...endings(isVolumeLawful)
+    ...endings(isVolumeValid)
   },
   actions
 }).createMachine({
@@ -85,10 +85,10 @@ const keepsItsVolume = (event: ObjectEvent): boolean => {
   const { volumeName: before = "" } = (event.previous as PersistentVolumeClaim).spec
   return before === "" || before === claimOf(event).spec.volumeName
 }
-const isClaimLawful = (args: Args): boolean => isLawfulUpdate(args) && keepsItsVolume(args.event)
+const isClaimValid = (args: Args): boolean => isLawfulUpdate(args) && keepsItsVolume(args.event)
 const claimIs = (phase: string) => ({ event }: Args): boolean => isLive(event)
   && claimOf(event).status.phase === phase && (phase !== "Bound" || (claimOf(event).spec.volumeName ?? "") !== "")
-const claimBecomes = (phase: string) => (args: Args): boolean => claimIs(phase)(args) && isClaimLawful(args)
+const claimBecomes = (phase: string) => (args: Args): boolean => claimIs(phase)(args) && isClaimValid(args)
 /** The binding completed, but the volume was deleted before the phase was set to Bound (syncBoundClaim). */
 const wasNamed = (args: Args): boolean => claimBecomes("Lost")(args)
   && annotationOf(claimOf(args.event), bindCompleted) !== undefined
@@ -105,7 +105,7 @@ const persistentVolumeClaim = setup({
     isSeenTerminating: ({ event }: Args) => !isLive(event) && isLawfulSight(event),
     staysPending: claimBecomes("Pending"), isBound: claimBecomes("Bound"), isLost: claimBecomes("Lost"),
     wasNamed, isUnboundAgain,
-    ...endings(isClaimLawful)
+    ...endings(isClaimValid)
   },
   actions
 }).createMachine({

@@ -90,9 +90,10 @@ const figuresOf = (set: ReplicaSet, pods: ReadonlyArray<Pod>, now_ms: number | u
 }
 
 /** ReplicaFailure is set once when a creation or deletion fails, and removed after a sync without failures. */
-const wrongCondition = (set: ReplicaSet, active: number, { status }: ReplicaSet, hasFailed: boolean) => {
-  const of = ({ conditions = [] }: ReplicaSet["status"]) => conditions.find(({ type }) => type === "ReplicaFailure")
-  const [had, has] = [of(set.status), of(status)]
+const checkCondition = (set: ReplicaSet, active: number, { status }: ReplicaSet, hasFailed: boolean) => {
+  const failureConditionOf = ({ conditions = [] }: ReplicaSet["status"]) =>
+    conditions.find(({ type }) => type === "ReplicaFailure")
+  const [had, has] = [failureConditionOf(set.status), failureConditionOf(status)]
   if ((has !== undefined) !== hasFailed) return hasFailed ? "omits ReplicaFailure" : "reports a false ReplicaFailure"
   const reason = active < set.spec.replicas ? "FailedCreate" : "FailedDelete"
   if (has === undefined || (had !== undefined && equal(had, has))) return undefined
@@ -100,7 +101,7 @@ const wrongCondition = (set: ReplicaSet, active: number, { status }: ReplicaSet,
     : `reports ReplicaFailure as ${JSON.stringify(has)}`
 }
 
-const wrongStatus = (set: ReplicaSet, pods: ReadonlyArray<Pod>, { status }: ReplicaSet, now_ms: number | undefined) => {
+const checkStatus = (set: ReplicaSet, pods: ReadonlyArray<Pod>, { status }: ReplicaSet, now_ms: number | undefined) => {
   const { availableReplicas_max, ...exact } = figuresOf(set, pods, now_ms)
   for (const [name, figure] of Object.entries(exact) as ReadonlyArray<[keyof typeof exact, number]>) {
     if ((status[name] ?? 0) !== figure) return `reports ${status[name]} as ${name}; it saw ${figure}`
@@ -121,9 +122,9 @@ const programsOf = ({ containers }: Containers): unknown =>
 /** True if the pod has every request and limit of the template. A LimitRange may add more. */
 const asksForAll = (pod: Containers, template: Containers): boolean => template.containers.every((container, i) => {
   const { limits = {}, requests = {} } = container.resources ?? {}
-  const made = pod.containers[i]!.resources ?? {}
-  return Object.entries(limits).every(([name, amount]) => made.limits?.[name] === amount)
-    && Object.entries(requests).every(([name, amount]) => made.requests?.[name] === amount)
+  const podResources = pod.containers[i]!.resources ?? {}
+  return Object.entries(limits).every(([name, amount]) => podResources.limits?.[name] === amount)
+    && Object.entries(requests).every(([name, amount]) => podResources.requests?.[name] === amount)
 })
 /** A missing request defaults to the limit (SetDefaults_Pod in apis/core/v1/defaults.go). */
 const resourcesOf = ({ resources = {} }: Containers["containers"][number]): object => resources.limits === undefined
@@ -134,7 +135,7 @@ const isMadeBy = (template: Containers, { metadata: { annotations = {} }, spec }
     : asksForAll(spec, template))
 
 /** A new pod must match the template, be controlled by the ReplicaSet, and be named after it. */
-const wrongPod = (set: ReplicaSet, pod: Pod): string | undefined => {
+const checkPod = (set: ReplicaSet, pod: Pod): string | undefined => {
   const { template } = set.spec
   const owner = controllerOf(pod)
   if (!hasLabels(pod, template.metadata.labels)) return "creates a pod without the labels of its template"
@@ -146,7 +147,7 @@ const wrongPod = (set: ReplicaSet, pod: Pod): string | undefined => {
   return isMadeBy(template.spec, pod) ? undefined : "creates a pod that differs from its template"
 }
 
-const wrongClaim = (set: ReplicaSet, before: Pod, after: Pod): string | undefined => {
+const checkClaim = (set: ReplicaSet, before: Pod, after: Pod): string | undefined => {
   const { name } = before.metadata
   if (!isActive(before)) return `adopts or releases ${name}, which is not active`
   const isSelectedNow = selects(set, before)
@@ -171,7 +172,7 @@ export const lawful = (set: ReplicaSet, pods: ReadonlyArray<Pod>, written: Writt
   if (last.verb === "update" && last.resource === "replicasets" && last.subresource === "status") {
     const reported = last.object as ReplicaSet | undefined
     return reported === undefined ? undefined
-      : wrongStatus(set, pods, reported, now_ms) ?? wrongCondition(set, active.length, reported, hasFailed)
+      : checkStatus(set, pods, reported, now_ms) ?? checkCondition(set, active.length, reported, hasFailed)
   }
   if (set.metadata.deletionTimestamp !== undefined) return `${last.verb}s ${last.resource} although it is being deleted`
   if (last.resource !== "pods" || last.subresource !== undefined) return `${last.verb}s ${last.resource}`
@@ -180,7 +181,7 @@ export const lawful = (set: ReplicaSet, pods: ReadonlyArray<Pod>, written: Writt
       if (creations > Math.min(lacking, burstReplicas_max)) {
         return `creates pod ${creations}; it wants ${set.spec.replicas} and saw ${active.length}`
       }
-      return last.object === undefined ? undefined : wrongPod(set, last.object as Pod)
+      return last.object === undefined ? undefined : checkPod(set, last.object as Pod)
     case "delete": {
       if (deletions.size > Math.min(-lacking, burstReplicas_max)) {
         return `deletes pod ${deletions.size}; it wants ${set.spec.replicas} and saw ${active.length}`
@@ -193,7 +194,7 @@ export const lawful = (set: ReplicaSet, pods: ReadonlyArray<Pod>, written: Writt
     }
     case "patch":
       return last.object === undefined || last.previous === undefined ? undefined
-        : wrongClaim(set, last.previous as Pod, last.object as Pod)
+        : checkClaim(set, last.previous as Pod, last.object as Pod)
     default:
       return `${last.verb}s a pod`
   }

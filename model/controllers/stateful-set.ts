@@ -39,12 +39,12 @@ const isFresh = ({ status }: StatefulSet): boolean => status.replicas === 0 && (
   && status.observedGeneration === undefined && status.updateRevision === undefined
 
 /** currentRevision may change only to updateRevision. */
-const revisionsAreLawful = (before: StatefulSet, { status }: StatefulSet): boolean =>
+const revisionsAreValid = (before: StatefulSet, { status }: StatefulSet): boolean =>
   status.currentRevision === before.status.currentRevision || status.currentRevision === status.updateRevision
 const statusRules: ChangeRules<StatefulSet> = [
   ["status.observedGeneration is ahead of metadata.generation", (before, { metadata, status }) =>
     observesByName(before.status, status, metadata.generation)],
-  ["status.currentRevision changed to a revision other than updateRevision", revisionsAreLawful],
+  ["status.currentRevision changed to a revision other than updateRevision", revisionsAreValid],
   ["status.collisionCount decreased", (before, { status }) =>
     (status.collisionCount ?? 0) >= (before.status.collisionCount ?? 0)]
 ]

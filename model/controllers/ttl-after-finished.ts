@@ -15,7 +15,7 @@ export const expiresAt_ms = ({ spec, status }: Job): number | undefined => {
   const { ttlSecondsAfterFinished } = spec
   const end = (status.conditions ?? []).find(({ type }) =>
     (type === "Complete" || type === "Failed") && isTrue(status.conditions, type))
-  const stamp = end?.lastTransitionTime
-  return ttlSecondsAfterFinished === undefined || stamp === undefined || stamp === null ? undefined
-    : millisOf(stamp) + ttlSecondsAfterFinished * 1_000
+  const finishedAt = end?.lastTransitionTime
+  return ttlSecondsAfterFinished === undefined || finishedAt === undefined || finishedAt === null ? undefined
+    : millisOf(finishedAt) + ttlSecondsAfterFinished * 1_000
 }

@@ -12,7 +12,7 @@ import { typed } from "#model/typed.ts"
 
 export interface Context {
   readonly kind: string
-  /** -1: unconditional. */
+  /** The modRevision that the write requires, or -1 if it is unconditional. */
   readonly expected: number
 }
 export type Event = Judged<EventOf<"kv">>

@@ -67,7 +67,7 @@ const isSetOf = (chosen: ReadonlySet<string>, addresses: Addresses, condition: C
   && [...addresses].every(([address, entries]) => chosen.has(address) || !entries.every(condition))
 
 /** Says why the verdict is invalid; undefined if it is valid. `isLocal`: the traffic policy is Local. */
-const wrongVerdict = (verdict: Verdict, addresses: Addresses, isLocal: boolean): string | undefined => {
+const checkVerdict = (verdict: Verdict, addresses: Addresses, isLocal: boolean): string | undefined => {
   const within = (condition: Condition): Condition => isLocal ? (entry) => entry.isLocal && condition(entry) : condition
   switch (verdict.type) {
     case "reject":
@@ -88,7 +88,7 @@ const wrongVerdict = (verdict: Verdict, addresses: Addresses, isLocal: boolean):
   }
 }
 
-const wrongRule = (rule: ServiceRule, { spec }: Service, port: Port, addresses: Addresses): string | undefined => {
+const checkRule = (rule: ServiceRule, { spec }: Service, port: Port, addresses: Addresses): string | undefined => {
   const isExternal = spec.type === "NodePort" || spec.type === "LoadBalancer"
   const affinity_s = spec.sessionAffinity === "ClientIP"
     ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds : undefined
@@ -96,12 +96,12 @@ const wrongRule = (rule: ServiceRule, { spec }: Service, port: Port, addresses: 
     return `is at ${rule.clusterIP}:${rule.port} and node port ${rule.nodePort}`
   }
   if (rule.affinity_s !== affinity_s) return `has a session affinity of ${rule.affinity_s} s`
-  const internal = wrongVerdict(rule.internal, addresses, spec.internalTrafficPolicy === "Local")
+  const internal = checkVerdict(rule.internal, addresses, spec.internalTrafficPolicy === "Local")
   if (internal !== undefined) return `${internal}, from within`
   if (!isExternal) return undefined
-  const external = wrongVerdict(rule.external, addresses, spec.externalTrafficPolicy === "Local")
+  const external = checkVerdict(rule.external, addresses, spec.externalTrafficPolicy === "Local")
   if (external !== undefined) return `${external}, from outside`
-  const fromHere = wrongVerdict(rule.externalFromHere, addresses, false)
+  const fromHere = checkVerdict(rule.externalFromHere, addresses, false)
   return fromHere === undefined ? undefined : `${fromHere}, from the node to its own port`
 }
 
@@ -109,21 +109,21 @@ const wrongRule = (rule: ServiceRule, { spec }: Service, port: Port, addresses: 
 export const wrongRules = (
   node: string, services: ReadonlyArray<Service>, slices: ReadonlyArray<Slice>, rules: ReadonlyArray<ServiceRule>
 ): string | undefined => {
-  const left = new Map(rules.map((rule) => [rule.service, rule]))
+  const unmatched = new Map(rules.map((rule) => [rule.service, rule]))
   for (const service of services) {
     if (!isProxied(service)) continue
-    const own = slices.filter((slice) => belongsTo(service, slice))
+    const serviceSlices = slices.filter((slice) => belongsTo(service, slice))
     for (const port of service.spec.ports ?? []) {
       if ((port.protocol ?? "TCP") !== "TCP") continue
       const name = `${service.metadata.namespace}/${service.metadata.name}:${port.name ?? ""}`
-      const rule = left.get(name)
+      const rule = unmatched.get(name)
       if (rule === undefined) return `there is no rule for ${name}`
-      left.delete(name)
-      const wrong = wrongRule(rule, service, port, addressesOf(node, own, port))
-      if (wrong !== undefined) return `the rule for ${name} ${wrong}`
+      unmatched.delete(name)
+      const problem = checkRule(rule, service, port, addressesOf(node, serviceSlices, port))
+      if (problem !== undefined) return `the rule for ${name} ${problem}`
     }
   }
-  const [extra] = left.keys()
+  const [extra] = unmatched.keys()
   return extra === undefined ? undefined : `there is a rule for ${extra}, which is not a Service port`
 }
 
@@ -131,27 +131,27 @@ export const wrongRules = (
 export const wrongChecks = (
   node: string, services: ReadonlyArray<Service>, slices: ReadonlyArray<Slice>, checks: ReadonlyArray<HealthCheck>
 ): string | undefined => {
-  const left = new Map(checks.map((check) => [check.service, check]))
-  const isHere: Condition = ({ isLocal, ready }) => isLocal && ready
+  const unmatched = new Map(checks.map((check) => [check.service, check]))
+  const isLocalAndReady: Condition = ({ isLocal, ready }) => isLocal && ready
   for (const service of services) {
     const { externalTrafficPolicy, healthCheckNodePort, ports = [], type } = service.spec
     if (type !== "LoadBalancer" || externalTrafficPolicy !== "Local" || !isProxied(service)) continue
     const name = `${service.metadata.namespace}/${service.metadata.name}`
-    const check = left.get(name)
-    left.delete(name)
+    const check = unmatched.get(name)
+    unmatched.delete(name)
     if (check?.port !== healthCheckNodePort) {
       return `the health check of ${name} is on port ${check?.port}; expected ${healthCheckNodePort}`
     }
-    const own = slices.filter((slice) => belongsTo(service, slice))
-    const all = ports.flatMap((port) => [...addressesOf(node, own, port)])
+    const serviceSlices = slices.filter((slice) => belongsTo(service, slice))
+    const all = ports.flatMap((port) => [...addressesOf(node, serviceSlices, port)])
     const count = (is: (entries: ReadonlyArray<Entry>) => boolean): number =>
       new Set(all.filter(([, entries]) => is(entries)).map(([address]) => address.slice(0, address.indexOf(":")))).size
-    const least = count((entries) => entries.every(isHere))
+    const endpoints_min = count((entries) => entries.every(isLocalAndReady))
     const { endpoints = 0 } = check ?? {}
-    if (endpoints < least || endpoints > count((entries) => entries.some(isHere))) {
-      return `the health check of ${name} reports ${endpoints} local endpoints; expected ${least}`
+    if (endpoints < endpoints_min || endpoints > count((entries) => entries.some(isLocalAndReady))) {
+      return `the health check of ${name} reports ${endpoints} local endpoints; expected ${endpoints_min}`
     }
   }
-  const [extra] = left.keys()
+  const [extra] = unmatched.keys()
   return extra === undefined ? undefined : `there is a check for ${extra}, which needs none`
 }

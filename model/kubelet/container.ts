@@ -38,7 +38,7 @@ export interface ContainerContext {
 type ContainerEvent = Judged<EventOf<"containerStatus">>
 
 /** Tolerance for rounding between two readings of the same clock. */
-const rounding_ms = 1
+const clockTolerance_ms = 1
 
 /** The delay before the next restart, if it were decided now. */
 const restartDelay_ms = (context: ContainerContext): number =>
@@ -68,26 +68,26 @@ export const container = setup({
   },
   guards: {
     isFirstStart: ({ event }) => event.type === "containerStatus.started" && event.restartCount >= 0
-      && event.decided_ms <= event.clock_ms + rounding_ms,
+      && event.decided_ms <= event.clock_ms + clockTolerance_ms,
     mayRestart: ({ context, event }) => event.type === "containerStatus.started"
       && event.restartCount > context.restartCount && event.id !== context.id
       // A container whose definition changed, or of which the runtime has no exit, restarts under any policy.
       && (event.policy === "Always" || event.changed === true || event.uncounted === true
         || (event.policy === "OnFailure"
           && (context.exitCode !== 0 || event.condemned === true || event.renewed === true)))
-      && event.decided_ms <= event.clock_ms + rounding_ms
+      && event.decided_ms <= event.clock_ms + clockTolerance_ms
       // After a probe kills the container, the back-off counts from the previous exit, so this bound does not apply.
       && (event.uncounted === true || event.condemned === true || event.changed === true
-        || event.decided_ms >= context.finished_ms + restartDelay_ms(context) - rounding_ms),
+        || event.decided_ms >= context.finished_ms + restartDelay_ms(context) - clockTolerance_ms),
     foundRunning: ({ event }) => event.type === "containerStatus.found" && event.running,
     foundExited: ({ event }) => event.type === "containerStatus.found" && !event.running
-      && event.finished_ms !== undefined && event.finished_ms <= event.clock_ms + rounding_ms,
+      && event.finished_ms !== undefined && event.finished_ms <= event.clock_ms + clockTolerance_ms,
     /** The container started and exited while the runtime was unreachable. */
     foundOver: ({ context, event }) => event.type === "containerStatus.found" && !event.running
       && event.id !== context.id && event.restartCount >= context.restartCount
-      && event.finished_ms !== undefined && event.finished_ms <= event.clock_ms + rounding_ms,
+      && event.finished_ms !== undefined && event.finished_ms <= event.clock_ms + clockTolerance_ms,
     isTheSame: ({ context, event }) => event.type === "containerStatus.exited" && event.id === context.id
-      && event.finished_ms <= event.clock_ms + rounding_ms,
+      && event.finished_ms <= event.clock_ms + clockTolerance_ms,
     /** A longer delay is valid: a partly failed start raises the kubelet's back-off but emits no event. */
     backOffIsLawful: ({ context, event }) => event.type === "containerStatus.backedOff"
       && event.delay_ms >= restartDelay_ms(context)
@@ -98,7 +98,7 @@ export const container = setup({
     /** A longer delay is valid: containers of one pod that use the same image share the back-off. */
     pullBackOffIsLawful: ({ context, event }) => event.type === "containerStatus.pullFailed"
       && (event.image !== context.image || (event.delay_ms >= nextPullBackOff_ms(context, event.clock_ms)
-        && event.clock_ms >= context.pullFailed_ms + context.pullBackOff_ms - rounding_ms))
+        && event.clock_ms >= context.pullFailed_ms + context.pullBackOff_ms - clockTolerance_ms))
       && isBackOffStep(event.delay_ms, context.limits.imagePullBackOff_ms, context.limits.imagePullBackOff_max_ms)
   },
   actions: {

@@ -37,25 +37,25 @@ export interface ProbeContext {
 }
 
 /** Tolerance for rounding between two readings of the same clock. */
-const rounding_ms = 1
+const clockTolerance_ms = 1
 /** A container's start time has a resolution of one second. */
-const stamp_ms = 1_000
+const timestampResolution_ms = 1_000
 
 const isAsked = (context: ProbeContext, { asked_ms, clock_ms, id }: Outcome): boolean =>
-  id === context.id && asked_ms >= context.notBefore_ms && asked_ms <= clock_ms + rounding_ms
+  id === context.id && asked_ms >= context.notBefore_ms && asked_ms <= clock_ms + clockTolerance_ms
 /** A tick that fires during a probe is handled right after it, so the streak may have begun late by that much. */
 const isInPeriod = (context: ProbeContext, event: Outcome): boolean => {
   const late_ms = Math.max(0, context.timeout_ms - context.period_ms)
   return isAsked(context, event)
     && (context.row === 0 || event.asked_ms >= context.rowSince_ms + context.row * context.period_ms - late_ms
-      - rounding_ms)
+      - clockTolerance_ms)
 }
 /**
  * When the first probe of a streak was due. After a kubelet pause, that may be up to a period before it ran. If the
  * kubelet paused again before the outcome, the probe is also assumed to have run late.
  */
 const dueSince_ms = ({ period_ms, resumed_ms }: ProbeContext, { asked_ms }: Outcome): number =>
-  resumed_ms >= asked_ms - rounding_ms ? asked_ms - period_ms : asked_ms
+  resumed_ms >= asked_ms - clockTolerance_ms ? asked_ms - period_ms : asked_ms
 const isLastFailure = (context: ProbeContext): boolean => context.row + 1 >= context.failureThreshold
 const isLastSuccess = (context: ProbeContext): boolean => context.row + 1 >= context.successThreshold
 
@@ -87,7 +87,7 @@ export const probe = setup({
   },
   actions: {
     rememberRun: assign(take("probe.began", (_, event) => ({
-      id: event.id, kind: event.kind, notBefore_ms: event.started_ms + event.delay_ms - stamp_ms,
+      id: event.id, kind: event.kind, notBefore_ms: event.started_ms + event.delay_ms - timestampResolution_ms,
       period_ms: event.period_ms, timeout_ms: event.timeout_ms, successThreshold: event.successThreshold,
       failureThreshold: event.failureThreshold, row: event.carried ?? 0,
       rowSince_ms: (event.carried ?? 0) === 0 ? 0 : -Infinity

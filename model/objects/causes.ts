@@ -10,23 +10,24 @@ export interface Cause {
 export type Causes = ReadonlyArray<Cause>
 
 /** Formats a value as JSON. */
-const shown = (value: unknown): string => value === undefined ? "null" : JSON.stringify(value)
+const formatValue = (value: unknown): string => value === undefined ? "null" : JSON.stringify(value)
 const withDetail = (text: string, detail: string): string => detail === "" ? text : `${text}: ${detail}`
 
 export const required = (field: string, detail = ""): Cause =>
   ({ reason: "FieldValueRequired", message: withDetail("Required value", detail), field })
 export const invalidValue = (field: string, value: unknown, detail: string): Cause =>
-  ({ reason: "FieldValueInvalid", message: withDetail(`Invalid value: ${shown(value)}`, detail), field })
+  ({ reason: "FieldValueInvalid", message: withDetail(`Invalid value: ${formatValue(value)}`, detail), field })
 /** An invalid value that the message does not quote. */
 export const unfit = (field: string, detail: string): Cause =>
   ({ reason: "FieldValueInvalid", message: `Invalid value: ${detail}`, field })
 export const forbidden = (field: string, detail: string): Cause =>
   ({ reason: "FieldValueForbidden", message: `Forbidden: ${detail}`, field })
 export const duplicate = (field: string, value: unknown, detail = ""): Cause =>
-  ({ reason: "FieldValueDuplicate", message: withDetail(`Duplicate value: ${shown(value)}`, detail), field })
+  ({ reason: "FieldValueDuplicate", message: withDetail(`Duplicate value: ${formatValue(value)}`, detail), field })
 export const notSupported = (field: string, value: unknown, supported: ReadonlyArray<string>): Cause => ({
   reason: "FieldValueNotSupported", field,
-  message: `Unsupported value: ${shown(value)}: supported values: ${supported.map((one) => `"${one}"`).join(", ")}`
+  message: `Unsupported value: ${formatValue(value)}: supported values: `
+    + supported.map((one) => `"${one}"`).join(", ")
 })
 export const tooLong = (field: string, most: number): Cause =>
   ({ reason: "FieldValueTooLong", message: `Too long: may not be more than ${most} bytes`, field })

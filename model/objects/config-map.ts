@@ -1,6 +1,6 @@
 /**
- * configmaps: the stored form. Source: kubernetes apis/core/validation ValidateConfigMap, ValidateConfigMapUpdate,
- * v1.36.
+ * The type and validation of a stored ConfigMap. Source: kubernetes apis/core/validation ValidateConfigMap,
+ * ValidateConfigMapUpdate, v1.36.
  */
 import { type Causes, each, forbidden, invalidValue, tooLong } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"

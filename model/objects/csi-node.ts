@@ -1,5 +1,6 @@
 /**
- * csinodes: the stored form. A CSINode lists a node's CSI drivers, and how many volumes each can attach.
+ * The type and validation of a stored CSINode. A CSINode lists a node's CSI drivers, and how many volumes each can
+ * attach.
  * Source: kubernetes apis/storage/validation ValidateCSINode and related, v1.36.
  */
 import { type Causes, duplicate, immutable, invalidValue, positive, required } from "#model/objects/causes.ts"

@@ -1,5 +1,5 @@
 /**
- * deployments: the stored form. Spec: model/controllers/deployment.ts.
+ * The type and validation of a stored Deployment. Spec: model/controllers/deployment.ts.
  *
  * Source: kubernetes apis/apps/v1/defaults.go (SetDefaults_Deployment), registry/apps/deployment/strategy.go,
  * apis/apps/validation ValidateDeployment and related, v1.36.
@@ -104,11 +104,11 @@ const counted = ["observedGeneration", "replicas", "updatedReplicas", "readyRepl
 
 export const validateDeploymentStatusUpdate = ({ metadata, status }: Deployment, existing: Deployment): Causes => {
   const { availableReplicas = 0, collisionCount = 0, readyReplicas = 0, replicas = 0 } = status
-  const most = ["updatedReplicas", "readyReplicas", "availableReplicas"] as const
+  const fieldsBoundedByReplicas = ["updatedReplicas", "readyReplicas", "availableReplicas"] as const
   return [
     ...validateMetaUpdate(metadata, existing.metadata),
     ...counted.flatMap((name) => notNegative(`status.${name}`, status[name])),
-    ...most.filter((name) => (status[name] ?? 0) > replicas)
+    ...fieldsBoundedByReplicas.filter((name) => (status[name] ?? 0) > replicas)
       .map((name) => invalidValue(`status.${name}`, status[name], "cannot be greater than status.replicas")),
     ...(availableReplicas <= readyReplicas ? []
       : [invalidValue("status.availableReplicas", availableReplicas, "cannot be greater than readyReplicas")]),

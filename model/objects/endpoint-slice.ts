@@ -1,5 +1,5 @@
 /**
- * endpointslices: the stored form. Spec: model/controllers/endpoint-slice.ts.
+ * The type and validation of a stored EndpointSlice. Spec: model/controllers/endpoint-slice.ts.
  * Source: kubernetes apis/discovery/v1/defaults.go, apis/discovery/validation ValidateEndpointSlice and related,
  * registry/discovery/endpointslice/strategy.go, v1.36.
  */

@@ -15,13 +15,14 @@ interface Said {
 const metaOf = ({ createdAt_ms = 0, name = "a", resourceVersion = "1", uid = name, ...rest }: Said) =>
   ({ name, uid, resourceVersion, creationTimestamp: timeOf(createdAt_ms), ...rest })
 
-export const examplePod = (said: Said, spec: Partial<GivenPodSpec> = {}, status: Partial<Pod["status"]> = {}): Pod => {
-  const full = defaultPodSpec({ containers: [{ name: "c", image: "web:1" }], ...spec })
+export const examplePod = (meta: Said, spec: Partial<GivenPodSpec> = {}, status: Partial<Pod["status"]> = {}): Pod => {
+  const defaultedSpec = defaultPodSpec({ containers: [{ name: "c", image: "web:1" }], ...spec })
   return {
-    apiVersion: "v1", kind: "Pod", metadata: { ...metaOf(said), namespace: "default", generation: 1 },
-    spec: { ...full, enableServiceLinks: true }, status: { phase: "Pending", qosClass: qosClassOf(full), ...status }
+    apiVersion: "v1", kind: "Pod", metadata: { ...metaOf(meta), namespace: "default", generation: 1 },
+    spec: { ...defaultedSpec, enableServiceLinks: true },
+    status: { phase: "Pending", qosClass: qosClassOf(defaultedSpec), ...status }
   }
 }
 
-export const exampleNode = (said: Said, spec: Node["spec"] = {}, status: Partial<Node["status"]> = {}): Node =>
-  defaultNode({ apiVersion: "v1", kind: "Node", metadata: metaOf(said), spec, status: status as Node["status"] })
+export const exampleNode = (meta: Said, spec: Node["spec"] = {}, status: Partial<Node["status"]> = {}): Node =>
+  defaultNode({ apiVersion: "v1", kind: "Node", metadata: metaOf(meta), spec, status: status as Node["status"] })

@@ -1,6 +1,6 @@
 /**
- * ipaddresses: the stored form. Creating the object that is named after an address allocates that cluster IP. Spec:
- * model/api-server.ts, chart api-server.object.
+ * The type and validation of a stored IPAddress. Creating the object that is named after an address allocates that
+ * cluster IP. Spec: model/api-server.ts, chart api-server.object.
  * Source: kubernetes apis/networking/validation ValidateIPAddress and related, v1.36.
  */
 import { type Causes, each, immutable, invalidValue, required } from "#model/objects/causes.ts"

@@ -32,9 +32,9 @@ const parseV6 = (text: string): bigint | undefined => {
   const last = text.slice(text.lastIndexOf(":") + 1)
   const embedded = last.includes(".") ? parseV4(last) : undefined
   if (last.includes(".") && embedded === undefined) return undefined
-  const whole = embedded === undefined ? text
+  const hexText = embedded === undefined ? text
     : `${text.slice(0, -last.length)}${(embedded >> 16n).toString(16)}:${(embedded & 0xffffn).toString(16)}`
-  const halves = whole.split("::")
+  const halves = hexText.split("::")
   if (halves.length > 2) return undefined
   const [before = [], after = []] = halves.map((half) => half === "" ? [] : half.split(":"))
   const missing = 8 - before.length - after.length

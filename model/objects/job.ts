@@ -1,5 +1,6 @@
 /**
- * jobs: the stored form. Spec: model/controllers/job.ts.
+ * The type of a Job as the API server stores it, with its defaults and generated selector. Spec:
+ * model/controllers/job.ts.
  *
  * Source: kubernetes apis/batch/v1/defaults.go SetDefaults_Job, registry/batch/job/strategy.go, v1.36. The validation
  * is in job/spec.ts and job/status.ts.
@@ -36,12 +37,12 @@ export const nameLabel = "batch.kubernetes.io/job-name"
 export const legacyUidLabel = "controller-uid"
 export const legacyNameLabel = "job-name"
 
-const backoffLimit = 6 // SetDefaults_Job
+const defaultBackoffLimit = 6 // SetDefaults_Job
 /** math.MaxInt32, the default with backoffLimitPerIndex */
-const unlimited = 2_147_483_647
+const backoffLimit_max = 2_147_483_647
 
 /** A Job without labels gets those of its pod template. */
-const labelled = (job: Job): Job => {
+const withTemplateLabels = (job: Job): Job => {
   const { labels } = job.spec.template.metadata
   return labels === undefined || Object.keys(job.metadata.labels ?? {}).length > 0 ? job
     : { ...job, metadata: { ...job.metadata, labels } }
@@ -50,10 +51,10 @@ const labelled = (job: Job): Job => {
 export const defaultJob = (given: Job): Job => {
   const spec = given.spec as GivenJob["spec"] & { readonly template: PodTemplate }
   const { backoffLimitPerIndex, completions, parallelism, podFailurePolicy } = spec!
-  return labelled({
+  return withTemplateLabels({
     ...given,
     spec: {
-      backoffLimit: backoffLimitPerIndex === undefined ? backoffLimit : unlimited,
+      backoffLimit: backoffLimitPerIndex === undefined ? defaultBackoffLimit : backoffLimit_max,
       completionMode: "NonIndexed", manualSelector: false, suspend: false,
       podReplacementPolicy: podFailurePolicy === undefined ? "TerminatingOrFailed" : "Failed",
       ...(completions === undefined && parallelism === undefined ? { completions: 1 } : {}), parallelism: 1,
@@ -70,9 +71,10 @@ export const withSelector = (job: Job): Job => {
   const labels = { [legacyNameLabel]: name, [nameLabel]: name, [legacyUidLabel]: uid, [uidLabel]: uid,
     ...metadata.labels }
   const selector = { ...spec.selector, matchLabels: { [uidLabel]: uid, ...spec.selector?.matchLabels } }
-  const isUnlabelled = equal(job.metadata.labels, metadata.labels)
-  return labelled({
-    ...job, metadata: isUnlabelled ? { ...job.metadata, labels: {} } : job.metadata,
+  // Labels that were defaulted from the template are cleared and copied again, now with the generated ones.
+  const hasTemplateLabels = equal(job.metadata.labels, metadata.labels)
+  return withTemplateLabels({
+    ...job, metadata: hasTemplateLabels ? { ...job.metadata, labels: {} } : job.metadata,
     spec: { ...spec, selector, template: { ...spec.template, metadata: { ...metadata, labels } } }
   })
 }

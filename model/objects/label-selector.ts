@@ -55,10 +55,10 @@ export const selects = ({ matchExpressions, matchLabels }: LabelSelector, labels
 
 /** "app=web,tier in (a,b),!old", as the query of a list has it. */
 export const selectorText = ({ matchExpressions = [], matchLabels = {} }: LabelSelector): string => {
-  const said = ({ key, operator, values = [] }: Requirement): string => operator === "Exists" ? key
+  const formatRequirement = ({ key, operator, values = [] }: Requirement): string => operator === "Exists" ? key
     : operator === "DoesNotExist" ? `!${key}`
       : `${key} ${operator === "In" ? "in" : "notin"} (${values.toSorted().join(",")})`
   return [...Object.entries(matchLabels).map(([key, value]) => ({ key, text: `${key}=${value}` })),
-    ...matchExpressions.map((one) => ({ key: one.key, text: said(one) }))]
+    ...matchExpressions.map((one) => ({ key: one.key, text: formatRequirement(one) }))]
     .toSorted((a, b) => a.key < b.key ? -1 : a.key > b.key ? 1 : 0).map(({ text }) => text).join(",")
 }

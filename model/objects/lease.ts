@@ -1,5 +1,6 @@
 /**
- * leases: the stored form. Its timestamps have microseconds, and it has no defaults. Spec: model/leader-election.ts.
+ * The type and validation of a stored Lease. Its timestamps have microseconds, and it has no defaults. Spec:
+ * model/leader-election.ts.
  * Source: kubernetes apis/coordination/validation/validation.go ValidateLease, v1.36.
  */
 import { type Causes, forbidden, notNegative, notSupported, positive } from "#model/objects/causes.ts"

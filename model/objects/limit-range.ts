@@ -1,5 +1,6 @@
 /**
- * limitranges: the stored form. A LimitRange bounds and defaults the resources of pods and containers.
+ * The type and validation of a stored LimitRange. A LimitRange bounds and defaults the resources of pods and
+ * containers.
  *
  * Source: kubernetes apis/core/v1/defaults.go (SetDefaults_LimitRangeItem); apis/core/validation ValidateLimitRange;
  * registry/core/limitrange/strategy.go, v1.36.
@@ -44,8 +45,8 @@ export const namedLimitRange = (range: LimitRange): LimitRange => range.metadata
   : { ...range, metadata: { ...range.metadata, name: range.metadata.uid } }
 
 const validateType = (type: string, at: string): Causes => {
-  const complaints = qualifiedName(type)
-  return complaints.length > 0 ? each(at, type, complaints)
+  const messages = qualifiedName(type)
+  return messages.length > 0 ? each(at, type, messages)
     : type.includes("/") || ["Pod", "Container", "PersistentVolumeClaim"].includes(type) ? []
     : [invalidValue(at, type, "must be a standard limit type or fully qualified")]
 }

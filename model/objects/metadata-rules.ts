@@ -90,12 +90,13 @@ export const validateMetaUpdate = (meta: GivenMeta, existing: GivenMeta): Causes
   if (meta === existing) return []
   const { annotations, finalizers = [], labels, ownerReferences } = meta
   const isSame = (field: keyof GivenMeta): boolean => meta[field] === existing[field]
-  const known = existing.finalizers ?? []
-  const late = existing.deletionTimestamp === undefined ? []
-    : finalizers.filter((one) => !known.includes(one)).toSorted()
+  const oldFinalizers = existing.finalizers ?? []
+  const addedWhileTerminating = existing.deletionTimestamp === undefined ? []
+    : finalizers.filter((one) => !oldFinalizers.includes(one)).toSorted()
   return [
-    ...(late.length === 0 ? [] : [forbidden("metadata.finalizers", "no new finalizers can be added if the object is "
-      + `being deleted, found new finalizers []string{${late.map((one) => `"${one}"`).join(", ")}}`)]),
+    ...(addedWhileTerminating.length === 0 ? []
+      : [forbidden("metadata.finalizers", "no new finalizers can be added if the object is "
+      + `being deleted, found new finalizers []string{${addedWhileTerminating.map((one) => `"${one}"`).join(", ")}}`)]),
     ...unchangeable.filter((field) => !equal(meta[field], existing[field]))
       .map((field) => invalidValue(`metadata.${field}`, meta[field], immutable)),
     ...(labels === undefined || isSame("labels") ? [] : validateLabels(labels, "metadata.labels")),

@@ -8,11 +8,11 @@ const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?"
 const subdomain = `${label}(\\.${label})*`
 const key = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]"
 const value = `(${key})?`
-const whole = (format: string): RegExp => new RegExp(`^${format}$`)
-const labelPattern = whole(label)
-const subdomainPattern = whole(subdomain)
-const keyPattern = whole(key)
-const valuePattern = whole(value)
+const anchored = (format: string): RegExp => new RegExp(`^${format}$`)
+const labelPattern = anchored(label)
+const subdomainPattern = anchored(subdomain)
+const keyPattern = anchored(key)
+const valuePattern = anchored(value)
 
 const label_max = 63
 const subdomain_max = 253
@@ -23,16 +23,16 @@ const example = (text: string, format: string, ...examples: ReadonlyArray<string
 
 /** Caches valid strings, because the same few come with every write. */
 const remembered = (complain: (text: string) => Complaints): ((text: string) => Complaints) => {
-  const fine = new Set<string>()
-  const fine_max = 10_000
+  const validTexts = new Set<string>()
+  const validTexts_max = 10_000
   return (text) => {
-    if (fine.has(text)) return []
-    const complaints = complain(text)
-    if (complaints.length === 0) {
-      if (fine.size >= fine_max) fine.clear()
-      fine.add(text)
+    if (validTexts.has(text)) return []
+    const messages = complain(text)
+    if (messages.length === 0) {
+      if (validTexts.size >= validTexts_max) validTexts.clear()
+      validTexts.add(text)
     }
-    return complaints
+    return messages
   }
 }
 
@@ -50,11 +50,11 @@ export const dnsLabel = remembered((text) => [
       + "and end with an alphanumeric character", label, "my-name", "123-abc")])
 ])
 
-/** "a.b" or "a.b.". */
+/** Validates a fully qualified domain name, such as "a.b" or "a.b.". */
 export const fullyQualified = (text: string): Complaints => {
   const name = text.endsWith(".") ? text.slice(0, -1) : text
-  const complaints = dnsSubdomain(name)
-  return complaints.length > 0 ? [complaints.join(",")]
+  const messages = dnsSubdomain(name)
+  return messages.length > 0 ? [messages.join(",")]
     : name.includes(".") ? [] : ["should be a domain with at least two segments separated by dots"]
 }
 

@@ -1,5 +1,5 @@
 /**
- * namespaces: the stored form. Spec: model/controllers/namespace.ts.
+ * The type and validation of a stored Namespace. Spec: model/controllers/namespace.ts.
  *
  * Source: kubernetes registry/core/namespace/strategy.go (PrepareForCreate: Active, finalizer kubernetes);
  * apis/core/v1/defaults.go (SetDefaults_Namespace: the label of its name); apis/core/validation ValidateNamespace and

@@ -9,7 +9,7 @@ import type { NodeSelectorTerm } from "#model/objects/pod.ts"
 
 type Requirement = NonNullable<NodeSelectorTerm["matchExpressions"]>[number]
 
-const isWhole = (text: string | undefined): text is string => text !== undefined && /^[+-]?\d+$/.test(text)
+const isInteger = (text: string | undefined): text is string => text !== undefined && /^[+-]?\d+$/.test(text)
 
 const holds = ({ operator, values = [] }: Requirement, value: string | undefined): boolean => {
   switch (operator) {
@@ -17,8 +17,8 @@ const holds = ({ operator, values = [] }: Requirement, value: string | undefined
     case "NotIn": return value === undefined || !values.includes(value)
     case "Exists": return value !== undefined
     case "DoesNotExist": return value === undefined
-    case "Gt": return isWhole(value) && isWhole(values[0]) && Number(value) > Number(values[0])
-    case "Lt": return isWhole(value) && isWhole(values[0]) && Number(value) < Number(values[0])
+    case "Gt": return isInteger(value) && isInteger(values[0]) && Number(value) > Number(values[0])
+    case "Lt": return isInteger(value) && isInteger(values[0]) && Number(value) < Number(values[0])
     default: return false
   }
 }

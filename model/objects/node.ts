@@ -1,5 +1,5 @@
 /**
- * nodes: the stored form. Spec: model/kubelet.ts, model/controllers/node-lifecycle.ts.
+ * The type and validation of a stored Node. Spec: model/kubelet.ts, model/controllers/node-lifecycle.ts.
  *
  * Source: kubernetes api/core/v1 types.go (spec, status and nodeInfo are no pointers, so they are always written);
  * apis/core/v1/defaults.go SetDefaults_NodeStatus, conversion.go (podCIDR is the first of podCIDRs);
@@ -50,11 +50,12 @@ const withCidrs = (spec: NodeSpec): NodeSpec => {
 /** Fields that are not pointers in Go are always written. */
 export const defaultNode = (given: Node): Node => {
   const { allocatable, capacity, daemonEndpoints, nodeInfo, ...status } = given.status ?? {}
-  const room = allocatable ?? capacity
+  const defaultedAllocatable = allocatable ?? capacity
   return {
     ...given, spec: withCidrs(given.spec ?? {}),
     status: {
-      ...status, ...(capacity === undefined ? {} : { capacity }), ...(room === undefined ? {} : { allocatable: room }),
+      ...status, ...(capacity === undefined ? {} : { capacity }),
+      ...(defaultedAllocatable === undefined ? {} : { allocatable: defaultedAllocatable }),
       daemonEndpoints: daemonEndpoints ?? { kubeletEndpoint: { Port: 0 } }, nodeInfo: nodeInfo ?? noInfo
     }
   }
@@ -63,10 +64,10 @@ export const defaultNode = (given: Node): Node => {
 const validateTaints = (taints: ReadonlyArray<Taint>, field: string): Causes => taints.flatMap((taint, i) => {
   const { effect, key, value = "" } = taint
   const at = `${field}[${i}]`
-  const complaints = labelValue(value)
+  const messages = labelValue(value)
   return [
     ...each(`${at}.key`, key, qualifiedName(key)),
-    ...(complaints.length === 0 ? [] : [invalidValue(`${at}.value`, value, complaints.join(";"))]),
+    ...(messages.length === 0 ? [] : [invalidValue(`${at}.value`, value, messages.join(";"))]),
     ...oneOf(`${at}.effect`, effect, ["NoSchedule", "PreferNoSchedule", "NoExecute"]),
     ...(taints.slice(0, i).some((other) => other.key === key && other.effect === effect)
       ? [duplicate(at, taint, "taints must be unique by key and effect pair")] : [])

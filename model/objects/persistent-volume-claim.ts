@@ -1,5 +1,5 @@
 /**
- * persistentvolumeclaims: the stored form. Spec: model/controllers/persistent-volume.ts.
+ * The type and validation of a stored PersistentVolumeClaim. Spec: model/controllers/persistent-volume.ts.
  *
  * Source: kubernetes apis/core/v1/defaults.go SetDefaults_PersistentVolumeClaim; apis/core/validation
  * ValidatePersistentVolumeClaim and related, v1.36.

@@ -1,5 +1,5 @@
 /**
- * persistentvolumes: the stored form. Spec: model/controllers/persistent-volume.ts.
+ * The type and validation of a stored PersistentVolume. Spec: model/controllers/persistent-volume.ts.
  *
  * Source: kubernetes apis/core/v1/defaults.go SetDefaults_PersistentVolume; apis/core/validation
  * ValidatePersistentVolume and related, v1.36.
@@ -115,9 +115,9 @@ export const validatePersistentVolume = ({ metadata, spec }: PersistentVolume): 
 
 /** Validates the volume again, as Kubernetes does. Its source and volumeMode are immutable. */
 export const validatePersistentVolumeUpdate = (volume: PersistentVolume, existing: PersistentVolume): Causes => {
-  const lawful = validatePersistentVolume(volume)
+  const causes = validatePersistentVolume(volume)
   return [
-    ...lawful, ...lawful,
+    ...causes, ...causes,
     ...(equal(sourceOf(volume.spec), sourceOf(existing.spec)) ? [] : [forbidden("spec.persistentvolumesource",
       "spec.persistentvolumesource is immutable after creation")]),
     ...(volume.spec.volumeMode === existing.spec.volumeMode ? []

@@ -1,5 +1,5 @@
 /**
- * poddisruptionbudgets: the stored form. Spec: model/controllers/disruption.ts.
+ * The type and validation of a stored PodDisruptionBudget. Spec: model/controllers/disruption.ts.
  * Source: kubernetes apis/policy/validation ValidatePodDisruptionBudget and related, registry/policy, v1.36.
  */
 import { type Causes, invalidValue, notNegative, oneOf } from "#model/objects/causes.ts"

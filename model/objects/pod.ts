@@ -1,5 +1,5 @@
 /**
- * pods: the stored form; pod/ has its defaulting, and what is lawful. Spec: model/pod.ts.
+ * The type of a Pod as the API server stores it. Defaulting and validation are in pod/. Spec: model/pod.ts.
  */
 import type { GivenMeta, NamespacedMeta, Quantities, Replace, Schemas, With } from "#model/objects/metadata.ts"
 

@@ -1,5 +1,5 @@
 /**
- * priorityclasses: the stored form.
+ * The type and validation of a stored PriorityClass.
  * Source: kubernetes apis/scheduling/validation ValidatePriorityClass and related, apis/scheduling/v1
  * {defaults,helpers}.go, v1.36.
  */
@@ -32,12 +32,12 @@ const validateValue = ({ globalDefault = false, metadata: { name }, value }: Pri
     return value <= value_max ? []
       : [forbidden("value", `maximum allowed value of a user defined priority is ${value_max}`)]
   }
-  const known = ownValue(systemPriorities, name)
-  const why = known === undefined ? `${name} is not a known system priority class`
-    : value !== known ? `value of ${name} PriorityClass must be ${known}`
+  const systemValue = ownValue(systemPriorities, name)
+  const problem = systemValue === undefined ? `${name} is not a known system priority class`
+    : value !== systemValue ? `value of ${name} PriorityClass must be ${systemValue}`
     : globalDefault ? `globalDefault of ${name} PriorityClass must be false` : undefined
-  return why === undefined ? [] : [forbidden("metadata.name",
-    `priority class names with 'system-' prefix are reserved for system use only. error: ${why}`)]
+  return problem === undefined ? [] : [forbidden("metadata.name",
+    `priority class names with 'system-' prefix are reserved for system use only. error: ${problem}`)]
 }
 
 export const validatePriorityClass = (priority: PriorityClass): Causes => [

@@ -82,7 +82,7 @@ export const withTag = (image: string): string =>
 export const sizeOfImage = (image: string): number => (ownValue(heavy_mib, nameOf(image)) ?? light_mib) * mib_bytes
 
 type Said = Pick<GivenContainer, "image" | "args">
-const known = new Map<string, Program>()
+const programCache = new Map<string, Program>()
 
 const read = (kind: ProgramKind, args: ReadonlyArray<string>): Program => {
   const program: { -readonly [Field in keyof Program]: Program[Field] } = { kind }
@@ -104,8 +104,8 @@ export const programOf = ({ image = "", args = [] }: Said): Program | undefined 
   const kind = kindOfImage(image)
   if (kind === undefined) return undefined
   const key = `${kind} ${args.join(" ")}`
-  let program = known.get(key)
-  if (program === undefined) known.set(key, program = read(kind, args))
+  let program = programCache.get(key)
+  if (program === undefined) programCache.set(key, program = read(kind, args))
   return program
 }
 
@@ -158,12 +158,12 @@ export const endOfCommand = (
 ): CommandEnd | undefined => {
   if (name === "sleep") return { exitCode: 0, after_ms: Number(argument) * 1000 }
   if (name !== "get") return { exitCode: notFoundExitCode, after_ms: 0 }
-  const answer = answerOf(program, argument, age_ms)
-  return answer && { exitCode: answer.code < 400 ? 0 : 1, after_ms: answer.after_ms }
+  const response = answerOf(program, argument, age_ms)
+  return response && { exitCode: response.code < 400 ? 0 : 1, after_ms: response.after_ms }
 }
 
 /** The default image name for each kind of program. */
-const usual: Readonly<Record<ProgramKind, string>> =
+const defaultImages: Readonly<Record<ProgramKind, string>> =
   { server: "web", job: "job", crasher: "crasher", stubborn: "stubborn" }
 
 /** The image and arguments of a container that runs the program. `tag` distinguishes versions. */
@@ -173,5 +173,5 @@ export const containerOf = (
   const args = Object.entries(options).flatMap(([name, field]) =>
     program[field] === undefined ? [] : [`${name}=${program[field]}`])
   for (const port of program.ports ?? noPorts) args.push(`--port=${port}`)
-  return { image: `${usual[program.kind]}:${tag}`, ...(args.length === 0 ? {} : { args }) }
+  return { image: `${defaultImages[program.kind]}:${tag}`, ...(args.length === 0 ? {} : { args }) }
 }

@@ -33,10 +33,10 @@ const parse = (text: string): Parsed | undefined => {
     : scaled(1n, fractionScale * 10n ** BigInt(-tens)), form)
 }
 
-const known = new Map<string, Parsed | undefined>()
+const parseCache = new Map<string, Parsed | undefined>()
 const parsedOf = (text: string): Parsed | undefined => {
-  if (!known.has(text)) known.set(text, parse(text))
-  return known.get(text)
+  if (!parseCache.has(text)) parseCache.set(text, parse(text))
+  return parseCache.get(text)
 }
 
 /**
@@ -97,9 +97,9 @@ const canonicals = new Map<string, string | undefined>()
 export const canonical = (text: string): string | undefined => {
   if (canonicals.has(text)) return canonicals.get(text)
   const parsed = parsedOf(text)
-  const made = parsed === undefined ? undefined : write(parsed)
-  canonicals.set(text, made)
-  return made
+  const result = parsed === undefined ? undefined : write(parsed)
+  canonicals.set(text, result)
+  return result
 }
 
 const zero: Parsed = { nano: 0n, form: "decimal" }

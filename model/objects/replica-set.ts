@@ -1,5 +1,5 @@
 /**
- * replicasets: the stored form. Spec: model/controllers/replica-set.ts.
+ * The type and validation of a stored ReplicaSet. Spec: model/controllers/replica-set.ts.
  *
  * Source: kubernetes apis/apps/v1/defaults.go (SetDefaults_ReplicaSet), registry/apps/replicaset/strategy.go,
  * apis/apps/validation ValidateReplicaSet and related, v1.36.

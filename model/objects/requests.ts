@@ -30,15 +30,15 @@ export const totalOf = <V>(
   const sidecars: Sum<V> = {}
   const peak: Sum<V> = {}
   for (const container of initContainers) {
-    const asked = ofOne(container)
+    const amounts = ofOne(container)
     if (container.restartPolicy === "Always") {
-      merge(sum, asked, plus)
-      merge(sidecars, asked, plus)
+      merge(sum, amounts, plus)
+      merge(sidecars, amounts, plus)
       merge(peak, sidecars, most)
     } else {
-      const now = { ...sidecars }
-      merge(now, asked, plus)
-      merge(peak, now, most)
+      const duringInit = { ...sidecars }
+      merge(duringInit, amounts, plus)
+      merge(peak, duringInit, most)
     }
   }
   merge(sum, peak, most)

@@ -30,8 +30,8 @@ export const isWhole = (name: string): boolean => counted.includes(name) || isEx
 
 /** Validates any resource name. */
 export const anyResource = (name: string): Complaints => {
-  const complaints = qualifiedName(name)
-  return complaints.length > 0 || name.includes("/") || isOfQuotas(name) || name === "storage" ? complaints
+  const messages = qualifiedName(name)
+  return messages.length > 0 || name.includes("/") || isOfQuotas(name) || name === "storage" ? messages
     : ["must be a standard resource type or fully qualified"]
 }
 

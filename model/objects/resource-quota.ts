@@ -1,5 +1,6 @@
 /**
- * resourcequotas: the stored form. Spec: model/controllers/resource-quota.ts. resource-quota/usage.ts computes usage.
+ * The type and validation of a stored ResourceQuota. Spec: model/controllers/resource-quota.ts. resource-quota/usage.ts
+ * computes usage.
  *
  * Source: kubernetes apis/core/validation ValidateResourceQuota and related; registry/core/resourcequota/strategy.go,
  * v1.36.
@@ -58,16 +59,18 @@ const conflicts = (scopes: ReadonlyArray<Scope>, all: unknown): Causes =>
     .map(() => invalidValue("spec.scopes", all, "conflicting scopes"))
 
 /** One error for each resource of the quota to which the scope does not apply. */
-const strangers = (scope: Scope, hard: Quantities): ReadonlyArray<string> => {
-  const may = ownValue(scoped, scope) as ReadonlyArray<string> | undefined
-  return may === undefined ? []
-    : Object.keys(hard).filter((name) => !name.includes("/") && quotaResource(name).length === 0 && !may.includes(name))
+const unsupportedResources = (scope: Scope, hard: Quantities): ReadonlyArray<string> => {
+  const allowedNames = ownValue(scoped, scope) as ReadonlyArray<string> | undefined
+  return allowedNames === undefined ? []
+    : Object.keys(hard).filter((name) =>
+      !name.includes("/") && quotaResource(name).length === 0 && !allowedNames.includes(name))
 }
 
 const validateScopes = ({ hard = {}, scopes = [] }: ResourceQuotaSpec): Causes => [
   ...scopes.flatMap((scope) => [
     ...(Object.hasOwn(scoped, scope) ? [] : [invalidValue("spec.scopes", scopes, "unsupported scope")]),
-    ...strangers(scope, hard).map(() => invalidValue("spec.scopes", scopes, "unsupported scope applied to resource"))
+    ...unsupportedResources(scope, hard).map(() =>
+      invalidValue("spec.scopes", scopes, "unsupported scope applied to resource"))
   ]),
   ...conflicts(scopes, scopes)
 ]
@@ -94,7 +97,7 @@ const validateSelector = ({ hard = {}, scopes, scopeSelector }: ResourceQuotaSpe
     ...matchExpressions.flatMap((one) => [
       ...(Object.hasOwn(scoped, one.scopeName)
         ? [] : [invalidValue(`${field}.scopeName`, one.scopeName, "unsupported scope")]),
-      ...strangers(one.scopeName, hard)
+      ...unsupportedResources(one.scopeName, hard)
         .map(() => invalidValue(field, scopeSelector, "unsupported scope applied to resource")),
       ...validateOperator(one)
     ]),

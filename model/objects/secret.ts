@@ -1,6 +1,6 @@
 /**
- * secrets: the stored form. Source: kubernetes apis/core/v1 {defaults,conversion}.go (stringData is written over data);
- * apis/core/validation ValidateSecret, ValidateSecretUpdate, v1.36.
+ * The type and validation of a stored Secret. Source: kubernetes apis/core/v1 {defaults,conversion}.go (stringData is
+ * written over data); apis/core/validation ValidateSecret, ValidateSecretUpdate, v1.36.
  * Deviates: The content of a Docker configuration in a Secret is not validated.
  */
 import { type Causes, each, immutable, invalidValue, required, tooLong } from "#model/objects/causes.ts"

@@ -1,5 +1,5 @@
 /**
- * serviceaccounts: the stored form; neither spec nor status, and no defaulting.
+ * The type and validation of a stored ServiceAccount. It has no spec, status or defaults.
  * Source: kubernetes apis/core/validation ValidateServiceAccount; registry/core/serviceaccount/strategy.go, v1.36.
  */
 import type { Causes } from "#model/objects/causes.ts"

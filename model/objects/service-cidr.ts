@@ -1,6 +1,6 @@
 /**
- * servicecidrs: the stored form of the CIDRs from which cluster IPs are allocated. Spec: model/api-server.ts, chart
- * api-server.object.
+ * The type and validation of a stored ServiceCIDR, a range from which cluster IPs are allocated. Spec:
+ * model/api-server.ts, chart api-server.object.
  * Source: kubernetes apis/networking/validation ValidateServiceCIDR and related, v1.36.
  */
 import { type Causes, immutable, invalidValue, required } from "#model/objects/causes.ts"

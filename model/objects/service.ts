@@ -1,6 +1,6 @@
 /**
- * services: the stored form. Defaulting and validation are in service/. Spec: model/api-server.ts, chart
- * api-server.object.
+ * The type of a Service as the API server stores it. Defaulting and validation are in service/. Spec:
+ * model/api-server.ts, chart api-server.object.
  */
 import type { NamespacedMeta, Replace, Schemas, With } from "#model/objects/metadata.ts"
 

@@ -27,23 +27,23 @@ export class SmallMap<Key, Value> {
   }
   set(key: Key, value: Value): void {
     if (this.#many !== undefined) return void this.#many.set(key, value)
-    const known = this.#placeOf(key)
-    if (known < 0 && this.#count === few_max) {
+    const index = this.#placeOf(key)
+    if (index < 0 && this.#count === few_max) {
       this.#many = new Map([...this])
       this.#many.set(key, value)
       this.#forget()
       return
     }
-    const place = known < 0 ? this.#count++ : known
+    const place = index < 0 ? this.#count++ : index
     this.#keys[place] = key
     this.#values[place] = value
   }
   /** Returns false if the key was absent. */
   delete(key: Key): boolean {
     if (this.#many !== undefined) {
-      const was = this.#many.delete(key)
+      const wasPresent = this.#many.delete(key)
       if (this.#many.size === 0) this.#many = undefined
-      return was
+      return wasPresent
     }
     const place = this.#placeOf(key)
     if (place < 0) return false

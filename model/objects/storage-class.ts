@@ -1,6 +1,6 @@
 /**
- * storageclasses: the stored form. Source: kubernetes apis/storage/v1/defaults.go SetDefaults_StorageClass;
- * apis/storage/validation ValidateStorageClass and related, v1.36.
+ * The type and validation of a stored StorageClass. Source: kubernetes apis/storage/v1/defaults.go
+ * SetDefaults_StorageClass; apis/storage/validation ValidateStorageClass and related, v1.36.
  * Deviates: A StorageClass's topologies are not validated.
  */
 import { type Causes, each, immutable, invalidValue, oneOf, required } from "#model/objects/causes.ts"

@@ -13,15 +13,15 @@ export const interned = (join: Join): Join => {
   const byFirst = new Map<string, Map<string, string>>()
   let size = 0
   return (first, second) => {
-    const known = byFirst.get(first)?.get(second)
-    if (known !== undefined) return known
+    const cached = byFirst.get(first)?.get(second)
+    if (cached !== undefined) return cached
     if (++size > remembered_max) {
       byFirst.clear()
       size = 1
     }
-    const whole = join(first, second)
-    byFirst.set(first, (byFirst.get(first) ?? new Map<string, string>()).set(second, whole))
-    return whole
+    const joined = join(first, second)
+    byFirst.set(first, (byFirst.get(first) ?? new Map<string, string>()).set(second, joined))
+    return joined
   }
 }
 

@@ -34,26 +34,26 @@ export const microTimeOf = (wall_ms: number): MicroTime => {
   return `${textOf(second)}.${String(micros).padStart(6, "0")}Z`
 }
 
-const known = new Map<string, number>()
-const known_max = 20_000
+const parseCache = new Map<string, number>()
+const parseCache_max = 20_000
 
 /**
  * Parses either kind of timestamp to ms since 1970, with a MicroTime's fraction. Throws a TypeError if it is invalid.
  */
-export const millisOf = (stamp: Time | MicroTime): number => {
-  const before = known.get(stamp)
+export const millisOf = (timestamp: Time | MicroTime): number => {
+  const before = parseCache.get(timestamp)
   if (before !== undefined) return before
-  const match = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?(Z|[+-]\d\d:\d\d)$/.exec(stamp)
-  const whole = match === null ? Number.NaN : Date.parse(`${match[1]}${match[3]}`)
-  if (Number.isNaN(whole)) throw new TypeError(`"${stamp}" is not a stamp of RFC 3339`)
-  const value = whole + Math.round(Number(match![2] ?? 0) * 1e6) / 1_000
-  if (known.size >= known_max) known.clear()
-  known.set(stamp, value)
+  const match = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?(Z|[+-]\d\d:\d\d)$/.exec(timestamp)
+  const wholeSeconds_ms = match === null ? Number.NaN : Date.parse(`${match[1]}${match[3]}`)
+  if (Number.isNaN(wholeSeconds_ms)) throw new TypeError(`"${timestamp}" is not a stamp of RFC 3339`)
+  const value = wholeSeconds_ms + Math.round(Number(match![2] ?? 0) * 1e6) / 1_000
+  if (parseCache.size >= parseCache_max) parseCache.clear()
+  parseCache.set(timestamp, value)
   return value
 }
 
 /** Shifts a timestamp by `by_s` seconds. */
-export const laterBy = (stamp: Time, by_s: number): Time => timeOf(millisOf(stamp) + by_s * second_ms)
+export const laterBy = (timestamp: Time, by_s: number): Time => timeOf(millisOf(timestamp) + by_s * second_ms)
 
 /** When the object was created; 0, as Go's zero time is before every other, if it lacks the timestamp. */
 export const createdAt_ms = ({ creationTimestamp }: { readonly creationTimestamp?: Time | null }): number =>

@@ -1,5 +1,5 @@
 /**
- * volumeattachments: the stored form of a request to attach a volume to a node. Spec:
+ * The type and validation of a stored VolumeAttachment, a request to attach a volume to a node. Spec:
  * model/controllers/attach-detach.ts.
  * Source: kubernetes apis/storage/validation ValidateVolumeAttachment and related, v1.36.
  * Deviates: The inline volume of a VolumeAttachment is not validated.
@@ -42,12 +42,12 @@ export const validateVolumeAttachment = ({ metadata, spec }: VolumeAttachment): 
 ]
 
 /** The value as Go prints it, with Go's field names. */
-const shown = ({ attacher, nodeName, source: { inlineVolumeSpec, persistentVolumeName } }: Spec): object => ({
+const asGoValue = ({ attacher, nodeName, source: { inlineVolumeSpec, persistentVolumeName } }: Spec): object => ({
   Attacher: attacher, NodeName: nodeName,
   Source: { PersistentVolumeName: persistentVolumeName ?? null, InlineVolumeSpec: inlineVolumeSpec ?? null }
 })
 
 export const validateVolumeAttachmentUpdate = (next: VolumeAttachment, existing: VolumeAttachment): Causes => [
   ...validateVolumeAttachment(next),
-  ...(equal(next.spec, existing.spec) ? [] : [invalidValue("spec", shown(next.spec), immutable)])
+  ...(equal(next.spec, existing.spec) ? [] : [invalidValue("spec", asGoValue(next.spec), immutable)])
 ]

@@ -56,8 +56,8 @@ const restored = (value: unknown, struct: Schema): unknown => {
   for (const [name, zero] of zeros) if (fields[name] === undefined) fields = { ...fields, [name]: zero }
   for (const name in fields) {
     const schema = inner.get(name)
-    const made = schema === undefined ? fields[name] : restored(fields[name], schema)
-    if (made !== fields[name]) fields = { ...fields, [name]: made }
+    const restoredValue = schema === undefined ? fields[name] : restored(fields[name], schema)
+    if (restoredValue !== fields[name]) fields = { ...fields, [name]: restoredValue }
   }
   return fields
 }

@@ -17,11 +17,11 @@ export type Job = Objects["jobs"]
 type Template = Job["spec"]["template"]
 type PodSpec = NonNullable<Template["spec"]>
 
-const has = ({ status }: Job, type: string): boolean => isTrue(status.conditions, type)
-export const isFinished = (job: Job): boolean => has(job, "Complete") || has(job, "Failed")
+const hasTrueCondition = ({ status }: Job, type: string): boolean => isTrue(status.conditions, type)
+export const isFinished = (job: Job): boolean => hasTrueCondition(job, "Complete") || hasTrueCondition(job, "Failed")
 export const isIndexed = ({ spec }: Job): boolean => spec.completionMode === "Indexed"
 
-const kept = ["selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex", "managedBy",
+const immutableFields = ["selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex", "managedBy",
   "successPolicy"] as const
 
 const unplaced = ({ affinity, containers, initContainers, ...rest }: PodSpec): object => {
@@ -35,12 +35,14 @@ const templateIsKept = (before: Job, job: Job): boolean => {
   const [was, is] = [before.spec.template, job.spec.template]
   if (equal(was, is)) return true
   const { active = 0, startTime } = before.status
-  return before.spec.suspend === true && active === 0 && (startTime === undefined || has(before, "Suspended"))
+  return before.spec.suspend === true && active === 0
+    && (startTime === undefined || hasTrueCondition(before, "Suspended"))
     && keepsAllBut(unplaced(was.spec!) as PodSpec, unplaced(is.spec!) as PodSpec,
       ["nodeSelector", "tolerations", "schedulingGates"])
 }
 export const specRules: Rules<[before: Job, job: Job]> = [
-  [`an immutable field changed (spec.${kept.join(", ")})`, (before, job) => keeps(before.spec, job.spec, kept)],
+  [`an immutable field changed (spec.${immutableFields.join(", ")})`, (before, job) =>
+    keeps(before.spec, job.spec, immutableFields)],
   ["spec.template changed in a way that validation forbids", templateIsKept],
   ["spec.completions changed, which only an Indexed Job may do, together with parallelism", (before, job) =>
     job.spec.completions === before.spec.completions
@@ -86,12 +88,14 @@ export const countsPods = allHold(countRules)
 export const outcomeRules: Rules<[job: Job]> = [
   ["it has two conditions of one type", ({ status }) => areSingle(status.conditions)],
   ["it is Complete without the condition SuccessCriteriaMet", (job) =>
-    !has(job, "Complete") || has(job, "SuccessCriteriaMet")],
-  ["it is Failed without the condition FailureTarget", (job) => !has(job, "Failed") || has(job, "FailureTarget")],
+    !hasTrueCondition(job, "Complete") || hasTrueCondition(job, "SuccessCriteriaMet")],
+  ["it is Failed without the condition FailureTarget", (job) =>
+    !hasTrueCondition(job, "Failed") || hasTrueCondition(job, "FailureTarget")],
   ["it has conditions of both success and failure", (job) =>
-    !(has(job, "SuccessCriteriaMet") && (has(job, "FailureTarget") || has(job, "Failed")))],
+    !(hasTrueCondition(job, "SuccessCriteriaMet")
+      && (hasTrueCondition(job, "FailureTarget") || hasTrueCondition(job, "Failed")))],
   ["status.completionTime must be set exactly when it is Complete", (job) =>
-    has(job, "Complete") === (job.status.completionTime !== undefined)],
+    hasTrueCondition(job, "Complete") === (job.status.completionTime !== undefined)],
   ["status.completionTime is before status.startTime", ({ status: { completionTime, startTime } }) =>
     completionTime === undefined || startTime === undefined || !(millisOf(completionTime) < millisOf(startTime))],
   ...onlyIf(isFinished, [
@@ -111,7 +115,8 @@ const builtIn = "kubernetes.io/job-controller"
 export const statusRules: Rules<[before: Job, job: Job]> = [
   ["a condition was rewritten although its status and reason are unchanged", (before, { spec, status }) =>
     (spec.managedBy ?? builtIn) !== builtIn || areNotRefreshed(before.status.conditions, status.conditions)],
-  ["a final condition was withdrawn", (before, job) => final.every((type) => !has(before, type) || has(job, type))],
+  ["a final condition was withdrawn", (before, job) =>
+    final.every((type) => !hasTrueCondition(before, type) || hasTrueCondition(job, type))],
   ["status.failed decreased", (before, job) => (job.status.failed ?? 0) >= (before.status.failed ?? 0)],
   ["status.succeeded decreased", (before, job) => (isIndexed(job) && job.spec.completions === job.spec.parallelism)
     || (job.status.succeeded ?? 0) >= (before.status.succeeded ?? 0)],
@@ -119,7 +124,7 @@ export const statusRules: Rules<[before: Job, job: Job]> = [
     was.completionTime === undefined || is.completionTime === undefined || is.completionTime === was.completionTime],
   ["status.startTime changed although it was neither suspended nor resumed", (before, { spec, status }) =>
     before.status.startTime === undefined || status.startTime === before.status.startTime || spec.suspend === true
-    || (has(before, "Suspended") && conditionOf(status.conditions, "Suspended")?.status === "False")]
+    || (hasTrueCondition(before, "Suspended") && conditionOf(status.conditions, "Suspended")?.status === "False")]
 ]
 export const statusIsLawful = allHold(statusRules)
 

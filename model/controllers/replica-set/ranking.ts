@@ -73,10 +73,10 @@ const betterReason = (
     return isMuchOlder(victimReady_ms, sparedReady_ms, now_ms) ? "became ready later" : undefined
   }
   if (isReady(spared) && mayBeCircular(sparedReady_ms, ages, now_ms)) return undefined
-  const more = restarts(spared) - restarts(victim) || sidecarRestarts(spared) - sidecarRestarts(victim)
-  if (more !== 0) return more > 0 ? "restarted more often" : undefined
-  const [made_ms, sparedMade_ms] = [victim, spared].map(({ metadata }) => createdAt_ms(metadata))
-  return isMuchOlder(made_ms!, sparedMade_ms!, now_ms) ? "is younger" : undefined
+  const restartDifference = restarts(spared) - restarts(victim) || sidecarRestarts(spared) - sidecarRestarts(victim)
+  if (restartDifference !== 0) return restartDifference > 0 ? "restarted more often" : undefined
+  const [created_ms, sparedCreated_ms] = [victim, spared].map(({ metadata }) => createdAt_ms(metadata))
+  return isMuchOlder(created_ms!, sparedCreated_ms!, now_ms) ? "is younger" : undefined
 }
 
 /** `now_ms`: the controller's wall clock; absent when clocks disagree. */

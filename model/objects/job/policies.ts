@@ -77,9 +77,11 @@ const validateSuccessRule = (
   { succeededCount, succeededIndexes }: SuccessRule, field: string, completions: number
 ): Causes => {
   const count = succeededIndexes === undefined ? undefined : countOf(succeededIndexes, completions)
-  const known = typeof count === "number" ? count : 0
-  const atMost = (most: number, of: string): Causes => succeededCount === undefined || succeededCount <= most ? []
-    : [invalidValue(`${field}.succeededCount`, succeededCount, `must be less than or equal to ${most} (${of})`)]
+  const indexCount = typeof count === "number" ? count : 0
+  const atMost = (maximum: number, boundName: string): Causes =>
+    succeededCount === undefined || succeededCount <= maximum ? []
+    : [invalidValue(`${field}.succeededCount`, succeededCount,
+      `must be less than or equal to ${maximum} (${boundName})`)]
   return [
     ...(succeededCount === undefined && succeededIndexes === undefined
       ? [required(field, "at least one of succeededCount or succeededIndexes must be specified")] : []),
@@ -90,7 +92,7 @@ const validateSuccessRule = (
     ...notNegative(`${field}.succeededCount`, succeededCount),
     ...atMost(completions, "the number of specified completions"),
     ...(succeededIndexes === undefined ? []
-      : atMost(known, "the number of indexes in the specified succeededIndexes field"))
+      : atMost(indexCount, "the number of indexes in the specified succeededIndexes field"))
   ]
 }
 

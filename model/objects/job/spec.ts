@@ -140,14 +140,16 @@ export const validateJob = (job: Job): Causes => {
 /** The template's scheduling fields are mutable while the Job has no pods. */
 const placedAs = (old: PodTemplate, template: PodTemplate): PodTemplate => {
   const { affinity, nodeSelector: _selector, schedulingGates: _gates, tolerations: _tolerations, ...rest } = old.spec
-  const { affinity: wanted, nodeSelector, schedulingGates, tolerations } = template.spec
+  const { affinity: newAffinity, nodeSelector, schedulingGates, tolerations } = template.spec
   const { nodeAffinity: _node, ...others } = affinity ?? {}
-  const kept = { ...others, ...(wanted?.nodeAffinity === undefined ? {} : { nodeAffinity: wanted.nodeAffinity }) }
-  const isEmpty = Object.keys(kept).length === 0 && wanted === undefined
+  const mergedAffinity =
+    { ...others, ...(newAffinity?.nodeAffinity === undefined ? {} : { nodeAffinity: newAffinity.nodeAffinity }) }
+  const isEmpty = Object.keys(mergedAffinity).length === 0 && newAffinity === undefined
   const { annotations, labels } = template.metadata
   return {
     metadata: { ...old.metadata, annotations, labels } as PodTemplate["metadata"],
-    spec: { ...rest, affinity: isEmpty ? undefined : kept, nodeSelector, schedulingGates, tolerations } as PodSpec
+    spec: { ...rest, affinity: isEmpty ? undefined : mergedAffinity, nodeSelector, schedulingGates,
+      tolerations } as PodSpec
   }
 }
 const sized = (old: PodSpec, spec: PodSpec): PodSpec => {

@@ -67,14 +67,14 @@ const validateOutcome = (job: Job, existing: Job): Causes => {
 const validateEnd = (job: Job, finishes: boolean, changes: (field: keyof JobStatus) => boolean): Causes => {
   if (!isFinished(job)) return []
   const { active = 0, startTime, terminating = 0, uncountedTerminatedPods: uncounted } = job.status
-  const left = (uncounted?.failed ?? []).length + (uncounted?.succeeded ?? []).length
+  const uncountedPods = (uncounted?.failed ?? []).length + (uncounted?.succeeded ?? []).length
   const wantsNone = job.spec.suspend && job.spec.completions === 0
   return [
     ...((finishes || changes("active")) && active > 0
       ? [invalidValue("status.active", active, "active>0 is invalid for finished job")] : []),
     ...((finishes || changes("startTime")) && !wantsNone && startTime === undefined
       ? [required("status.startTime", "startTime is required for finished job")] : []),
-    ...((finishes || changes("uncountedTerminatedPods")) && left > 0
+    ...((finishes || changes("uncountedTerminatedPods")) && uncountedPods > 0
       ? [invalidValue("status.uncountedTerminatedPods", uncounted, "must be empty for finished job")] : []),
     ...((finishes || changes("terminating")) && terminating > 0
       ? [invalidValue("status.terminating", terminating, "terminating>0 is invalid for finished job")] : [])
@@ -86,11 +86,11 @@ const validateIndexes = (job: Job, existing: Job): Causes => {
   const { completedIndexes = "", failedIndexes } = job.status
   const { backoffLimitPerIndex, completions } = job.spec
   const [completed, failed] = [changes("completedIndexes"), changes("failedIndexes")]
-  const wrong = (text: string): string | undefined => {
+  const checkIndexes = (text: string): string | undefined => {
     const count = completions === undefined ? 0 : countOf(text, completions)
     return typeof count === "string" ? count : undefined
   }
-  const [ofCompleted, ofFailed] = [wrong(completedIndexes), wrong(failedIndexes ?? "")]
+  const [ofCompleted, ofFailed] = [checkIndexes(completedIndexes), checkIndexes(failedIndexes ?? "")]
   const both = completions === undefined ? [] : [...indexesOf(failedIndexes ?? "", completions)]
     .filter((index) => indexesOf(completedIndexes, completions).has(index))
   return [

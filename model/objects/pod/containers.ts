@@ -19,10 +19,10 @@ type EnvVar = NonNullable<Container["env"]>[number]
 
 const validatePort = (port: Port, field: string, earlier: ReadonlyArray<Port>): Causes => {
   const { containerPort, hostPort = 0, name = "", protocol = "" } = port
-  const complaints = name === "" ? [] : portName(name)
+  const messages = name === "" ? [] : portName(name)
   return [
-    ...each(`${field}.name`, name, complaints),
-    ...(name !== "" && complaints.length === 0 && earlier.some((other) => other.name === name)
+    ...each(`${field}.name`, name, messages),
+    ...(name !== "" && messages.length === 0 && earlier.some((other) => other.name === name)
       ? [duplicate(`${field}.name`, name)] : []),
     ...(containerPort === 0 ? [required(`${field}.containerPort`)] : portNum(`${field}.containerPort`, containerPort)),
     ...(hostPort === 0 ? [] : portNum(`${field}.hostPort`, hostPort)),
@@ -60,8 +60,8 @@ const validateMounts = (mounts: Container["volumeMounts"] = [], volumes: Readonl
 const validateAmounts = (amounts: Readonly<Record<string, string>>, field: string): Causes =>
   Object.entries(amounts).flatMap(([name, text]) => {
     const at = `${field}[${name}]`
-    const complaints = containerResource(name)
-    if (complaints.length > 0) return each(at, name, complaints)
+    const messages = containerResource(name)
+    if (messages.length > 0) return each(at, name, messages)
     if (quantity(text) < 0) return [invalidValue(at, text, "must be greater than or equal to 0")]
     return isExtended(name) && !Number.isInteger(quantity(text)) ? [invalidValue(at, text, "must be an integer")] : []
   })

@@ -13,29 +13,29 @@ type Fields = Readonly<Record<string, unknown>>
 
 /** Adds the fields that the value lacks. */
 const withFields = <T extends object>(given: T, fields: Fields): T => {
-  let made: Record<string, unknown> | undefined
+  let result: Record<string, unknown> | undefined
   for (const name in fields) {
     if ((given as Fields)[name] !== undefined || fields[name] === undefined) continue
-    made ??= { ...given } as Record<string, unknown>
-    made[name] = fields[name]
+    result ??= { ...given } as Record<string, unknown>
+    result[name] = fields[name]
   }
-  return (made ?? given) as T
+  return (result ?? given) as T
 }
 /** Defaults each element of a list. */
 const eachOf = <T>(list: ReadonlyArray<T> | undefined, complete: (one: T) => T): ReadonlyArray<T> | undefined => {
   if (list === undefined) return undefined
-  const made = list.map(complete)
-  return made.every((one, i) => one === list[i]) ? list : made
+  const result = list.map(complete)
+  return result.every((one, i) => one === list[i]) ? list : result
 }
 /** Replaces the parts that changed, and returns the same struct if none did. */
 const withParts = <T extends object>(given: T, parts: Fields): T => {
-  let made: Record<string, unknown> | undefined
+  let result: Record<string, unknown> | undefined
   for (const name in parts) {
     if (parts[name] === undefined || parts[name] === (given as Fields)[name]) continue
-    made ??= { ...given } as Record<string, unknown>
-    made[name] = parts[name]
+    result ??= { ...given } as Record<string, unknown>
+    result[name] = parts[name]
   }
-  return (made ?? given) as T
+  return (result ?? given) as T
 }
 
 type Probe = NonNullable<GivenContainer["livenessProbe"]>
@@ -124,14 +124,14 @@ export const defaultPodSpec = (given: GivenPodSpec): PodSpec => {
 }
 
 /** Defaults requests to limits, in pods but not in templates. */
-const asking = (one: Container): Container => {
+const withDefaultRequests = (one: Container): Container => {
   const { limits, requests } = one.resources
   if (limits === undefined) return one
-  const asked = withFields(requests ?? {}, limits)
-  return asked === requests ? one : { ...one, resources: { ...one.resources, requests: asked } }
+  const defaultedRequests = withFields(requests ?? {}, limits)
+  return defaultedRequests === requests ? one : { ...one, resources: { ...one.resources, requests: defaultedRequests } }
 }
 /** Defaults hostPort to containerPort, for a pod with hostNetwork. */
-const hosting = (one: Container): Container => withParts(one, {
+const withHostPorts = (one: Container): Container => withParts(one, {
   ports: eachOf(one.ports, (port) => (port.hostPort ?? 0) === 0 ? { ...port, hostPort: port.containerPort } : port)
 })
 
@@ -141,14 +141,15 @@ export const defaultPod = (given: Pod): Pod => {
   const before = filledPods.get(given.spec)
   if (before !== undefined) return before === given.spec ? given : { ...given, spec: before }
   const spec = defaultPodSpec(given.spec)
-  const complete = (one: Container): Container => spec.hostNetwork === true ? hosting(asking(one)) : asking(one)
-  const made = withFields(withParts(spec, {
+  const complete = (one: Container): Container =>
+    spec.hostNetwork === true ? withHostPorts(withDefaultRequests(one)) : withDefaultRequests(one)
+  const result = withFields(withParts(spec, {
     containers: eachOf(spec.containers, complete), initContainers: eachOf(spec.initContainers, complete),
     terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds < 0 ? 1 : spec.terminationGracePeriodSeconds
   }), { enableServiceLinks: true }) as Pod["spec"]
-  filledPods.set(given.spec, made)
-  filledPods.set(made, made)
-  return { ...given, spec: made }
+  filledPods.set(given.spec, result)
+  filledPods.set(result, result)
+  return { ...given, spec: result }
 }
 
 const computed = ["cpu", "memory"] as const
@@ -156,9 +157,9 @@ const computed = ["cpu", "memory"] as const
 /** Source: ComputePodQOS in apis/core/v1/helper/qos/qos.go, v1.36. */
 export const qosClassOf = ({ containers, initContainers = [] }: PodSpec): PodStatus["qosClass"] => {
   const all = [...containers, ...initContainers]
-  const says = ({ resources: { limits, requests } }: Container, one: string): boolean =>
+  const specifies = ({ resources: { limits, requests } }: Container, one: string): boolean =>
     requests?.[one] !== undefined || limits?.[one] !== undefined
-  if (!all.some((one) => computed.some((resource) => says(one, resource)))) return "BestEffort"
+  if (!all.some((one) => computed.some((resource) => specifies(one, resource)))) return "BestEffort"
   const isGuaranteed = all.every(({ resources: { limits = {}, requests = {} } }) =>
     computed.every((one) => limits[one] !== undefined && (requests[one] ?? limits[one]) === limits[one]))
   return isGuaranteed ? "Guaranteed" : "Burstable"

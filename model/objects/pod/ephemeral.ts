@@ -10,15 +10,17 @@ import type { Container, Pod } from "#model/objects/pod.ts"
 
 const field = "spec.ephemeralContainers"
 /** The fields that an ephemeral container may not set. */
-const unfit = ["ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle", "restartPolicy"] as const
-const why = "cannot be set for an Ephemeral Container"
+const forbiddenFields =
+  ["ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle", "restartPolicy"] as const
+const forbiddenMessage = "cannot be set for an Ephemeral Container"
 
 const validateOne = (one: Container, at: string, others: ReadonlyArray<{ readonly name: string }>): Causes => [
   ...(one.name === "" ? [required(`${at}.name`)] : each(`${at}.name`, one.name, dnsLabel(one.name))),
   ...(one.image === "" ? [required(`${at}.image`)] : []),
   ...(others.some(({ name }) => name === one.name) ? [duplicate(`${at}.name`, one.name)] : []),
-  ...unfit.filter((name) => one[name] !== undefined).map((name) => forbidden(`${at}.${name}`, why)),
-  ...(Object.keys(one.resources).length === 0 ? [] : [forbidden(`${at}.resources`, why)])
+  ...forbiddenFields.filter((name) => one[name] !== undefined).map((name) =>
+    forbidden(`${at}.${name}`, forbiddenMessage)),
+  ...(Object.keys(one.resources).length === 0 ? [] : [forbidden(`${at}.resources`, forbiddenMessage)])
 ]
 
 /** The subresource ignores all other changes to the pod. */
@@ -30,15 +32,15 @@ export const withEphemeral = (pod: Pod, existing: Pod): Pod => {
 
 /** Ephemeral containers may be added, but not changed or removed. */
 export const validateEphemeral = ({ spec }: Pod, existing: Pod): Causes => {
-  const { containers, ephemeralContainers: now = [], initContainers = [] } = spec
-  const kept = (existing.spec.ephemeralContainers ?? []).flatMap((old): Causes => {
-    const found = now.find(({ name }) => name === old.name)
+  const { containers, ephemeralContainers: current = [], initContainers = [] } = spec
+  const changeCauses = (existing.spec.ephemeralContainers ?? []).flatMap((old): Causes => {
+    const found = current.find(({ name }) => name === old.name)
     return found === undefined ? [forbidden(field, `existing ephemeral containers "${old.name}" may not be removed\n`)]
       : equal(found, old) ? [] : [forbidden(field, `existing ephemeral containers "${old.name}" may not be changed\n`)]
   })
   return [
-    ...now.flatMap((one, i) =>
-      validateOne(one, `${field}[${i}]`, [...containers, ...initContainers, ...now.slice(0, i)])),
-    ...kept
+    ...current.flatMap((one, i) =>
+      validateOne(one, `${field}[${i}]`, [...containers, ...initContainers, ...current.slice(0, i)])),
+    ...changeCauses
   ]
 }

@@ -21,8 +21,8 @@ const taintEffects = ["NoSchedule", "PreferNoSchedule", "NoExecute"]
 const validateOperator = ({ operator = "Equal", value = "" }: Toleration, field: string): Causes => {
   switch (operator) {
     case "Equal": {
-      const complaints = labelValue(value)
-      return complaints.length === 0 ? [] : [invalidValue(field, value, complaints.join(";"))]
+      const messages = labelValue(value)
+      return messages.length === 0 ? [] : [invalidValue(field, value, messages.join(";"))]
     }
     case "Exists": return value === "" ? []
       : [invalidValue(field, value, "value must be empty when `operator` is 'Exists'")]

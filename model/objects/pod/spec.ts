@@ -33,21 +33,21 @@ const validateVolume = (volume: Volume, earlier: ReadonlyArray<Volume>, field: s
 }
 
 /** Caches valid specs by the lists that the pods of one template share. */
-const lawful = new WeakMap<object, PodSpec["volumes"]>()
+const validSpecs = new WeakMap<object, PodSpec["volumes"]>()
 const noVolumes: NonNullable<PodSpec["volumes"]> = []
 
 const validateParts = (spec: PodSpec, field: string): Causes => {
   const volumes = spec.volumes ?? noVolumes
   // A hook's validity depends on the pod's grace period, so it is not cached.
   const isPlain = spec.initContainers === undefined && spec.containers.every((one) => one.lifecycle === undefined)
-  if (isPlain && lawful.get(spec.containers) === volumes) return []
+  if (isPlain && validSpecs.get(spec.containers) === volumes) return []
   const names = new Set(volumes.map(({ name }) => name))
   const causes = [
     ...volumes.flatMap((volume, i) => validateVolume(volume, volumes.slice(0, i), `${field}.volumes[${i}]`)),
     ...validateContainers(spec, names, `${field}.containers`),
     ...validateInitContainers(spec, names, `${field}.initContainers`)
   ]
-  if (isPlain && causes.length === 0) lawful.set(spec.containers, volumes)
+  if (isPlain && causes.length === 0) validSpecs.set(spec.containers, volumes)
   return causes
 }
 

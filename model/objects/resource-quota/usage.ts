@@ -48,7 +48,7 @@ const isOfPods = (name: string): boolean => ofPods.has(name) || name.startsWith(
     || isExtended(name.slice(requested.length))))
 
 /** Converts requests and limits to quota resource names. */
-const inWords = (requests: Quantities, limits: Quantities): Quantities => {
+const asQuotaUsage = (requests: Quantities, limits: Quantities): Quantities => {
   const amounts: Record<string, string> = { pods: "1" }
   for (const [name, amount] of Object.entries(requests)) {
     if (computed.includes(name) || name.startsWith(hugePages)) amounts[name] = amount
@@ -57,7 +57,7 @@ const inWords = (requests: Quantities, limits: Quantities): Quantities => {
   for (const name of computed) if (limits[name] !== undefined) amounts[`limits.${name}`] = limits[name]!
   return amounts
 }
-const most = (a: string, b: string): string => compareQuantities(a, b) < 0 ? b : a
+const maxQuantity = (a: string, b: string): string => compareQuantities(a, b) < 0 ? b : a
 
 /** Cached by the containers, which the pods of one template share. */
 const taken = new WeakMap<object, Quantities>()
@@ -65,12 +65,12 @@ const takenBy = (spec: PodSpec): Quantities => {
   const before = taken.get(spec)
   if (before !== undefined) return before
   const total = (which: "limits" | "requests"): Quantities =>
-    totalOf(spec, ({ resources }) => resources?.[which] ?? none, addQuantities, most)
+    totalOf(spec, ({ resources }) => resources?.[which] ?? none, addQuantities, maxQuantity)
   const { overhead = none } = spec
   const limits = total("limits")
-  const made = inWords(sum(total("requests"), overhead), sum(limits, only(overhead, Object.keys(limits))))
-  taken.set(spec, made)
-  return made
+  const usage = asQuotaUsage(sum(total("requests"), overhead), sum(limits, only(overhead, Object.keys(limits))))
+  taken.set(spec, usage)
+  return usage
 }
 
 /** A pod is not charged in a terminal phase, nor after its deletion grace period, since its node may be lost. */
@@ -101,8 +101,8 @@ const ofServices = ["services", "count/services", "services.nodeports", "service
 export const takenFrom = (resource: Resource, names: Names): Names => {
   if (resource === "pods") return names.filter(isOfPods)
   if (resource === "services") return names.filter((name) => ofServices.includes(name))
-  const own = countName(resource)
-  return names.filter((name) => name === own || (resource === "resourcequotas" && name === resource))
+  const countResource = countName(resource)
+  return names.filter((name) => name === countResource || (resource === "resourcequotas" && name === resource))
 }
 
 const namesOthers = ({ namespaceSelector, namespaces = [] }:
@@ -147,9 +147,9 @@ export const missingResources = ({ containers, initContainers = [] }: PodSpec, n
   const demanded = names.filter((name) => /^((requests|limits)\.)?(cpu|memory)$/.test(name)).toSorted()
   const lacking = new Map<string, Array<string>>()
   for (const { name: container, resources } of [...containers, ...initContainers]) {
-    const said = inWords(resources?.requests ?? none, resources?.limits ?? none)
+    const specified = asQuotaUsage(resources?.requests ?? none, resources?.limits ?? none)
     for (const name of demanded) {
-      if (said[name] === undefined) lacking.set(name, [...lacking.get(name) ?? [], container])
+      if (specified[name] === undefined) lacking.set(name, [...lacking.get(name) ?? [], container])
     }
   }
   return lacking

@@ -39,15 +39,15 @@ const validateBoth = ({ clusterIP = "", clusterIPs: all = [] }: ServiceSpec): Ca
 export const validateClusterIPs = (spec: ServiceSpec, existing: ServiceSpec | undefined): Causes => {
   if (spec.type === "ExternalName") return []
   const { clusterIPs: all = [], ipFamilies: given = [] } = spec
-  const known = existing?.clusterIPs ?? []
-  const wrong = all.flatMap((one, i) => i === 0 && one === headless
+  const existingIPs = existing?.clusterIPs ?? []
+  const addressCauses = all.flatMap((one, i) => i === 0 && one === headless
     ? all.length === 1 ? [] : [invalidValue(clusterIPs, all, "'None' must be the first and only value")]
-    : known.includes(one) ? [] : validateOldAddress(one, `${clusterIPs}[${i}]`))
+    : existingIPs.includes(one) ? [] : validateOldAddress(one, `${clusterIPs}[${i}]`))
   const causes = [
-    ...validateBoth(spec), ...validateFamilies(spec), ...wrong,
+    ...validateBoth(spec), ...validateFamilies(spec), ...addressCauses,
     ...(all.length > 2 ? [invalidValue(clusterIPs, all, "may only hold up to 2 values")] : [])
   ]
-  if (wrong.length > 0) return causes
+  if (addressCauses.length > 0) return causes
   const own = all.map((one) => parseAddress(one)?.family)
   return [
     ...causes,
@@ -76,8 +76,8 @@ export const validateClusterIPsUpdate = (spec: ServiceSpec, existing: ServiceSpe
   ]
 }
 
-type Refusal = { readonly causes: Causes }
-const refused = (...causes: Causes): Refusal => ({ causes })
+type Rejection = { readonly causes: Causes }
+const reject = (...causes: Causes): Rejection => ({ causes })
 
 const defaultPolicy = (spec: ServiceSpec, existing: ServiceSpec | undefined): ServiceSpec["ipFamilyPolicy"] =>
   spec.ipFamilyPolicy ?? existing?.ipFamilyPolicy
@@ -85,32 +85,33 @@ const defaultPolicy = (spec: ServiceSpec, existing: ServiceSpec | undefined): Se
 const isUnselective = ({ selector = {} }: ServiceSpec): boolean => Object.keys(selector).length === 0
 
 /** Sets ipFamilies and ipFamilyPolicy, before addresses are allocated. */
-export const withFamilies = (given: ServiceSpec, existing: ServiceSpec | undefined): ServiceSpec | Refusal => {
+export const withFamilies = (given: ServiceSpec, existing: ServiceSpec | undefined): ServiceSpec | Rejection => {
   if (given.type === "ExternalName") return given
   const policy = defaultPolicy(given, existing)
   const isSingle = policy === "SingleStack"
   const same = existing !== undefined && equal(given.ipFamilies, existing.ipFamilies)
-  const asked = isSingle && same ? given.ipFamilies?.slice(0, 1) : given.ipFamilies
-  const spec: ServiceSpec = { ...given, ipFamilyPolicy: policy!, ...(asked === undefined ? {} : { ipFamilies: asked }) }
+  const requestedFamilies = isSingle && same ? given.ipFamilies?.slice(0, 1) : given.ipFamilies
+  const spec: ServiceSpec = { ...given, ipFamilyPolicy: policy!,
+    ...(requestedFamilies === undefined ? {} : { ipFamilies: requestedFamilies }) }
   const causes = validateClusterIPs(spec, existing)
-  if (causes.length > 0) return refused(...causes)
-  if (isSingle && (asked ?? []).length === 2) {
-    return refused(invalidValue(policyField, policy,
+  if (causes.length > 0) return reject(...causes)
+  if (isSingle && (requestedFamilies ?? []).length === 2) {
+    return reject(invalidValue(policyField, policy,
       "must be 'RequireDualStack' or 'PreferDualStack' when multiple IP families are specified"))
   }
   const strange = (spec.clusterIPs ?? []).findIndex((one) => parseAddress(one)?.family === "IPv6")
   if (strange >= 0) {
-    return refused(invalidValue(`${clusterIPs}[${strange}]`, spec.clusterIPs, "IPv6 is not configured on this cluster"))
+    return reject(invalidValue(`${clusterIPs}[${strange}]`, spec.clusterIPs, "IPv6 is not configured on this cluster"))
   }
-  const own = asked === undefined || asked.length === 0 ? ["IPv4"] as const : asked
+  const own = requestedFamilies === undefined || requestedFamilies.length === 0 ? ["IPv4"] as const : requestedFamilies
   if (spec.clusterIP === headless && isUnselective(spec)) {
     const other = own[0] === "IPv4" ? "IPv6" : "IPv4"
     return { ...spec, ipFamilies: own.length < 2 && !isSingle ? [...own, other] : own }
   }
   if (policy === "RequireDualStack") {
-    return refused(invalidValue(policyField, policy, "this cluster is not configured for dual-stack services"))
+    return reject(invalidValue(policyField, policy, "this cluster is not configured for dual-stack services"))
   }
   const missing = own.findIndex((one) => one !== "IPv4")
   return missing < 0 ? { ...spec, ipFamilies: own }
-    : refused(invalidValue(`${ipFamilies}[${missing}]`, own[missing], "not configured on this cluster"))
+    : reject(invalidValue(`${ipFamilies}[${missing}]`, own[missing], "not configured on this cluster"))
 }

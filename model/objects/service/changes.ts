@@ -38,11 +38,11 @@ const normalised = (spec: ServiceSpec, existing: ServiceSpec | undefined): Servi
 
 /** A port keeps the node port of the old port with its name, unless another port now requests that number. */
 const withOldNodePorts = (spec: ServiceSpec, existing: ServiceSpec): ReadonlyArray<ServicePort> | undefined => {
-  const asked = nodePortsOf(spec)
+  const requestedPorts = nodePortsOf(spec)
   const before = new Map((existing.ports ?? []).map(({ name = "", nodePort = 0 }) => [name, nodePort]))
   return spec.ports?.map((port) => {
     const old = before.get(port.name ?? "") ?? 0
-    return (port.nodePort ?? 0) !== 0 || old === 0 || asked.includes(old) ? port : { ...port, nodePort: old }
+    return (port.nodePort ?? 0) !== 0 || old === 0 || requestedPorts.includes(old) ? port : { ...port, nodePort: old }
   })
 }
 
@@ -64,10 +64,10 @@ export const withAllocated = (spec: ServiceSpec, existing: ServiceSpec | undefin
 }
 
 /** Drops the fields that only the old type uses, unless the client changed them too. */
-const withoutStrange = (spec: ServiceSpec, existing: ServiceSpec): ServiceSpec => {
-  const gone: Array<keyof ServiceSpec> = []
+const withoutInapplicable = (spec: ServiceSpec, existing: ServiceSpec): ServiceSpec => {
+  const droppedFields: Array<keyof ServiceSpec> = []
   const drop = (isGone: boolean, ...keys: ReadonlyArray<keyof ServiceSpec>): void => {
-    if (isGone && keys.every((key) => equal(spec[key], existing[key]))) gone.push(...keys)
+    if (isGone && keys.every((key) => equal(spec[key], existing[key]))) droppedFields.push(...keys)
   }
   const losesAddress = needsClusterIP(existing) && !needsClusterIP(spec)
   drop(losesAddress, "clusterIP", "clusterIPs")
@@ -77,17 +77,17 @@ const withoutStrange = (spec: ServiceSpec, existing: ServiceSpec): ServiceSpec =
   drop(existing.type === "LoadBalancer" && spec.type !== "LoadBalancer", "allocateLoadBalancerNodePorts")
   drop(existing.type === "LoadBalancer" && spec.type !== "LoadBalancer", "loadBalancerClass")
   drop(isExternal(existing) && !isExternal(spec), "externalTrafficPolicy")
-  const known = nodePortsOf(existing)
+  const oldNodePorts = nodePortsOf(existing)
   const losesPorts = mayHaveNodePorts(existing) && !mayHaveNodePorts(spec)
-    && nodePortsOf(spec).every((port) => known.includes(port))
-  const left = gone.length === 0 ? spec : without(spec, ...gone)
-  return !losesPorts || left.ports === undefined ? left
-    : { ...left, ports: left.ports.map(({ nodePort: _port, ...port }) => port) }
+    && nodePortsOf(spec).every((port) => oldNodePorts.includes(port))
+  const trimmedSpec = droppedFields.length === 0 ? spec : without(spec, ...droppedFields)
+  return !losesPorts || trimmedSpec.ports === undefined ? trimmedSpec
+    : { ...trimmedSpec, ports: trimmedSpec.ports.map(({ nodePort: _port, ...port }) => port) }
 }
 
 /** The caller must already have copied the old status. */
 export const withoutTypeDependent = (service: Service, existing: Service): Service => {
-  const spec = withoutStrange(service.spec, existing.spec)
+  const spec = withoutInapplicable(service.spec, existing.spec)
   const isBalanced = spec.type === "LoadBalancer" || service.status.loadBalancer.ingress === undefined
   return spec === service.spec && isBalanced ? service
     : { ...service, spec, status: isBalanced ? service.status : { ...service.status, loadBalancer: {} } }
