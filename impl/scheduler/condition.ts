@@ -61,5 +61,4 @@ export const messageOf = (
 ): string =>
   nodes === 0 ? "no nodes available to schedule pods"
     : preFilterRejection !== undefined ? `0/${nodes} nodes are available: ${preFilterRejection}. not found`
-    : `${fitErrorMessage(nodes, reasons)}${preemption === undefined ? "" : ` no new claims to deallocate,
-    ${preemption}`}`
+    : fitErrorMessage(nodes, reasons) + (preemption === undefined ? "" : ` no new claims to deallocate, ${preemption}`)
