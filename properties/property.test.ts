@@ -42,7 +42,8 @@ it("an obligation names the event that opened it and an actor that exists", { ti
         made.line?.(line)
         if (line.seq % 20 !== 0) continue
         for (const { by, seq, since_ms } of made.open() as Iterable<Obligation>) {
-          if (by !== undefined) expect([property.id, by, actors.has(by) || isElected(by)]).toEqual([property.id, by, true])
+          if (by !== undefined) expect([property.id, by, actors.has(by) || isElected(by)]).toEqual([property.id, by,
+            true])
           // The obligation may start later: at a deadline, or when the controller observes the object.
           if (seq !== undefined) expect(lines[seq]!.at_ms, property.id).toBeLessThanOrEqual(since_ms)
           named.set(property.id, seq !== undefined)

@@ -7,8 +7,8 @@
  * sometimes: true in at least one run of a campaign (reachability).
  *
  * Each takes a declaration, or a hand-written monitor as separate arguments: the id, the sentence, the numbers of the
- * invariants in model/invariants.ts that it covers, the function that creates the monitor, and the prefixes of the event
- * types that it subscribes to. property/kinds.ts describes them, and `inCore`.
+ * invariants in model/invariants.ts that it covers, the function that creates the monitor, and the prefixes of the
+ * event types that it subscribes to. property/kinds.ts describes them, and `inCore`.
  *
  * A monitor takes amortised O(1) per event, imports nothing from impl/, and is created for each run. Each monitor
  * processes a batch of a few hundred events before the next monitor does. All share one history, which answers queries
@@ -79,7 +79,8 @@ export function leadsTo(
   invariants: Invariants = [], make?: LeadsTo["make"], hears?: Prefixes, inCore?: true
 ): LeadsTo {
   if (typeof id !== "string") return declaredLeadsTo(id)
-  return { kind: "leadsTo", ...metadata(id, says, invariants, hears), make: make!, ...(inCore === true ? { inCore } : {}) }
+  return { kind: "leadsTo", ...metadata(id, says, invariants, hears), make: make!,
+    ...(inCore === true ? { inCore } : {}) }
 }
 
 export function eventually<const R extends KeptResource>(declaration: EventuallyDeclaration<R>): Eventually

@@ -97,7 +97,8 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
     [without(of("schedulerCache.", pod)), /pod .* has differed from the API/],
     [without(of("schedulerNode.", "worker-2")), /node worker-2 has differed from the API/]],
   "replica-set.converges": [
-    [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, readyReplicas: 1 } })), /status.readyReplicas 1, expected 2/],
+    [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, readyReplicas: 1 } })),
+      /status.readyReplicas 1, expected 2/],
     [without(ofPod), /has 1 active dependents, expected 2/]],
   "node-lifecycle.node-view-converges": [
     [without(of("nodeHealth.", "worker-2")), /worker-2 is Ready=True, but .* has recorded no such node/],
@@ -198,7 +199,8 @@ const liesOfOthers: typeof lies = {
       containerStatuses: one.status.containerStatuses.map((main: {}) => ({ ...main, state: { running: {} } })) } })),
       /own-0 has container aside due to run/]],
   "deployment.converges": [
-    [altered(change("deployments"), (one) => ({ ...one, status: { ...one.status, replicas: 7 } })), /has status.replicas 7/],
+    [altered(change("deployments"), (one) => ({ ...one, status: { ...one.status, replicas: 7 } })),
+      /has status.replicas 7/],
     [altered(change("deployments"), (one) => ({ ...one, spec: { ...one.spec, replicas: 3 } })), /expected at least 3/]],
   "job.converges": [
     [altered(change("jobs"), (one) => ({ ...one, status: { ...one.status, active: 5 } })), /reports 5 active/],
