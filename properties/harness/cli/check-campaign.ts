@@ -116,12 +116,12 @@ export const check = async (given: CheckFlags): Promise<number> => {
     return 0
   }
   validate(given)
-  const seed = given.seed ?? (given.bug === undefined ? Math.floor(Math.random() * 0x7fff_ffff) : 1)
+  const bug = given.bug === undefined ? undefined : await bugOf(given.bug)
+  const seed = given.seed ?? (bug === undefined ? Math.floor(Math.random() * 0x7fff_ffff) : bug.seed ?? 1)
   if (given.crashEachWrite !== undefined) {
     const { crashEachWrite } = await import("#properties/harness/cli/crash-each-write.ts")
     return crashEachWrite({ ...given, controller: given.crashEachWrite, seed, runs: given.runs ?? 1 })
   }
-  const bug = given.bug === undefined ? undefined : await bugOf(given.bug)
   const workload = await workloadOf(given, seed)
   const plan = planOf(given, seed, bug, workload !== undefined)
   const workers = workersOf(given, plan)

@@ -14,7 +14,7 @@ export const reportFlags = {
 }
 
 export const flags = {
-  seed: optional(Flag.Int("seed"), "Seed from which every run is generated (default: random; 1 with --bug)"),
+  seed: optional(Flag.Int("seed"), "Seed from which every run is generated (default: random; fixed with --bug)"),
   runs: optional(Flag.Int("runs"), "Number of generated runs, not counting the corpus (default: 10 without --minutes)"),
   minutes: optional(Flag.Finite("minutes"), "Wall time limit, in minutes (default: none; 5 with --bug)"),
   examples: Flag.Boolean("examples").pipe(Flag.withDefault(true), Flag.withDescription(

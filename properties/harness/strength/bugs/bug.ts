@@ -18,4 +18,6 @@ export interface Bug {
   readonly parts: Parts
   /** The focus area in which to search for it, if it shows only there. */
   readonly about?: FocusArea
+  /** The default seed of `check --bug` (default: 1), chosen so that the manual's example is short. */
+  readonly seed?: number
 }
