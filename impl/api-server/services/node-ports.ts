@@ -46,13 +46,17 @@ export class NodePorts {
   /** The ports as this server last wrote or read them. */
   #remembered: ReadonlyArray<number> = []
   #hasRead = false
+  #hasWritten = false
   #mayHaveAllocations = true
 
   constructor(context: Base) {
     this.#context = context
   }
 
-  /** False if no port was allocated at this server's last read, and it has attempted no write since. */
+  /**
+   * False if the allocation did not exist at this server's last read, and the server has never tried to write it. An
+   * empty allocation is not enough: etcd may still commit a write that timed out.
+   */
   get mayHaveAllocations(): boolean {
     return this.#mayHaveAllocations
   }
@@ -63,7 +67,7 @@ export class NodePorts {
       const stored = found as unknown as RangeAllocation | undefined
       if (!this.#hasRead) this.#remembered = stored?.data ?? []
       this.#hasRead = true
-      this.#mayHaveAllocations = stored !== undefined && stored.data.length > 0
+      this.#mayHaveAllocations = stored !== undefined || this.#hasWritten
       return stored
     })
   }
@@ -82,7 +86,7 @@ export class NodePorts {
       const data = [...next].toSorted((a, b) => a - b)
       if (!dryRun) {
         this.#remembered = data
-        this.#mayHaveAllocations = true
+        this.#mayHaveAllocations = this.#hasWritten = true
       }
       const metadata = stored?.metadata ?? {
         name, uid: draws.uuid("api-server/uid", name), creationTimestamp: timeOf(process.wall_ms()), resourceVersion: ""
