@@ -27,11 +27,19 @@ export const hasTaint = ({ spec }: Node, key: string): boolean =>
 const isReady = ({ status }: Node): boolean =>
   status.conditions?.some(({ status: is, type }) => type === "Ready" && is === "True") === true
 
+/**
+ * The scheduler's messages for a claim that is missing, terminating or unbound. No new node helps such a pod.
+ * Deviates: The autoscaler reads these problems from the pod's condition, and ignores the zones and limits of volumes.
+ * Upstream runs the scheduler's volume plugins in its simulation.
+ */
+const claimProblem = /persistentvolumeclaim "|unbound immediate PersistentVolumeClaims/
+
 export const isOver = ({ status: { phase } }: Pod): boolean => phase === "Succeeded" || phase === "Failed"
 /** Whether the pod is unschedulable. Checks nodeName too: a late write can leave the condition on a bound pod. */
 export const isUnschedulable = ({ metadata, spec, status }: Pod): boolean => metadata.deletionTimestamp === undefined
   && (spec.nodeName ?? "") === "" && (spec.priority ?? 0) >= limits.priority_min
-  && status.conditions?.some(({ reason }) => reason === "Unschedulable") === true
+  && status.conditions?.some(({ message = "", reason }) => reason === "Unschedulable" && !claimProblem.test(message))
+    === true
 
 const running = (instances: ReadonlyArray<Instance>): ReadonlyArray<Instance> =>
   instances.filter(({ state }) => state === "running")

@@ -105,6 +105,18 @@ export class Places {
   }
 }
 
+/** The volume plugins reject such a pod on every node, in the autoscaler's simulation too (VolumeBinding PreFilter). */
+const unusableClaim = { exemption: { name: "unusable-claim" }, until_ms: Infinity }
+const hasUnusableClaim = ({ now }: History, { metadata: { namespace }, spec: { volumes = [] } }: Pod): boolean =>
+  volumes.some(({ persistentVolumeClaim: source }) => {
+    const claim = source && now.persistentvolumeclaims.named(`${namespace}/${source.claimName}`)
+    if (claim === undefined) return source !== undefined
+    const mode = now.storageclasses.named(claim.spec.storageClassName ?? "")?.volumeBindingMode
+    const isUsable = claim.status.phase === "Bound"
+      || (claim.status.phase === "Pending" && mode === "WaitForFirstConsumer")
+    return !isUsable || claim.metadata.deletionTimestamp !== undefined
+  })
+
 /** Whether a pod fits is costly to decide, so the start of each wait is sampled once per scan interval. */
 const getsMachine = (history: History) => {
   const places = new Places(history)
@@ -135,10 +147,11 @@ const getsMachine = (history: History) => {
     },
     *open(): Generator<Obligation> {
       // The autoscaler ignores very new pods, and to a clock that is behind they always look new.
-      const exempt = history.faultFree.doClocksAgree ? [] : [{ exemption: clockSkew, until_ms: Infinity }]
+      const ofClocks = history.faultFree.doClocksAgree ? [] : [{ exemption: clockSkew, until_ms: Infinity }]
       for (const { pod, since = last! } of waiting.values()) {
         const group = groupFor(pod)
         if (group === undefined) continue
+        const exempt = [...ofClocks, ...hasUnusableClaim(history, pod) ? [unusableClaim] : []]
         yield {
           entity: `Pod ${keyOf(pod)}`, detail: `is pending, but would fit on ${emptyOf(group).metadata.name}`,
           since_ms: since.at_ms, seq: since.seq, exempt,
