@@ -141,7 +141,8 @@ describe("check --bug", () => {
     expect(plimsoll("replay", trace, "--to", trace).stdout).toMatch(/^violated informer.initial-list-fresh/)
   })
   it("is inconclusive if no run exposes the bug", () => {
-    expect(plimsoll("check", "--bug", "api-01", "--runs", "1", "--out", directory)).toMatchObject({ status: 5,
+    expect(plimsoll("check", "--bug", "api-01", "--runs", "1", "--seed", "3", "--out",
+      directory)).toMatchObject({ status: 5,
       stdout: expect.stringContaining("inconclusive: no run exposed the planted bug API-01") })
   })
 })

@@ -8,7 +8,6 @@ import { controlPlane, type RunInput } from "#properties/harness/generators/run-
 import type { Checker } from "#properties/harness/run/checker.ts"
 import { RunObservations } from "#properties/harness/run/observations.ts"
 import type { Workload } from "#properties/harness/run/workload.ts"
-import { retried_ms } from "#properties/history/bounds.ts"
 import type { Obligation } from "#properties/property.ts"
 
 const coreDuration_min_ms = 30_000 // ASSUMED: time for the machines that stay faulty to do harm.
@@ -122,14 +121,12 @@ export class Phases {
 
   /**
    * The first obligation that the run still waits for. Containers that restart forever open new obligations all the
-   * time, so in the second half of the phase the run no longer waits for those whose time has hardly begun.
+   * time, so the run does not wait for those that begin in the second half of the phase, once that half has come.
    */
   #awaited(now_ms: number): readonly [id: string, obligation: Obligation] | undefined {
-    const isLate = now_ms > this.#began_ms + this.#input.healed_ms / 2
+    const half_ms = this.#began_ms + this.#input.healed_ms / 2
     for (const one of this.#checker.monitors.pending(now_ms, this.#healed_ms, "healed")) {
-      const { since_ms } = one[1]
-      const isNew = since_ms > this.#healed_ms && now_ms - since_ms < retried_ms
-      if (!isLate || !isNew) return one
+      if (now_ms <= half_ms || one[1].since_ms <= half_ms) return one
     }
     return undefined
   }

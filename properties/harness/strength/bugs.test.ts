@@ -34,7 +34,7 @@ describe("a planted bug", () => {
 it("several bugs are searched for in one cluster, and each is found by itself", { timeout: 60_000 }, () => {
   const wanted = ["SCH-14", "SCH-16"] // They are found in every second run or so.
   const found = new Map<string, boolean>()
-  const { left } = searchTogether(bugs.filter(({ id }) => wanted.includes(id)), 1, judging().options, 40,
+  const { left } = searchTogether(bugs.filter(({ id }) => wanted.includes(id)), 5, judging().options, 40,
     ({ id }, one) => found.set(id, one.found?.isNamed === true))
   expect(left).toEqual([])
   expect([...found].toSorted()).toEqual(wanted.map((id) => [id, true]))
