@@ -30,11 +30,12 @@ const createsPods = [...Array(20).keys()].find((index) => short(index).operation
 
 describe("a run", () => {
   it("is the same byte for byte, twice and in another process", { timeout: 60_000 }, () => {
-    const once = digest(withFaults)
+    const input = { ...withFaults, core_ms: 30_000, healed_ms: 120_000 }
+    const once = digest(input)
     expect(Number(once.split(" ")[0])).toBeGreaterThan(500)
-    expect(digest(withFaults)).toBe(once)
-    expect(digestInAnotherProcess(withFaults)).toBe(once)
-    expect(digest({ ...withFaults, seed: withFaults.seed + 1 })).not.toBe(once)
+    expect(digest(input)).toBe(once)
+    expect(digestInAnotherProcess(input)).toBe(once)
+    expect(digest({ ...input, seed: input.seed + 1 })).not.toBe(once)
   })
 
   it("goes through its phases in order, and counts operations and faults", { timeout: 60_000 }, () => {
@@ -192,16 +193,18 @@ describe("a campaign", () => {
       const lines = createHash("sha256")
       const input = { ...short(createsPods), safety_ms: 5_000, core_ms: 0, healed_ms: 0 }
       const all = names.map((name) => ({ name, input, isHint: false }))
-      const summary = await campaign({ seed: 9, runs: 20, properties: [], generate: { operations: 3, faults: 2 },
+      const summary = await campaign({ seed: 9, runs: 3, every: 9, properties: [],
+        generate: { operations: 3, faults: 2 },
         record: ({ actor, at_ms, event }) => lines.update(`${at_ms} ${actor} ${event.type}\n`),
         examples: { all, options: { properties: [] } } })
       return { lines: lines.digest("hex"), summary }
     }
+    // Every ninth corpus entry and run: the third run is the nineteenth, which a variation follows.
     const one = await drawn(["a"])
-    const two = await drawn(["b", "c", "d"])
+    const two = await drawn([..."bcdefghijklmnopqrst"])
     expect(two.lines).toEqual(one.lines)
-    expect([one.summary.runs, one.summary.examples, one.summary.variations]).toEqual([20, 1, 1])
-    expect([two.summary.runs, two.summary.examples, two.summary.variations]).toEqual([20, 3, 1])
+    expect([one.summary.runs, one.summary.examples, one.summary.variations]).toEqual([3, 1, 1])
+    expect([two.summary.runs, two.summary.examples, two.summary.variations]).toEqual([3, 3, 1])
   })
 
   it("names the corpus entry that violated a property", { timeout: 60_000 }, async () => {

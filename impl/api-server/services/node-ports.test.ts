@@ -24,7 +24,7 @@ const store = (data: ReadonlyArray<number>) => {
   return { ports: new NodePorts(context as unknown as Base), state }
 }
 
-it("the allocation is read again until it is known to be empty", () => {
+it("an allocation is read again even when it is empty, because a write that timed out may still commit", () => {
   const { ports, state } = store([30_000])
   Effect.runSync(ports.read(0))
   state.isLosing = true
@@ -33,5 +33,5 @@ it("the allocation is read again until it is known to be empty", () => {
   state.isLosing = false
   Effect.runSync(ports.free([30_000], 0))
   Effect.runSync(ports.read(0))
-  expect(ports.mayHaveAllocations).toBe(false)
+  expect(ports.mayHaveAllocations).toBe(true)
 })

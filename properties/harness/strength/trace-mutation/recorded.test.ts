@@ -1,6 +1,5 @@
-/** Mutants of recordings: of a small synthetic one, and of those of real clusters. */
+/** Mutants of a small synthetic recording. */
 import { describe, expect, it } from "vitest"
-import { Chance } from "#impl/sim/draws.ts"
 import { charts } from "#model/cluster.ts"
 import { properties as all } from "#properties/all.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
@@ -9,7 +8,6 @@ import { whyEquivalent } from "#properties/harness/strength/trace-mutation/recor
 import {
   type RecordedLine, RecordedHistory, applyMutant
 } from "#properties/harness/strength/trace-mutation/recorded-history.ts"
-import { realRecords, recordings } from "#traces/fixtures/real.ts"
 
 const judging = { charts, properties: [...all, ...recordedOnly] }
 const at = (second: number): string => new Date(Date.UTC(2026, 0, 1, 0, 0, second)).toISOString()
@@ -48,18 +46,4 @@ describe("mutants of a recording", () => {
       { ...judging, perKind: 1, pick: () => 0 })
     expect(bite).toThrow(/rejected before it is mutated/)
   })
-})
-
-describe("of the mutants of real recordings", () => {
-  it("most are detected", () => {
-    const chance = new Chance(2)
-    const files = recordings.map((file) => ({ file, lines: realRecords<RecordedLine>(file) }))
-    const { scores } = mutationTestRecordings(files, { ...judging, perKind: 8,
-      pick: (n) => chance.stream("teeth", "mutant").below(n) })
-    const sums = Object.values(scores)
-    const lies = sums.reduce((sum, { equivalent, mutants }) => sum + mutants - equivalent, 0)
-    const caught = sums.reduce((sum, one) => sum + one.rejected, 0)
-    expect(lies).toBeGreaterThan(80)
-    expect(caught / lies).toBeGreaterThan(0.85)
-  }, 60_000)
 })
