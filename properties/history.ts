@@ -19,7 +19,7 @@ import { Containers } from "#properties/history/containers.ts"
 import { Holders } from "#properties/history/holders.ts"
 import { Informers } from "#properties/history/informers.ts"
 import { limits, type Limits } from "#properties/history/limits.ts"
-import type { Moment, Now } from "#properties/history/versioned.ts"
+import { type Moment, Now } from "#properties/history/versioned.ts"
 import { Origins } from "#properties/history/origins.ts"
 import { Processes } from "#properties/history/processes.ts"
 import { Store, type Stored } from "#properties/history/store.ts"
@@ -66,7 +66,7 @@ export interface Part {
 export type ReadHistory = Omit<History, "asOf" | "calm" | "forget" | "onEvent" | "settle" | "without">
 
 export class History {
-  readonly #now: Now = { seq: -1, revision: Infinity, at_ms: 0 }
+  readonly #now = new Now()
   readonly #then: Moment = { seq: -1, revision: Infinity }
   readonly #store = new Store()
   readonly #atRevision = this.#store.as(this.#then)
@@ -162,9 +162,9 @@ export class History {
   }
 
   /** Makes all later queries answer as of this event. */
-  asOf({ at_ms, seq }: Line): void {
-    this.#now.seq = seq
-    this.#now.at_ms = at_ms
+  asOf(line: Line): void {
+    this.#now.seq = line.seq
+    this.#now.line = line
   }
 
   /**

@@ -14,9 +14,16 @@ export interface Moment {
   unlisted?: ReadonlySet<string> | undefined
 }
 
-/** The event being processed, with its simulated time. */
-export interface Now extends Moment {
-  at_ms: number
+/** The event being processed. It is set once per monitor and event, so its time is read only on demand. */
+export class Now implements Moment {
+  seq = -1
+  revision = Infinity
+  unlisted: ReadonlySet<string> | undefined = undefined
+  line: { readonly at_ms: number } = { at_ms: 0 }
+
+  get at_ms(): number {
+    return this.line.at_ms
+  }
 }
 
 /** As of the last event received. */

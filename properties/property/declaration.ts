@@ -112,8 +112,9 @@ export const matcher = (each: ReadonlyArray<Each>): (event: Event) => boolean =>
     const types = (change === undefined ? ["created", "seen", "updated"] : [change]).map((one) => `object.${one}`)
     changes.set(resource, new Set([...changes.get(resource) ?? [], ...types]))
   }
+  const types: ReadonlySet<string> = new Set(each)
   return (event) =>
-    each.includes(event.type) || (isChange(event) && changes.get(event.resource)?.has(event.type) === true)
+    types.has(event.type) || (isChange(event) && changes.get(event.resource)?.has(event.type) === true)
 }
 
 /** "Pod default/web-1". */
