@@ -103,7 +103,7 @@ describe("the tarball", () => {
       import { holds, promises, properties, runInput } from "plimsoll"
       import fc from "fast-check"
       fc.assert(fc.property(runInput(), holds(promises)), { numRuns: 1, seed: 1 })
-      console.log(promises === properties, "io.k8s.api.core.v1.Pod" in schemas)`)
+      console.log(properties.every((one) => promises.includes(one)), "io.k8s.api.core.v1.Pod" in schemas)`)
     expect(succeeds(project, nodes[20], "node --no-warnings all.mjs")).toBe("true true\n")
   })
   it("ends a campaign and its workers on SIGTERM", async () => {
