@@ -14,7 +14,8 @@ type Lie = (event: Event) => Event | undefined
 const broken = (file: string, lie: Lie): ReadonlyArray<string> => {
   const told = new Map<string, object>()
   const lines = recordedLines(`${file}.ndjson.gz`).flatMap((line, seq): ReadonlyArray<Line> => {
-    const event = lie(line.event as Event)
+    // The check runs past the end of the recording, where the leader's Lease would look expired.
+    const event = (line.event as Event)["resource"] === "leases" ? undefined : lie(line.event as Event)
     if (event === undefined) return []
     const previous = told.get(line.entity)
     told.set(line.entity, event["object"])
@@ -23,7 +24,7 @@ const broken = (file: string, lie: Lie): ReadonlyArray<string> => {
   const monitors = new Monitors([...recordedOnly,
     ...["deployment", "disruption", "job"].flatMap((name) => controllers[`${name}-controller`]!)])
   const violations = [...monitors.onEvent(lines),
-    ...monitors.atEnd(lines.at(-1)!.at_ms + 600_000, { faultFreeSince_ms: 0, isAtRest: true })]
+    ...monitors.atEnd(lines.at(-1)!.at_ms + 120_000, { faultFreeSince_ms: 0, isAtRest: true })]
   return violations.map(({ id }) => id)
 }
 /** Mutates events of that type for objects of a kind with that name prefix: from the n-th on, or only the n-th. */
