@@ -87,11 +87,19 @@ it("judge() checks a user's property on a recording", async () => {
   expect([verdict, verdicts.map(({ id }) => id)]).toEqual(["safety", ["mine.unbound"]])
 })
 
-it("a run that ends with an obligation open is inconclusive, and says why", () => {
-  const slow = leadsTo({ id: "mine.slow", says: "a Node goes", each: "nodes", while: () => true, within_ms: 1e9 })
+describe("a run in which an obligation is always open", () => {
   const workers = [{ name: "worker-1", zone: "a", capacity: { cpu: "2", memory: "8Gi", pods: "10" } }]
   const input = { seed: 1, topology: { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1, workers },
-    swarm: [], operations: [], faults: [], choices: [], safety_ms: 10_000, core_ms: 0, healed_ms: 100_000 }
-  const { undecided, verdict } = run(input, judging(undefined, { properties: [slow], only: ["mine.slow"] }).options)
-  expect([verdict, undecided]).toEqual(["unknown", [expect.stringContaining("mine.slow was waiting for Node")]])
+    swarm: [], operations: [], faults: [], choices: [], safety_ms: 10_000, core_ms: 0, healed_ms: 200_000 }
+  const runWith = (more) => run(input, judging(undefined, { only: ["mine.slow"],
+    properties: [leadsTo({ id: "mine.slow", says: "it ends", while: () => true, within_ms: 1e9, ...more })] }).options)
+
+  it("is inconclusive, and says why, if that obligation is old", () => {
+    const { undecided, verdict } = runWith({ each: "nodes" })
+    expect([verdict, undecided]).toEqual(["unknown", [expect.stringContaining("mine.slow was waiting for Node")]])
+  })
+  it("ends in the second half of the healed phase if its obligations keep being renewed", () => {
+    const { counts, verdict } = runWith({ each: "leases", restarts: () => true })
+    expect([verdict, counts.virtual_ms > 110_000, counts.virtual_ms < 210_000]).toEqual(["held", true, true])
+  })
 })
