@@ -59,6 +59,29 @@ describe("a program written against release 0.1.0", () => {
     const [input] = fc.sample(library.runInput({ operations: 1, faults: 0 }), { seed: 1, numRuns: 1 })
     expect(() => library.holds([own])(input)).toThrow(new Error("safety: nothing happens\nit did"))
   })
+  it("reads the history, and adds a part to it, under the names of that release", () => {
+    class Counter {
+      hears = ["run.started"]
+      count = 0
+      hear() {
+        this.count++
+      }
+    }
+    const own = { kind: "always", name: "old names", invariants: [], hears: ["run.started"], make: (history) => {
+      const counter = history.part(Counter)
+      const { calm, changes } = history
+      return () => [counter.count, calm.isUntouched, calm.wellSince_ms, calm.wasWellFor(1, 0),
+        changes.isTold("x")].join()
+    } }
+    const [input] = fc.sample(library.runInput({ operations: 1, faults: 0 }), { seed: 1, numRuns: 1 })
+    expect(() => library.holds([own])(input)).toThrow("1,true,0,false,false")
+  })
+  it("finds the verdict of a merged property by its name", () => {
+    const id = "replica-set.single-controller"
+    const { verdicts } = JSON.parse(plimsoll("judge", release("recording.ndjson.gz"), "--only", id, "--json").stdout)
+    expect(verdicts.find(({ name }) => name === releasedNames[id][0]))
+      .toMatchObject({ id, verdict: "held", aliasOf: "api-server.single-controller-reference" })
+  })
 })
 
 describe("files of release 0.1.0", () => {
@@ -101,6 +124,15 @@ describe("a trace of another simulator version", () => {
   it("exits with the code of a new violation", async () => {
     expect(await replayedWith({ broke: undefined })).toMatchObject({ status: 1 })
   })
+})
+
+it("a trace whose violation no longer occurs is compared by its verdict, and not called nondeterministic", async () => {
+  const [header, ...events] = readText(packageFile("traces/golden.ndjson")).split("\n")
+  const { broke, ...rest } = JSON.parse(header)
+  const file = newTrace()
+  writeFileSync(file, [JSON.stringify({ ...rest, broke: { ...broke, id: "cluster.no-panic" } }), ...events].join("\n"))
+  expect(await replayed(file)).toMatchObject({ status: 1,
+    stdout: expect.stringContaining("past the end of the trace") })
 })
 
 describe("files of the early shape", () => {

@@ -13,6 +13,15 @@ const earlyKeys = ({ verdicts }: Judged): object => ({
     .sort((a, b) => (a.seq ?? Number.MAX_SAFE_INTEGER) - (b.seq ?? Number.MAX_SAFE_INTEGER))
 })
 
+/** Repeats the verdict of a merged property under each of its aliases, because programs look verdicts up by name. */
+const withMerged = async (verdicts: Judged["verdicts"]): Promise<ReadonlyArray<object>> => {
+  const [{ properties }, { recordedOnly }, { releasedName }] = await Promise.all([import("#properties/all.ts"),
+    import("#properties/recorded-only.ts"), import("#properties/released-names.ts")])
+  const aliasesById = new Map([...properties, ...recordedOnly].map(({ aliases = [], id }) => [id, aliases]))
+  return verdicts.flatMap((verdict) => [verdict, ...(aliasesById.get(verdict.id) ?? []).map((id) =>
+    ({ ...verdict, id, name: releasedName(id) ?? id, aliasOf: verdict.id }))])
+}
+
 const judgeHistoryFile = async (file: string, { initial, json, junit }: JudgeFlags): Promise<number> => {
   const [{ judgeHistory }, { historyJunit, historyText }] = await Promise.all([
     import("#properties/harness/cli/judge-history.ts"),
@@ -40,7 +49,8 @@ const judgeClusterFiles = async (given: JudgeFlags): Promise<number> => {
   blameUser(judged.verdicts.flatMap(({ violations = [] }) => violations), choice)
   const conclusion = conclusionOf(judged)
   const { doubts, sentence, verdict } = conclusion
-  console.log(json ? JSON.stringify({ verdict, sentence, doubts, ...judged, ...earlyKeys(judged) })
+  console.log(json ? JSON.stringify({ verdict, sentence, doubts, ...judged, ...earlyKeys(judged),
+    verdicts: await withMerged(judged.verdicts) })
     : reportOf(judged, conclusion, verbose))
   if (junit !== undefined) writeText(junit, junitOfJudged(judged, conclusion, `plimsoll judge ${files.join(" ")}`))
   return exitCodes[verdict]
