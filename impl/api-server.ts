@@ -24,7 +24,7 @@ import { Draws, Network, Process } from "#impl/ports.ts"
 import type { charts } from "#model/api-server.ts"
 import type { EventOf } from "#model/events.ts"
 import { etcdCompaction_ms } from "#model/limits/api-server.ts"
-import { resources } from "#model/kinds.ts"
+import { isResource, type Resource, resources } from "#model/kinds.ts"
 
 export type { Parts }
 export { defaultParts }
@@ -35,6 +35,8 @@ export interface Config extends Flags {
   readonly etcdEndpoints: ReadonlyArray<string>
   /** --etcd-compaction-interval. */
   readonly etcdCompaction_ms?: number
+  /** The built-in resources that are served, as by --runtime-config (default: those of every cluster). */
+  readonly resources?: ReadonlyArray<string>
   /** --disable-admission-plugins. */
   readonly disabledAdmissionPlugins?: ReadonlyArray<Plugin>
 }
@@ -54,15 +56,15 @@ export const program = (
   wrote({ type: "apiServer.started" }, "starting")
   const etcd = new EtcdClient(process, network, draws, config.etcdEndpoints)
   const storage = new Storage(etcd, journal, allParts, `${process.name}#${process.incarnation}`)
-  const cacherOf = (resource: (typeof resources)[number]): Cacher =>
-    new Cacher(resource, process, journal, etcd, allParts)
-  const cachers = Object.fromEntries(resources.map((one) => [one, cacherOf(one)])) as ServerContext["cachers"]
+  const served = (config.resources ?? resources).filter(isResource)
+  const cacherOf = (resource: Resource): Cacher => new Cacher(resource, process, journal, etcd, allParts)
+  const cachers = Object.fromEntries(served.map((one) => [one, cacherOf(one)])) as ServerContext["cachers"]
   const base = { process, draws, storage, parts: allParts, cachers }
   const context: ServerContext = {
     ...base, journal, etcd, gate: new Gate(process), services: new Allocation(base),
     admission: new Admission(base, config.disabledAdmissionPlugins ?? [])
   }
-  yield* Effect.forEach(resources, (resource) => context.cachers[resource].initialise, { concurrency: "unbounded" })
+  yield* Effect.forEach(served, (resource) => context.cachers[resource].initialise, { concurrency: "unbounded" })
 
   yield* makeSystemNamespaces(context)
   yield* Effect.forkChild(keepSystemServices(context, config))

@@ -33,6 +33,7 @@ import * as storage from "#impl/storage.ts"
 import * as scheduler from "#impl/scheduler.ts"
 import { World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
+import { servedResources } from "#model/kinds/catalogue.ts"
 import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
 
 export interface WorkerConfig {
@@ -58,6 +59,8 @@ export interface Topology {
   readonly controllerRequests_per_s?: number
   /** Whether the network storage driver is installed. Without it no component handles PersistentVolumeClaims. */
   readonly hasStorage?: boolean
+  /** The resources that the cluster serves besides the default ones, as kube-apiserver's --runtime-config. */
+  readonly resources?: ReadonlyArray<string>
   /** The cloud provider that runs the workers, if any. */
   readonly cloud?: CloudConfig
 }
@@ -122,6 +125,7 @@ const disabledAdmissionPlugins = ["Priority"] as const
 const addControlPlane = (world: World, topology: Topology, parts: Parts): void => {
   const members = times(topology.etcds).map((i) => `etcd/${i}`)
   const { hasStorage = false } = topology
+  const served = servedResources(topology.resources)
   const machines = Math.max(topology.etcds, topology.apiServers, topology.schedulers, topology.controllerManagers)
   for (const i of times(machines)) {
     world.addMachine({ name: `cp-${i}`, role: "control-plane", capacity: controlPlaneCapacity, labels: {} })
@@ -134,7 +138,7 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
     world.addProcess({
       name: `api-server/${i}`, machine: `cp-${i}`,
       program: apiServer.program({
-        id: i, etcdEndpoints: members, disabledAdmissionPlugins,
+        id: i, etcdEndpoints: members, disabledAdmissionPlugins, resources: served,
         ...(topology.etcdCompaction_ms === undefined ? {} : { etcdCompaction_ms: topology.etcdCompaction_ms })
       }, parts.apiServer)
     })
@@ -147,12 +151,12 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
   const controllers = [
     nodeLifecycle.controller(parts.nodeLifecycle), podGc.controller({}, parts.podGc),
     replicaSet.controller(parts.replicaSet),
-    serviceAccount.controller(parts.serviceAccount), namespace.controller(parts.namespace),
+    serviceAccount.controller(parts.serviceAccount), namespace.controller(parts.namespace, served),
     nodeIpam.controller(parts.nodeIpam),
     endpointSlice.controller(topology, parts.endpointSlice), job.controller(parts.job),
-    garbageCollector.controller(parts.garbageCollector),
+    garbageCollector.controller(parts.garbageCollector, served),
     deployment.controller(parts.deployment), disruption.controller(parts.disruption),
-    ttlAfterFinished.controller(parts.ttlAfterFinished), resourceQuota.controller(parts.resourceQuota)
+    ttlAfterFinished.controller(parts.ttlAfterFinished), resourceQuota.controller(parts.resourceQuota, served)
   ]
   if (hasStorage) {
     controllers.push(persistentVolume.controller(parts.persistentVolume), attachDetach.controller(parts.attachDetach),

@@ -1,7 +1,8 @@
 /**
- * The table of kinds: every kind that the API server stores, by the plural name of its resource. The API server,
- * caches, clients and the harness derive from it. A new kind needs a row here and a file objects/<kind>.ts. Charts are
- * named and not imported, because impl/ reads this table and must not import charts as values.
+ * The table of kinds: every kind that a component acts on, by the plural name of its resource. The API server, caches,
+ * clients and the harness derive from it. A new kind needs a row here and a file objects/<kind>.ts. Charts are named
+ * and not imported, because impl/ reads this table and must not import charts as values. Kinds that are only stored are
+ * in kinds/stored.ts.
  *
  * Source: discovery and conversion functions of kubernetes v1.36 (subresources, short names, selectable fields);
  * PrepareForCreate of each kind's strategy (generations).
@@ -43,6 +44,15 @@ import {
   guaranteedServiceAccount, type GivenServiceAccount, type ServiceAccount
 } from "#model/objects/service-account.ts"
 import { type GivenServiceCIDR, guaranteedServiceCIDR, type ServiceCIDR } from "#model/objects/service-cidr.ts"
+import { type GivenStatefulSet, guaranteedStatefulSet, type StatefulSet } from "#model/objects/stateful-set.ts"
+import { type GivenDaemonSet, guaranteedDaemonSet, type DaemonSet } from "#model/objects/daemon-set.ts"
+import {
+  type GivenControllerRevision, guaranteedControllerRevision, type ControllerRevision
+} from "#model/objects/controller-revision.ts"
+import { type GivenCronJob, guaranteedCronJob, type CronJob } from "#model/objects/cron-job.ts"
+import {
+  type GivenHorizontalPodAutoscaler, guaranteedHorizontalPodAutoscaler, type HorizontalPodAutoscaler
+} from "#model/objects/horizontal-pod-autoscaler.ts"
 
 /** The type of each resource's objects, as the API server stores them. */
 export interface Objects {
@@ -69,6 +79,11 @@ export interface Objects {
   readonly csinodes: CSINode
   readonly configmaps: ConfigMap
   readonly secrets: Secret
+  readonly statefulsets: StatefulSet
+  readonly daemonsets: DaemonSet
+  readonly controllerrevisions: ControllerRevision
+  readonly cronjobs: CronJob
+  readonly horizontalpodautoscalers: HorizontalPodAutoscaler
 }
 /** As a client sends them: the published schema, before defaulting. */
 export interface GivenObjects {
@@ -95,6 +110,11 @@ export interface GivenObjects {
   readonly csinodes: GivenCSINode
   readonly configmaps: GivenConfigMap
   readonly secrets: GivenSecret
+  readonly statefulsets: GivenStatefulSet
+  readonly daemonsets: GivenDaemonSet
+  readonly controllerrevisions: GivenControllerRevision
+  readonly cronjobs: GivenCronJob
+  readonly horizontalpodautoscalers: GivenHorizontalPodAutoscaler
 }
 export type Resource = keyof Objects
 export type ApiObject = Objects[Resource]
@@ -128,6 +148,8 @@ export interface Kind {
   readonly schema: string
   /** Paths that every stored object has; "[]" stands for each element. */
   readonly guaranteed: ReadonlyArray<string>
+  /** Whether a cluster serves it only if `topology.resources` lists it. */
+  readonly isOptional?: boolean
 }
 
 const guaranteed = (own: ReadonlyArray<string>): ReadonlyArray<string> => [...guaranteedMeta, ...own]
@@ -263,17 +285,48 @@ export const kinds: { readonly [R in Resource]: Kind } = {
     group: "", version: "v1", kind: "Secret", singular: "secret", shortNames: [], namespaced: true,
     subresources: [], generations: "given", selectableFields: ["type"],
     chart: "api-server.object", schema: "io.k8s.api.core.v1.Secret", guaranteed: guaranteed(guaranteedSecret)
+  },
+  statefulsets: {
+    group: "apps", version: "v1", kind: "StatefulSet", singular: "statefulset", shortNames: ["sts"], namespaced: true,
+    subresources: ["scale", "status"], generations: "spec", selectableFields: [], isOptional: true,
+    chart: "stateful-set.statefulSet", schema: "io.k8s.api.apps.v1.StatefulSet",
+    guaranteed: guaranteed(guaranteedStatefulSet)
+  },
+  daemonsets: {
+    group: "apps", version: "v1", kind: "DaemonSet", singular: "daemonset", shortNames: ["ds"], namespaced: true,
+    subresources: ["status"], generations: "spec", selectableFields: [], isOptional: true,
+    chart: "daemon-set.daemonSet", schema: "io.k8s.api.apps.v1.DaemonSet", guaranteed: guaranteed(guaranteedDaemonSet)
+  },
+  controllerrevisions: {
+    group: "apps", version: "v1", kind: "ControllerRevision", singular: "controllerrevision", shortNames: [],
+    namespaced: true, subresources: [], generations: "given", selectableFields: [], isOptional: true,
+    chart: "api-server.object", schema: "io.k8s.api.apps.v1.ControllerRevision",
+    guaranteed: guaranteed(guaranteedControllerRevision)
+  },
+  cronjobs: {
+    group: "batch", version: "v1", kind: "CronJob", singular: "cronjob", shortNames: ["cj"], namespaced: true,
+    subresources: ["status"], generations: "spec", selectableFields: [], isOptional: true,
+    chart: "api-server.object", schema: "io.k8s.api.batch.v1.CronJob", guaranteed: guaranteed(guaranteedCronJob)
+  },
+  horizontalpodautoscalers: {
+    group: "autoscaling", version: "v2", kind: "HorizontalPodAutoscaler", singular: "horizontalpodautoscaler",
+    shortNames: ["hpa"], namespaced: true, subresources: ["status"], generations: "given", selectableFields: [],
+    isOptional: true, chart: "api-server.object", schema: "io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler",
+    guaranteed: guaranteed(guaranteedHorizontalPodAutoscaler)
   }
 }
 
-export const resources = Object.keys(kinds) as ReadonlyArray<Resource>
+/** Every resource of the table. */
+export const typedResources = Object.keys(kinds) as ReadonlyArray<Resource>
+/** The resources that every simulated cluster serves. */
+export const resources: ReadonlyArray<Resource> = typedResources.filter((one) => kinds[one].isOptional !== true)
 export const isResource = (text: string): text is Resource => Object.hasOwn(kinds, text)
 
 /** "v1", "apps/v1". */
 export const apiVersionOf = ({ group, version }: Pick<Kind, "group" | "version">): string =>
   group === "" ? version : `${group}/${version}`
 
-const byKind = new Map(resources.map((resource) =>
+const byKind = new Map(typedResources.map((resource) =>
   [`${apiVersionOf(kinds[resource])}/${kinds[resource].kind}`, resource]))
 /** Returns "deployments" for "apps/v1" and "Deployment". */
 export const resourceOfKind = (apiVersion: string, kind: string): Resource | undefined =>

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest"
 import {
   changesOf, isLawfulChange, nothingRemembered, type ObjectEvent, remember
 } from "#model/api-server/object-laws.ts"
-import { isResource } from "#model/kinds.ts"
+import { resources } from "#model/kinds.ts"
 import {
   anyResourceOf, chartOf, generationsOf, keptResources, observedKinds, observedResources
 } from "#model/observed.ts"
@@ -14,9 +14,9 @@ const schemas = JSON.parse(readFileSync(fileURLToPath(new URL("objects/schemas.j
   Readonly<Record<string, object>>
 
 describe("observed kinds", () => {
-  it.each(observedResources)("%s: has a published schema, and is not served", (resource) => {
+  it.each(observedResources)("%s: has a published schema, and is not served by default", (resource) => {
     expect(schemas[observedKinds[resource].schema]).toBeDefined()
-    expect(isResource(resource)).toBe(false)
+    expect(resources).not.toContain(resource)
   })
   it("are found by their kind", () => {
     expect(anyResourceOf("apps/v1", "Deployment")).toBe("deployments")

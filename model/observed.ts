@@ -31,21 +31,21 @@ type Counted<S extends keyof Schemas> = Replace<
 
 /** As a real API server returns them, by resource. */
 export interface ObservedObjects {
-  readonly statefulsets: Counted<"io.k8s.api.apps.v1.StatefulSet">
-  readonly daemonsets: Counted<"io.k8s.api.apps.v1.DaemonSet">
-  readonly controllerrevisions: Namespaced<"io.k8s.api.apps.v1.ControllerRevision">
-  readonly cronjobs: Counted<"io.k8s.api.batch.v1.CronJob">
+  readonly statefulsets: Objects["statefulsets"]
+  readonly daemonsets: Objects["daemonsets"]
+  readonly controllerrevisions: Objects["controllerrevisions"]
+  readonly cronjobs: Objects["cronjobs"]
   readonly endpoints: Namespaced<"io.k8s.api.core.v1.Endpoints">
   readonly events: Namespaced<"io.k8s.api.events.v1.Event">
   readonly replicationcontrollers: Counted<"io.k8s.api.core.v1.ReplicationController">
-  readonly horizontalpodautoscalers: With<Namespaced<"io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler">, "spec">
+  readonly horizontalpodautoscalers: Objects["horizontalpodautoscalers"]
   readonly ingresses: Counted<"io.k8s.api.networking.v1.Ingress">
   readonly networkpolicies: Counted<"io.k8s.api.networking.v1.NetworkPolicy">
 }
 export type ObservedResource = keyof ObservedObjects
 
 /** The objects of both tables. */
-export type AnyObjects = Objects & ObservedObjects
+export type AnyObjects = Objects & Omit<ObservedObjects, Resource>
 export type AnyResource = Resource | ObservedResource
 
 const row = (

@@ -5,7 +5,7 @@
  * once, and all servers, caches and events share the result. This is a pure memo, not shared state.
  */
 import type { KeyValue } from "#impl/ports/etcd.ts"
-import { type ApiObject, type Resource, resources } from "#model/kinds.ts"
+import { type ApiObject, type Resource, typedResources } from "#model/kinds.ts"
 import { interned, slashed } from "#model/objects/string-interning.ts"
 
 /** The resources with keys in etcd: the served kinds, and the RangeAllocation of node ports. */
@@ -23,7 +23,7 @@ const registryLength = registry.length
 /**
  * Returns an interned name, because about a hundred monitors compare it, and V8 compares interned strings by address.
  */
-const constants = new Map<string, Resource>(resources.map((resource) => [resource, resource]))
+const constants = new Map<string, Resource>(typedResources.map((resource) => [resource, resource]))
 export const resourceOf = (key: string): Resource => {
   const name = key.slice(registryLength, key.indexOf("/", registryLength))
   return constants.get(name) ?? name as Resource

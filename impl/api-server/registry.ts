@@ -29,6 +29,11 @@ import { resourcequotas } from "#impl/api-server/registry/resource-quotas.ts"
 import { serviceaccounts } from "#impl/api-server/registry/service-accounts.ts"
 import { servicecidrs } from "#impl/api-server/registry/service-cidrs.ts"
 import { services } from "#impl/api-server/registry/services.ts"
+import { statefulsets } from "#impl/api-server/registry/stateful-sets.ts"
+import { daemonsets } from "#impl/api-server/registry/daemon-sets.ts"
+import { controllerrevisions } from "#impl/api-server/registry/controller-revisions.ts"
+import { cronjobs } from "#impl/api-server/registry/cron-jobs.ts"
+import { horizontalpodautoscalers } from "#impl/api-server/registry/horizontal-pod-autoscalers.ts"
 import type { Strategy } from "#impl/api-server/registry/strategy.ts"
 import { badRequest, invalid } from "#impl/api-server/status.ts"
 import type { Draws } from "#impl/ports.ts"
@@ -42,7 +47,8 @@ import { timeOf } from "#model/objects/time.ts"
 const strategies: { readonly [R in Resource]: Strategy<Objects[R]> } = {
   pods, nodes, replicasets, leases, namespaces, serviceaccounts, services, endpointslices, ipaddresses, servicecidrs,
   jobs, deployments, poddisruptionbudgets, priorityclasses, resourcequotas, limitranges,
-  persistentvolumes, persistentvolumeclaims, storageclasses, volumeattachments, csinodes, configmaps, secrets
+  persistentvolumes, persistentvolumeclaims, storageclasses, volumeattachments, csinodes, configmaps, secrets,
+  statefulsets, daemonsets, controllerrevisions, cronjobs, horizontalpodautoscalers
 }
 
 export const strategyOf = (resource: Resource): Strategy<ApiObject> =>

@@ -107,6 +107,7 @@ export class Session implements Client {
   #respond(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
     const { deadline_ms, id, request } = incoming
     const context = this.#context
+    if (!Object.hasOwn(context.cachers, request.resource)) return Effect.fail(new ApiFailed({ status: noSuchPath }))
     switch (request.verb) {
       case "get":
         if (request.subresource === "scale" && !hasScale(request.resource)) {

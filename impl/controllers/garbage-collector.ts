@@ -22,7 +22,7 @@ import { type Journal, linesOf } from "#impl/journal.ts"
 import type { PropagationPolicy } from "#impl/ports/api.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { make as makeQueue, run as runQueue, type WorkQueue } from "#impl/work-queue.ts"
-import { type ApiObject, type Resource, resources } from "#model/kinds.ts"
+import { type ApiObject, isResource, type Resource, resources } from "#model/kinds.ts"
 import * as limits from "#model/limits/controllers/garbage-collector.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
@@ -70,6 +70,7 @@ const recorderOf = (journal: Journal["Service"]) => ({
 class Collector {
   readonly #on: Services
   readonly #parts: Parts
+  readonly #served: ReadonlyArray<Resource>
   readonly #requests: Requests
   readonly #graph: Graph
   readonly #absent: AbsentOwners
@@ -77,7 +78,8 @@ class Collector {
   readonly #shared: Shared
   readonly #record: ReturnType<typeof recorderOf>
 
-  constructor(on: Services, parts: Parts, deletions: WorkQueue, orphanings: WorkQueue) {
+  constructor(on: Services, parts: Parts, served: ReadonlyArray<string>, deletions: WorkQueue, orphanings: WorkQueue) {
+    this.#served = served.filter(isResource)
     this.#on = on
     this.#record = recorderOf(on.journal)
     this.#parts = parts
@@ -100,7 +102,7 @@ class Collector {
   /** Watches every resource that can be deleted, and waits for the caches to sync. */
   watch(): Effect.Effect<unknown> {
     const graph = this.#graph
-    const informers = resources.map((resource) => {
+    const informers = this.#served.map((resource) => {
       const informer = this.#on.informers.of(resource)
       informer.addHandlers({
         added: (object) => graph.changed(resource, undefined, object),
@@ -240,17 +242,17 @@ class Collector {
     queue: string, node: Node, latest: ApiObject, release: (sync: Sync<Resource>) => Effect.Effect<void, Failure>
   ): Effect.Effect<void, Failure> {
     // Record the informers' revisions: the dependents come from the caches, while all other reads are live.
-    for (const resource of resources) this.#on.informers.of(resource).tell()
+    for (const resource of this.#served) this.#on.informers.of(resource).tell()
     return this.#inSync(queue, node, latest, release)
   }
 }
 
-export const controller = (parts: Partial<Parts> = {}): Controller => ({
+export const controller = (parts: Partial<Parts> = {}, served: ReadonlyArray<string> = resources): Controller => ({
   name: "garbage-collector-controller",
   run: Effect.gen(function*() {
     const deletions = yield* makeQueue(deletionsName)
     const orphanings = yield* makeQueue(orphaningsName)
-    const collector = new Collector(yield* services, { ...defaultParts, ...parts }, deletions, orphanings)
+    const collector = new Collector(yield* services, { ...defaultParts, ...parts }, served, deletions, orphanings)
     // A resource that cannot be listed must not block the collection of the others.
     yield* Effect.timeoutOption(collector.watch(), limits.initialSync_ms)
     yield* runQueue(deletions, limits.workers, collector.attemptToDelete)

@@ -11,6 +11,8 @@ import type { ApiError } from "#impl/client/errors.ts"
 import { controller as make, type Parts as FrameworkParts, type Seen, type Services } from "#impl/controller.ts"
 import type { StillThere, Sync } from "#impl/controller/sync.ts"
 import { conditionsAfter, deleteContent } from "#impl/controllers/namespace/content.ts"
+import type { Controller } from "#impl/ports/controllers.ts"
+import { resources } from "#model/kinds.ts"
 import { queueBackoff_ms, slowestRetry_ms } from "#model/limits/client.ts"
 import { syncDelay_ms, workers } from "#model/limits/controllers/namespace.ts"
 import { contentFinalizer, type Namespace } from "#model/objects/namespace.ts"
@@ -37,14 +39,14 @@ const finalize = (sync: Sync<"namespaces">, on: Services, namespace: Namespace):
       ? Effect.void : current.metadata.uid === uid ? finalize(sync, on, current) : Effect.fail(conflict))))
 }
 
-const act = (
+const act = (served: ReadonlyArray<string>) => (
   sync: Sync<"namespaces">, { parts }: Seen<"namespaces", never, OwnParts>, on: Services
 ): Effect.Effect<number | undefined, ApiError | StillThere> => Effect.gen(function*() {
   sync.begin()
   const namespace = yield* parts.live(on, sync.object)
   if (namespace?.metadata.deletionTimestamp === undefined || (namespace.spec.finalizers ?? []).length === 0) return
   sync.plan([], false, true)
-  const remainder = yield* deleteContent(on, sync, namespace, parts.waitsForPods)
+  const remainder = yield* deleteContent(on, sync, namespace, parts.waitsForPods, served)
   const { conditions: before = [] } = namespace.status
   const conditions = conditionsAfter(before, remainder, on.process.wall_ms())
   // The conditions are only informational, so a failed status update does not stop the deletion.
@@ -55,8 +57,10 @@ const act = (
   return yield* Effect.as(finalize(sync, on, current), undefined)
 })
 
-export const controller = make<"namespaces", never, OwnParts>("namespace-controller", {
+export const controller = (
+  parts: Partial<Parts> = {}, served: ReadonlyArray<string> = resources
+): Controller => make<"namespaces", never, OwnParts>("namespace-controller", {
   queue: "namespace", of: "namespaces", workers, delay_ms: syncDelay_ms, parts: { waitsForPods: true, live },
   limiter: { first_ms: queueBackoff_ms, max_ms: slowestRetry_ms["namespace"]! },
-  wakes: ({ metadata }) => metadata.deletionTimestamp !== undefined, act
-})
+  wakes: ({ metadata }) => metadata.deletionTimestamp !== undefined, act: act(served)
+})(parts)

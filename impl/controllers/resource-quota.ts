@@ -16,7 +16,8 @@ import { controller as make, type ObjectChange, type Seen, type Services } from 
 import type * as framework from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import type { Informers } from "#impl/informer.ts"
-import { type ApiObject, keyOf, kinds, type Resource, resources } from "#model/kinds.ts"
+import type { Controller } from "#impl/ports/controllers.ts"
+import { type ApiObject, isResource, keyOf, kinds, type Resource, resources } from "#model/kinds.ts"
 import * as limits from "#model/limits/controllers/resource-quota.ts"
 import type { Quantities } from "#model/objects/metadata.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
@@ -33,13 +34,13 @@ export interface Parts extends framework.Parts {
     Effect.Effect<unknown, ApiError>
 }
 
-const namespacedResources = resources.filter((resource) => kinds[resource].namespaced)
+type Counted = ReadonlyArray<Resource>
 
 /** The total usage of the objects in the informer caches. */
-const usedOf = (quota: ResourceQuota, view: View, now_ms: number): Quantities => {
+const usedOf = (quota: ResourceQuota, view: View, now_ms: number, counted: Counted): Quantities => {
   const { metadata: { namespace }, spec: { hard = {} } } = quota
   let used: Quantities = {}
-  for (const resource of namespacedResources) {
+  for (const resource of counted) {
     const names = takenFrom(resource, Object.keys(hard))
     if (names.length === 0) continue
     used = { ...used, ...Object.fromEntries(names.map((name) => [name, "0"])) }
@@ -52,10 +53,10 @@ const usedOf = (quota: ResourceQuota, view: View, now_ms: number): Quantities =>
 }
 
 /** Whether status.hard differs from spec.hard, or status.used lacks a countable resource. */
-const isUncounted = ({ spec, status: { hard, used = {} } }: ResourceQuota): boolean => {
+const isUncounted = ({ spec, status: { hard, used = {} } }: ResourceQuota, counted: Counted): boolean => {
   if (hard === undefined || !isSame(spec.hard ?? {}, hard)) return true
   const missing = Object.keys(hard).filter((name) => used[name] === undefined)
-  return missing.length > 0 && namespacedResources.some((resource) => takenFrom(resource, missing).length > 0)
+  return missing.length > 0 && counted.some((resource) => takenFrom(resource, missing).length > 0)
 }
 
 /** Whether the event may release quota. Additions are charged by admission in the API server. */
@@ -79,20 +80,23 @@ const quotasOf = (resource: Resource) => (
 }
 
 type SyncInput = Seen<"resourcequotas", never, Pick<Parts, "report">>
-const act = (
+const act = (counted: Counted) => (
   sync: Sync<"resourcequotas">, { object: quota, parts, view, wall_ms }: SyncInput, { client }: Services
 ): Effect.Effect<number, ApiError> => Effect.suspend(() => {
   const { spec: { hard = {} }, status } = quota
-  const used = only({ ...status.used, ...usedOf(quota, view, wall_ms) }, Object.keys(hard))
-  if (!isUncounted(quota) && isSame(used, status.used ?? {})) return Effect.succeed(limits.syncPeriod_ms)
+  const used = only({ ...status.used, ...usedOf(quota, view, wall_ms, counted) }, Object.keys(hard))
+  if (!isUncounted(quota, counted) && isSame(used, status.used ?? {})) return Effect.succeed(limits.syncPeriod_ms)
   sync.plan([], true, true)
   return Effect.as(parts.report(sync, { hard, used }, client), limits.syncPeriod_ms)
 })
 
-export const controller = make<"resourcequotas", never, Pick<Parts, "report">>("resourcequota-controller", {
-  queue: "resourcequota_primary", of: "resourcequotas", workers: limits.workers,
-  // A status update by admission does not trigger a recount.
-  wakes: (quota, isNew) => isNew || isUncounted(quota),
-  also: Object.fromEntries(namespacedResources.map((resource) => [resource, quotasOf(resource)])),
-  parts: { report: (sync, status) => sync.put(status) }, act
-})
+export const controller = (parts: Partial<Parts> = {}, served: ReadonlyArray<string> = resources): Controller => {
+  const counted = served.filter(isResource).filter((resource) => kinds[resource].namespaced)
+  return make<"resourcequotas", never, Pick<Parts, "report">>("resourcequota-controller", {
+    queue: "resourcequota_primary", of: "resourcequotas", workers: limits.workers,
+    // A status update by admission does not trigger a recount.
+    wakes: (quota, isNew) => isNew || isUncounted(quota, counted),
+    also: Object.fromEntries(counted.map((resource) => [resource, quotasOf(resource)])),
+    parts: { report: (sync, status) => sync.put(status) }, act: act(counted)
+  })(parts)
+}

@@ -21,6 +21,8 @@ export const RunEvent = [
     endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
     /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */
     controllerRequests_per_s: Schema.optionalKey(Schema.Number),
+    /** The resources that the cluster serves besides the default ones, if any. */
+    resources: Schema.optionalKey(Schema.Array(Schema.String)),
     /** The cloud of the workers: each node group's template and size limits, and the total quota. */
     cloud: Schema.optionalKey(Cloud) }),
   /** safety: operations and faults. core: operations stopped, a survivable core healed. healed: everything healed. */

@@ -5,7 +5,7 @@
 import { Iterable } from "effect"
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Event } from "#model/events.ts"
-import { keyOf, resources } from "#model/kinds.ts"
+import { keyOf, typedResources } from "#model/kinds.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
 import type { History } from "#properties/history.ts"
@@ -25,7 +25,7 @@ const nameIn = (key: string): string => key.slice(key.indexOf("/") + 1)
 
 /** True if the object has the request's name; undefined if the history lacks it. Most requests carry no uid. */
 const isNamed = ({ now }: History, uid: string, { key, resource }: Sent): boolean | undefined => {
-  const kept = resources.find((one) => one === resource)
+  const kept = typedResources.find((one) => one === resource)
   const meant = kept === undefined ? undefined : now[kept].known(uid)
   return meant === undefined ? undefined : nameIn(keyOf(meant)) === nameIn(key)
 }

@@ -9,7 +9,7 @@ import { Network, Process } from "#impl/ports.ts"
 import type { World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
-import { isResource } from "#model/kinds.ts"
+import { resources } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { translate } from "#properties/harness/fidelity/request.ts"
 import { conditionOf, type EndState, EndStateTracker, type Stored } from "#properties/harness/run/end-state.ts"
@@ -248,7 +248,7 @@ export const endStateOf = (lines: ReadonlyArray<Line>, began_ms: number): EndSta
       hasBegun = true
     }
     const { key, resource } = line.event as { readonly key: string; readonly resource: string }
-    if (isResource(resource) && !key.includes("/kube-")) seen.onEvent(line)
+    if (resources.some((one) => one === resource) && !key.includes("/kube-")) seen.onEvent(line)
   }
   return seen.ending
 }

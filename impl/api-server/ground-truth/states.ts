@@ -2,6 +2,7 @@
 import type { StateOf } from "#impl/journal.ts"
 import type { charts as apiServerCharts } from "#model/api-server.ts"
 import type { charts as attachmentCharts } from "#model/controllers/attach-detach.ts"
+import type { charts as daemonSetCharts } from "#model/controllers/daemon-set.ts"
 import type { charts as deploymentCharts } from "#model/controllers/deployment.ts"
 import type { charts as budgetCharts } from "#model/controllers/disruption.ts"
 import type { charts as sliceCharts } from "#model/controllers/endpoint-slice.ts"
@@ -11,6 +12,7 @@ import type { charts as nodeCharts } from "#model/controllers/node-ipam.ts"
 import type { charts as volumeCharts } from "#model/controllers/persistent-volume.ts"
 import type { charts as replicaSetCharts } from "#model/controllers/replica-set.ts"
 import type { charts as quotaCharts } from "#model/controllers/resource-quota.ts"
+import type { charts as statefulSetCharts } from "#model/controllers/stateful-set.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { charts as leaseCharts } from "#model/leader-election.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
@@ -27,7 +29,8 @@ export interface ChartState {
 }
 type Charts = typeof podCharts & typeof replicaSetCharts & typeof deploymentCharts & typeof jobCharts
   & typeof namespaceCharts & typeof nodeCharts & typeof sliceCharts & typeof budgetCharts & typeof quotaCharts
-  & typeof volumeCharts & typeof attachmentCharts & typeof leaseCharts
+  & typeof volumeCharts & typeof attachmentCharts & typeof leaseCharts & typeof statefulSetCharts
+  & typeof daemonSetCharts
 type Life = StateOf<(typeof apiServerCharts)["api-server.object"]>
 type PodState = StateOf<Charts["pod.pod"]>
 type Named<K extends ApiObject["kind"]> = Extract<ApiObject, { readonly kind: K }>
@@ -65,6 +68,12 @@ const byKind: { readonly [K in ApiObject["kind"]]?: ChartMapping<K> } = {
     return reason === "DeploymentPaused" ? "paused" : is === "False" ? "stalled"
       : is === "True" && reason === "NewReplicaSetAvailable" ? "complete" : "progressing"
   }),
+  StatefulSet: whileLive("StatefulSet", "stateful-set.statefulSet", ({ metadata, status }) =>
+    (status.observedGeneration ?? 0) !== metadata.generation ? "unobserved"
+      : status.currentRevision === status.updateRevision ? "current" : "rolling"),
+  DaemonSet: whileLive("DaemonSet", "daemon-set.daemonSet", ({ metadata, status }) =>
+    (status.observedGeneration ?? 0) !== metadata.generation ? "unobserved"
+      : (status.updatedNumberScheduled ?? 0) >= status.desiredNumberScheduled ? "current" : "rolling"),
   Job: whileLive("Job", "job.job", ({ status }) => outcomes.find(([type]) => hasCondition(status, type))?.[1]
     ?? (status.startTime === undefined ? "waiting" : "active")),
   Namespace: mapping("Namespace", "namespace.namespace", ({ spec }, life) => life === "live" ? "active"

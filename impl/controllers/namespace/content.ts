@@ -8,7 +8,7 @@ import { Effect } from "effect"
 import { type ApiError, reasonOf } from "#impl/client/errors.ts"
 import type { Services } from "#impl/controller.ts"
 import { StillThere, type Sync } from "#impl/controller/sync.ts"
-import { kinds, type Resource, resources } from "#model/kinds.ts"
+import { isResource, kinds, type Resource } from "#model/kinds.ts"
 import { finalizerEstimate_s } from "#model/limits/controllers/namespace.ts"
 import { withCondition } from "#model/objects/conditions.ts"
 import type { Namespace, NamespaceCondition } from "#model/objects/namespace.ts"
@@ -32,7 +32,8 @@ const gracePeriodOf_s = (pods: ReadonlyArray<Pod>, elapsed_ms: number): number =
 }
 
 export const deleteContent = (
-  { client, process }: Services, sync: Sync<"namespaces">, { metadata }: Namespace, waitsForPods: boolean
+  { client, process }: Services, sync: Sync<"namespaces">, { metadata }: Namespace, waitsForPods: boolean,
+  served: ReadonlyArray<string>
 ): Effect.Effect<Remainder> => Effect.gen(function*() {
   const { deletionTimestamp, name: namespace, uid } = metadata
   const remainder: Remainder = { estimate_s: 0, remaining: new Map(), finalizers: new Map(), failures: [] }
@@ -54,7 +55,7 @@ export const deleteContent = (
   }).pipe(Effect.catch((failure) => Effect.sync(() => void remainder.failures.push(failure))))
   yield* deleteAllOf("pods")
   if (waitsForPods && remainder.remaining.has("pods")) return remainder
-  const others = resources.filter((one) => kinds[one].namespaced && one !== "pods")
+  const others = served.filter(isResource).filter((one) => kinds[one].namespaced && one !== "pods")
   return yield* Effect.as(Effect.forEach(others, deleteAllOf), remainder)
 })
 

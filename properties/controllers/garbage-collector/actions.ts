@@ -8,7 +8,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
-import { keyOf, resources } from "#model/kinds.ts"
+import { keyOf, typedResources } from "#model/kinds.ts"
 import { releaseTries_max } from "#model/limits/controllers/garbage-collector.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
@@ -27,7 +27,7 @@ const ends = ["process.crashed", "process.stopped"]
 
 /** The object with that uid, of any kind. */
 const find = ({ now }: History, uid: string): AnyObject | undefined => {
-  for (const resource of resources) {
+  for (const resource of typedResources) {
     const object = now[resource].known(uid)
     if (object !== undefined) return object
   }
@@ -36,7 +36,7 @@ const find = ({ now }: History, uid: string): AnyObject | undefined => {
 
 /** The object at that revision, or undefined if it did not exist. */
 const asOf = (history: History, uid: string, revision: number): AnyObject | undefined => {
-  const resource = resources.find((one) => history.now[one].known(uid) !== undefined)
+  const resource = typedResources.find((one) => history.now[one].known(uid) !== undefined)
   return resource === undefined ? undefined : history.at(revision)[resource].get(uid)
 }
 const blocks = (object: AnyObject): boolean => ownersOf(object).some((owner) => owner.blockOwnerDeletion === true)
@@ -44,9 +44,10 @@ const names = (object: AnyObject, { uid }: OwnerReference): boolean =>
   ownersOf(object).some((owner) => owner.uid === uid)
 
 /** True if the object has or ever had that finalizer. */
-const everHadFinalizer = ({ now }: History, uid: string, finalizer: string): boolean => resources.some((resource) =>
-  (now[resource].versions(uid) as ReadonlyArray<Version<AnyObject>>).some(({ object }) =>
-    object !== undefined && hasFinalizer(object, finalizer)))
+const everHadFinalizer = ({ now }: History, uid: string, finalizer: string): boolean =>
+  typedResources.some((resource) =>
+    (now[resource].versions(uid) as ReadonlyArray<Version<AnyObject>>).some(({ object }) =>
+      object !== undefined && hasFinalizer(object, finalizer)))
 
 /**
  * The collector deletes an object only if every owner is deleted or waiting for it. An owner that was once in
@@ -114,7 +115,7 @@ interface Release {
 const droppedFinalizer = (
   { now }: History, uid: string, finalizer: string, revision: number | undefined
 ): string | undefined => {
-  for (const resource of resources) {
+  for (const resource of typedResources) {
     const versions = now[resource].versions(uid) as ReadonlyArray<Version<AnyObject>>
     if (versions.at(-1)?.object !== undefined || versions.length === 0) continue
     const written = versions.find((version) => version.revision === revision)?.object
@@ -155,7 +156,7 @@ export const releasesLast = (queue: "foreground" | "orphan") => (history: Histor
         const release = releases.get(actor, entity)
         const uid = keyIn(name, entity)
         if (release === undefined || event.verb !== "patch" || event.uid !== uid) return undefined
-        const resource = resources.find((one) => history.now[one].get(uid!) !== undefined)
+        const resource = typedResources.find((one) => history.now[one].get(uid!) !== undefined)
         // In a cycle the patch only unblocks other owners, and the finalizer stays. Without finalizers the object is
         // gone.
         if (resource !== undefined && hasFinalizer(history.now[resource].get(uid!) as AnyObject, finalizer)) {

@@ -34,7 +34,7 @@ const missingFeature = (
   { accept, body, path, type }: Recorded, { resource, subresource }: RequestTarget
 ): string | undefined => {
   const query = new URLSearchParams(path.split("?")[1] ?? "")
-  if (!isResource(resource)) return "kind"
+  if (!isResource(resource) || kinds[resource].isOptional === true) return "kind"
   if (accept.includes("as=")) return "table or metadata only"
   if (type === "application/apply-patch+yaml" || query.has("force")) return "apply"
   if (type !== "" && patchTypes[type] === undefined && type !== "application/json") return "wire: media type"

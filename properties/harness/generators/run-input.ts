@@ -5,6 +5,7 @@
  * one leaves the random numbers of the others unchanged.
  */
 import { Schema } from "effect"
+import { builtInResources } from "#model/kinds/catalogue.ts"
 import { Fault } from "#model/events/faults.ts"
 import { Operation } from "#model/events/operations.ts"
 
@@ -42,6 +43,8 @@ export const Topology = Schema.Struct({
   controllerRequests_per_s: Schema.optionalKey(Schema.Number),
   /** Whether a CSI driver for network storage is installed. */
   hasStorage: Schema.optionalKey(Schema.Boolean),
+  /** The built-in resources that the cluster serves besides the default ones, such as "statefulsets". */
+  resources: Schema.optionalKey(Schema.Array(Schema.Literals(builtInResources))),
   /** The cloud that provides the workers, if any. */
   cloud: Schema.optionalKey(Cloud)
 })

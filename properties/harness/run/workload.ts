@@ -60,6 +60,7 @@ export class Workload {
       zones: Object.fromEntries(workers.map(({ name, zone }) => [name, zone])),
       ...(endpointsPerSlice_max === undefined ? {} : { endpointsPerSlice_max }),
       ...(controllerRequests_per_s === undefined ? {} : { controllerRequests_per_s }),
+      ...(topology.resources === undefined ? {} : { resources: topology.resources }),
       ...(cloud === undefined ? {} : { cloud })
     }, "started")
     world.wrote("run.phase", "run", { type: "phase.began", phase: "safety", frozen: [] }, "safety")

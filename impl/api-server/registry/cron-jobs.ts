@@ -1,0 +1,17 @@
+/** The strategy of CronJobs. Source: kubernetes registry/batch/cronjob/strategy.go. */
+import type { Strategy } from "#impl/api-server/registry/strategy.ts"
+import {
+  type CronJob, validateCronJob, validateCronJobUpdate
+} from "#model/objects/cron-job.ts"
+
+export const cronjobs: Strategy<CronJob> = {
+  allowsCreateOnUpdate: false,
+  allowsUnconditionalUpdate: true,
+  returnsDeleted: false,
+  prepareForCreate: (object) => ({
+    ...object, status: {}
+  }),
+  validate: validateCronJob,
+  validateUpdate: validateCronJobUpdate,
+  status: { validate: validateCronJobUpdate }
+}

@@ -1,0 +1,17 @@
+/** The strategy of StatefulSets. Source: kubernetes registry/apps/statefulset/strategy.go. */
+import type { Strategy } from "#impl/api-server/registry/strategy.ts"
+import {
+  type StatefulSet, validateStatefulSet, validateStatefulSetUpdate
+} from "#model/objects/stateful-set.ts"
+
+export const statefulsets: Strategy<StatefulSet> = {
+  allowsCreateOnUpdate: false,
+  allowsUnconditionalUpdate: true,
+  returnsDeleted: false,
+  prepareForCreate: (object) => ({
+    ...object, status: { replicas: 0, availableReplicas: 0 }
+  }),
+  validate: validateStatefulSet,
+  validateUpdate: validateStatefulSetUpdate,
+  status: { validate: validateStatefulSetUpdate }
+}

@@ -1,0 +1,95 @@
+/**
+ * Maps the kinds of objects to resources, as a client does with discovery. A resource's identifier is the bare plural
+ * for a built-in kind ("ingresses") and "plural.group" for a custom one ("widgets.example.com"), which is also the name
+ * of its CustomResourceDefinition.
+ */
+import { apiVersionOf, isResource, type Kind, kinds, resources, typedResources } from "#model/kinds.ts"
+import { isStoredResource, storedKinds, storedResources } from "#model/kinds/stored.ts"
+
+/** The resource under which objects of some kind are stored. */
+export interface Located {
+  readonly resource: string
+  readonly namespaced: boolean
+}
+
+/** The fields of a manifest that identify its kind. Nothing has been validated yet. */
+export interface Manifest {
+  readonly apiVersion?: unknown
+  readonly kind?: unknown
+  readonly spec?: unknown
+}
+
+export const builtInResources: ReadonlyArray<string> = [...typedResources, ...storedResources]
+
+/** Undefined for a custom or unknown resource. */
+export const builtInKind = (resource: string): Kind | undefined =>
+  isResource(resource) ? kinds[resource] : isStoredResource(resource) ? storedKinds[resource] : undefined
+
+const byKind = new Map<string, string>([
+  ...builtInResources.map((resource) => {
+    const kind = builtInKind(resource)!
+    return [`${apiVersionOf(kind)}/${kind.kind}`, resource] as const
+  }),
+  // The API server converts these to the version in the table.
+  ["autoscaling/v1/HorizontalPodAutoscaler", "horizontalpodautoscalers"], ["events.k8s.io/v1/Event", "events"]
+])
+
+export const isDefinition = ({ apiVersion, kind }: Manifest): boolean =>
+  kind === "CustomResourceDefinition" && apiVersion === "apiextensions.k8s.io/v1"
+
+interface DefinitionSpec {
+  readonly group?: unknown
+  readonly names?: { readonly kind?: unknown; readonly plural?: unknown } | null
+  readonly scope?: unknown
+  readonly versions?: ReadonlyArray<{ readonly name?: unknown; readonly served?: unknown } | null>
+}
+
+/**
+ * The resource of a kind, or undefined if nothing serves it; see `noMatches`. Those of `definitions` that are not
+ * CustomResourceDefinitions are ignored.
+ */
+export const locate = (
+  apiVersion: string, kind: string, definitions: Iterable<Manifest> = []
+): Located | undefined => {
+  const resource = byKind.get(`${apiVersion}/${kind}`)
+  if (resource !== undefined) return { resource, namespaced: builtInKind(resource)!.namespaced }
+  for (const definition of definitions) {
+    const { group, names, scope, versions } = (definition.spec ?? {}) as DefinitionSpec
+    if (!isDefinition(definition) || names?.kind !== kind || !Array.isArray(versions)) continue
+    if (typeof group !== "string" || typeof names.plural !== "string") continue
+    if (versions.some((one) => one?.served === true && `${group}/${String(one.name)}` === apiVersion)) {
+      return { resource: `${names.plural}.${group}`, namespaced: scope === "Namespaced" }
+    }
+  }
+  return undefined
+}
+
+/** kubectl's message for a kind that the cluster does not serve. */
+export const noMatches = (apiVersion: string, kind: string): string =>
+  `no matches for kind "${kind}" in version "${apiVersion}"`
+
+/** The resources whose objects a ResourceQuota counts, as in "count/ingresses.networking.k8s.io". */
+const countedBy = ({ kind, spec }: Manifest): ReadonlyArray<string> => kind !== "ResourceQuota" ? []
+  : Object.keys((spec as { readonly hard?: object } | null | undefined)?.hard ?? {})
+    .map((name) => name.replace(/^count\//, "").split(".")[0]!)
+
+/** The `topology.resources` with which a cluster accepts these objects, sorted. */
+export const resourcesFor = (objects: Iterable<Manifest>): ReadonlyArray<string> => {
+  const needed = new Set<string>()
+  for (const object of objects) {
+    const own = byKind.get(`${String(object.apiVersion)}/${String(object.kind)}`) ?? ""
+    for (const one of [own, ...countedBy(object)]) if (builtInKind(one)?.isOptional === true) needed.add(one)
+  }
+  return [...needed].sort()
+}
+
+/** The built-in resources that a cluster with these `topology.resources` serves, in the order of the tables. */
+export const servedResources = (listed: ReadonlyArray<string> = []): ReadonlyArray<string> => {
+  const hasRevisions = listed.includes("statefulsets") || listed.includes("daemonsets")
+  return listed.length === 0 ? resources : builtInResources.filter((one) =>
+    builtInKind(one)!.isOptional !== true || listed.includes(one) || (hasRevisions && one === "controllerrevisions"))
+}
+
+/** False for a resource whose objects are only validated and stored, as those of every custom resource are. */
+export const isSimulated = (resource: string): boolean =>
+  isResource(resource) || resource === "customresourcedefinitions"
