@@ -77,7 +77,7 @@ export class Client extends Context.Service<Client, {
   readonly evict: (namespace: string, name: string) => Effect.Effect<void, ApiError>
   /** Patches the scale subresource, as `kubectl scale` does, so concurrent changes to other fields are preserved. */
   readonly scale: (
-    resource: "deployments" | "replicasets", namespace: string, name: string, replicas: number
+    resource: "deployments" | "replicasets" | "statefulsets", namespace: string, name: string, replicas: number
   ) => Effect.Effect<void, ApiError>
   /** Conditional on object.metadata.resourceVersion where that is given. */
   readonly update: <R extends Resource>(

@@ -13,6 +13,8 @@ import * as etcd from "#impl/etcd.ts"
 import type * as hardware from "#impl/hardware.ts"
 import * as kubeProxy from "#impl/kube-proxy.ts"
 import * as kubelet from "#impl/kubelet.ts"
+import * as daemonSet from "#impl/controllers/daemon-set.ts"
+import * as statefulSet from "#impl/controllers/stateful-set.ts"
 import * as deployment from "#impl/controllers/deployment.ts"
 import * as attachDetach from "#impl/controllers/attach-detach.ts"
 import * as persistentVolume from "#impl/controllers/persistent-volume.ts"
@@ -74,6 +76,8 @@ export interface Parts {
   readonly controllerManager?: Partial<controllerManager.Parts>
   readonly replicaSet?: Partial<replicaSet.Parts>
   readonly deployment?: Partial<deployment.Parts>
+  readonly statefulSet?: Partial<statefulSet.Parts>
+  readonly daemonSet?: Partial<daemonSet.Parts>
   readonly disruption?: Partial<disruption.Parts>
   readonly resourceQuota?: Partial<resourceQuota.Parts>
   readonly ttlAfterFinished?: Partial<ttlAfterFinished.Parts>
@@ -158,6 +162,8 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
     deployment.controller(parts.deployment), disruption.controller(parts.disruption),
     ttlAfterFinished.controller(parts.ttlAfterFinished), resourceQuota.controller(parts.resourceQuota, served)
   ]
+  if (served.includes("statefulsets")) controllers.push(statefulSet.controller(parts.statefulSet))
+  if (served.includes("daemonsets")) controllers.push(daemonSet.controller(parts.daemonSet))
   if (hasStorage) {
     controllers.push(persistentVolume.controller(parts.persistentVolume), attachDetach.controller(parts.attachDetach),
       volumeProtection.controller(parts.volumeProtection))

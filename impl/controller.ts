@@ -74,6 +74,8 @@ interface RuleOptions<R extends Resource, W extends Resource, P, M> {
   /** Decides which objects are adopted or released, among those that `counts` accepts. Without it, none is. */
   readonly selector?: (object: Objects[R]) => LabelSelector | undefined
   readonly counts?: (owned: Objects[W]) => boolean
+  /** A further condition for owning an object, besides the selector. */
+  readonly isMember?: (object: Objects[R], owned: Objects[W]) => boolean
   /** A finalizer that is added on adoption and removed on release. */
   readonly finalizer?: string
   /** Filters the objects to enqueue. `isNew`: the object was added or deleted, or its generation changed. */
@@ -107,7 +109,7 @@ type RuleBody<R extends Resource, W extends Resource, P, M> =
   | { readonly plan: (seen: Seen<R, W, P, M>) => Plan<R>; readonly act?: undefined }
   | { readonly plan?: undefined
       readonly act: (sync: Sync<R>, seen: Seen<R, W, P, M>, services: Services) =>
-        Effect.Effect<Plan<R>["again_ms"], ApiError | NotYet | StillThere> }
+        Effect.Effect<Plan<R>["again_ms"], ApiError | MayNotAdopt | NotYet | StillThere> }
 export type Rule<R extends Resource, W extends Resource, P, M = undefined> =
   RuleOptions<R, W, P, M> & RuleBody<R, W, P, M>
 
@@ -282,13 +284,14 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
 
   /** Adopts, releases and returns the owned objects. A terminating owner leaves that to the garbage collector. */
   #claimOwned(sync: Sync<R>): Effect.Effect<ReadonlyArray<Objects[W]>, ApiError | MayNotAdopt> {
-    const { counts = () => true, owns, selector } = this.#rule
+    const { counts = () => true, isMember, owns, selector } = this.#rule
     const { object } = sync
     const controlled = this.#controlled(object.metadata.uid)
     if (selector === undefined || owns === undefined) return Effect.succeed(controlled)
     const labelSelector = selector(object)
-    const isMatch = (owned: ApiObject): boolean => isSelected(labelSelector, owned)
-    const matches = labelSelector === undefined ? controlled.map(() => false)
+    const isMatch = (owned: Objects[W]): boolean =>
+      isSelected(labelSelector, owned) && isMember?.(object, owned) !== false
+    const matches = labelSelector === undefined || isMember !== undefined ? controlled.map(isMatch)
       : this.#areSelected(labelSelector).of(controlled)
     const kept = matches.includes(false) ? controlled.filter(isMatch) : controlled
     if (object.metadata.deletionTimestamp !== undefined) return Effect.succeed(kept)

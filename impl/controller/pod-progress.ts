@@ -25,3 +25,15 @@ export const byRestarts = (a: Pod, b: Pod): number => {
     .filter(({ name }) => sidecarsOf(spec).some((sidecar) => sidecar.name === name)))
   return regular(b) - regular(a) || sidecars(b) - sidecars(a)
 }
+
+/** The time until the pod has been ready for minReadySeconds: at most 0 if it has, and Infinity if it is not ready. */
+export const availableIn_ms = (pod: Pod, minReadySeconds: number | undefined, now_ms: number): number => {
+  const since_ms = readySince(pod)
+  return since_ms === undefined ? Infinity : minReadySeconds ? since_ms + 1000 * minReadySeconds - now_ms : 0
+}
+
+/** The time until the next ready pod becomes available, if there is one. */
+export const nextAvailableIn_ms = (
+  pods: ReadonlyArray<Pod>, minReadySeconds: number | undefined, now_ms: number
+): number | undefined => pods.map((pod) => availableIn_ms(pod, minReadySeconds, now_ms))
+  .filter((in_ms) => in_ms > 0 && in_ms < Infinity).sort((a, b) => a - b)[0]

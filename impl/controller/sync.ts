@@ -170,8 +170,9 @@ export class Sync<R extends Resource> {
       const deleted = new Set(deletions.flatMap(({ object }, i) =>
         errors[i] === undefined ? [object.metadata.uid] : []))
       const failure = errors.find((error) => error !== undefined)
-      if (failure !== undefined) return { created: 0, deleted, failure }
-      return { deleted, ...yield* this.#createAll(creations) }
+      if (failure === undefined) return { deleted, ...yield* this.#createAll(creations) }
+      if (areExpected) for (const _ of creations) this.#shared.expectations?.creationObserved(this.key)
+      return { created: 0, deleted, failure }
     })
   }
 
@@ -247,6 +248,19 @@ export class Sync<R extends Resource> {
     (created) => Effect.sync(() => this.#noteWrite(resource, created)))
   }
 
+  /** Deletes an object outside the plan, without expectations. It may be gone already. */
+  remove(resource: Resource, object: ApiObject): Effect.Effect<void, ApiError> {
+    this.acts()
+    return Effect.catchTag(this.write({ verb: "delete", resource, uid: object.metadata.uid },
+      this.#shared.client.delete(resource, ...namespaceAndName(object))), "NotFound", () => Effect.void)
+  }
+
+  /** Like `report`, for a sync that performs its own writes. */
+  reportActing(status: object): Effect.Effect<void, ApiError> {
+    this.acts()
+    return this.report(status)
+  }
+
   /** Updates the status. After a failure, reads the live object and retries, at most `retries` times. */
   report(
     status: object, on: Objects[R] = this.object, retries = limits.statusUpdateRetries
@@ -254,7 +268,8 @@ export class Sync<R extends Resource> {
     const { client } = this.#shared
     const { uid } = on.metadata
     const written = this.write({ verb: "update", resource: this.resource, subresource: "status", uid },
-      client.updateStatus(this.resource, { ...on, status } as Objects[R]), ["reported", "retrying"])
+      client.updateStatus(this.resource, { ...on, status } as Objects[R]),
+      this.#state === "acting" ? ["acting", "acting"] : ["reported", "retrying"])
     return Effect.matchEffect(written, {
       onSuccess: (response) => Effect.sync(() => this.#noteWrite(this.resource, response)),
       onFailure: (error) => retries === 0 ? Effect.fail(error)

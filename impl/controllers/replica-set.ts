@@ -3,36 +3,23 @@
  *
  * Source: pkg/controller/replicaset/replica_set.go manageReplicas, replica_set_utils.go calculateStatus, v1.36.
  */
-import { controller as make, controllerOf, ownerReference, type Plan, type Seen, type Write } from "#impl/controller.ts"
+import { controller as make, controllerOf, type Plan, type Seen, type Write } from "#impl/controller.ts"
 import type * as framework from "#impl/controller.ts"
 import { victims } from "#impl/controllers/replica-set/ranking.ts"
 import { perObjectCacheBy } from "#impl/controller/per-object-cache.ts"
+import { podFromTemplate } from "#impl/controller/pod-template.ts"
 import { readySince } from "#impl/controller/pod-progress.ts"
 import { isSelected } from "#impl/controller/references.ts"
 import { type ApiError, messageOf } from "#impl/client/errors.ts"
 import * as limits from "#model/limits/controllers/replica-set.ts"
 import { selects } from "#model/objects/label-selector.ts"
 import { timeOf } from "#model/objects/time.ts"
-import type { GivenPod, Pod } from "#model/objects/pod.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isTerminating } from "#model/objects/pod/phase.ts"
 import type { ReplicaSet, ReplicaSetStatus } from "#model/objects/replica-set.ts"
 
 export interface Parts extends framework.Parts {
   readonly victims: typeof victims
-}
-
-const podOf = (set: ReplicaSet): GivenPod => {
-  const { metadata: { name, namespace }, spec: { template } } = set
-  const { annotations, finalizers, labels } = template.metadata
-  return {
-    apiVersion: "v1", kind: "Pod",
-    metadata: {
-      generateName: `${name}-`, namespace, ownerReferences: [ownerReference("replicasets", set)],
-      ...(labels === undefined ? {} : { labels }), ...(annotations === undefined ? {} : { annotations }),
-      ...(finalizers === undefined ? {} : { finalizers })
-    },
-    spec: template.spec
-  }
 }
 
 /** The active pods of all ReplicaSets with the same controller. Empty for a ReplicaSet without a controller. */
@@ -101,7 +88,7 @@ export const plan = (
   let writes: ReadonlyArray<Write> = []
   if (expectationsSatisfied && object.metadata.deletionTimestamp === undefined) {
     if (difference < 0) {
-      const pod = podOf(object)
+      const pod = podFromTemplate("replicasets", object, object.spec.template)
       writes = Array.from({ length: count }, () => ({ verb: "create", resource: "pods", object: pod }))
     } else if (difference > 0) {
       writes = parts.victims(owned.filter(isActive), relatedPods(object, view), count, wall_ms)

@@ -5,7 +5,7 @@
  * Source: pkg/kubelet/images/image_manager.go, v1.36.
  */
 import { Effect } from "effect"
-import { BackOff } from "#impl/kubelet/back-off.ts"
+import { BackOff } from "#impl/keyed-backoff.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
 import type { Cell, Process } from "#impl/ports.ts"
 import type { Answer } from "#impl/ports/runtime.ts"

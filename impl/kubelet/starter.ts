@@ -4,7 +4,7 @@
  */
 import { Effect } from "effect"
 import type { Actions } from "#impl/kubelet/actions.ts"
-import { BackOff } from "#impl/kubelet/back-off.ts"
+import { BackOff } from "#impl/keyed-backoff.ts"
 import type { Hooks } from "#impl/kubelet/hooks.ts"
 import { Images, type NoImage } from "#impl/kubelet/images.ts"
 import { allowanceOf } from "#impl/kubelet/qos.ts"

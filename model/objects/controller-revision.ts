@@ -1,5 +1,6 @@
-/** The type and validation of a stored ControllerRevision. */
-import type { Causes } from "#model/objects/causes.ts"
+/** The type and validation of a stored ControllerRevision. Source: kubernetes apis/apps/validation, v1.36. */
+import { type Causes, immutable, invalidValue, notNegative, required } from "#model/objects/causes.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { NamespacedMeta, Replace, Schemas } from "#model/objects/metadata.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
@@ -13,9 +14,14 @@ export type ControllerRevision = Replace<GivenControllerRevision, {
 
 export const guaranteedControllerRevision: ReadonlyArray<string> = ["metadata.namespace"]
 
-export const validateControllerRevision = ({ metadata }: ControllerRevision): Causes =>
-  validateMeta(metadata, true, dnsSubdomain)
+export const validateControllerRevision = ({ data, metadata, revision }: ControllerRevision): Causes => [
+  ...validateMeta(metadata, true, dnsSubdomain), ...notNegative("revision", revision),
+  ...(data === undefined ? [required("data", "data is mandatory")] : [])
+]
 
 export const validateControllerRevisionUpdate = (
-  { metadata }: ControllerRevision, existing: ControllerRevision
-): Causes => validateMetaUpdate(metadata, existing.metadata)
+  { data, metadata, revision }: ControllerRevision, existing: ControllerRevision
+): Causes => [
+  ...validateMetaUpdate(metadata, existing.metadata), ...notNegative("revision", revision),
+  ...(equal(data, existing.data) ? [] : [invalidValue("data", data, immutable)])
+]

@@ -8,6 +8,7 @@ import {
   type Causes, forbidden, immutable, invalidValue, notNegative, notSupported
 } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"
+import { atMost100Percent, numberOf, validateAmount } from "#model/objects/int-or-string.ts"
 import type { NamespacedMeta, Replace, Schemas, With } from "#model/objects/metadata.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
@@ -54,13 +55,6 @@ export const defaultDeployment = (given: Deployment): Deployment => ({
 })
 
 const field = "spec.strategy.rollingUpdate"
-type Amount = NonNullable<NonNullable<Strategy["rollingUpdate"]>["maxSurge"]>
-const isPercent = (value: Amount): value is string => typeof value === "string" && /^\d+%$/.test(value)
-const validateAmount = (name: string, value: Amount = 0): Causes => typeof value === "number"
-  ? notNegative(`${field}.${name}`, value)
-  : isPercent(value) ? [] : [invalidValue(`${field}.${name}`, value, "a valid percent string must be a numeric string "
-    + "followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')")]
-const numberOf = (value: Amount = 0): number => Number.parseInt(`${value}`, 10) || 0
 
 const validateStrategy = ({ rollingUpdate, type }: Strategy): Causes => {
   if (type === "Recreate") {
@@ -72,11 +66,10 @@ const validateStrategy = ({ rollingUpdate, type }: Strategy): Causes => {
   }
   const { maxSurge, maxUnavailable = 0 } = rollingUpdate ?? {}
   return [
-    ...validateAmount("maxUnavailable", maxUnavailable), ...validateAmount("maxSurge", maxSurge),
+    ...validateAmount(`${field}.maxUnavailable`, maxUnavailable), ...validateAmount(`${field}.maxSurge`, maxSurge),
     ...(numberOf(maxUnavailable) === 0 && numberOf(maxSurge) === 0
       ? [invalidValue(`${field}.maxUnavailable`, maxUnavailable, "may not be 0 when `maxSurge` is 0")] : []),
-    ...(isPercent(maxUnavailable) && numberOf(maxUnavailable) > 100
-      ? [invalidValue(`${field}.maxUnavailable`, maxUnavailable, "must not be greater than 100%")] : [])
+    ...atMost100Percent(`${field}.maxUnavailable`, maxUnavailable)
   ]
 }
 

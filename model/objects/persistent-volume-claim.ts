@@ -38,7 +38,7 @@ export const defaultPersistentVolumeClaim = (given: PersistentVolumeClaim): Pers
 
 const storageOf = ({ resources }: PersistentVolumeClaimSpec): string | undefined => resources?.requests?.["storage"]
 
-const validateSpec = (spec: PersistentVolumeClaimSpec): Causes => {
+export const validateClaimSpec = (spec: PersistentVolumeClaimSpec): Causes => {
   const { accessModes = [], selector, storageClassName = "", volumeMode } = spec
   const storage = storageOf(spec)
   return [
@@ -53,7 +53,7 @@ const validateSpec = (spec: PersistentVolumeClaimSpec): Causes => {
 }
 
 export const validatePersistentVolumeClaim = ({ metadata, spec }: PersistentVolumeClaim): Causes =>
-  [...validateMeta(metadata, true, dnsSubdomain, true), ...validateSpec(spec)]
+  [...validateMeta(metadata, true, dnsSubdomain, true), ...validateClaimSpec(spec)]
 
 /** volumeName and storageClassName may be set once, and a bound claim's size may grow. */
 const comparable = (claim: PersistentVolumeClaim, existing: PersistentVolumeClaim): PersistentVolumeClaimSpec => {

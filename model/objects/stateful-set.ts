@@ -1,21 +1,116 @@
-/** The type and validation of a stored StatefulSet. */
-import type { Causes } from "#model/objects/causes.ts"
+/**
+ * The type, defaults and validation of a stored StatefulSet. Spec: model/controllers/stateful-set.ts.
+ *
+ * Source: kubernetes apis/apps/v1/defaults.go SetDefaults_StatefulSet, registry/apps/statefulset/strategy.go,
+ * apis/apps/validation ValidateStatefulSet and related, v1.36. The feature gate MaxUnavailableStatefulSet is off by
+ * default, so `maxUnavailable` is dropped.
+ */
+import { type Causes, each, forbidden, invalidValue, notNegative, oneOf, required } from "#model/objects/causes.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { NamespacedMeta, Replace, Schemas, With } from "#model/objects/metadata.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
-import { dnsSubdomain } from "#model/objects/names.ts"
+import { dnsLabel } from "#model/objects/names.ts"
+import {
+  defaultPersistentVolumeClaim, type PersistentVolumeClaim, validateClaimSpec
+} from "#model/objects/persistent-volume-claim.ts"
+import type { PodSpec, PodTemplate } from "#model/objects/pod.ts"
+import { defaultTemplate } from "#model/objects/pod/template.ts"
+import { validateCollisionCount, validateSelectedTemplate } from "#model/objects/workload.ts"
 
 export type GivenStatefulSet = Schemas["io.k8s.api.apps.v1.StatefulSet"]
-export type StatefulSet = Replace<With<GivenStatefulSet, "spec" | "status">, {
+export type StatefulSetSpec = Replace<With<Schemas["io.k8s.api.apps.v1.StatefulSetSpec"], "replicas" | "updateStrategy"
+  | "podManagementPolicy" | "revisionHistoryLimit">, { readonly template: PodTemplate }>
+export type StatefulSetStatus = Schemas["io.k8s.api.apps.v1.StatefulSetStatus"]
+export interface StatefulSet {
   readonly apiVersion: "apps/v1"
   readonly kind: "StatefulSet"
   readonly metadata: With<NamespacedMeta, "generation">
-}>
+  readonly spec: StatefulSetSpec
+  readonly status: StatefulSetStatus
+}
 
 export const guaranteedStatefulSet: ReadonlyArray<string> = ["metadata.namespace", "spec", "status"]
 
-export const validateStatefulSet = ({ metadata }: StatefulSet): Causes =>
-  validateMeta(metadata, true, dnsSubdomain)
+type Strategy = StatefulSetSpec["updateStrategy"]
+/** An explicit RollingUpdate without `rollingUpdate` gets no partition. */
+const defaultStrategy = ({ type, rollingUpdate }: Strategy = {}): Strategy => {
+  if (type !== undefined && rollingUpdate === undefined) return { type }
+  return { type: type ?? "RollingUpdate", rollingUpdate: { partition: rollingUpdate?.partition ?? 0 } }
+}
 
-export const validateStatefulSetUpdate = (
-  { metadata }: StatefulSet, existing: StatefulSet
-): Causes => validateMetaUpdate(metadata, existing.metadata)
+export const defaultStatefulSet = (given: StatefulSet): StatefulSet => {
+  const { spec } = given
+  const claims = spec.volumeClaimTemplates?.map((claim) => defaultPersistentVolumeClaim(
+    { ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" } as PersistentVolumeClaim))
+  return { ...given, spec: {
+    ...spec, replicas: spec.replicas ?? 1, revisionHistoryLimit: spec.revisionHistoryLimit ?? 10,
+    podManagementPolicy: spec.podManagementPolicy ?? "OrderedReady", template: defaultTemplate(spec.template),
+    updateStrategy: defaultStrategy(spec.updateStrategy),
+    persistentVolumeClaimRetentionPolicy:
+      { whenDeleted: "Retain", whenScaled: "Retain", ...spec.persistentVolumeClaimRetentionPolicy },
+    ...(claims === undefined ? {} : { volumeClaimTemplates: claims })
+  } }
+}
+
+/** The pod spec with one volume per claim template, which replaces a volume of the same name. */
+export const withClaimVolumes = (pod: PodSpec, { volumeClaimTemplates = [] }: StatefulSetSpec, suffix: string) => {
+  const names = [...new Set(volumeClaimTemplates.map(({ metadata }) => metadata?.name ?? ""))]
+  return names.length === 0 ? pod : { ...pod, volumes: [
+    ...names.map((name) => ({ name, persistentVolumeClaim: { claimName: `${name}${suffix}` } })),
+    ...(pod.volumes ?? []).filter(({ name }) => !names.includes(name))
+  ] } satisfies PodSpec
+}
+
+const validateStrategy = (strategy: Strategy): Causes => {
+  const [{ rollingUpdate, type }, field] = [strategy, "spec.updateStrategy"]
+  if (type === "RollingUpdate") return notNegative(`${field}.rollingUpdate.partition`, rollingUpdate?.partition)
+  if (type !== "OnDelete") return [invalidValue(field, strategy, "must be 'RollingUpdate' or 'OnDelete'")]
+  return rollingUpdate === undefined ? []
+    : [invalidValue(`${field}.rollingUpdate`, rollingUpdate, "only allowed for updateStrategy 'RollingUpdate'")]
+}
+
+const validateSpec = (spec: StatefulSetSpec): Causes => {
+  const { persistentVolumeClaimRetentionPolicy: retention = {}, podManagementPolicy, selector, serviceName } = spec
+  // The controller sets the hostname and the subdomain.
+  const { hostname: _hostname, subdomain: _subdomain, ...pod } = spec.template.spec
+  return [
+    ...(["OrderedReady", "Parallel"].includes(podManagementPolicy) ? []
+      : [invalidValue("spec.podManagementPolicy", podManagementPolicy, "must be 'OrderedReady' or 'Parallel'")]),
+    ...validateStrategy(spec.updateStrategy),
+    ...(["whenDeleted", "whenScaled"] as const).flatMap((when) =>
+      oneOf(`spec.persistentVolumeClaimRetentionPolicy.${when}`, retention[when], ["Retain", "Delete"])),
+    ...(spec.volumeClaimTemplates ?? []).flatMap((claim, i) => validateClaimSpec((claim as PersistentVolumeClaim).spec)
+      .map((cause) => ({ ...cause, field: `spec.volumeClaimTemplates[${i}].${cause.field}` }))),
+    ...notNegative("spec.replicas", spec.replicas), ...notNegative("spec.minReadySeconds", spec.minReadySeconds),
+    ...notNegative("spec.ordinals.start", spec.ordinals?.start),
+    ...(serviceName ? each("spec.serviceName", serviceName, dnsLabel(serviceName)) : []),
+    ...((selector as typeof selector | undefined) === undefined ? [required("spec.selector")] : []),
+    ...validateSelectedTemplate("StatefulSet", selector, { ...spec.template, spec: withClaimVolumes(pod, spec, "") })
+  ]
+}
+
+export const validateStatefulSet = ({ metadata, spec }: StatefulSet): Causes =>
+  [...validateMeta(metadata, true, dnsLabel), ...validateSpec(spec)]
+
+const mutable = ["replicas", "ordinals", "template", "updateStrategy", "revisionHistoryLimit",
+  "persistentVolumeClaimRetentionPolicy", "minReadySeconds"]
+const immutablePart = (spec: StatefulSetSpec): object =>
+  Object.fromEntries(Object.entries(spec).filter(([field]) => !mutable.includes(field)))
+
+export const validateStatefulSetUpdate = ({ metadata, spec }: StatefulSet, existing: StatefulSet): Causes => [
+  ...validateMetaUpdate(metadata, existing.metadata), ...validateSpec(spec),
+  ...(equal(immutablePart(spec), immutablePart(existing.spec)) ? [] : [forbidden("spec", "updates to statefulset spec "
+    + `for fields other than '${mutable.slice(0, -1).join("', '")}' and '${mutable.at(-1)}' are forbidden`)])
+]
+
+const bounded = ["readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas"] as const
+
+export const validateStatefulSetStatusUpdate = ({ metadata, status }: StatefulSet, existing: StatefulSet): Causes => [
+  ...(["replicas", ...bounded, "observedGeneration", "collisionCount"] as const)
+    .flatMap((name) => notNegative(`status.${name}`, status[name])),
+  ...bounded.filter((name) => (status[name] ?? 0) > status.replicas)
+    .map((name) => invalidValue(`status.${name}`, status[name], "cannot be greater than status.replicas")),
+  ...((status.availableReplicas ?? 0) <= (status.readyReplicas ?? 0) ? [] : [invalidValue("status.availableReplicas",
+    status.availableReplicas, "cannot be greater than status.readyReplicas")]),
+  ...validateMetaUpdate(metadata, existing.metadata), ...validateCollisionCount(status, existing.status)
+]

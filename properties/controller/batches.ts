@@ -83,7 +83,7 @@ export const batchIsConcurrent = ({ faultFree }: Pick<History, "faultFree">): (l
 }
 
 /** The queues whose controllers use expectations. */
-const expecting = /^(replicaset|job):/
+const expecting = /^(replicaset|job|daemonset):/
 
 /** Expectations are set between planning and writing, unless earlier ones are still unsatisfied. */
 export const expectationsComeFirst = (): (line: Line) => MonitorResult => {
@@ -105,6 +105,9 @@ export const expectationsComeFirst = (): (line: Line) => MonitorResult => {
         outstanding.set(actor, entity, true)
         return planned.take(actor, entity) === undefined ? `${actor} set expectations for ${entity} without a plan`
           : satisfied
+      case "sync.ended":
+        planned.take(actor, entity)
+        return undefined
       case "expectations.met":
       case "expectations.expired":
       case "expectations.forgotten":

@@ -4,9 +4,11 @@
  * Source: kubectl pkg/drain/drain.go evictPods; pkg/polymorphichelpers/rollback.go and rollout_status.go, v1.36.
  */
 import { Effect } from "effect"
+import type { DaemonSet } from "#model/objects/daemon-set.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
+import type { StatefulSet } from "#model/objects/stateful-set.ts"
 import type { EndStateTracker } from "#properties/harness/run/end-state.ts"
 
 export interface Client {
@@ -24,9 +26,13 @@ const deployments = "/apis/apps/v1/namespaces/default/deployments/"
 const deploymentIn = ({ seen }: Client, name: string): Deployment =>
   seen.of("deployments").find(({ metadata }) => metadata.name === name) as unknown as Deployment
 
-const isRolledOut = ({ metadata, spec, status }: Deployment): boolean =>
-  status.observedGeneration === metadata.generation && status.updatedReplicas === spec.replicas
-  && status.replicas === spec.replicas && status.availableReplicas === spec.replicas
+type Workload = Deployment | StatefulSet | DaemonSet
+const isRolledOut = (one: Workload): boolean => {
+  const [desired, ...counts] = one.kind === "DaemonSet"
+    ? [one.status.desiredNumberScheduled, one.status.updatedNumberScheduled, one.status.numberAvailable]
+    : [one.spec.replicas, one.status.updatedReplicas, one.status.replicas, one.status.availableReplicas]
+  return one.status.observedGeneration === one.metadata.generation && counts.every((count) => count === desired)
+}
 
 const undo = (client: Client, name: string): Effect.Effect<unknown> => {
   const { uid } = deploymentIn(client, name).metadata
@@ -57,15 +63,17 @@ const drain = (client: Client, node: string): Effect.Effect<void> => Effect.gen(
 /** Returns undefined for an unsupported command. */
 export const kubectl = (line: string, client: Client): Effect.Effect<unknown> | undefined => {
   const [, verb = "", ...rest] = line.split(" ")
-  const name = rest.find((word) => word.startsWith("deploy/"))?.slice("deploy/".length) ?? ""
+  const [short = "", name = ""] = rest.find((word) => /^(deploy|sts|ds)\//.test(word))?.split("/") ?? []
+  const resource = { sts: "statefulsets", ds: "daemonsets" }[short] ?? "deployments"
   switch (`${verb} ${name === "" ? "" : rest[0]}`.trim()) {
     case "set image": {
       const [container, image] = rest.at(-1)!.split("=")
-      return client.ask(`PATCH ${deployments}${name}`,
+      return client.ask(`PATCH /apis/apps/v1/namespaces/default/${resource}/${name}`,
         { spec: { template: { spec: { containers: [{ name: container, image }] } } } })
     }
     case "rollout status":
-      return client.until(`${name} is rolled out`, () => isRolledOut(deploymentIn(client, name)))
+      return client.until(`${name} is rolled out`, () =>
+        isRolledOut(client.seen.of(resource).find(({ metadata }) => metadata.name === name) as unknown as Workload))
     case "rollout undo":
       return undo(client, name)
     case "drain":

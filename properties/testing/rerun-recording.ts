@@ -43,6 +43,8 @@ const playable = (body: string): unknown => {
   return { ...given, spec: { ...spec, template: { ...spec?.template, spec: { ...spec?.template?.spec, containers } } } }
 }
 
+/** A rerun serves these if its scenario uses them. */
+const optional = ["statefulsets", "daemonsets"]
 const capacity = { cpu: "4", memory: "8Gi", pods: "20" }
 const workers = ["w1", "w2", "w3", "w4", "w5"]
 /** The Node that a step creates. Its kubelet starts at that step. */
@@ -165,7 +167,7 @@ class Player {
     const asking = translate({ method, path: this.#named(path), code,
       type: method === "PATCH" ? "application/strategic-merge-patch+json" : "",
       body: body === undefined ? undefined : playable(body),
-      at_ms: 0, why: "", accept: "", warning: "", by: "", answer: undefined })
+      at_ms: 0, why: "", accept: "", warning: "", by: "", answer: undefined }, optional)
     if (asking.type === "later") {
       this.lacks = `${asking.feature} ${asking.resource}`
       return Effect.succeed(501)
@@ -215,6 +217,7 @@ export const rerun = (steps: ReadonlyArray<Step>, listen: (line: Line) => void):
       listen(line)
     },
     topology: { etcds: 1, apiServers: 1, schedulers: 1,
+      resources: optional.filter((one) => steps.some(({ what }) => what.includes(`/${one}`))),
       controllerManagers: steps.some(({ what }) => what.includes("kcm1")) ? 2 : 1,
       workers: [...workers, ...late].map((name) => ({ name, zone: "z1", capacity })) }
   })
@@ -248,7 +251,8 @@ export const endStateOf = (lines: ReadonlyArray<Line>, began_ms: number): EndSta
       hasBegun = true
     }
     const { key, resource } = line.event as { readonly key: string; readonly resource: string }
-    if (resources.some((one) => one === resource) && !key.includes("/kube-")) seen.onEvent(line)
+    if ([...resources, ...optional, "controllerrevisions"].some((one) => one === resource)
+      && !key.includes("/kube-")) seen.onEvent(line)
   }
   return seen.ending
 }

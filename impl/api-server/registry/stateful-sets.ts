@@ -1,7 +1,7 @@
 /** The strategy of StatefulSets. Source: kubernetes registry/apps/statefulset/strategy.go. */
 import type { Strategy } from "#impl/api-server/registry/strategy.ts"
 import {
-  type StatefulSet, validateStatefulSet, validateStatefulSetUpdate
+  defaultStatefulSet, type StatefulSet, validateStatefulSet, validateStatefulSetStatusUpdate, validateStatefulSetUpdate
 } from "#model/objects/stateful-set.ts"
 
 export const statefulsets: Strategy<StatefulSet> = {
@@ -11,7 +11,8 @@ export const statefulsets: Strategy<StatefulSet> = {
   prepareForCreate: (object) => ({
     ...object, status: { replicas: 0, availableReplicas: 0 }
   }),
+  defaulted: defaultStatefulSet,
   validate: validateStatefulSet,
   validateUpdate: validateStatefulSetUpdate,
-  status: { validate: validateStatefulSetUpdate }
+  status: { validate: validateStatefulSetStatusUpdate }
 }

@@ -5,6 +5,7 @@
  * those of a real cluster.
  */
 import { ownerReference } from "#impl/controller.ts"
+import { templateHash } from "#impl/controller/template-hash.ts"
 import * as limits from "#model/limits/controllers/deployment.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -24,7 +25,6 @@ const uncopiedAnnotations = ["kubectl.kubernetes.io/last-applied-configuration",
   historyAnnotation, desiredAnnotation, maxAnnotation, "deprecated.deployment.rollback.to"]
 const name_max = 253 // DNS1123SubdomainMaxLength; sync.go generateReplicaSetName
 const hashLabel = "pod-template-hash"
-const alphabet = "bcdfghjklmnpqrstvwxz2456789" // SafeEncodeString; apimachinery util/rand, v0.36
 
 type Annotations = Readonly<Record<string, string>>
 const annotationsOf = ({ metadata: { annotations = {} } }: Deployment | ReplicaSet): Annotations => annotations
@@ -57,19 +57,8 @@ const withoutHash = ({ metadata, spec }: PodTemplate): PodTemplate => {
 export const isOfTemplate = ({ spec }: Deployment, set: ReplicaSet): boolean =>
   equal(withoutHash(spec.template), withoutHash(set.spec.template))
 
-/** Serializes a value canonically: key order does not affect the result. */
-const canonical = (value: unknown): string => typeof value !== "object" || value === null ? JSON.stringify(value)
-  : Array.isArray(value) ? `[${value.map(canonical).join(",")}]`
-  : `{${Object.keys(value).sort().map((key) => `${key}:${canonical((value as Annotations)[key])}`).join(",")}}`
-
-/** The pod-template-hash: 32-bit FNV-1a, encoded as Kubernetes encodes it. */
-export const hashOf = ({ spec, status }: Deployment): string => {
-  let hash = 0x811c9dc5
-  for (const char of `${canonical(spec.template)}${status.collisionCount ?? ""}`) {
-    hash = Math.imul(hash ^ char.charCodeAt(0), 0x01000193) >>> 0
-  }
-  return [...`${hash}`].map((digit) => alphabet[digit.charCodeAt(0) % alphabet.length]).join("")
-}
+/** The pod-template-hash. */
+export const hashOf = ({ spec, status }: Deployment): string => templateHash(spec.template, status.collisionCount)
 
 const replicaAnnotations = ({ spec: { replicas } }: Deployment, surge: number): Annotations =>
   ({ [desiredAnnotation]: `${replicas}`, [maxAnnotation]: `${replicas + surge}` })

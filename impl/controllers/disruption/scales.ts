@@ -1,6 +1,7 @@
 /**
  * controllers/disruption/scales: the total desired replicas of the controllers of some pods.
  * Source: pkg/controller/disruption/disruption.go getExpectedScale, finders, v1.36.
+ * Deviates: A StatefulSet's scale is read from the API server. Kubernetes tries its informer cache first.
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -45,7 +46,7 @@ const liveScale = (
     return Effect.fail(new Uncounted(`no matches for kind "${kind}" in version "${apiVersion}"`))
   }
   const { group } = kinds[resource]
-  if (resource !== "replicasets" && resource !== "deployments") {
+  if (resource !== "replicasets" && resource !== "deployments" && resource !== "statefulsets") {
     return Effect.fail(new Uncounted(
       `${resource}${group === "" ? "" : `.${group}`} does not implement the scale subresource`))
   }

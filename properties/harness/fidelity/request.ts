@@ -31,10 +31,10 @@ const patchTypes: Readonly<Record<string, PatchType>> = {
 
 /** The missing feature that the request needs, if any. */
 const missingFeature = (
-  { accept, body, path, type }: Recorded, { resource, subresource }: RequestTarget
+  { accept, body, path, type }: Recorded, { resource, subresource }: RequestTarget, optional: ReadonlyArray<string>
 ): string | undefined => {
   const query = new URLSearchParams(path.split("?")[1] ?? "")
-  if (!isResource(resource) || kinds[resource].isOptional === true) return "kind"
+  if (!isResource(resource) || (kinds[resource].isOptional === true && !optional.includes(resource))) return "kind"
   if (accept.includes("as=")) return "table or metadata only"
   if (type === "application/apply-patch+yaml" || query.has("force")) return "apply"
   if (type !== "" && patchTypes[type] === undefined && type !== "application/json") return "wire: media type"
@@ -64,9 +64,11 @@ const withoutUndefined = <T extends object>(object: T): T =>
 const isTooEarly = ({ answer, by, code }: Recorded): boolean => by === "system:apiserver" && code === 404
   && (answer as { readonly details?: Json }).details?.["kind"] === "namespaces"
 
-export const translate = (recorded: Recorded): Translation => {
+/** `optional`: the optional resources that the cluster serves. */
+export const translate = (recorded: Recorded, optional: ReadonlyArray<string> = []): Translation => {
   const target = targetOf(recorded.path)
-  const feature = isTooEarly(recorded) ? "before the system's namespaces" : missingFeature(recorded, target)
+  const feature = isTooEarly(recorded) ? "before the system's namespaces"
+    : missingFeature(recorded, target, optional)
   const { name, namespace, resource, subresource } = target
   if (feature !== undefined) return { type: "later", resource, feature }
   const query = new URLSearchParams(recorded.path.split("?")[1] ?? "")

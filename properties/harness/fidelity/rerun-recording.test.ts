@@ -21,7 +21,7 @@ const scenarios: ReadonlyArray<Scenario> = [
   // does. The number of pods on the dead nodes is random.
   { name: "node-dead-default", expectedDifferences: /^(created|removed) pods|terminating|readyReplicas 8 replicas 8/ },
   { name: "cascade" }, { name: "rolling-update" }, { name: "recreate" }, { name: "pdb-drain" }, { name: "preemption" },
-  { name: "deploy-5" }
+  { name: "deploy-5" }, { name: "statefulset" }, { name: "daemonset" }
 ]
 
 describe("the scenario of a real cluster", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { BackOff } from "#impl/kubelet/back-off.ts"
+import { BackOff } from "#impl/keyed-backoff.ts"
 
 describe("crash loop back-off", () => {
   const fresh = () => new BackOff(10_000, 300_000, 600_000)

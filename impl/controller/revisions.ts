@@ -1,0 +1,102 @@
+/**
+ * controller/revisions: the ControllerRevisions of a StatefulSet or a DaemonSet, one for each of its templates.
+ * Source: pkg/controller/history/controller_history.go, daemon/update.go constructHistory, v1.36.
+ * Deviates: The hash of a revision is computed over JSON, so its name differs from that in a real cluster. A DaemonSet
+ * neither merges duplicate revisions nor releases one whose labels no longer match.
+ * Deviates: A StatefulSet or DaemonSet syncs after every change of one of its revisions. In Kubernetes a StatefulSet
+ * waits for another event.
+ */
+import { Effect } from "effect"
+import type { Client } from "#impl/client.ts"
+import type { ApiError } from "#impl/client/errors.ts"
+import { controllerOf, isSelected, ownerReference } from "#impl/controller/references.ts"
+import type { MayNotAdopt, Sync } from "#impl/controller/sync.ts"
+import type { Informers } from "#impl/informer.ts"
+import { keyOf, type Objects } from "#model/kinds.ts"
+import type { ControllerRevision } from "#model/objects/controller-revision.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { PodTemplate } from "#model/objects/pod.ts"
+
+type Owner = "statefulsets" | "daemonsets"
+type View = Informers["Service"]
+const resource = "controllerrevisions"
+const namePrefix_max = 223 // ControllerRevisionName
+
+/** The pod label that names a StatefulSet's revision, or the hash of a DaemonSet's. */
+export const revisionLabel = "controller-revision-hash"
+
+export const templateIn = ({ data }: ControllerRevision): PodTemplate | undefined => {
+  const template = (data as { spec?: { template?: Partial<PodTemplate> } } | undefined)?.spec?.template
+  return template?.spec === undefined ? undefined : { metadata: template.metadata ?? {}, spec: template.spec }
+}
+
+/** The keys of the owners that a revision's event concerns. A terminating owner would only recreate the revision. */
+export const ownersOfRevision = (of: Owner) => (revision: ControllerRevision, view: View): ReadonlyArray<string> =>
+  [...view.of(of).values()].filter(({ metadata, spec }) => metadata.namespace === revision.metadata.namespace
+    && metadata.deletionTimestamp === undefined && isSelected(spec.selector, revision)).map(keyOf)
+
+export class Revisions<R extends Owner> {
+  /** In ascending order. */
+  all: ReadonlyArray<ControllerRevision>
+  readonly #sync: Sync<R>
+  readonly #client: Client["Service"]
+  readonly #owner: Objects[Owner]
+
+  constructor(sync: Sync<R>, view: View, client: Client["Service"]) {
+    this.#sync = sync
+    this.#client = client
+    this.#owner = sync.object
+    const { metadata: { namespace, uid }, spec: { selector } } = this.#owner
+    this.all = view.of(resource).index("namespace", ({ metadata }) => [metadata.namespace])(namespace)
+      .filter((one) => (controllerOf(one)?.uid ?? uid) === uid && isSelected(selector, one))
+      .sort((a, b) => a.revision - b.revision || (a.metadata.name < b.metadata.name ? -1 : 1))
+  }
+
+  /** The newest revision of the owner's template. */
+  get matching(): ControllerRevision | undefined {
+    return this.all.findLast((one) => this.matches(one))
+  }
+  matches(revision: ControllerRevision): boolean {
+    return equal(templateIn(revision), this.#owner.spec.template)
+  }
+  get #next(): number {
+    return (this.all.at(-1)?.revision ?? 0) + 1
+  }
+
+  /** Call it before the sync records its plan. */
+  get adoptOrphans(): Effect.Effect<void, ApiError | MayNotAdopt> {
+    const orphans = this.all.filter((one) => controllerOf(one) === undefined)
+    if (orphans.length === 0 || this.#owner.metadata.deletionTimestamp !== undefined) return Effect.void
+    this.#sync.begin()
+    return Effect.map(this.#sync.claim([], orphans, resource), (adopted) => {
+      this.all = this.all.map((one) =>
+        adopted.find(({ metadata }) => metadata.uid === one.metadata.uid) as ControllerRevision | undefined ?? one)
+    })
+  }
+
+  /** Gives the revision the highest number, as a rollback requires. */
+  promote(revision: ControllerRevision): Effect.Effect<ControllerRevision, ApiError> {
+    if (revision === this.all.at(-1)) return Effect.succeed(revision)
+    this.#sync.acts()
+    return this.#sync.write({ verb: "update", resource, uid: revision.metadata.uid },
+      this.#client.update(resource, { ...revision, revision: this.#next }))
+  }
+
+  /** Creates the template's revision. If the name is taken, returns that object, which may have another template. */
+  create(hashLabel: string, hash: string): Effect.Effect<ControllerRevision, ApiError> {
+    const { metadata: { annotations, name: ownerName, namespace }, spec: { template } } = this.#owner
+    const name = `${ownerName.slice(0, namePrefix_max)}-${hash}`
+    this.#sync.acts()
+    return Effect.catchTag(this.#sync.write({ verb: "create", resource }, this.#client.create(resource, {
+      apiVersion: "apps/v1", kind: "ControllerRevision", revision: this.#next,
+      metadata: { name, namespace, labels: { ...template.metadata.labels, [hashLabel]: hash },
+        ownerReferences: [ownerReference(this.#sync.resource, this.#owner)],
+        ...(annotations === undefined ? {} : { annotations }) },
+      data: { spec: { template: { $patch: "replace", ...template } } } as never
+    })), "AlreadyExists", () => this.#client.get(resource, namespace, name))
+  }
+
+  delete(revisions: ReadonlyArray<ControllerRevision>): Effect.Effect<void, ApiError> {
+    return Effect.forEach(revisions, (one) => this.#sync.remove(resource, one), { discard: true })
+  }
+}

@@ -1,0 +1,131 @@
+/**
+ * daemon-set: keeps one pod on each eligible node. Spec: model/controllers/daemon-set.ts.
+ *
+ * Source: pkg/controller/daemon/daemon_controller.go syncDaemonSet, update.go, v1.36.
+ * Deviates: A DaemonSet syncs whenever a node's eligibility changes or a node is deleted. Kubernetes syncs it only if a
+ * pod must be created or deleted, so its desiredNumberScheduled can stay stale.
+ * Deviates: A sync deletes before it creates, and takes a step of the rolling update only if it has nothing else to
+ * create or delete. The step takes nodes in the cache's order; Kubernetes takes them in random order.
+ */
+import { Effect } from "effect"
+import { BackOff } from "#impl/keyed-backoff.ts"
+import { controller as make, type Seen, type Services, type Write } from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
+import { availableIn_ms, nextAvailableIn_ms } from "#impl/controller/pod-progress.ts"
+import { ownersOfRevision, revisionLabel, Revisions } from "#impl/controller/revisions.ts"
+import { NotYet, type Sync } from "#impl/controller/sync.ts"
+import { templateHash } from "#impl/controller/template-hash.ts"
+import { type Census, type Changes, manage, roll } from "#impl/controllers/daemon-set/changes.ts"
+import { eligibilityOf, isUpdated, newPod, targetOf } from "#impl/controllers/daemon-set/nodes.ts"
+import { keyOf } from "#model/kinds.ts"
+import * as limits from "#model/limits/controllers/daemon-set.ts"
+import type { ControllerRevision } from "#model/objects/controller-revision.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { isOver, isReady } from "#model/objects/pod/phase.ts"
+import { millisOf } from "#model/objects/time.ts"
+
+interface OwnParts {
+  readonly manage: typeof manage
+  readonly roll: typeof roll
+}
+export interface Parts extends framework.Parts, OwnParts {}
+type SyncInput = Seen<"daemonsets", "pods", OwnParts, BackOff>
+
+const boundThenOldest = (a: Pod, b: Pod): number => Number(!a.spec.nodeName) - Number(!b.spec.nodeName)
+  || millisOf(a.metadata.creationTimestamp) - millisOf(b.metadata.creationTimestamp)
+  || (a.metadata.name < b.metadata.name ? -1 : 1)
+
+const censusOf = ({ object: set, owned, view, wall_ms }: SyncInput, hash: string): Census => {
+  const nodes = view.of("nodes")
+  const pods = new Map([...nodes.values()].map(({ metadata }) => [metadata.name, [] as ReadonlyArray<Pod>]))
+  for (const pod of owned.toSorted(boundThenOldest)) {
+    const node = targetOf(pod)
+    if (node === undefined || (isOver(pod) && pod.metadata.deletionTimestamp !== undefined)) continue
+    pods.set(node, [...pods.get(node) ?? [], pod])
+  }
+  const slots = [...pods].map(([name, own]) => {
+    const node = nodes.get(name)
+    return { node: name, pods: own, eligibility: node === undefined ? "deleted" as const : eligibilityOf(set, node) }
+  })
+  return { set, slots, isUpdated: (pod) => isUpdated(set, hash, pod),
+    isAvailable: (pod) => availableIn_ms(pod, set.spec.minReadySeconds, wall_ms) <= 0 }
+}
+
+const countsOf = ({ isAvailable, isUpdated: hasRevision, slots }: Census) => {
+  const desired = slots.filter(({ eligibility }) => eligibility === "run")
+  const scheduled = desired.flatMap(({ pods }) => pods.slice(0, 1))
+  const numberAvailable = scheduled.filter(isAvailable).length
+  return {
+    desiredNumberScheduled: desired.length, currentNumberScheduled: scheduled.length, numberAvailable,
+    numberReady: scheduled.filter(isReady).length, updatedNumberScheduled: scheduled.filter(hasRevision).length,
+    numberUnavailable: desired.length - numberAvailable,
+    numberMisscheduled: slots.filter(({ eligibility, pods }) =>
+      (eligibility === "keep" || eligibility === "none") && pods.length > 0).length
+  }
+}
+
+/** Returns the changes, and the time until the back-off of a failed pod ends. */
+const changesOf = ({ memory, parts, wall_ms }: SyncInput, census: Census): readonly [Changes, number] => {
+  const { metadata: { uid }, spec, status } = census.set
+  let wait_ms = Infinity
+  const managed = parts.manage(census, (node) => {
+    const key = `${uid}/${status.observedGeneration}/${node}`
+    const delay_ms = memory.delay_ms(key, wall_ms)
+    const isWaiting = delay_ms > 0 && wall_ms - memory.updated_ms(key) < delay_ms
+    if (isWaiting) wait_ms = Math.min(wait_ms, delay_ms)
+    else memory.next(key, wall_ms, wall_ms)
+    return !isWaiting
+  })
+  const rolls = managed.create.length + managed.delete.length === 0 && spec.updateStrategy.type === "RollingUpdate"
+  return [rolls ? parts.roll(census) : managed, wait_ms]
+}
+
+const hashOf = ({ metadata }: ControllerRevision): string => metadata.labels?.[revisionLabel] ?? metadata.name
+
+const act = Effect.fnUntraced(function*(sync: Sync<"daemonsets">, input: SyncInput, { client }: Services) {
+  const { expectationsSatisfied, object: set, owned, view, wall_ms } = input
+  const { metadata: { generation }, spec, status } = set
+  const revisions = new Revisions(sync, view, client)
+  yield* revisions.adoptOrphans
+  const { matching } = revisions
+  const hash = matching === undefined ? templateHash(spec.template, status.collisionCount) : hashOf(matching)
+  const census = censusOf(input, hash)
+  const [changes, wait_ms] = expectationsSatisfied ? changesOf(input, census) : [{ create: [], delete: [] }, Infinity]
+  const writes: ReadonlyArray<Write> = [
+    ...changes.delete.slice(0, limits.burstReplicas_max).map((object): Write =>
+      ({ verb: "delete", resource: "pods", object })),
+    ...changes.create.slice(0, limits.burstReplicas_max).map((node): Write =>
+      ({ verb: "create", resource: "pods", object: newPod(set, hash, node) }))
+  ]
+  if (writes.length > 0) sync.plan(writes, true, true)
+  if (!revisions.matches(yield* matching ? revisions.promote(matching) : revisions.create(revisionLabel, hash))) {
+    yield* sync.put({ ...status, collisionCount: (status.collisionCount ?? 0) + 1 })
+    return yield* Effect.fail(new NotYet(`the hash ${hash} belongs to another template`))
+  }
+  const failure = writes.length === 0 ? undefined : (yield* sync.carryOut(writes)).failure
+
+  const counts = { ...countsOf(census), ...expectationsSatisfied ? { observedGeneration: generation } : {} }
+  if (Object.entries(counts).some(([field, count]) => count !== (status[field as keyof typeof counts] ?? 0))) {
+    yield* sync.reportActing({ ...status, ...counts })
+  }
+  if (failure !== undefined) return yield* Effect.fail(failure)
+  const old = revisions.all.filter((one) => one !== matching)
+  const unused = old.filter((one) => !owned.some(({ metadata }) => metadata.labels?.[revisionLabel] === hashOf(one)))
+  const surplus = Math.max(0, old.length - spec.revisionHistoryLimit)
+  if (expectationsSatisfied) yield* revisions.delete(unused.slice(0, surplus))
+  const again_ms = Math.min(wait_ms, nextAvailableIn_ms(owned, spec.minReadySeconds, wall_ms) ?? Infinity)
+  return again_ms === Infinity ? undefined : again_ms
+})
+
+export const controller = make<"daemonsets", "pods", OwnParts, BackOff>("daemonset-controller", {
+  queue: "daemonset", of: "daemonsets", owns: "pods", selector: ({ spec }) => spec.selector,
+  isOver: ({ metadata }) => metadata.deletionTimestamp !== undefined,
+  also: {
+    controllerrevisions: ownersOfRevision("daemonsets"),
+    nodes: (node, view, _change, before) => [...view.of("daemonsets").values()]
+      .filter((set) => before === undefined || eligibilityOf(set, before) !== eligibilityOf(set, node)).map(keyOf)
+  },
+  workers: limits.workers, expects: true, isConsistent: true, parts: { manage, roll }, act,
+  memory: () =>
+    new BackOff(limits.failedPodBackoff_ms, limits.failedPodBackoff_max_ms, 2 * limits.failedPodBackoff_max_ms)
+})

@@ -1,0 +1,203 @@
+/**
+ * stateful-set: keeps one pod for each ordinal of a StatefulSet. Spec: model/controllers/stateful-set.ts.
+ *
+ * It has no expectations: a pod's name is its identity, so a second creation fails with AlreadyExists.
+ * Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set.go, v1.36.
+ * Deviates: A StatefulSet syncs when one of its claims is removed; Kubernetes waits for another event. A failed status
+ * write is retried once, on the live object. The volumes of an adopted pod are not compared with the claim templates.
+ */
+import { Effect, Result } from "effect"
+import { controller as make, type Seen, type Services } from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
+import type { ApiError } from "#impl/client/errors.ts"
+import { availableIn_ms, nextAvailableIn_ms } from "#impl/controller/pod-progress.ts"
+import { ownersOfRevision, Revisions, templateIn } from "#impl/controller/revisions.ts"
+import type { NotYet, Sync } from "#impl/controller/sync.ts"
+import { templateHash } from "#impl/controller/template-hash.ts"
+import { Claims } from "#impl/controllers/stateful-set/claims.ts"
+import {
+  identityLabels, isDesired, isMember, newPod, ordinalOf, podNameLabel, type Revision, revisionOf, startOf, staysCurrent
+} from "#impl/controllers/stateful-set/identity.ts"
+import { keyOf } from "#model/kinds.ts"
+import * as limits from "#model/limits/controllers/stateful-set.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { isOver, isReady } from "#model/objects/pod/phase.ts"
+import type { StatefulSet, StatefulSetStatus } from "#model/objects/stateful-set.ts"
+
+interface OwnParts {
+  /** Builds the pod of a missing ordinal. */
+  readonly podFor: (set: StatefulSet, ordinal: number, current: Revision, update: Revision) => ReturnType<typeof newPod>
+}
+export interface Parts extends framework.Parts, OwnParts {}
+const ownParts: OwnParts = {
+  podFor: (set, ordinal, current, update) => newPod(set, ordinal, staysCurrent(set, ordinal) ? current : update)
+}
+
+type SyncInput = Seen<"statefulsets", "pods", OwnParts>
+/** Succeeds with true if an OrderedReady StatefulSet must not go on to the next pod. */
+type Step = Effect.Effect<boolean, ApiError | NotYet>
+
+const isDeleted = ({ metadata }: Pod): boolean => metadata.deletionTimestamp !== undefined
+const isUp = (pod: Pod): boolean => pod.status.phase === "Running" && isReady(pod)
+const compared = ["replicas", "readyReplicas", "availableReplicas", "currentReplicas", "updatedReplicas",
+  "currentRevision", "updateRevision", "observedGeneration"] as const
+
+/** The pod writes of one sync, once its revisions are known. */
+class Replicas {
+  /** The number of pods that the rolling update deleted in this sync. */
+  replaced = 0
+  readonly #sync: Sync<"statefulsets">
+  readonly #input: SyncInput
+  readonly #claims: Claims
+  readonly #revisions: readonly [current: Revision, update: Revision]
+  readonly #pods: Map<number, Pod>
+  readonly #isOrdered: boolean
+
+  constructor(sync: Sync<"statefulsets">, input: SyncInput, claims: Claims, current: Revision, update: Revision) {
+    this.#sync = sync
+    this.#input = input
+    this.#claims = claims
+    this.#revisions = [current, update]
+    this.#pods = new Map(input.owned.map((pod) => [ordinalOf(pod), pod]))
+    this.#isOrdered = input.object.spec.podManagementPolicy !== "Parallel"
+  }
+
+  get run(): Effect.Effect<void, ApiError | NotYet> {
+    return Effect.gen({ self: this }, function*() {
+      const { object: set, owned } = this.#input
+      const ordinals = Array.from({ length: set.spec.replicas }, (_, i) => startOf(set) + i)
+      if (yield* this.#forAll(ordinals, (ordinal) => this.#keep(ordinal))) return
+      const condemned = owned.filter((pod) => !isDesired(set, ordinalOf(pod)))
+        .sort((a, b) => ordinalOf(b) - ordinalOf(a))
+      yield* this.#forAll(condemned, (pod) => Effect.as(this.#claims.applyRetention(pod), false))
+      const firstUnavailable = condemned.findLast((pod) => !this.#isAvailable(pod))
+      const isWaiting = yield* this.#forAll(condemned, (pod) => isDeleted(pod)
+        || (this.#isOrdered && !this.#isAvailable(pod) && pod !== firstUnavailable) ? Effect.succeed(true)
+        : Effect.as(this.#sync.remove("pods", pod), true))
+      const { rollingUpdate, type } = set.spec.updateStrategy
+      if (!isWaiting && type !== "OnDelete") yield* this.#roll(ordinals.slice(rollingUpdate?.partition ?? 0))
+    })
+  }
+
+  #isAvailable(pod: Pod): boolean {
+    const { object: { spec }, wall_ms } = this.#input
+    return !isDeleted(pod) && availableIn_ms(pod, spec.minReadySeconds, wall_ms) <= 0
+  }
+
+  /** OrderedReady takes the steps one by one until one waits. Parallel takes all, in batches of 1, 2, 4, … */
+  #forAll<T>(items: ReadonlyArray<T>, step: (item: T) => Step): Step {
+    return Effect.gen({ self: this }, function*() {
+      if (this.#isOrdered) {
+        for (const item of items) if (yield* step(item)) return true
+        return false
+      }
+      for (let from = 0, size = 1; from < items.length; from += size, size = Math.min(2 * size, limits.batch_max)) {
+        const results = yield* Effect.forEach(items.slice(from, from + size), (item) => Effect.result(step(item)),
+          { concurrency: "unbounded" })
+        for (const result of results) if (Result.isFailure(result)) return yield* Effect.fail(result.failure)
+      }
+      return false
+    })
+  }
+
+  #keep(ordinal: number): Step {
+    return Effect.gen({ self: this }, function*() {
+      const { object: set, parts } = this.#input
+      const pod = this.#pods.get(ordinal)
+      if (pod === undefined) {
+        if (this.#claims.areStale(ordinal)) return true
+        yield* this.#claims.createMissing(ordinal)
+        this.#sync.acts()
+        const created = yield* this.#sync.make("pods", parts.podFor(set, ordinal, ...this.#revisions))
+        this.#pods.set(ordinal, created)
+        yield* this.#claims.applyRetention(created)
+        return true
+      }
+      if (isOver(pod)) {
+        if (!isDeleted(pod)) yield* this.#sync.remove("pods", pod)
+        return true
+      }
+      const isPending = pod.status.phase === "Pending"
+      if (isPending) yield* this.#claims.createMissing(ordinal)
+      const mustWait = this.#isOrdered && !(isUp(pod) && this.#isAvailable(pod))
+      if (isPending || !mustWait) yield* this.#claims.applyRetention(pod)
+      if (!mustWait && pod.metadata.labels?.[podNameLabel] !== pod.metadata.name) {
+        this.#sync.acts()
+        const labels = { ...identityLabels(set, ordinal), [podNameLabel]: pod.metadata.name }
+        yield* this.#sync.patch("pods", pod, { metadata: { labels, resourceVersion: pod.metadata.resourceVersion } })
+      }
+      return mustWait
+    })
+  }
+
+  /** Deletes the highest pod of another revision, once all pods above it are available. */
+  #roll(ordinals: ReadonlyArray<number>): Effect.Effect<void, ApiError> {
+    for (const ordinal of ordinals.toReversed()) {
+      const pod = this.#pods.get(ordinal)
+      if (pod === undefined) break
+      if (revisionOf(pod) !== this.#revisions[1].name && !isDeleted(pod)) {
+        return Effect.map(this.#sync.remove("pods", pod), () => {
+          this.replaced++
+        })
+      }
+      if (!this.#isAvailable(pod)) break
+    }
+    return Effect.void
+  }
+}
+
+const statusOf = ({ object: { metadata, spec }, owned, wall_ms }: SyncInput, current: string, update: string,
+  replaced: number): StatefulSetStatus => {
+  const countOf = (revision: string): number =>
+    owned.filter((pod) => !isDeleted(pod) && revisionOf(pod) === revision).length
+  const ready = owned.filter(isUp)
+  const counts = { replicas: owned.length, readyReplicas: ready.length, updatedReplicas: countOf(update) }
+  const isComplete = spec.updateStrategy.type === "RollingUpdate"
+    && Object.values(counts).every((count) => count === spec.replicas)
+  return {
+    ...counts, observedGeneration: metadata.generation, updateRevision: update,
+    availableReplicas: ready.filter((pod) => availableIn_ms(pod, spec.minReadySeconds, wall_ms) <= 0).length,
+    currentRevision: isComplete ? update : current,
+    currentReplicas: isComplete ? counts.updatedReplicas : countOf(current) - replaced
+  }
+}
+
+const act = Effect.fnUntraced(function*(sync: Sync<"statefulsets">, input: SyncInput, { client }: Services) {
+  const { object: set, owned, view, wall_ms } = input
+  const { minReadySeconds, revisionHistoryLimit, template } = set.spec
+  const revisions = new Revisions(sync, view, client)
+  yield* revisions.adoptOrphans
+  let { collisionCount = 0 } = set.status
+  let newest = revisions.matching && (yield* revisions.promote(revisions.matching))
+  while (newest === undefined) {
+    const created = yield* revisions.create("controller.kubernetes.io/hash", templateHash(template, collisionCount))
+    if (revisions.matches(created)) newest = created
+    else collisionCount++
+  }
+  const update = { name: newest.metadata.name, template }
+  const found = revisions.all.find(({ metadata }) => metadata.name === set.status.currentRevision)
+  const current = found === undefined ? update : { name: found.metadata.name, template: templateIn(found) ?? template }
+
+  const replicas = new Replicas(sync, input, new Claims(sync, view, client), current, update)
+  const written = yield* Effect.result(set.metadata.deletionTimestamp === undefined ? replicas.run : Effect.void)
+  const status = { ...statusOf(input, current.name, update.name, replicas.replaced), collisionCount }
+  if (compared.some((field) => (status[field] ?? 0) !== (set.status[field] ?? 0))) yield* sync.reportActing(status)
+  const live = new Set([current.name, update.name, ...owned.map(revisionOf)])
+  const history = revisions.all.filter(({ metadata }) => !live.has(metadata.name))
+  if (revisionHistoryLimit >= 0) {
+    yield* revisions.delete(history.slice(0, Math.max(0, history.length - revisionHistoryLimit)))
+  }
+  if (Result.isFailure(written)) return yield* Effect.fail(written.failure)
+  return nextAvailableIn_ms(owned, minReadySeconds, wall_ms)
+})
+
+export const controller = make<"statefulsets", "pods", OwnParts>("statefulset-controller", {
+  queue: "statefulset", of: "statefulsets", owns: "pods", selector: ({ spec }) => spec.selector, isMember,
+  also: {
+    controllerrevisions: ownersOfRevision("statefulsets"),
+    persistentvolumeclaims: ({ metadata: { name, namespace } }, view, change) => change !== "deleted" ? []
+      : [...view.of("statefulsets").values()].filter(({ metadata }) => metadata.namespace === namespace
+        && name.replace(/-\d+$/, "").endsWith(`-${metadata.name}`)).map(keyOf)
+  },
+  workers: limits.workers, isConsistent: true, parts: ownParts, act
+})
