@@ -79,6 +79,9 @@ export class Client extends Context.Service<Client, {
   readonly scale: (
     resource: "deployments" | "replicasets" | "statefulsets", namespace: string, name: string, replicas: number
   ) => Effect.Effect<void, ApiError>
+  readonly getScale: (resource: Resource, namespace: string, name: string) => Effect.Effect<Scale, ApiError>
+  /** Conditional on the Scale's resourceVersion. */
+  readonly updateScale: (resource: Resource, scale: Scale) => Effect.Effect<Scale, ApiError>
   /** Conditional on object.metadata.resourceVersion where that is given. */
   readonly update: <R extends Resource>(
     resource: R, object: GivenObjects[R], options?: { readonly timeout_ms?: number }
@@ -278,6 +281,11 @@ const clientOf = (requests: Requests, disconnect: () => void): Client["Service"]
     namespace, name, object: { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } } })),
   scale: (resource, namespace, name, replicas) => Effect.asVoid(requests.mutate({ verb: "patch", resource,
     subresource: "scale", namespace, name, patch: { spec: { replicas } } })),
+  getScale: (resource, namespace, name) => Effect.map(
+    requests.read({ verb: "get", resource, subresource: "scale", namespace, name }, "object"),
+    (response) => response.object as Scale),
+  updateScale: (resource, object) => requests.mutate({ verb: "update", resource, subresource: "scale",
+    namespace: object.metadata.namespace, name: object.metadata.name, object }) as Effect.Effect<Scale, ApiError>,
   update: (resource, object, options) =>
     requests.written({ verb: "update", resource, ...namespaceAndName(object), object }, options?.timeout_ms),
   updateStatus: (resource, object) =>

@@ -21,6 +21,7 @@ import * as persistentVolume from "#impl/controllers/persistent-volume.ts"
 import * as volumeProtection from "#impl/controllers/volume-protection.ts"
 import * as disruption from "#impl/controllers/disruption.ts"
 import * as garbageCollector from "#impl/controllers/garbage-collector.ts"
+import * as horizontalPodAutoscaler from "#impl/controllers/horizontal-pod-autoscaler.ts"
 import * as job from "#impl/controllers/job.ts"
 import * as namespace from "#impl/controllers/namespace.ts"
 import * as endpointSlice from "#impl/controllers/endpoint-slice.ts"
@@ -84,6 +85,7 @@ export interface Parts {
   readonly podGc?: Partial<podGc.Parts>
   readonly namespace?: Partial<namespace.Parts>
   readonly garbageCollector?: Partial<garbageCollector.Parts>
+  readonly horizontalPodAutoscaler?: Partial<horizontalPodAutoscaler.Parts>
   readonly job?: Partial<job.Parts>
   readonly endpointSlice?: Partial<endpointSlice.Parts>
   readonly nodeIpam?: Partial<nodeIpam.Parts>
@@ -167,6 +169,9 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
   if (hasStorage) {
     controllers.push(persistentVolume.controller(parts.persistentVolume), attachDetach.controller(parts.attachDetach),
       volumeProtection.controller(parts.volumeProtection))
+  }
+  if (topology.resources?.includes("horizontalpodautoscalers") === true) {
+    controllers.push(horizontalPodAutoscaler.controller(world.addMetrics(), parts.horizontalPodAutoscaler))
   }
   const { controllerRequests_per_s: rate_per_s } = topology
   const limitConfig = rate_per_s === undefined ? {} : { rateLimit: { rate_per_s, burst: rate_per_s } }

@@ -10,6 +10,7 @@ import type { Job } from "#model/objects/job.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { Service } from "#model/objects/service.ts"
+import { labelRequirement, labelTerms } from "#model/objects/selector-text.ts"
 import type { Status } from "#model/objects/status.ts"
 
 export interface Selection {
@@ -62,23 +63,7 @@ const terms = (text: string): ReadonlyArray<Term> => text.split(",").filter((par
 const requirement = (term: Term, read: (object: ApiObject) => string | undefined) =>
   (object: ApiObject): boolean => (read(object) === term.value) !== term.negated
 
-type Labels = Readonly<Record<string, string>>
-const labelTerm = /^(!?)\s*([\w./-]+)\s*(?:(==?|!=)\s*([\w.-]*)|\s(in|notin)\s*\(([^()]*)\))?$/
-/**
- * Parses "a=b", "a!=b", "a", "!a", "a in (b,c)" or "a notin (b)"; undefined if it is invalid. Source:
- * labels/selector.go.
- */
-const labelRequirement = (text: string): ((labels: Labels) => boolean) | undefined => {
-  const [found, isAbsent, key = "", operator, value, set, values = ""] = labelTerm.exec(text.trim()) ?? []
-  if (found === undefined || (isAbsent === "!" && (operator ?? set) !== undefined)) return undefined
-  if (operator !== undefined) return (labels) => (labels[key] === value) !== (operator === "!=")
-  if (set === undefined) return (labels) => Object.hasOwn(labels, key) !== (isAbsent === "!")
-  const listed = new Set(values.split(",").map((one) => one.trim()))
-  return (labels) => (Object.hasOwn(labels, key) && listed.has(labels[key]!)) === (set === "in")
-}
-/** Splits at the commas outside parentheses. */
-const labelTerms = (text: string): ReadonlyArray<string> => text === "" ? [] : text.split(/,(?![^(]*\))/)
-const noLabels: Labels = {}
+const noLabels = {}
 
 /** Parses a selection. Returns an error if it is invalid or names a field that the kind does not support. */
 export const parseSelector = (selection: Selection): Selector | { readonly error: Status } => {

@@ -15,6 +15,7 @@ import type { charts } from "#model/controller.ts"
 import type { EventOf } from "#model/events.ts"
 import type { ApiObject, GivenObjects, Objects, Resource } from "#model/kinds.ts"
 import * as limits from "#model/limits/controller.ts"
+import type { Scale } from "#model/objects/scale.ts"
 
 type State = StateOf<(typeof charts)["controller.sync"]>
 type Wrote = Extract<EventOf<"sync">, { readonly type: "sync.wrote" }>
@@ -99,7 +100,7 @@ export class Sync<R extends Resource> {
   }
 
   /** Performs a write and records its outcome. `enters`: the states after success and after failure. */
-  write<A extends ApiObject | void>(
+  write<A extends ApiObject | Scale | void>(
     { uid, ...writing }: Writing, effect: Effect.Effect<A, ApiError>,
     enters: readonly [State, State] = [this.#state, this.#state]
   ): Effect.Effect<A, ApiError> {

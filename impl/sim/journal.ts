@@ -18,6 +18,8 @@ export type GroundTruth = (revision: number, change: StoreChange) => {
 export class Lines {
   /** The number of events emitted so far. */
   written = 0
+  /** Receives each committed change once, with or without a listener. */
+  onCommit: ((change: StoreChange) => void) | undefined
   readonly #kernel: Kernel
   readonly #listen: ((line: Line) => void) | undefined
   readonly #groundTruth: GroundTruth | undefined
@@ -45,6 +47,7 @@ export class Lines {
   committed(revision: number, changes: ReadonlyArray<StoreChange>): void {
     if (revision <= this.#revision) return
     this.#revision = revision
+    if (this.onCommit !== undefined) for (const change of changes) this.onCommit(change)
     if (this.#listen === undefined || this.#groundTruth === undefined) return
     const clock_ms = Math.floor(this.#kernel.now_us / 1_000)
     for (const change of changes) {

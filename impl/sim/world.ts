@@ -11,6 +11,7 @@ import { Faults } from "#impl/sim/faults.ts"
 import { type GroundTruth, Lines } from "#impl/sim/journal.ts"
 import { Kernel, noCause } from "#impl/sim/kernel.ts"
 import { SimMachine, type MachineConfig } from "#impl/sim/machine.ts"
+import { SimMetrics } from "#impl/sim/metrics.ts"
 import { SimNetwork } from "#impl/sim/network.ts"
 import { Fabric } from "#impl/sim/node-network/fabric.ts"
 import type { Program, SimProcess } from "#impl/sim/process.ts"
@@ -62,6 +63,8 @@ export class World {
   readonly processes = new Map<string, SimProcess>()
   /** Errors thrown by the code of processes. A harness should check them, since they are rarely intended. */
   readonly panics: Array<Panic> = []
+  /** Absent unless `addMetrics` was called. */
+  metrics: SimMetrics | undefined
   readonly #surroundings: Surroundings
   readonly #faults: Faults
   readonly #hardware: Partial<HardwareParts>
@@ -117,6 +120,15 @@ export class World {
 
   addBalancer(name: string, backends: ReadonlyArray<string>): void {
     this.#surroundings.network.addBalancer(name, backends)
+  }
+
+  addMetrics(): SimMetrics {
+    const metrics = this.metrics = new SimMetrics({
+      now_ms: () => this.now_ms, isUp: (machine) => this.machines.get(machine)?.isOnline === true,
+      wrote: (reader, event) => this.wrote("run.metrics", reader, event, "served")
+    })
+    this.#surroundings.lines.onCommit = (change) => metrics.committed(change)
+    return metrics
   }
 
   // Execution.

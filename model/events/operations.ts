@@ -14,6 +14,7 @@ import { claimOperations } from "#model/events/operations/claims.ts"
 import { deploymentOperations } from "#model/events/operations/deployments.ts"
 import { dependentCreations } from "#model/events/operations/dependent-create.ts"
 import { jobOperations } from "#model/events/operations/jobs.ts"
+import { loadOperations } from "#model/events/operations/load.ts"
 import { manifestOperations } from "#model/events/operations/manifests.ts"
 import { namespaceOperations } from "#model/events/operations/namespaces.ts"
 import { cordonings } from "#model/events/operations/node-cordon.ts"
@@ -48,7 +49,7 @@ export const Operation = Schema.Union([
   ...cordonings, ...labellings,
   ...taintings, ...nodeCreations, ...zoneOperations, ...namespaceOperations, ...accountDeletions, ...trafficOperations,
   ...jobOperations, ...manifestOperations, ...dependentCreations, ...deploymentOperations, ...serviceCreations,
-  ...serviceChanges,
+  ...serviceChanges, ...loadOperations,
   ...serviceDeletions, ...sliceOperations, ...drainings, ...budgetOperations, ...quotaOperations,
   ...claimOperations, ...settingsOperations, ...replacements
 ])

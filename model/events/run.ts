@@ -29,6 +29,11 @@ export const RunEvent = [
   Schema.Struct({ type: Schema.tag("phase.began"), phase: Schema.Literals(["safety", "core", "healed"]),
     /** The machines whose faults stay in force during this phase. */
     frozen: Schema.Array(Schema.String) }),
+  /** Chart "run.metrics", entity: the HorizontalPodAutoscaler's key. The usage of those of its pods with a sample. */
+  Schema.Struct({ type: Schema.tag("metrics.served"), pods: Schema.Array(Schema.Struct({
+    uid: Schema.String, wall_ms: Schema.Number,
+    containers: Schema.Array(Schema.Struct({ name: Schema.String, cpu_m: Schema.Number, memory_bytes: Schema.Number }))
+  })) }),
   Schema.Struct({ type: Schema.tag("fault.injected"), fault: Fault }),
   Schema.Struct({ type: Schema.tag("fault.ended"), fault: Fault }),
   Schema.Struct({ type: Schema.tag("operation.invoked"), operation: Operation }),

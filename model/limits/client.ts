@@ -18,6 +18,7 @@ export const queueBackoff_max_ms = 1_000_000 // same
 /** For queues with their own rate limiter, by name: the maximum delay, and below the first delay. */
 export const slowestRetry_ms: Readonly<Record<string, number>> = {
   namespace: 60_000, // nsControllerRateLimiter; pkg/controller/namespace/namespace_controller.go, v1.36
+  horizontalpodautoscaler: 15_000, // its sync period; pkg/controller/podautoscaler/rate_limiters.go, v1.36
   job: 60_000, job_orphan_pod: 60_000, // MaxJobApiBackOff; pkg/controller/job/job_controller.go, v1.36
   service_lb: 300_000, // maxRetryDelay; cloud-provider controllers/service/controller.go, v0.36
   "csi-provisioner": 300_000, "csi-deleter": 300_000, "csi-attacher": 300_000 // --retry-interval-max
@@ -25,6 +26,7 @@ export const slowestRetry_ms: Readonly<Record<string, number>> = {
 export const firstRetry_ms: Readonly<Record<string, number>> = {
   job: 1_000, job_orphan_pod: 1_000, // DefaultJobApiBackOff; same
   endpoint_slice: 1_000, // defaultSyncBackOff; pkg/controller/endpointslice/endpointslice_controller.go, v1.36
+  horizontalpodautoscaler: 15_000, // as its slowest retry
   service_lb: 5_000, // minRetryDelay; same
   "csi-provisioner": 1_000, "csi-deleter": 1_000, "csi-attacher": 1_000 // --retry-interval-start
 }

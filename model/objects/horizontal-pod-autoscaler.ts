@@ -1,8 +1,13 @@
-/** The type and validation of a stored HorizontalPodAutoscaler. */
-import type { Causes } from "#model/objects/causes.ts"
+/**
+ * The type, defaults and validation of a stored HorizontalPodAutoscaler.
+ * Source: kubernetes apis/autoscaling/v2/defaults.go, apis/autoscaling/validation, v1.36.
+ * Deviates: Of a HorizontalPodAutoscaler's Pods, Object and External metrics only the presence is validated.
+ */
+import { type Causes, forbidden, invalidValue, notNegative, oneOf, positive, required } from "#model/objects/causes.ts"
 import type { NamespacedMeta, Replace, Schemas, With } from "#model/objects/metadata.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
+import { quantity } from "#model/objects/quantity.ts"
 
 export type GivenHorizontalPodAutoscaler = Schemas["io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler"]
 export type HorizontalPodAutoscaler = Replace<With<GivenHorizontalPodAutoscaler, "spec" | "status">, {
@@ -13,9 +18,89 @@ export type HorizontalPodAutoscaler = Replace<With<GivenHorizontalPodAutoscaler,
 
 export const guaranteedHorizontalPodAutoscaler: ReadonlyArray<string> = ["metadata.namespace", "spec", "status"]
 
-export const validateHorizontalPodAutoscaler = ({ metadata }: HorizontalPodAutoscaler): Causes =>
-  validateMeta(metadata, true, dnsSubdomain)
+export type MetricSpec = Schemas["io.k8s.api.autoscaling.v2.MetricSpec"]
+export type MetricStatus = Schemas["io.k8s.api.autoscaling.v2.MetricStatus"]
+export type ScalingRules = Schemas["io.k8s.api.autoscaling.v2.HPAScalingRules"]
+type Spec = HorizontalPodAutoscaler["spec"]
+
+export const period_max_s = 1_800
+export const stabilization_max_s = 3_600
+
+const cpuMetric: MetricSpec =
+  { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 80 } } }
+const byAll = { type: "Percent", value: 100, periodSeconds: 15 }
+const scaleUp: ScalingRules = { stabilizationWindowSeconds: 0, selectPolicy: "Max",
+  policies: [{ type: "Pods", value: 4, periodSeconds: 15 }, byAll] }
+const scaleDown: ScalingRules = { selectPolicy: "Max", policies: [byAll] }
+
+export const defaultHorizontalPodAutoscaler = (given: HorizontalPodAutoscaler): HorizontalPodAutoscaler => {
+  const { behavior } = given.spec
+  return { ...given, spec: { minReplicas: 1, metrics: [cpuMetric], ...given.spec, ...behavior && { behavior: {
+    scaleUp: { ...scaleUp, ...behavior.scaleUp }, scaleDown: { ...scaleDown, ...behavior.scaleDown } } } } }
+}
+
+const inRange = (field: string, value: number, least: 0 | 1, most = Infinity): Causes =>
+  value < least ? [invalidValue(field, value, `must be greater than ${least === 0 ? "or equal to " : ""}zero`)]
+    : value > most ? [invalidValue(field, value, `must be less than or equal to ${most}`)] : []
+
+const validateRules = (field: string, rules: ScalingRules = {}): Causes => [
+  ...inRange(`${field}.stabilizationWindowSeconds`, rules.stabilizationWindowSeconds ?? 0, 0, stabilization_max_s),
+  ...oneOf(`${field}.selectPolicy`, rules.selectPolicy, ["Disabled", "Max", "Min"]),
+  ...(rules.policies ?? []).flatMap(({ periodSeconds, type, value }, i) => [
+    ...oneOf(`${field}.policies[${i}].type`, type, ["Percent", "Pods"]),
+    ...inRange(`${field}.policies[${i}].value`, value, 1),
+    ...inRange(`${field}.policies[${i}].periodSeconds`, periodSeconds, 1, period_max_s)]),
+  ...notNegative(`${field}.tolerance`, quantity(rules.tolerance ?? "0"))
+]
+
+const validateResource = (field: string, { name, target }: NonNullable<MetricSpec["resource"]>): Causes => {
+  const { averageUtilization, averageValue, type } = target
+  return [
+    ...name === "" ? [required(`${field}.name`, "must specify a resource name")] : [],
+    ...["Utilization", "Value", "AverageValue"].includes(type) ? []
+      : [invalidValue(`${field}.target.type`, type, "must be either Utilization, Value, or AverageValue")],
+    ...quantity(averageValue ?? "1") > 0 ? []
+      : [invalidValue(`${field}.target.averageValue`, averageValue, "must be positive")],
+    ...positive(`${field}.target.averageUtilization`, averageUtilization),
+    ...(averageUtilization ?? averageValue) !== undefined ? []
+      : [required(`${field}.target.averageUtilization`, "must set either a target raw value or a target utilization")],
+    ...averageUtilization === undefined || averageValue === undefined ? []
+      : [forbidden(`${field}.target.averageValue`, "may not set both a target raw value and a target utilization")]
+  ]
+}
+
+const sources = { ContainerResource: "containerResource", External: "external", Object: "object", Pods: "pods",
+  Resource: "resource" } as const
+const validateMetric = (metric: MetricSpec, i: number): Causes => [
+  ...oneOf(`spec.metrics[${i}].type`, metric.type, Object.keys(sources)),
+  ...Object.entries(sources).flatMap(([type, key]) => {
+    const field = `spec.metrics[${i}].${key}`
+    if (metric[key] === undefined) {
+      return type === metric.type ? [required(field, "must populate information for the given metric source")] : []
+    }
+    if (type !== metric.type) return [forbidden(field, "must populate the given metric source only")]
+    return key === "resource" || key === "containerResource" ? validateResource(field, metric[key]) : []
+  })
+]
+
+const validateSpec = ({ behavior, maxReplicas, metrics = [], minReplicas = 1, scaleTargetRef }: Spec): Causes => [
+  ...minReplicas < 1 ? [invalidValue("spec.minReplicas", minReplicas, "must be greater than or equal to 1")] : [],
+  ...maxReplicas === 0 ? [required("spec.maxReplicas", "must be set and greater than 0")] : [],
+  ...maxReplicas >= minReplicas ? []
+    : [invalidValue("spec.maxReplicas", maxReplicas, "must be greater than or equal to `minReplicas`")],
+  ...(["kind", "name"] as const).flatMap((key) => scaleTargetRef[key] ? [] : [required(`spec.scaleTargetRef.${key}`)]),
+  ...scaleTargetRef.apiVersion?.includes("/") === true || scaleTargetRef.kind === "ReplicationController" ? []
+    : [invalidValue("spec.scaleTargetRef.apiVersion", scaleTargetRef.apiVersion ?? "",
+      "apiVersion must specify API group")],
+  ...metrics.flatMap(validateMetric), ...validateRules("spec.behavior.scaleUp", behavior?.scaleUp),
+  ...validateRules("spec.behavior.scaleDown", behavior?.scaleDown)
+]
+
+export const validateHorizontalPodAutoscaler = ({ metadata, spec }: HorizontalPodAutoscaler): Causes =>
+  [...validateMeta(metadata, true, dnsSubdomain), ...validateSpec(spec)]
 
 export const validateHorizontalPodAutoscalerUpdate = (
-  { metadata }: HorizontalPodAutoscaler, existing: HorizontalPodAutoscaler
-): Causes => validateMetaUpdate(metadata, existing.metadata)
+  { metadata, spec, status }: HorizontalPodAutoscaler, existing: HorizontalPodAutoscaler
+): Causes => [...validateMetaUpdate(metadata, existing.metadata), ...validateSpec(spec),
+  ...notNegative("status.currentReplicas", status.currentReplicas),
+  ...notNegative("status.desiredReplicas", status.desiredReplicas)]

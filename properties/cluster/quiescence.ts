@@ -64,7 +64,8 @@ export const changesByItself = (spec: PodSpec, pod?: Pod): boolean =>
       state.waiting?.reason === "ErrImageNeverPull")
 
 /** The resources whose status or content reflects pods. */
-const reflectsPods: ReadonlySet<string> = new Set(["deployments", "jobs", "endpointslices", "poddisruptionbudgets"])
+const reflectsPods: ReadonlySet<string> =
+  new Set(["deployments", "jobs", "horizontalpodautoscalers", "endpointslices", "poddisruptionbudgets"])
 
 
 const sameBut = (a: PodCondition, b: PodCondition | undefined): boolean =>

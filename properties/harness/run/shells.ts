@@ -28,6 +28,7 @@ export class Shells {
 
   readonly port: Shell["Service"] = {
     resolve: (name) => this.#services.get(name),
+    setLoad: (load) => this.#world.metrics?.setLoad(load),
     addressOf: (node) => this.#networkOf(node).ip,
     writeManifests: (node, change) => this.#world.machines.get(node)!.disk.place(manifestsFile, (records) =>
       change(records.map(({ data }) => data as Manifest)).map((data) => ({ data, checksum: 0 }))),

@@ -14,6 +14,8 @@ export type Place = Pick<OperationOf<"traffic.send">, "from" | "node">
 export class Shell extends Context.Service<Shell, {
   /** "<namespace>/<name>" */
   readonly resolve: (service: string) => Service | undefined
+  /** Has no effect in a cluster that serves no HorizontalPodAutoscalers. */
+  readonly setLoad: (load: OperationOf<"load.set">) => void
   readonly addressOf: (node: string) => string
   /** Edits a node's static pod manifests, as over ssh. Returns false if the node's disk rejects the write. */
   readonly writeManifests: (node: string, change: (all: ReadonlyArray<Manifest>) => ReadonlyArray<Manifest>) => boolean

@@ -8,6 +8,7 @@ import { claimOperation } from "#properties/harness/generators/operations/claims
 import { deploymentOperation } from "#properties/harness/generators/operations/deployments.ts"
 import { dependentCreation } from "#properties/harness/generators/operations/dependent-create.ts"
 import { jobOperation } from "#properties/harness/generators/operations/jobs.ts"
+import { loadOperation } from "#properties/harness/generators/operations/load.ts"
 import { manifestOperation } from "#properties/harness/generators/operations/static-pods.ts"
 import { namespaceOperation } from "#properties/harness/generators/operations/namespaces.ts"
 import { cordoning } from "#properties/harness/generators/operations/node-cordon.ts"
@@ -40,7 +41,7 @@ import { zoneOperation } from "#properties/harness/generators/operations/zone.ts
 export const operationKinds: OperationKinds = {
   ...replicaSetCreation, ...replicaSetChange, ...replicaSetDeletion, ...finalization, ...podCreation, ...podDeletion,
   ...manifestOperation, ...podDebugging, ...podLabelling, ...podUngating, ...readinessGateOperation, ...podInterception,
-    ...reading,
+  ...reading, ...loadOperation,
   ...cordoning, ...tainting, ...labelling, ...nodeCreation,
   ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,

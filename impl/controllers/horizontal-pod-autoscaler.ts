@@ -1,0 +1,182 @@
+/**
+ * horizontal-pod-autoscaler: every 15 s, sets a workload's replicas from its pods' resource metrics.
+ *
+ * Source: pkg/controller/podautoscaler/horizontal.go reconcileAutoscaler, v1.36.
+ * Deviates: A HorizontalPodAutoscaler that is recreated under its name between two syncs starts without the past
+ * recommendations, which Kubernetes keeps by name. It cannot scale a custom resource.
+ */
+import { Effect, Result } from "effect"
+import { type ApiError, messageOf } from "#impl/client/errors.ts"
+import { controller as make, type Seen, type Services } from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
+import type { Sync } from "#impl/controller/sync.ts"
+import { Past } from "#impl/controllers/horizontal-pod-autoscaler/behavior.ts"
+import { recommend } from "#impl/controllers/horizontal-pod-autoscaler/recommendation.ts"
+import type { Controller } from "#impl/ports/controllers.ts"
+import type { Metrics } from "#impl/ports/metrics.ts"
+import { keyOf, kinds, type Resource, typedResources } from "#model/kinds.ts"
+import { scaleAttempts, syncPeriod_ms, workers } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
+import { withCondition } from "#model/objects/conditions.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { HorizontalPodAutoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
+import type { Scale } from "#model/objects/scale.ts"
+import { parseLabelSelector } from "#model/objects/selector-text.ts"
+import { timeOf } from "#model/objects/time.ts"
+
+export interface Parts extends framework.Parts {
+  readonly recommend: typeof recommend
+}
+type OwnParts = Pick<Parts, "recommend">
+/** The memory is by uid. */
+type Input = Seen<"horizontalpodautoscalers", never, OwnParts, Map<string, Past>>
+
+const messages = {
+  SucceededGetScale: "the HPA controller was able to get the target's current scale",
+  ScalingDisabled: "scaling is disabled since the replica count of the target is zero",
+  ReadyForNewScale: "recommended size matches current size",
+  ScaleUpStabilized: "recent recommendations were lower than current one, applying the lowest recent recommendation",
+  ScaleDownStabilized:
+    "recent recommendations were higher than current one, applying the highest recent recommendation",
+  ScaleUpLimit: "the desired replica count is increasing faster than the maximum scale rate",
+  ScaleDownLimit: "the desired replica count is decreasing faster than the maximum scale rate",
+  TooManyReplicas: "the desired replica count is more than the maximum replica count",
+  TooFewReplicas: "the desired replica count is less than the minimum replica count",
+  DesiredWithinRange: "the desired count is within the acceptable range"
+} as Readonly<Record<string, string>>
+
+/** One sync, and the status that it builds. */
+class Reconciliation {
+  status: HorizontalPodAutoscaler["status"]
+  readonly #sync: Sync<"horizontalpodautoscalers">
+  readonly #input: Input
+  readonly #on: Services
+  readonly #metrics: Metrics
+
+  constructor(sync: Sync<"horizontalpodautoscalers">, input: Input, on: Services, metrics: Metrics) {
+    this.status = input.object.status
+    this.#sync = sync
+    this.#input = input
+    this.#on = on
+    this.#metrics = metrics
+  }
+
+  /** Returns the error of a failed write to the scale. */
+  run(): Effect.Effect<ApiError | undefined> {
+    return Effect.gen({ self: this }, function*() {
+      const { memory, object: { metadata: { namespace, uid }, spec } } = this.#input
+      const { client, process } = this.#on
+      const { apiVersion = "", kind, name } = spec.scaleTargetRef
+      const group = apiVersion.includes("/") ? apiVersion.split("/")[0] : ""
+      const resource = typedResources.find((one) => kinds[one].group === group && kinds[one].kind === kind)
+      const read = resource === undefined ? Result.fail(`no matches for kind "${kind}" in group "${group}"`)
+        : yield* Effect.result(Effect.mapError(client.getScale(resource, namespace, name), messageOf))
+      if (Result.isFailure(read)) {
+        return this.#set("AbleToScale", false, "FailedGetScale",
+          `the HPA controller was unable to get the target's current scale: ${read.failure}`)
+      }
+      this.#set("AbleToScale", true, "SucceededGetScale")
+      const current = read.success.spec.replicas ?? 0
+      const past = memory.get(uid) ?? new Past(process.monotonic_ms(), current)
+      memory.set(uid, past)
+      const { currentMetrics: _metrics, currentReplicas: _replicas, ...rest } = this.status
+      this.status = current === 0 ? rest : { ...rest, currentReplicas: current }
+      const desired = this.#desired(read.success, current, past)
+      if (desired === undefined) return undefined
+      if (desired !== current) {
+        const written = yield* Effect.result(this.#rescale(resource!, read.success, desired))
+        if (Result.isFailure(written)) {
+          this.#set("AbleToScale", false, "FailedUpdateScale",
+            `the HPA controller was unable to update the target scale: ${messageOf(written.failure)}`)
+          return written.failure
+        }
+        this.#set("AbleToScale", true, "SucceededRescale",
+          `the HPA controller was able to update the target scale to ${desired}`)
+        if (spec.behavior !== undefined) past.scaled(process.monotonic_ms(), desired - current)
+        this.status = { ...this.status, lastScaleTime: timeOf(process.wall_ms()) }
+      }
+      this.status = { ...this.status, desiredReplicas: desired }
+      return undefined
+    })
+  }
+
+  /** Undefined if the metrics allow no decision. */
+  #desired(scale: Scale, current: number, past: Past): number | undefined {
+    const { spec } = this.#input.object
+    const { maxReplicas, minReplicas = 1 } = spec
+    if (current === 0) return this.#set("ScalingActive", false, "ScalingDisabled") ?? 0
+    if (current > maxReplicas) return maxReplicas
+    if (current < minReplicas) return minReplicas
+    past.selector = scale.status.selector
+    const recommended = this.#recommended(scale.status.selector ?? "", current)
+    if (recommended === undefined) return undefined
+    const now_ms = this.#on.process.monotonic_ms()
+    const stabilized = past.stabilize(spec, now_ms, current, recommended)
+    this.#set("AbleToScale", true, stabilized === recommended ? "ReadyForNewScale"
+      : stabilized < recommended ? "ScaleUpStabilized" : "ScaleDownStabilized")
+    const { reason, replicas } = past.limit(spec, now_ms, current, stabilized)
+    this.#set("ScalingLimited", replicas !== stabilized, reason)
+    return replicas
+  }
+
+  /** The highest recommendation. If some metrics fail, the others may scale up but not down. */
+  #recommended(selector: string, current: number): number | undefined {
+    const { memory, object: { metadata: { namespace }, spec }, parts, view } = this.#input
+    const isMatch = parseLabelSelector(selector)
+    const pods = [...view.of("pods").values()]
+      .filter(({ metadata }) => metadata.namespace === namespace && isMatch(metadata.labels ?? {}))
+    const rivals = [...view.of("horizontalpodautoscalers").values()].filter(({ metadata }) => {
+      const other = metadata.namespace === namespace ? memory.get(metadata.uid)?.selector : undefined
+      return other !== undefined && pods.some((pod) => parseLabelSelector(other)(pod.metadata.labels ?? {}))
+    })
+    if (rivals.length > 1) {
+      return this.#set("ScalingActive", false, "AmbiguousSelector",
+        `pods by selector ${selector} are controlled by multiple HPAs: [${rivals.map(keyOf).join(" ")}]`)
+    }
+    const samples = this.#metrics.of(this.#sync.key, pods.map(({ metadata }) => metadata.uid))
+    const observed = { spec, current, pods, samples, wall_ms: this.#on.process.wall_ms() }
+    const results = (spec.metrics ?? []).map((metric) => parts.recommend(metric, observed))
+    this.status = { ...this.status, currentMetrics: results.map((one) => "status" in one ? one.status : { type: "" }) }
+    const failure = results.find((one) => "error" in one)
+    const [best] = results.filter((one) => "status" in one).toSorted((a, b) => b.replicas - a.replicas)
+    if (failure !== undefined && (best === undefined || best.replicas < current)) {
+      return this.#set("ScalingActive", false, failure.reason,
+        `the HPA was unable to compute the replica count: ${failure.error}`)
+    }
+    this.#set("ScalingActive", true, "ValidMetricFound",
+      `the HPA was able to successfully calculate a replica count from ${best?.from}`)
+    return best?.replicas
+  }
+
+  #rescale(resource: Resource, scale: Scale, replicas: number, attempt = 1): Effect.Effect<unknown, ApiError> {
+    const { client } = this.#on
+    const { name, namespace, uid } = scale.metadata
+    this.#sync.acts()
+    return this.#sync.write({ verb: "update", resource, subresource: "scale", uid },
+      client.updateScale(resource, { ...scale, spec: { replicas } })).pipe(
+      Effect.catchTag("Conflict", (conflict) => attempt >= scaleAttempts ? Effect.fail(conflict)
+        : Effect.flatMap(client.getScale(resource, namespace, name), (latest) =>
+          this.#rescale(resource, latest, replicas, attempt + 1))))
+  }
+
+  #set(type: string, isTrue: boolean, reason: string, message = messages[reason]!): undefined {
+    const lastTransitionTime = timeOf(this.#on.process.wall_ms())
+    this.status = { ...this.status, conditions: withCondition(this.status.conditions ?? [],
+      { type, status: isTrue ? "True" : "False", lastTransitionTime, reason, message }) }
+  }
+}
+
+export const controller = (metrics: Metrics, replaced?: Partial<Parts>): Controller =>
+  make<"horizontalpodautoscalers", never, OwnParts, Map<string, Past>>("horizontal-pod-autoscaler-controller", {
+    queue: "horizontalpodautoscaler", of: "horizontalpodautoscalers", workers, also: { pods: () => [] },
+    delay_ms: syncPeriod_ms, limiter: { first_ms: syncPeriod_ms, max_ms: syncPeriod_ms },
+    parts: { recommend }, memory: () => new Map(),
+    act: (sync, input, on) => Effect.gen(function*() {
+      const reconciliation = new Reconciliation(sync, input, on, metrics)
+      const failure = yield* reconciliation.run()
+      if (!equal(reconciliation.status, input.object.status)) {
+        sync.acts()
+        yield* sync.put(reconciliation.status)
+      }
+      return failure === undefined ? syncPeriod_ms : yield* Effect.fail(failure)
+    })
+  })(replaced)
