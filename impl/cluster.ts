@@ -19,6 +19,7 @@ import * as deployment from "#impl/controllers/deployment.ts"
 import * as attachDetach from "#impl/controllers/attach-detach.ts"
 import * as persistentVolume from "#impl/controllers/persistent-volume.ts"
 import * as volumeProtection from "#impl/controllers/volume-protection.ts"
+import * as cronJob from "#impl/controllers/cron-job.ts"
 import * as disruption from "#impl/controllers/disruption.ts"
 import * as garbageCollector from "#impl/controllers/garbage-collector.ts"
 import * as horizontalPodAutoscaler from "#impl/controllers/horizontal-pod-autoscaler.ts"
@@ -86,6 +87,7 @@ export interface Parts {
   readonly namespace?: Partial<namespace.Parts>
   readonly garbageCollector?: Partial<garbageCollector.Parts>
   readonly horizontalPodAutoscaler?: Partial<horizontalPodAutoscaler.Parts>
+  readonly cronJob?: Partial<cronJob.Parts>
   readonly job?: Partial<job.Parts>
   readonly endpointSlice?: Partial<endpointSlice.Parts>
   readonly nodeIpam?: Partial<nodeIpam.Parts>
@@ -170,6 +172,7 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
     controllers.push(persistentVolume.controller(parts.persistentVolume), attachDetach.controller(parts.attachDetach),
       volumeProtection.controller(parts.volumeProtection))
   }
+  if (topology.resources?.includes("cronjobs") === true) controllers.push(cronJob.controller(parts.cronJob))
   if (topology.resources?.includes("horizontalpodautoscalers") === true) {
     controllers.push(horizontalPodAutoscaler.controller(world.addMetrics(), parts.horizontalPodAutoscaler))
   }

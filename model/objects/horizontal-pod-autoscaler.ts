@@ -50,7 +50,7 @@ const validateRules = (field: string, rules: ScalingRules = {}): Causes => [
     ...oneOf(`${field}.policies[${i}].type`, type, ["Percent", "Pods"]),
     ...inRange(`${field}.policies[${i}].value`, value, 1),
     ...inRange(`${field}.policies[${i}].periodSeconds`, periodSeconds, 1, period_max_s)]),
-  ...notNegative(`${field}.tolerance`, quantity(rules.tolerance ?? "0"))
+  ...notNegative(`${field}.tolerance`, quantity(`${rules.tolerance ?? 0}`))
 ]
 
 const validateResource = (field: string, { name, target }: NonNullable<MetricSpec["resource"]>): Causes => {
@@ -59,7 +59,7 @@ const validateResource = (field: string, { name, target }: NonNullable<MetricSpe
     ...name === "" ? [required(`${field}.name`, "must specify a resource name")] : [],
     ...["Utilization", "Value", "AverageValue"].includes(type) ? []
       : [invalidValue(`${field}.target.type`, type, "must be either Utilization, Value, or AverageValue")],
-    ...quantity(averageValue ?? "1") > 0 ? []
+    ...quantity(`${averageValue ?? 1}`) > 0 ? []
       : [invalidValue(`${field}.target.averageValue`, averageValue, "must be positive")],
     ...positive(`${field}.target.averageUtilization`, averageUtilization),
     ...(averageUtilization ?? averageValue) !== undefined ? []

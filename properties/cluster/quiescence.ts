@@ -5,6 +5,7 @@
  * 100 s in a large zone); a container that exits, crashes or cannot be pulled, and the resulting backoff cycle; and
  * memory pressure that comes and goes with the pods that cause it.
  */
+import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
 import { evictionSoft_bytes, pressureTransitionPeriod_ms } from "#model/limits/kubelet.ts"
@@ -118,12 +119,19 @@ class MemoryUsers {
   }
 }
 
+/** True for a change to a CronJob or one of its Jobs, which go on for as long as the schedule does. */
+const isScheduled = (line: Line): boolean => {
+  const job = committed(line, "jobs")
+  return job === undefined ? committed(line, "cronjobs") !== undefined : controllerOf(job.object)?.kind === "CronJob"
+}
+
 const becomesQuiescent = () => {
   let now_ms = 0
   let exemptUntil_ms = -1
   let last: { readonly at_ms: number; readonly what: string } | undefined
   const selfChanging = new Set<string>()
   const memoryUsers = new MemoryUsers()
+  const scheduledJobs = new Set<string>()
   let hasGroups = false
   const isExempt = (line: Line): boolean => {
     const node = committed(line, "nodes")
@@ -133,6 +141,10 @@ const becomesQuiescent = () => {
       return node.type === "object.updated" &&
         (isHeartbeat(node.previous, node.object) || isTainting(node.previous, node.object)
           || memoryUsers.explains(node.previous, node.object, line.at_ms))
+    }
+    if (isScheduled(line)) {
+      scheduledJobs.add(line.entity)
+      return true
     }
     const set = committed(line, "replicasets")
     if (set !== undefined && changesByItself(set.object.spec.template.spec)) return true
@@ -144,7 +156,8 @@ const becomesQuiescent = () => {
   }
   const isSelfChanging = ({ object, type }: Committed<"pods">, at_ms: number): boolean => {
     const { uid } = object.metadata
-    if (!changesByItself(object.spec, object) && !selfChanging.has(uid)) return false
+    const isOfSchedule = scheduledJobs.has(controllerOf(object)?.uid ?? "")
+    if (!isOfSchedule && !changesByItself(object.spec, object) && !selfChanging.has(uid)) return false
     if (type === "object.deleted") selfChanging.delete(uid)
     else selfChanging.add(uid)
     if (isOver(object)) exemptUntil_ms = at_ms + consequence_ms

@@ -60,7 +60,7 @@ const requestOf = ({ container, name }: Source, { metadata, spec }: Pod): number
 
 const isTolerated = ({ spec: { behavior } }: Observed, ratio: number): boolean => {
   const [down, up] = [behavior?.scaleDown?.tolerance, behavior?.scaleUp?.tolerance]
-    .map((given) => given === undefined ? limits.tolerance : quantity(given))
+    .map((given) => given === undefined ? limits.tolerance : quantity(`${given}`))
   return 1 - down! <= ratio && ratio <= 1 + up!
 }
 
@@ -80,7 +80,7 @@ const ofResource = (source: Source, observed: Observed) => {
   const level = (usage: Usage): number =>
     isRaw ? average(usage) : Math.floor(100 * sum(usage.values()) / sum([...usage.keys()].map(request)))
   if (!Number.isFinite(level(ready))) return "no metrics returned matched known pods"
-  const target = isRaw ? amount(name, averageValue) : averageUtilization!
+  const target = isRaw ? amount(name, `${averageValue}`) : averageUtilization!
   const ratio = level(ready) / target
   // Pods without a usable sample are assumed to work against the change.
   const usage = new Map(ready)

@@ -102,7 +102,7 @@ const validateRestarts = ({ podFailurePolicy, template }: JobSpec): Causes => {
 const natural = ["parallelism", "completions", "activeDeadlineSeconds", "backoffLimit", "ttlSecondsAfterFinished",
   "backoffLimitPerIndex", "maxFailedIndexes"] as const
 
-const validateSpec = (spec: JobSpec): Causes => {
+export const validateJobSpec = (spec: JobSpec): Causes => {
   const { backoffLimitPerIndex, completions = 0, managedBy, maxFailedIndexes, podFailurePolicy, successPolicy } = spec
   return [
     ...natural.flatMap((name) => notNegative(`spec.${name}`, spec[name])),
@@ -131,7 +131,7 @@ export const validateJob = (job: Job): Causes => {
   const meta = labels === spec.template.metadata.labels ? unlabelled : metadata
   const hostname = `${metadata.name}-${(spec.completions ?? 0) - 1}`
   return [
-    ...validateMeta(meta, true, dnsSubdomain), ...validateGenerated(job), ...validateSpec(spec),
+    ...validateMeta(meta, true, dnsSubdomain), ...validateGenerated(job), ...validateJobSpec(spec),
     ...(isIndexed(job) && (spec.completions ?? 0) > 0 && dnsLabel(hostname).length > 0 ? [invalidValue("metadata.name",
       metadata.name, `will not able to create pod with invalid DNS label: ${hostname}`)] : [])
   ]
@@ -182,7 +182,7 @@ export const validateJobUpdate = (job: Job, existing: Job): Causes => {
     equal(spec[name], existing.spec[name]) ? [] : [invalidValue(`spec.${name}`, spec[name], immutable)]
   const { completions, parallelism } = spec
   return [
-    ...validateJob(job), ...validateMetaUpdate(job.metadata, existing.metadata), ...validateSpec(spec),
+    ...validateJob(job), ...validateMetaUpdate(job.metadata, existing.metadata), ...validateJobSpec(spec),
     ...(!isIndexed(job) ? isFixed("completions") : completions === undefined || completions === parallelism
       || completions === existing.spec.completions ? []
       : [invalidValue("spec.completions", completions, "can only be modified in tandem with spec.parallelism")]),

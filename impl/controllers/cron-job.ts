@@ -1,0 +1,145 @@
+/**
+ * cron-job: creates a Job for the latest scheduled time that has passed, and deletes old finished Jobs.
+ *
+ * Source: pkg/controller/cronjob/cronjob_controllerv2.go, utils.go, v1.36.
+ * Deviates: The CronJob controller finds its Jobs by the owner's uid, not its name; retries a failed deletion of an old
+ * Job; syncs at once when a schedule changes; and annotates a Job with its scheduled time in UTC.
+ */
+import { Effect, Result } from "effect"
+import type { ApiError } from "#impl/client/errors.ts"
+import { controller as make, controllerOf, ownerReference, type Seen, type Services } from "#impl/controller.ts"
+import type * as framework from "#impl/controller.ts"
+import type { Sync } from "#impl/controller/sync.ts"
+import { scheduleDelay_ms, workers } from "#model/limits/controllers/cron-job.ts"
+import { hasCondition } from "#model/objects/conditions.ts"
+import { type CronJob, scheduledAnnotation } from "#model/objects/cron-job.ts"
+import { type Schedule, scheduleOf } from "#model/objects/cron-schedule.ts"
+import { equal } from "#model/objects/equality.ts"
+import { isFinished, type Job } from "#model/objects/job.ts"
+import { millisOf, timeOf } from "#model/objects/time.ts"
+
+export interface Parts extends framework.Parts {
+  /** The Job to record as active when its name is taken: an earlier sync may have failed to write the status. */
+  readonly existing: (read: Effect.Effect<Job, ApiError>) => Effect.Effect<Job | undefined, ApiError>
+}
+type OwnParts = Pick<Parts, "existing">
+type Input = Seen<"cronjobs", "jobs", OwnParts>
+type Step<A = void> = Effect.Effect<A, ApiError>
+
+/** The latest scheduled time after `from_ms` that has passed. It looks back in doubling steps, as many may have. */
+const latest = (next: Schedule, from_ms: number, now_ms: number): number | undefined => {
+  const first_ms = next(from_ms)
+  if (first_ms > now_ms) return undefined
+  const period_ms = next(first_ms) - first_ms
+  let at_ms = Infinity
+  for (let back = 1; at_ms > now_ms; back *= 2) {
+    const skipped = Math.floor((now_ms - first_ms) / period_ms) - back
+    at_ms = skipped < 0 ? first_ms : next(first_ms + skipped * period_ms)
+  }
+  while (next(at_ms) <= now_ms) at_ms = next(at_ms)
+  return at_ms
+}
+
+const started_ms = ({ status }: Job): number => status.startTime ? millisOf(status.startTime) : Number.MAX_VALUE
+const beyondLimit = (jobs: ReadonlyArray<Job>, outcome: string, limit = Infinity): ReadonlyArray<Job> => jobs
+  .filter(({ status }) => hasCondition(status, outcome))
+  .toSorted((a, b) => started_ms(b) - started_ms(a) || (a.metadata.name < b.metadata.name ? 1 : -1)).slice(limit)
+
+/** One sync, and the status that it builds. */
+class Reconciliation {
+  status: CronJob["status"]
+  readonly #sync: Sync<"cronjobs">
+  readonly #input: Input
+  readonly #client: Services["client"]
+
+  constructor(sync: Sync<"cronjobs">, input: Input, { client }: Services) {
+    this.status = input.object.status
+    this.#sync = sync
+    this.#input = input
+    this.#client = client
+  }
+
+  /** Returns the delay until the next scheduled time. */
+  run(): Step<number | undefined> {
+    return Effect.gen({ self: this }, function*() {
+      const { object: { metadata, spec }, wall_ms } = this.#input
+      yield* this.#tidy()
+      const next = scheduleOf(spec.schedule, spec.timeZone)
+      if (metadata.deletionTimestamp !== undefined || spec.suspend === true || typeof next === "string") return
+      const last_ms = millisOf(this.status.lastScheduleTime ?? metadata.creationTimestamp)
+      const deadline_ms = wall_ms - 1_000 * (spec.startingDeadlineSeconds ?? Infinity)
+      const due_ms = latest(next, Math.max(last_ms, deadline_ms), wall_ms)
+      if (due_ms !== undefined) yield* this.#start(due_ms)
+      const next_ms = next(latest(next, last_ms, wall_ms) ?? last_ms)
+      return next_ms === Infinity ? undefined : next_ms + scheduleDelay_ms - wall_ms
+    })
+  }
+
+  /** Drops finished and missing Jobs from the status, and deletes those beyond the history limits. */
+  #tidy(): Step {
+    return Effect.gen({ self: this }, function*() {
+      const { object: { spec }, owned } = this.#input
+      for (const { metadata, status } of owned.filter(isFinished)) {
+        this.#forget(metadata.uid)
+        const { completionTime } = status
+        if (completionTime && completionTime > (this.status.lastSuccessfulTime ?? "")) {
+          this.status = { ...this.status, lastSuccessfulTime: completionTime }
+        }
+      }
+      for (const job of [...beyondLimit(owned, "Complete", spec.successfulJobsHistoryLimit),
+        ...beyondLimit(owned, "Failed", spec.failedJobsHistoryLimit)]) yield* this.#delete(job.metadata)
+      for (const { name = "", namespace = "", uid } of this.status.active ?? []) {
+        if (owned.some(({ metadata }) => metadata.uid === uid)) continue
+        yield* Effect.catchTag(this.#client.get("jobs", namespace, name), "NotFound", () =>
+          Effect.sync(() => this.#forget(uid)))
+      }
+    })
+  }
+
+  #start(due_ms: number): Step {
+    return Effect.gen({ self: this }, function*() {
+      const { object, parts } = this.#input
+      const { metadata: { namespace, uid }, spec: { concurrencyPolicy, jobTemplate } } = object
+      const name = `${object.metadata.name}-${Math.floor(due_ms / 60_000)}`
+      const { active = [] } = this.status
+      if (active.some((one) => one.name === name) || (concurrencyPolicy === "Forbid" && active.length > 0)) return
+      if (concurrencyPolicy === "Replace") for (const one of active) yield* this.#delete(one)
+      const { annotations, labels = {} } = jobTemplate.metadata ?? {}
+      this.#sync.acts()
+      const job = yield* this.#sync.make("jobs", { apiVersion: "batch/v1", kind: "Job", spec: jobTemplate.spec!,
+        metadata: { name, namespace, labels, annotations: { ...annotations, [scheduledAnnotation]: timeOf(due_ms) },
+          ownerReferences: [ownerReference("cronjobs", object)] }
+      }).pipe(Effect.catchTag("AlreadyExists", () => parts.existing(this.#client.get("jobs", namespace, name))))
+      if (job === undefined || controllerOf(job)?.uid !== uid) return
+      const { resourceVersion, uid: jobUid } = job.metadata
+      this.status = { ...this.status, lastScheduleTime: timeOf(due_ms), active: [...this.status.active ?? [],
+        { kind: "Job", namespace, name, uid: jobUid, apiVersion: "batch/v1", resourceVersion }] }
+    })
+  }
+
+  #delete({ name = "", uid = "" }: { readonly name?: string; readonly uid?: string }): Step {
+    this.#sync.acts()
+    return this.#sync.write({ verb: "delete", resource: "jobs", uid },
+      this.#client.delete("jobs", this.#input.object.metadata.namespace, name, { propagationPolicy: "Background" })
+    ).pipe(Effect.catchTag("NotFound", () => Effect.void), Effect.map(() => this.#forget(uid)))
+  }
+
+  #forget(uid: string | undefined): void {
+    const { active = [], ...rest } = this.status
+    const left = active.filter((one) => one.uid !== uid)
+    this.status = left.length === 0 ? rest : { ...rest, active: left }
+  }
+}
+
+export const controller = make<"cronjobs", "jobs", OwnParts>("cronjob-controller", {
+  queue: "cronjob", of: "cronjobs", owns: "jobs", workers, parts: { existing: (read) => read },
+  act: (sync, input, on) => Effect.gen(function*() {
+    const reconciliation = new Reconciliation(sync, input, on)
+    const result = yield* Effect.result(reconciliation.run())
+    if (!equal(reconciliation.status, input.object.status)) {
+      sync.acts()
+      yield* sync.put(reconciliation.status)
+    }
+    return Result.isFailure(result) ? yield* Effect.fail(result.failure) : result.success
+  })
+})
