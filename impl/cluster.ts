@@ -39,6 +39,7 @@ import { World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
 import { servedResources } from "#model/kinds/catalogue.ts"
 import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
+import type { Taint } from "#model/objects/node.ts"
 
 export interface WorkerConfig {
   readonly name: string
@@ -47,6 +48,7 @@ export interface WorkerConfig {
   /** Kubernetes quantities: cpu, memory, pods, extended resources. */
   readonly capacity: Readonly<Record<string, string>>
   readonly labels?: Readonly<Record<string, string>>
+  readonly taints?: ReadonlyArray<Taint>
 }
 
 export interface Topology {
@@ -190,14 +192,14 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
 }
 
 const addWorker = (
-  world: World, { name, zone, capacity, labels }: WorkerConfig, parts: Parts,
+  world: World, { name, zone, capacity, labels, taints = [] }: WorkerConfig, parts: Parts,
   { hasStorage = false, isOfCloud }: { readonly hasStorage?: boolean | undefined; readonly isOfCloud: boolean }
 ): void => {
   world.addMachine({
     name, role: "worker", hasStorage, isVirtual: isOfCloud, capacity: { pods: "110", ...capacity },
     labels: { ...labels, ...(zone === "" ? {} : { "topology.kubernetes.io/zone": zone }),
       "kubernetes.io/hostname": name },
-    ...(isOfCloud ? { taints: [{ key: uninitializedTaint, value: "true", effect: "NoSchedule" }] } : {})
+    taints: isOfCloud ? [...taints, { key: uninitializedTaint, value: "true", effect: "NoSchedule" }] : taints
   })
   const runtime = containerRuntime.program({}, parts.containerRuntime)
   world.addProcess({ name: `container-runtime/${name}`, machine: name, program: runtime })
@@ -213,8 +215,8 @@ export const build = ({ topology, parts = {}, ...options }: Options): Cluster =>
   const { cloud, hasStorage, workers } = topology
   for (const worker of workers) addWorker(world, worker, parts, { hasStorage, isOfCloud: cloud !== undefined })
   if (cloud !== undefined) {
-    addCloud(world, topology.controllerManagers, cloud, workers, (name, { capacity, zone }) =>
-      addWorker(world, { name, zone, capacity }, parts, { hasStorage, isOfCloud: true }), parts.cloud)
+    addCloud(world, topology.controllerManagers, cloud, workers, (name, template) =>
+      addWorker(world, { ...template, name }, parts, { hasStorage, isOfCloud: true }), parts.cloud)
   }
   return { world }
 }

@@ -63,8 +63,8 @@ export class Fleet {
     return found?.state === "running" && this.#on.hosts.isOff(name) ? { ...found, state: "stopped" } : found
   }
   groups(): ReadonlyArray<InstanceGroup> {
-    return [...this.#groups.values()].map(({ capacity, name, size, size_max, size_min, zone }) =>
-      ({ capacity, name, size, size_max, size_min, zone }))
+    return [...this.#groups.values()].map(({ capacity, labels, name, size, size_max, size_min, taints, zone }) =>
+      ({ capacity, name, size, size_max, size_min, zone, ...labels && { labels }, ...taints && { taints } }))
   }
 
   /** Returns false if the group is unknown, or the size is above its maximum or below its current instance count. */
@@ -159,8 +159,9 @@ export class Fleet {
   }
   #make(group: Group, name: string, state: Instance["state"], since_ms = this.#on.process.monotonic_ms()): Instance {
     const id = `i-${this.#instances.size + 1}`
-    const { capacity: { cpu, memory }, zone } = group
-    const instance = { id, name, group: group.name, zone, type: `${cpu}x${memory}`, state }
+    const { capacity: { cpu, memory }, labels, zone } = group
+    const type = labels?.["node.kubernetes.io/instance-type"] ?? `${cpu}x${memory}`
+    const instance = { id, name, group: group.name, zone, type, state }
     this.#instances.set(id, [{ since_ms, instance }])
     group.instanceIds.add(id)
     return instance

@@ -11,9 +11,9 @@ import { Simulation } from "#impl/scheduler/simulation.ts"
 import type { World } from "#impl/sim/world.ts"
 
 export interface CloudConfig {
-  /** Each group starts with the workers of its zone and creates new ones from its template. */
+  /** Each group starts with its `members`, or else the workers of its zone. New ones follow its template. */
   readonly groups: ReadonlyArray<Template & { readonly name: string; readonly size_min: number
-    readonly size_max: number }>
+    readonly size_max: number; readonly members?: ReadonlyArray<string> }>
   /** The maximum total number of instances. */
   readonly quota: number
 }
@@ -55,8 +55,11 @@ export const addCloud = (
   world.addMachine({ name: machine, role: "outside", capacity: {}, labels: {} })
   world.addProcess({
     name: address, machine, program: cloudProvider.program({
-      quota, hosts, groups: groups.map((group) =>
-        ({ ...group, members: workers.filter(({ zone }) => zone === group.zone).map(({ name }) => name) }))
+      quota, hosts, groups: groups.map((group) => ({
+        ...group,
+        members: workers.filter(({ name, zone }) => group.members?.includes(name) ?? zone === group.zone)
+          .map(({ name }) => name)
+      }))
     })
   })
   const controllers = [

@@ -3,6 +3,7 @@
  * that the provider manages.
  */
 import { Context, type Effect, Schema } from "effect"
+import type { Taint } from "#model/objects/node.ts"
 
 export interface Instance {
   readonly id: string
@@ -19,6 +20,8 @@ export interface Template {
   readonly zone: string
   /** Kubernetes quantities. */
   readonly capacity: Readonly<Record<string, string>>
+  readonly labels?: Readonly<Record<string, string>>
+  readonly taints?: ReadonlyArray<Taint>
 }
 export interface InstanceGroup extends Template {
   readonly name: string

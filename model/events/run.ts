@@ -1,12 +1,13 @@
 /** Events of the run itself: phases, faults as they are injected and end, operations as users see them. */
 import { Schema } from "effect"
 import { Fault } from "#model/events/faults.ts"
+import { groupOptions } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
 
 const Cloud = Schema.Struct({
   groups: Schema.Array(Schema.Struct({
     name: Schema.String, zone: Schema.String, capacity: Schema.Record(Schema.String, Schema.String),
-    size_min: Schema.Number, size_max: Schema.Number
+    size_min: Schema.Number, size_max: Schema.Number, ...groupOptions
   })),
   quota: Schema.Number
 })

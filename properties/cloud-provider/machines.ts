@@ -30,8 +30,8 @@ export class CloudMachines {
   onEvent({ at_ms: since_ms, entity, event, seq }: Line): void {
     switch (event.type) {
       case "run.started":
-        for (const { capacity: { cpu, memory }, name, zone } of event.cloud?.groups ?? []) {
-          this.#kinds.set(name, { type: `${cpu}x${memory}`, zone })
+        for (const { capacity: { cpu, memory }, labels, name, zone } of event.cloud?.groups ?? []) {
+          this.#kinds.set(name, { type: labels?.["node.kubernetes.io/instance-type"] ?? `${cpu}x${memory}`, zone })
         }
         return
       case "instance.joined":

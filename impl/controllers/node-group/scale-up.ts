@@ -16,12 +16,12 @@ export interface Simulation {
 export type Simulate = (nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>) => Simulation
 
 /** The Node that a new machine of the group will have once it is ready. `suffix` makes its name unique. */
-export const templateOf = ({ capacity, name: group, zone }: InstanceGroup, suffix: string): Node => {
+export const templateOf = ({ capacity, labels, name: group, taints, zone }: InstanceGroup, suffix: string): Node => {
   const name = `${group}-${suffix}`
   return {
     metadata: { name,
-      labels: { ...platformLabels, "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone } },
-    spec: {}, status: { allocatable: { pods: "110", ...capacity } }
+      labels: { ...platformLabels, ...labels, "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone } },
+    spec: { ...taints && { taints } }, status: { allocatable: { pods: "110", ...capacity } }
   } as unknown as Node
 }
 

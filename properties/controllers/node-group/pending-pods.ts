@@ -33,13 +33,14 @@ const schedule_ms = elected_ms + caughtUp_ms
 const scheduled_ms = request_ms + join_ms + schedule_ms
 
 /** The Node that an empty, ready and initialized machine of the group would have. */
-export const emptyOf = ({ capacity, name, zone }: Group): Node => ({
+export const emptyOf = ({ capacity, labels, name, taints, zone }: Group): Node => ({
   apiVersion: "v1", kind: "Node",
   metadata: {
     name: `a machine of ${name}`, uid: "", resourceVersion: "", creationTimestamp: "",
-    labels: { ...platformLabels, "topology.kubernetes.io/zone": zone, "kubernetes.io/hostname": `a machine of ${name}` }
+    labels: { ...platformLabels, ...labels, "topology.kubernetes.io/zone": zone,
+      "kubernetes.io/hostname": `a machine of ${name}` }
   },
-  spec: {}, status: { allocatable: { pods: "110", ...capacity } } as unknown as Node["status"]
+  spec: { ...taints && { taints } }, status: { allocatable: { pods: "110", ...capacity } } as unknown as Node["status"]
 })
 
 const isWaiting = (pod: Pod): boolean => nodeOf(pod) === "" && !isOver(pod)

@@ -7,6 +7,7 @@
 import { Schema } from "effect"
 import { builtInResources } from "#model/kinds/catalogue.ts"
 import { Fault } from "#model/events/faults.ts"
+import { groupOptions, Taint } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
 
 const Strings = Schema.Record(Schema.String, Schema.String)
@@ -15,7 +16,8 @@ export const Worker = Schema.Struct({
   name: Schema.String,
   zone: Schema.String,
   capacity: Strings,
-  labels: Schema.optionalKey(Strings)
+  labels: Schema.optionalKey(Strings),
+  taints: Schema.optionalKey(Schema.Array(Taint))
 })
 export type Worker = typeof Worker.Type
 
@@ -23,7 +25,7 @@ export type Worker = typeof Worker.Type
 export const Cloud = Schema.Struct({
   groups: Schema.Array(Schema.Struct({
     name: Schema.String, zone: Schema.String, capacity: Strings,
-    size_min: Schema.Number, size_max: Schema.Number
+    size_min: Schema.Number, size_max: Schema.Number, ...groupOptions
   })),
   /** The maximum total number of machines. */
   quota: Schema.Number

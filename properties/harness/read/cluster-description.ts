@@ -1,0 +1,129 @@
+/** Chooses the cluster on which manifests run, and reads `--cluster FILE`. See docs/cluster-description.md. */
+import { resourcesFor } from "#model/kinds/catalogue.ts"
+import { zoneLabel } from "#model/objects/taints.ts"
+import { groupBy } from "#properties/group-by.ts"
+import { capacityFor, type Demand, demandsOf, fieldOf, labelSetsFor, zonesFor } from
+  "#properties/harness/read/cluster-description/demand.ts"
+import { ClusterDescription, NodeGroup } from "#properties/harness/read/cluster-description/schema.ts"
+import { storageClassesFor } from "#properties/harness/read/cluster-description/storage.ts"
+import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
+import { decodeAt, readDocuments } from "#properties/harness/read/files/decode.ts"
+import { badInputAt, isMapping } from "#properties/harness/read/files/documents.ts"
+import { type Manifest, objectsIn } from "#properties/harness/read/manifests.ts"
+import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
+
+const without = (record: unknown, isDropped: (key: string, value: unknown) => boolean): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(record ?? {}).filter(([key, value]) => !isDropped(key, value)))
+
+/** Taints that reflect a Node's momentary state are left out. */
+const groupOfNode = ({ file, line, object }: Manifest): NodeGroup => {
+  const { labels = {}, name } = object.metadata
+  const allocatable = fieldOf(object, "status.allocatable")
+  if (object.kind !== "Node" || !isMapping(allocatable)) {
+    throw new BadInput({ message: `${file}:${line}: expected a Node with status.allocatable, found ${object.kind}` })
+  }
+  const taints = [fieldOf(object, "spec.taints") ?? []].flat()
+    .filter((taint) => !/^node\.(?:cloudprovider\.)?kubernetes\.io\//.test(String(fieldOf(taint, "key"))))
+  return decodeAt(NodeGroup, { file, lineAt: () => line, value: {
+    name, count: 1, zones: [labels?.[zoneLabel] ?? "zone-a"], labels: without(labels, (key) => key === zoneLabel),
+    resources: without(allocatable, (_, value) => value === "0"),
+    taints: taints.map((taint) => without(taint, (key) => key === "timeAdded"))
+  } })
+}
+
+/** Reads a short description, or the output of `kubectl get nodes -o yaml`. Throws BadInput. */
+export const readClusterDescription = (path: string): ClusterDescription => {
+  const documents = readDocuments(path)
+  if (documents.length > 0 && fieldOf(documents[0]!.value, "kind") === undefined) {
+    if (documents.length > 1) throw badInputAt(documents[1]!, [], "a cluster description is one document")
+    return decodeAt(ClusterDescription, documents[0]!)
+  }
+  const nodes = documents.flatMap(objectsIn).map(groupOfNode)
+  if (nodes.length === 0) throw new BadInput({ message: `${nameOf(path)} has no cluster description and no Node` })
+  return { nodes }
+}
+
+const letter = (index: number): string => index < 26 ? String.fromCharCode(97 + index) : `z${index}-`
+
+const zonesOf = ({ zones }: ClusterDescription, demands: ReadonlyArray<Demand>): ReadonlyArray<string> => {
+  if (typeof zones === "object") return zones
+  const selected = zonesFor(demands)
+  const count = zones ?? Math.max(3, selected.length)
+  return [...new Set([...selected, ...Array.from({ length: count }, (_, i) => `zone-${letter(i)}`)])].slice(0, count)
+}
+
+/** One group for each set of labels that the manifests ask for. */
+const defaultGroups = (
+  total: number | undefined, zones: number, demands: ReadonlyArray<Demand>
+): ReadonlyArray<NodeGroup> => {
+  const sets = labelSetsFor(demands).slice(0, total)
+  const nodes = total ?? zones * Math.max(2, sets.length)
+  return sets.map((labels, i) => ({
+    count: Math.ceil((nodes - i) / sets.length), ...Object.keys(labels).length > 0 && { labels }
+  }))
+}
+
+const placeNodes = (groups: ReadonlyArray<NodeGroup>, zones: ReadonlyArray<string>, demands: ReadonlyArray<Demand>) => {
+  const allZones = [...new Set([...zones, ...groups.flatMap((group) => group.zones ?? [])])]
+  const counts = new Map<string, number>()
+  let turn = 0
+  const placed = groups.flatMap((group, index) => {
+    const among = group.zones ?? zones
+    return Array.from({ length: group.count ?? among.length }, () => {
+      const zone = among[turn++ % among.length]!
+      const prefix = `${group.name ?? "node"}-${letter(allZones.indexOf(zone))}`
+      counts.set(prefix, (counts.get(prefix) ?? 0) + 1)
+      const name = group.count === 1 && group.name !== undefined ? group.name : `${prefix}${counts.get(prefix)}`
+      return { group, index, name, zone }
+    })
+  })
+  const largestZone = Math.max(...[...groupBy(placed, ({ zone }) => zone).values()].map(({ length }) => length))
+  const enough = capacityFor(demands, Math.max(1, placed.length - largestZone - 1))
+  return placed.map(({ group, ...node }) => {
+    const { cpu = enough["cpu"], labels, memory = enough["memory"], pods, resources, taints } = group
+    // A group that states its size has only the extended resources that it lists.
+    const isSized = group.cpu !== undefined || group.memory !== undefined || resources !== undefined
+    const given = { ...isSized ? without(enough, (key) => key !== "ephemeral-storage") : enough, cpu, memory,
+      ...pods !== undefined && { pods }, ...resources }
+    const capacity = Object.fromEntries(Object.entries(given).map(([name, value]) => [name, String(value)]))
+    return { ...node, template: { zone: node.zone, capacity, ...labels && { labels }, ...taints && { taints } } }
+  })
+}
+
+/**
+ * The topology for these manifests, the objects that the cluster comes with, and notes on what was assumed.
+ * Throws BadInput.
+ */
+export const clusterFor = (objects: ReadonlyArray<ManifestObject>, description: ClusterDescription = {}) => {
+  const demands = demandsOf(objects)
+  const zones = zonesOf(description, demands)
+  const { controlPlane = 1, nodes: given } = description
+  const groups = typeof given === "object" ? given : defaultGroups(given, zones.length, demands)
+  const nodes = placeNodes(groups, zones, demands)
+  const twice = [...groupBy(nodes, ({ name }) => name)].find(([name, all]) => all.length > 1 || /^cp-\d+$/.test(name))
+  if (twice !== undefined) throw new BadInput({ message: `the cluster has two machines named ${twice[0]}` })
+  const cloudGroups = groups.flatMap(({ maxCount, name = "group" }, index) => {
+    const own = nodes.filter((node) => node.index === index)
+    const spare = Math.max(0, (maxCount ?? 0) - own.length)
+    return [...groupBy(own, ({ zone }) => zone).values()].map((members, i, all) => ({
+      name: `${name}-${index + 1}${letter(i)}`, ...members[0]!.template, members: members.map((node) => node.name),
+      size_min: members.length, size_max: members.length + Math.ceil((spare - i) / all.length)
+    }))
+  })
+  const labelNotes = typeof given === "object" ? [] : groups.flatMap(({ count, labels }) => labels === undefined ? []
+    : [`${count} of ${nodes.length} nodes have the labels that the manifests select: ` +
+      Object.entries(labels).map((pair) => pair.join("=")).join(", ")])
+  const storage = storageClassesFor(objects)
+  return {
+    topology: {
+      etcds: controlPlane, apiServers: Math.min(3, controlPlane), schedulers: Math.min(3, controlPlane),
+      controllerManagers: Math.min(3, controlPlane), hasStorage: true, resources: resourcesFor(objects),
+      workers: nodes.map(({ name, template }) => ({ name, ...template }))
+        .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
+      // A lost machine counts against the quota while its replacement starts.
+      cloud: { groups: cloudGroups, quota: 2 * cloudGroups.reduce((sum, { size_max }) => sum + size_max, 0) }
+    },
+    objects: storage.objects,
+    notes: [...labelNotes, ...storage.notes]
+  }
+}

@@ -1,0 +1,41 @@
+/** The StorageClasses that a cluster for some manifests comes with. */
+import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
+import { driver, inOneZone, noProvisioner } from "#model/objects/volume-constants.ts"
+import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
+import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
+
+const listAt = (value: unknown, path: string): ReadonlyArray<unknown> => [fieldOf(value, path) ?? []].flat()
+const classOf = (claim: unknown): unknown => fieldOf(claim, "spec.storageClassName") ?? undefined
+const isShared = (claim: unknown): boolean =>
+  listAt(claim, "spec.accessModes").some((mode) => String(mode).endsWith("Many"))
+
+/** Returns a StorageClass with the simulated driver in place of its own, and any other object as it is. */
+export const withSimulatedDriver = (object: ManifestObject): ManifestObject =>
+  object.kind === "StorageClass" && typeof object["provisioner"] === "string" && object["provisioner"] !== noProvisioner
+    ? { ...object, provisioner: driver } : object
+
+/** A volume stays in one zone, as a cloud's disk does, unless a claim of its class is for many nodes. */
+export const storageClassesFor = (
+  objects: ReadonlyArray<ManifestObject>
+): { readonly objects: ReadonlyArray<ManifestObject>; readonly notes: ReadonlyArray<string> } => {
+  const ofKind = (kind: string): ReadonlyArray<ManifestObject> => objects.filter((one) => one.kind === kind)
+  const claims = [...ofKind("PersistentVolumeClaim"),
+    ...ofKind("StatefulSet").flatMap((one) => listAt(one, "spec.volumeClaimTemplates"))]
+  const defined = ofKind("StorageClass").map(({ metadata }) => metadata.name)
+  const hasDefault = ofKind("StorageClass").some((one) => one.metadata.annotations?.[defaultClassAnnotation] === "true")
+  const defaultName = hasDefault ? undefined : defined.includes("standard") ? "plimsoll-default" : "standard"
+  const taken = new Set(["", defaultName, ...defined, ...ofKind("PersistentVolume").map(classOf)])
+  const missing = [...new Set(claims.map(classOf))].filter((one): one is string =>
+    typeof one === "string" && !taken.has(one))
+  const make = (name: string): ManifestObject => ({
+    apiVersion: "storage.k8s.io/v1", kind: "StorageClass",
+    metadata: { name, ...name === defaultName && { annotations: { [defaultClassAnnotation]: "true" } } },
+    provisioner: driver, volumeBindingMode: "WaitForFirstConsumer",
+    ...!claims.some((one) => (classOf(one) ?? defaultName) === name && isShared(one)) &&
+      { parameters: { [inOneZone]: "true" } }
+  })
+  return {
+    objects: [...defaultName === undefined ? [] : [defaultName], ...missing].map(make),
+    notes: missing.map((name) => `the manifests use the StorageClass ${name} and do not define it, so it was created`)
+  }
+}

@@ -1,0 +1,31 @@
+/** Decodes a value of a user's file with a schema, and reports the first mistake with its line. */
+import { Result, Schema, SchemaIssue } from "effect"
+import { badInputAt, childOf, type Located, parseDocuments, type Path } from
+  "#properties/harness/read/files/documents.ts"
+import { nameOf } from "#properties/harness/read/files/bad-input.ts"
+import { readText } from "#properties/harness/read/files/text.ts"
+
+const format = SchemaIssue.makeFormatterStandardSchemaV1({
+  leafHook: (issue) => issue._tag === "MissingKey" ? "is required"
+    : issue._tag === "UnexpectedKey" && issue.ast._tag === "Objects"
+      ? `is unknown; the fields are ${issue.ast.propertySignatures.map(({ name }) => String(name)).join(", ")}`
+      : SchemaIssue.defaultLeafHook(issue)
+})
+
+const pathText = (path: Path): string =>
+  path.map((key) => typeof key === "number" ? `[${key}]` : `.${key}`).join("").replace(/^\./, "") || "the document"
+
+/** Unknown fields are mistakes. Throws BadInput. */
+export const decodeAt = <S extends Schema.ConstraintDecoder<unknown>>(schema: S, at: Located): S["Type"] => {
+  const result = Schema.decodeUnknownResult(schema, { onExcessProperty: "error" })(at.value)
+  if (Result.isSuccess(result)) return result.success
+  // Of the members of a union, the one that matches furthest is the one that the user meant.
+  const [issue] = format(result.failure.issue).issues.toSorted((a, b) => (b.path?.length ?? 0) - (a.path?.length ?? 0))
+  const { message, path = [] } = issue as { readonly message: string; readonly path?: Path }
+  const found = JSON.stringify(childOf(at, ...path).value)?.slice(0, 60)
+  throw badInputAt(at, path, message.startsWith("is ") ? `${pathText(path)} ${message}`
+    : `${pathText(path)}: ${message.replace(/^Expected/, "expected")}, found ${found}`)
+}
+
+/** The documents of a YAML or JSON file. Throws BadInput. */
+export const readDocuments = (path: string): ReadonlyArray<Located> => parseDocuments(readText(path), nameOf(path))
