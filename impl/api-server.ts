@@ -8,6 +8,7 @@
 import { Effect } from "effect"
 import { Admission, type Plugin } from "#impl/api-server/admission.ts"
 import { Cacher } from "#impl/api-server/cacher.ts"
+import { Catalogue } from "#impl/api-server/catalogue.ts"
 import { compactor } from "#impl/api-server/compactor.ts"
 import type { ServerContext } from "#impl/api-server/context.ts"
 import { EtcdClient } from "#impl/api-server/etcd-client.ts"
@@ -24,7 +25,7 @@ import { Draws, Network, Process } from "#impl/ports.ts"
 import type { charts } from "#model/api-server.ts"
 import type { EventOf } from "#model/events.ts"
 import { etcdCompaction_ms } from "#model/limits/api-server.ts"
-import { isResource, type Resource, resources } from "#model/kinds.ts"
+import { type Resource, resources } from "#model/kinds.ts"
 
 export type { Parts }
 export { defaultParts }
@@ -56,12 +57,17 @@ export const program = (
   wrote({ type: "apiServer.started" }, "starting")
   const etcd = new EtcdClient(process, network, draws, config.etcdEndpoints)
   const storage = new Storage(etcd, journal, allParts, `${process.name}#${process.incarnation}`)
-  const served = (config.resources ?? resources).filter(isResource)
+  const served = (config.resources ?? resources) as ReadonlyArray<Resource>
   const cacherOf = (resource: Resource): Cacher => new Cacher(resource, process, journal, etcd, allParts)
   const cachers = Object.fromEntries(served.map((one) => [one, cacherOf(one)])) as ServerContext["cachers"]
   const base = { process, draws, storage, parts: allParts, cachers }
   const context: ServerContext = {
     ...base, journal, etcd, gate: new Gate(process), services: new Allocation(base),
+    catalogue: new Catalogue(cachers, (resource) => {
+      const cacher = cacherOf(resource)
+      process.fork(cacher.initialise)
+      return cacher
+    }),
     admission: new Admission(base, config.disabledAdmissionPlugins ?? [])
   }
   yield* Effect.forEach(served, (resource) => context.cachers[resource].initialise, { concurrency: "unbounded" })

@@ -3,14 +3,18 @@
  *
  * Source: apiserver endpoints/handlers/{create,update}.go (transformDecodeError), runtime/serializer/json, v1.36.
  */
-import { decodeBody } from "#impl/api-server/decode.ts"
+import { decodeBody, type Decoded } from "#impl/api-server/decode.ts"
 import { badRequest } from "#impl/api-server/status.ts"
 import type { FieldValidation } from "#impl/ports/api.ts"
 import { apiVersionOf, type ApiObject, type Kind, resourceOfKind } from "#model/kinds.ts"
+import { locate } from "#model/kinds/catalogue.ts"
 import type { Status } from "#model/objects/status.ts"
 
 /** The kind and schema as which a body is decoded. */
-export type Form = Pick<Kind, "group" | "version" | "kind" | "schema">
+export type Form = Pick<Kind, "group" | "version" | "kind" | "schema"> & {
+  /** Replaces the published schema, for a custom kind. */
+  readonly decode?: (body: unknown) => Decoded
+}
 export type Body<O> =
   | { readonly type: "body"; readonly object: O; readonly warnings: ReadonlyArray<string> }
   | { readonly type: "refused"; readonly status: Status }
@@ -27,6 +31,9 @@ const checkType = (form: Form, given: object): string | undefined => {
     return "couldn't get version/kind; json parse error: apiVersion and kind must be strings"
   }
   if (declaredKind === kind && declaredVersion === apiVersion) return undefined
+  if (declaredKind === kind && locate(declaredVersion, kind) !== undefined) {
+    return `Plimsoll serves ${kind} only in version "${apiVersion}", not "${declaredVersion}"`
+  }
   const version = declaredVersion.split("/").at(-1)!
   const isRegisteredKind = resourceOfKind(declaredVersion, declaredKind) !== undefined
   return `${declaredKind} in version "${version}" cannot be handled as a ${kind}: ` + (isRegisteredKind
@@ -47,7 +54,7 @@ export const bodyOf = <O = ApiObject>(
   }
   const typeError = checkType(form, given)
   if (typeError !== undefined) return reject(badRequest(typeError))
-  const { object, unknown, wrong } = decodeBody(schema, given)
+  const { object, unknown, wrong } = form.decode?.(given) ?? decodeBody(schema, given)
   const messagePrefix = `${kind} in version "${version}" cannot be handled as a ${kind}`
   if (wrong !== undefined) return reject(badRequest(`${messagePrefix}: ${wrong}`))
   if (unknown.length > 0 && validation === "Strict") {

@@ -1,6 +1,7 @@
 /** The state that all request handlers of one API server process share. Spec: model/api-server.ts. */
 import type { Admission } from "#impl/api-server/admission.ts"
 import type { Base } from "#impl/api-server/base.ts"
+import type { Catalogue } from "#impl/api-server/catalogue.ts"
 import type { Gate } from "#impl/api-server/gate.ts"
 import type { Allocation } from "#impl/api-server/services/allocation.ts"
 import type { ApiFailed } from "#impl/api-server/status.ts"
@@ -14,6 +15,7 @@ export interface ServerContext extends Base {
   readonly admission: Admission
   readonly services: Allocation
   readonly gate: Gate
+  readonly catalogue: Catalogue
 }
 
 /** One request of one client. */

@@ -57,6 +57,7 @@ const nulls: Readonly<Record<string, ReadonlyArray<string>>> = {
 }
 /** String fields that are pointers, so that "" is kept. A name is qualified if it is not a pointer in other schemas. */
 const pointers: ReadonlySet<string> = new Set(["holderIdentity", "volumeName", "storageClassName", "runtimeClassName",
+  "default",
   "failedIndexes", "io.k8s.api.discovery.v1.EndpointPort.name", "io.k8s.api.core.v1.HostPathVolumeSource.type"])
 
 const reportWrongType = (problems: Problems, path: string, value: unknown, expected: string): undefined => {

@@ -34,10 +34,12 @@ import { daemonsets } from "#impl/api-server/registry/daemon-sets.ts"
 import { controllerrevisions } from "#impl/api-server/registry/controller-revisions.ts"
 import { cronjobs } from "#impl/api-server/registry/cron-jobs.ts"
 import { horizontalpodautoscalers } from "#impl/api-server/registry/horizontal-pod-autoscalers.ts"
-import type { Strategy } from "#impl/api-server/registry/strategy.ts"
-import { badRequest, invalid } from "#impl/api-server/status.ts"
+import { definitionStrategy, storedStrategy } from "#impl/api-server/registry/stored.ts"
+import type { Served, Strategy } from "#impl/api-server/registry/strategy.ts"
+import { badRequest, invalidKind } from "#impl/api-server/status.ts"
 import type { Draws } from "#impl/ports.ts"
-import { type ApiObject, type GivenObject, kinds, type Objects, type Resource } from "#model/kinds.ts"
+import { type ApiObject, type GivenObject, isResource, type Objects, type Resource } from "#model/kinds.ts"
+import { builtInKind, builtInResources, definitions } from "#model/kinds/catalogue.ts"
 import type { Causes } from "#model/objects/causes.ts"
 import { validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { pathSegment } from "#model/objects/names.ts"
@@ -51,11 +53,21 @@ const strategies: { readonly [R in Resource]: Strategy<Objects[R]> } = {
   statefulsets, daemonsets, controllerrevisions, cronjobs, horizontalpodautoscalers
 }
 
-export const strategyOf = (resource: Resource): Strategy<ApiObject> =>
-  strategies[resource] as unknown as Strategy<ApiObject>
+const builtIns = new Map(builtInResources.map((name): [string, Served] => {
+  const [resource, kind] = [name as Resource, builtInKind(name)!]
+  const strategy = isResource(name) ? strategies[name] as unknown as Strategy<ApiObject>
+    : resource === definitions ? definitionStrategy(kind) : storedStrategy(kind)
+  return [name, { resource, kind, strategy }]
+}))
+export const builtIn = (resource: Resource): Served => builtIns.get(resource)!
+/** A built-in resource, or any resource as the server's catalogue describes it. */
+type Subject = Resource | Served
+const servedOf = (subject: Subject): Served => typeof subject === "string" ? builtIn(subject) : subject
+
+export const strategyOf = (resource: Subject): Strategy<ApiObject> => servedOf(resource).strategy
 
 /** Applies the kind's defaults. */
-export const defaulted = (resource: Resource, object: GivenObject): ApiObject => {
+export const defaulted = (resource: Subject, object: GivenObject): ApiObject => {
   const { defaulted: fill } = strategyOf(resource)
   return fill === undefined ? object as ApiObject : fill(object as ApiObject)
 }
@@ -65,29 +77,32 @@ export type Prepared =
   | { readonly type: "refused"; readonly status: Status }
 
 const reject = (status: Status): Prepared => ({ type: "refused", status })
-const acceptIfValid = (resource: Resource, object: ApiObject, causes: Causes): Prepared => causes.length === 0
-  ? { type: "ready", object } : reject(invalid(resource, object.metadata.name, causes))
+const acceptIfValid = (resource: Subject, object: ApiObject, causes: Causes): Prepared => {
+  const { group, kind } = servedOf(resource).kind
+  return causes.length === 0 ? { type: "ready", object }
+    : reject(invalidKind(kind, group, object.metadata.name, causes))
+}
 
 const namespaceMismatch = "the namespace of the provided object does not match the namespace sent on the request"
 
 /** The error if the object's namespace differs from the request's. */
 export const checkNamespace = (
-  resource: Resource, namespace: string, given: Pick<GivenObject, "metadata">
+  resource: Subject, namespace: string, given: Pick<GivenObject, "metadata">
 ): Status | undefined => {
   const givenNamespace = given.metadata?.namespace ?? ""
-  return givenNamespace === "" || givenNamespace === namespace || !kinds[resource].namespaced ? undefined
+  return givenNamespace === "" || givenNamespace === namespace || !servedOf(resource).kind.namespaced ? undefined
     : badRequest(namespaceMismatch)
 }
 
 /** Sets a new object's uid and creationTimestamp, and generates its name if necessary. */
 export const withIdentity = (
-  resource: Resource, namespace: string, given: GivenObject, now_ms: number, draws: Draws["Service"]
+  resource: Subject, namespace: string, given: GivenObject, now_ms: number, draws: Draws["Service"]
 ): ApiObject => {
-  const { generations, namespaced } = kinds[resource]
+  const { generations, namespaced } = servedOf(resource).kind
   const { generateName = "", generation, name: givenName = "", namespace: _namespace, resourceVersion: _version,
     ...meta } =
     given.metadata ?? {}
-  const identity = `${resource}/${namespace}/`
+  const identity = `${servedOf(resource).resource}/${namespace}/`
   const name = givenName !== "" ? givenName : generateName === "" ? ""
     : generatedName(draws, `${identity}${generateName}`, generateName)
   const metadata = metaForCreate({ ...meta, ...(generateName === "" ? {} : { generateName }) }, {
@@ -100,7 +115,7 @@ export const withIdentity = (
 }
 
 /** Prepares and validates a new object that has been named and admitted. */
-export const prepareForCreate = (resource: Resource, object: ApiObject, now_ms: number): Prepared => {
+export const prepareForCreate = (resource: Subject, object: ApiObject, now_ms: number): Prepared => {
   const strategy = strategyOf(resource)
   const prepared = strategy.prepareForCreate(object, now_ms)
   const { name } = prepared.metadata
@@ -127,10 +142,11 @@ const partOf = (existing: ApiObject, given: ApiObject, part: Part): ApiObject =>
 
 /** Prepares and validates an update of the main resource or of a subresource. `given` must be defaulted. */
 export const prepareForUpdate = (
-  resource: Resource, existing: ApiObject, given: ApiObject, part: Part, now_ms: number
+  resource: Subject, existing: ApiObject, given: ApiObject, part: Part, now_ms: number
 ): Prepared => {
   const strategy = strategyOf(resource)
-  const next = partOf(existing, given, part)
+  const next = strategy.isWhole !== true ? partOf(existing, given, part)
+    : { ...given, metadata: metaForUpdate(existing.metadata, given.metadata) } as ApiObject
   // Kubernetes validates metadata generically and again per kind, so clients see these causes twice.
   const common = validateMetaUpdate(next.metadata, existing.metadata)
   if (part === "status") {
@@ -144,10 +160,10 @@ export const prepareForUpdate = (
   if (part === "ephemeralcontainers") {
     const { prepare, validate } = strategy.ephemeral!
     const prepared = prepare(next, existing)
-    return acceptIfValid(resource, withGeneration(resource, existing, prepared),
+    return acceptIfValid(resource, withGeneration(servedOf(resource).kind, existing, prepared),
       [...common, ...validate(prepared, existing)])
   }
   const prepared = strategy.prepareForUpdate === undefined ? next : strategy.prepareForUpdate(next, existing)
   const causes = [...common, ...strategy.validateUpdate(prepared, existing)]
-  return acceptIfValid(resource, withGeneration(resource, existing, prepared), causes)
+  return acceptIfValid(resource, withGeneration(servedOf(resource).kind, existing, prepared), causes)
 }

@@ -13,7 +13,7 @@ import { ApiFailed, conflict, invalidKind, methodNotAllowed, notFound } from "#i
 import type { Decide, Decision } from "#impl/api-server/storage.ts"
 import { releaseAllocations, type Result } from "#impl/api-server/writes.ts"
 import type { Preconditions, Request } from "#impl/ports/api.ts"
-import { type ApiObject, kinds, type Resource } from "#model/kinds.ts"
+import type { ApiObject, Resource } from "#model/kinds.ts"
 import { notSupported } from "#model/objects/causes.ts"
 import type { Status } from "#model/objects/status.ts"
 
@@ -39,7 +39,7 @@ export const checkDeletePreconditions = (
     return conflict(resource, name,
       `Precondition failed: ${field} in precondition: ${expectedValue}, ${field} in object meta: ${found}`)
   }
-  const { group, kind } = kinds[resource]
+  const { group, kind } = context.catalogue.of(resource).kind
   return conflict(kind, name, isUidMismatch
     ? `the UID in the precondition (${expected.uid}) does not match the UID in record (${uid}). The object might have `
       + "been deleted and then recreated"

@@ -5,7 +5,8 @@
  */
 import { keyFor } from "#impl/api-server/codec.ts"
 import { badRequest } from "#impl/api-server/status.ts"
-import { type ApiObject, kinds, type Resource } from "#model/kinds.ts"
+import type { ApiObject, Resource } from "#model/kinds.ts"
+import { builtInKind } from "#model/kinds/catalogue.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -41,7 +42,8 @@ const fields: Readonly<Record<string, Field>> = {
   "status.successful": (object) => String((object as Job).status.succeeded ?? 0)
 }
 const isSelectable = (resource: Resource, field: string): boolean => field === "metadata.name" ||
-  (field === "metadata.namespace" && kinds[resource].namespaced) || kinds[resource].selectableFields.includes(field)
+  (field === "metadata.namespace" && builtInKind(resource)?.namespaced !== false)
+  || builtInKind(resource)?.selectableFields.includes(field) === true
 
 /** An object's index entries are its name and, for a pod, its node. */
 export const nameIndex = (object: ApiObject): string => `name/${object.metadata.name}`
@@ -82,7 +84,7 @@ export const parseSelector = (selection: Selection): Selector | { readonly error
     if (term.key === "spec.nodeName") index = `node/${term.value}`
     else if (term.key === "metadata.name") {
       index ??= `name/${term.value}`
-      const isSingleObject = !kinds[resource].namespaced || (namespace ?? "") !== ""
+      const isSingleObject = builtInKind(resource)?.namespaced === false || (namespace ?? "") !== ""
       if (isSingleObject) keyField = { key: keyFor(resource, namespace, term.value) }
     }
   }

@@ -4,7 +4,7 @@ import { keyFor } from "#impl/api-server/codec.ts"
 import { type Incoming, type ServerContext, statusFrame } from "#impl/api-server/context.ts"
 import { evict } from "#impl/api-server/eviction.ts"
 import { get, list } from "#impl/api-server/reads.ts"
-import { strategyOf } from "#impl/api-server/registry.ts"
+import type { Served } from "#impl/api-server/registry/strategy.ts"
 import { remove, removeCollection } from "#impl/api-server/removals.ts"
 import { rescale } from "#impl/api-server/scale.ts"
 import { ApiFailed, deleted, noSuchPath, shuttingDown, success } from "#impl/api-server/status.ts"
@@ -17,7 +17,7 @@ import type { ClientFrame, Preconditions, Request, ServerFrame } from "#impl/por
 import type { Connection } from "#impl/ports.ts"
 import type { charts } from "#model/api-server.ts"
 import type { EventOf } from "#model/events.ts"
-import type { ApiObject, Resource } from "#model/kinds.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { spaced } from "#model/objects/string-interning.ts"
 import { hasScale, type Scale, scaleOf } from "#model/objects/scale.ts"
@@ -92,7 +92,7 @@ export class Session implements Client {
     if (gate.isClosed) return this.#send(statusFrame(id, new ApiFailed({ status: shuttingDown })), request)
     const isCounted = request.verb !== "watch"
     if (isCounted) gate.entered()
-    const handling = Effect.match(this.#respond(incoming), {
+    const handling = Effect.match(this.#route(incoming), {
       onSuccess: (frame) => {
         if (frame !== undefined) this.#send(frame, request)
       },
@@ -104,10 +104,14 @@ export class Session implements Client {
     process.fork(isCounted ? Effect.ensuring(handling, Effect.sync(() => gate.left())) : handling)
   }
 
+  #route(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
+    const opened = this.#context.catalogue.open(incoming.request.resource, incoming.deadline_ms)
+    return opened === undefined ? this.#respond(incoming) : Effect.flatMap(opened, () => this.#respond(incoming))
+  }
+
   #respond(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
     const { deadline_ms, id, request } = incoming
     const context = this.#context
-    if (!Object.hasOwn(context.cachers, request.resource)) return Effect.fail(new ApiFailed({ status: noSuchPath }))
     switch (request.verb) {
       case "get":
         if (request.subresource === "scale" && !hasScale(request.resource)) {
@@ -137,7 +141,7 @@ export class Session implements Client {
           ({ type: "list", id, resourceVersion: String(revision), items })))
       case "delete":
         return this.#mutateAndRecord(incoming as Incoming<typeof request>).pipe(
-          Effect.map((written) => removalFrame(id, request.resource, written)))
+          Effect.map((written) => removalFrame(id, context.catalogue.of(request.resource), written)))
       default:
         return this.#mutateAndRecord(incoming as Incoming<typeof request>).pipe(Effect.map((written) =>
           objectFrame(id, written)))
@@ -182,9 +186,9 @@ const objectFrame = (id: number, { object, outcome, warnings }: Written<ApiObjec
 })
 
 /** A removal returns a Status, except for kinds whose strategy returns the object. */
-const removalFrame = (id: number, resource: Resource, written: Written<ApiObject | Scale>): ServerFrame => {
+const removalFrame = (id: number, { resource, strategy }: Served, written: Written<ApiObject | Scale>): ServerFrame => {
   const { name, uid } = written.object.metadata
-  return written.outcome !== "removed" || strategyOf(resource).returnsDeleted ? objectFrame(id, written)
+  return written.outcome !== "removed" || strategy.returnsDeleted ? objectFrame(id, written)
     : { type: "status", id, status: deleted(resource, name, uid) }
 }
 

@@ -3,7 +3,7 @@ import { Schema } from "effect"
 import type { Status, StatusReason } from "#model/objects/status.ts"
 import { notReadyRetry_s, shutdownRetry_s, tooLargeRetry_s } from "#model/limits/api-server.ts"
 import { json } from "#model/events/json.ts"
-import { isResource, kinds } from "#model/kinds.ts"
+import { builtInKind } from "#model/kinds/catalogue.ts"
 import type { Cause, Causes } from "#model/objects/causes.ts"
 
 export type { Cause }
@@ -21,7 +21,7 @@ const failure = (code: number, reason: StatusReason | undefined, message: string
 /** Also accepts a subresource such as "deployments/scale". */
 const groupOf = (subject: string): string => {
   const [resource = ""] = subject.split("/")
-  return isResource(resource) ? kinds[resource].group : ""
+  return builtInKind(resource)?.group ?? ""
 }
 const withGroup = (text: string, group: string): string => group === "" ? text : `${text}.${group}`
 /** "leases.coordination.k8s.io" */
@@ -67,7 +67,7 @@ export const invalidKind = (kind: string, group: string, name: string, causes: C
   failure(422, "Invalid", `${withGroup(kind, group)} "${name}" is invalid: ${formatCauses(causes)}`,
     { ...detailsOf(kind, group, name), causes })
 export const invalid = (resource: string, name: string, causes: Causes): Status =>
-  invalidKind(isResource(resource) ? kinds[resource].kind : resource, groupOf(resource), name, causes)
+  invalidKind(builtInKind(resource)?.kind ?? resource, groupOf(resource), name, causes)
 /** A well-formed patch that does not apply to this object. */
 export const unprocessable = (message: string): Status => failure(422, "Invalid", message, {})
 export const notReady = (resource: string): Status =>

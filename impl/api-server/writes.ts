@@ -13,13 +13,14 @@ import { patchObject } from "#impl/api-server/patch.ts"
 import { uidMismatch } from "#impl/api-server/preconditions.ts"
 import { defaulted, withIdentity, type Part, prepareForCreate, prepareForUpdate, strategyOf, checkNamespace }
   from "#impl/api-server/registry.ts"
+import type { Served } from "#impl/api-server/registry/strategy.ts"
 import {
   ApiFailed, badRequest, invalidKind, modified, noSuchPath, notFound, plainError
 } from "#impl/api-server/status.ts"
 import type { Decide, Decision, Written } from "#impl/api-server/storage.ts"
 import type { Preconditions, Request } from "#impl/ports/api.ts"
 import { generateNameAttempts_max } from "#model/limits/api-server.ts"
-import { type ApiObject, kinds, type Resource } from "#model/kinds.ts"
+import type { ApiObject, Kind, Resource } from "#model/kinds.ts"
 import { invalidValue } from "#model/objects/causes.ts"
 import type { Binding, Pod } from "#model/objects/pod.ts"
 import { isStatus, type Status } from "#model/objects/status.ts"
@@ -46,19 +47,20 @@ const withWarnings = (result: Result, warnings: ReadonlyArray<string>): Result =
 /** Tries another generated name when the first is taken. */
 export const create = (context: ServerContext, request: CreateObject, deadline_ms: number): Result => {
   const { dryRun = false, fieldValidation, namespace, resource } = request
-  const body = bodyOf(kinds[resource], request.object, fieldValidation)
+  const served = context.catalogue.of(resource, request.object)
+  const body = bodyOf(served.kind, request.object, fieldValidation)
   if (body.type === "refused") return fail(body.status)
-  const mismatch = checkNamespace(resource, namespace, body.object)
+  const mismatch = checkNamespace(served, namespace, body.object)
   if (mismatch !== undefined) return fail(mismatch)
   const { metadata } = body.object
   const isVersioned = (metadata.resourceVersion ?? "") !== ""
   const attempts_max = (metadata.name ?? "") === "" ? generateNameAttempts_max : 1
-  const given = defaulted(resource, body.object)
+  const given = defaulted(served, body.object)
   const attempt = (number: number): Result => Effect.suspend(() => {
     const now_ms = context.process.wall_ms()
-    const object = withIdentity(resource, namespace, given, now_ms, context.draws)
+    const object = withIdentity(served, namespace, given, now_ms, context.draws)
     const store = (candidate: ApiObject): Result => {
-      const prepared = prepareForCreate(resource, candidate, now_ms)
+      const prepared = prepareForCreate(served, candidate, now_ms)
       if (prepared.type === "refused") return fail(prepared.status)
       // Upstream's storage layer rejects this, so every other error comes first.
       if (isVersioned) return fail(plainError("resourceVersion should not be set on objects to be created"))
@@ -116,8 +118,8 @@ const writeOrRemove = (context: ServerContext, existing: ApiObject, next: ApiObj
   return { type: "remove", last: next }
 }
 
-const missingVersionError = (resource: Resource, name: string): Status =>
-  invalidKind(resource, kinds[resource].group, name,
+const missingVersionError = (resource: Resource, { group }: Kind, name: string): Status =>
+  invalidKind(resource, group, name,
   [invalidValue("metadata.resourceVersion", 0, "must be specified for an update")])
 
 interface Target {
@@ -135,18 +137,19 @@ type Make = (existing: ApiObject | undefined) => ApiObject | Status
 const decideReplacement = (
   context: ServerContext, { name, part, resource }: Target, existing: ApiObject | undefined, given: ApiObject
 ): Decision => {
+  const served = context.catalogue.of(resource, given)
   if (existing === undefined) {
-    const prepared = prepareForCreate(resource, given, context.process.wall_ms())
+    const prepared = prepareForCreate(served, given, context.process.wall_ms())
     return prepared.type === "refused" ? refuse(prepared.status) : { type: "write", object: prepared.object }
   }
   const { resourceVersion = "" } = given.metadata
-  if (resourceVersion === "" && !strategyOf(resource).allowsUnconditionalUpdate) {
-    return refuse(missingVersionError(resource, name))
+  if (resourceVersion === "" && !strategyOf(served).allowsUnconditionalUpdate) {
+    return refuse(missingVersionError(resource, served.kind, name))
   }
   const refusal = context.parts.checkPreconditions(resource, existing, { resourceVersion })
   if (refusal !== undefined) return refuse(refusal)
   const admitted = part === undefined ? context.admission.update(given, existing) : given
-  const prepared = prepareForUpdate(resource, existing, admitted, part, context.process.wall_ms())
+  const prepared = prepareForUpdate(served, existing, admitted, part, context.process.wall_ms())
   if (prepared.type === "refused") return refuse(prepared.status)
   const rejection = context.admission.validateSync(prepared.object, existing)
   return rejection === undefined ? writeOrRemove(context, existing, prepared.object) : refuse(rejection)
@@ -175,31 +178,32 @@ export const change = (context: ServerContext, target: Target, make: Make): Resu
 }
 
 /** Whether the kind has the requested subresource. */
-const hasPart = (resource: Resource, part: Part): boolean => {
-  const { ephemeral, status, validateFinalize } = strategyOf(resource)
+const hasPart = (served: Served, part: Part): boolean => {
+  const { ephemeral, status, validateFinalize } = strategyOf(served)
   return part === undefined
     || (part === "status" ? status : part === "finalize" ? validateFinalize : ephemeral) !== undefined
 }
 
 export const update = (context: ServerContext, request: RequestOf<"update">, deadline_ms: number): Result => {
   const { dryRun = false, fieldValidation, name, namespace, resource, subresource: part } = request
-  const strategy = strategyOf(resource)
-  if (!hasPart(resource, part)) return fail(noSuchPath)
-  const body = bodyOf(kinds[resource], request.object, fieldValidation)
+  const served = context.catalogue.of(resource, request.object)
+  const { strategy } = served
+  if (!hasPart(served, part)) return fail(noSuchPath)
+  const body = bodyOf(served.kind, request.object, fieldValidation)
   if (body.type === "refused") return fail(body.status)
   const { name: bodyName = "", resourceVersion = "", uid = "" } = body.object.metadata
   if (bodyName !== name) {
     return fail(badRequest(`the name of the object (${bodyName}) does not match the name on the URL (${name})`))
   }
-  const mismatch = checkNamespace(resource, namespace, body.object)
+  const mismatch = checkNamespace(served, namespace, body.object)
   if (mismatch !== undefined) return fail(mismatch)
   const key = keyFor(resource, namespace, name)
-  const given = defaulted(resource, body.object)
+  const given = defaulted(served, body.object)
   const make: Make = (existing) => {
     if (existing !== undefined) return context.parts.checkPreconditions(resource, existing, { uid }, key) ?? given
     if (!strategy.allowsCreateOnUpdate) return notFound(resource, name)
     if (uid !== "") return uidMismatch(resource, key, name, uid, "")
-    return resourceVersion === "" ? withIdentity(resource, namespace, given, context.process.wall_ms(), context.draws)
+    return resourceVersion === "" ? withIdentity(served, namespace, given, context.process.wall_ms(), context.draws)
       : modified(resource, name)
   }
   return withWarnings(change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make), body.warnings)
@@ -208,15 +212,16 @@ export const update = (context: ServerContext, request: RequestOf<"update">, dea
 /** Without a resourceVersion the patch is applied to the current object, and retried on conflict. */
 export const patch = (context: ServerContext, request: RequestOf<"patch">, deadline_ms: number): Result => {
   const { dryRun = false, fieldValidation, name, namespace, resource, subresource: part, type } = request
-  if (!hasPart(resource, part)) return fail(noSuchPath)
+  if (!hasPart(context.catalogue.of(resource), part)) return fail(noSuchPath)
   let warnings: ReadonlyArray<string> = []
   const make: Make = (existing) => {
     if (existing === undefined) return notFound(resource, name)
-    const made = patchObject(kinds[resource], existing, request.patch, type, fieldValidation)
+    const served = context.catalogue.of(resource, existing)
+    const made = patchObject(served.kind, existing, request.patch, type, fieldValidation)
     if (made.type === "refused") return made.status
     warnings = made.warnings
     const bodyName = made.object.metadata.name
-    return bodyName === name ? defaulted(resource, made.object)
+    return bodyName === name ? defaulted(served, made.object)
       : badRequest(`the name of the object (${bodyName}) does not match the name on the URL (${name})`)
   }
   const result = change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make)

@@ -3,7 +3,7 @@
  * Spec: model/controllers/garbage-collector.ts.
  *
  * Source: pkg/controller/garbagecollector/garbagecollector.go, v1.36.
- * Deviates: The set of kinds is fixed, so discovery is not polled every 30 s. No Events are written. Informer handlers
+ * Deviates: Custom objects are neither collected nor looked up as owners. No Events are written. Informer handlers
  * update the graph directly instead of through a queue. An owner is read before its dependents are orphaned, and
  * they are left alone if it is gone; Kubernetes removes the references regardless.
  */
@@ -22,7 +22,7 @@ import { type Journal, linesOf } from "#impl/journal.ts"
 import type { PropagationPolicy } from "#impl/ports/api.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { make as makeQueue, run as runQueue, type WorkQueue } from "#impl/work-queue.ts"
-import { type ApiObject, isResource, type Resource, resources } from "#model/kinds.ts"
+import { type ApiObject, type Resource, resources } from "#model/kinds.ts"
 import * as limits from "#model/limits/controllers/garbage-collector.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
@@ -79,7 +79,7 @@ class Collector {
   readonly #record: ReturnType<typeof recorderOf>
 
   constructor(on: Services, parts: Parts, served: ReadonlyArray<string>, deletions: WorkQueue, orphanings: WorkQueue) {
-    this.#served = served.filter(isResource)
+    this.#served = served as ReadonlyArray<Resource>
     this.#on = on
     this.#record = recorderOf(on.journal)
     this.#parts = parts

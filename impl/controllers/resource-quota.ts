@@ -17,7 +17,8 @@ import type * as framework from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import type { Informers } from "#impl/informer.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
-import { type ApiObject, isResource, keyOf, kinds, type Resource, resources } from "#model/kinds.ts"
+import { type ApiObject, keyOf, type Resource, resources } from "#model/kinds.ts"
+import { isNamespaced } from "#model/kinds/catalogue.ts"
 import * as limits from "#model/limits/controllers/resource-quota.ts"
 import type { Quantities } from "#model/objects/metadata.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
@@ -91,7 +92,7 @@ const act = (counted: Counted) => (
 })
 
 export const controller = (parts: Partial<Parts> = {}, served: ReadonlyArray<string> = resources): Controller => {
-  const counted = served.filter(isResource).filter((resource) => kinds[resource].namespaced)
+  const counted = served.filter(isNamespaced) as Counted
   return make<"resourcequotas", never, Pick<Parts, "report">>("resourcequota-controller", {
     queue: "resourcequota_primary", of: "resourcequotas", workers: limits.workers,
     // A status update by admission does not trigger a recount.

@@ -3,7 +3,7 @@
  * for a built-in kind ("ingresses") and "plural.group" for a custom one ("widgets.example.com"), which is also the name
  * of its CustomResourceDefinition.
  */
-import { apiVersionOf, isResource, type Kind, kinds, resources, typedResources } from "#model/kinds.ts"
+import { apiVersionOf, isResource, type Kind, kinds, type Resource, resources, typedResources } from "#model/kinds.ts"
 import { isStoredResource, storedKinds, storedResources } from "#model/kinds/stored.ts"
 
 /** The resource under which objects of some kind are stored. */
@@ -25,14 +25,27 @@ export const builtInResources: ReadonlyArray<string> = [...typedResources, ...st
 export const builtInKind = (resource: string): Kind | undefined =>
   isResource(resource) ? kinds[resource] : isStoredResource(resource) ? storedKinds[resource] : undefined
 
-const byKind = new Map<string, string>([
-  ...builtInResources.map((resource) => {
+const byKind = new Map<string, string>(
+  builtInResources.map((resource) => {
     const kind = builtInKind(resource)!
     return [`${apiVersionOf(kind)}/${kind.kind}`, resource] as const
-  }),
-  // The API server converts these to the version in the table.
+  })
+)
+
+/** Typed as a `Resource`, as are all identifiers that clients and caches handle without knowing the kind. */
+export const definitions = "customresourcedefinitions" as Resource
+export const isCustom = (resource: string): boolean => resource.includes(".")
+export const isNamespaced = (resource: string): boolean => builtInKind(resource)?.namespaced === true
+
+/** The built-in resource of a kind. */
+export const builtInResourceOf = (apiVersion: string, kind: string): Resource | undefined =>
+  byKind.get(`${apiVersion}/${kind}`) as Resource | undefined
+
+/** These versions are located, so that the API server can name the version to use instead. */
+const otherVersions = new Map([
   ["autoscaling/v1/HorizontalPodAutoscaler", "horizontalpodautoscalers"], ["events.k8s.io/v1/Event", "events"]
 ])
+const resourceNamed = (key: string): string | undefined => byKind.get(key) ?? otherVersions.get(key)
 
 export const isDefinition = ({ apiVersion, kind }: Manifest): boolean =>
   kind === "CustomResourceDefinition" && apiVersion === "apiextensions.k8s.io/v1"
@@ -45,15 +58,15 @@ interface DefinitionSpec {
 }
 
 /**
- * The resource of a kind, or undefined if nothing serves it; see `noMatches`. Those of `definitions` that are not
+ * The resource of a kind, or undefined if nothing serves it; see `noMatches`. Those of `given` that are not
  * CustomResourceDefinitions are ignored.
  */
 export const locate = (
-  apiVersion: string, kind: string, definitions: Iterable<Manifest> = []
+  apiVersion: string, kind: string, given: Iterable<Manifest> = []
 ): Located | undefined => {
-  const resource = byKind.get(`${apiVersion}/${kind}`)
+  const resource = resourceNamed(`${apiVersion}/${kind}`)
   if (resource !== undefined) return { resource, namespaced: builtInKind(resource)!.namespaced }
-  for (const definition of definitions) {
+  for (const definition of given) {
     const { group, names, scope, versions } = (definition.spec ?? {}) as DefinitionSpec
     if (!isDefinition(definition) || names?.kind !== kind || !Array.isArray(versions)) continue
     if (typeof group !== "string" || typeof names.plural !== "string") continue
@@ -77,7 +90,7 @@ const countedBy = ({ kind, spec }: Manifest): ReadonlyArray<string> => kind !== 
 export const resourcesFor = (objects: Iterable<Manifest>): ReadonlyArray<string> => {
   const needed = new Set<string>()
   for (const object of objects) {
-    const own = byKind.get(`${String(object.apiVersion)}/${String(object.kind)}`) ?? ""
+    const own = resourceNamed(`${String(object.apiVersion)}/${String(object.kind)}`) ?? ""
     for (const one of [own, ...countedBy(object)]) if (builtInKind(one)?.isOptional === true) needed.add(one)
   }
   return [...needed].sort()

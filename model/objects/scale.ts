@@ -4,7 +4,7 @@
  * Source: ScaleSpec and ScaleStatus in apis/autoscaling/v1; registry/apps/{deployment,replicaset}/storage ScaleREST,
  * v1.36.
  */
-import { type ApiObject, type Kind, kinds, type Resource } from "#model/kinds.ts"
+import { type ApiObject, isResource, type Kind, kinds, type Resource } from "#model/kinds.ts"
 import { type Causes, notNegative } from "#model/objects/causes.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { selectorText } from "#model/objects/label-selector.ts"
@@ -28,7 +28,8 @@ export const scaleKind: Pick<Kind, "group" | "version" | "kind" | "schema"> =
   { group: "autoscaling", version: "v1", kind: "Scale", schema: "io.k8s.api.autoscaling.v1.Scale" }
 
 type Scaled = Deployment | ReplicaSet
-export const hasScale = (resource: Resource): boolean => kinds[resource].subresources.includes("scale")
+export const hasScale = (resource: Resource): boolean =>
+  isResource(resource) && kinds[resource].subresources.includes("scale")
 
 /** The Scale of a Deployment or a ReplicaSet. */
 export const scaleOf = (object: ApiObject): Scale => {

@@ -1,6 +1,8 @@
 /** The committed objects of every kind, built from the `object.*` events. */
 import type { Line } from "#model/events.ts"
 import type { Objects, Resource } from "#model/kinds.ts"
+import { isCustom } from "#model/kinds/catalogue.ts"
+import { isStoredResource } from "#model/kinds/stored.ts"
 import { type KeptResource, keptResources, type ObservedObjects } from "#model/observed.ts"
 import { Versioned, type Moment, View } from "#properties/history/versioned.ts"
 
@@ -22,6 +24,7 @@ const namespaceOf = ({ metadata }: Objects[Resource]): string | undefined => met
 /** Leases are renewed constantly, and no property queries their old versions. */
 const isForgetful = (resource: KeptResource): boolean => resource === "leases"
 
+const indexes = { owner: ownerOf, node: nodeOf, namespace: namespaceOf }
 const registry = "/registry/"
 
 export class Store {
@@ -29,7 +32,6 @@ export class Store {
   readonly #kept: Everything
 
   constructor() {
-    const indexes = { owner: ownerOf, node: nodeOf, namespace: namespaceOf }
     this.#kept = ofEach((resource) => new Versioned(indexes, isForgetful(resource))) as Everything
   }
 
@@ -37,6 +39,8 @@ export class Store {
     if (!("object" in event)) return
     const { key, resource, revision } = event
     const object = event.type === "object.deleted" ? undefined : event.object
+    // A recording has very many of these, and no property reads them.
+    if (resource === "events" || resource === "endpoints") return
     const kept = this.#kept[resource as KeptResource] as Versioned<unknown, By> | undefined
     kept?.put(entity, key.slice(registry.length + resource.length + 1), { seq, at_ms, revision, object })
   }
@@ -45,7 +49,7 @@ export class Store {
     for (const kept of Object.values(this.#kept) as Iterable<Versioned<unknown, By>>) kept.forget(before_ms)
   }
   settle(): void {
-    for (const resource of keptResources) this.#kept[resource].settle()
+    for (const kept of Object.values(this.#kept) as Iterable<Versioned<unknown, By>>) kept.settle()
   }
 
   of<R extends KeptResource>(resource: R, moment: Moment): Stored[R] {
@@ -56,5 +60,14 @@ export class Store {
   }
 }
 
-const ofEach = (make: (resource: KeptResource) => unknown): unknown =>
-  Object.fromEntries(keptResources.map((resource) => [resource, make(resource)]))
+/** Has an entry for each kept resource. That of a custom or only stored resource is made when it is first read. */
+const ofEach = (make: (resource: KeptResource) => unknown): unknown => {
+  const entries = Object.fromEntries(keptResources.map((resource) => [resource, make(resource)]))
+  return Object.setPrototypeOf(entries, new Proxy({}, {
+    get: (plain, name) => {
+      if (typeof name !== "string" || !(isStoredResource(name) || isCustom(name))) return Reflect.get(plain, name)
+      Object.defineProperty(entries, name, { value: make(name as KeptResource), enumerable: true })
+      return entries[name]
+    }
+  }))
+}

@@ -6,7 +6,7 @@
  */
 import type { Types } from "effect"
 import type { Draws } from "#impl/ports.ts"
-import { type ApiObject, type Generations, kinds, type Resource } from "#model/kinds.ts"
+import type { ApiObject, Generations, Kind } from "#model/kinds.ts"
 import type { GivenMeta, ObjectMeta } from "#model/objects/metadata.ts"
 import { equal } from "#model/objects/equality.ts"
 import { generateName_max } from "#model/limits/api-server.ts"
@@ -65,6 +65,6 @@ const changesGeneration: Readonly<Record<Generations, (existing: ApiObject, next
 }
 
 /** Increments the generation if an update of the main resource changes what the kind counts. */
-export const withGeneration = <O extends ApiObject>(resource: Resource, existing: O, next: O): O =>
-  changesGeneration[kinds[resource].generations](existing, next)
+export const withGeneration = <O extends ApiObject>({ generations }: Kind, existing: O, next: O): O =>
+  changesGeneration[generations](existing, next)
     ? { ...next, metadata: { ...next.metadata, generation: (existing.metadata.generation ?? 0) + 1 } } : next

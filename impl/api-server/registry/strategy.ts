@@ -3,7 +3,8 @@
  *
  * Source: apiserver registry/rest/{create,update,delete}.go RESTCreateStrategy, RESTUpdateStrategy.
  */
-import type { ApiObject } from "#model/kinds.ts"
+import type { Form } from "#impl/api-server/body.ts"
+import type { ApiObject, Kind, Resource } from "#model/kinds.ts"
 import type { Causes } from "#model/objects/causes.ts"
 
 export interface Strategy<O extends ApiObject> {
@@ -13,6 +14,8 @@ export interface Strategy<O extends ApiObject> {
   readonly allowsUnconditionalUpdate: boolean
   /** Whether a deletion returns the removed object instead of a Status. */
   readonly returnsDeleted: boolean
+  /** Whether the strategy itself separates spec and status in an update. */
+  readonly isWhole?: boolean
   /** Applies the defaults, on every write. Absent if the kind has none. */
   readonly defaulted?: (object: O) => O
   /** Resets the fields that a client may not set at creation. It runs after defaulting and admission. */
@@ -33,4 +36,11 @@ export interface Strategy<O extends ApiObject> {
   }
   /** The finalize subresource. */
   readonly validateFinalize?: (object: O, existing: O) => Causes
+}
+
+/** A resource with everything that the server needs to write its objects. */
+export interface Served {
+  readonly resource: Resource
+  readonly kind: Kind & Form
+  readonly strategy: Strategy<ApiObject>
 }

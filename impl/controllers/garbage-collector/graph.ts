@@ -8,7 +8,8 @@
  * Kubernetes keeps the old graph node and its dependents until it restarts. A cluster-scoped owner of a namespaced
  * object is looked up at cluster scope at once.
  */
-import { type ApiObject, apiVersionOf, kinds, type Resource, resourceOfKind } from "#model/kinds.ts"
+import { type ApiObject, apiVersionOf, type Resource } from "#model/kinds.ts"
+import { builtInKind, builtInResourceOf, isNamespaced } from "#model/kinds/catalogue.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
@@ -61,16 +62,16 @@ export interface Callbacks {
 
 /** Undefined if the kind is unknown. */
 export const resourceOf = ({ apiVersion, kind }: Pick<Identity, "apiVersion" | "kind">): Resource | undefined =>
-  resourceOfKind(apiVersion, kind)
+  builtInResourceOf(apiVersion, kind)
 
 /** Resolves an owner reference of a dependent in `namespace` to the owner's identity. */
 export const ownerIdentity = ({ apiVersion, kind, name, uid }: OwnerReference, namespace: string): Identity => {
   const resource = resourceOf({ apiVersion, kind })
-  const isClusterScoped = resource !== undefined && !kinds[resource].namespaced
+  const isClusterScoped = resource !== undefined && !isNamespaced(resource)
   return { apiVersion, kind, name, uid, namespace: isClusterScoped ? "" : namespace }
 }
 const identityOf = (resource: Resource, { metadata: { name, namespace = "", uid } }: ApiObject): Identity =>
-  ({ apiVersion: apiVersionOf(kinds[resource]), kind: kinds[resource].kind, name, namespace, uid })
+  ({ apiVersion: apiVersionOf(builtInKind(resource)!), kind: builtInKind(resource)!.kind, name, namespace, uid })
 
 const isBlocking = ({ blockOwnerDeletion }: OwnerReference): boolean => blockOwnerDeletion === true
 export const blockingDependents = ({ dependents, identity: { uid } }: Node): ReadonlyArray<Node> =>

@@ -9,7 +9,8 @@ import type { Services } from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import { type Identity, resourceOf } from "#impl/controllers/garbage-collector/graph.ts"
 import type { PatchType, PropagationPolicy } from "#impl/ports/api.ts"
-import { type ApiObject, kinds, type Resource } from "#model/kinds.ts"
+import type { ApiObject, Resource } from "#model/kinds.ts"
+import { isNamespaced } from "#model/kinds/catalogue.ts"
 import { releaseBackoff_ms, releaseTries_max } from "#model/limits/controllers/garbage-collector.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
@@ -50,7 +51,7 @@ export class Requests {
     const resource = resourceOf(identity)
     if (resource === undefined) return Effect.fail(new UnknownKind())
     const { name, namespace, uid } = identity
-    if (kinds[resource].namespaced && namespace === "") return Effect.fail(new NeverResolved())
+    if (isNamespaced(resource) && namespace === "") return Effect.fail(new NeverResolved())
     return this.#get(resource, namespace, name).pipe(
       Effect.map((object) => object.metadata.uid === uid ? object : undefined),
       Effect.catchTag("NotFound", () => Effect.succeed(undefined)))

@@ -8,7 +8,9 @@ import { Effect } from "effect"
 import { type ApiError, reasonOf } from "#impl/client/errors.ts"
 import type { Services } from "#impl/controller.ts"
 import { StillThere, type Sync } from "#impl/controller/sync.ts"
-import { isResource, kinds, type Resource } from "#model/kinds.ts"
+import type { Resource } from "#model/kinds.ts"
+import { builtInKind, definitions, isCustom, isNamespaced } from "#model/kinds/catalogue.ts"
+import type { Definition } from "#model/objects/custom-resource-definition.ts"
 import { finalizerEstimate_s } from "#model/limits/controllers/namespace.ts"
 import { withCondition } from "#model/objects/conditions.ts"
 import type { Namespace, NamespaceCondition } from "#model/objects/namespace.ts"
@@ -55,7 +57,11 @@ export const deleteContent = (
   }).pipe(Effect.catch((failure) => Effect.sync(() => void remainder.failures.push(failure))))
   yield* deleteAllOf("pods")
   if (waitsForPods && remainder.remaining.has("pods")) return remainder
-  const others = served.filter(isResource).filter((one) => kinds[one].namespaced && one !== "pods")
+  const custom = !served.includes(definitions) ? [] : yield* client.list(definitions).pipe(
+    Effect.map(({ items }) => items.filter((one) => (one as unknown as Definition).spec.scope === "Namespaced")
+      .map(({ metadata: { name } }) => name)),
+    Effect.catch((failure) => Effect.as(Effect.sync(() => remainder.failures.push(failure)), [])))
+  const others = [...served.filter((one) => isNamespaced(one) && one !== "pods"), ...custom] as Array<Resource>
   return yield* Effect.as(Effect.forEach(others, deleteAllOf), remainder)
 })
 
@@ -80,7 +86,8 @@ const conditionsFor = ({ failures, finalizers, remaining }: Remainder) => {
         failure._tag === "StillThere" ? `unexpected items still remain: ${failure.what}` : reasonOf(failure))),
     condition("NamespaceContentRemaining", "ContentRemoved", "All content successfully removed",
       "SomeResourcesRemain", "Some resources are remaining",
-      counts(remaining, (resource, count) => `${resource}.${kinds[resource].group} has ${count}`)),
+      counts(remaining, (resource, count) =>
+        `${isCustom(resource) ? resource : `${resource}.${builtInKind(resource)!.group}`} has ${count}`)),
     condition("NamespaceFinalizersRemaining", "ContentHasNoFinalizers", "All content-preserving finalizers finished",
       "SomeFinalizersRemain", "Some content in the namespace has finalizers remaining",
       counts(finalizers, (finalizer, count) => `${finalizer} in ${count}`))

@@ -5,7 +5,8 @@
  * {pods,services,registry}.go, v1.36.
  * Deviates: Quota usage ignores pod-level resources, resizes and resource claims.
  */
-import { type ApiObject, kinds, type Resource } from "#model/kinds.ts"
+import type { ApiObject, Resource } from "#model/kinds.ts"
+import { builtInKind, isCustom } from "#model/kinds/catalogue.ts"
 import type { Quantities } from "#model/objects/metadata.ts"
 import type { Pod, PodSpec } from "#model/objects/pod.ts"
 import { qosClassOf } from "#model/objects/pod/defaults.ts"
@@ -21,7 +22,7 @@ const none: Quantities = {}
 
 /** "count/deployments.apps" */
 const countName = (resource: Resource): string => {
-  const { group } = kinds[resource]
+  const { group } = builtInKind(resource)!
   return group === "" ? `count/${resource}` : `count/${resource}.${group}`
 }
 
@@ -99,6 +100,8 @@ export const usageOf = (resource: Resource, object: ApiObject, now_ms: number): 
 const ofServices = ["services", "count/services", "services.nodeports", "services.loadbalancers"]
 /** The names among `names` that objects of the resource can be charged for. */
 export const takenFrom = (resource: Resource, names: Names): Names => {
+  // Deviates: Quotas do not count custom objects.
+  if (isCustom(resource)) return []
   if (resource === "pods") return names.filter(isOfPods)
   if (resource === "services") return names.filter((name) => ofServices.includes(name))
   const countResource = countName(resource)
