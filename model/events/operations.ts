@@ -30,6 +30,7 @@ import { podMarks } from "#model/events/operations/pod-label.ts"
 import { podUngatings } from "#model/events/operations/pod-ungate.ts"
 import { podVouchings } from "#model/events/operations/pod-readiness-gate.ts"
 import { podMeetings } from "#model/events/operations/pod-intercept.ts"
+import { openKindOperations } from "#model/events/operations/open-kinds.ts"
 import { quotaOperations } from "#model/events/operations/quotas.ts"
 import { readings } from "#model/events/operations/read.ts"
 import { replicaSetChanges } from "#model/events/operations/replica-set-change.ts"
@@ -51,7 +52,7 @@ export const Operation = Schema.Union([
   ...jobOperations, ...manifestOperations, ...dependentCreations, ...deploymentOperations, ...serviceCreations,
   ...serviceChanges, ...loadOperations,
   ...serviceDeletions, ...sliceOperations, ...drainings, ...budgetOperations, ...quotaOperations,
-  ...claimOperations, ...settingsOperations, ...replacements
+  ...claimOperations, ...openKindOperations, ...settingsOperations, ...replacements
 ])
 export type Operation = typeof Operation.Type
 export type OperationOf<Type extends Operation["type"]> = Extract<Operation, { readonly type: Type }>

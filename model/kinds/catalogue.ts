@@ -34,7 +34,8 @@ const byKind = new Map<string, string>(
 
 /** Typed as a `Resource`, as are all identifiers that clients and caches handle without knowing the kind. */
 export const definitions = "customresourcedefinitions" as Resource
-export const isCustom = (resource: string): boolean => resource.includes(".")
+/** False for "plural@group", which names an unknown resource in a recording. */
+export const isCustom = (resource: string): boolean => resource.includes(".") && !resource.includes("@")
 export const isNamespaced = (resource: string): boolean => builtInKind(resource)?.namespaced === true
 
 /** The built-in resource of a kind. */

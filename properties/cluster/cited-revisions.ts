@@ -3,7 +3,7 @@
  * a version that the history has. Checked against the events of the actor "etcd".
  */
 import type { Event, Line } from "#model/events.ts"
-import { typedResources } from "#model/kinds.ts"
+import { resourcesIn } from "#properties/history/store.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
 
 /** The store begins at revision 1, without any change. */
@@ -49,7 +49,7 @@ const responsesNameVersions = always({ id: "cluster.response-version-existed",
   says: "a response carries a resourceVersion that the object really had",
   each: ["request.answered", "write.done"], while: ({ revision, uid }) => uid !== undefined && revision !== undefined,
   check: ({ revision, type, uid }, { now }) =>
-    typedResources.some((resource) => now[resource].written(uid!, revision!) !== undefined)
+    resourcesIn(now).some((resource) => now[resource].written(uid!, revision!) !== undefined)
       || `emitted ${type} for ${uid} at revision ${revision}, which it never had` })
 
 export const properties: ReadonlyArray<Property> = [citedRevisionsAreCommitted, responsesNameVersions]

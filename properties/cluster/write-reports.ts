@@ -5,10 +5,11 @@
 import { Iterable } from "effect"
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Event } from "#model/events.ts"
-import { keyOf, typedResources } from "#model/kinds.ts"
+import { keyOf } from "#model/kinds.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
 import type { History } from "#properties/history.ts"
+import { resourcesIn } from "#properties/history/store.ts"
 import { backTo } from "#properties/history/versioned.ts"
 
 export type Sent = Extract<Event, { readonly type: "request.sent" }>
@@ -25,7 +26,7 @@ const nameIn = (key: string): string => key.slice(key.indexOf("/") + 1)
 
 /** True if the object has the request's name; undefined if the history lacks it. Most requests carry no uid. */
 const isNamed = ({ now }: History, uid: string, { key, resource }: Sent): boolean | undefined => {
-  const kept = typedResources.find((one) => one === resource)
+  const kept = resourcesIn(now).find((one) => one === resource)
   const meant = kept === undefined ? undefined : now[kept].known(uid)
   return meant === undefined ? undefined : nameIn(keyOf(meant)) === nameIn(key)
 }

@@ -7,7 +7,7 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
-import { type ApiObject, keyOf, kinds, typedResources } from "#model/kinds.ts"
+import { type ApiObject, keyOf, kinds } from "#model/kinds.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { backoff_ms } from "#model/work-queue.ts"
 import { ByActor } from "#properties/by-actor.ts"
@@ -15,6 +15,7 @@ import { type Controller, isCollectors, keyIn, objectsOf, ownersAffected } from 
 import { PendingExpectations } from "#properties/controller/waiting.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
+import { resourcesIn } from "#properties/history/store.ts"
 import { always, type Always, satisfied, needing, type MonitorResult } from "#properties/property.ts"
 
 /** How far the sync got between a worker taking the key and marking it done. */
@@ -90,7 +91,7 @@ export const syncFailureJustified = always({
     const planned = last("sync.planned")
     if (began === undefined || (last("sync.failed")?.seq ?? -1) > began.seq) return true
     if (planned?.event.acts === true && planned.seq > began.seq) return { name: "read-may-have-failed" }
-    const version = typedResources.map((resource) => objectsOf(now, resource).versions(began.event.uid).at(-1))
+    const version = resourcesIn(now).map((resource) => objectsOf(now, resource).versions(began.event.uid).at(-1))
       .find((one) => one !== undefined)
     const wasDeleted = version !== undefined && (version.object === undefined || hasDeletionTimestamp(version.object))
     return (wasDeleted && version.at_ms >= began.at_ms - observed_ms)

@@ -9,17 +9,16 @@ import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { slowestRetry_ms } from "#model/limits/client.ts"
 import { syncDelay_ms } from "#model/limits/controllers/namespace.ts"
 import { contentFinalizer } from "#model/objects/namespace.ts"
-import { keptResources, kindOf } from "#model/observed.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { recentFault } from "#properties/exemptions.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
+import { resourcesIn } from "#properties/history/store.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
 import { always, leadsTo, type LeadsTo, needing, type Property, sometimes } from "#properties/property.ts"
 
-const namespaced = keptResources.filter((resource) => kindOf(resource)?.namespaced === true)
 /** The objects in the namespace that were created before the event `seq`. */
 const contentOf = ({ now }: History, namespace: string, seq = Infinity): ReadonlyArray<ApiObject> =>
-  namespaced.flatMap((resource) => (now[resource].by("namespace", namespace) as ReadonlyArray<ApiObject>)
+  resourcesIn(now).flatMap((resource) => (now[resource].by("namespace", namespace) as ReadonlyArray<ApiObject>)
     .filter(({ metadata }) => now[resource].first(metadata.uid)!.seq < seq))
 
 /** The controller syncs again after half of the pods' longest grace period, or after its backoff. */

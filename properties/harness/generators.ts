@@ -22,6 +22,7 @@ import { features, swarm, type Weights } from "#properties/harness/generators/sw
 import { variation } from "#properties/harness/generators/variations.ts"
 import { validFaults, survivable } from "#properties/harness/generators/fault-constraints.ts"
 import type { Example } from "#properties/harness/generators/corpus.ts"
+import { openResources } from "#properties/harness/generators/operations/open-kinds.ts"
 import type { RunInput, Swarm, Topology, Worker } from "#properties/harness/generators/run-input.ts"
 
 const zones = ["zone-a", "zone-b", "zone-c"] as const
@@ -47,6 +48,7 @@ export const topology = (on: Swarm): fc.Arbitrary<Topology> =>
     // No run has 100 pods behind one Service, so a small limit is needed to fill, empty and rebalance slices.
     endpointsPerSlice_max: on.has("run:services") ? fc.constantFrom(undefined, undefined, undefined, 2, 3) : absent,
     hasStorage: on.has("run:storage") ? fc.constant(true) : absent,
+    resources: on.has("run:openKinds") ? fc.constant(openResources) : absent,
     workers: fc.oneof({ weight: 1, arbitrary: fc.constant(1) },
       { weight: 5, arbitrary: fc.integer({ min: 2, max: on.has("run:manyWorkers") ? manyWorkers : fewWorkers }) })
       .chain((n) => fc.integer({ min: 1, max: zones.length }).chain((areas) =>

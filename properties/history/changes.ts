@@ -1,4 +1,4 @@
-/** Records what each committed revision changed. Omits Leases and Events, which are frequent and never queried. */
+/** Records what each committed revision changed. Omits Leases, and a recording's Events and unknown kinds. */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { kindOf } from "#model/observed.ts"
@@ -19,9 +19,10 @@ export interface Change {
 }
 
 export class Changes {
-  readonly hears = ["object.seen", "object.created", "object.updated", "object.deleted"] as const
+  readonly hears = ["object.seen", "object.created", "object.updated", "object.deleted", "run.started"] as const
   readonly #moment: Moment
   readonly #present = new Map<string, number>()
+  #isSimulated = false
   readonly #kinds = new Set<string>()
   readonly #byRevision = new Latest<number, Change>(remembered_max)
 
@@ -30,9 +31,10 @@ export class Changes {
   }
 
   onEvent({ event, seq }: Line): void {
+    if (event.type === "run.started") this.#isSimulated = true
     if (!("object" in event)) return
     const { key, resource, revision } = event
-    if (omitted.has(resource) || kindOf(resource) === undefined) return
+    if (this.#isSimulated ? resource === "leases" : omitted.has(resource) || kindOf(resource) === undefined) return
     this.#kinds.add(resource)
     const { resourceVersion, uid } = (event.object as ApiObject).metadata
     if (event.type === "object.seen") return void this.#present.set(key, Number(resourceVersion))

@@ -27,21 +27,32 @@ const isForgetful = (resource: KeptResource): boolean => resource === "leases"
 const indexes = { owner: ownerOf, node: nodeOf, namespace: namespaceOf }
 const registry = "/registry/"
 
+const listed = Symbol("resources")
+/** The resources whose objects the store may hold: the kept ones, and each other one that has had an object. */
+export const resourcesIn = (store: Stored): ReadonlyArray<Resource> =>
+  (store as unknown as { readonly [listed]: ReadonlyArray<Resource> })[listed]
+
 export class Store {
-  readonly hears = ["object.seen", "object.created", "object.updated", "object.deleted"] as const
+  readonly hears = ["object.seen", "object.created", "object.updated", "object.deleted", "run.started"] as const
   readonly #kept: Everything
+  #isSimulated = false
+  readonly #resources: Array<string> = [...keptResources]
 
   constructor() {
     this.#kept = ofEach((resource) => new Versioned(indexes, isForgetful(resource))) as Everything
   }
 
   onEvent({ at_ms, entity, event, seq }: Line): void {
+    if (event.type === "run.started") this.#isSimulated = true
     if (!("object" in event)) return
     const { key, resource, revision } = event
     const object = event.type === "object.deleted" ? undefined : event.object
     // A recording has very many of these, and no property reads them.
-    if (resource === "events" || resource === "endpoints") return
+    if (!this.#isSimulated && (resource === "events" || resource === "endpoints")) return
     const kept = this.#kept[resource as KeptResource] as Versioned<unknown, By> | undefined
+    if (event.type !== "object.updated" && kept !== undefined && !this.#resources.includes(resource)) {
+      this.#resources.push(resource)
+    }
     kept?.put(entity, key.slice(registry.length + resource.length + 1), { seq, at_ms, revision, object })
   }
   /** See `Versioned.forget`. A check that runs for days needs only the last hour. */
@@ -56,7 +67,8 @@ export class Store {
     return new View(this.#kept[resource] as Versioned<unknown, By>, moment) as Stored[R]
   }
   as(moment: Moment): Stored {
-    return ofEach((resource) => this.of(resource, moment)) as Stored
+    const views = ofEach((resource) => this.of(resource, moment)) as Stored
+    return Object.defineProperty(views, listed, { value: this.#resources })
   }
 }
 

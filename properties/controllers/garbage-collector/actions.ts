@@ -8,7 +8,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
-import { keyOf, typedResources } from "#model/kinds.ts"
+import { keyOf } from "#model/kinds.ts"
 import { releaseTries_max } from "#model/limits/controllers/garbage-collector.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
@@ -19,6 +19,7 @@ import {
 } from "#properties/controllers/garbage-collector/graph.ts"
 import type { Version } from "#properties/history/versioned.ts"
 import type { History } from "#properties/history.ts"
+import { resourcesIn } from "#properties/history/store.ts"
 import { satisfied, type MonitorResult } from "#properties/property.ts"
 
 const deletions = "garbage_collector_attempt_to_delete"
@@ -27,7 +28,7 @@ const ends = ["process.crashed", "process.stopped"]
 
 /** The object with that uid, of any kind. */
 const find = ({ now }: History, uid: string): AnyObject | undefined => {
-  for (const resource of typedResources) {
+  for (const resource of resourcesIn(now)) {
     const object = now[resource].known(uid)
     if (object !== undefined) return object
   }
@@ -36,7 +37,7 @@ const find = ({ now }: History, uid: string): AnyObject | undefined => {
 
 /** The object at that revision, or undefined if it did not exist. */
 const asOf = (history: History, uid: string, revision: number): AnyObject | undefined => {
-  const resource = typedResources.find((one) => history.now[one].known(uid) !== undefined)
+  const resource = resourcesIn(history.now).find((one) => history.now[one].known(uid) !== undefined)
   return resource === undefined ? undefined : history.at(revision)[resource].get(uid)
 }
 const blocks = (object: AnyObject): boolean => ownersOf(object).some((owner) => owner.blockOwnerDeletion === true)
@@ -45,7 +46,7 @@ const names = (object: AnyObject, { uid }: OwnerReference): boolean =>
 
 /** True if the object has or ever had that finalizer. */
 const everHadFinalizer = ({ now }: History, uid: string, finalizer: string): boolean =>
-  typedResources.some((resource) =>
+  resourcesIn(now).some((resource) =>
     (now[resource].versions(uid) as ReadonlyArray<Version<AnyObject>>).some(({ object }) =>
       object !== undefined && hasFinalizer(object, finalizer)))
 
@@ -115,7 +116,7 @@ interface Release {
 const droppedFinalizer = (
   { now }: History, uid: string, finalizer: string, revision: number | undefined
 ): string | undefined => {
-  for (const resource of typedResources) {
+  for (const resource of resourcesIn(now)) {
     const versions = now[resource].versions(uid) as ReadonlyArray<Version<AnyObject>>
     if (versions.at(-1)?.object !== undefined || versions.length === 0) continue
     const written = versions.find((version) => version.revision === revision)?.object
@@ -156,7 +157,7 @@ export const releasesLast = (queue: "foreground" | "orphan") => (history: Histor
         const release = releases.get(actor, entity)
         const uid = keyIn(name, entity)
         if (release === undefined || event.verb !== "patch" || event.uid !== uid) return undefined
-        const resource = typedResources.find((one) => history.now[one].get(uid!) !== undefined)
+        const resource = resourcesIn(history.now).find((one) => history.now[one].get(uid!) !== undefined)
         // In a cycle the patch only unblocks other owners, and the finalizer stays. Without finalizers the object is
         // gone.
         if (resource !== undefined && hasFinalizer(history.now[resource].get(uid!) as AnyObject, finalizer)) {

@@ -16,6 +16,7 @@ import { nodeCreation } from "#properties/harness/generators/operations/node-cre
 import { draining } from "#properties/harness/generators/operations/node-drain.ts"
 import { labelling } from "#properties/harness/generators/operations/node-label.ts"
 import { tainting } from "#properties/harness/generators/operations/node-taint.ts"
+import { openKindOperation } from "#properties/harness/generators/operations/open-kinds.ts"
 import type { Act, OperationKind, OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 import { podCreation } from "#properties/harness/generators/operations/pod-create.ts"
 import { podDebugging } from "#properties/harness/generators/operations/pod-debug.ts"
@@ -46,7 +47,7 @@ export const operationKinds: OperationKinds = {
   ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,
   ...sliceOperation, ...draining, ...budgetOperation, ...quotaOperation, ...replacement,
-  ...claimOperation, ...settingsOperation
+  ...claimOperation, ...openKindOperation, ...settingsOperation
 }
 const kindOf = (operation: Operation): OperationKind<Operation> =>
   operationKinds[operation.type] as unknown as OperationKind<Operation>
