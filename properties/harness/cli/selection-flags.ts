@@ -4,7 +4,7 @@ import { Flag } from "effect/cli"
 import { optional } from "#properties/harness/cli/flags.ts"
 
 export const propertiesFlag = optional(Flag.String("properties"),
-  "JavaScript or TypeScript module whose exported properties are checked too")
+  "YAML file of expectations, or JavaScript or TypeScript module whose exported properties are checked too")
 
 export const selectionFlags = {
   properties: propertiesFlag,

@@ -39,6 +39,10 @@ export const loadChoice = async ({ only, properties: file, skip }: ChoiceFlags):
   const split = (ids: ReadonlyArray<string> = []): ReadonlyArray<string> => ids.flatMap((one) => one.split(","))
   const filter = { only: split(only), skip: split(skip) }
   if (file === undefined) return filter
+  if (/\.(?:ya?ml|json)$/.test(file)) {
+    const { readExpectations } = await import("#properties/harness/read/expectations.ts")
+    return { ...filter, properties: readExpectations(file) }
+  }
   const { loadUserModule } = await import("#properties/harness/cli/user-module.ts")
   const exported = await loadUserModule(file, "--properties")
   const found = new Map(Object.entries(exported).flatMap(([name, value]) =>

@@ -1,0 +1,46 @@
+import { expect, it } from "vitest"
+import type { Line } from "#model/events.ts"
+import { compileCel } from "#properties/expectations/cel.ts"
+import { expectationsIn } from "#properties/harness/read/expectations.ts"
+import { parseDocuments } from "#properties/harness/read/files/documents.ts"
+import { History } from "#properties/history.ts"
+import type { Always, Eventually, LeadsTo } from "#properties/property.ts"
+
+const read = (claim: string, kind = "Pod") => expectationsIn(parseDocuments(
+  `expectations:\n- name: a\n  select: { kind: ${kind}, labels: { app: web } }\n  ${claim}`, "e.yaml"))
+const pod = (name: string, status: string, app = "web") => ({ seq: 1, at_ms: 5, event: {
+  type: "object.updated", resource: "pods", object: { kind: "Pod",
+    metadata: { name, uid: name, labels: { app } }, status: { conditions: [{ type: "Ready", status }] } }
+} }) as unknown as Line
+const monitor = (claim: string) => (read(claim)[0] as Always).make(new History())
+const twoReady = "always: size(objects.filter(p, ready(p))) >= 2"
+
+it("checks always from the moment at which it is first true", () => {
+  expect([pod("a", "True"), pod("b", "True"), pod("c", "True", "db"), pod("a", "False")].map(monitor(twoReady)))
+    .toEqual([undefined, 1, undefined, expect.stringContaining("(e.yaml:4): 2 selected; a, not ready; b, ready")])
+  expect(monitor(`${twoReady}\n  from: start`)(pod("a", "True"))).toContain("does not meet")
+})
+it("reports an always that never becomes true", () => {
+  const { holds, line } = (read(twoReady)[1] as Eventually).make(new History())
+  expect(holds()).toBe(0)
+  line!(pod("a", "True"))
+  expect(holds()).toContain("1 selected")
+})
+it("keeps an obligation while an object does not meet eventually", () => {
+  const { line, open } = (read("eventually: ready(object)\n  within: 1m30s")[0] as LeadsTo).make(new History())
+  line!(pod("a", "False"))
+  expect(open()).toMatchObject([{ entity: "Pod a", since_ms: 5, within_ms: 90_000 }])
+  line!(pod("a", "True"))
+  expect(open()).toEqual([])
+})
+it.each(["object.n + 1 == 3", "quantity(object.q) < 1", "object.q.matches('(?i)^500M$')",
+  "object.?absent.orValue(0) == 0", "!condition(object, 'Ready')"
+])("evaluates %s", (source) => expect(compileCel(source).test({ n: 2, q: "500m" })).toBe(true))
+it("reports mistakes with file and line", () => {
+  expect(() => monitor("always: object.status.phaze == 'a'")(pod("a", "True"))).toThrow(/e.yaml:4: .*Pod a.*phaze/)
+  expect(() => read("always: ready(pod)")).toThrow("e.yaml:4: invalid CEL")
+  expect(() => read("always: size(objects)")).toThrow("expected bool")
+  expect(() => read("always: ready(object)\n  within: 1s")).toThrow("e.yaml:2: expectations[0]: expected either")
+  expect(() => read("eventually: ready(object)\n  within: soon")).toThrow("e.yaml:5")
+  expect(() => read(twoReady, "pods")).toThrow("e.yaml:3: write the kind as Pod")
+})

@@ -1,0 +1,70 @@
+/** Compiles the CEL expression of an expectation, which reads either `object` or `objects`. */
+import { Environment } from "@marcbachmann/cel-js"
+import { RE2JS } from "re2js"
+import { quantity } from "#model/objects/quantity.ts"
+
+interface WithStatus {
+  readonly metadata?: { readonly deletionTimestamp?: unknown }
+  readonly status?: { readonly conditions?: ReadonlyArray<{ readonly type?: string; readonly status?: string }> }
+}
+
+const hasCondition = ({ status }: WithStatus, type: string): boolean =>
+  status?.conditions?.some((one) => one.type === type && one.status === "True") === true
+
+export const isReady = (object: WithStatus): boolean => object.metadata?.deletionTimestamp === undefined &&
+  (hasCondition(object, "Ready") || hasCondition(object, "Available"))
+
+const environment = (variable: string, type: string): Environment =>
+  new Environment({ enableOptionalTypes: true }).registerVariable(variable, type)
+    .registerFunction("ready(map): bool", isReady)
+    .registerFunction("condition(map, string): bool", hasCondition)
+    .registerFunction("quantity(dyn): double", (text: unknown) => quantity(String(text)))
+    .registerFunction("string.re2Matches(string): bool", (text: string, pattern: string) =>
+      RE2JS.compile(pattern).matcher(text).find())
+
+const converted = new WeakMap<object, unknown>()
+/** CEL's integers are bigints. */
+const toCel = (value: unknown): unknown => {
+  if (typeof value !== "object" || value === null) return Number.isInteger(value) ? BigInt(value as number) : value
+  if (!converted.has(value)) {
+    converted.set(value, Array.isArray(value) ? value.map(toCel) : Object.fromEntries(
+      Object.entries(value).filter(([, inner]) => inner !== undefined).map(([key, inner]) => [key, toCel(inner)])))
+  }
+  return converted.get(value)
+}
+
+export interface Expression {
+  /** True if it reads `objects`, the list of all selected objects. */
+  readonly isOverSet: boolean
+  readonly test: (subject: object) => boolean
+}
+
+const strings = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'`
+const failure = (error: unknown): Error => {
+  const first = (error as Error).message.split("\n")[0]!.replaceAll("re2Matches", "matches")
+  const key = /^No such key: (\w+)/.exec(first)?.[1]
+  return new Error(key === undefined ? first : `${first}; if it may be absent, write .?${key}.orValue(DEFAULT)`)
+}
+
+/** Throws an Error for a mistake in the expression, and so does `test`. */
+export const compileCel = (source: string): Expression => {
+  const isOverSet = /(?<![.\w])objects\b/.test(source.replace(new RegExp(strings, "g"), ""))
+  const variable = isOverSet ? "objects" : "object"
+  // The library's own `matches` uses JavaScript's syntax and cannot be replaced.
+  const text = source.replace(new RegExp(String.raw`${strings}|\.matches(?=\s*\()`, "g"),
+    (token) => token === ".matches" ? ".re2Matches" : token)
+  const cel = environment(variable, isOverSet ? "list" : "map")
+  const { error, type, valid } = cel.check(text)
+  if (!valid) throw failure(error)
+  if (type !== "bool" && type !== "dyn") throw new Error(`the expression has the type ${type}, expected bool`)
+  const evaluate = cel.parse(text)
+  return { isOverSet, test: (subject) => {
+    try {
+      const result: unknown = evaluate({ [variable]: toCel(subject) })
+      if (typeof result === "boolean") return result
+      throw new Error(`the expression gives ${String(result)}, expected true or false`)
+    } catch (error) {
+      throw failure(error)
+    }
+  } }
+}

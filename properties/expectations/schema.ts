@@ -1,0 +1,27 @@
+/** A user's expectation as plain data. docs/expectations.md describes it. */
+import { Schema } from "effect"
+
+const units_ms: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
+
+export const Duration = Schema.String.check(
+  Schema.isPattern(/^(?:\d+(?:\.\d+)?(?:ms|s|m|h))+$/, { expected: "a duration such as 30s or 1m30s" }))
+
+export const duration_ms = (duration: string): number => Math.round([...duration.matchAll(/([\d.]+)(ms|s|m|h)/g)]
+  .reduce((sum, [, amount, unit]) => sum + Number(amount) * units_ms[unit!]!, 0))
+
+export const Expectation = Schema.Struct({
+  name: Schema.String.check(Schema.isPattern(/^\w[\w-]*$/, { expected: "a name of letters, digits and dashes" })),
+  select: Schema.Struct({
+    kind: Schema.String,
+    namespace: Schema.optionalKey(Schema.String),
+    name: Schema.optionalKey(Schema.String),
+    labels: Schema.optionalKey(Schema.Record(Schema.String, Schema.String))
+  }),
+  always: Schema.optionalKey(Schema.String),
+  from: Schema.optionalKey(Schema.Literals(["first-true", "start"])),
+  eventually: Schema.optionalKey(Schema.String),
+  within: Schema.optionalKey(Duration)
+}).check(Schema.makeFilter(({ always, eventually, from, within }) =>
+  always === undefined ? eventually !== undefined && from === undefined : (eventually ?? within) === undefined,
+{ expected: 'either "always", with an optional "from", or "eventually", with an optional "within"' }))
+export type Expectation = typeof Expectation.Type
