@@ -40,6 +40,7 @@ import type { Line } from "#model/events.ts"
 import { servedResources } from "#model/kinds/catalogue.ts"
 import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
 import type { Taint } from "#model/objects/node.ts"
+import type { ProgramRules } from "#model/objects/programs/settings.ts"
 
 export interface WorkerConfig {
   readonly name: string
@@ -67,6 +68,8 @@ export interface Topology {
   readonly hasStorage?: boolean
   /** The resources that the cluster serves besides the default ones, as kube-apiserver's --runtime-config. */
   readonly resources?: ReadonlyArray<string>
+  /** If present, the cluster runs any image, with these settings by image, and Priority admission is on. */
+  readonly programs?: ProgramRules
   /** The cloud provider that runs the workers, if any. */
   readonly cloud?: CloudConfig
 }
@@ -127,8 +130,8 @@ const controlPlaneCapacity = { cpu: "8", memory: "32Gi", pods: "0" }
 
 /**
  * Generated pods specify numeric priorities.
- * Deviates: The Priority admission plugin is disabled in the simulated cluster, so a pod may set `spec.priority`
- * directly. Kubernetes accepts only a `priorityClassName`.
+ * Deviates: The Priority admission plugin is disabled unless the topology has `programs`, so a pod may set
+ * `spec.priority` directly. Kubernetes accepts only a `priorityClassName`.
  */
 const disabledAdmissionPlugins = ["Priority"] as const
 
@@ -148,7 +151,8 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
     world.addProcess({
       name: `api-server/${i}`, machine: `cp-${i}`,
       program: apiServer.program({
-        id: i, etcdEndpoints: members, disabledAdmissionPlugins, resources: served,
+        id: i, etcdEndpoints: members, resources: served,
+        disabledAdmissionPlugins: topology.programs === undefined ? disabledAdmissionPlugins : [],
         ...(topology.etcdCompaction_ms === undefined ? {} : { etcdCompaction_ms: topology.etcdCompaction_ms })
       }, parts.apiServer)
     })
@@ -191,32 +195,38 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
   }
 }
 
+/** The labels that every real kubelet sets, and that public manifests select. */
+const platformLabels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64" }
+
 const addWorker = (
   world: World, { name, zone, capacity, labels, taints = [] }: WorkerConfig, parts: Parts,
-  { hasStorage = false, isOfCloud }: { readonly hasStorage?: boolean | undefined; readonly isOfCloud: boolean }
+  { cloud, hasStorage = false, programs }: Topology
 ): void => {
+  const isOfCloud = cloud !== undefined
   world.addMachine({
     name, role: "worker", hasStorage, isVirtual: isOfCloud, capacity: { pods: "110", ...capacity },
-    labels: { ...labels, ...(zone === "" ? {} : { "topology.kubernetes.io/zone": zone }),
+    labels: { ...(programs === undefined ? {} : platformLabels), ...labels,
+      ...(zone === "" ? {} : { "topology.kubernetes.io/zone": zone }),
       "kubernetes.io/hostname": name },
     taints: isOfCloud ? [...taints, { key: uninitializedTaint, value: "true", effect: "NoSchedule" }] : taints
   })
   const runtime = containerRuntime.program({}, parts.containerRuntime)
   world.addProcess({ name: `container-runtime/${name}`, machine: name, program: runtime })
-  world.addProcess({ name: `kubelet/${name}`, machine: name, program: kubelet.program({ node: name }, parts.kubelet) })
+  const agent = kubelet.program({ node: name, programs }, parts.kubelet)
+  world.addProcess({ name: `kubelet/${name}`, machine: name, program: agent })
   world.addProcess({ name: `kube-proxy/${name}`, machine: name, program: kubeProxy.program(parts.kubeProxy) })
 }
 
 /** Builds the simulation. `cluster.world.start()` starts it. */
 export const build = ({ topology, parts = {}, ...options }: Options): Cluster => {
   const hardware = parts.hardware === undefined ? {} : { hardware: parts.hardware }
-  const world = new World({ ...options, groundTruth, ...hardware })
+  const world = new World({ ...options, groundTruth, ...hardware, hasEveryImage: topology.programs !== undefined })
   addControlPlane(world, topology, parts)
-  const { cloud, hasStorage, workers } = topology
-  for (const worker of workers) addWorker(world, worker, parts, { hasStorage, isOfCloud: cloud !== undefined })
+  const { cloud, workers } = topology
+  for (const worker of workers) addWorker(world, worker, parts, topology)
   if (cloud !== undefined) {
     addCloud(world, topology.controllerManagers, cloud, workers, (name, template) =>
-      addWorker(world, { ...template, name }, parts, { hasStorage, isOfCloud: true }), parts.cloud)
+      addWorker(world, { ...template, name }, parts, topology), parts.cloud)
   }
   return { world }
 }

@@ -32,6 +32,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { millisOf } from "#model/objects/time.ts"
+import type { ProgramRules } from "#model/objects/programs/settings.ts"
 
 /** The kubelet's override points. The defaults are in kubelet/parts.ts. */
 export interface Parts extends KubeletParts {}
@@ -92,7 +93,7 @@ const connect = (
   return hasRuntime
 }
 
-const run = (parts: Parts) => Effect.gen(function*() {
+const run = (parts: Parts, programs: ProgramRules | undefined) => Effect.gen(function*() {
   const process = yield* Process
   const machine = yield* Machine
   const journal = yield* Journal
@@ -119,7 +120,7 @@ const run = (parts: Parts) => Effect.gen(function*() {
   const workers = new PodWorkers({
     process, machine, draws, volumes, runtime, network: yield* NodeNetwork, journal: workerJournal, parts, statuses,
     node: () => nodeInfoOf(agent.known(parts.knowsNode), evictions.pressures, shutdown.isUnderWay),
-    refreshNode: agent.refreshNode, admitted: (pod) => staticPods.admitted(pod), forgotten: (uid) =>
+    programs, refreshNode: agent.refreshNode, admitted: (pod) => staticPods.admitted(pod), forgotten: (uid) =>
       staticPods.ended(uid)
   })
   const staticPods = new StaticPods({ process, disk: yield* Disk, client: api, machine: machine.name, node, workers,
@@ -168,9 +169,10 @@ const run = (parts: Parts) => Effect.gen(function*() {
 })
 
 export const program = (
-  _config: object = {}, replaced: Partial<Parts> = {}
+  { programs }: { readonly node?: string; readonly programs?: ProgramRules | undefined } = {},
+  replaced: Partial<Parts> = {}
 ): Effect.Effect<never, never, Process | Network | NodeNetwork | NodeVolumes | Disk | Machine | Draws | Journal> =>
   Effect.gen(function*() {
     const api = yield* client.make("kubelet")
-    return yield* Effect.provideService(run({ ...defaultParts, ...replaced }), client.Client, api)
+    return yield* Effect.provideService(run({ ...defaultParts, ...replaced }, programs), client.Client, api)
   })

@@ -23,6 +23,7 @@ import { type Moment, Now } from "#properties/history/versioned.ts"
 import { Origins } from "#properties/history/origins.ts"
 import { Processes } from "#properties/history/processes.ts"
 import { Store, type Stored } from "#properties/history/store.ts"
+import { Programs } from "#properties/history/programs.ts"
 
 /** A committed change to an object of that kind, or its initial observation at the start of an external trace. */
 export type Committed<R extends AnyResource> = Created<R> | Seen<R> | Updated<R> | Deleted<R>
@@ -81,6 +82,7 @@ export class History {
   readonly backoffs = new Backoffs(this.#now)
   readonly origins = new Origins(this.#now)
   readonly able = new Able(this.#now, this)
+  readonly programs = new Programs()
   #heard = 0
   readonly #parts: Array<Part> = []
   readonly #byType = new Map<string, Array<Part>>()
@@ -96,6 +98,7 @@ export class History {
     this.limits = given
     const { able, backoffs, faultFree, changes, containers, holders, informers, processes } = this
     this.#add(this.origins)
+    this.#add(this.programs)
     for (const part of [this.#store, containers, processes, faultFree, changes, holders, informers, backoffs, able]) {
       this.#add(part)
     }

@@ -94,7 +94,11 @@ export class Containers {
     return {
       container: id,
       runs,
-      accepts: () => (container.sigterm_ms === undefined || container.program.kind === "stubborn") && runs(),
+      accepts: () => {
+        const { program: { drain_ms = 0, kind, start_ms = 0 }, sigterm_ms } = container
+        return this.#now() - started_ms >= start_ms
+          && (sigterm_ms === undefined || kind === "stubborn" || this.#now() < sigterm_ms + drain_ms) && runs()
+      },
       serve: (path) => answerOf(container.program, path, this.#now() - started_ms)
     }
   }

@@ -128,7 +128,7 @@ const createContainer = (context: Context, call: Extract<Call, { verb: "createCo
       one.pod.uid === pod.uid && one.name === call.name && one.attempt === call.attempt)
     if (isTaken) return yield* refused
     const id = context.draws.uuid("container-runtime/container", `${pod.uid}/${call.name}/${call.attempt}`)
-    const program = inRun(programOf(call)!, call.attempt)
+    const program = inRun(call.program ?? programOf(call)!, call.attempt)
     const container: ContainerState = { ...config, id, sandbox: sandboxId, pod, program, state: "created" }
     yield* records.append({ kind: "container", container })
     const { memoryLimit } = call
@@ -191,11 +191,11 @@ const startContainer = (context: Context, id: string) => Effect.gen(function*() 
  * Runs a command in a container. Fails unless the container is running.
  * Deviates: A command that is executed in a container outlives that container.
  */
-const execSync = (context: Context, { command, id, timeout_ms }: Extract<Call, { verb: "execSync" }>) =>
+const execSync = (context: Context, { command, id, isHook, timeout_ms }: Extract<Call, { verb: "execSync" }>) =>
   Effect.gen(function*() {
     const running = context.containers.byId.get(id)
     if (running === undefined || context.containers.settle(running) !== undefined) return yield* refused
-    const end = endOfCommand(running.program, command, context.process.monotonic_ms() - running.started_ms)
+    const end = endOfCommand(running.program, command, context.process.monotonic_ms() - running.started_ms, isHook)
     const isInTime = end !== undefined && end.after_ms < timeout_ms
     yield* Effect.sleep(isInTime ? end.after_ms : timeout_ms)
     return { type: "exec", ...(isInTime ? { exitCode: end.exitCode } : {}) } satisfies Answer

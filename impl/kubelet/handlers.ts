@@ -1,6 +1,6 @@
 /**
  * The handlers of probes and lifecycle hooks: a request from the node to the pod's IP, or a command in the container.
- * Deviates: There are no gRPC probes. The scheme and headers of an HTTP probe have no effect on the response.
+ * Deviates: A gRPC probe is an HTTP request. The scheme and headers of a probe have no effect on the response.
  * Source: pkg/kubelet/prober/prober.go runProbe, pkg/probe, v1.36.
  */
 import { Effect } from "effect"
@@ -12,7 +12,7 @@ import { runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
 import type { Container } from "#model/objects/pod.ts"
 
 type Probe = NonNullable<Container["readinessProbe"]>
-export type Handler = Pick<Probe, "exec" | "httpGet" | "tcpSocket">
+export type Handler = Pick<Probe, "exec" | "grpc" | "httpGet" | "tcpSocket">
 
 /** The handler could not be run, which counts as neither success nor failure. */
 const noOutcome: RuntimeFailed = { message: "the probe could not be made" }
@@ -39,21 +39,22 @@ export class Handlers {
   }
 
   /** `id` identifies the request uniquely on this node. */
-  run(handler: Handler, container: Container, run: Run, timeout_ms: number, id: string
+  run(handler: Handler, container: Container, run: Run, timeout_ms: number, id: string, isHook = false
   ): Effect.Effect<Outcome, RuntimeFailed> {
-    const { exec, httpGet, tcpSocket } = handler
-    if (exec !== undefined) return this.#exec(run, exec.command ?? [], timeout_ms)
-    const action = httpGet ?? tcpSocket
-    const to = action?.host ?? this.#runtime.view(run.pod.uid).sandboxes.get(run.sandbox)?.ip
+    const { exec, grpc, httpGet, tcpSocket } = handler
+    if (exec !== undefined) return this.#exec(run, exec.command ?? [], timeout_ms, isHook)
+    const action = httpGet ?? tcpSocket ?? grpc
+    const to = (httpGet ?? tcpSocket)?.host ?? this.#runtime.view(run.pod.uid).sandboxes.get(run.sandbox)?.ip
     const port = action && portOf(container, action.port)
     if (to === undefined || port === undefined) return Effect.fail(noOutcome)
-    const path = httpGet === undefined ? "" : httpGet.path ?? "/"
+    const path = tcpSocket === undefined ? httpGet?.path ?? "/" : ""
     return Effect.map(this.#network.request({ from: { type: "node" }, to, port, path, timeout_ms, id }), outcomeOf)
   }
 
-  #exec({ id }: Run, command: ReadonlyArray<string>, timeout_ms: number): Effect.Effect<Outcome, RuntimeFailed> {
+  #exec({ id }: Run, command: ReadonlyArray<string>, timeout_ms: number, isHook: boolean
+  ): Effect.Effect<Outcome, RuntimeFailed> {
     return Effect.flatMap(Effect.suspend(() => this.#runtime.begin(
-      { verb: "execSync", id, command, timeout_ms }, timeout_ms + runtimeRequestTimeout_ms
+      { verb: "execSync", id, command, timeout_ms, isHook }, timeout_ms + runtimeRequestTimeout_ms
     ).answer), (response) => {
       if (response.type !== "exec") return Effect.fail(noOutcome)
       const { exitCode } = response

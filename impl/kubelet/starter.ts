@@ -18,6 +18,8 @@ import type { Answer, ContainerState as Run, SandboxStatus } from "#impl/ports/r
 import * as limits from "#model/limits/kubelet.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { amount } from "#model/objects/quantity.ts"
+import { programIn } from "#model/objects/programs/generic.ts"
+import type { ProgramRules } from "#model/objects/programs/settings.ts"
 
 /** The call determines the type of the runtime's response. */
 type ResponseOf<Type extends Answer["type"]> = Extract<Answer, { readonly type: Type }>
@@ -30,13 +32,14 @@ export class Starter {
   readonly #stopper: Stopper
   readonly #hooks: Hooks
   readonly #images: Images
+  readonly #programs: ProgramRules | undefined
   readonly #volumes: VolumeManager
   readonly #crashLoop = new BackOff(limits.crashLoopBackOff_ms, limits.crashLoopBackOff_max_ms,
     limits.crashLoopReset_ms)
 
   constructor(
     on: { readonly process: Process["Service"]; readonly machine: Machine["Service"]; readonly runtime: RuntimeClient
-      readonly journal: WorkerJournal; readonly volumes: VolumeManager },
+      readonly journal: WorkerJournal; readonly volumes: VolumeManager; readonly programs?: ProgramRules | undefined },
     stopper: Stopper, hooks: Hooks
   ) {
     this.#process = on.process
@@ -46,6 +49,7 @@ export class Starter {
     this.#stopper = stopper
     this.#volumes = on.volumes
     this.#hooks = hooks
+    this.#programs = on.programs
     this.#images = new Images(on.process, on.runtime)
   }
 
@@ -93,10 +97,11 @@ export class Starter {
       yield* abortIfTerminating(worker)
       if (missing !== undefined) return this.#withoutImage(worker, container, missing)
       worker.imageRetry.delete(container.name)
+      const program = this.#programs && programIn(this.#programs, worker.pod!, container)
       const created = yield* runtime.call({
         verb: "createContainer", sandbox, name: container.name, attempt: start.attempt, image: container.image,
         args: container.args ?? [], mounts: (container.volumeMounts ?? []).map(({ name }) => name),
-        ...allowanceOf(worker.pod!, container, this.#memory_bytes)
+        ...allowanceOf(worker.pod!, container, this.#memory_bytes), ...(program === undefined ? {} : { program })
       })
       yield* abortIfTerminating(worker)
       const hasPostStart = container.lifecycle?.postStart !== undefined

@@ -26,6 +26,7 @@ import * as limits from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import { millisOf } from "#model/objects/time.ts"
+import type { ProgramRules } from "#model/objects/programs/settings.ts"
 
 export interface Dependencies {
   readonly process: Process["Service"]
@@ -37,6 +38,7 @@ export interface Dependencies {
   readonly parts: Parts
   readonly statuses: StatusManager
   readonly volumes: VolumeManager
+  readonly programs?: ProgramRules | undefined
 }
 
 const deadlineExceeded =

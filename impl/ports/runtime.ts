@@ -53,13 +53,15 @@ export type Call =
   | { readonly verb: "removeSandbox"; readonly id: string }
   | { readonly verb: "createContainer"; readonly sandbox: string; readonly name: string; readonly attempt: number
       readonly image: string; readonly args: ReadonlyArray<string>; readonly mounts?: ReadonlyArray<string>
-      readonly memoryLimit?: number; readonly oomScoreAdj?: number }
+      readonly memoryLimit?: number; readonly oomScoreAdj?: number
+      /** Replaces the program that the image and the arguments select. */
+      readonly program?: Program }
   | { readonly verb: "startContainer"; readonly id: string }
   /** SIGTERM, then SIGKILL after the grace period; responds once it has exited. A cancelled call sends no SIGKILL. */
   | { readonly verb: "stopContainer"; readonly id: string; readonly grace_ms: number }
   /** Runs a command in the container. */
   | { readonly verb: "execSync"; readonly id: string; readonly command: ReadonlyArray<string>
-      readonly timeout_ms: number }
+      readonly timeout_ms: number; readonly isHook?: boolean }
   | { readonly verb: "removeContainer"; readonly id: string }
   | { readonly verb: "pullImage"; readonly image: string }
   | { readonly verb: "imageStatus"; readonly image: string }

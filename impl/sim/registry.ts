@@ -4,12 +4,14 @@ import { ImagePullFailed, type ImageRegistry } from "#impl/ports.ts"
 import type { Chance } from "#impl/sim/draws.ts"
 import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import * as limits from "#model/limits/hardware.ts"
-import { isKnownImage } from "#model/objects/programs.ts"
+import { isKnownImage, isMissing } from "#model/objects/programs.ts"
 
 export class Registry {
   isDown = false
   readonly #chance: Chance
-  constructor(chance: Chance) {
+  readonly #has: (image: string) => boolean
+  constructor(chance: Chance, hasEveryImage = false) {
+    this.#has = hasEveryImage ? (image) => !isMissing(image) : isKnownImage
     this.#chance = chance
   }
 
@@ -21,7 +23,7 @@ export class Registry {
     image: string, identity: string, isCached: boolean, owner: ProcessScheduler
   ): Effect.Effect<void, ImagePullFailed> {
     return Effect.suspend(() => {
-      if (this.isDown || !isKnownImage(image)) return this.#reject(image, owner)
+      if (this.isDown || !this.#has(image)) return this.#reject(image, owner)
       const u = isCached ? 0 : this.#chance.stream("registry/pull", `${image} ${identity}`).unit()
       const pull_ms = limits.pull_ms_min + Math.floor((limits.pull_ms_max - limits.pull_ms_min) * u * u)
       return Effect.flatMap(owner.sleep(pull_ms), () =>

@@ -38,6 +38,8 @@ export interface WorldOptions {
   readonly freeze?: boolean
   /** Override points in the machine lifecycle, for planted bugs. */
   readonly hardware?: Partial<HardwareParts>
+  /** The registry has every image except those under `missing/`, instead of only the built-in ones. */
+  readonly hasEveryImage?: boolean
   /** The maximum number of steps in one simulated second, beyond which a Livelock is thrown. */
   readonly stepsPerSecond?: number
 }
@@ -89,7 +91,7 @@ export class World {
     const lines = new Lines(kernel, options.listen, options.groundTruth)
     this.#surroundings = {
       kernel, chance, draws, network, lines,
-      registry: new Registry(chance), cloud: this.cloud,
+      registry: new Registry(chance, options.hasEveryImage), cloud: this.cloud,
       fabric: new Fabric({ kernel, chance, network, lines, cloud: this.cloud }),
       storage: new SimStorage({ kernel, chance, lines }),
       panicked: (process, error) => {

@@ -3,6 +3,7 @@ import { Schema } from "effect"
 import { Fault } from "#model/events/faults.ts"
 import { groupOptions } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
+import { ProgramRule } from "#model/objects/programs/settings.ts"
 
 const Cloud = Schema.Struct({
   groups: Schema.Array(Schema.Struct({
@@ -24,6 +25,8 @@ export const RunEvent = [
     controllerRequests_per_s: Schema.optionalKey(Schema.Number),
     /** The resources that the cluster serves besides the default ones, if any. */
     resources: Schema.optionalKey(Schema.Array(Schema.String)),
+    /** Present if the cluster runs any image: the settings by image. */
+    programs: Schema.optionalKey(Schema.Array(ProgramRule)),
     /** The cloud of the workers: each node group's template and size limits, and the total quota. */
     cloud: Schema.optionalKey(Cloud) }),
   /** safety: operations and faults. core: operations stopped, a survivable core healed. healed: everything healed. */

@@ -21,11 +21,13 @@
  *   get /path          requests the path from the program, and exits with 0 for a status below 400, else with 1
  *   sleep N            exits with 0 after N seconds
  *
+ * These names apply unless the topology has `programs`; see programs/generic.ts.
  * Any other argument makes the program exit at once with code 2. An image with an unknown name cannot be pulled.
  * Deviates: Only the last segment of an image's name selects its program; registry, tag and digest are ignored.
  */
 import { ownValue } from "#model/objects/own.ts"
 import type { GivenContainer } from "#model/objects/pod.ts"
+import { sleepOf } from "#model/objects/programs/sleep.ts"
 
 export type ProgramKind = "server" | "job" | "crasher" | "stubborn"
 export interface Program {
@@ -45,8 +47,14 @@ export interface Program {
   readonly sickFor_ms?: number
   readonly hangAfter_ms?: number
   readonly write_ms?: number
+  /** The program of an unknown image (programs/generic.ts), which has every command that a probe or hook runs. */
+  readonly isGeneric?: true
+  /** It refuses connections until this age. */
+  readonly start_ms?: number
+  /** It accepts connections for this long after SIGTERM. */
+  readonly drain_ms?: number
 }
-type Numbered = Exclude<keyof Program, "kind" | "ports">
+type Numbered = Exclude<keyof Program, "kind" | "ports" | "isGeneric">
 
 const mib_bytes = 2 ** 20
 const images: Readonly<Record<string, ProgramKind>> = {
@@ -70,7 +78,7 @@ const usageExitCode = 2
 
 /** "web" of "registry.example/team/web:1@sha256:…" */
 const nameOf = (image: string): string => image.slice(image.lastIndexOf("/") + 1).split(/[:@]/)[0]!
-const isMissing = (image: string): boolean => image.startsWith("missing/")
+export const isMissing = (image: string): boolean => image.startsWith("missing/")
 
 const kindOfImage = (image: string): ProgramKind | undefined =>
   isMissing(image) ? undefined : ownValue(images, nameOf(image))
@@ -119,6 +127,8 @@ export const inRun = (program: Program, attempt: number): Program => {
 export const memoryOf = ({ leaks_mib = 0, memory_mib = 0 }: Program, age_ms: number): number =>
   (memory_mib + leaks_mib * age_ms / 60_000) * mib_bytes
 
+/** Among a program's ports: every port on which no other container of the pod listens. */
+export const anyPort = 0
 const usualPorts: ReadonlyArray<number> = [8080]
 const noPorts: ReadonlyArray<number> = []
 /** The ports on which the program listens. */
@@ -154,8 +164,12 @@ const notFoundExitCode = 127
 
 /** The result of a command that is executed in the container; undefined if it never exits. */
 export const endOfCommand = (
-  program: Program, [name, argument = ""]: ReadonlyArray<string>, age_ms: number
+  program: Program, command: ReadonlyArray<string>, age_ms: number, isHook = false
 ): CommandEnd | undefined => {
+  if (program.isGeneric && !isHook) return { exitCode: age_ms >= (program.start_ms ?? 0) ? 0 : 1, after_ms: 0 }
+  const sleep = sleepOf(command)
+  if (program.isGeneric || sleep !== undefined) return { exitCode: 0, after_ms: sleep?.sleep_ms ?? 0 }
+  const [name, argument = ""] = command
   if (name === "sleep") return { exitCode: 0, after_ms: Number(argument) * 1000 }
   if (name !== "get") return { exitCode: notFoundExitCode, after_ms: 0 }
   const response = answerOf(program, argument, age_ms)

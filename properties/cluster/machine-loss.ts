@@ -51,7 +51,7 @@ const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArra
     if (node === undefined
       || machines.goneSince_ms(nodeName) !== undefined) return `${name} is on ${nodeName}, which no longer exists`
     return pod.status.phase === "Running" || frozen().includes(nodeName) || !isReady(node)
-      || changesByItself(pod.spec, pod)
+      || changesByItself(history.programs, pod, pod)
       ? undefined : `${name} does not run on ${nodeName}`
   }
   return (set: ReplicaSet): string | undefined => {
@@ -79,7 +79,7 @@ const replicasRun = (history: History) => {
 
   const isChecked = ({ metadata, spec: { replicas, template } }: ReplicaSet): boolean =>
     metadata.deletionTimestamp === undefined && replicas > 0 && !mayBeRejected(history, { metadata })
-    && !changesByItself(template.spec) && mayBePlaced(template.spec)
+    && !changesByItself(history.programs, template) && mayBePlaced(template.spec)
   const missingOf = (set: ReplicaSet): string | undefined => isChecked(set) ? shortOf(set) : undefined
 
   return {

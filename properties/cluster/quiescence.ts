@@ -10,7 +10,7 @@ import type { Line } from "#model/events.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
 import { evictionSoft_bytes, pressureTransitionPeriod_ms } from "#model/limits/kubelet.ts"
 import type { Node } from "#model/objects/node.ts"
-import type { Container, Pod, PodCondition, PodSpec } from "#model/objects/pod.ts"
+import type { Container, Pod, PodCondition } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { memoryPressureKey } from "#model/objects/taints.ts"
 import { isOver } from "#model/pod/phase.ts"
@@ -18,11 +18,13 @@ import { mayBeRejected, Restrictions } from "#properties/controller/rejections.t
 import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type Committed, type History, isChange } from "#properties/history.ts"
 import { mayStillTerminate } from "#properties/history/deadlines.ts"
-import { failsItsHook } from "#properties/kubelet/programs.ts"
+import { failsItsHook, isPredictable } from "#properties/kubelet/programs.ts"
 import { eventually, satisfied, needing, sometimes, type Property } from "#properties/property.ts"
 import { containersOf, initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
-import { memoryOf, portsOf, programOf } from "#model/objects/programs.ts"
+import { memoryOf, portsOf, type Program } from "#model/objects/programs.ts"
 import { slow } from "#properties/history/bounds.ts"
+import { type PodLike, toleratedStart_ms } from "#model/objects/programs/generic.ts"
+import type { Programs } from "#properties/history/programs.ts"
 
 /** The required time without writes. Longer than every period except resyncs, which write nothing at quiescence. */
 const quiet_ms = 60_000 // ASSUMED
@@ -35,31 +37,36 @@ const collected_ms = slow(quarantine_ms + 2 * podGcPeriod_ms)
 const exitingKinds: ReadonlySet<string> = new Set(["crasher", "job"])
 
 /** True if the container's probe results may change later and restart it repeatedly. */
-const mayRestartLater = (container: Container): boolean => {
-  const { answer_ms, hangAfter_ms, memory_mib, ready_ms, sickAfter_ms } = programOf(container) ?? {}
+const mayRestartLater = (container: Container, program: Program): boolean => {
+  const { answer_ms, hangAfter_ms, isGeneric, memory_mib, ready_ms, sickAfter_ms, start_ms = 0 } = program
+  if (start_ms > toleratedStart_ms(container) || (isGeneric && [container.livenessProbe, container.startupProbe]
+    .some((probe) => probe !== undefined && !isPredictable(program, container, probe)))) return true
   // It may be OOM-killed repeatedly.
   return memory_mib !== undefined || (answer_ms ?? hangAfter_ms ?? ready_ms ?? sickAfter_ms) !== undefined
     && (container.livenessProbe ?? container.readinessProbe ?? container.startupProbe) !== undefined
 }
 
 /** An init container that never succeeds is retried forever. */
-const failsForEver = (container: Container): boolean => {
-  const { exitCode = 0, kind } = programOf(container) ?? {}
+const failsForEver = (program: Program | undefined): boolean => {
+  const { exitCode = 0, kind } = program ?? {}
   return exitCode !== 0 || kind === "crasher"
 }
 
 /** True if two containers want the same port, so that the second keeps exiting. Among many such pods one always is. */
-const hasPortConflict = (containers: ReadonlyArray<Container>): boolean => {
-  const ports = containers.flatMap((container) => portsOf(programOf(container) ?? { kind: "job" }))
+const hasPortConflict = (programs: Programs, pod: PodLike): boolean => {
+  const ports = lastingOf(pod.spec).flatMap((container) => portsOf(programs.of(pod, container) ?? { kind: "job" }))
   return new Set(ports).size < ports.length
 }
 
 /** True if the pod keeps changing by itself: it exits, crashes, or waits for an image that may never come. */
-export const changesByItself = (spec: PodSpec, pod?: Pod): boolean =>
-  lastingOf(spec).some((container) => exitingKinds.has(programOf(container)?.kind ?? "") || mayRestartLater(container)
-    || failsItsHook(programOf(container) ?? { kind: "job" }, container)) || hasPortConflict(lastingOf(spec)) ||
-  spec.activeDeadlineSeconds !== undefined ||
-  initsOf(spec).some((container) => !isSidecar(container) && failsForEver(container)) ||
+export const changesByItself = (programs: Programs, given: PodLike, pod?: Pod): boolean =>
+  lastingOf(given.spec).some((container) => {
+    const program = programs.of(given, container)
+    return (program !== undefined && (exitingKinds.has(program.kind) || mayRestartLater(container, program)))
+      || failsItsHook(program ?? { kind: "job" }, container)
+  }) || hasPortConflict(programs, given) ||
+  given.spec.activeDeadlineSeconds !== undefined ||
+  initsOf(given.spec).some((container) => !isSidecar(container) && failsForEver(programs.of(given, container))) ||
   [...pod?.status.containerStatuses ?? [], ...pod?.status.initContainerStatuses ?? []].some(({ state }) =>
     state.waiting?.reason === "ErrImagePull" || state.waiting?.reason === "ImagePullBackOff" ||
       state.waiting?.reason === "ErrImageNeverPull")
@@ -91,8 +98,8 @@ const withoutMemoryPressure = (node: Node): Node => {
 }
 
 /** The most memory that the pod's programs use; Infinity if one leaks. */
-const peakMemory_bytes = (spec: PodSpec): number => containersOf(spec).reduce((sum, container) => {
-  const program = programOf(container)
+const peakMemory_bytes = (programs: Programs, pod: Pod): number => containersOf(pod.spec).reduce((sum, container) => {
+  const program = programs.of(pod, container)
   return program === undefined ? sum : (program.leaks_mib ?? 0) > 0 ? Infinity : sum + memoryOf(program, 0)
 }, 0)
 
@@ -100,10 +107,10 @@ const peakMemory_bytes = (spec: PodSpec): number => containersOf(spec).reduce((s
 class MemoryUsers {
   readonly #pods = new Map<string, { readonly node: string; readonly bytes: number; readonly until_ms: number }>()
 
-  onEvent({ object, type }: Committed<"pods">, at_ms: number): void {
+  onEvent({ object, type }: Committed<"pods">, at_ms: number, programs: Programs): void {
     const { metadata: { uid }, spec } = object
     if (spec.nodeName === undefined || (this.#pods.get(uid)?.until_ms ?? Infinity) < Infinity) return
-    const bytes = peakMemory_bytes(spec)
+    const bytes = peakMemory_bytes(programs, object)
     if (bytes === 0) return
     const isGone = type === "object.deleted" || isOver(object)
     const until_ms = isGone ? at_ms + slow(pressureTransitionPeriod_ms) + consequence_ms : Infinity
@@ -125,7 +132,7 @@ const isScheduled = (line: Line): boolean => {
   return job === undefined ? committed(line, "cronjobs") !== undefined : controllerOf(job.object)?.kind === "CronJob"
 }
 
-const becomesQuiescent = () => {
+const becomesQuiescent = ({ programs }: History) => {
   let now_ms = 0
   let exemptUntil_ms = -1
   let last: { readonly at_ms: number; readonly what: string } | undefined
@@ -147,9 +154,9 @@ const becomesQuiescent = () => {
       return true
     }
     const set = committed(line, "replicasets")
-    if (set !== undefined && changesByItself(set.object.spec.template.spec)) return true
+    if (set !== undefined && changesByItself(programs, set.object.spec.template)) return true
     const pod = committed(line, "pods")
-    if (pod !== undefined) memoryUsers.onEvent(pod, line.at_ms)
+    if (pod !== undefined) memoryUsers.onEvent(pod, line.at_ms, programs)
     if (pod !== undefined && isSelfChanging(pod, line.at_ms)) return true
     if (selfChanging.size > 0 && isChange(line.event) && reflectsPods.has(line.event.resource)) return true
     return !isChange(line.event) || line.event.resource === "leases" || line.at_ms <= exemptUntil_ms
@@ -157,7 +164,7 @@ const becomesQuiescent = () => {
   const isSelfChanging = ({ object, type }: Committed<"pods">, at_ms: number): boolean => {
     const { uid } = object.metadata
     const isOfSchedule = scheduledJobs.has(controllerOf(object)?.uid ?? "")
-    if (!isOfSchedule && !changesByItself(object.spec, object) && !selfChanging.has(uid)) return false
+    if (!isOfSchedule && !changesByItself(programs, object, object) && !selfChanging.has(uid)) return false
     if (type === "object.deleted") selfChanging.delete(uid)
     else selfChanging.add(uid)
     if (isOver(object)) exemptUntil_ms = at_ms + consequence_ms

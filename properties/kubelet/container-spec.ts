@@ -6,7 +6,7 @@
  */
 import { equal } from "#model/objects/equality.ts"
 import { initsOf } from "#model/objects/pod/roles.ts"
-import { inRun, programOf } from "#model/objects/programs.ts"
+import { inRun } from "#model/objects/programs.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { isEphemeral, machineOf, memoryLost, podUidOf, policyOf, using } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
@@ -19,9 +19,9 @@ const matchesSpec = always({
   id: "kubelet.container-matches-spec",
   says: "a container is created with the image and program that some version of its pod's spec requests",
   each: "container.created", while: ({ podUid }, { now }) => now.pods.known(podUid) !== undefined,
-  check: ({ attempt, image, name, pod, podUid, program }, { now }) => now.pods.versions(podUid).some(({ object }) => {
-    const container = containerOf(object, name)
-    const own = container && programOf(container)
+  check: ({ attempt, image, name, pod, podUid, program }, context) => context.now.pods.versions(podUid).some((one) => {
+    const container = containerOf(one.object, name)
+    const own = container && context.history.programs.of(one.object!, container)
     return container?.image === image && own !== undefined && equal(inRun(own, attempt), program)
   }) || `created ${pod}/${name} with ${JSON.stringify(program)} from ${image}, which no version of its spec requests`
 })

@@ -7,6 +7,7 @@ import { containerNamed, containersOf } from "#model/objects/pod/roles.ts"
 import { type Program, programOf } from "#model/objects/programs.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import type { Exemption } from "#properties/property.ts"
+import { sleepOf } from "#model/objects/programs/sleep.ts"
 
 export type ProbeSpec = NonNullable<Container["readinessProbe"]>
 
@@ -14,17 +15,18 @@ export type ProbeSpec = NonNullable<Container["readinessProbe"]>
 const pathOf = ({ exec, httpGet }: ProbeSpec): string | undefined => httpGet?.path ?? exec?.command?.[1]
 
 /** True if the probe targets the container's own program, with a command or port that the program serves. */
-export const isPredictable = (program: Program, { ports = [] }: Container, { exec, httpGet, tcpSocket }: ProbeSpec
-): boolean => {
+export const isPredictable = (program: Program, { ports = [] }: Container, probe: ProbeSpec): boolean => {
+  const { exec, grpc, httpGet, tcpSocket } = probe
   const listens = program.ports ?? (program.kind === "server" || program.kind === "stubborn" ? [8080] : [])
-  if (exec !== undefined) return exec.command?.[0] === "get"
-  const port = httpGet?.port ?? tcpSocket?.port
+  if (exec !== undefined) return program.isGeneric === true || exec.command?.[0] === "get"
+  const port = httpGet?.port ?? tcpSocket?.port ?? grpc?.port
   return listens.some((one) => one === port || ports.some(({ containerPort, name }) => name === port
     && one === containerPort))
 }
 
 /** The age intervals in which the probe fails, in order. Only the last may overlap the others. */
 export const failingAges = (program: Program, probe: ProbeSpec): ReadonlyArray<readonly [from: number, to: number]> => {
+  if (program.start_ms !== undefined) return [[0, program.start_ms]]
   if (probe.tcpSocket !== undefined) return []
   if ((program.answer_ms ?? 0) >= (probe.timeoutSeconds ?? 1) * 1000) return [[0, Infinity]]
   const { hangAfter_ms, ready_ms = 0, sickAfter_ms, sickFor_ms = Infinity } = program
@@ -39,13 +41,13 @@ export const failingAges = (program: Program, probe: ProbeSpec): ReadonlyArray<r
 const postStartAsProbe = ({ lifecycle: { postStart } = {} }: Container): ProbeSpec | undefined => {
   const { exec, httpGet } = postStart ?? {}
   return httpGet !== undefined ? { httpGet }
-    : exec !== undefined && exec.command?.[0] !== "sleep" ? { exec } : undefined
+    : exec !== undefined && sleepOf(exec.command) === undefined ? { exec } : undefined
 }
 
 /** True if the postStart hook may fail against this program. `late_ms` is an additional delay before the hook runs. */
 export const failsItsHook = (program: Program, container: Container, late_ms = 0): boolean => {
   const hook = postStartAsProbe(container)
-  if (hook === undefined) return false
+  if (hook === undefined || (program.isGeneric && hook.exec !== undefined)) return false
   return !isPredictable(program, container, hook)
     || failingAges(program, hook).some(([from]) => from < hookDelay_ms + late_ms)
 }
@@ -83,7 +85,5 @@ export const containerOf = (pod: Pod | undefined, name: string): Container | und
   pod && containerNamed(pod.spec, name)
 
 /** The duration in ms of a sleep hook or an exec hook that runs `sleep`; 0 for other hooks. */
-export const pauseOf = (hook: NonNullable<Container["lifecycle"]>["preStop"]): number => {
-  const [name, seconds] = hook?.exec?.command ?? []
-  return (hook?.sleep?.seconds ?? (name === "sleep" ? Number(seconds) : 0)) * 1000
-}
+export const pauseOf = (hook: NonNullable<Container["lifecycle"]>["preStop"]): number =>
+  hook?.sleep === undefined ? sleepOf(hook?.exec?.command)?.sleep_ms ?? 0 : hook.sleep.seconds * 1000

@@ -7,7 +7,7 @@ import type { EventOf } from "#model/events.ts"
 import { terminationGracePeriod_s } from "#model/limits.ts"
 import { serverStop_ms } from "#model/limits/container-runtime.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
-import { type Program, programOf } from "#model/objects/programs.ts"
+import type { Program } from "#model/objects/programs.ts"
 import { isReady } from "#model/pod/phase.ts"
 import { recentStatesByName } from "#properties/controller/recent.ts"
 import type { History, Part } from "#properties/history.ts"
@@ -35,12 +35,15 @@ const wasReady = ({ now }: History, uid: string): boolean => {
 }
 
 /** True if the pod's preStop sleep is long enough, and the pod then finishes all accepted requests. */
-const stopsGracefully = ({ spec, metadata: { deletionGracePeriodSeconds } }: Pod): boolean => {
+const stopsGracefully = ({ programs }: History, pod: Pod): boolean => {
+  const { spec, metadata: { deletionGracePeriodSeconds } } = pod
   const grace_ms = (deletionGracePeriodSeconds ?? spec.terminationGracePeriodSeconds ?? terminationGracePeriod_s) * 1000
   return spec.containers.every((container) => {
-    const program: Program = programOf(container) ?? { kind: "job" }
+    const program: Program = programs.of(pod, container) ?? { kind: "job" }
     const { answer_ms = 0, kind, stop_ms = serverStop_ms } = program
     const pause_ms = pauseOf(container.lifecycle?.preStop)
+    // Without a readiness probe, a pod is an endpoint while it still refuses connections.
+    if (program.start_ms !== undefined && container.readinessProbe === undefined) return false
     return kind === "server" && isSteady(container, program) && answer_ms < stop_ms
       && pause_ms > stale_ms && grace_ms > pause_ms + stop_ms
   })
@@ -138,7 +141,7 @@ const losesNone: Always["make"] = (history) => {
     const route = routes.onEvent(line)
     const pod = route && history.now.pods.known(route.pod)
     if (pod?.metadata.deletionTimestamp === undefined || !route!.hadChoice) return undefined
-    if (!stopsGracefully(pod) || !wasReady(history, route!.pod)) return undefined
+    if (!stopsGracefully(history, pod) || !wasReady(history, route!.pod)) return undefined
     if (line.event.type === "connection.answered") return route!.isFresh ? satisfied : undefined
     return !route!.isFresh ? staleRules : removalExemption(history, route!.pod)
       ?? `connection ${line.entity} was sent to terminating pod ${pod.metadata.name} and got ${line.event.type}`

@@ -4,7 +4,7 @@ import { checkInterval_ms, checkTimeout_ms, unhealthyThreshold } from "#model/li
 import { retry_ms_max } from "#model/limits/controllers/service.ts"
 import { minSyncPeriod_ms, syncPeriod_ms } from "#model/limits/kube-proxy.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { portsOf, programOf } from "#model/objects/programs.ts"
+import { anyPort, portsOf } from "#model/objects/programs.ts"
 import type { Service } from "#model/objects/service.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { caughtUp_ms } from "#properties/history/bounds.ts"
@@ -57,10 +57,11 @@ const hasDuplicateAddress = ({ services }: History["now"], service: Service, to:
 }
 
 /** True if the pod listens on that port and responds for as long as it runs. */
-const answers = ({ spec }: Pod, port: number): boolean => spec.containers.some((container) => {
-  const program = programOf(container)
+const answers = ({ programs }: History, pod: Pod, port: number): boolean => pod.spec.containers.some((container) => {
+  const program = programs.of(pod, container)
   return program !== undefined && program.kind !== "job" && program.kind !== "crasher"
-    && program.hangAfter_ms === undefined && program.memory_mib === undefined && portsOf(program).includes(port)
+    && program.hangAfter_ms === undefined && program.memory_mib === undefined
+    && (program.start_ms ?? 0) <= requestPeriod_ms && portsOf(program).some((one) => one === port || one === anyPort)
 })
 
 const areAnswered = (history: History) => {
@@ -92,7 +93,7 @@ const areAnswered = (history: History) => {
     const { targetPort } = servicePort
     const doAnswer = backends.length > 0 && backends.every(({ isReady, uid }) => {
       const pod = now.pods.get(uid)
-      return isReady && pod !== undefined && answers(pod, targetPort) && !isShared(now, pod)
+      return isReady && pod !== undefined && answers(history, pod, targetPort) && !isShared(now, pod)
     })
     return doAnswer ? Math.max(...backends.map(({ since_ms }) => since_ms)) : undefined
   }

@@ -12,6 +12,7 @@ import type { Fabric, Route } from "#impl/sim/node-network/fabric.ts"
 import type { Connection, Namespace, NetworkNode, Server } from "#impl/sim/node-network/node.ts"
 import type { EventOf } from "#model/events.ts"
 import * as limits from "#model/limits/hardware.ts"
+import { anyPort } from "#model/objects/programs.ts"
 
 type State = "sent" | "routed" | "arrived" | "answered" | "refused" | "reset" | "timedOut"
 type Via = "clusterIP" | "nodePort"
@@ -197,7 +198,7 @@ export class Exchange implements Connection {
 
   #arrive(targetNode: NetworkNode, namespace: Namespace | undefined, port: number): void {
     if (this.#isAccepted) return
-    const listener = namespace?.listeners.get(port)
+    const listener = namespace?.listeners.get(port) ?? namespace?.listeners.get(anyPort)
     // A released pod IP does not respond; the node's loopback address does.
     if (namespace === undefined && !isLoopback(this.#request.to)) return
     if (namespace === undefined || listener?.accepts() !== true) return this.#refused(targetNode, "machine")

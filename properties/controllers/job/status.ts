@@ -9,7 +9,6 @@ import { keyOf } from "#model/kinds.ts"
 import { batch_ms, podBackOff_ms_max } from "#model/limits/controllers/job.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { programOf } from "#model/objects/programs.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import { lag_ms, recentRevisions, wasRecently } from "#properties/controller/recent.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
@@ -21,6 +20,7 @@ import { hasEnough, exceedsBackoffLimit } from "#properties/controllers/job/outc
 import { awaitsTermination, changedBeforeEnd, podChangedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
 import { always, type Checked, eventually, type Property } from "#properties/property.ts"
+import { genericRun_ms } from "#model/limits/container-runtime.ts"
 
 const hasFailures = (job: Job): boolean => (job.status.failed ?? 0) + uncountedOf(job, "failed").length > 0
 
@@ -152,11 +152,12 @@ const finiteJobFinishes = eventually({
   says: "at quiescence no unfinished Job still runs a program that exits with 0 by itself",
   each: "jobs", isOurs: true,
   while: (job) => !isExternallyManaged(job),
-  check: (job, { now }) => {
+  check: (job, { history, now }) => {
     for (const pod of isFinished(job) ? [] : now.pods.by("owner", job.metadata.uid).filter(isActive)) {
       const running = pod.spec.containers.find((container) => {
-        const { exitCode = 0, kind } = programOf(container) ?? {}
-        return kind === "job" && exitCode === 0
+        const { exitCode = 0, isGeneric, kind, run_ms = 0 } = history.programs.of(pod, container) ?? {}
+        // A user's program may run for longer than the check waits.
+        return kind === "job" && exitCode === 0 && (!isGeneric || run_ms <= genericRun_ms)
           && pod.status.containerStatuses?.find(({ name }) => name === container.name)?.state.running !== undefined
       })
       if (running !== undefined) return `still runs container ${running.name} of ${pod.metadata.name}`

@@ -9,6 +9,7 @@ import { builtInResources } from "#model/kinds/catalogue.ts"
 import { Fault } from "#model/events/faults.ts"
 import { groupOptions, Taint } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
+import { ProgramRule } from "#model/objects/programs/settings.ts"
 
 const Strings = Schema.Record(Schema.String, Schema.String)
 
@@ -47,6 +48,8 @@ export const Topology = Schema.Struct({
   hasStorage: Schema.optionalKey(Schema.Boolean),
   /** The built-in resources that the cluster serves besides the default ones, such as "statefulsets". */
   resources: Schema.optionalKey(Schema.Array(Schema.Literals(builtInResources))),
+  /** If present, the cluster runs any image, with these settings by image. See docs/programs.md. */
+  programs: Schema.optionalKey(Schema.Array(ProgramRule)),
   /** The cloud that provides the workers, if any. */
   cloud: Schema.optionalKey(Cloud)
 })

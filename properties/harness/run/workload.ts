@@ -61,6 +61,7 @@ export class Workload {
       ...(endpointsPerSlice_max === undefined ? {} : { endpointsPerSlice_max }),
       ...(controllerRequests_per_s === undefined ? {} : { controllerRequests_per_s }),
       ...(topology.resources === undefined ? {} : { resources: topology.resources }),
+      ...(topology.programs === undefined ? {} : { programs: topology.programs }),
       ...(cloud === undefined ? {} : { cloud })
     }, "started")
     world.wrote("run.phase", "run", { type: "phase.began", phase: "safety", frozen: [] }, "safety")
