@@ -7,6 +7,7 @@
  * no property reads more than it declares.
  */
 import { resources } from "#model/kinds.ts"
+import { isOpenResource } from "#model/kinds/catalogue.ts"
 import { type AnyResource, observedResources } from "#model/observed.ts"
 
 /** The sources of events. Each text completes "the input has no …". */
@@ -71,6 +72,8 @@ const bySubject: Readonly<Record<string, Source>> = {
 
 /** Of "pods.updated", "object.", "elector.lost": the resource, or the source that emits the event. */
 export const sourceOf = (event: string): Need => {
+  const resource = event.replace(/\.(created|updated|deleted)?$/, "")
+  if (isOpenResource(resource)) return resource as AnyResource
   const [subject = ""] = event.split(".")
   const source = allResources.includes(subject) ? subject as AnyResource : bySubject[subject]
   if (source === undefined) throw new Error(`the event "${event}" has no source: add its subject to bySubject`)

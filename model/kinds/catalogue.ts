@@ -36,6 +36,9 @@ const byKind = new Map<string, string>(
 export const definitions = "customresourcedefinitions" as Resource
 /** False for "plural@group", which names an unknown resource in a recording. */
 export const isCustom = (resource: string): boolean => resource.includes(".") && !resource.includes("@")
+/** Whether the text names a kind that is only stored, or could name a custom resource, whose group has a dot. */
+export const isOpenResource = (text: string): boolean =>
+  isStoredResource(text) || (/^[a-z0-9-]+(\.[a-z0-9-]+){2,}$/.test(text) && !/\.(created|updated|deleted)$/.test(text))
 export const isNamespaced = (resource: string): boolean => builtInKind(resource)?.namespaced === true
 
 /** The built-in resource of a kind. */

@@ -1,6 +1,9 @@
 /** What the declarations of all four kinds share: their subjects, the context of their callbacks, and their needs. */
 import { Event, type Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
+import { isOpenResource } from "#model/kinds/catalogue.ts"
+import type { StoredResource } from "#model/kinds/stored.ts"
+import type { ObjectMeta } from "#model/objects/metadata.ts"
 import { type AnyObjects, type KeptResource, keptResources } from "#model/observed.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type Need, sourceOf } from "#properties/required-events.ts"
@@ -18,6 +21,16 @@ export interface LineOf<Type extends EventType> extends Omit<Line, "event"> {
 /** A table, because the compiler looks a key up much faster than it evaluates a conditional type for every event. */
 type Subjects = Events & {
   readonly [R in KeptResource as R | `${R}.${"created" | "updated" | "deleted"}`]: AnyObjects[R]
+} & {
+  readonly [R in OpenResource as R | `${R}.${"created" | "updated" | "deleted"}`]: OpenObject
+}
+type OpenResource = Exclude<StoredResource, KeptResource>
+/** An object of a kind that is only stored. */
+export interface OpenObject {
+  readonly apiVersion: string
+  readonly kind: string
+  readonly metadata: ObjectMeta
+  readonly [field: string]: unknown
 }
 
 /** Every version of the objects of a resource ("pods"), one sort of change ("pods.updated"), or an event type. */
@@ -75,7 +88,7 @@ export interface Declaration {
 export const processEnds = ["process.crashed", "process.stopped"] as const
 
 const resources: ReadonlySet<string> = new Set(keptResources)
-export const isResource = (each: string): each is KeptResource => resources.has(each)
+export const isResource = (each: string): each is KeptResource => resources.has(each) || isOpenResource(each)
 
 const eventTypes: ReadonlySet<string> = new Set(Event.members.map(({ fields }) => fields.type.schema.literal))
 const isEach = (name: string): boolean =>
@@ -107,7 +120,7 @@ export const described = (
 export const matcher = (each: ReadonlyArray<Each>): (event: Event) => boolean => {
   const changes = new Map<string, Set<string>>()
   for (const name of each) {
-    const [resource, change] = name.split(".") as [string, string?]
+    const [resource, change] = name.split(/\.(?=(?:created|updated|deleted)$)/) as [string, string?]
     if (!isResource(resource)) continue
     const types = (change === undefined ? ["created", "seen", "updated"] : [change]).map((one) => `object.${one}`)
     changes.set(resource, new Set([...changes.get(resource) ?? [], ...types]))
