@@ -3,6 +3,8 @@ import { charts as attachDetach } from "#model/controllers/attach-detach.ts"
 import { charts as persistentVolume } from "#model/controllers/persistent-volume.ts"
 import { charts as cloudNodeLifecycle } from "#model/controllers/cloud-node-lifecycle.ts"
 import { charts as daemonSet } from "#model/controllers/daemon-set.ts"
+import { charts as cronJob } from "#model/controllers/cron-job.ts"
+import { charts as autoscaler } from "#model/controllers/horizontal-pod-autoscaler.ts"
 import { charts as deployment } from "#model/controllers/deployment.ts"
 import { charts as disruption } from "#model/controllers/disruption.ts"
 import { charts as endpointSlice } from "#model/controllers/endpoint-slice.ts"
@@ -26,5 +28,6 @@ export const foreignCharts = {
 export const charts = {
   ...attachDetach, ...cloudNodeLifecycle, ...deployment, ...disruption, ...endpointSlice, ...garbageCollector, ...job,
   ...namespace, ...nodeGroup, ...nodeIpam, ...nodeLifecycle, ...persistentVolume, ...podGc, ...replicaSet,
+  ...cronJob, ...autoscaler,
   ...resourceQuota, ...route, ...foreignCharts
 } as const

@@ -306,12 +306,13 @@ export const kinds: { readonly [R in Resource]: Kind } = {
   cronjobs: {
     group: "batch", version: "v1", kind: "CronJob", singular: "cronjob", shortNames: ["cj"], namespaced: true,
     subresources: ["status"], generations: "spec", selectableFields: [], isOptional: true,
-    chart: "api-server.object", schema: "io.k8s.api.batch.v1.CronJob", guaranteed: guaranteed(guaranteedCronJob)
+    chart: "cron-job.cronJob", schema: "io.k8s.api.batch.v1.CronJob", guaranteed: guaranteed(guaranteedCronJob)
   },
   horizontalpodautoscalers: {
     group: "autoscaling", version: "v2", kind: "HorizontalPodAutoscaler", singular: "horizontalpodautoscaler",
     shortNames: ["hpa"], namespaced: true, subresources: ["status"], generations: "given", selectableFields: [],
-    isOptional: true, chart: "api-server.object", schema: "io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler",
+    isOptional: true, chart: "horizontal-pod-autoscaler.autoscaler",
+    schema: "io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler",
     guaranteed: guaranteed(guaranteedHorizontalPodAutoscaler)
   }
 }

@@ -31,6 +31,7 @@ export const ownLines: Readonly<Record<string, ReadonlyArray<string>>> = {
   ...Object.fromEntries(["controller", "replicaset-controller", "serviceaccount-controller", "namespace-controller",
     "deployment-controller", "disruption-controller", "job-controller", "node-ipam-controller",
     "endpointslice-controller", "ttl-after-finished-controller", "resourcequota-controller",
+    "cronjob-controller", "horizontal-pod-autoscaler-controller",
     "persistentvolume-binder-controller", "persistentvolume-attach-detach-controller",
     "persistentvolumeclaim-protection", "controller-manager"].map((controller) => [controller, ofManager])),
   "node-lifecycle": [...ofManager, "nodeHealth.", "nodeTaint.", "zone.", "taintEviction."],

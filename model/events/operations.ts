@@ -41,6 +41,7 @@ import { serviceChanges } from "#model/events/operations/service-change.ts"
 import { serviceCreations } from "#model/events/operations/service-create.ts"
 import { serviceDeletions } from "#model/events/operations/service-delete.ts"
 import { sliceOperations } from "#model/events/operations/slices.ts"
+import { timedOperations } from "#model/events/operations/timed.ts"
 import { trafficOperations } from "#model/events/operations/traffic.ts"
 import { zoneOperations } from "#model/events/operations/zone.ts"
 
@@ -50,7 +51,7 @@ export const Operation = Schema.Union([
   ...cordonings, ...labellings,
   ...taintings, ...nodeCreations, ...zoneOperations, ...namespaceOperations, ...accountDeletions, ...trafficOperations,
   ...jobOperations, ...manifestOperations, ...dependentCreations, ...deploymentOperations, ...serviceCreations,
-  ...serviceChanges, ...loadOperations,
+  ...serviceChanges, ...loadOperations, ...timedOperations,
   ...serviceDeletions, ...sliceOperations, ...drainings, ...budgetOperations, ...quotaOperations,
   ...claimOperations, ...openKindOperations, ...settingsOperations, ...replacements
 ])

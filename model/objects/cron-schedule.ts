@@ -6,6 +6,7 @@
  */
 import { Cron } from "croner"
 import { ownValue } from "#model/objects/own.ts"
+import { dateOf } from "#model/objects/time.ts"
 
 /** Returns the first scheduled time after the given one; Infinity if there is none. */
 export type Schedule = (wall_ms: number) => number
@@ -64,7 +65,7 @@ const parse = (text: string, timezone: string): Schedule => {
   const lists = fields.map((field, i) => field.split(",").flatMap((one) => one === "" ? [] : rangeOf(one, bounds[i]!)))
   if (lists.some((list) => list.length === 0)) return () => Infinity
   const cron = new Cron(lists.map((list) => list.includes("*") ? "*" : list.join(",")).join(" "), { timezone })
-  return (wall_ms) => cron.nextRun(new Date(wall_ms))?.getTime() ?? Infinity
+  return (wall_ms) => cron.nextRun(dateOf(wall_ms))?.getTime() ?? Infinity
 }
 
 /** The schedule, or Kubernetes' message if it is invalid. The time zone must be known. */

@@ -58,3 +58,6 @@ export const laterBy = (timestamp: Time, by_s: number): Time => timeOf(millisOf(
 /** When the object was created; 0, as Go's zero time is before every other, if it lacks the timestamp. */
 export const createdAt_ms = ({ creationTimestamp }: { readonly creationTimestamp?: Time | null }): number =>
   creationTimestamp === undefined || creationTimestamp === null ? 0 : millisOf(creationTimestamp)
+
+/** For libraries that take an instant as a Date. */
+export const dateOf = (wall_ms: number): Date => new Date(wall_ms)

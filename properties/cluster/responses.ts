@@ -230,7 +230,7 @@ const reasonsOf: Readonly<Record<string, Reasons>> = {
 }
 /** The resources that are created without batches, by syncs that plan `acts` instead of creations. */
 const unbatched: ReadonlySet<string> = new Set(["endpointslices", "replicasets", "persistentvolumes",
-  "storageclasses", "volumeattachments"])
+  "jobs", "storageclasses", "volumeattachments"])
 const reasonFor = (sent: Sent, actor: string): string | undefined => {
   if (component(actor) === "controller-manager" && sent.resource !== "nodes") {
     if (sent.verb === "create") return unbatched.has(sent.resource) ? undefined : "create"

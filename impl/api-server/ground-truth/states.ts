@@ -3,6 +3,8 @@ import type { StateOf } from "#impl/journal.ts"
 import type { charts as apiServerCharts } from "#model/api-server.ts"
 import type { charts as attachmentCharts } from "#model/controllers/attach-detach.ts"
 import type { charts as daemonSetCharts } from "#model/controllers/daemon-set.ts"
+import type { charts as cronJobCharts } from "#model/controllers/cron-job.ts"
+import type { charts as autoscalerCharts } from "#model/controllers/horizontal-pod-autoscaler.ts"
 import type { charts as deploymentCharts } from "#model/controllers/deployment.ts"
 import type { charts as budgetCharts } from "#model/controllers/disruption.ts"
 import type { charts as sliceCharts } from "#model/controllers/endpoint-slice.ts"
@@ -31,6 +33,8 @@ type Charts = typeof podCharts & typeof replicaSetCharts & typeof deploymentChar
   & typeof namespaceCharts & typeof nodeCharts & typeof sliceCharts & typeof budgetCharts & typeof quotaCharts
   & typeof volumeCharts & typeof attachmentCharts & typeof leaseCharts & typeof statefulSetCharts
   & typeof daemonSetCharts
+  & typeof cronJobCharts
+  & typeof autoscalerCharts
 type Life = StateOf<(typeof apiServerCharts)["api-server.object"]>
 type PodState = StateOf<Charts["pod.pod"]>
 type Named<K extends ApiObject["kind"]> = Extract<ApiObject, { readonly kind: K }>
@@ -96,6 +100,10 @@ const byKind: { readonly [K in ApiObject["kind"]]?: ChartMapping<K> } = {
     ({ status: { phase } }) => claimPhases[phase]),
   VolumeAttachment: whileLive("VolumeAttachment", "attach-detach.volumeAttachment", ({ status }) =>
     status.attached ? "attached" : "attaching"),
+  CronJob: whileLive("CronJob", "cron-job.cronJob", ({ status }) =>
+    (status.active ?? []).length > 0 ? "running" : "waiting"),
+  HorizontalPodAutoscaler: whileLive("HorizontalPodAutoscaler", "horizontal-pod-autoscaler.autoscaler",
+    ({ status }) => hasCondition(status, "ScalingActive") ? "active" : "inactive"),
   Lease: mapping("Lease", "leader-election.lease", ({ spec }, life) =>
     life === "removed" ? life : (spec.holderIdentity ?? "") === "" ? "free" : "held")
 }

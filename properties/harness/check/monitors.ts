@@ -10,6 +10,7 @@ import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { type Group, Subscriptions } from "#properties/harness/check/subscriptions.ts"
 import { type Broken, type BrokenAt, textOf } from "#properties/harness/check/violation.ts"
+import { scheduledWork } from "#properties/history/scheduled-work.ts"
 import { History } from "#properties/history.ts"
 import type { Limits } from "#properties/history/limits.ts"
 import type { Exemption, Obligation, Property, MonitorResult } from "#properties/property.ts"
@@ -195,8 +196,10 @@ export class Monitors {
 
   /** The first `eventually` property that does not hold now. */
   firstViolationAtQuiescence(now_ms: number): Broken | undefined {
+    const unlisted = scheduledWork(this.#history)
     for (const monitor of this.#eventually) {
-      const broken = this.#evaluate(monitor, now_ms)
+      const broken = unlisted.size === 0 ? this.#evaluate(monitor, now_ms)
+        : this.#history.without(unlisted, () => this.#evaluate(monitor, now_ms))
       if (broken !== undefined) return broken
     }
     return undefined

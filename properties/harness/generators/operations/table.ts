@@ -36,13 +36,14 @@ import { serviceCreation } from "#properties/harness/generators/operations/servi
 import { serviceDeletion } from "#properties/harness/generators/operations/service-delete.ts"
 import { settingsOperation } from "#properties/harness/generators/operations/config-maps.ts"
 import { sliceOperation } from "#properties/harness/generators/operations/endpoint-slices.ts"
+import { timedOperation } from "#properties/harness/generators/operations/timed.ts"
 import { trafficOperation } from "#properties/harness/generators/operations/traffic.ts"
 import { zoneOperation } from "#properties/harness/generators/operations/zone.ts"
 
 export const operationKinds: OperationKinds = {
   ...replicaSetCreation, ...replicaSetChange, ...replicaSetDeletion, ...finalization, ...podCreation, ...podDeletion,
   ...manifestOperation, ...podDebugging, ...podLabelling, ...podUngating, ...readinessGateOperation, ...podInterception,
-  ...reading, ...loadOperation,
+  ...reading, ...loadOperation, ...timedOperation,
   ...cordoning, ...tainting, ...labelling, ...nodeCreation,
   ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,

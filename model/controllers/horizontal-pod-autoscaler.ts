@@ -1,0 +1,44 @@
+/**
+ * horizontal-pod-autoscaler: scales a workload by its metrics. The chart is the autoscaler's committed lifecycle.
+ *
+ * States: absent, inactive, active, terminating, removed (initial: absent).
+ * Time:   none; the controller syncs every 15 s.
+ * Errors: a rejected request does not change the store.
+ * Source: pkg/controller/podautoscaler/horizontal.go, apis/autoscaling/validation, v1.36.
+ */
+import { assign, setup } from "xstate"
+import { absent, live, removed, terminating } from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { stages } from "#model/api-server/stages.ts"
+import { hasCondition } from "#model/objects/conditions.ts"
+import type { HorizontalPodAutoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
+
+const { becomes, createdAs, ends, seenAs } = stages<HorizontalPodAutoscaler, "inactive" | "active">({
+  stageOf: ({ status }) => hasCondition(status, "ScalingActive") ? "active" : "inactive",
+  isSound: [["its status has a negative number of replicas", ({ status }) =>
+    (status.currentReplicas ?? 0) >= 0 && (status.desiredReplicas ?? 0) >= 0]]
+})
+const either = { isInactive: "inactive", isActive: "active" }
+
+const autoscaler = setup({
+  types: { context: {} as Remembered, events: {} as ObjectEvent },
+  guards: {
+    isCreated: createdAs("inactive"), isSeenInactive: seenAs("inactive"), isSeenActive: seenAs("active"),
+    isInactive: becomes("inactive"), isActive: becomes("active"), ...ends
+  },
+  actions: { remember: assign(({ event }) => remember(event)) }
+}).createMachine({
+  id: "autoscaler",
+  context: nothingRemembered,
+  initial: "absent",
+  states: {
+    absent: absent({ isCreated: "inactive" },
+      { isSeenInactive: "inactive", isSeenActive: "active", isSeenTerminating: "terminating" }),
+    inactive: live("The controller has no usable metric yet, or the target has no replicas.", either),
+    active: live("The controller last computed a number of replicas from a metric.", either),
+    terminating,
+    removed
+  }
+})
+
+export const charts = { "horizontal-pod-autoscaler.autoscaler": autoscaler } as const

@@ -1,0 +1,36 @@
+/**
+ * Properties of the HorizontalPodAutoscaler controller, over its committed statuses. A status is written on the version
+ * that the sync read, so it comes with the spec that the decision was made for.
+ * Source: pkg/controller/podautoscaler/horizontal.go, v1.36.
+ */
+import type { HorizontalPodAutoscaler as Autoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
+import { always, type Property, sometimes } from "#properties/property.ts"
+
+const each = "horizontalpodautoscalers.updated"
+/** The change of replicas that this update reports; 0 if it reports none. */
+const changeOf = ({ status }: Autoscaler, { previous }: { readonly previous: Autoscaler }): number =>
+  status.lastScaleTime === previous.status.lastScaleTime ? 0 : status.desiredReplicas - (status.currentReplicas ?? 0)
+
+export const properties: ReadonlyArray<Property> = [
+  always({
+    id: "horizontal-pod-autoscaler.scales-within-bounds",
+    says: "a HorizontalPodAutoscaler scales its target only to between minReplicas and maxReplicas",
+    each, while: (autoscaler, context) => changeOf(autoscaler, context) !== 0,
+    check: ({ spec: { maxReplicas, minReplicas = 1 }, status: { desiredReplicas } }) =>
+      (minReplicas <= desiredReplicas && desiredReplicas <= maxReplicas)
+      || `scaled to ${desiredReplicas}, expected ${minReplicas} to ${maxReplicas}`
+  }),
+  always({
+    id: "horizontal-pod-autoscaler.default-rate-respected",
+    says: "by default a HorizontalPodAutoscaler at most doubles the replicas, or raises them to 4 or its minimum",
+    each, while: (autoscaler, context) => changeOf(autoscaler, context) > 0 && autoscaler.spec.behavior === undefined,
+    check: ({ spec: { minReplicas = 1 }, status: { currentReplicas = 0, desiredReplicas } }) => {
+      const most = Math.max(2 * currentReplicas, 4, minReplicas)
+      return desiredReplicas <= most || `scaled from ${currentReplicas} to ${desiredReplicas}, expected at most ${most}`
+    }
+  }),
+  sometimes({ id: "horizontal-pod-autoscaler.scaled-up", says: "a HorizontalPodAutoscaler scales its target up",
+    each, while: (autoscaler, context) => changeOf(autoscaler, context) > 0 }),
+  sometimes({ id: "horizontal-pod-autoscaler.scaled-down", says: "a HorizontalPodAutoscaler scales its target down",
+    each, while: (autoscaler, context) => changeOf(autoscaler, context) < 0 })
+]
