@@ -36,12 +36,15 @@ export interface Parts {
   readonly reconciles: (object: ApiObject, owned: ReadonlyArray<ApiObject>, view: Informers["Service"]) => boolean
   /** Whether to handle an add event. Always true by default: the object may have a history that was not observed. */
   readonly handlesAdd: (object: ApiObject) => boolean
+  /** Whether a deletion that failed with this error is no longer expected. Always true by default. */
+  readonly lowersExpectations: (error: ApiError) => boolean
 }
 export const defaultParts: Parts = {
   mayAct: (expectations, key) => expectations.outstanding(key) === 0 || expectations.isExpired(key),
   postpones: () => true,
   reconciles: () => true,
-  handlesAdd: () => true
+  handlesAdd: () => true,
+  lowersExpectations: () => true
 }
 
 export interface Seen<R extends Resource, W extends Resource, P, M = undefined> {
@@ -160,7 +163,7 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
       this.#consistency = new Consistency((resource) => Number(informers.of(resource as Resource).resourceVersion()))
     }
     this.#shared = {
-      client: on.client, journal, expectations: this.#expectations,
+      client: on.client, journal, expectations: this.#expectations, lowersExpectations: parts.lowersExpectations,
       tell: () => {
         for (const informer of this.#watched) informer.tell()
       },

@@ -24,7 +24,7 @@ import { charts as cloudProvider } from "#model/cloud-provider.ts"
 import { charts as containerRuntime } from "#model/container-runtime.ts"
 import { charts as controller } from "#model/controller.ts"
 import { charts as controllerManager } from "#model/controller-manager.ts"
-import { charts as controllers, foreignCharts } from "#model/controllers.ts"
+import { charts as controllers } from "#model/controllers.ts"
 import { charts as etcd } from "#model/etcd.ts"
 import { charts as hardware } from "#model/hardware.ts"
 import { charts as informer } from "#model/informer.ts"
@@ -45,8 +45,7 @@ export const charts: Readonly<Record<string, AnyStateMachine>> = {
 } as {}
 
 /** The charts that a simulated run can reach. */
-export const ownCharts: Readonly<Record<string, AnyStateMachine>> =
-  Object.fromEntries(Object.entries(charts).filter(([name]) => !Object.hasOwn(foreignCharts, name)))
+export const ownCharts: Readonly<Record<string, AnyStateMachine>> = charts
 
 /** What `plimsoll model-check` searches, from small to large. */
 export const scopes: ReadonlyArray<Scope> = [

@@ -20,7 +20,7 @@ import { charts as resourceQuota } from "#model/controllers/resource-quota.ts"
 import { charts as route } from "#model/controllers/route.ts"
 import { charts as statefulSet } from "#model/controllers/stateful-set.ts"
 
-/** Charts for kinds that occur only in recorded clusters, never in simulated runs. */
+/** Charts for kinds that a simulated cluster serves only if its topology lists them. */
 export const foreignCharts = {
   ...daemonSet, ...statefulSet
 } as const

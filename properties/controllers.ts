@@ -1,5 +1,7 @@
 /** The properties of each controller, keyed by the name under which the controller manager starts it. */
 import { properties as deployment, situations as deployments } from "#properties/controllers/deployment.ts"
+import { properties as daemonSet, situations as daemonSets } from "#properties/controllers/daemon-set.ts"
+import { properties as statefulSet, situations as statefulSets } from "#properties/controllers/stateful-set.ts"
 import { properties as attachDetach } from "#properties/controllers/attach-detach.ts"
 import { properties as persistentVolume } from "#properties/controllers/persistent-volume.ts"
 import { properties as volumeProtection } from "#properties/controllers/volume-protection.ts"
@@ -38,4 +40,10 @@ export const controllersOfStorage: Readonly<Record<string, ReadonlyArray<Propert
   "persistentvolume-binder-controller": persistentVolume,
   "persistentvolume-attach-detach-controller": attachDetach,
   "persistentvolumeclaim-protection": volumeProtection
+}
+
+/** The controllers that run only in clusters that serve StatefulSets or DaemonSets. */
+export const controllersOfSets: Readonly<Record<string, ReadonlyArray<Property>>> = {
+  "statefulset-controller": [...statefulSet, ...statefulSets],
+  "daemonset-controller": [...daemonSet, ...daemonSets]
 }

@@ -5,15 +5,11 @@
  */
 import { identityProperties } from "#properties/api-server/identity.ts"
 import { claimProperties } from "#properties/controller/selectors.ts"
-import { properties as daemonSet, situations as daemonSets } from "#properties/controllers/daemon-set.ts"
 import { watchProperties as endpointSlice } from "#properties/controllers/endpoint-slice.ts"
-import { properties as statefulSet, situations as statefulSets } from "#properties/controllers/stateful-set.ts"
 import type { Property } from "#properties/property.ts"
 import { boundProperties } from "#properties/scheduler/bound.ts"
 
 export const recordedOnlyControllers: Readonly<Record<string, ReadonlyArray<Property>>> = {
-  "statefulset-controller": [...statefulSet, ...statefulSets],
-  "daemonset-controller": [...daemonSet, ...daemonSets],
   "endpointslice-controller": endpointSlice
 }
 

@@ -50,6 +50,7 @@ export interface Shared {
   readonly client: Client["Service"]
   readonly journal: Journal["Service"]
   readonly expectations: Expectations | undefined
+  readonly lowersExpectations?: (error: ApiError) => boolean
   /** Makes each of the controller's informers record its current revision in the journal. */
   readonly tell: () => void
   /** Records that the sync of this key and UID wrote at this revision. */
@@ -193,7 +194,7 @@ export class Sync<R extends Resource> {
       return Effect.match(deletion, {
         onSuccess: () => undefined,
         onFailure: (error) => {
-          expectations?.deletionObserved(this.key, uid)
+          if (this.#shared.lowersExpectations?.(error) !== false) expectations?.deletionObserved(this.key, uid)
           return isGone(error) ? undefined : error
         }
       })

@@ -1,6 +1,5 @@
 /**
- * daemon-set: one pod on each eligible node. Only the committed lifecycle of a DaemonSet is modelled: recorded clusters
- * have DaemonSets, but the simulator does not.
+ * daemon-set: one pod on each eligible node. The chart follows a DaemonSet's committed versions.
  *
  * States: absent, unobserved, rolling, current, terminating, removed (initial: absent). The live states say whether,
  *         according to the status, every eligible node has a pod of the current template.

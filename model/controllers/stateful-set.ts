@@ -1,6 +1,5 @@
 /**
- * stateful-set: pods with stable names, managed in order. Only the committed lifecycle of a StatefulSet is modelled:
- * recorded clusters have StatefulSets, but the simulator does not.
+ * stateful-set: pods with stable names, managed in order. The chart follows a StatefulSet's committed versions.
  *
  * States: absent, unobserved, rolling, current, terminating, removed (initial: absent). The live states say whether,
  *         according to the status, all pods have the update revision.

@@ -40,6 +40,7 @@ import { replacements } from "#model/events/operations/replace.ts"
 import { serviceChanges } from "#model/events/operations/service-change.ts"
 import { serviceCreations } from "#model/events/operations/service-create.ts"
 import { serviceDeletions } from "#model/events/operations/service-delete.ts"
+import { setOperations } from "#model/events/operations/sets.ts"
 import { sliceOperations } from "#model/events/operations/slices.ts"
 import { timedOperations } from "#model/events/operations/timed.ts"
 import { trafficOperations } from "#model/events/operations/traffic.ts"
@@ -53,6 +54,7 @@ export const Operation = Schema.Union([
   ...jobOperations, ...manifestOperations, ...dependentCreations, ...deploymentOperations, ...serviceCreations,
   ...serviceChanges, ...loadOperations, ...timedOperations,
   ...serviceDeletions, ...sliceOperations, ...drainings, ...budgetOperations, ...quotaOperations,
+  ...setOperations,
   ...claimOperations, ...openKindOperations, ...settingsOperations, ...replacements
 ])
 export type Operation = typeof Operation.Type

@@ -6,7 +6,6 @@ export const notObserved = {
   32: "admission is built in, without webhooks; only its result, the stored object, is observable",
   35: "no tokens are modelled: requests name their agent",
   55: "the runtime and the kubelet do not model host ports; invariant 66 checks them in the scheduler",
-  85: "committed objects do not show which client deleted a pod, and users may delete any pod",
   92: workloads, 93: workloads,
   110: "no single run shows it: two runs are compared (properties/cluster/level-triggered.test.ts)"
 } as const

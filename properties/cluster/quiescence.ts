@@ -73,7 +73,8 @@ export const changesByItself = (programs: Programs, given: PodLike, pod?: Pod): 
 
 /** The resources whose status or content reflects pods. */
 const reflectsPods: ReadonlySet<string> =
-  new Set(["deployments", "jobs", "horizontalpodautoscalers", "endpointslices", "poddisruptionbudgets"])
+  new Set(["statefulsets", "daemonsets",
+  "deployments", "jobs", "horizontalpodautoscalers", "endpointslices", "poddisruptionbudgets"])
 
 
 const sameBut = (a: PodCondition, b: PodCondition | undefined): boolean =>

@@ -230,7 +230,7 @@ const reasonsOf: Readonly<Record<string, Reasons>> = {
 }
 /** The resources that are created without batches, by syncs that plan `acts` instead of creations. */
 const unbatched: ReadonlySet<string> = new Set(["endpointslices", "replicasets", "persistentvolumes",
-  "jobs", "storageclasses", "volumeattachments"])
+  "jobs", "storageclasses", "volumeattachments", "controllerrevisions", "persistentvolumeclaims"])
 const reasonFor = (sent: Sent, actor: string): string | undefined => {
   if (component(actor) === "controller-manager" && sent.resource !== "nodes") {
     if (sent.verb === "create") return unbatched.has(sent.resource) ? undefined : "create"
@@ -279,6 +279,8 @@ const requestsHaveReasons = always("cluster.requests-match-plan",
       else if (event.type === "request.sent" && waiting.take(actor, entity) === undefined) {
         const reason = reasonFor(event, actor)
         if (reason === undefined) return undefined
+        // A StatefulSet's sync creates its pods by name, without a plan.
+        if (reason === "create" && allowances.has(`statefulset:${event.key.replace(/-\d+$/, "")}`)) return satisfied
         const allowance = allowances.get(reason) ?? 0
         if (allowance < 1) return `${actor} sent ${requestOf(event)} for ${event.key} without having planned it`
         allowances.set(reason, allowance - 1)

@@ -9,6 +9,7 @@ import { requestTimeout_ms } from "#model/limits.ts"
 import { type AnyObjects, type KeptResource, kindOf } from "#model/observed.ts"
 import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { longestPause_ms, unlessStale } from "#properties/controller/staleness.ts"
+import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
 import type { History } from "#properties/history.ts"
 import { retried_ms, sync_ms } from "#properties/history/bounds.ts"
 import {
@@ -87,7 +88,9 @@ export const generationObserved = <R extends Generational>(
   while: (object) => object.status?.observedGeneration !== object.metadata.generation && !hasDeletionTimestamp(object)
     && premise(object as AnyObjects[R]),
   by: "controller-manager", ...queue === undefined ? {} : { queue },
-  within_ms: retried_ms, unless: [namespaceTerminating],
+  within_ms: retried_ms, ...of === "daemonsets"
+    ? { uses: [PendingExpectations], unless: [namespaceTerminating, unsatisfiedExpectations("daemonset")] }
+    : { unless: [namespaceTerminating] },
   detail: ({ metadata, status }) =>
     `it has observedGeneration ${status?.observedGeneration ?? "unset"}, expected ${metadata.generation}`
 })

@@ -19,7 +19,9 @@ const informerOutage: Exemption = { name: "informer-outage" }
 
 /** The resources that each queue's controller reads. Other controllers are assumed to read all watched resources. */
 const readsOf: Readonly<Record<string, ReadonlyArray<string>>> = {
-  replicaset: ["replicasets", "pods"], job: ["jobs", "pods"], deployment: ["deployments", "replicasets", "pods"]
+  replicaset: ["replicasets", "pods"], job: ["jobs", "pods"], deployment: ["deployments", "replicasets", "pods"],
+  statefulset: ["statefulsets", "pods", "controllerrevisions"],
+  daemonset: ["daemonsets", "pods", "nodes", "controllerrevisions"]
 }
 
 /** On resuming, such a process handles its pending requests, even if their sender or owner is gone. */

@@ -1,5 +1,5 @@
 /**
- * Properties of the DaemonSet controller. They use committed objects alone, to check recorded clusters.
+ * Properties of the DaemonSet controller. Most use committed objects alone.
  *
  * The controller acts on slightly stale caches. Exemptions: a second pod during a surge; a duplicate created by two
  * leaders, until the younger pod is deleted; a node that is added, removed or tainted meanwhile.
@@ -10,6 +10,8 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isNamedAfter, isSelected } from "#model/controller.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
+import { failedPodBackoff_max_ms, failedPodBackoff_ms } from "#model/limits/controllers/daemon-set.ts"
+import { scaled } from "#model/objects/int-or-string.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
@@ -20,13 +22,18 @@ import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import {
   dependentHasOwner, generationNeverDecreases, generationObserved, checkStatusCounts
 } from "#properties/controller/dependents.ts"
+import { keyIn } from "#properties/controller/description.ts"
+import { expectationsLowered } from "#properties/controller/expectations-lowered.ts"
+import { historyLimited } from "#properties/controller/revisions.ts"
+import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
-import { retried_ms } from "#properties/history/bounds.ts"
+import { retried_ms, slow } from "#properties/history/bounds.ts"
+import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
-import { always, eventually, leadsTo, type Property, sometimes } from "#properties/property.ts"
+import { always, eventually, leadsTo, type Property, sometimes, type Unless } from "#properties/property.ts"
 
 type DaemonSet = ObservedObjects["daemonsets"]
 const isSurging = ({ spec }: DaemonSet): boolean => {
@@ -70,6 +77,13 @@ const noDuplicateCreated = always({
   }
 })
 
+const unsatisfied = unsatisfiedExpectations("daemonset")
+const setAwaitsItsWrites: Unless<Pod> = { ...unsatisfied, when: (pod, context) => {
+  const set = setOf(context.history, pod)
+  return set !== undefined && unsatisfied.when(set, context)
+} }
+const queueKey = ({ metadata }: Pod): string => `${metadata.namespace}/${controllerOf({ metadata })?.name}`
+
 /** Invariant 87, regardless of which client created the pods. */
 const duplicateDeleted = leadsTo({
   id: "daemon-set.duplicate-pod-deleted", says: "if a node has two pods of a DaemonSet, one is eventually deleted",
@@ -83,7 +97,8 @@ const duplicateDeleted = leadsTo({
     daemonsets: (set, { now, previous }) => previous?.metadata.generation === set.metadata.generation ? []
       : now.pods.by("owner", set.metadata.uid)
   },
-  by: "controller-manager", within_ms: retried_ms,
+  by: "controller-manager", within_ms: retried_ms, queue: "daemonset", queueKey,
+  uses: [PendingExpectations], unless: [setAwaitsItsWrites],
   detail: (pod, { history }) => `its DaemonSet has ${siblingsOf(history, pod).length} pods for ${targetOf(pod)}`
 })
 
@@ -192,6 +207,68 @@ const converges = eventually({
   }
 })
 
+/** The back-off doubles with each failed pod of the node, and a sync during it waits for a whole back-off again. */
+const failedPodWait_ms = ({ now: { pods } }: History, pod: Pod): number => {
+  const failed = [...pods.changedBy("owner", controllerOf(pod)!.uid, 0)].map((uid) => pods.known(uid))
+    .filter((one) => one?.status.phase === "Failed" && targetOf(one) === targetOf(pod))
+  return 2 * slow(Math.min(failedPodBackoff_max_ms, failedPodBackoff_ms * 2 ** failed.length))
+}
+
+const failedPodDeleted = leadsTo({
+  id: "daemon-set.failed-pod-deleted", says: "a DaemonSet's failed pod is deleted after its back-off",
+  each: "pods", needs: ["daemonsets", "nodes"], uses: [PendingExpectations], unless: [setAwaitsItsWrites],
+  while: (pod, { history, now }) => {
+    const set = pod.status.phase === "Failed" && !hasDeletionTimestamp(pod) ? setOf(history, pod) : undefined
+    return set !== undefined && !hasDeletionTimestamp(set) && now.nodes.named(targetOf(pod) ?? "") !== undefined
+  },
+  related: {
+    daemonsets: (set, { now }) => now.pods.by("owner", set.metadata.uid),
+    nodes: (node, { line, now }) => line.event.type === "object.updated" ? [] : now.pods.by("node", node.metadata.name)
+  },
+  by: "controller-manager", reads: ["daemonsets", "pods", "nodes"], queue: "daemonset", queueKey,
+  within_ms: (pod, { history }) => retried_ms + failedPodWait_ms(history, pod),
+  detail: (pod) => `it has failed on ${targetOf(pod)}, and has not been deleted`
+})
+
+/** With minReadySeconds a Ready pod may be unavailable, and an adopted pod is not its set's in the cache yet. */
+const maxUnavailableRespected = always({
+  id: "daemon-set.max-unavailable-respected",
+  says: "a DaemonSet deletes an eligible node's only Ready pod only within maxUnavailable",
+  each: "sync.planned", recalls: ["sync.began", "sync.wrote"], needs: ["informers", "daemonsets", "pods", "nodes"],
+  while: ({ deletes }, { entity }) => deletes.length > 0 && keyIn("daemonset", entity) !== undefined,
+  check: ({ deletes }, { actor, history, last }) => {
+    const began = last("sync.began")!
+    const set = history.view(actor, "daemonsets", began).get(began.event.uid)
+    if (set === undefined || (last("sync.wrote")?.seq ?? 0) > began.seq) return { name: "adoption" }
+    if (set.spec.minReadySeconds) return { name: "min-ready-seconds" }
+    const pods = history.view(actor, "pods", began).by("owner", set.metadata.uid).filter(isActive)
+    const nodes = history.view(actor, "nodes", began).all().filter((node) => runsOn(set, node).shouldRun)
+      .map(({ metadata }) => pods.filter((pod) => targetOf(pod) === metadata.name))
+    const isDeleted = ({ metadata }: Pod): boolean => deletes.includes(metadata.uid)
+    if (!nodes.some(([pod, other]) => pod !== undefined && other === undefined && isReady(pod) && isDeleted(pod))) {
+      return true
+    }
+    const { rollingUpdate, type } = set.spec.updateStrategy ?? {}
+    const allowed = type === "OnDelete" ? 0 : scaled(rollingUpdate?.maxUnavailable, nodes.length, "up")
+    const unavailable = nodes.filter((own) => !own.some((pod) => isReady(pod) && !isDeleted(pod))).length
+    return unavailable <= allowed
+      || `leaves ${unavailable} nodes without a Ready pod of ${set.metadata.name}, expected at most ${allowed}`
+  }
+})
+
+const rolloutFinishes = eventually({
+  id: "daemon-set.rollout-finishes",
+  says: "at quiescence a rolling DaemonSet whose pods are all available has updated them all",
+  each: "daemonsets",
+  while: (set) => !hasDeletionTimestamp(set) && set.spec.updateStrategy?.type !== "OnDelete"
+    && set.status.numberAvailable === set.status.desiredNumberScheduled,
+  needs: ["pods"], unless: [{ name: "pod-not-ready", when: ({ metadata }, { now }) =>
+    now.pods.by("owner", metadata.uid).some((pod) => !isActive(pod) || !isReady(pod)) },
+  { name: "recording-ended", when: ({ metadata, spec }, { history }) =>
+    awaitsAvailability(history, metadata.uid, spec.minReadySeconds) }],
+  check: (set) => checkStatusCounts(set, { updatedNumberScheduled: set.status.desiredNumberScheduled })
+})
+
 export const properties: ReadonlyArray<Property> = [
   dependentHasOwner({
     id: "daemon-set.pod-has-owner-and-node",
@@ -205,7 +282,10 @@ export const properties: ReadonlyArray<Property> = [
     }
   }),
   noDuplicateCreated, duplicateDeleted, statusMatchesRecentState, generationNeverDecreases("daemon-set", "daemonsets"),
-  generationObserved("daemon-set", "daemonsets"), converges
+  generationObserved("daemon-set", "daemonsets", "daemonset"), converges, failedPodDeleted, maxUnavailableRespected,
+  rolloutFinishes, historyLimited("daemon-set", "daemonsets"),
+  expectationsLowered(
+    { component: "daemon-set", name: "a DaemonSet", of: "daemonsets", owns: "pods", queue: "daemonset" })
 ]
 
 export const situations: ReadonlyArray<Property> = [

@@ -1,9 +1,8 @@
 /**
- * Properties of the StatefulSet controller. They use committed objects alone, to check recorded clusters.
+ * Properties of the StatefulSet controller. Those in this file use committed objects alone.
  *
  * The controller acts on slightly stale caches. Exemptions: another client created or deleted the pods, the StatefulSet
- * changed meanwhile, or the leader changed. Committed objects do not show which client deleted a pod, so the order of
- * deletions (85) is not checked.
+ * changed meanwhile, or the leader changed.
  * Source: pkg/controller/statefulset/{stateful_set_control,stateful_set_utils}.go, v1.36; invariants 84, 86.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
@@ -16,11 +15,13 @@ import {
 import { recentStatesByName, recentVersions, recentRevisions } from "#properties/controller/recent.ts"
 import { creationRejected, mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
+import { historyLimited } from "#properties/controller/revisions.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { respectsMinReady } from "#properties/controllers/stateful-set/min-ready.ts"
 import {
   isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
 } from "#properties/controllers/stateful-set/pods.ts"
+import { updateProperties } from "#properties/controllers/stateful-set/updates.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import { always, type Context, eventually, needing, type Property, sometimes } from "#properties/property.ts"
 
@@ -161,7 +162,8 @@ export const properties: ReadonlyArray<Property> = [
     "a StatefulSet treats a pod as available only after it has been Ready for minReadySeconds", [84],
     respectsMinReady, ["pods.created", "pods.updated", "statefulsets.updated"])),
   mountsOwnClaims, statusMatchesRecentPods, generationNeverDecreases("stateful-set", "statefulsets"),
-  generationObserved("stateful-set", "statefulsets"), converges
+  generationObserved("stateful-set", "statefulsets", "statefulset"), converges, ...updateProperties,
+  historyLimited("stateful-set", "statefulsets")
 ]
 
 export const situations: ReadonlyArray<Property> = [

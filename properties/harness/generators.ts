@@ -15,6 +15,7 @@ import { single } from "#properties/harness/generators/faults.ts"
 import { targetsOf } from "#properties/harness/generators/faults/kind.ts"
 import { defined, id, logUniform } from "#properties/harness/generators/numbers.ts"
 import { operations } from "#properties/harness/generators/operations.ts"
+import { setResources } from "#properties/harness/generators/operations/sets.ts"
 import { moment, placed } from "#properties/harness/generators/fault-timing.ts"
 import { interruptedAtRareEvent, halfDone, scenario } from "#properties/harness/generators/scenarios.ts"
 import { about } from "#properties/harness/generators/focus-areas.ts"
@@ -38,6 +39,11 @@ const fewWorkers = 4
 const absent = fc.constant(undefined)
 const manyWorkers = 10
 
+const resourcesOf = (on: Swarm): ReadonlyArray<string> | undefined => {
+  const resources = [...on.has("run:openKinds") ? openResources : [], ...setResources(on)]
+  return resources.length === 0 ? undefined : resources
+}
+
 export const topology = (on: Swarm): fc.Arbitrary<Topology> =>
   fc.record({
     etcds: fc.constantFrom(3, 3, 3, 3, 1, 5),
@@ -48,7 +54,7 @@ export const topology = (on: Swarm): fc.Arbitrary<Topology> =>
     // No run has 100 pods behind one Service, so a small limit is needed to fill, empty and rebalance slices.
     endpointsPerSlice_max: on.has("run:services") ? fc.constantFrom(undefined, undefined, undefined, 2, 3) : absent,
     hasStorage: on.has("run:storage") ? fc.constant(true) : absent,
-    resources: on.has("run:openKinds") ? fc.constant(openResources) : absent,
+    resources: fc.constant(resourcesOf(on)),
     workers: fc.oneof({ weight: 1, arbitrary: fc.constant(1) },
       { weight: 5, arbitrary: fc.integer({ min: 2, max: on.has("run:manyWorkers") ? manyWorkers : fewWorkers }) })
       .chain((n) => fc.integer({ min: 1, max: zones.length }).chain((areas) =>

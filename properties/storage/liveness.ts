@@ -89,6 +89,9 @@ class Claimers {
   }
   shouldRun(pod: Pod): boolean {
     if (hasDeletionTimestamp(pod) || isOver(pod) || pod.status.phase !== "Pending" || !this.#canHave(pod)) return false
+    // The kubelet pulls images only after it has mounted the volumes.
+    if ([...pod.status.initContainerStatuses ?? [], ...pod.status.containerStatuses ?? []]
+      .some(({ state }) => /^(ErrImage|ImagePull)/.test(state.waiting?.reason ?? ""))) return false
     const own = nodeOf(pod)
     if (own !== "") {
       const node = this.#now.nodes.named(own)

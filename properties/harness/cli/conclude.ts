@@ -21,7 +21,7 @@ import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
 import type { Property } from "#properties/property.ts"
 import { make as makeRecorder } from "#traces/recorder.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
-import { caseRows } from "#properties/harness/cli/cases-report.ts"
+import { caseRows, knownDefectsIn } from "#properties/harness/cli/cases-report.ts"
 import { blameUser } from "#properties/harness/cli/user-properties.ts"
 
 export interface ConcludeOptions {
@@ -151,7 +151,8 @@ export const conclude = (campaign: Campaign, settings: ConcludeOptions): void =>
   })
   if (settings.junit !== undefined) writeText(settings.junit, junit(summary, options.properties, files))
   if (settings.json) {
-    return console.log(JSON.stringify({ ...jsonOf(summary, coverage, options.properties, files), cases }))
+    return console.log(JSON.stringify({ ...jsonOf(summary, coverage, options.properties, files), cases,
+      knownDefects: knownDefectsIn(cases) }))
   }
   // A search for a planted bug stops at the violation, so its totals say little.
   if (bug === undefined || files.length === 0 || settings.verbose) {

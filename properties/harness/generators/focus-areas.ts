@@ -26,6 +26,14 @@ const areas = {
   },
   jobs: { operations: /^job\./, features: /^program:job$/, resources: ["jobs", "pods", "pods"] },
   deployments: { operations: /^deployment\./, features: /^$/, resources: ["deployments", "replicasets"] },
+  statefulsets: {
+    operations: /^statefulSet\./, features: /^run:storage$/,
+    resources: ["statefulsets", "controllerrevisions", "persistentvolumeclaims", "pods", "pods"]
+  },
+  daemonsets: {
+    operations: /^(daemonSet\.|node\.(taint|label)$)/, features: /^fault:machine\.(reboot|switchOff)$/,
+    resources: ["daemonsets", "controllerrevisions", "nodes", "pods", "pods"]
+  },
   budgets: {
     operations: /^(budget\.|pod\.evict$|node\.drain$)/, features: /^operation:replicaSet\.create$/,
     resources: ["poddisruptionbudgets", "pods"]
@@ -93,7 +101,7 @@ const areas = {
 export { type FocusArea, focusAreaNames }
 /** The operations that belong to one area only. Those on pods, ReplicaSets and Nodes are shared by all. */
 const kinds = "service|slice|traffic|job|deployment|budget|dependent|namespace|account|quota|range|claim|writer|" +
-  "volumes|manifest"
+  "statefulSet|daemonSet|volumes|manifest"
 const areaSpecific = new RegExp(`^(run:(services|storage)$|operation:(${kinds})\\.)`)
 
 /** Areas in which more controllers interact are likelier. ASSUMED; two in three runs have a focus area. */

@@ -27,6 +27,7 @@ const onSameObject = (body: OperationBody, last: OperationBody | undefined): Ope
 const resourceOf: Readonly<Record<string, string>> = {
   pod: "pods/default", replicaSet: "replicasets/default", service: "services/default", job: "jobs/default",
   deployment: "deployments/default", budget: "poddisruptionbudgets/default", namespace: "namespaces",
+  statefulSet: "statefulsets/default", daemonSet: "daemonsets/default",
   claim: "persistentvolumeclaims/default", writer: "pods/default"
 }
 /** A trigger just after an object is created or updated, while its controllers are still reacting. */

@@ -4,6 +4,7 @@ import { roundedTime } from "#properties/harness/generators/numbers.ts"
 import { finalization } from "#properties/harness/generators/operations/finalize.ts"
 import { accountDeletion } from "#properties/harness/generators/operations/service-account-delete.ts"
 import { budgetOperation } from "#properties/harness/generators/operations/disruption-budgets.ts"
+import { setOperation } from "#properties/harness/generators/operations/sets.ts"
 import { claimOperation } from "#properties/harness/generators/operations/claims.ts"
 import { deploymentOperation } from "#properties/harness/generators/operations/deployments.ts"
 import { dependentCreation } from "#properties/harness/generators/operations/dependent-create.ts"
@@ -48,6 +49,7 @@ export const operationKinds: OperationKinds = {
   ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,
   ...sliceOperation, ...draining, ...budgetOperation, ...quotaOperation, ...replacement,
+  ...setOperation,
   ...claimOperation, ...openKindOperation, ...settingsOperation
 }
 const kindOf = (operation: Operation): OperationKind<Operation> =>

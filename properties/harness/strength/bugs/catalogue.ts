@@ -15,6 +15,7 @@ import { bugs as garbageCollector } from "#properties/harness/strength/bugs/garb
 import { bugs as jobs } from "#properties/harness/strength/bugs/jobs.ts"
 import { bugs as kubeProxy } from "#properties/harness/strength/bugs/kube-proxy.ts"
 import { bugs as kubelet } from "#properties/harness/strength/bugs/kubelet.ts"
+import { bugs as sets } from "#properties/harness/strength/bugs/sets.ts"
 import { bugs as storage } from "#properties/harness/strength/bugs/storage.ts"
 import { bugs as scheduler } from "#properties/harness/strength/bugs/scheduler.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
@@ -33,6 +34,7 @@ export const bugs: ReadonlyArray<Bug> = [
   ...kubeProxy,
   ...kubelet,
   ...scheduler,
+  ...sets,
   ...storage
 ]
 

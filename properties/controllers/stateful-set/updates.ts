@@ -1,0 +1,98 @@
+/**
+ * Properties of a StatefulSet's deletions, revisions and claims.
+ * Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set_utils.go, v1.36; invariant 85.
+ */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { controllerOf } from "#model/controller.ts"
+import type { Pod, PodTemplate } from "#model/objects/pod.ts"
+import { isActive } from "#model/pod/phase.ts"
+import { keyIn } from "#properties/controller/description.ts"
+import {
+  isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
+} from "#properties/controllers/stateful-set/pods.ts"
+import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
+import { stuckRollback } from "#properties/known-defects.ts"
+import { always, eventually, type Property } from "#properties/property.ts"
+
+const ordinalsOf = (set: StatefulSet): ReadonlyArray<number> =>
+  Array.from({ length: set.spec.replicas ?? 1 }, (_, i) => startOf(set) + i)
+const isHealthy = (pod: Pod | undefined): boolean => pod !== undefined && isUp(pod) && !hasDeletionTimestamp(pod)
+
+const orderedDeletion = always({
+  id: "stateful-set.ordered-deletion",
+  says: "an OrderedReady StatefulSet deletes an active pod only when all desired pods are Ready, from the highest down",
+  invariants: [85], each: "sync.wrote", recalls: ["sync.began"], needs: ["informers", "pods", "statefulsets"],
+  while: ({ resource, verb }, { entity }) =>
+    verb === "delete" && resource === "pods" && keyIn("statefulset", entity) !== undefined,
+  check: ({ uid }, { actor, history, last }) => {
+    const began = last("sync.began")!
+    const set = history.view(actor, "statefulsets", began).get(began.event.uid)
+    const pods = history.view(actor, "pods", began)
+    const pod = pods.get(uid)
+    if (set === undefined || pod === undefined || !isOrdered(set) || !isActive(pod)) return true
+    const [desired, ordinal] = [ordinalsOf(set), ordinalOf(pod, set)!]
+    const unready = desired.find((one) => !isHealthy(pods.named(nameOf(set, one))))
+    if (unready !== undefined) return `deleted ${pod.metadata.name} while ${nameOf(set, unready)} was not Ready`
+    const higher = pods.by("owner", set.metadata.uid).find((other) => (ordinalOf(other, set) ?? 0) > ordinal
+      && (desired.includes(ordinal) ? revisionOf(other) === revisionOf(pod)
+        : !desired.includes(ordinalOf(other, set)!)))
+    return higher === undefined || `deleted ${pod.metadata.name} before ${higher.metadata.name}`
+  }
+})
+
+const imagesOf = ({ spec }: Pick<PodTemplate, "spec">): string => spec.containers.map(({ image }) => image).join(", ")
+
+/** In a real cluster an admission webhook may change the images. */
+const podMatchesRevision: Property = { isOurs: true, ...always({
+  id: "stateful-set.pod-matches-revision", says: "a StatefulSet's pod has the images of the revision in its label",
+  each: "pods.created", needs: ["statefulsets", "controllerrevisions"],
+  while: (pod, { history }) => setOf(history, pod) !== undefined,
+  check: (pod, { now }) => {
+    const revision = now.controllerrevisions.named(`${pod.metadata.namespace}/${revisionOf(pod)}`)
+    if (revision === undefined) return { name: "revision-deleted" }
+    const expected = imagesOf((revision.data as unknown as { spec: { template: PodTemplate } }).spec.template)
+    return imagesOf(pod) === expected || `runs ${imagesOf(pod)}, but its revision ${revisionOf(pod)} has ${expected}`
+  }
+}) }
+
+const outdatedPodReplaced = eventually({
+  id: "stateful-set.outdated-pod-replaced",
+  says: "at quiescence a StatefulSet's rolling update has ended or waits for a pod that it must not replace",
+  each: "statefulsets", needs: ["pods"],
+  while: (set) => !hasDeletionTimestamp(set) && set.spec.updateStrategy?.type !== "OnDelete",
+  check: (set, { history, now }) => {
+    const pods = now.pods.by("owner", set.metadata.uid)
+    if (stuckRollbackPod(set, pods) !== undefined) return stuckRollback
+    const partition = set.spec.updateStrategy?.rollingUpdate?.partition ?? 0
+    const desired = ordinalsOf(set).map((ordinal) => pods.find((pod) => ordinalOf(pod, set) === ordinal))
+    if (history.end_ms !== undefined) return { name: "recording-ended" }
+    if (isOrdered(set) && (pods.length !== desired.length || !desired.every(isHealthy))) return true
+    const next = desired.slice(partition).toReversed()
+      .filter((pod) => !isHealthy(pod) || revisionOf(pod!) !== set.status.updateRevision)[0]
+    return next === undefined || !isActive(next) || revisionOf(next) === set.status.updateRevision
+      || `leaves ${next.metadata.name} at revision ${revisionOf(next)}, expected ${set.status.updateRevision}`
+  }
+})
+
+const claimsFollowPolicy = eventually({
+  id: "stateful-set.claims-follow-retention-policy",
+  says: "at quiescence a Ready StatefulSet owns its pods' claims only if its policy deletes them with it",
+  each: "statefulsets", needs: ["pods", "persistentvolumeclaims"],
+  while: (set, { now }) => !hasDeletionTimestamp(set) && (set.spec.volumeClaimTemplates ?? []).length > 0
+    && ordinalsOf(set).every((ordinal) => isHealthy(now.pods.named(nameOf(set, ordinal)))),
+  check: ({ metadata: { namespace, uid }, spec }, { now }) => {
+    const { whenDeleted = "Retain" } = spec.persistentVolumeClaimRetentionPolicy ?? {}
+    for (const pod of now.pods.by("owner", uid).filter(isHealthy)) {
+      for (const { metadata } of spec.volumeClaimTemplates!) {
+        const claim = now.persistentvolumeclaims.named(`${namespace}/${metadata?.name}-${pod.metadata.name}`)
+        const owner = claim && controllerOf(claim)?.uid
+        if (claim === undefined || (owner ?? uid) !== uid || (owner === uid) === (whenDeleted === "Delete")) continue
+        return `${owner === uid ? "owns" : "does not own"} ${claim.metadata.name}, but whenDeleted is ${whenDeleted}`
+      }
+    }
+    return true
+  }
+})
+
+export const updateProperties: ReadonlyArray<Property> =
+  [orderedDeletion, podMatchesRevision, outdatedPodReplaced, claimsFollowPolicy]
