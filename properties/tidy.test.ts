@@ -46,7 +46,8 @@ const components = [
 ]
 /** A lifecycle that several components drive has no impl file of its own. */
 const withoutImpl = ["pod", "node-network"]
-const shared = ["ports", "journal", "backoff", "heap"]
+const shared = ["ports", "journal", "backoff", "keyed-backoff",
+    "heap"]
 
 describe("the import graph", () => {
   it("is not empty", () => {
