@@ -11,7 +11,7 @@ import { type ApiError, OutcomeUnknown, errorFromStatus, Unreachable } from "#im
 import { type CallResult, Transport, unsent, type WatchMail } from "#impl/client/transport.ts"
 import { Journal, type StateOf } from "#impl/journal.ts"
 import type {
-  FieldSelector, LabelSelector, PatchType, Preconditions, PropagationPolicy, Request, WatchFrameEvent
+  FieldSelector, FieldValidation, LabelSelector, PatchType, Preconditions, PropagationPolicy, Request, WatchFrameEvent
 } from "#impl/ports/api.ts"
 import { Network, Process } from "#impl/ports.ts"
 import type { charts } from "#model/client.ts"
@@ -49,6 +49,9 @@ export interface DeleteOptions {
   readonly preconditions?: Preconditions
   readonly propagationPolicy?: PropagationPolicy
 }
+export interface BodyOptions {
+  readonly fieldValidation?: FieldValidation
+}
 export interface WatchStream {
   /** The next event, or "closed" once the server has ended the stream or the connection is lost. */
   readonly next: Effect.Effect<WatchFrameEvent | "closed">
@@ -70,7 +73,7 @@ export class Client extends Context.Service<Client, {
   ) => Effect.Effect<ListResult<Objects[R]>, ApiError>
   readonly watch: (resource: Resource, options: WatchOptions) => Effect.Effect<WatchStream, ApiError>
   readonly create: <R extends Resource>(
-    resource: R, object: GivenObjects[R], options?: { readonly timeout_ms?: number }
+    resource: R, object: GivenObjects[R], options?: { readonly timeout_ms?: number } & BodyOptions
   ) => Effect.Effect<Objects[R], ApiError>
   readonly bind: (binding: Binding) => Effect.Effect<void, ApiError>
   /** Evicts a pod. If a PodDisruptionBudget forbids it, fails with TooManyRequests and the cause DisruptionBudget. */
@@ -90,7 +93,7 @@ export class Client extends Context.Service<Client, {
     resource: R, object: GivenObjects[R]) => Effect.Effect<Objects[R], ApiError>
   /** `type` defaults to a merge patch. */
   readonly patch: <R extends Resource>(
-    resource: R, namespace: string, name: string, patch: object, type?: PatchType
+    resource: R, namespace: string, name: string, patch: object, type?: PatchType, options?: BodyOptions
   ) => Effect.Effect<Objects[R], ApiError>
   readonly patchStatus: <R extends Resource>(
     resource: R, namespace: string, name: string, patch: object, type?: PatchType
@@ -273,8 +276,8 @@ const clientOf = (requests: Requests, disconnect: () => void): Client["Service"]
       ({ resourceVersion: response.resourceVersion, items: response.items as never })),
   watch: (resource, options) => requests.watch(resource, options),
   create: (resource, object, options) =>
-    requests.written({ verb: "create", resource, namespace: object.metadata?.namespace ?? "", object },
-      options?.timeout_ms),
+    requests.written({ verb: "create", resource, namespace: object.metadata?.namespace ?? "", object,
+      ...options?.fieldValidation && { fieldValidation: options.fieldValidation } }, options?.timeout_ms),
   bind: (binding) => Effect.asVoid(requests.mutate({ verb: "create", resource: "pods", subresource: "binding",
     ...namespaceAndName(binding), object: binding })),
   evict: (namespace, name) => Effect.asVoid(requests.mutate({ verb: "create", resource: "pods", subresource: "eviction",
@@ -290,8 +293,8 @@ const clientOf = (requests: Requests, disconnect: () => void): Client["Service"]
     requests.written({ verb: "update", resource, ...namespaceAndName(object), object }, options?.timeout_ms),
   updateStatus: (resource, object) =>
     requests.written({ verb: "update", resource, subresource: "status", ...namespaceAndName(object), object }),
-  patch: (resource, namespace, name, patch, type) => requests.written({ verb: "patch", resource, namespace, name,
-    patch, ...(type === undefined ? {} : { type }) }),
+  patch: (resource, namespace, name, patch, type, options) => requests.written({ verb: "patch", resource, namespace,
+    name, patch, ...(type === undefined ? {} : { type }), ...options }),
   patchStatus: (resource, namespace, name, patch, type) => requests.written({ verb: "patch", resource,
     subresource: "status", namespace, name, patch, ...(type === undefined ? {} : { type }) }),
   debug: (namespace, name, container) => Effect.asVoid(requests.mutate({ verb: "patch", resource: "pods",

@@ -66,6 +66,8 @@ export interface Topology {
   readonly controllerRequests_per_s?: number
   /** Whether the network storage driver is installed. Without it no component handles PersistentVolumeClaims. */
   readonly hasStorage?: boolean
+  /** False if the driver installs none of its own StorageClasses. */
+  readonly hasStorageClasses?: boolean
   /** The resources that the cluster serves besides the default ones, as kube-apiserver's --runtime-config. */
   readonly resources?: ReadonlyArray<string>
   /** If present, the cluster runs any image, with these settings by image, and Priority admission is on. */
@@ -186,7 +188,8 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
   const limitConfig = rate_per_s === undefined ? {} : { rateLimit: { rate_per_s, burst: rate_per_s } }
   for (const i of times(topology.controllerManagers)) {
     if (hasStorage) {
-      world.addProcess({ name: `csi-driver/${i}`, machine: `cp-${i}`, program: storage.program(parts.storage) })
+      const program = storage.program(parts.storage, topology.hasStorageClasses)
+      world.addProcess({ name: `csi-driver/${i}`, machine: `cp-${i}`, program })
     }
     world.addProcess({
       name: `controller-manager/${i}`, machine: `cp-${i}`,

@@ -25,13 +25,14 @@ export interface Parts extends DeleterParts {
 const lease: Parts["lease"] = () => "csi-driver"
 
 export const program = (
-  replaced: Partial<Parts> = {}
+  replaced: Partial<Parts> = {}, installsClasses = true
 ): Effect.Effect<never, never, Process | Network | Journal | Draws | Storage> => Effect.gen(function*() {
   const process = yield* Process
   const storage = yield* Storage
   return yield* runManager({
     name: (replaced.lease ?? lease)(process.name), informers: makeInformers(),
-    controllers: [classes, provisioner(storage), deleter(storage, replaced), attacher(storage)],
+    controllers: [...installsClasses ? [classes] : [], provisioner(storage),
+      deleter(storage, replaced), attacher(storage)],
     onStartedLeading: () => {}, onControllerStarted: () => {}
   })
 })

@@ -18,6 +18,7 @@ import { KubeProxyEvent } from "#model/events/kube-proxy.ts"
 import { KubeletEvent } from "#model/events/kubelet.ts"
 import { NodeNetworkEvent } from "#model/events/node-network.ts"
 import { RunEvent } from "#model/events/run.ts"
+import { StepEvent } from "#model/events/steps.ts"
 import { StorageEvent } from "#model/events/storage.ts"
 import { SchedulerEvent } from "#model/events/scheduler.ts"
 import type { ApiObject } from "#model/kinds.ts"
@@ -25,7 +26,7 @@ import type { ApiObject } from "#model/kinds.ts"
 export const Event = Schema.Union([
   ...RunEvent, ...HardwareEvent, ...EtcdEvent, ...ApiServerEvent, ...ClientEvent, ...SchedulerEvent,
   ...ControllerManagerEvent, ...SyncEvent, ...ControllerEvent, ...KubeletEvent, ...NodeNetworkEvent,
-  ...KubeProxyEvent, ...CloudProviderEvent, ...CloudControllerManagerEvent, ...StorageEvent
+  ...KubeProxyEvent, ...CloudProviderEvent, ...CloudControllerManagerEvent, ...StorageEvent, ...StepEvent
 ])
 export type Event = typeof Event.Type
 

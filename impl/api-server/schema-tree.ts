@@ -24,6 +24,8 @@ export interface SchemaNode {
   readonly mergeKey: string | undefined
   /** Whether a patch replaces this struct as a whole. */
   readonly replaces: boolean
+  /** Whether kubectl clears the fields of this struct that a manifest does not name. */
+  readonly retainsKeys: boolean
 }
 
 const resolve = (schema: Schema): Schema => {
@@ -42,7 +44,7 @@ const nodeOf = (schema: Schema): SchemaNode => {
     field: (name) => nodeOf(ownValue(properties, name) ?? additionalProperties ?? emptySchema),
     get items() { return nodeOf(items ?? emptySchema) },
     mergesList: strategies.includes("merge"), mergeKey: schema["x-kubernetes-patch-merge-key"],
-    replaces: strategies.includes("replace")
+    replaces: strategies.includes("replace"), retainsKeys: strategies.includes("retainKeys")
   }
   nodes.set(schema, node)
   return node

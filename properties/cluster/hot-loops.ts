@@ -80,7 +80,7 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
       changes.set(event.key, (changes.get(event.key) ?? 0) + 1)
       return undefined
     }
-    if (event.type === "operation.invoked") operations++
+    if (event.type === "operation.invoked" || event.type === "step.began") operations++
     else if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const memory of [buckets, sent]) memory.forget(event.process)
     } else if (event.type === "preemption.ended" && event.hasFailed) {
@@ -114,6 +114,7 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
 export const hotLoops: ReadonlyArray<Property> = [
   always("cluster.no-hot-loop",
     `a component writes one object at most ${perMinute} times a minute, unless users act or other objects change`,
-    [112], isBounded, ["request.sent", "request.answered", "operation.invoked", "object.", "process.crashed",
+    [112], isBounded, ["request.sent", "request.answered", "operation.invoked", "step.began", "object.",
+      "process.crashed",
       "process.stopped", "preemption.ended"])
 ]

@@ -65,6 +65,7 @@ export class Run {
     }
     this.#simulate()
     if (!this.#isSliceDone) return true
+    if (phases.phase === "safety" && this.#workload.player?.isOver === true) phases.ends_ms = this.#now_ms
     if (phases.phase !== "safety" || this.#now_ms >= phases.ends_ms) checker.flush()
     if (!checker.isDecided && this.#options.patient !== true) phases.check(this.#now_ms)
     if (checker.isDecided) phases.phase = "over"
@@ -94,7 +95,7 @@ export class Run {
   result(): RunResult {
     const { checked, monitors, unchecked, violations } = this.#checker
     const { isQuiescent, noted, unsettled } = this.#phases
-    const all = violations.map((broken) => this.#withStack(broken))
+    const all = violations.map((broken) => this.withStack(broken))
     const broken = all[0]
     const undecided = [...monitors.undecided, ...unsettled === undefined || broken !== undefined ? [] : [unsettled]]
     return {
@@ -112,7 +113,7 @@ export class Run {
   }
 
   /** A panic's event has no stack, which would differ between machines. The report adds it. */
-  #withStack(broken: Broken): Broken {
+  withStack(broken: Broken): Broken {
     const event = broken.line?.event
     if (event?.type !== "process.crashed") return broken
     const panic = this.#cluster.world.panics.find(({ process }) => process === event.process)

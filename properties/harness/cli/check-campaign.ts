@@ -28,7 +28,22 @@ const shardOf = (text = "1/1"): { readonly index: number; readonly count: number
 const isSelective = ({ only, properties, skip }: CheckFlags): boolean =>
   properties !== undefined || only.length + skip.length > 0
 
+const isGiven = (value: unknown): boolean => Array.isArray(value) ? value.length > 0 : (value ?? false) !== false
+const flagName = (key: string): string => `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
+
+const validateManifestFlags = (given: CheckFlags): void => {
+  const hasManifests = given.filename.length > 0
+  const misplaced = (hasManifests
+    ? ["bug", "about", "shard", "selfCheck", "nodes", "pods", "machines", "podsMax", "speedup", "asJobs",
+      "crashEachWrite", "input"] as const
+    : ["namespace", "cluster", "faults", "expect", "allProperties"] as const).find((key) => isGiven(given[key]))
+  if (misplaced === undefined) return
+  const problem = hasManifests ? "cannot be combined with -f" : "needs -f FILE"
+  throw new BadInput({ message: `${flagName(misplaced)} ${problem}` })
+}
+
 const validate = (given: CheckFlags): void => {
+  validateManifestFlags(given)
   if (given.shard !== undefined && given.seed === undefined) {
     throw new BadInput({ message: "--shard needs --seed N: all shards of a campaign use the same seed" })
   }
@@ -41,7 +56,7 @@ const validate = (given: CheckFlags): void => {
   if (isSelective(given) && given.crashEachWrite !== undefined) {
     throw new BadInput({ message: "--properties, --only and --skip cannot be combined with --crash-each-write" })
   }
-  atLeast("runs", given.runs, 1)
+  atLeast("runs", given.runs, given.filename.length > 0 ? 0 : 1)
   atLeast("minutes", given.minutes, 0.001)
   atLeast("jobs", given.jobs, 1)
   checkLimit("jobs", given.jobs ?? 1, "--jobs")
@@ -110,6 +125,10 @@ const runCampaign = async (plan: Plan, workers: ReadonlyArray<Worker>, input: Ru
 
 /** Resolves to the exit code. */
 export const check = async (given: CheckFlags): Promise<number> => {
+  if (given.worker === "manifests") {
+    await (await import("#properties/harness/cli/manifests-worker.ts")).serveParent()
+    return 0
+  }
   if (given.worker !== undefined) {
     const { plan, worker } = JSON.parse(given.worker) as { readonly plan: Plan; readonly worker: Worker }
     await untilSignal((stop) => asWorker(stop, async (controls) => (await loadWorker()).work(plan, worker, controls)))
@@ -118,6 +137,10 @@ export const check = async (given: CheckFlags): Promise<number> => {
   validate(given)
   const bug = given.bug === undefined ? undefined : await bugOf(given.bug)
   const seed = given.seed ?? (bug === undefined ? Math.floor(Math.random() * 0x7fff_ffff) : bug.seed ?? 1)
+  if (given.filename.length > 0) {
+    const { checkManifests } = await import("#properties/harness/cli/check-manifests.ts")
+    return untilSignal(({ signal }) => checkManifests(given, seed, signal))
+  }
   if (given.crashEachWrite !== undefined) {
     const { crashEachWrite } = await import("#properties/harness/cli/crash-each-write.ts")
     return crashEachWrite({ ...given, controller: given.crashEachWrite, seed, runs: given.runs ?? 1 })

@@ -13,9 +13,25 @@ export const reportFlags = {
   json
 }
 
+const manifestFlags = {
+  filename: Flag.String("filename").pipe(Flag.withAlias("f"), Flag.atLeast(0), Flag.withDescription(
+    "Check these manifests instead of generated workloads: a file, a directory, or - (may be repeated)")),
+  namespace: optional(Flag.String("namespace").pipe(Flag.withAlias("n")),
+    "With -f: the namespace of objects that name none (default: default)"),
+  cluster: optional(Flag.String("cluster"),
+    "With -f: a cluster description, or the output of `kubectl get nodes -o yaml` (default: 6 nodes in 3 zones)"),
+  faults: optional(Flag.String("faults"), "With -f: a list of node, zone, partition, containers, control-plane, " +
+    "registry and at-once=N, or none (default: all classes, one fault at a time)"),
+  expect: Flag.String("expect").pipe(Flag.atLeast(0), Flag.withDescription("With -f: require available, " +
+    "no-failed-requests, recovers or steady; NAME:rollout,reapply,drain,node,zone,mixed says under what")),
+  allProperties: toggle("all-properties", "With -f: also check Kubernetes' own properties and the charts")
+}
+
 export const flags = {
+  ...manifestFlags,
   seed: optional(Flag.Int("seed"), "Seed from which every run is generated (default: random; fixed with --bug)"),
-  runs: optional(Flag.Int("runs"), "Number of generated runs, not counting the corpus (default: 10 without --minutes)"),
+  runs: optional(Flag.Int("runs"),
+    "Number of generated runs, not counting the corpus (default without --minutes: 10, or 20 with -f)"),
   minutes: optional(Flag.Finite("minutes"), "Wall time limit, in minutes (default: none; 5 with --bug)"),
   examples: Flag.Boolean("examples").pipe(Flag.withDefault(true), Flag.withDescription(
     "Also run the corpus of some 60 saved inputs, and variations of it (default: on; --no-examples disables)")),

@@ -6,7 +6,7 @@ import { join } from "node:path"
 import type { Line } from "#model/events.ts"
 import { judging, traceOf } from "#properties/harness/cli/checks.ts"
 import { junit } from "#properties/harness/cli/junit.ts"
-import { BadInput, writeText } from "#properties/harness/cli/outcome.ts"
+import { BadInput, fileNameOf, writeText } from "#properties/harness/cli/outcome.ts"
 import { Progress } from "#properties/harness/cli/progress.ts"
 import { foundText, sizeOf, speed, summaryText, verdictText } from "#properties/harness/cli/report.ts"
 import type { Campaign } from "#properties/harness/cli/results.ts"
@@ -115,9 +115,6 @@ const jsonOf = (
     failures, ...first
   }
 }
-
-/** An id from a results file must not be able to name a path. */
-const fileNameOf = (id: string): string => id.replace(/[^\w.-]+/g, "-").replace(/^[.-]+/, "").slice(0, 100)
 
 /** With no more properties than this, the summary lists their premise counts. */
 const listed_max = 12

@@ -14,6 +14,9 @@ export class ExitWith extends Schema.TaggedError<ExitWith>()("ExitWith", { code:
 export const exitCodes = { held: 0, safety: 1, liveness: 2, conformance: 3, crash: 4, unknown: 5 } as const
 export type Verdict = keyof typeof exitCodes
 
+/** An id or a name from a file must not be able to name a path. */
+export const fileNameOf = (id: string): string => id.replace(/[^\w.-]+/g, "-").replace(/^[.-]+/, "").slice(0, 100)
+
 /** Writes a file and the directories above it. */
 export const writeText = (file: string, text: string): void => {
   try {

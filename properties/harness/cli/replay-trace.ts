@@ -2,6 +2,7 @@
  * Reruns a stored input. A trace of this simulator version must come out byte for byte the same. Another version may
  * write other events for the same input, so then only the verdict is compared.
  */
+import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { judging, record, type Recorded } from "#properties/harness/cli/checks.ts"
 import { BadInput, exitCodes, probeFile, writeText } from "#properties/harness/cli/outcome.ts"
 import { readStored, runInputOf, type StoredTrace } from "#properties/harness/cli/stored.ts"
@@ -32,7 +33,7 @@ const rerun = (
   if (bug !== undefined && parts === undefined) {
     throw new BadInput({ message: `${file} needs the planted bug ${bug}, which this version does not have` })
   }
-  const { options } = judging(parts, choice)
+  const options = decoded.script === undefined ? judging(parts, choice).options : scriptChecks(decoded.script, choice)
   const isProperty = violation?.kind === "safety" || violation?.kind === "liveness"
   if (isProperty && !options.properties.some(({ id }) => id === violation.id)) {
     throw new BadInput({ message: `${file} violates ${violation.id}, which is not built in: give --properties FILE` })

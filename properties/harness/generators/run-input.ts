@@ -9,6 +9,7 @@ import { builtInResources } from "#model/kinds/catalogue.ts"
 import { Fault } from "#model/events/faults.ts"
 import { groupOptions, Taint } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
+import { Script } from "#model/events/steps.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
 
 const Strings = Schema.Record(Schema.String, Schema.String)
@@ -46,6 +47,8 @@ export const Topology = Schema.Struct({
   controllerRequests_per_s: Schema.optionalKey(Schema.Number),
   /** Whether a CSI driver for network storage is installed. */
   hasStorage: Schema.optionalKey(Schema.Boolean),
+  /** False if the driver installs none of its own StorageClasses. */
+  hasStorageClasses: Schema.optionalKey(Schema.Boolean),
   /** The built-in resources that the cluster serves besides the default ones, such as "statefulsets". */
   resources: Schema.optionalKey(Schema.Array(Schema.Literals(builtInResources))),
   /** If present, the cluster runs any image, with these settings by image. See docs/programs.md. */
@@ -81,7 +84,9 @@ export const RunInput = Schema.Struct({
    * Set when a missed deadline is shrunk: the later phases do not end for quiescence before this time. In the original
    * run other monitors may have kept it going, and shrinking runs only the violated one.
    */
-  until_ms: Schema.optionalKey(Schema.Number)
+  until_ms: Schema.optionalKey(Schema.Number),
+  /** A user's application and the steps that are played on it. The safety phase ends with the last step. */
+  script: Schema.optionalKey(Script)
 })
 export type RunInput = typeof RunInput.Type
 

@@ -118,6 +118,7 @@ export const clusterFor = (objects: ReadonlyArray<ManifestObject>, description: 
     topology: {
       etcds: controlPlane, apiServers: Math.min(3, controlPlane), schedulers: Math.min(3, controlPlane),
       controllerManagers: Math.min(3, controlPlane), hasStorage: true, resources: resourcesFor(objects),
+      hasStorageClasses: false, programs: description.programs ?? [],
       workers: nodes.map(({ name, template }) => ({ name, ...template }))
         .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
       // A lost machine counts against the quota while its replacement starts.

@@ -62,7 +62,8 @@ export class Phases {
 
   next(now_ms: number): void {
     this.#workload.isActive = false
-    if (this.phase === "safety" && this.#input.core_ms > 0) this.#beginCore(now_ms)
+    if (this.#workload.player?.isRejected === true) this.phase = "over"
+    else if (this.phase === "safety" && this.#input.core_ms > 0) this.#beginCore(now_ms)
     else if (this.phase !== "healed" && this.#input.healed_ms > 0) this.#beginHealed(now_ms)
     else this.phase = "over"
   }

@@ -10,6 +10,7 @@ import { Shell } from "#properties/harness/generators/operations/shell.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { EventTriggers, triggeredBy } from "#properties/harness/run/event-triggers.ts"
 import { Membership } from "#properties/harness/run/observations.ts"
+import { ScriptPlayer } from "#properties/harness/run/script.ts"
 import { Shells } from "#properties/harness/run/shells.ts"
 import { type Report, user } from "#properties/harness/run/users.ts"
 
@@ -22,6 +23,8 @@ export class Workload {
   readonly membership = new Membership()
   /** False once the safety phase is over: no operation or fault starts after that. */
   isActive = true
+  /** Present if the input has a script. */
+  player: ScriptPlayer | undefined
   readonly #world: Cluster["world"]
   readonly #input: RunInput
   readonly #triggers = new EventTriggers()
@@ -48,12 +51,15 @@ export class Workload {
     if (this.#hasTraffic) this.#shells.onEvent(line)
     if (this.isActive) this.#triggers.onEvent(line)
     this.membership.onEvent(line)
+    this.player?.onEvent(line)
   }
 
   start(): void {
     const world = this.#world
     const { cloud, controllerRequests_per_s, endpointsPerSlice_max, workers, ...topology } = this.#input.topology
     world.addMachine({ name: usersMachine, role: "outside", capacity: {}, labels: {} })
+    const { script } = this.#input
+    if (script !== undefined) this.player = new ScriptPlayer(world, this.#input.topology, script, usersMachine)
     world.wrote("run.phase", "run", {
       type: "run.started", etcds: topology.etcds, apiServers: topology.apiServers, schedulers: topology.schedulers,
       controllerManagers: topology.controllerManagers, workers: workers.map(({ name }) => name),

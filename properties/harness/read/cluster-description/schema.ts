@@ -2,6 +2,7 @@
 import { Schema } from "effect"
 import { Taint } from "#model/events/node-template.ts"
 import { dnsSubdomain, labelValue, qualifiedName } from "#model/objects/names.ts"
+import { ProgramRule } from "#model/objects/programs/settings.ts"
 import { canonical, quantity } from "#model/objects/quantity.ts"
 
 const valid = (expected: string, complain: (text: string) => ReadonlyArray<string>) =>
@@ -37,6 +38,8 @@ export type NodeGroup = typeof NodeGroup.Type
 export const ClusterDescription = Schema.Struct({
   zones: Schema.optionalKey(Schema.Union([count(1, 26), Zones])),
   nodes: Schema.optionalKey(Schema.Union([count(1, 5_000), Schema.Array(NodeGroup).check(Schema.isMinLength(1))])),
-  controlPlane: Schema.optionalKey(Schema.Literals([1, 3, 5]))
+  controlPlane: Schema.optionalKey(Schema.Literals([1, 3, 5])),
+  /** What the containers of some images do; see docs/programs.md. */
+  programs: Schema.optionalKey(Schema.Array(ProgramRule))
 })
 export type ClusterDescription = typeof ClusterDescription.Type

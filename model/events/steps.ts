@@ -1,0 +1,119 @@
+/**
+ * Steps: what an operator does to an application, and the faults that hit it. A script deploys objects and then plays
+ * its steps in order. Each step returns before the next one begins, except where its comment says otherwise.
+ */
+import { Schema } from "effect"
+import { Fault } from "#model/events/faults.ts"
+import { json } from "#model/events/json.ts"
+
+const optional = Schema.optionalKey
+
+/** An object as a manifest gives it. The API server validates the rest. */
+export interface ScriptObject {
+  readonly apiVersion: string
+  readonly kind: string
+  readonly metadata: { readonly name: string; readonly namespace?: string }
+  readonly [field: string]: unknown
+}
+
+/** `namespace` is "" for a cluster-scoped object. */
+export const Target = Schema.Struct({
+  resource: Schema.String, kind: Schema.String, namespace: Schema.String, name: Schema.String
+})
+export type Target = typeof Target.Type
+
+const target = { target: Target }
+const node = { node: Schema.String }
+/** The next step begins at once. Without `for_ms` the fault lasts until a `heal` step or the end of the script. */
+const lasting = { for_ms: optional(Schema.Number) }
+
+const operatorSteps = [
+  /** `kubectl apply`. Without `objects`, it applies the script's own objects again. */
+  Schema.Struct({ type: Schema.tag("apply"), objects: optional(Schema.Array(json<ScriptObject>())) }),
+  Schema.Struct({ type: Schema.tag("patch"), ...target, patch: json<object>(),
+    patchType: optional(Schema.Literals(["strategic", "merge", "json"])) }),
+  /** `force` sets the grace period to 0. */
+  Schema.Struct({ type: Schema.tag("delete"), ...target, force: optional(Schema.Boolean),
+    cascade: optional(Schema.Literals(["Background", "Foreground", "Orphan"])) }),
+  /** Deletes the first of a workload's pods, by name. */
+  Schema.Struct({ type: Schema.tag("deletePod"), ...target }),
+  Schema.Struct({ type: Schema.tag("restart"), ...target }),
+  /** With `for_ms`, the change is rolled back after that time, while the next steps go on. */
+  Schema.Struct({ type: Schema.tag("setImage"), ...target, container: Schema.String, image: Schema.String,
+    ...lasting }),
+  Schema.Struct({ type: Schema.tag("scale"), ...target, replicas: Schema.Number, ...lasting }),
+  /** Sets the total demand on a workload. */
+  Schema.Struct({ type: Schema.tag("load"), ...target, cpu_m: Schema.Number, memory_mib: optional(Schema.Number) }),
+  /** `kubectl create job --from=cronjob/NAME`. */
+  Schema.Struct({ type: Schema.tag("trigger"), ...target }),
+  /**
+   * `kubectl drain`, after any earlier drain has finished. The next step begins at once; a `settle` step waits for it.
+   * The node is uncordoned afterwards, unless `keepCordoned` is set.
+   */
+  Schema.Struct({ type: Schema.tag("drain"), ...node, keepCordoned: optional(Schema.Boolean) }),
+  Schema.Struct({ type: Schema.tag("uncordon"), ...node }),
+  /** Drains, reboots and uncordons one node after the other. The next step begins at once. */
+  Schema.Struct({ type: Schema.tag("upgrade"), nodes: Schema.Array(Schema.String) })
+] as const
+
+const faultSteps = [
+  /** The node loses power. Its Node object stays. */
+  Schema.Struct({ type: Schema.tag("loseNode"), ...node, ...lasting }),
+  Schema.Struct({ type: Schema.tag("loseZone"), zone: Schema.String, ...lasting }),
+  /** The node keeps running, and no packet reaches or leaves it. */
+  Schema.Struct({ type: Schema.tag("partition"), ...node, ...lasting }),
+  Schema.Struct({ type: Schema.tag("killContainers"), ...node }),
+  /** No packet reaches or leaves the control-plane machines. */
+  Schema.Struct({ type: Schema.tag("loseControlPlane"), ...lasting }),
+  Schema.Struct({ type: Schema.tag("loseRegistry"), ...lasting }),
+  /** Any fault of the simulator. The player sets its `id` and `at_ms`. */
+  Schema.Struct({ type: Schema.tag("inject"), fault: Fault }),
+  /** Ends every fault. */
+  Schema.Struct({ type: Schema.tag("heal") })
+] as const
+
+const waitingSteps = [
+  Schema.Struct({ type: Schema.tag("advance"), by_ms: Schema.Number }),
+  /**
+   * Waits for the steps that still go on, and until the application has no problem on the nodes that work. It gives up
+   * after the script's deadline with the outcome "unsettled", which is no failure.
+   */
+  Schema.Struct({ type: Schema.tag("settle") })
+] as const
+
+export const Step = Schema.Union([...operatorSteps, ...faultSteps, ...waitingSteps])
+export type Step = typeof Step.Type
+export type StepOf<Type extends Step["type"]> = Extract<Step, { readonly type: Type }>
+
+/** What may be required beyond the default properties; see properties/application/requirements.ts. */
+export const requirementNames = ["available", "steady", "no-failed-requests", "recovers"] as const
+export type RequirementName = typeof requirementNames[number]
+
+export const Script = Schema.Struct({
+  /** Step 0 applies these in order, and waits as `settle` does. A namespaced object names its namespace. */
+  objects: Schema.Array(json<ScriptObject>()),
+  /** Numbered from 1. */
+  steps: Schema.Array(Step),
+  /** How long the application may take to settle. */
+  deadline_ms: Schema.Number,
+  requires: optional(Schema.Array(Schema.Literals(requirementNames))),
+  /** Services, as "<namespace>/<name>", whose pods only an operator would create. They are not checked. */
+  uncheckedServices: optional(Schema.Array(Schema.String)),
+  /** Kubernetes' own properties and the charts are checked too. */
+  checksCluster: optional(Schema.Boolean)
+})
+export type Script = typeof Script.Type
+
+/** Events of actor "world", chart "run.step". The entity is the step's number. */
+export const StepEvent = [
+  Schema.Struct({ type: Schema.tag("step.began"), step: Step }),
+  /** The API server refused a request of the step. `subject` is the object, as "Deployment shop/web". */
+  Schema.Struct({ type: Schema.tag("step.rejected"), subject: Schema.String, message: Schema.String }),
+  /** A drain waits for this pod, "<namespace>/<name>". */
+  Schema.Struct({ type: Schema.tag("step.blocked"), node: Schema.String, pod: Schema.String, message: Schema.String }),
+  /** The operator deleted a pod to get past a known defect of Kubernetes. `reference` names the upstream report. */
+  Schema.Struct({ type: Schema.tag("step.workedAround"), subject: Schema.String, pod: Schema.String,
+    reference: Schema.String }),
+  Schema.Struct({ type: Schema.tag("step.ended"), outcome: Schema.Literals(["ok", "unsettled", "failed"]),
+    message: optional(Schema.String) })
+] as const

@@ -1,0 +1,52 @@
+/**
+ * The properties of a user's application, which `check -f` and `run` check. By default only what never comes right is
+ * a violation: each of these is checked after the last fault has ended, and must hold before the script's deadline.
+ */
+import type { Script } from "#model/events/steps.ts"
+import {
+  emptyServices, missingReplicas, type Now, type Problem, recentChanges, unfinishedDrains, unfinishedJobs,
+  unfinishedRollouts, unreadyPods, unscheduledPods
+} from "#properties/application/problems.ts"
+import { requirements } from "#properties/application/requirements.ts"
+import { ApplicationState } from "#properties/application/state.ts"
+import { always, eventually, type Property } from "#properties/property.ts"
+
+/** A cause comes before its consequences, because a run reports the first property that does not hold. */
+const checks = [
+  ["app.rollout-finishes", "every rollout eventually finishes", unfinishedRollouts],
+  ["app.pod-scheduled", "every pod is eventually scheduled", unscheduledPods],
+  ["app.pod-ready", "every pod eventually becomes ready and stays ready", unreadyPods],
+  ["app.replicas-ready", "every workload eventually has all its replicas", missingReplicas],
+  ["app.drain-finishes", "every drain of a node eventually finishes", unfinishedDrains],
+  ["app.job-ends", "every Job eventually completes or fails", unfinishedJobs],
+  ["app.service-has-endpoint", "every Service with a selector eventually has a ready endpoint", emptyServices],
+  ["app.settles", "pods eventually stop being created, deleted and restarted", recentChanges]
+] as const
+
+/** Lazy, so that a caller that needs only the first problem does not pay for the rest. */
+export function* problemsOf(now: Now): Generator<Problem & { readonly id: string }> {
+  for (const [id, , find] of checks) {
+    for (const problem of find(now)) if (problem !== undefined) yield { ...problem, id }
+  }
+}
+
+const stepSucceeds = always({
+  id: "app.step-succeeds", says: "every step succeeds", each: ["step.rejected", "step.ended"],
+  check: (event, { entity }) => event.type === "step.rejected" ? `${event.subject}: ${event.message}`
+    : event.outcome !== "failed" || `step ${entity}: ${event.message}`
+})
+
+/** The default properties, and those that the script requires. A message begins with the problem's subject. */
+export const applicationProperties = (
+  { requires = [], uncheckedServices = [] }: Pick<Script, "requires" | "uncheckedServices">
+): ReadonlyArray<Property> => [
+  ...checks.map(([id, says, find]) => eventually(id, says, [], (history) => {
+    const state = history.part(ApplicationState)
+    return { holds: () => {
+      const findings = find({ state, at_ms: history.at_ms, uncheckedServices })
+      const problem = findings.find((one) => one !== undefined)
+      return problem === undefined ? findings.length : `${problem.subject}: ${problem.message}`
+    } }
+  }, [])),
+  stepSucceeds, ...requires.map((name) => requirements[name])
+]

@@ -1,0 +1,86 @@
+/** Says why a pod does not work, in the words of the scheduler and the kubelet. */
+import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
+import { isReady } from "#model/objects/pod/phase.ts"
+import { type ApplicationState, restartsOf } from "#properties/application/state.ts"
+
+/** `field` is the part of the pod spec that the reason concerns, if one is evident. */
+export interface Reason {
+  readonly text: string
+  readonly field?: string | undefined
+}
+
+const fieldsOfMessages: ReadonlyArray<readonly [RegExp, ...fields: Array<string>]> = [
+  [/topology spread/, "topologySpreadConstraints"], [/anti-affinity/, "affinity.podAntiAffinity"],
+  [/pod affinity/, "affinity.podAffinity"], [/Insufficient/, "containers[0].resources"],
+  [/free ports/, "containers[0].ports"], [/[vV]olume/, "volumes"], [/affinity\/selector/, "nodeSelector"]
+]
+
+const unscheduled = ({ spec, status }: Pod): Reason => {
+  const { message } = status.conditions?.find(({ type }) => type === "PodScheduled") ?? {}
+  if (message === undefined) return { text: "is not scheduled" }
+  const field = fieldsOfMessages.find(([pattern]) => pattern.test(message))?.[1]
+  return { text: `is not scheduled: ${message}`,
+    field: field === "nodeSelector" && spec.nodeSelector === undefined ? "affinity" : field }
+}
+
+const claimsOf = ({ spec }: Pod): ReadonlyArray<string> =>
+  (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
+
+/** The kubelet reports a volume that it cannot mount only in an Event, so this looks at the objects themselves. */
+const unmounted = (pod: Pod, state: ApplicationState): Reason | undefined => {
+  const { namespace } = pod.metadata
+  for (const [index, { configMap, projected, secret }] of (pod.spec.volumes ?? []).entries()) {
+    const sources = [{ configMap, secret: secret && { name: secret.secretName, optional: secret.optional } },
+      ...projected?.sources ?? []]
+    const missing = sources.flatMap((one) => (["configMap", "secret"] as const).filter((kind) =>
+      one[kind] !== undefined && one[kind].optional !== true
+      && state.get(kind === "secret" ? "secrets" : "configmaps", namespace, one[kind].name ?? "") === undefined)
+      .map((kind) => `${kind.toLowerCase()} "${one[kind]!.name}" not found`))
+    if (missing.length > 0) return { text: `cannot mount its volumes: ${missing[0]}`, field: `volumes[${index}]` }
+  }
+  for (const name of claimsOf(pod)) {
+    const modes = state.get("persistentvolumeclaims", namespace, name)?.spec.accessModes ?? []
+    const other = state.all("pods").find((one) => one.metadata.namespace === namespace && claimsOf(one).includes(name)
+      && one.status.phase === "Running" && one.spec.nodeName !== pod.spec.nodeName)
+    if (other === undefined || modes.some((mode) => mode.endsWith("Many"))) continue
+    return { field: "volumes", text: `cannot attach the ${modes.join(", ")} claim ${name} on ${pod.spec.nodeName}: `
+      + `pod ${other.metadata.name} uses it on ${other.spec.nodeName} (Multi-Attach error)` }
+  }
+  return undefined
+}
+
+const restarting = (pod: Pod, { lastState, name, restartCount }: ContainerStatus, state: ApplicationState): Reason => {
+  const index = pod.spec.containers.findIndex((one) => one.name === name)
+  const { exitCode, reason } = lastState.terminated ?? {}
+  const probe = state.failedProbe(pod, name)
+  const cause = probe !== undefined ? `its ${probe} probe failed` : `it exited with ${exitCode} (${reason})`
+  return { text: `keeps restarting: container ${name} has restarted ${restartCount} times, because ${cause}`,
+    field: index < 0 ? "initContainers" : `containers[${index}]${probe === undefined ? "" : `.${probe}Probe`}` }
+}
+
+export const reasonOf = (pod: Pod, state: ApplicationState): Reason => {
+  const { metadata, spec, status } = pod
+  if (spec.nodeName === undefined) return unscheduled(pod)
+  if (state.isLost(spec.nodeName)) {
+    const terminating = metadata.deletionTimestamp === undefined ? "" : "terminating "
+    return { text: `is ${terminating}on the lost node ${spec.nodeName}` }
+  }
+  if (metadata.deletionTimestamp !== undefined) return { text: "is still terminating" }
+  const containers = [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []]
+  if (restartsOf(pod) > 1) {
+    return restarting(pod, containers.reduce((a, b) => b.restartCount > a.restartCount ? b : a), state)
+  }
+  const waiting = containers.find(({ state: { waiting } }) => waiting?.message !== undefined)
+  if (waiting !== undefined) {
+    const index = spec.containers.findIndex(({ name }) => name === waiting.name)
+    const { message, reason } = waiting.state.waiting!
+    return { text: `cannot start container ${waiting.name}: ${reason}: ${message}`,
+      field: index < 0 ? "initContainers" : `containers[${index}]` }
+  }
+  if (status.phase === "Pending") return unmounted(pod, state) ?? { text: `is Pending on ${spec.nodeName}` }
+  if (isReady(pod)) return { text: "has only just become ready" }
+  const { message = status.message ?? status.phase } = status.conditions?.find(({ type }) => type === "Ready") ?? {}
+  const index = spec.containers.findIndex(({ name }) => containers.some((one) => one.name === name && !one.ready))
+  return { text: `is not ready: ${message}`,
+    field: index < 0 ? "readinessGates" : `containers[${index}].readinessProbe` }
+}

@@ -1,0 +1,170 @@
+/** The state of a user's application, built from a run's events: its objects, the lost nodes, and the open steps. */
+import type { Line } from "#model/events.ts"
+import type { Step } from "#model/events/steps.ts"
+import type { ApiObject, Objects } from "#model/kinds.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { isActive, isReady } from "#model/objects/pod/phase.ts"
+import type { ProgramRules } from "#model/objects/programs/settings.ts"
+import { machineOf } from "#properties/faults.ts"
+import { isChange } from "#properties/history.ts"
+
+const kept = ["pods", "replicasets", "deployments", "statefulsets", "daemonsets", "jobs", "cronjobs", "services",
+  "endpointslices", "horizontalpodautoscalers", "poddisruptionbudgets", "persistentvolumeclaims", "nodes",
+  "secrets", "configmaps"] as const
+type Kept = typeof kept[number]
+export type Workload = Objects["deployments" | "statefulsets" | "daemonsets" | "replicasets"]
+
+const controllerOf = ({ metadata }: ApiObject): string | undefined =>
+  metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid
+export const restartsOf = ({ status }: Pod): number =>
+  [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []]
+    .reduce((sum, { restartCount }) => sum + restartCount, 0)
+
+export interface OpenStep {
+  readonly step: Step
+  /** The pods for which a drain waits, with the reason. */
+  readonly blocked: Map<string, { readonly node: string; readonly message: string }>
+}
+
+export class ApplicationState {
+  readonly hears = ["run.started", "phase.began", "object.created", "object.updated", "object.deleted",
+    "fault.injected", "fault.ended", "machine.powerLost", "machine.poweredOff", "machine.reset", "machine.panicked",
+    "machine.unitsStarted", "step.began", "step.blocked", "step.ended", "probe.failed", "probe.succeeded",
+    "sync.began", "sync.failed"] as const
+  programs: ProgramRules = []
+  /** The steps that have begun and not ended, by number. */
+  readonly steps = new Map<string, OpenStep>()
+  /** The images that steps have set. */
+  readonly newImages = new Set<string>()
+  /** The last creation, deletion or restart of a pod that belongs to no Job. */
+  lastChange: { readonly pod: Pod; readonly root: ApiObject; readonly what: string; readonly at_ms: number } | undefined
+  lastFault_ms = -Infinity
+  /** The uids of the Jobs that CronJobs created after the script. A schedule never ends, so no run waits for them. */
+  readonly lateJobs = new Set<string>()
+  #isScriptOver = false
+  readonly #byName = new Map<string, Map<string, ApiObject>>(kept.map((resource) => [resource, new Map()]))
+  readonly #byUid = new Map<string, ApiObject>()
+  readonly #dependents = new Map<string, Set<string>>()
+  readonly #readySince_ms = new Map<string, number>()
+  /** The probes whose last result was a failure, as "<pod uid>/<container>/<kind>". */
+  readonly #failedProbes = new Set<string>()
+  /** The reason for which a controller last failed to create a pod, by "<queue>:<key>". */
+  readonly #failedCreations = new Map<string, string>()
+  readonly #down = new Set<string>()
+  readonly #partitioned = new Map<number, ReadonlyArray<string>>()
+
+  onEvent({ actor, at_ms, entity, event }: Line): void {
+    if (isChange(event)) return this.#onChange(event.resource, event.object as ApiObject, event.type, at_ms)
+    switch (event.type) {
+      case "run.started": return void (this.programs = event.programs ?? [])
+      case "phase.began": return void (this.#isScriptOver = event.phase === "healed")
+      case "machine.powerLost": case "machine.poweredOff": case "machine.reset": case "machine.panicked":
+        return void this.#down.add(machineOf(actor))
+      case "machine.unitsStarted": return void this.#down.delete(machineOf(actor))
+      case "fault.injected":
+        this.lastFault_ms = at_ms
+        if (event.fault.type === "network.partition") this.#partitioned.set(event.fault.id, event.fault.from)
+        return
+      case "fault.ended": return void this.#partitioned.delete(event.fault.id)
+      case "probe.failed": return void this.#failedProbes.add(entity)
+      case "probe.succeeded": return void this.#failedProbes.delete(entity)
+      case "sync.began": return void this.#failedCreations.delete(entity)
+      case "sync.failed": return void (event.verb === "create" && this.#failedCreations.set(entity, event.reason))
+      case "step.began":
+        if (event.step.type === "setImage") this.newImages.add(event.step.image)
+        return void this.steps.set(entity, { step: event.step, blocked: new Map() })
+      case "step.blocked": return void this.steps.get(entity)?.blocked.set(event.pod, event)
+      case "step.ended": return void this.steps.delete(entity)
+    }
+  }
+
+  #onChange(resource: string, object: ApiObject, type: string, at_ms: number): void {
+    const byName = this.#byName.get(resource)
+    if (byName === undefined) return
+    const { name, namespace = "", uid } = object.metadata
+    const before = this.#byUid.get(uid)
+    const isDeleted = type === "object.deleted"
+    if (object.kind === "Pod") this.#onPod(object, before as Pod | undefined, isDeleted, at_ms)
+    const [oldOwner, owner] = [before && controllerOf(before), controllerOf(object)]
+    if (oldOwner !== undefined && (isDeleted || owner !== oldOwner)) this.#dependents.get(oldOwner)?.delete(uid)
+    if (isDeleted) {
+      byName.delete(`${namespace}/${name}`)
+      this.#byUid.delete(uid)
+      return
+    }
+    byName.set(`${namespace}/${name}`, object)
+    this.#byUid.set(uid, object)
+    if (owner === undefined) return
+    this.#dependents.set(owner, (this.#dependents.get(owner) ?? new Set<string>()).add(uid))
+    if (resource === "jobs" && before === undefined && this.#isScriptOver) this.lateJobs.add(uid)
+  }
+
+  #onPod(pod: Pod, before: Pod | undefined, isDeleted: boolean, at_ms: number): void {
+    const { uid } = pod.metadata
+    const isRestarted = before !== undefined && restartsOf(pod) > restartsOf(before)
+    if (isDeleted || !isReady(pod)) this.#readySince_ms.delete(uid)
+    else if (isRestarted || !this.#readySince_ms.has(uid)) this.#readySince_ms.set(uid, at_ms)
+    const what = isDeleted ? "deleted" : before === undefined ? "created" : isRestarted ? "restarted" : undefined
+    if (what === undefined || pod.metadata.ownerReferences?.some(({ kind }) => kind === "Job") === true) return
+    this.lastChange = { pod, root: this.rootOf(pod), what, at_ms }
+  }
+
+  all<R extends Kept>(resource: R): ReadonlyArray<Objects[R]> {
+    return [...this.#byName.get(resource)!.values()] as Array<Objects[R]>
+  }
+  get<R extends Kept>(resource: R, namespace: string, name: string): Objects[R] | undefined {
+    return this.#byName.get(resource)?.get(`${namespace}/${name}`) as Objects[R] | undefined
+  }
+
+  /** The objects that keep pods running and have no controller themselves. */
+  get workloads(): ReadonlyArray<Workload> {
+    return (["deployments", "statefulsets", "daemonsets", "replicasets"] as const)
+      .flatMap((resource): ReadonlyArray<Workload> => this.all(resource))
+      .filter((one) => controllerOf(one) === undefined && one.metadata.deletionTimestamp === undefined)
+  }
+  /** The top of the object's chain of controllers, which a manifest defines. */
+  rootOf(object: ApiObject): ApiObject {
+    let root = object
+    // Owner references can form a cycle. No chain of built-in controllers is longer than this.
+    for (let depth = 0; depth < 3; depth++) root = this.#byUid.get(controllerOf(root) ?? "") ?? root
+    return root
+  }
+  dependentsOf({ metadata: { uid } }: ApiObject): ReadonlyArray<ApiObject> {
+    return [...this.#dependents.get(uid) ?? []].map((one) => this.#byUid.get(one)!)
+  }
+  /** The pods that the object controls, directly or through a ReplicaSet. */
+  podsOf(object: ApiObject): ReadonlyArray<Pod> {
+    return this.dependentsOf(object).flatMap((one) => one.kind === "ReplicaSet" ? this.dependentsOf(one) : [one])
+      .filter((one): one is Pod => one.kind === "Pod")
+  }
+
+  /** True for a node that is down or partitioned, whatever its Node object says. */
+  isLost(node = ""): boolean {
+    return this.#down.has(node) || [...this.#partitioned.values()].some((nodes) => nodes.includes(node))
+  }
+  /** The ready pods that are not terminating and whose node is not lost. */
+  readyCount(workload: ApiObject): number {
+    return this.podsOf(workload).filter((pod) =>
+      isActive(pod) && isReady(pod) && !this.isLost(pod.spec.nodeName)).length
+  }
+  /** The replicas that the workload needs. A DaemonSet needs none on a lost node. */
+  desiredCount(workload: Workload): number {
+    if (workload.kind !== "DaemonSet") return workload.spec.replicas
+    const lost = new Set(this.podsOf(workload).map(({ spec }) => spec.nodeName).filter((node) => this.isLost(node)))
+    return Math.min(workload.status.desiredNumberScheduled ?? 0,
+      this.all("nodes").filter(({ metadata }) => !this.isLost(metadata.name)).length,
+      Math.max(0, (workload.status.desiredNumberScheduled ?? 0) - lost.size))
+  }
+  /** The kind of probe that can kill the container and failed the last time. */
+  failedProbe({ metadata: { uid } }: Pod, container: string): string | undefined {
+    return ["startup", "liveness"].find((kind) => this.#failedProbes.has(`${uid}/${container}/${kind}`))
+  }
+  creationFailure({ kind, metadata: { name, namespace } }: ApiObject): string | undefined {
+    const reason = this.#failedCreations.get(`${kind.toLowerCase()}:${namespace}/${name}`)
+    return reason && `the API server refuses to create its pods or claims (${reason})`
+  }
+  /** Since when the pod has been ready without a restart. */
+  readySince_ms({ metadata }: Pod): number | undefined {
+    return this.#readySince_ms.get(metadata.uid)
+  }
+}

@@ -1,0 +1,28 @@
+/** The checks of a run with a script: the application's properties, the user's, and on request Kubernetes' own. */
+import { ownCharts as charts } from "#model/cluster.ts"
+import { requirementNames, type Script } from "#model/events/steps.ts"
+import { properties as clusterProperties } from "#properties/all.ts"
+import { applicationProperties } from "#properties/application.ts"
+import { Conformance } from "#properties/harness/check/conformance.ts"
+import { type Choice, select } from "#properties/harness/check/selection.ts"
+import type { Options } from "#properties/harness/run.ts"
+
+/** Throws BadInput for an unknown id in `choice`. */
+export const scriptChecks = (
+  script: Pick<Script, "requires" | "uncheckedServices" | "checksCluster">, choice: Choice = {}
+): Options => {
+  const { checksCluster = false } = script
+  const builtIn = [...applicationProperties(script), ...checksCluster ? clusterProperties : []]
+  const others =
+    requirementNames.filter((name) => script.requires?.includes(name) !== true).map((name) => `app.${name}`)
+  const { all, ids } = select(builtIn, choice, others)
+  const judge: Options["judge"] = () => {
+    const conformance = new Conformance({ charts })
+    return { line: (line) => {
+      const disagreement = conformance.line(line)
+      return disagreement !== undefined && ids.has(disagreement.chart) ? disagreement : undefined
+    } }
+  }
+  return { properties: all.filter(({ id, kind }) => ids.has(id) && kind !== "sometimes"),
+    ...checksCluster && { judge } }
+}

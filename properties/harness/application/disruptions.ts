@@ -1,0 +1,69 @@
+/** The runs of the resilience table: one disruption each, aimed at the worst place for every workload. */
+import type { ScriptObject, Step, StepOf } from "#model/events/steps.ts"
+import { amount } from "#model/objects/quantity.ts"
+import type { Condition, FaultBudget } from "#properties/harness/application/flags.ts"
+import {
+  autoscalerOf, numberAt, resourceOf, rollable, targetOf, templateOf
+} from "#properties/harness/application/objects.ts"
+import type { Application } from "#properties/harness/application/prepare.ts"
+import type { Outcome } from "#properties/harness/application/trial.ts"
+
+export interface Trial {
+  readonly condition: Condition
+  /** Names the trace: "node-node-a1". */
+  readonly name: string
+  readonly steps: ReadonlyArray<Step>
+  readonly seed: number
+}
+
+const settle: Step = { type: "settle" }
+
+/** A demand of `share` times what the autoscaler's maximum number of pods requests. */
+export const loadOf = (workload: ScriptObject, all: ReadonlyArray<ScriptObject>, share: number): StepOf<"load"> => {
+  const pods = numberAt(autoscalerOf(workload, all), "spec.maxReplicas", 1)
+  const cpu_m = (templateOf(workload)?.template.spec?.containers ?? []).reduce((sum, { resources }) =>
+    sum + amount("cpu", String(resources?.requests?.["cpu"] ?? resources?.limits?.["cpu"] ?? "100m")), 0)
+  return { type: "load", target: targetOf(workload), cpu_m: Math.ceil(cpu_m * pods * share) }
+}
+
+/** Few places, among which each workload has one that holds as many of its pods as any other. */
+const worstPlaces = (placement: Outcome["placement"], fallback: ReadonlyArray<string>): ReadonlyArray<string> => {
+  let open = placement.filter(({ length }) => length > 0).map((places) => {
+    const countOf = (place: string): number => places.filter((one) => one === place).length
+    const most = Math.max(...places.map(countOf))
+    return places.filter((place) => countOf(place) === most)
+  })
+  const chosen: Array<string> = []
+  while (open.length > 0) {
+    const gain = (place: string): number => open.filter((places) => places.includes(place)).length
+    const best = [...new Set(open.flat())].sort().reduce((a, b) => gain(b) > gain(a) ? b : a)
+    chosen.push(best)
+    open = open.filter((places) => !places.includes(best))
+  }
+  return chosen.length > 0 ? chosen.sort() : fallback.slice(0, 1)
+}
+
+/** `placement` is that of a run without steps under the same seed. */
+export const disruptions = (
+  { objects, topology: { workers } }: Application, placement: Outcome["placement"], { classes }: FaultBudget,
+  seed: number
+): ReadonlyArray<Trial> => {
+  const trial = (condition: Condition, place: string, ...steps: ReadonlyArray<Step>): Trial =>
+    ({ condition, name: place === "" ? condition : `${condition}-${place}`, steps: [...steps, settle], seed })
+  const zoneOf = new Map(workers.map(({ name, zone }) => [name, zone]))
+  const nodes = worstPlaces(placement, [...zoneOf.keys()])
+  const zones = worstPlaces(placement.map((all) => all.map((node) => zoneOf.get(node) ?? "")), [...zoneOf.values()])
+  const restarts = rollable(objects).map((one): Step => ({ type: "restart", target: targetOf(one) }))
+  const triggers = objects.filter((one) => resourceOf(one) === "cronjobs")
+    .map((one): Step => ({ type: "trigger", target: targetOf(one) }))
+  const loads = rollable(objects).filter((one) => autoscalerOf(one, objects) !== undefined)
+    .map((one) => loadOf(one, objects, 1))
+  return [
+    trial("rollout", "", ...restarts, ...triggers),
+    trial("reapply", "", ...loads, ...loads.length > 0 ? [settle] : [], { type: "apply" }),
+    ...nodes.map((node) => trial("drain", node, { type: "drain", node })),
+    ...classes.includes("node") ? nodes.map((node) => trial("node", node, { type: "loseNode", node })) : [],
+    ...classes.includes("zone") && new Set(zoneOf.values()).size > 1
+      ? zones.map((zone) => trial("zone", zone, { type: "loseZone", zone })) : []
+  ]
+}

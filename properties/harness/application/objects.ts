@@ -1,0 +1,47 @@
+/** Reads the few fields of manifests that the planning of runs needs. */
+import type { ScriptObject, Target } from "#model/events/steps.ts"
+import { builtInResourceOf } from "#model/kinds/catalogue.ts"
+import type { GivenPodSpec } from "#model/objects/pod.ts"
+import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
+
+export interface PodTemplate {
+  readonly metadata?: {
+    readonly labels?: Readonly<Record<string, string>>
+    readonly annotations?: Readonly<Record<string, string>>
+  }
+  readonly spec?: GivenPodSpec
+}
+
+const templatePaths = new Map<string | undefined, string>([["pods", ""], ["cronjobs", "spec.jobTemplate.spec.template"],
+  ...["deployments", "replicasets", "statefulsets", "daemonsets", "jobs"].map((one) =>
+    [one, "spec.template"] as const)])
+
+export const resourceOf = ({ apiVersion, kind }: ScriptObject): string | undefined =>
+  builtInResourceOf(apiVersion, kind)
+
+/** The pod template of an object that runs pods, and its path. */
+export const templateOf =
+  (object: ScriptObject): { readonly template: PodTemplate; readonly path: string } | undefined => {
+  const path = templatePaths.get(resourceOf(object))
+  return path === undefined ? undefined : { path, template: (path === "" ? object : fieldOf(object, path) ?? {}) as {} }
+}
+
+export const numberAt = (object: unknown, path: string, fallback: number): number => {
+  const value = fieldOf(object, path)
+  return typeof value === "number" ? value : fallback
+}
+
+/** For an object of a built-in kind. */
+export const targetOf = (object: ScriptObject): Target => ({
+  resource: resourceOf(object)!, kind: object.kind, namespace: object.metadata.namespace ?? "",
+  name: object.metadata.name
+})
+
+export const autoscalerOf =
+  ({ kind, metadata }: ScriptObject, all: ReadonlyArray<ScriptObject>): ScriptObject | undefined =>
+  all.find((one) => one.kind === "HorizontalPodAutoscaler" && one.metadata.namespace === metadata.namespace
+    && fieldOf(one, "spec.scaleTargetRef.kind") === kind && fieldOf(one, "spec.scaleTargetRef.name") === metadata.name)
+
+/** The workloads that `kubectl rollout restart` accepts. */
+export const rollable = (all: ReadonlyArray<ScriptObject>): ReadonlyArray<ScriptObject> => all.filter((one) =>
+  ["deployments", "statefulsets", "daemonsets"].includes(resourceOf(one) ?? "") && fieldOf(one, "spec.paused") !== true)

@@ -1,0 +1,130 @@
+/** Turns manifests into an application that can be run: its objects in order, its cluster, and what was assumed. */
+import type { ScriptObject } from "#model/events/steps.ts"
+import { builtInKind, builtInResources, isDefinition, isSimulated, locate, noMatches } from "#model/kinds/catalogue.ts"
+import { selects } from "#model/objects/label-selector.ts"
+import { validateProgramAnnotations } from "#model/objects/programs/settings.ts"
+import { groupBy } from "#properties/group-by.ts"
+import { templateOf } from "#properties/harness/application/objects.ts"
+import { plural } from "#properties/harness/counts.ts"
+import type { Topology } from "#properties/harness/generators/run-input.ts"
+import { clusterFor } from "#properties/harness/read/cluster-description.ts"
+import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
+import type { ClusterDescription } from "#properties/harness/read/cluster-description/schema.ts"
+import { withSimulatedDriver } from "#properties/harness/read/cluster-description/storage.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import type { Manifest } from "#properties/harness/read/manifests.ts"
+import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
+import { subjectOf } from "#properties/harness/run/script/apply.ts"
+
+/** Plain data, so that it can be sent to a worker. */
+export interface Application {
+  readonly topology: Topology
+  readonly objects: ReadonlyArray<ScriptObject>
+  readonly uncheckedServices: ReadonlyArray<string>
+}
+export interface Prepared {
+  readonly application: Application
+  /** The manifests by subject, such as "Deployment shop/web". */
+  readonly sources: ReadonlyMap<string, Manifest>
+  /** What Plimsoll added or assumed. */
+  readonly notes: ReadonlyArray<string>
+  /** What is stored or skipped, and has no effect on the verdict. */
+  readonly notSimulated: ReadonlyArray<string>
+}
+
+const builtInGroups: ReadonlySet<string> =
+  new Set(["extensions", ...builtInResources.map((resource) => builtInKind(resource)!.group)])
+const groupOf = ({ apiVersion }: ManifestObject): string => apiVersion.includes("/") ? apiVersion.split("/")[0]! : ""
+const systemNamespaces = ["default", "kube-system", "kube-public", "kube-node-lease"]
+
+/** As Helm does, an object is created after those that it may need. */
+const rankOf = (object: ManifestObject): number => object.kind === "Namespace" ? 0 : isDefinition(object) ? 1
+  : templateOf(object) === undefined ? 2 : 3
+
+/** Gives a namespaced object its namespace, and removes it from any other. */
+export const placed = (object: ManifestObject, isNamespaced: boolean, fallback = "default"): ManifestObject => {
+  const { namespace, ...metadata } = object.metadata
+  return withSimulatedDriver({ ...object, metadata: isNamespaced ? { ...metadata, namespace: namespace || fallback }
+    : metadata } as ManifestObject)
+}
+
+const checkAnnotations = ({ file, lineOf, object }: Manifest): void => {
+  const found = templateOf(object)
+  if (found === undefined || !Array.isArray(found.template.spec?.containers)) return
+  const [problem] = validateProgramAnnotations(found.template)
+  if (problem === undefined) return
+  const line = lineOf(`${found.path}.metadata.annotations[${problem.key}]`)
+  throw new BadInput({ message: `${file}:${line}: ${problem.message}` })
+}
+
+const kindCounts = (objects: ReadonlyArray<ManifestObject>): string => [...groupBy(objects, ({ kind }) => kind)]
+  .map(([kind, all]) => all.length === 1 ? kind : `${kind} (${all.length})`).sort().join(", ")
+
+/** A Service that selects none of the manifests' pods, in a namespace in which an operator may create others. */
+const operatorServices = (objects: ReadonlyArray<ManifestObject>, custom: ReadonlyArray<ManifestObject>) =>
+  objects.filter((service) => {
+    const { namespace } = service.metadata
+    const matchLabels = fieldOf(service, "spec.selector") as Record<string, string> | undefined
+    return service.kind === "Service" && groupOf(service) === "" && Object.keys(matchLabels ?? {}).length > 0
+      && custom.some((one) => (one.metadata.namespace ?? namespace) === namespace)
+      && !objects.some((one) => one.metadata.namespace === namespace && templateOf(one) !== undefined
+        && selects({ matchLabels: matchLabels! }, templateOf(one)!.template.metadata?.labels ?? {}))
+  }).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)
+
+export interface PrepareOptions {
+  readonly cluster?: ClusterDescription | undefined
+  /** The namespace of objects that name none (default: "default"). */
+  readonly namespace?: string | undefined
+  /** Objects that later steps apply. The cluster must serve their kinds and have room for them. */
+  readonly later?: ReadonlyArray<ManifestObject>
+}
+
+/** Throws BadInput. */
+export const prepare = (manifests: ReadonlyArray<Manifest>, { cluster, later = [], namespace }: PrepareOptions = {}
+): Prepared => {
+  const given = manifests.map(({ object }) => object)
+  const definitions = given.filter(isDefinition)
+  const sources = new Map<string, Manifest>()
+  const [kept, skipped, stored]: [Array<ManifestObject>, Array<ManifestObject>, Array<ManifestObject>] = [[], [], []]
+  for (const manifest of manifests) {
+    const { file, object } = manifest
+    const located = locate(object.apiVersion, object.kind, definitions)
+    if (located === undefined && (builtInGroups.has(groupOf(object)) || !groupOf(object).includes(".")
+      || definitions.some((one) => fieldOf(one, "spec.group") === groupOf(object)))) {
+      const line = manifest.lineOf("apiVersion")
+      throw new BadInput({ message: `${file}:${line}: ${noMatches(object.apiVersion, object.kind)}` })
+    }
+    const one = placed(object, located?.namespaced ?? true, namespace)
+    if (located === undefined) skipped.push(one)
+    else {
+      checkAnnotations(manifest)
+      kept.push(one)
+      sources.set(subjectOf(one), manifest)
+      if (!isSimulated(located.resource)) stored.push(one)
+    }
+  }
+  const named =
+    new Set([...systemNamespaces, ...kept.flatMap((one) => one.kind === "Namespace" ? one.metadata.name : [])])
+  const missing = [...new Set([...kept, ...later].flatMap(({ metadata }) => metadata.namespace ?? []))]
+    .filter((name) => !named.has(name))
+  const { notes, objects: included, topology } = clusterFor([...kept, ...later], cluster)
+  const namespaces = missing.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))
+  const uncheckedServices =
+    operatorServices(kept, [...skipped, ...stored].filter((one) => !builtInGroups.has(groupOf(one))))
+  const hasRules = JSON.stringify(definitions).includes('"x-kubernetes-validations"')
+  return {
+    application: { topology, uncheckedServices,
+      objects: [...namespaces, ...included, ...kept].toSorted((a, b) => rankOf(a) - rankOf(b)) },
+    sources,
+    notes: [...missing.length === 0 ? [] : [`created ${plural(missing.length, "namespace")}: ${missing.join(", ")}`],
+      ...notes],
+    notSimulated: [
+      stored.length > 0 && `validated and stored only: ${kindCounts(stored)}`,
+      skipped.length > 0
+        && `skipped, because the manifests lack their CustomResourceDefinition: ${kindCounts(skipped)}`,
+      hasRules && "the CEL rules of CustomResourceDefinitions are not evaluated",
+      uncheckedServices.length > 0
+        && `Services whose pods an operator may create are not checked: ${uncheckedServices.join(", ")}`
+    ].filter((one) => one !== false)
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Generates what operators do, mixed with faults. A bad image and a scaling are rolled back and a fault ends, so a
+ * correct application settles after any such sequence.
+ */
+import * as fc from "fast-check"
+import type { ScriptObject, Step } from "#model/events/steps.ts"
+import { loadOf } from "#properties/harness/application/disruptions.ts"
+import type { FaultBudget, FaultClass } from "#properties/harness/application/flags.ts"
+import {
+  autoscalerOf, numberAt, resourceOf, rollable, targetOf, templateOf
+} from "#properties/harness/application/objects.ts"
+import type { Application } from "#properties/harness/application/prepare.ts"
+import { logUniform } from "#properties/harness/generators/numbers.ts"
+
+type Weighted = { readonly weight: number; readonly arbitrary: fc.Arbitrary<Step> }
+
+const seconds = (least: number, most: number): fc.Arbitrary<number> => logUniform(least, most).map((s) => s * 1000)
+const moves_max = 6
+const upgraded_max = 6
+
+const workloadStep = (object: ScriptObject, all: ReadonlyArray<ScriptObject>): fc.Arbitrary<Step> => {
+  const target = targetOf(object)
+  const { image = "", name: container } = templateOf(object)!.template.spec!.containers[0]!
+  const repository = image.replace(/@.*$/, "").replace(/:[^/]*$/, "")
+  const replicas = numberAt(object, "spec.replicas", 1)
+  const isAutoscaled = autoscalerOf(object, all) !== undefined
+  const options: ReadonlyArray<Weighted> = [
+    { weight: 3, arbitrary: fc.constant({ type: "restart", target }) },
+    { weight: 2, arbitrary: fc.constant({ type: "setImage", target, container, image: `${repository}:next` }) },
+    { weight: 2, arbitrary: seconds(5, 300).map((for_ms) =>
+      ({ type: "setImage", target, container, image: `missing/${container}:bad`, for_ms })) },
+    { weight: 1, arbitrary: fc.constant({ type: "deletePod", target }) },
+    { weight: isAutoscaled ? 4 : 0,
+      arbitrary: fc.constantFrom(0, 0.2, 0.5, 1).map((share) => loadOf(object, all, share)) },
+    { weight: isAutoscaled || object.kind === "DaemonSet" ? 0 : 2,
+      arbitrary: fc.tuple(fc.constantFrom(Math.max(1, replicas - 1), replicas + 1, replicas + 2), seconds(5, 120))
+        .map(([count, for_ms]) => ({ type: "scale", target, replicas: count, for_ms })) }
+  ]
+  return fc.oneof(...options)
+}
+
+const faultSteps = ({ topology: { workers } }: Application, { classes }: FaultBudget): ReadonlyArray<Weighted> => {
+  const node = fc.constantFrom(...workers.map(({ name }) => name))
+  const zones = [...new Set(workers.map(({ zone }) => zone))]
+  // The longest outlast the eviction of pods from a lost node.
+  const [long, short] = [seconds(10, 600), seconds(5, 120)]
+  const byClass: Readonly<Record<FaultClass, Weighted>> = {
+    node: { weight: 3,
+      arbitrary: fc.tuple(node, long).map(([one, for_ms]) => ({ type: "loseNode", node: one, for_ms })) },
+    zone: { weight: zones.length > 1 ? 1 : 0,
+      arbitrary: fc.tuple(fc.constantFrom(...zones), long).map(([zone, for_ms]) =>
+        ({ type: "loseZone", zone, for_ms })) },
+    partition: { weight: 1,
+      arbitrary: fc.tuple(node, long).map(([one, for_ms]) => ({ type: "partition", node: one, for_ms })) },
+    containers: { weight: 1, arbitrary: node.map((one) => ({ type: "killContainers", node: one })) },
+    "control-plane": { weight: 1, arbitrary: short.map((for_ms) => ({ type: "loseControlPlane", for_ms })) },
+    registry: { weight: 1, arbitrary: short.map((for_ms) => ({ type: "loseRegistry", for_ms })) }
+  }
+  return classes.map((name) => byClass[name])
+}
+
+const faultTypes: ReadonlySet<string> =
+  new Set(["loseNode", "loseZone", "partition", "killContainers", "loseControlPlane", "loseRegistry"])
+/** A node counts against the budget until it has booted again. */
+const boot_ms = 120_000
+
+/** Leaves out the faults that would exceed the budget. */
+export const withinBudget = (steps: ReadonlyArray<Step>, { atOnce }: FaultBudget): ReadonlyArray<Step> => {
+  let now_ms = 0
+  let ends_ms: ReadonlyArray<number> = []
+  return steps.filter((step) => {
+    if (step.type === "advance") now_ms += step.by_ms
+    if (step.type === "settle") now_ms = Math.max(now_ms, ...ends_ms)
+    if (!faultTypes.has(step.type)) return true
+    ends_ms = ends_ms.filter((end_ms) => end_ms > now_ms)
+    if (ends_ms.length >= atOnce) return false
+    const isPower = step.type === "loseNode" || step.type === "loseZone"
+    ends_ms = [...ends_ms, now_ms + ("for_ms" in step ? step.for_ms ?? Infinity : 1) + (isPower ? boot_ms : 0)]
+    return true
+  })
+}
+
+/** The API server must have accepted the application's objects. */
+export const randomSteps = (application: Application, budget: FaultBudget): fc.Arbitrary<ReadonlyArray<Step>> => {
+  const { objects, topology: { workers } } = application
+  const nodes = workers.map(({ name }) => name)
+  const workloads = rollable(objects).map((one) => workloadStep(one, objects))
+  const triggers = objects.filter((one) => resourceOf(one) === "cronjobs")
+    .map((one): Step => ({ type: "trigger", target: targetOf(one) }))
+  const move = fc.oneof<Array<Weighted>>(
+    { weight: 1, arbitrary: fc.constant({ type: "apply" }) },
+    { weight: 3, arbitrary: fc.constantFrom(...nodes).map((node) => ({ type: "drain", node })) },
+    { weight: 1, arbitrary: fc.constant({ type: "upgrade", nodes: nodes.slice(0, upgraded_max) }) },
+    ...workloads.length === 0 ? [] : [{ weight: 10, arbitrary: fc.oneof(...workloads) }],
+    ...triggers.length === 0 ? [] : [{ weight: 1, arbitrary: fc.constantFrom(...triggers) }],
+    ...faultSteps(application, budget))
+  const gap = fc.oneof({ weight: 1, arbitrary: fc.constant<Step>({ type: "settle" }) },
+    { weight: 5, arbitrary: seconds(1, 60).map((by_ms): Step => ({ type: "advance", by_ms })) })
+  return fc.noBias(fc.array(fc.tuple(move, gap), { minLength: 2, maxLength: moves_max }))
+    .map((pairs) => withinBudget([...pairs.flat().slice(0, -1), { type: "settle" }], budget))
+}

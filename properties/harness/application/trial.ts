@@ -1,0 +1,90 @@
+/** Runs an input with a script, and describes what happened in terms of the application. */
+import type { Line } from "#model/events.ts"
+import type { RequirementName } from "#model/events/steps.ts"
+import { isActive } from "#model/objects/pod/phase.ts"
+import { problemsOf } from "#properties/application.ts"
+import { Availability, type Replicas, type Requests } from "#properties/application/availability.ts"
+import type { Problem } from "#properties/application/problems.ts"
+import { scriptChecks } from "#properties/harness/application/checks.ts"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import { internalFailure } from "#properties/harness/check/internal-failures.ts"
+import type { Choice } from "#properties/harness/check/selection.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { type Broken, Run } from "#properties/harness/run.ts"
+import { nameOf } from "#properties/property/declaration.ts"
+
+export interface Violation {
+  readonly broken: Broken
+  /** The object that it concerns, such as "Deployment shop/web", and the field. */
+  readonly subject: string | undefined
+  readonly field: string | undefined
+}
+/** Plain data, so that a worker can send it. */
+export interface Outcome {
+  /** The first violation of each property, the earliest first. */
+  readonly violations: ReadonlyArray<Violation>
+  /** The problems at the end of the run. */
+  readonly problems: ReadonlyArray<Problem & { readonly id: string }>
+  /** The objects of the deployment that the API server refused. */
+  readonly rejections: ReadonlyArray<Problem>
+  /** When each step began, by its number. */
+  readonly began_ms: ReadonlyArray<number>
+  readonly workarounds: ReadonlyArray<{ readonly subject: string; readonly reference: string }>
+  /** The node of each pod of each workload that is no DaemonSet, at the end. */
+  readonly placement: ReadonlyArray<ReadonlyArray<string>>
+  readonly replicas: ReadonlyArray<readonly [subject: string, Replicas]>
+  readonly requests: ReadonlyArray<readonly [subject: string, Requests]>
+  readonly undecided: ReadonlyArray<string>
+  readonly cases: CaseCounts
+  readonly virtual_ms: number
+}
+
+export interface TrialOptions {
+  readonly choice?: Choice | undefined
+  /** Requirements beside the script's own. With this option the run goes on after a violation, to measure all of it. */
+  readonly measuring?: ReadonlyArray<RequirementName> | undefined
+  readonly record?: ((line: Line) => void) | undefined
+}
+
+const subjectIn = (message: string): string | undefined => /^([A-Z]\w* \S+?):? /.exec(message)?.[1]
+
+export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOptions = {}): Outcome => {
+  const script = input.script!
+  const availability = new Availability()
+  const { state } = availability
+  const [began_ms, rejections, workarounds]: [Array<number>, Array<Problem>, Array<Outcome["workarounds"][0]>] =
+    [[], [], []]
+  let panic: Broken | undefined
+  const run = new Run(input, {
+    ...scriptChecks({ ...script, requires: [...script.requires ?? [], ...measuring ?? []] }, choice),
+    collect: measuring !== undefined,
+    record: (line) => {
+      const { at_ms, entity, event } = line
+      availability.onEvent(line)
+      record?.(line)
+      if (event.type === "step.began") began_ms[Number(entity)] = at_ms
+      else if (event.type === "step.rejected" && entity === "0") rejections.push(event)
+      else if (event.type === "step.workedAround") workarounds.push(event)
+      else if (event.type === "process.crashed" && event.reason === "panic") {
+        panic ??= { ...internalFailure("plimsoll.simulator-threw", `${event.process} threw an exception`, at_ms), line }
+      }
+    }
+  })
+  while (run.step()) { /* The run does the work. */ }
+  const { all, counts: { virtual_ms }, undecided } = run.result()
+  const problems = [...problemsOf({ state, at_ms: virtual_ms, uncheckedServices: script.uncheckedServices ?? [] })]
+  const violationOf = (broken: Broken): Violation => {
+    const subject = subjectIn(broken.message)
+    const isDefault = broken.kind === "liveness"
+    const problem = problems.find((one) => one.subject === subject && isDefault && one.id === broken.id)
+    return { broken, subject, field: problem?.field }
+  }
+  return {
+    violations: (panic === undefined ? all : [run.withStack(panic)]).map(violationOf),
+    problems, rejections, began_ms, workarounds, undecided, virtual_ms, cases: run.cases(),
+    placement: state.workloads.filter(({ kind }) => kind !== "DaemonSet").toSorted((a, b) =>
+      nameOf(a) < nameOf(b) ? -1 : 1)
+      .map((one) => state.podsOf(one).filter(isActive).flatMap(({ spec }) => spec.nodeName ?? [])),
+    replicas: [...availability.replicas], requests: [...availability.requests]
+  }
+}

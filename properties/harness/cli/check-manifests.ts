@@ -1,0 +1,152 @@
+/** plimsoll check -f: reads the manifests, runs the campaign, and reports the result. */
+import { availableParallelism } from "node:os"
+import { join } from "node:path"
+import { checkApplication, type Finding, type Result } from "#properties/harness/application.ts"
+import { scriptChecks } from "#properties/harness/application/checks.ts"
+import { parseFaults, parseRequirements } from "#properties/harness/application/flags.ts"
+import { prepare, type Prepared } from "#properties/harness/application/prepare.ts"
+import type { Outcome } from "#properties/harness/application/trial.ts"
+import { Cases } from "#properties/harness/check/cases.ts"
+import type { CheckFlags } from "#properties/harness/cli/check-flags.ts"
+import { type Case, document } from "#properties/harness/cli/junit-xml.ts"
+import { findingText, resilienceText, sourceOf, stepLines } from "#properties/harness/cli/manifests-report.ts"
+import { runnerOf } from "#properties/harness/cli/manifests-worker.ts"
+import {
+  BadInput, exitCodes, fileNameOf, probeDirectory, probeFile, type Verdict, writeText
+} from "#properties/harness/cli/outcome.ts"
+import { Progress } from "#properties/harness/cli/progress.ts"
+import { count, duration, plural, row, verdictLine } from "#properties/harness/cli/terminal.ts"
+import { blameUser, loadChoice } from "#properties/harness/cli/user-properties.ts"
+import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
+import { readManifests } from "#properties/harness/read/manifests.ts"
+import type { Property } from "#properties/property.ts"
+
+const defaultRuns = 20
+
+/** Throws BadInput with the file, the line and the API server's message for each refused object. */
+export const refuseInvalid = ({ rejections }: Outcome, prepared: Pick<Prepared, "sources">): void => {
+  if (rejections.length === 0) return
+  throw new BadInput({ message: rejections.map(({ message, subject }) => {
+    const field = /unknown field "([^"]+)"|is invalid: \[?([^\s:]+)|Go struct field \w*\.(\S+)/.exec(message)
+      ?.slice(1).find((one) => one !== undefined)
+    return `${sourceOf(prepared, subject, field) ?? subject}: ${message}`
+  }).join("\n") })
+}
+
+interface Summary extends Result {
+  readonly verdict: Verdict
+  readonly seed: number
+  readonly properties: ReadonlyArray<Property>
+  /** The ids of the user's properties whose premise was never true. */
+  readonly unchecked: ReadonlyArray<string>
+  readonly undecided: ReadonlyArray<string>
+  readonly knownDefects: ReadonlyArray<{ readonly subject: string; readonly reference: string }>
+  readonly wall_ms: number
+}
+
+const summaryText = (summary: Summary, { application, notes, notSimulated }: Prepared): string => {
+  const { objects, topology } = application
+  const { findings, generated, knownDefects, outcomes, properties, seed, unchecked, undecided, verdict } = summary
+  const listed = (label: string, lines: ReadonlyArray<string>) => lines.length === 0 ? [] : [row(label, ...lines)]
+  const virtual_ms = outcomes.reduce((sum, one) => sum + one.virtual_ms, 0)
+  const zones = new Set(topology.workers.map(({ zone }) => zone))
+  const ids = [...new Set(findings.map(({ broken }) => broken.id))]
+  const runs = outcomes.length === 1 ? "the deployment alone"
+    : `the deployment, ${plural(outcomes.length - 1 - generated, "single disruption")}, ${count(generated)} generated`
+  return [
+    row("Cluster", `${plural(topology.workers.length, "node")} in ${plural(zones.size, "zone")}, `
+      + plural(objects.length, "object"), ...notes),
+    row("Runs", `${count(outcomes.length)} (seed ${seed}): ${runs}`),
+    row("Simulated", `${duration(virtual_ms)} in ${duration(summary.wall_ms)}`),
+    row("Checked", plural(properties.length - unchecked.length, "property", "properties")),
+    ...listed("Not checked", [...unchecked.map((id) => `${id}: it selected nothing`), ...notSimulated]),
+    ...listed("Known defect", knownDefects.map(({ reference, subject }) =>
+      `${subject} is stuck after the rollback of a bad image until its pod is deleted (${reference})`)),
+    ...listed("Inconclusive", undecided), "",
+    verdictLine(verdict, verdict === "held" ? "no property was violated"
+      : verdict === "unknown" ? undecided[0]! : `${ids.join(", ")} ${ids.length === 1 ? "does" : "do"} not hold`)
+  ].join("\n")
+}
+
+const findingJson = (finding: Finding, prepared: Prepared, files: string): object => {
+  const { broken: { at_ms, id, kind, message, says }, field, isMinimal, seed, steps, subject, trace } = finding
+  return { id, kind, says, message, at_ms, subject, field, source: sourceOf(prepared, subject, field), seed, steps,
+    commands: stepLines(finding, files), isMinimal, trace, problems: finding.outcome.problems }
+}
+
+const junitOf = (summary: Summary, texts: ReadonlyArray<string>): string => {
+  const { findings, properties, seed, unchecked, undecided } = summary
+  const failed = findings.map(({ broken: { id, kind, message } }, i): Case => ({ name: id, group: kind,
+    outcome: { as: kind === "crash" ? "error" : "failure", message: message.split("\n")[0]!, text: texts[i]! } }))
+  const others = properties.filter(({ id }) => !failed.some(({ name }) => name === id))
+    .map(({ id, kind, says }): Case => ({ name: id, group: kind, properties: { says },
+      ...unchecked.includes(id) && { outcome: { as: "skipped", message: "it selected nothing", text: "" } } }))
+  const complete: Case = { name: "the campaign is complete", group: "campaign",
+    ...undecided.length > 0 && { outcome: { as: "error", message: undecided[0]!, text: undecided.join("\n") } } }
+  return document(`plimsoll check -f --seed ${seed}`, [...failed, ...others, complete])
+}
+
+const report = (summary: Summary, prepared: Prepared, given: CheckFlags): void => {
+  const files = given.filename.map((file) => `-f ${file}`).join(" ")
+  const { findings, outcomes, properties, resilience, ...rest } = summary
+  const texts = findings.map((finding) => findingText(finding, prepared, files))
+  if (given.junit !== undefined) writeText(given.junit, junitOf(summary, texts))
+  console.log(given.json
+    ? JSON.stringify({ ...rest, runs: outcomes.length, properties: properties.map(({ id }) => id), resilience,
+      findings: findings.map((one) => findingJson(one, prepared, files)), notes: prepared.notes,
+      notSimulated: prepared.notSimulated })
+    : [...texts, ...resilience.length === 0 ? [] : [resilienceText(resilience)], summaryText(summary, prepared)]
+      .join("\n\n"))
+}
+
+const read = async ({ cluster, filename, namespace }: CheckFlags): Promise<Prepared> => {
+  const notes: Array<string> = []
+  const manifests = await readManifests(filename, (note) => notes.push(note))
+  const prepared =
+    prepare(manifests, { namespace, cluster: cluster === undefined ? undefined : readClusterDescription(cluster) })
+  return { ...prepared, notes: [...notes, ...prepared.notes] }
+}
+
+/** Resolves to the exit code. */
+export const checkManifests = async (given: CheckFlags, seed: number, signal: AbortSignal): Promise<number> => {
+  const began_ms = performance.now()
+  const { allProperties: checksCluster, jobs = Math.min(8, availableParallelism()), minutes, only, out, skip } = given
+  const budget = parseFaults(given.faults)
+  const requirements = parseRequirements(given.expect, budget)
+  const prepared = await read(given)
+  const selected = { properties: given.properties, only, skip }
+  const choice = await loadChoice(selected)
+  const { properties } =
+    scriptChecks({ checksCluster, requires: [...new Set(requirements.map(({ name }) => name))] }, choice)
+  probeDirectory(out)
+  if (given.junit !== undefined) probeFile(given.junit)
+  const { application } = prepared
+  const runner = runnerOf({ application, checksCluster, selected }, choice, jobs)
+  const progress = new Progress()
+  const result = await checkApplication({
+    application, seed, budget, requirements, width: jobs, run: runner.run, isStopped: () => signal.aborted,
+    runs: given.runs ?? (minutes === undefined ? defaultRuns : Infinity), limit_ms: (minutes ?? Infinity) * 60_000,
+    shrink_ms: given.shrinkSeconds * 1000, progress: (done, text) => progress.update(done, text),
+    traceFile: (name) => `${join(out, ...name.split("/").map(fileNameOf))}.ndjson`
+  }).finally(() => {
+    runner.close()
+    progress.clear()
+  })
+  const { findings, outcomes } = result
+  refuseInvalid(outcomes[0]!, prepared)
+  blameUser(findings.map(({ broken }) => broken), choice)
+  const cases = new Cases()
+  for (const outcome of outcomes) cases.add(outcome.cases)
+  const counts = cases.counts()
+  const own = new Set(choice.properties?.map(({ id, name }) => id ?? name))
+  const unchecked = properties.map(({ id }) => id).filter((id) => own.has(id) && (counts[id]?.premises ?? 0) === 0
+    && !findings.some(({ broken }) => broken.id === id))
+  const undecided = [...signal.aborted ? ["the campaign was interrupted"] : [],
+    ...new Set(outcomes.flatMap((one) => one.violations.length > 0 ? [] : one.undecided))].slice(0, 3)
+  const verdict = findings[0]?.broken.kind ?? (undecided.length > 0 ? "unknown" : "held")
+  const knownDefects = [...new Map(outcomes.flatMap(({ workarounds }) => workarounds)
+    .map(({ reference, subject }) => [subject, { subject, reference }])).values()]
+  report({ ...result, verdict, seed, properties, unchecked, undecided, knownDefects,
+    wall_ms: performance.now() - began_ms }, prepared, given)
+  return exitCodes[verdict]
+}

@@ -1,0 +1,163 @@
+/** Plays the script of an input: deploys its objects, performs its steps in order, and ends the safety phase. */
+import { Effect } from "effect"
+import { type Client, layer } from "#impl/client.ts"
+import { messageOf } from "#impl/client/errors.ts"
+import * as kubeProxy from "#impl/kube-proxy.ts"
+import { Process } from "#impl/ports.ts"
+import type { World } from "#impl/sim/world.ts"
+import type { EventOf, Line } from "#model/events.ts"
+import type { Script, Step } from "#model/events/steps.ts"
+import { hasCondition } from "#model/objects/conditions.ts"
+import { problemsOf } from "#properties/application.ts"
+import { ApplicationState } from "#properties/application/state.ts"
+import type { Topology } from "#properties/harness/generators/run-input.ts"
+import { Applier, subjectOf } from "#properties/harness/run/script/apply.ts"
+import { Changes, deletePod, patch, remove, restart, trigger } from "#properties/harness/run/script/changes.ts"
+import { Clients } from "#properties/harness/run/script/clients.ts"
+import { type FaultBody, faultsOf } from "#properties/harness/run/script/faults.ts"
+import { cordon, drain, upgrade } from "#properties/harness/run/script/maintenance.ts"
+import { type Action, type Stage, until } from "#properties/harness/run/script/stage.ts"
+
+type Ending = Omit<Extract<EventOf<"step">, { readonly type: "step.ended" }>, "type">
+/** What a step returns: how it ended, or the rest of its work, which goes on beside the next steps. */
+type Result = Ending | { readonly rest: Action } | void
+
+const failed = (message: string): Ending => ({ outcome: "failed", message })
+/** The control plane needs this long to notice a lost node, so the application cannot have settled before. */
+const notice_ms = 60_000
+const settlePoll_ms = 5_000
+const startup_ms = 120_000 // ASSUMED: a bound on the time until the nodes of a new cluster are ready.
+
+export class ScriptPlayer {
+  /** True once the last step has returned, and every change that a step rolls back has been rolled back. */
+  isOver = false
+  /** True if the API server refused one of the script's objects, so that the run has no meaning. */
+  isRejected = false
+  readonly #stage: Omit<Stage, "wrote">
+  readonly #clients: Clients
+  readonly #applier = new Applier()
+  readonly #changes = new Changes()
+  #faults = 0
+  /** When the last fault or change with a duration ends. */
+  #busyUntil_ms = 0
+  /** Drains and upgrades take turns. */
+  #maintenances = { begun: 0, ended: 0 }
+
+  /** `machine` is the users' machine. */
+  constructor(world: World, topology: Topology, script: Script, machine: string) {
+    this.#stage = { world, topology, script, state: new ApplicationState() }
+    this.#clients = new Clients(this.#stage, machine)
+    world.addProcess({ name: `kube-proxy/${machine}`, machine, program: kubeProxy.program() })
+    world.addProcess({ name: "user/script", machine, program: Effect.provide(this.#play(), layer("kubectl")) })
+  }
+
+  /** Receives each event as it is written. */
+  onEvent(line: Line): void {
+    this.#stage.state.onEvent(line)
+    this.#clients.onEvent(line)
+  }
+
+  #play(): Effect.Effect<never, never, Client | Process> {
+    const { script, state, topology, world } = this.#stage
+    return Effect.gen({ self: this }, function*() {
+      yield* until(() => topology.workers.every(({ name, taints = [] }) => {
+        const node = state.get("nodes", "", name)
+        return node !== undefined && hasCondition(node.status, "Ready")
+          && (node.spec.taints ?? []).length <= taints.length
+      }), startup_ms)
+      yield* this.#step({ type: "apply" }, 0)
+      for (const [index, step] of this.isRejected ? [] : script.steps.entries()) yield* this.#step(step, index + 1)
+      yield* until(() => world.now_ms >= this.#busyUntil_ms)
+      this.#clients.stop()
+      this.isOver = true
+      return yield* Effect.never
+    })
+  }
+
+  #step(step: Step, number: number): Effect.Effect<void, never, Client | Process> {
+    const wrote = (event: EventOf<"step">): void => this.#stage.world.wrote("run.step", String(number), event,
+      event.type === "step.ended" ? "ended" : "running")
+    const stage = { ...this.#stage, wrote }
+    const ended = (action: Action<Result>): Effect.Effect<Result, never, Client> => Effect.catch(action, (error) => {
+      const subject = "target" in step ? subjectOf({ kind: step.target.kind, metadata: step.target })
+        : "node" in step ? `Node ${step.node}` : `step ${number}`
+      wrote({ type: "step.rejected", subject, message: messageOf(error) })
+      return Effect.succeed(failed(messageOf(error)))
+    })
+    const end = (result: Result): void =>
+      wrote({ type: "step.ended", ...result !== undefined && "outcome" in result ? result : { outcome: "ok" } })
+    return Effect.gen({ self: this }, function*() {
+      const process = yield* Process
+      wrote({ type: "step.began", step })
+      const result = yield* ended(number === 0 ? this.#deploy(stage) : this.#perform(step, number, stage))
+      if ("for_ms" in step) this.#busyUntil_ms = Math.max(this.#busyUntil_ms, stage.world.now_ms + (step.for_ms ?? 0))
+      if (result === undefined || "outcome" in result) end(result)
+      else process.fork(Effect.provideContext(Effect.map(ended(result.rest), end), yield* Effect.context<Client>()))
+      this.#clients.start(process)
+    })
+  }
+
+  #deploy(stage: Stage): Action<Result> {
+    return Effect.flatMap(this.#applier.apply(stage.script.objects, stage), (isAccepted) => {
+      this.isRejected = !isAccepted
+      return isAccepted ? this.#settle() : Effect.succeed(failed("the API server refused an object"))
+    })
+  }
+
+  #perform(step: Step, number: number, stage: Stage): Action<Result> {
+    const { script, world } = stage
+    switch (step.type) {
+      case "apply": return Effect.map(this.#applier.apply(step.objects ?? script.objects, stage), (isAccepted) =>
+        isAccepted ? undefined : failed("the API server refused an object"))
+      case "patch": return patch(step)
+      case "delete": return remove(step)
+      case "deletePod": return deletePod(step, stage)
+      case "restart": return restart(step)
+      case "trigger": return trigger(step, number)
+      case "setImage": return Effect.map(this.#changes.setImage(step, stage), (rest) =>
+        rest === undefined ? failed(`unable to find container named "${step.container}"`) : { rest })
+      case "scale": return Effect.map(this.#changes.scale(step), (rest) => ({ rest }))
+      case "load": {
+        const { target: { resource: _resource, ...target }, type: _type, ...load } = step
+        return Effect.sync(() => world.metrics?.setLoad({ ...load, ...target }))
+      }
+      case "drain": return this.#inTurn(Effect.andThen(drain(step.node, stage),
+        step.keepCordoned === true ? Effect.void : cordon(step.node, false)))
+      case "uncordon": return cordon(step.node, false)
+      case "upgrade": return this.#inTurn(Effect.forEach(step.nodes, (machine) =>
+        upgrade(machine, stage, () => this.#inject({ type: "machine.reboot", machine })), { discard: true }))
+      case "heal": return Effect.sync(() => world.heal())
+      case "advance": return Effect.sleep(step.by_ms)
+      case "settle": return this.#settle()
+      default: return Effect.sync(() => faultsOf(step, stage).forEach((fault) => this.#inject(fault)))
+    }
+  }
+
+  #inject(fault: FaultBody): void {
+    const { world } = this.#stage
+    const timing = { id: ++this.#faults, at_ms: Math.floor(world.now_ms) }
+    // A fault begins in a task of the simulator, not in the middle of the player's process.
+    world.at(world.now_ms, () => world.inject({ ...fault, ...timing }))
+  }
+
+  #inTurn(action: Action): Action<Result> {
+    const turns = this.#maintenances
+    const turn = turns.begun++
+    return Effect.succeed({ rest: Effect.ensuring(Effect.andThen(until(() => turns.ended === turn), action),
+      Effect.sync(() => turns.ended++)) })
+  }
+
+  #settle(): Action<Ending> {
+    const { script: { deadline_ms, uncheckedServices = [] }, state, world } = this.#stage
+    const problem = () => problemsOf({ state, at_ms: world.now_ms, uncheckedServices }).next().value
+    return Effect.gen({ self: this }, function*() {
+      yield* Effect.sleep(Math.max(settlePoll_ms, this.#busyUntil_ms - world.now_ms))
+      // The only open step is this one.
+      const isSettled = yield* until(() => world.now_ms >= state.lastFault_ms + notice_ms && state.steps.size === 1
+        && problem() === undefined, deadline_ms, settlePoll_ms)
+      const last = problem()
+      return isSettled ? { outcome: "ok" } as const
+        : { outcome: "unsettled" as const, ...last && { message: `${last.subject}: ${last.message}` } }
+    })
+  }
+}
