@@ -106,7 +106,7 @@ const run = (parts: Parts, programs: ProgramRules | undefined) => Effect.gen(fun
   const problem = problemOf(process, runtime, () => shutdown.isUnderWay)
   let isReady = false
   const { ip } = yield* NodeNetwork
-  const images = new ImageCollector(process, runtime)
+  const images = new ImageCollector(process, runtime, programs !== undefined)
   const nodeVolumes = parts.mounts(yield* NodeVolumes)
   const evictions = new Evictions({ process, machine, journal, images, volumes: nodeVolumes })
   const agent = new NodeAgent({ process, machine, ip, draws, client: api, journal, problem, hasPods: () => isReady,
@@ -120,8 +120,8 @@ const run = (parts: Parts, programs: ProgramRules | undefined) => Effect.gen(fun
   const workers = new PodWorkers({
     process, machine, draws, volumes, runtime, network: yield* NodeNetwork, journal: workerJournal, parts, statuses,
     node: () => nodeInfoOf(agent.known(parts.knowsNode), evictions.pressures, shutdown.isUnderWay),
-    programs, refreshNode: agent.refreshNode, admitted: (pod) => staticPods.admitted(pod), forgotten: (uid) =>
-      staticPods.ended(uid)
+    programs, client: api, refreshNode: agent.refreshNode, admitted: (pod) => staticPods.admitted(pod),
+    forgotten: (uid) => staticPods.ended(uid)
   })
   const staticPods = new StaticPods({ process, disk: yield* Disk, client: api, machine: machine.name, node, workers,
     statuses, parts, hasGone: (mirror) => isObservedGone(pods, mirror) })

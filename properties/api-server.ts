@@ -6,6 +6,7 @@ import { lastStateProperties } from "#properties/api-server/last-state.ts"
 import { namespaceProperties } from "#properties/api-server/namespaces.ts"
 import { objectProperties } from "#properties/api-server/objects.ts"
 import { order } from "#properties/api-server/order.ts"
+import { priorityFollowsClass } from "#properties/api-server/priorities.ts"
 import { serviceProperties } from "#properties/api-server/services.ts"
 import { servingProperties } from "#properties/api-server/serving.ts"
 import { always, satisfied, leadsTo, type Property, sometimes } from "#properties/property.ts"
@@ -64,5 +65,5 @@ const reached: ReadonlyArray<Property> = [
 
 export const properties: ReadonlyArray<Property> = [
   ...objectProperties, ...lastStateProperties, ...namespaceProperties, ...serviceProperties,
-  ...servingProperties, ...order, closed, readiness, ...reached
+  ...servingProperties, ...order, closed, readiness, priorityFollowsClass, ...reached
 ]

@@ -27,6 +27,7 @@ import { promptness } from "#properties/kubelet/promptness.ts"
 import { quiescence } from "#properties/kubelet/quiescence.ts"
 import { reasons } from "#properties/kubelet/reasons.ts"
 import { records } from "#properties/kubelet/records.ts"
+import { references } from "#properties/kubelet/references.ts"
 import { registration } from "#properties/kubelet/registration.ts"
 import { rejections } from "#properties/kubelet/rejections.ts"
 import { shutdown } from "#properties/kubelet/shutdown.ts"
@@ -41,5 +42,5 @@ export const properties: ReadonlyArray<Property> = [
   ...probes, ...probeRequests, ...staticPods, ...mirrors, ...evictions, ...pressure, ...preemption, ...shutdown,
   ...containerStatuses, ...containerSpec, ...conditions, ...reasons, ...terminationReasons, ...nodeStatus,
   ...nodeImages, ...registration, ...promptness, ...imageWaits, ...quiescence, ...records, ...volumes, ...mounts,
-  ...patches
+  ...patches, ...references
 ]

@@ -3,7 +3,7 @@ import type { ProbeResults } from "#impl/kubelet/prober.ts"
 import type { PodView } from "#impl/kubelet/runtime-client.ts"
 import { hasRun, lostExitCode, policyFor, runsOf, type ShouldRestart, statusOf } from "#impl/kubelet/runs.ts"
 import type { ContainerState as Run } from "#impl/ports/runtime.ts"
-import type { Container, ContainerState, ContainerStatus, Pod } from "#model/objects/pod.ts"
+import type { Container, ContainerState, ContainerStatus, Pod, Waiting } from "#model/objects/pod.ts"
 import { isSidecar } from "#model/objects/pod/roles.ts"
 import { timeOf } from "#model/objects/time.ts"
 
@@ -11,7 +11,7 @@ export interface StatusInput {
   readonly pod: Pod
   readonly view: PodView
   /** The waiting reason, by container name. */
-  readonly waiting: ReadonlyMap<string, string>
+  readonly waiting: ReadonlyMap<string, Waiting>
   /** No container runs or will be started: each has terminated or counts as terminated. */
   readonly isTerminated: boolean
   /** The worker is stopping the pod, so exited containers are not restarted. */
@@ -74,7 +74,7 @@ export const containerStatus = (input: StatusInput, { image, name }: Container):
     return { ...common, ...last, state, ...input.probeResults(latest), restartCount: latest.attempt,
       containerID: latest.id }
   }
-  const reason = waiting.get(name) ?? defaultWaitingReason(pod)
+  const reason = waiting.get(name) ?? { reason: defaultWaitingReason(pod) }
   if (latest?.state === "exited") {
     const ended = terminatedOf(latest)
     const isOver = isTerminating || isTerminated
@@ -82,28 +82,28 @@ export const containerStatus = (input: StatusInput, { image, name }: Container):
     if (isOver || !waiting.has(name)) {
       return { ...common, ...last, state: ended, restartCount: latest.attempt, containerID: latest.id }
     }
-    return { ...common, state: { waiting: { reason } }, lastState: ended, restartCount: latest.attempt,
+    return { ...common, state: { waiting: reason }, lastState: ended, restartCount: latest.attempt,
       containerID: latest.id }
   }
   if (latest === undefined) return withoutRun(input, name, image, reason)
   if (isTerminated) return { ...common, ...last, state: unknownTermination, restartCount: latest.attempt }
-  return { ...common, ...last, state: { waiting: { reason } }, restartCount: latest.attempt }
+  return { ...common, ...last, state: { waiting: reason }, restartCount: latest.attempt }
 }
 
 /** The status of a container that the runtime does not know: it never ran, or its records were lost. */
-const withoutRun = (input: StatusInput, name: string, image: string, reason: string): ContainerStatus => {
+const withoutRun = (input: StatusInput, name: string, image: string, reason: Waiting): ContainerStatus => {
   const { isTerminated, isTerminating, pod, restarts } = input
   const reported = statusOf(pod, name)
   const restartCount = reported?.restartCount ?? 0
   const common = { name, image, imageID: "", ready: false, started: false, restartCount, lastState: {} }
-  if (!hasRun(reported)) return { ...common, state: { waiting: { reason } } }
+  if (!hasRun(reported)) return { ...common, state: { waiting: reason } }
   const lastTermination: ContainerState = reported!.state.terminated === undefined
     ? reported!.lastState.terminated === undefined || reported!.state.running !== undefined
       ? unknownTermination : reported!.lastState
     : { terminated: reported!.state.terminated }
   const willRestart = !isTerminated && !isTerminating
     && restarts(policyFor(pod.spec, name), lastTermination.terminated!.exitCode)
-  return willRestart ? { ...common, state: { waiting: { reason } }, lastState: lastTermination }
+  return willRestart ? { ...common, state: { waiting: reason }, lastState: lastTermination }
     : { ...common, state: lastTermination }
 }
 

@@ -1,6 +1,8 @@
 /**
  * The handlers of probes and lifecycle hooks: a request from the node to the pod's IP, or a command in the container.
  * Deviates: A gRPC probe is an HTTP request. The scheme and headers of a probe have no effect on the response.
+ * Deviates: A pod with hostNetwork has its own pod IP, which also gets its probes of the loopback address. A host port
+ * counts for scheduling, but carries no traffic.
  * Source: pkg/kubelet/prober/prober.go runProbe, pkg/probe, v1.36.
  */
 import { Effect } from "effect"
@@ -9,7 +11,7 @@ import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.
 import type { NodeNetwork, Response } from "#impl/ports/node-network.ts"
 import type { ContainerState as Run } from "#impl/ports/runtime.ts"
 import { runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
-import type { Container } from "#model/objects/pod.ts"
+import type { Container, Pod } from "#model/objects/pod.ts"
 
 type Probe = NonNullable<Container["readinessProbe"]>
 export type Handler = Pick<Probe, "exec" | "grpc" | "httpGet" | "tcpSocket">
@@ -22,6 +24,8 @@ const failure = (reason: string): Outcome => ({ isSuccess: false, why: reason })
 /** Resolves a port number or name. Undefined if the container has no port of that name. */
 const portOf = ({ ports = [] }: Container, port: number | string): number | undefined =>
   typeof port === "number" ? port : ports.find(({ name }) => name === port)?.containerPort
+
+const isLoopback = (host: string): boolean => host.startsWith("127.") || host === "localhost" || host === "::1"
 
 /** A redirect counts as a success, since no simulated program redirects to another host. */
 const outcomeOf = (response: Response): Outcome => {
@@ -39,12 +43,15 @@ export class Handlers {
   }
 
   /** `id` identifies the request uniquely on this node. */
-  run(handler: Handler, container: Container, run: Run, timeout_ms: number, id: string, isHook = false
+  run(handler: Handler, pod: Pod, container: Container, run: Run, timeout_ms: number, id: string, isHook = false
   ): Effect.Effect<Outcome, RuntimeFailed> {
     const { exec, grpc, httpGet, tcpSocket } = handler
     if (exec !== undefined) return this.#exec(run, exec.command ?? [], timeout_ms, isHook)
     const action = httpGet ?? tcpSocket ?? grpc
-    const to = (httpGet ?? tcpSocket)?.host ?? this.#runtime.view(run.pod.uid).sandboxes.get(run.sandbox)?.ip
+    const { host = "" } = httpGet ?? tcpSocket ?? {}
+    const isOwn = host === "" || (pod.spec.hostNetwork === true && isLoopback(host))
+    const to = isOwn ? this.#runtime.view(run.pod.uid).sandboxes.get(run.sandbox)?.ip
+      : isLoopback(host) ? "127.0.0.1" : host
     const port = action && portOf(container, action.port)
     if (to === undefined || port === undefined) return Effect.fail(noOutcome)
     const path = tcpSocket === undefined ? httpGet?.path ?? "/" : ""

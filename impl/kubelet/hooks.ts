@@ -57,7 +57,7 @@ export class Hooks {
         result.succeed(sleep !== undefined))
       if (sleep === undefined) {
         const id = `${run.id}/${hookName}/${process.monotonic_ms()}`
-        process.fork(Effect.match(this.#handlers.run(hook, container, run, limit_s * 1000, id, true),
+        process.fork(Effect.match(this.#handlers.run(hook, worker.pod!, container, run, limit_s * 1000, id, true),
           { onSuccess: ({ isSuccess }) => result.succeed(isSuccess), onFailure: () => result.succeed(false) }))
       }
       return result.await

@@ -23,8 +23,10 @@ export class ImageCollector {
   /** When each image was first detected. */
   #detected = new Map<string, number>()
   #listed: NodeImages = []
+  readonly #runsAnyImage: boolean
 
-  constructor(process: Process["Service"], runtime: RuntimeClient) {
+  constructor(process: Process["Service"], runtime: RuntimeClient, runsAnyImage: boolean) {
+    this.#runsAnyImage = runsAnyImage
     this.#process = process
     this.#runtime = runtime
   }
@@ -50,7 +52,7 @@ export class ImageCollector {
   readonly #images = Effect.suspend(() => Effect.map(this.#runtime.call({ verb: "listImages" }),
     (response) => (response as Extract<Answer, { readonly type: "images" }>).images))
   readonly #list = Effect.map(this.#images, (images) => {
-    this.#listed = images.map((name) => ({ names: [withTag(name)], sizeBytes: sizeOfImage(name) }))
+    this.#listed = images.map((name) => ({ names: [withTag(name)], sizeBytes: sizeOfImage(name, this.#runsAnyImage) }))
       .sort((a, b) => b.sizeBytes - a.sizeBytes || (a.names[0]! < b.names[0]! ? -1 : 1))
   })
   readonly #detect = Effect.suspend(() => Effect.map(this.#images, (images) => {

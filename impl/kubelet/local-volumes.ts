@@ -5,8 +5,7 @@
  * Source: pkg/volume/{emptydir,hostpath,configmap,secret,downwardapi,projected}; a pod's files are rewritten when it is
  * synced, pkg/kubelet/volumemanager, v1.36.
  * Deviates: ConfigMaps and Secrets are fetched instead of watched (`configMapAndSecretChangeDetectionStrategy: Get`).
- * The service account token volume always mounts, because nothing creates the root CA ConfigMap. Environment variables
- * from ConfigMaps and Secrets are not modelled.
+ * Service account tokens are not written. A generic ephemeral volume, and an inline volume of a driver, is empty.
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -16,6 +15,7 @@ import type { Files, NodeVolumes } from "#impl/ports/storage.ts"
 import { podResync_ms } from "#model/limits/kubelet.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod, PodSpec } from "#model/objects/pod.ts"
+import { isMounted, isTokenVolume, type Referenced, rootCaConfigMap } from "#model/objects/pod/references.ts"
 
 export interface Dependencies {
   readonly process: Process["Service"]
@@ -35,13 +35,12 @@ type Read = Effect.Effect<Files, RuntimeFailed>
 export const notReady: RuntimeFailed = { message: "the pod's volumes are not ready" }
 export const notYet = Effect.fail(notReady)
 
-/** Whether this is the service account token volume, which every pod has. */
-const isToken = ({ projected }: Volume): boolean =>
-  projected?.sources?.some(({ serviceAccountToken }) => serviceAccountToken !== undefined) === true
+const decoded = (base64: Files): Files =>
+  Object.fromEntries(Object.entries(base64).map(([key, text]) => [key, atob(text)]))
 
 /** Maps an object's keys to files: all keys, or only those in `items`. */
 const selectKeys = (data: Files, { items, optional }: KeySelection): Read => {
-  if (items === undefined) return Effect.succeed(data)
+  if (items === undefined || items.length === 0) return Effect.succeed(data)
   const presentItems = items.filter(({ key }) => ownValue(data, key) !== undefined)
   return presentItems.length < items.length && optional !== true ? notYet
     : Effect.succeed(Object.fromEntries(presentItems.map(({ key, path }) => [path, data[key]!])))
@@ -82,13 +81,13 @@ export class LocalVolumes {
   }
 
   /** Binds the pod's directories synchronously. Returns the volumes whose files still have to be written. */
-  #bind({ metadata: { uid }, spec: { volumes = [] } }: Pod): ReadonlyArray<Volume> {
+  #bind({ metadata: { uid }, spec }: Pod): ReadonlyArray<Volume> {
     const files: Array<Volume> = []
-    for (const volume of volumes) {
+    for (const volume of spec.volumes ?? []) {
       const { emptyDir, hostPath, name, persistentVolumeClaim } = volume
       if (emptyDir !== undefined) this.#on.volumes.bind(uid, name, `pods/${uid}/${name}`)
       else if (hostPath !== undefined) this.#on.volumes.bind(uid, name, hostPath.path)
-      else if (persistentVolumeClaim === undefined && !isToken(volume)) files.push(volume)
+      else if (!persistentVolumeClaim && !isTokenVolume(volume) && isMounted(spec, name)) files.push(volume)
     }
     return files
   }
@@ -127,22 +126,23 @@ export class LocalVolumes {
     const { client } = this.#on
     const { namespace } = pod.metadata
     if (configMap !== undefined) {
-      return this.#object(configMap, client.get("configmaps", namespace, configMap.name ?? ""))
+      return configMap.name === rootCaConfigMap ? Effect.succeed({})
+        : this.#object(configMap, client.get("configmaps", namespace, configMap.name ?? ""))
     }
     if (secret !== undefined) {
       const name = "secretName" in secret ? secret.secretName : (secret as { readonly name?: string }).name
-      return this.#object(secret, Effect.map(client.get("secrets", namespace, name ?? ""), ({ data = {} }) =>
-        ({ data: Object.fromEntries(Object.entries(data).map(([key, text]) => [key, atob(text)])) })))
+      return this.#object(secret, Effect.map(client.get("secrets", namespace, name ?? ""),
+        ({ data = {} }) => ({ binaryData: data })))
     }
     return Effect.succeed(Object.fromEntries((downwardAPI?.items ?? []).map(({ fieldRef, path }) =>
       [path, fieldOf(pod, fieldRef?.fieldPath ?? "")])))
   }
 
   #object(
-    selection: KeySelection, get: Effect.Effect<{ readonly data?: Files }, { readonly _tag: string }>
+    selection: KeySelection, get: Effect.Effect<Referenced, { readonly _tag: string }>
   ): Read {
     return Effect.matchEffect(get, {
-      onSuccess: ({ data = {} }) => selectKeys(data, selection),
+      onSuccess: ({ binaryData = {}, data }) => selectKeys({ ...data, ...decoded(binaryData) }, selection),
       onFailure: ({ _tag }) => _tag === "NotFound" && selection.optional === true ? Effect.succeed({}) : notYet
     })
   }

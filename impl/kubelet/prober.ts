@@ -142,7 +142,7 @@ export class Prober {
     const asked_ms = this.#on.process.monotonic_ms()
     const id = `${run.id}/${kind}/${probe.count++}`
     probe.isProbing = true
-    const execution = this.#on.handlers.run(spec, container, run, timeout_ms, id)
+    const execution = this.#on.handlers.run(spec, worker.pod!, container, run, timeout_ms, id)
     this.#on.process.fork(Effect.match(Effect.retry(execution, { times: probeRetries - 1 }), {
       onSuccess: (outcome) => this.#completed(worker, probe, run, asked_ms, outcome),
       onFailure: () => this.#completed(worker, probe, run, asked_ms, undefined)

@@ -3,8 +3,10 @@
  * model/kubelet/pod-worker.ts, model/kubelet/container.ts.
  */
 import { Effect } from "effect"
+import type { Client } from "#impl/client.ts"
 import type { Actions } from "#impl/kubelet/actions.ts"
 import { BackOff } from "#impl/keyed-backoff.ts"
+import { Environment } from "#impl/kubelet/environment.ts"
 import type { Hooks } from "#impl/kubelet/hooks.ts"
 import { Images, type NoImage } from "#impl/kubelet/images.ts"
 import { allowanceOf } from "#impl/kubelet/qos.ts"
@@ -16,7 +18,8 @@ import { abortIfTerminating, cancelOnTermination, type Worker, type WorkerJourna
 import type { Machine, Process } from "#impl/ports.ts"
 import type { Answer, ContainerState as Run, SandboxStatus } from "#impl/ports/runtime.ts"
 import * as limits from "#model/limits/kubelet.ts"
-import type { Container, Pod } from "#model/objects/pod.ts"
+import type { Container, Pod, Waiting } from "#model/objects/pod.ts"
+import { environmentReferences } from "#model/objects/pod/references.ts"
 import { amount } from "#model/objects/quantity.ts"
 import { programIn } from "#model/objects/programs/generic.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
@@ -32,6 +35,7 @@ export class Starter {
   readonly #stopper: Stopper
   readonly #hooks: Hooks
   readonly #images: Images
+  readonly #environment: Environment
   readonly #programs: ProgramRules | undefined
   readonly #volumes: VolumeManager
   readonly #crashLoop = new BackOff(limits.crashLoopBackOff_ms, limits.crashLoopBackOff_max_ms,
@@ -39,7 +43,8 @@ export class Starter {
 
   constructor(
     on: { readonly process: Process["Service"]; readonly machine: Machine["Service"]; readonly runtime: RuntimeClient
-      readonly journal: WorkerJournal; readonly volumes: VolumeManager; readonly programs?: ProgramRules | undefined },
+      readonly journal: WorkerJournal; readonly volumes: VolumeManager; readonly programs?: ProgramRules | undefined
+      readonly client: Client["Service"] },
     stopper: Stopper, hooks: Hooks
   ) {
     this.#process = on.process
@@ -51,17 +56,18 @@ export class Starter {
     this.#hooks = hooks
     this.#programs = on.programs
     this.#images = new Images(on.process, on.runtime)
+    this.#environment = new Environment(on.process, on.client)
   }
 
-  /** The time until which an image error or the crash loop back-off blocks the start; 0 if there is none. */
+  /** The time until which a failed start or the crash loop back-off blocks the start; 0 if there is none. */
   waitsUntil(worker: Worker, start: Start): number {
     const name = start.container.name
-    const image_ms = worker.imageRetry.get(name) ?? 0
-    if (start.finished_ms === undefined) return image_ms
+    const retry_ms = worker.startRetry.get(name) ?? 0
+    if (start.finished_ms === undefined) return retry_ms
     const delay_ms = this.#crashLoop.delay_ms(keyOf(worker, name), start.finished_ms)
     const until_ms = start.finished_ms + delay_ms
     if (until_ms > this.#process.monotonic_ms()) this.#journal.backedOff(worker, name, start.previousId!, delay_ms)
-    return Math.max(image_ms, until_ms)
+    return Math.max(retry_ms, until_ms)
   }
 
   /** Restarts a container that was killed for a failed probe, unless it is in crash loop back-off. */
@@ -96,7 +102,13 @@ export class Starter {
       const missing = yield* this.#images.ensure(worker.uid, container, cancelOnTermination(worker))
       yield* abortIfTerminating(worker)
       if (missing !== undefined) return this.#withoutImage(worker, container, missing)
-      worker.imageRetry.delete(container.name)
+      if (environmentReferences(container).length > 0) {
+        const message = yield* this.#environment.problem(worker, container)
+        yield* abortIfTerminating(worker)
+        const reason = "CreateContainerConfigError"
+        if (message !== undefined) return this.#defer(worker, container.name, { reason, message })
+      }
+      worker.startRetry.delete(container.name)
       const program = this.#programs && programIn(this.#programs, worker.pod!, container)
       const created = yield* runtime.call({
         verb: "createContainer", sandbox, name: container.name, attempt: start.attempt, image: container.image,
@@ -119,7 +131,7 @@ export class Starter {
       worker.hooked = undefined
       if (isDone) return
       yield* this.#stopper.kill(worker, run, worker.pod!.spec.terminationGracePeriodSeconds)
-      worker.waiting.set(container.name, "PostStartHookError")
+      worker.waiting.set(container.name, { reason: "PostStartHookError" })
     })
   }
 
@@ -134,10 +146,13 @@ export class Starter {
     if (start.finished_ms !== undefined) this.#crashLoop.next(keyOf(worker, name), start.finished_ms, now_ms)
   }
 
-  /** An image error carries no back-off expiry, so the next sync comes after the usual delay for a failed one. */
+  /** These errors carry no back-off expiry, so the next sync comes after the usual delay for a failed one. */
+  #defer(worker: Worker, name: string, waiting: Waiting): void {
+    worker.startRetry.set(name, this.#process.monotonic_ms() + limits.syncErrorBackOff_ms)
+    worker.waiting.set(name, waiting)
+  }
   #withoutImage(worker: Worker, { image, name }: Container, { delay_ms, reason }: NoImage): void {
-    worker.imageRetry.set(name, this.#process.monotonic_ms() + limits.syncErrorBackOff_ms)
-    worker.waiting.set(name, reason)
+    this.#defer(worker, name, { reason })
     if (delay_ms !== undefined) this.#journal.pullFailed(worker, name, image, delay_ms)
   }
 

@@ -9,8 +9,8 @@
  * GenerateVerifyControllerAttachedVolumeFunc, v1.36.
  * Deviates: `volumesInUse` is written when it changes instead of with the next node status, and no reconciler runs
  * every 100 ms.
- * Deviates: The kubelet sets up every volume of a pod, one after the other; Kubernetes sets them up concurrently and
- * ignores those that no container mounts.
+ * Deviates: The kubelet sets up a pod's volumes one after the other; Kubernetes sets them up concurrently and also
+ * ignores a claim that no container mounts.
  * Deviates: The kubelet mounts no terminating claim; Kubernetes mounts one that still has its protection finalizer. A
  * pod whose volume exceeds the driver's attach limit keeps waiting; Kubernetes rejects it.
  */

@@ -6,6 +6,7 @@
  * retried.
  */
 import { Effect } from "effect"
+import type { Client } from "#impl/client.ts"
 import { actionsFor, successorOf } from "#impl/kubelet/actions.ts"
 import { Handlers } from "#impl/kubelet/handlers.ts"
 import { Hooks } from "#impl/kubelet/hooks.ts"
@@ -32,6 +33,7 @@ export interface Dependencies {
   readonly process: Process["Service"]
   readonly machine: Machine["Service"]
   readonly draws: Draws["Service"]
+  readonly client: Client["Service"]
   readonly runtime: RuntimeClient
   readonly network: NodeNetwork["Service"]
   readonly journal: WorkerJournal

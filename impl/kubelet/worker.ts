@@ -16,7 +16,7 @@ import type { charts } from "#model/kubelet.ts"
 import { podGrace_min_s, stopGrace_min_s } from "#model/limits/kubelet.ts"
 import { initsOf } from "#model/objects/pod/roles.ts"
 import { terminationGracePeriod_s } from "#model/limits.ts"
-import type { Pod } from "#model/objects/pod.ts"
+import type { Pod, Waiting } from "#model/objects/pod.ts"
 
 type WorkerState = StateOf<(typeof charts)["kubelet.podWorker"]>
 type InitialisationState = StateOf<(typeof charts)["kubelet.initialisation"]>
@@ -60,9 +60,9 @@ export interface Worker {
   initialised: number | undefined
   /** Why the pod was evicted, rejected while running, or failed at its deadline. */
   rejection: Rejection | undefined
-  /** By container: waiting reason, next image check, last seen instance, last start decision, last back-off. */
-  readonly waiting: Map<string, string>
-  readonly imageRetry: Map<string, number>
+  /** By container: waiting reason, next start attempt, last seen instance, last start decision, last back-off. */
+  readonly waiting: Map<string, Waiting>
+  readonly startRetry: Map<string, number>
   readonly seen: Map<string, SeenRun>
   readonly decided: Map<string, { readonly decided_ms: number; readonly uncounted?: true }>
   readonly backedOff: Map<string, { readonly id: string; readonly delay_ms: number }>
@@ -71,7 +71,7 @@ export interface Worker {
 export const newWorker = (uid: string, pod: Pod | undefined): Worker => ({
   uid, pod, state: "syncing", grace_s: Infinity, pending: undefined, isBusy: false, isGone: false, timer: undefined,
   deadline: undefined, hooked: undefined, cancels: [], probes: [], condemned: new Map(), initialised: undefined,
-  rejection: undefined, waiting: new Map(), imageRetry: new Map(), seen: new Map(), decided: new Map(),
+  rejection: undefined, waiting: new Map(), startRetry: new Map(), seen: new Map(), decided: new Map(),
   backedOff: new Map()
 })
 
@@ -185,7 +185,7 @@ export class WorkerJournal {
     const before = worker.backedOff.get(name)
     if (before?.id === id && before.delay_ms === delay_ms) return
     worker.backedOff.set(name, { id, delay_ms })
-    worker.waiting.set(name, "CrashLoopBackOff")
+    worker.waiting.set(name, { reason: "CrashLoopBackOff" })
     this.#container(worker, name, { type: "containerStatus.backedOff", delay_ms }, "crashLoopBackOff")
   }
 

@@ -62,3 +62,4 @@ export const pressureTransitionPeriod_ms = 300_000 // evictionPressureTransition
 export const evictionCleanupPoll_ms = 1_000 // podCleanupPollFreq; eviction/eviction_manager.go, v1.36
 export const evictionCleanup_ms_max = 30_000 // podCleanupTimeout; same
 export const unmount_ms_max = 10_000 // ASSUMED: of all volumes of a pod, when nothing hangs
+export const objectCacheSync_ms = 1_000 // objectCache.Get; util/manager/watch_based_manager.go, v1.36

@@ -58,3 +58,4 @@ export const guaranteedPodSpec = ["restartPolicy", "terminationGracePeriodSecond
 export const guaranteedPod: ReadonlyArray<string> = ["metadata.namespace", "metadata.generation",
   ...guaranteedPodSpec.map((path) => `spec.${path}`), "spec.enableServiceLinks", "status.phase", "status.qosClass",
   "status.containerStatuses[].state", "status.containerStatuses[].lastState"]
+export type Waiting = NonNullable<ContainerState["waiting"]>

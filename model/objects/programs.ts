@@ -86,8 +86,9 @@ export const isKnownImage = (image: string): boolean => kindOfImage(image) !== u
 /** Adds the default tag "latest", as container runtimes do. */
 export const withTag = (image: string): string =>
   image.lastIndexOf(":") <= image.lastIndexOf("/") ? `${image}:latest` : image
-/** The image's size on disk, in bytes. */
-export const sizeOfImage = (image: string): number => (ownValue(heavy_mib, nameOf(image)) ?? light_mib) * mib_bytes
+/** The image's size on disk, in bytes. In a cluster that runs any image, all images have the same size. */
+export const sizeOfImage = (image: string, runsAnyImage = false): number =>
+  ((runsAnyImage ? undefined : ownValue(heavy_mib, nameOf(image))) ?? light_mib) * mib_bytes
 
 type Said = Pick<GivenContainer, "image" | "args">
 const programCache = new Map<string, Program>()

@@ -10,6 +10,7 @@ import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import { Chance } from "#impl/sim/draws.ts"
+import { programRules } from "#properties/harness/generators/unknown-images.ts"
 import { watchDelays, deafNodes } from "#properties/harness/generators/watch-delay-scenarios.ts"
 import { single } from "#properties/harness/generators/faults.ts"
 import { targetsOf } from "#properties/harness/generators/faults/kind.ts"
@@ -53,6 +54,7 @@ export const topology = (on: Swarm): fc.Arbitrary<Topology> =>
     etcdCompaction_ms: on.has("run:compactions") ? fc.constantFrom(10_000, 30_000, 60_000) : absent,
     // No run has 100 pods behind one Service, so a small limit is needed to fill, empty and rebalance slices.
     endpointsPerSlice_max: on.has("run:services") ? fc.constantFrom(undefined, undefined, undefined, 2, 3) : absent,
+    programs: on.has(about("programs")) ? fc.constant(programRules) : absent,
     hasStorage: on.has("run:storage") ? fc.constant(true) : absent,
     resources: fc.constant(resourcesOf(on)),
     workers: fc.oneof({ weight: 1, arbitrary: fc.constant(1) },

@@ -13,6 +13,11 @@ export class Programs {
     if (event.type === "run.started") this.#rules = event.programs
   }
 
+  /** True if the cluster runs any image. Priority admission is then on. */
+  get areGeneric(): boolean {
+    return this.#rules !== undefined
+  }
+
   /** Undefined if the container's image cannot be pulled. */
   of(pod: PodLike, container: Container): Program | undefined {
     return programIn(this.#rules, pod, container)

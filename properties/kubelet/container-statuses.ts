@@ -5,6 +5,7 @@
  */
 import { epoch_ms } from "#model/limits.ts"
 import type { ContainerState, ContainerStatus, Pod } from "#model/objects/pod.ts"
+import { environmentReferences } from "#model/objects/pod/references.ts"
 import { containerNamed, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { timeOf } from "#model/objects/time.ts"
 import type { FaultFree } from "#properties/history/fault-free.ts"
@@ -73,6 +74,7 @@ const waitingReasons: Readonly<Record<string, (pod: Pod, one: ContainerStatus) =
   ErrImagePull: ({ spec }, { name }) => containerNamed(spec, name)?.imagePullPolicy !== "Never",
   ImagePullBackOff: ({ spec }, { name }) => containerNamed(spec, name)?.imagePullPolicy !== "Never",
   ErrImageNeverPull: ({ spec }, { name }) => containerNamed(spec, name)?.imagePullPolicy === "Never",
+  CreateContainerConfigError: ({ spec }, { name }) => environmentReferences(containerNamed(spec, name)!).length > 0,
   PostStartHookError: ({ spec }, { name }) => containerNamed(spec, name)?.lifecycle?.postStart !== undefined
 }
 

@@ -4,7 +4,8 @@ import {
   runtimeRequestTimeout_ms, statusFullSync_ms, syncErrorBackOff_ms, syncErrorJitter
 } from "#model/limits/kubelet.ts"
 import type { Container, ContainerStatus, Pod, PodSpec } from "#model/objects/pod.ts"
-import { initsOf, isSidecar } from "#model/objects/pod/roles.ts"
+import { referencesOf } from "#model/objects/pod/references.ts"
+import { containersOf, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
@@ -101,14 +102,11 @@ export const isEphemeral = (pod: Pod | undefined, name: string): boolean =>
 export const isProbed = ({ livenessProbe, startupProbe }: Container): boolean =>
   livenessProbe !== undefined || startupProbe !== undefined
 /** True if only the pod's programs take time. An ephemeral container that waits for its image blocks the others. */
-export const isPlain = ({ spec: { containers, ephemeralContainers = [], initContainers = [], volumes = [] } }: Pod
-): boolean => initContainers.length === 0 && ephemeralContainers.length === 0
-  && containers.every(({ lifecycle }) => lifecycle === undefined)
-  && volumes.every(({ projected }) => projected !== undefined)
+export const isPlain = (pod: Pod): boolean => initsOf(pod.spec).length === 0 && isPlainExceptInits(pod)
 /** The same, apart from init containers without hooks. */
-export const isPlainExceptInits = (pod: Pod): boolean =>
-  initsOf(pod.spec).every(({ lifecycle }) => lifecycle === undefined)
-  && isPlain({ ...pod, spec: { ...pod.spec, initContainers: [] } })
+export const isPlainExceptInits = ({ spec }: Pod): boolean => (spec.ephemeralContainers ?? []).length === 0
+  && containersOf(spec).every(({ lifecycle }) => lifecycle === undefined)
+  && (spec.volumes ?? []).every(({ projected }) => projected !== undefined) && referencesOf(spec).length === 0
 
 type NodePart = NonNullable<Declaration["uses"]>[number] & { readonly needs: NonNullable<Declaration["needs"]> }
 /** The fields of a declaration whose callbacks read these parts of the history, the pods and the Nodes. */

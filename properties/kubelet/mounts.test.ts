@@ -1,6 +1,7 @@
 /** The properties of mounts accept what Kubernetes' volume manager does and the simulated one does not. */
 import { expect, it } from "vitest"
 import { mounts } from "#properties/kubelet/mounts.ts"
+import { references } from "#properties/kubelet/references.ts"
 import { broken, Commits, named, podOf } from "#properties/testing/history.ts"
 
 it("a terminating claim may be mounted while it has its protection finalizer", () => {
@@ -18,10 +19,11 @@ it("a terminating claim may be mounted while it has its protection finalizer", (
   expect(mount("example.com/other")).toContain("terminating without kubernetes.io/pvc-protection")
 })
 it("a missing ConfigMap blocks a pod only if a container mounts it", () => {
-  const start = (volumeMounts: ReadonlyArray<object>) => broken(named(mounts, "kubelet.container-mounts-complete"), [
+  const start = (volumeMounts: ReadonlyArray<object>) => broken(
+    named(references, "kubelet.container-waits-for-references"), [
     new Commits().put(0, "pods", podOf("a", "u",
       { containers: [{ name: "c", volumeMounts }], volumes: [{ name: "v", configMap: { name: "absent" } }] })),
-    [1, "container-runtime/n", { type: "container.started", podUid: "u", name: "c", attempt: 0 }, "c1"]])
+    [1, "container-runtime/n", { type: "container.created", podUid: "u", name: "c", attempt: 0 }, "c1"]])
   expect(start([])).toBeUndefined()
-  expect(start([{ name: "v" }])).toContain("ConfigMap absent is missing")
+  expect(start([{ name: "v" }])).toContain(`configmap "absent" not found`)
 })

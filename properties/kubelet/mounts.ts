@@ -1,23 +1,19 @@
 /**
- * Before any fault, a container has every volume that it mounts, and runs only when the volumes'
- * sources exist: ConfigMaps with the required keys, and claims that are bound and, if terminating, still protected.
+ * Before any fault, a container has every volume that it mounts, and its claims are bound and, if terminating, still
+ * protected. references.ts covers ConfigMaps and Secrets.
  * Source: pkg/kubelet/volumemanager/volume_manager.go WaitForAttachAndMount; populator/
- * desired_state_of_world_populator.go getPVCExtractPV; pkg/volume/{configmap,projected}, v1.36.
+ * desired_state_of_world_populator.go getPVCExtractPV, v1.36.
  */
 import type { Line } from "#model/events.ts"
-import { ownValue } from "#model/objects/own.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { containerNamed, containersOf } from "#model/objects/pod/roles.ts"
+import { isTokenVolume } from "#model/objects/pod/references.ts"
+import { containerNamed } from "#model/objects/pod/roles.ts"
 import { claimProtection } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import { always, type Context, satisfied, type LineOf, type Property } from "#properties/property.ts"
 
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
-
-/** The service account token volume is assumed to be present. */
-const isToken = ({ projected }: Volume): boolean =>
-  projected?.sources?.some(({ serviceAccountToken }) => serviceAccountToken !== undefined) === true
 
 /** The type of the event that a container emits when it reads the volume. */
 const readEventOf = ({ emptyDir, hostPath, persistentVolumeClaim }: Volume): string =>
@@ -47,27 +43,12 @@ const mountsAreComplete = (history: History) => {
     return owner === undefined || owner === uid ? undefined
       : `emptyDir ${directory} of pod ${uid} was already used by pod ${owner}`
   }
-  const checkConfigMaps = ({ metadata: { name, namespace }, spec }: Pod): string | undefined => {
-    // The kubelet ignores a volume that no container mounts (processPodVolumes).
-    const mounted = containersOf(spec).flatMap(({ volumeMounts = [] }) => volumeMounts.map((one) => one.name))
-    const volumes = (spec.volumes ?? []).filter((one) => mounted.includes(one.name))
-    const maps = volumes.filter((one) => !isToken(one)).flatMap(({ configMap, projected }) =>
-      [configMap, ...projected?.sources?.map((source) => source.configMap) ?? []])
-    for (const reference of maps) {
-      const exists = reference === undefined || reference.optional === true
-        || [...now.configmaps.history(`${namespace}/${reference.name}`)].some(({ object }) =>
-          object !== undefined && (reference.items ?? []).every(({ key }) => ownValue(object.data, key) !== undefined))
-      if (!exists) return `pod ${name} runs, but ConfigMap ${reference.name} is missing or lacks a required key`
-    }
-    return undefined
-  }
-  const started = ({ at_ms, entity }: Line, pod: Pod, name: string, isFirst: boolean): string | undefined => {
+  const started = ({ at_ms, entity }: Line, pod: Pod, name: string): number => {
     const mounted = (containerNamed(pod.spec, name)?.volumeMounts ?? []).map((one) => one.name)
-    const volumes = new Map((pod.spec.volumes ?? []).filter((one) => !isToken(one) && mounted.includes(one.name))
-      .map((one) => [one.name, readEventOf(one)]))
+    const volumes = new Map((pod.spec.volumes ?? [])
+      .filter((one) => !isTokenVolume(one) && mounted.includes(one.name)).map((one) => [one.name, readEventOf(one)]))
     if (lasting.has(entity) && volumes.size > 0) pendingReads.set(entity, { at_ms, pod: pod.metadata.name, volumes })
-    // Only on the first start: a ConfigMap may have been deleted since.
-    return isFirst ? checkConfigMaps(pod) : undefined
+    return satisfied
   }
   return (line: Line): string | number | undefined => {
     const { at_ms, entity, event } = line
@@ -88,7 +69,7 @@ const mountsAreComplete = (history: History) => {
     else if (event.type === "container.started") {
       const pod = now.pods.get(event.podUid)
       return pod === undefined || event.portTaken !== undefined ? undefined
-        : started(line, pod, event.name, event.attempt === 0) ?? satisfied
+        : started(line, pod, event.name)
     }
     return undefined
   }
@@ -119,7 +100,7 @@ const mountsBoundClaim = always({
 
 export const mounts: ReadonlyArray<Property> = [
   always("kubelet.container-mounts-complete",
-    "before any fault, a container has each of its volume mounts, its required ConfigMaps and its own emptyDir", [],
+    "before any fault, a container has each of its volume mounts and its own emptyDir", [],
     mountsAreComplete, ["container.", "directory.", "files.read", "volume.read", "leases."]),
   mountsBoundClaim
 ]

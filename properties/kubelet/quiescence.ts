@@ -5,6 +5,7 @@
 import { statusFullSync_ms } from "#model/limits/kubelet.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
+import { volumeReferences } from "#model/objects/pod/references.ts"
 import { containersOf, initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
@@ -15,6 +16,7 @@ import {
   failedByPodGc, isNodeReady, isPlain, isPlainExceptInits, isRunning, statusesOf, syncRetry_ms
 } from "#properties/kubelet/facts.ts"
 import { blockedByHook, isHookedForEver, pauseOf } from "#properties/kubelet/programs.ts"
+import { missingReference } from "#properties/kubelet/references.ts"
 import { type Run, Runs } from "#properties/kubelet/runs.ts"
 import { type Context, eventually, type Property, type Unless } from "#properties/property.ts"
 import { canMountAgain } from "#properties/storage/attachments.ts"
@@ -108,7 +110,7 @@ const sidecarsRunOrWait = eventually({
 })
 
 const runsOrWaits = eventually({
-  id: "kubelet.running-pod-runs-or-waits", ...ofRuns,
+  id: "kubelet.running-pod-runs-or-waits", ...ofRuns, optional: ["configmaps", "secrets"],
   says: "at quiescence a pod in phase Running has a running container or reports why its containers wait",
   each: "pods", while: (pod, context) => isServed(pod, context) && pod.status.phase === "Running" && !isMirror(pod),
   check: (pod, { at_ms, history }) => {
@@ -119,6 +121,7 @@ const runsOrWaits = eventually({
     if (runs.ofPod(uid).every(({ exits }) => exits.length === 0) || at_ms - runs.changed_ms(uid) < converges_ms) {
       return recentChange
     }
+    if (missingReference(history.now, pod, volumeReferences(spec)) !== undefined) return { name: "missing-reference" }
     return canMountAgain(history, pod) ? `is Running on ${spec.nodeName} but has no running or waiting container`
       : { name: "claim-unusable" }
   }

@@ -8,6 +8,7 @@ import { attachWait_ms, volumesPerNode_max } from "#model/limits/storage.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { volumeReferences } from "#model/objects/pod/references.ts"
 import { attachmentNameOf, claimsOf, contentOf, driver, uniqueNameOf } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
@@ -22,7 +23,8 @@ type Files = Readonly<Record<string, string>>
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
 type Source = NonNullable<NonNullable<Volume["projected"]>["sources"]>[number]
 
-const sourcesOf = ({ configMap, downwardAPI, projected }: Volume): ReadonlyArray<Source> => projected?.sources
+const sourcesOf = ({ configMap, downwardAPI, projected, secret }: Volume): ReadonlyArray<Source> =>
+  secret !== undefined ? [{ secret: { ...secret, name: secret.secretName ?? "" } }] : projected?.sources
   ?? (configMap !== undefined ? [{ configMap }] : downwardAPI !== undefined ? [{ downwardAPI }] : [])
 
 const formatMap = (texts: Files = {}): string =>
@@ -42,34 +44,45 @@ const fieldOf = ({ metadata, spec }: Pod, path = ""): string | undefined => {
   }
 }
 
-/** The files that one source yields for a given version of the pod and of the ConfigMap. */
-const filesOf = (pod: Pod, { configMap, downwardAPI }: Source, data: Files): Files => {
+/** The files that one source yields for a given version of the pod and of the ConfigMap or Secret. */
+const filesOf = (pod: Pod, { configMap, downwardAPI, secret }: Source, data: Files): Files => {
   if (downwardAPI !== undefined) {
     return Object.fromEntries((downwardAPI.items ?? []).map(({ fieldRef, path }) =>
       [path, fieldOf(pod, fieldRef?.fieldPath) ?? ""]))
   }
-  if (configMap === undefined) return {}
-  return configMap.items === undefined ? data : Object.fromEntries(configMap.items.flatMap(({ key, path }) =>
+  const selection = configMap ?? secret
+  if (selection === undefined) return {}
+  const { items = [] } = selection
+  return items.length === 0 ? data : Object.fromEntries(items.flatMap(({ key, path }) =>
     ownValue(data, key) === undefined ? [] : [[path, data[key]!]]))
 }
 
-/** Secret sources yield no files: they occur here only as optional references. */
 const sourcesIn = ({ podUid, volume }: LineOf<"files.read">["event"], { now }: Context): ReadonlyArray<Source> =>
   now.pods.known(podUid)?.spec.volumes?.flatMap((one) => one.name === volume ? sourcesOf(one) : []) ?? []
-const mapsOf = (sources: ReadonlyArray<Source>): ReadonlyArray<string> =>
-  [...new Set(sources.flatMap(({ configMap }) => configMap?.name ?? []))]
+const decode = (files: Files = {}): Files =>
+  Object.fromEntries(Object.entries(files).map(([key, base64]) => [key, atob(base64)]))
+/** The data of each version of the source's object. */
+const versionsOf = ({ configMap, secret }: Source, namespace: string, { now }: Context): ReadonlyArray<Files> =>
+  secret !== undefined
+    ? Array.from(now.secrets.history(`${namespace}/${secret.name}`), ({ object }) => decode(object?.data))
+    : Array.from(now.configmaps.history(`${namespace}/${configMap?.name}`),
+      ({ object }) => ({ ...object?.data, ...decode(object?.binaryData) }))
+const namespaceOf = ({ podUid }: LineOf<"files.read">["event"], { now }: Context): string =>
+  now.pods.known(podUid)!.metadata.namespace
 
 const filesMatchSources = always({
-  id: "kubelet.projected-files-correct", needs: ["pods", "configmaps"],
-  says: "a pod's projected files match some version of its ConfigMaps and of the pod itself",
+  id: "kubelet.projected-files-correct", needs: ["pods", "configmaps"], optional: ["secrets"],
+  says: "a pod's projected files match some version of its ConfigMap or Secret and of the pod itself",
   each: "files.read", while: (event, context) => sourcesIn(event, context).length > 0,
-  unless: [{ name: "several-config-maps", when: (event, context) => mapsOf(sourcesIn(event, context)).length > 1 }],
+  unless: [{ name: "several-objects", when: (event, context) => sourcesIn(event, context)
+    .filter((source) => versionsOf(source, namespaceOf(event, context), context).length > 0).length > 1 }],
   check: (event, context) => {
     const sources = sourcesIn(event, context)
     const pods = context.now.pods.versions(event.podUid).flatMap(({ object }) => object ?? [])
-    const maps = [...context.now.configmaps.history(`${pods[0]!.metadata.namespace}/${mapsOf(sources)[0]}`)]
-    return pods.some((pod) => [{}, ...maps.map(({ object }) => object?.data ?? {})].some((data) =>
-      contentOf(Object.assign({}, ...sources.map((source) => filesOf(pod, source, data)))) === event.content))
+    const versions = sources.map((source) => versionsOf(source, namespaceOf(event, context), context))
+    const filesAt = (pod: Pod, data: Files): Files =>
+      Object.assign({}, ...sources.map((source, i) => filesOf(pod, source, versions[i]!.length > 0 ? data : {})))
+    return [...versions.flat(), {}].some((data) => pods.some((pod) => contentOf(filesAt(pod, data)) === event.content))
       || `read ${event.content} in volume ${event.volume} of pod ${event.podUid}; no version of its sources has that`
   }
 })
@@ -162,7 +175,7 @@ class Waiting {
     const [claim = "", ...others] = claimsOf(pod)
     const { metadata, spec, status } = now.persistentvolumeclaims.named(claim) ?? {}
     const isAlone = others.length === 0 && pod.spec.volumes?.every((one) =>
-      one.persistentVolumeClaim !== undefined || one.projected !== undefined)
+      one.persistentVolumeClaim !== undefined || one.projected !== undefined) && volumeReferences(pod.spec).length === 0
       && now.pods.by("namespace", pod.metadata.namespace).every((other) =>
         other.metadata.uid === pod.metadata.uid || !claimsOf(other).includes(claim))
     return isAlone === true && status?.phase === "Bound" && metadata?.deletionTimestamp === undefined

@@ -16,6 +16,7 @@ import * as limits from "#model/limits/scheduler.ts"
 import { caughtUp_ms, elected_ms, sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { isHookedForEver } from "#properties/kubelet/programs.ts"
+import { missingReference } from "#properties/kubelet/references.ts"
 import { leadsTo, type LeadsTo, needing } from "#properties/property.ts"
 import { domainOf, keysOf, hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { hasDefaultScheduler, isReady, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
@@ -206,7 +207,7 @@ const isFailing = ({ lastState, state }: ContainerStatus): boolean => lastState.
 /** True for a running init container, which may take any time, or a sidecar that has not started. */
 const isInitializing = ({ name, started, state }: ContainerStatus, { spec }: Pod): boolean =>
   state.running !== undefined && (started !== true || sidecarsOf(spec).every((one) => one.name !== name))
-const isHeldUpByContainer = (pod: Pod): boolean => isHookedForEver(pod) ||
+export const isHeldUpByContainer = (pod: Pod): boolean => isHookedForEver(pod) ||
   pod.status.containerStatuses?.some((one) => isFailing(one) || one.state.terminated !== undefined) === true ||
   pod.status.initContainerStatuses?.some((one) => isFailing(one) || isInitializing(one, pod) ||
     (one.state.terminated?.exitCode ?? 0) !== 0) === true
@@ -215,15 +216,20 @@ const isHeldUpByContainer = (pod: Pod): boolean => isHookedForEver(pod) ||
 export const boundPodRuns: LeadsTo = needing(["pods", "nodes"], { inCore: true, ...leadsTo({
   id: "scheduler.scheduled-pod-runs",
   says: "every pod without claims that is bound to a ready node eventually leaves the Pending phase",
-  each: "pods", recalls: ["phase.began"],
+  each: "pods", recalls: ["phase.began"], optional: ["configmaps", "secrets"],
   while: (pod, { now }) => {
     if (pod.status.phase !== "Pending" || pod.metadata.deletionTimestamp !== undefined || hasClaims(pod)) return false
     const node = now.nodes.named(nodeOf(pod))
     return node !== undefined && isReady(node)
   },
-  related: { nodes: ({ metadata }, { now }) => now.pods.by("node", metadata.name) },
+  related: {
+    nodes: ({ metadata }, { now }) => now.pods.by("node", metadata.name),
+    configmaps: ({ metadata }, { now }) => now.pods.by("namespace", metadata.namespace),
+    secrets: ({ metadata }, { now }) => now.pods.by("namespace", metadata.namespace)
+  },
   unless: [
     { name: "held-up-by-container", when: isHeldUpByContainer },
+    { name: "missing-reference", when: (pod, { now }) => missingReference(now, pod) !== undefined },
     { name: "node-stays-faulty",
       when: (pod, { last }) => last("phase.began", "run", "world")?.event.frozen.includes(nodeOf(pod)) === true }
   ],

@@ -12,8 +12,10 @@ import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
+import { missingReference } from "#properties/kubelet/references.ts"
 import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
+import { isHeldUpByContainer } from "#properties/scheduler/eventually-runs.ts"
 import { hasDefaultScheduler, isReady, nodeOf } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import {
@@ -89,13 +91,14 @@ class Claimers {
   }
   shouldRun(pod: Pod): boolean {
     if (hasDeletionTimestamp(pod) || isOver(pod) || pod.status.phase !== "Pending" || !this.#canHave(pod)) return false
+    if (missingReference(this.#now, pod) !== undefined) return false
     // The kubelet pulls images only after it has mounted the volumes.
     if ([...pod.status.initContainerStatuses ?? [], ...pod.status.containerStatuses ?? []]
       .some(({ state }) => /^(ErrImage|ImagePull)/.test(state.waiting?.reason ?? ""))) return false
     const own = nodeOf(pod)
     if (own !== "") {
       const node = this.#now.nodes.named(own)
-      return node !== undefined && isReady(node)
+      return node !== undefined && isReady(node) && !isHeldUpByContainer(pod)
     }
     if (!hasDefaultScheduler(pod)) return false
     const zones = zonesOf({ now: this.#now }, pod)
@@ -122,7 +125,7 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs",
       open: () => since.open((uid) => ({ entity: nameOf(claimers.pods.get(uid)!), within_ms: run_ms,
         detail: "it is Pending although its claims are usable and a node can run it" }))
     }
-  }, ["pods.", "nodes.", "persistentvolumeclaims."])
+  }, ["pods.", "nodes.", "persistentvolumeclaims.", "configmaps.", "secrets."])
 
 const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
   "a volume that no pod on a node needs is eventually detached from that node", [], (history) => {

@@ -74,9 +74,10 @@ const filesFollow = leadsTo("storage.config-map-update-propagates",
     /** By pod and volume: what each of the pod's containers has read. */
     const read = new Map<string, Map<string, string>>()
     const isBehind = (pod: Pod): boolean => pod.spec.volumes!.some(({ configMap, name }) => {
-      // A volume that selects keys has different content.
-      const data = configMap === undefined || configMap.items !== undefined ? undefined
-        : now.configmaps.named(`${pod.metadata.namespace}/${configMap.name}`)?.data
+      // A volume that selects keys, or has binary ones, has different content.
+      const source = configMap === undefined || configMap.items !== undefined ? undefined
+        : now.configmaps.named(`${pod.metadata.namespace}/${configMap.name}`)
+      const data = source?.binaryData === undefined ? source?.data : undefined
       const seen = read.get(`${pod.metadata.uid} ${name}`)
       // What an exited container read no longer counts.
       return data !== undefined && seen !== undefined && containers.ofUid(pod.metadata.uid)

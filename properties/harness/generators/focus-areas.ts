@@ -56,6 +56,11 @@ const areas = {
   probes: {
     operations: /^pod\.create$/, features: /^(spec:probes|program:server)$/, resources: ["pods"]
   },
+  /** Pods of unknown images refer to ConfigMaps, Secrets and PriorityClasses that come and go. */
+  programs: {
+    operations: /^(source\.|pod\.create$|replicaSet\.create$)/, features: /^$/, resources: ["pods"],
+    withoutStaleViews: true
+  },
   /** Load balancers are created and deleted while the cloud and its controller manager fail. */
   balancers: {
     operations: /^service\.(create|change|delete)$/,

@@ -8,6 +8,7 @@ import { initContainers } from "#properties/harness/generators/init-containers.t
 import { hooks, withHealthChanges, probes } from "#properties/harness/generators/probes.ts"
 import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
 import { readinessGate } from "#properties/harness/generators/operations/pod-readiness-gate.ts"
+import { withUnknownImages } from "#properties/harness/generators/unknown-images.ts"
 
 export const programKinds = ["server", "job", "crasher", "stubborn"] as const
 
@@ -147,7 +148,7 @@ const barePodFields = (on: Swarm, topology: Topology): fc.Arbitrary<Partial<Give
   ...(nodeName !== undefined ? { nodeName } : heldBack)
 }))
 
-export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any"): fc.Arbitrary<GivenPodSpec> => {
+const builtInSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any"): fc.Arbitrary<GivenPodSpec> => {
   const absent = fc.constant(undefined)
   return fc.record({
     main: container(on, "main"),
@@ -168,9 +169,16 @@ export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any
   }))
 }
 
+const specFor = (on: Swarm, topology: Topology, restarts: "Always" | "any", isBare: boolean) => {
+  const spec = builtInSpec(on, topology, restarts)
+  return topology.programs === undefined ? spec : spec.chain((one) => withUnknownImages(one, isBare))
+}
+export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any"): fc.Arbitrary<GivenPodSpec> =>
+  specFor(on, topology, restarts, false)
+
 /** The spec of a bare pod. */
 export const ownPodSpec = (on: Swarm, topology: Topology): fc.Arbitrary<GivenPodSpec> =>
-  fc.tuple(podSpec(on, topology, "any"), barePodFields(on, topology)).map(([all, own]) => ({ ...all, ...own }))
+  fc.tuple(specFor(on, topology, "any", true), barePodFields(on, topology)).map(([all, own]) => ({ ...all, ...own }))
 
 /** Shrink candidates, the simplest first. */
 export const plainer = (spec: GivenPodSpec): ReadonlyArray<GivenPodSpec> => {

@@ -10,6 +10,7 @@ import { deploymentOperation } from "#properties/harness/generators/operations/d
 import { dependentCreation } from "#properties/harness/generators/operations/dependent-create.ts"
 import { jobOperation } from "#properties/harness/generators/operations/jobs.ts"
 import { loadOperation } from "#properties/harness/generators/operations/load.ts"
+import { sourceOperation } from "#properties/harness/generators/operations/sources.ts"
 import { manifestOperation } from "#properties/harness/generators/operations/static-pods.ts"
 import { namespaceOperation } from "#properties/harness/generators/operations/namespaces.ts"
 import { cordoning } from "#properties/harness/generators/operations/node-cordon.ts"
@@ -44,7 +45,7 @@ import { zoneOperation } from "#properties/harness/generators/operations/zone.ts
 export const operationKinds: OperationKinds = {
   ...replicaSetCreation, ...replicaSetChange, ...replicaSetDeletion, ...finalization, ...podCreation, ...podDeletion,
   ...manifestOperation, ...podDebugging, ...podLabelling, ...podUngating, ...readinessGateOperation, ...podInterception,
-  ...reading, ...loadOperation, ...timedOperation,
+  ...reading, ...sourceOperation, ...loadOperation, ...timedOperation,
   ...cordoning, ...tainting, ...labelling, ...nodeCreation,
   ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,

@@ -1,0 +1,69 @@
+/**
+ * A container waits for the ConfigMaps and Secrets that it needs, and says which one is missing.
+ * `scheduler.scheduled-pod-runs` checks that the pod starts once they exist.
+ * Source: makeEnvironmentVariables in pkg/kubelet/kubelet_pods.go; startContainer in kuberuntime_container.go, v1.36.
+ */
+import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
+import {
+  environmentReferences, problemWith, type Reference, referencesOf, volumeReferences
+} from "#model/objects/pod/references.ts"
+import { containerNamed } from "#model/objects/pod/roles.ts"
+import type { History } from "#properties/history.ts"
+import { ofPostedPods, statusesOf } from "#properties/kubelet/facts.ts"
+import { always, type Property, sometimes } from "#properties/property.ts"
+
+type Now = History["now"]
+const needs = ["pods", "configmaps", "secrets"] as const
+
+/** Kubernetes' message for the first of the references that cannot be resolved now. */
+export const missingReference = (now: Now, { metadata: { namespace }, spec }: Pod, references = referencesOf(spec)
+): string | undefined => references
+  .map((one) => problemWith(one, namespace, now[one.resource].named(`${namespace}/${one.name}`)))
+  .find((problem) => problem !== undefined)
+
+/** The outcome of resolving the reference against each version of its object. */
+const outcomesOf = (now: Now, namespace: string, reference: Reference): ReadonlyArray<string | undefined> =>
+  [...now[reference.resource].history(`${namespace}/${reference.name}`)]
+    .map(({ object }) => problemWith(reference, namespace, object))
+
+const neededBy = (pod: Pod | undefined, name: string): ReadonlyArray<Reference> => {
+  const container = pod && referencesOf(pod.spec).length > 0 ? containerNamed(pod.spec, name) : undefined
+  return container === undefined ? [] : [...volumeReferences(pod!.spec), ...environmentReferences(container)]
+}
+
+const createdWithReferences = always({
+  id: "kubelet.container-waits-for-references", needs,
+  says: "a container is created only after the ConfigMaps, Secrets and keys that it requires have existed",
+  each: "container.created", while: ({ name, podUid }, { now }) => neededBy(now.pods.known(podUid), name).length > 0,
+  check: ({ name, podUid }, { now }) => {
+    const pod = now.pods.known(podUid)!
+    const never = neededBy(pod, name).filter((one) => !outcomesOf(now, pod.metadata.namespace, one).includes(undefined))
+    return never.length === 0
+      || `created container ${name} of pod ${pod.metadata.name}; expected: ${missingReference(now, pod, never)}`
+  }
+})
+
+const misconfigured = (pod: Pod): ReadonlyArray<ContainerStatus> =>
+  statusesOf(pod).filter(({ state }) => state.waiting?.reason === "CreateContainerConfigError")
+
+const reportsTrueCause = ofPostedPods({
+  id: "kubelet.config-error-names-reference", needs,
+  says: "a CreateContainerConfigError names a required object or key that was missing, or an unsynced cache",
+  while: (pod) => misconfigured(pod).length > 0,
+  check: (pod, { now }) => {
+    const { metadata: { namespace }, spec } = pod
+    const wrong = misconfigured(pod).find(({ name, state }) => {
+      const { message = "" } = state.waiting!
+      return !message.startsWith("failed to sync ") && !environmentReferences(containerNamed(spec, name)!).some((one) =>
+        [problemWith(one, namespace, undefined), ...outcomesOf(now, namespace, one)].includes(message))
+    })
+    return wrong === undefined || `with a wrong message for container ${wrong.name}: ${wrong.state.waiting!.message}`
+  }
+})
+
+export const references: ReadonlyArray<Property> = [
+  createdWithReferences, reportsTrueCause,
+  sometimes({ id: "kubelet.started-after-config-error", says: "a container starts after a CreateContainerConfigError",
+    each: "pods.updated", while: (pod, { previous }) => misconfigured(previous).some(({ name }) =>
+      statusesOf(pod).some((one) => one.name === name && one.state.running !== undefined)) })
+]
