@@ -17,7 +17,9 @@ import { scaleUpFor, type Simulate, templateOf } from "#impl/controllers/node-gr
 import {
   defaultScaleDownParts, ScaleDown, type ScaleDownParts, watched
 } from "#impl/controllers/node-group/scale-down.ts"
-import { type Census, censusOf, isUnschedulable, unregisteredOf } from "#impl/controllers/node-group/census.ts"
+import {
+  type Census, censusOf, isDaemon, isUnschedulable, unregisteredOf
+} from "#impl/controllers/node-group/census.ts"
 import { journalOf, type StateOf } from "#impl/journal.ts"
 import { Cloud, type CloudFailed, type Instance, type InstanceGroup } from "#impl/ports/cloud.ts"
 import type { CloudController } from "#impl/ports/controllers.ts"
@@ -139,7 +141,7 @@ class Autoscaler {
   /** Returns true if a scale-up was requested, or is postponed because all unschedulable pods are too new. */
   #scaleUp({ groups, nodes, pods, upcoming }: Census): Effect.Effect<boolean> {
     const { informers, process } = this.#on
-    const unschedulablePods = pods.filter(isUnschedulable)
+    const unschedulablePods = pods.filter((pod) => isUnschedulable(pod) && !isDaemon(pod))
     if (unschedulablePods.length === 0) return Effect.succeed(false)
     // More pods of the same batch may be about to arrive.
     const isYoung = ({ metadata }: Pod): boolean =>

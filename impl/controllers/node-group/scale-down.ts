@@ -6,11 +6,12 @@
  * The pods to evict are read from the API server instead of a cache. The taint carries no timestamp.
  * Deviates: A scale-up resets the unneeded timers, where the autoscaler only delays removals. Not-ready Nodes are never
  * removed, pods are evicted sequentially, and there is no soft taint and no delay after a failed scale-down.
+ * Deviates: Scale-down never evicts DaemonSet pods. The autoscaler tries to on a Node that has other pods too.
  */
 import { Effect } from "effect"
 import { reasonOf } from "#impl/client/errors.ts"
 import { controllerOf, type Services } from "#impl/controller.ts"
-import { type Census, hasTaint, isOver } from "#impl/controllers/node-group/census.ts"
+import { type Census, hasTaint, isDaemon, isOver } from "#impl/controllers/node-group/census.ts"
 import type { Simulate } from "#impl/controllers/node-group/scale-up.ts"
 import { journalOf } from "#impl/journal.ts"
 import type { Cloud, Instance } from "#impl/ports/cloud.ts"
@@ -113,9 +114,10 @@ export class ScaleDown {
     const hasSpare = groups.some((one) => one.name === instance?.group && one.size > one.size_min)
     const pods = all.filter(({ spec }) => spec.nodeName === name)
     if (!hasSpare || utilizationOf(node, pods) >= limits.utilization_max) return undefined
-    if (!pods.every((pod) => this.#isEvictable(pod))) return undefined
+    const moving = pods.filter((pod) => !isDaemon(pod))
+    if (!moving.every((pod) => this.#isEvictable(pod))) return undefined
     const others = this.#simulate(ready.filter((one) => one !== node), all)
-    return pods.every((pod) => others.place(withoutNodeName(pod)) !== undefined) ? instance : undefined
+    return moving.every((pod) => others.place(withoutNodeName(pod)) !== undefined) ? instance : undefined
   }
 
   #removeNode(name: string, { id }: Instance): Effect.Effect<void> {
@@ -131,11 +133,11 @@ export class ScaleDown {
     })
   }
 
-  /** Lists the node's unfinished pods from the API server, since the informer may not have observed all of them. */
+  /** Lists the pods that must leave the node from the API server, since the informer may not have observed all. */
   #podsOn(name: string): Effect.Effect<ReadonlyArray<Pod>, string> {
     const listed = Effect.suspend(() => this.#on.client.list("pods", { fieldSelector: `spec.nodeName=${name}` }))
     return Effect.mapBoth(listed, {
-      onSuccess: ({ items }) => items.filter((pod) => !isOver(pod)), onFailure: reasonOf
+      onSuccess: ({ items }) => items.filter((pod) => !isOver(pod) && !isDaemon(pod)), onFailure: reasonOf
     })
   }
 

@@ -19,7 +19,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { Account, type Group } from "#properties/cloud-provider/account.ts"
-import { emptyOf } from "#properties/controllers/node-group/pending-pods.ts"
+import { emptyOf, isDaemon, usedOn } from "#properties/controllers/node-group/pending-pods.ts"
 import { afterFault, clockSkew } from "#properties/exemptions.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { always, type Checked, type EventContext, type Property, type Subject } from "#properties/property.ts"
@@ -35,9 +35,9 @@ const readUntouched_ms = 2 * cloud.answer_ms_max + cloud.staleness_ms_max + requ
 /** A creationTimestamp is truncated to seconds, and is committed a moment later. */
 const timestampTolerance_ms = 1_000 + request_ms / 4
 
-/** True if the pod is unschedulable and its priority is high enough to trigger a scale-up. */
+/** True if the pod is unschedulable and triggers a scale-up: it has the priority, and is no DaemonSet's. */
 export const isWaiting = (pod: Pod): boolean => nodeOf(pod) === "" && pod.metadata.deletionTimestamp === undefined
-  && priorityOf(pod) >= limits.priority_min
+  && priorityOf(pod) >= limits.priority_min && !isDaemon(pod)
   && pod.status.conditions?.some(({ reason, type }) => type === "PodScheduled" && reason === "Unschedulable") === true
 /** True if the pod's only scheduling constraints are its resource requests. */
 export const isPlain = (pod: Pod): boolean => !hasInterPodConstraints(pod) && !hasClaims(pod)
@@ -48,11 +48,6 @@ export const blocks = ({ metadata, spec, status }: PodDisruptionBudget, pod: Pod
   status.disruptionsAllowed === 0 && metadata.namespace === pod.metadata.namespace
   && matchesSelector(spec.selector, pod)
 
-export const usedOn = ({ metadata: { name } }: Node, pods: ReadonlyArray<Pod>): Sums => {
-  const used: Sums = new Map()
-  for (const pod of pods) if (nodeOf(pod) === name && !isOver(pod)) add(used, requestsOf(pod.spec), 1)
-  return used
-}
 /** The larger of the node's requested CPU and memory fractions. */
 export const utilizationOf = (node: Node, pods: ReadonlyArray<Pod>): number => {
   const [allocatable, used] = [allocatableOf(node), usedOn(node, pods)]
@@ -161,7 +156,7 @@ const whyNeeded = (context: At & Pick<EventContext<"idleNode.seen">, "line">): s
   const [nodes, pods] = [history.view(actor, "nodes").all(), history.view(actor, "pods").all()]
   const node = nodes.find(({ metadata }) => metadata.name === entity)
   if (node === undefined || !isReady(node)) return "it is not ready"
-  const own = pods.filter((pod) => nodeOf(pod) === entity && !isOver(pod))
+  const own = pods.filter((pod) => nodeOf(pod) === entity && !isOver(pod) && !isDaemon(pod))
   const unowned = own.find((pod) => controllerOf(pod) === undefined)
   if (unowned !== undefined) return `its pod ${unowned.metadata.name} has no controller`
   const budget = history.view(actor, "poddisruptionbudgets").all().find((one) => own.some((pod) => blocks(one, pod)))

@@ -12,6 +12,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { Account, type Machine } from "#properties/cloud-provider/account.ts"
+import { isDaemon } from "#properties/controllers/node-group/pending-pods.ts"
 import { backTo, type Version } from "#properties/history/versioned.ts"
 import type { History } from "#properties/history.ts"
 import { isOver } from "#model/pod/phase.ts"
@@ -114,7 +115,7 @@ type Reason = readonly [least_ms: number, isReasonTrue: boolean]
 const reasonsFor = (
   { now }: History, name: string, { rejections, seq }: Drain
 ): Readonly<Record<string, Reason>> => {
-  const pods = now.pods.by("node", name).filter((pod) => !isOver(pod))
+  const pods = now.pods.by("node", name).filter((pod) => !isOver(pod) && !isDaemon(pod))
   const tried_ms = limits.taintSettles_ms + limits.eviction_ms_max - limits.evictionRetry_ms
   const hasTwoBudgets = (pod: Pod): boolean => now.poddisruptionbudgets.all().filter(({ metadata, spec }) =>
     metadata.namespace === pod.metadata.namespace && matchesSelector(spec.selector, pod)).length > 1
@@ -216,11 +217,12 @@ export const drain: ReadonlyArray<Property> = [
     // A machine without a Node is not drained. The pod garbage collector removes its pods.
     while: (_, context) => context.now.nodes.named(machineOf(context).name) !== undefined
       && taintedAt(context.now, machineOf(context).name) !== undefined,
-    // A scheduler that has not observed the taint may still bind pods.
+    // A scheduler that has not observed the taint may still bind pods. A DaemonSet's pods stay, even if orphaned.
     check: (_, context) => {
       const [{ now }, { name }] = [context, machineOf(context)]
       const leftover = now.pods.by("node", name).find((pod) => !isOver(pod) && now.pods.versions(pod.metadata.uid)
-        .some(({ object, seq }) => seq < taintedAt(now, name)! && object?.spec.nodeName === name))
+        .some(({ object, seq }) => seq < taintedAt(now, name)! && object?.spec.nodeName === name)
+        && !now.pods.versions(pod.metadata.uid).some(({ object }) => object !== undefined && isDaemon(object)))
       return leftover && `removed ${name} with ${keyOf(leftover)} still on it`
     }
   }),

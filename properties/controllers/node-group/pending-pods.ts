@@ -6,19 +6,21 @@
  * pending or can be requested: the group is below its maximum and the account below its quota. The obligation lasts
  * while all of this holds.
  */
+import { controllerOf } from "#model/controller.ts"
 import * as limits from "#model/limits/cloud-provider.ts"
 import * as hardware from "#model/limits/hardware.ts"
 import * as groups from "#model/limits/controllers/node-group.ts"
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { Account, type Group } from "#properties/cloud-provider/account.ts"
 import { caughtUp_ms, elected_ms, noticed_ms, relist_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { leadsTo, type Obligation } from "#properties/property.ts"
 import { isBlockedByPods } from "#properties/scheduler/inter-pod-constraints.ts"
-import { fits, hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
+import { add, fits, hasDefaultScheduler, nodeOf, type Sums } from "#properties/scheduler/fit.ts"
 import { platformLabels } from "#model/limits/kubelet.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -42,6 +44,14 @@ export const emptyOf = ({ capacity, labels, name, taints, zone }: Group): Node =
   },
   spec: { ...taints && { taints } }, status: { allocatable: { pods: "110", ...capacity } } as unknown as Node["status"]
 })
+
+export const isDaemon = (pod: Pod): boolean => controllerOf(pod)?.kind === "DaemonSet"
+
+export const usedOn = ({ metadata: { name } }: Node, pods: ReadonlyArray<Pod>): Sums => {
+  const used: Sums = new Map()
+  for (const pod of pods) if (nodeOf(pod) === name && !isOver(pod)) add(used, requestsOf(pod.spec), 1)
+  return used
+}
 
 const isWaiting = (pod: Pod): boolean => nodeOf(pod) === "" && !isOver(pod)
   && pod.metadata.deletionTimestamp === undefined && (pod.spec.schedulingGates?.length ?? 0) === 0
@@ -98,6 +108,9 @@ export class Places {
     const node = emptyOf(group)
     if (!fits(pod, node, new Map())) return false
     const nodes = this.#now.nodes.all()
+    // A new machine is expected to get the DaemonSet pods of an existing one.
+    const daemons = this.#now.pods.all().filter(isDaemon)
+    if (daemons.length > 0 && !nodes.every((other) => fits(pod, node, usedOn(other, daemons)))) return false
     const placed = this.#now.pods.all().flatMap((other) => {
       const on = isOver(other) ? undefined : this.#now.nodes.named(nodeOf(other))
       return on === undefined ? [] : [{ pod: other, node: on }]

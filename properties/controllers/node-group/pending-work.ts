@@ -18,14 +18,13 @@ import { isOver } from "#model/pod/phase.ts"
 import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import { Account, type Group } from "#properties/cloud-provider/account.ts"
 import { isToBeDeleted, drain_ms } from "#properties/controllers/node-group/drain.ts"
-import { Places } from "#properties/controllers/node-group/pending-pods.ts"
-import {
-  blocks, isComplete, isPlain, isWaiting, usedOn, utilizationOf
-} from "#properties/controllers/node-group/decisions.ts"
+import { isDaemon, Places, usedOn } from "#properties/controllers/node-group/pending-pods.ts"
+import { blocks, isComplete, isPlain, isWaiting, utilizationOf } from "#properties/controllers/node-group/decisions.ts"
 import { caughtUp_ms, request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, satisfied, type MonitorResult } from "#properties/property.ts"
 import { add, fits, isReady } from "#properties/scheduler/fit.ts"
+import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { clockSkew, recentFault } from "#properties/exemptions.ts"
 import type { Leader } from "#properties/history/processes.ts"
 
@@ -43,6 +42,8 @@ interface Report {
   /** The number of consecutive failures. */
   readonly failures: number
 }
+/** A DaemonSet's pod has a node affinity, which does not matter here because the pod never moves. */
+const needsOnlyResources = (pod: Pod): boolean => isDaemon(pod) ? !hasInterPodConstraints(pod) : isPlain(pod)
 const nothing: Report = { state: "needed", at_ms: Infinity, failures: 0 }
 
 class Rounds {
@@ -162,8 +163,9 @@ class Rounds {
     }
     return undefined
   }
+  /** The pods that would have to move. */
   #podsOn({ metadata: { name } }: Node): ReadonlyArray<Pod> {
-    return this.#history.now.pods.by("node", name).filter((pod) => !isOver(pod))
+    return this.#history.now.pods.by("node", name).filter((pod) => !isOver(pod) && !isDaemon(pod))
   }
   /** True if the Node is empty, or its pods need only resources, no budget blocks them, and one Node fits them all. */
   #couldGo(node: Node, own: ReadonlyArray<Pod>): boolean {
@@ -178,15 +180,15 @@ class Rounds {
         return isTaken
       })
     }
-    return isReady(node) && (own.length === 0 || (pods.every(isPlain) && now.nodes.all().some(takesAll)
-      && own.every((pod) => controllerOf(pod) !== undefined && !isKept(pod))
-      && utilizationOf(node, pods) < limits.utilization_max))
+    return isReady(node) && utilizationOf(node, pods) < limits.utilization_max
+      && (own.length === 0 || (pods.every(needsOnlyResources) && now.nodes.all().some(takesAll)
+        && own.every((pod) => controllerOf(pod) !== undefined && !isKept(pod))))
   }
 
   #ofPods(): string | undefined {
     const pods = this.#history.now.pods.all()
     // A pod with a nominated node needs no new machine.
-    if (!pods.every((pod) => isPlain(pod) && pod.status.nominatedNodeName === undefined)) return undefined
+    if (!pods.every((pod) => needsOnlyResources(pod) && pod.status.nominatedNodeName === undefined)) return undefined
     const waiting = pods.filter(isWaiting).find((pod) => {
       const group = this.#places.isOnNode(pod) ? undefined : this.#places.groupFor(pod)
       return group !== undefined && this.#reports.get(group.name)?.state !== "backedOff"

@@ -98,8 +98,6 @@ export const swarm = (weights: Weights = new Map()): fc.Arbitrary<Swarm> =>
       ? area !== undefined && feature === about(area)
       : isOn(feature, area === undefined ? undefined : likelihoodIn(area, feature))))
     if (on.has("run:focused")) focus(on, order, area)
-    // The simulated autoscaler does not treat the pods of DaemonSets specially, as the real one does.
-    if (on.has("operation:daemonSet.create")) on.delete("run:cloud")
     if (!creates.some((kind) => on.has(kind))) on.add(create)
     if (!programKinds.some((kind) => on.has(`program:${kind}`))) on.add("program:server")
     return on

@@ -1,7 +1,8 @@
-/** kubectl drain: cordons a node and evicts its pods. */
+/** kubectl drain --ignore-daemonsets: cordons a node and evicts its pods, except those of DaemonSets. */
 import { Clock, Effect } from "effect"
 import { Client } from "#impl/client.ts"
 import { reasonOf } from "#impl/client/errors.ts"
+import { controllerOf } from "#model/controller.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { namespace } from "#properties/harness/generators/operations/objects.ts"
 import {
@@ -35,8 +36,9 @@ const drain = (node: string): Act => Effect.gen(function*() {
   yield* client.patch("nodes", "", node, { spec: { unschedulable: true } })
   const { items } = yield* client.list("pods", { namespace, fieldSelector: `spec.nodeName=${node}` })
   const until_ms = (yield* Clock.currentTimeMillis) + timeout_ms
+  const pods = items.filter((pod) => controllerOf(pod)?.kind !== "DaemonSet")
   // One failed eviction does not stop the others.
-  const results = yield* Effect.forEach(items, (pod) => Effect.result(evict(pod, until_ms)),
+  const results = yield* Effect.forEach(pods, (pod) => Effect.result(evict(pod, until_ms)),
     { concurrency: "unbounded" })
   const failed = results.find((result) => result._tag === "Failure")
   if (failed !== undefined) return yield* Effect.fail(failed.failure)
