@@ -159,6 +159,17 @@ const countsOf = (
   return isCurrent === undefined ? counts : { ...counts, updatedNumberScheduled: updated }
 }
 
+/** The revisions just before the node was recently created or deleted, or its spec or labels changed. */
+const beforeChanges = ({ now }: History, uid: string, at_ms: number): ReadonlyArray<number> => {
+  const [versions, revisions] = [now.nodes.versions(uid), [] as Array<number>]
+  for (let place = versions.length - 1; place >= 0 && at_ms - versions[place]!.at_ms <= lag_ms; place--) {
+    const [{ object, revision }, before] = [versions[place]!, versions[place - 1]?.object]
+    const isSame = equal(object?.spec, before?.spec) && equal(object?.metadata.labels, before?.metadata.labels)
+    if (!isSame) revisions.push(revision - 1)
+  }
+  return revisions
+}
+
 const statusMatchesRecentState = always({
   id: "daemon-set.status-matches-recent-state",
   says: "a DaemonSet's status matches its pods and the nodes at some recent revision",
@@ -169,11 +180,7 @@ const statusMatchesRecentState = always({
   check: (set, context) => {
     const { at_ms, entity, history, line, now: { nodes }, previous } = context
     const before = history.at(Number(previous.metadata.resourceVersion)).nodes.all()
-    // A node's spec and labels rarely change.
-    const earlier = [...nodes.all(), ...before].flatMap(({ metadata: { uid } }) => {
-      const last = nodes.since(uid, (a, b) => equal(a.spec, b.spec) && equal(a.metadata.labels, b.metadata.labels))
-      return last !== undefined && at_ms - last.at_ms <= lag_ms ? [last.revision - 1] : []
-    })
+    const earlier = [...nodes.all(), ...before].flatMap(({ metadata }) => beforeChanges(history, metadata.uid, at_ms))
     const seen = [nodes.all(), ...[...new Set(earlier)].map((revision) => history.at(revision).nodes.all())]
     const isCurrent = isUpdated(history, set)
     for (const revision of recentRevisions(history, "pods", line)) {
@@ -185,6 +192,25 @@ const statusMatchesRecentState = always({
       `has status ${JSON.stringify(set.status)}, matching no recent state of its pods and nodes`)
   }
 })
+
+/**
+ * A NoSchedule taint on a node that keeps its pod does not enqueue the DaemonSet, unless its status already reports a
+ * misscheduled pod (syncNodeUpdate). The status counts that node as eligible until the DaemonSet or a pod changes.
+ */
+const taintNotSynced = { name: "taint-not-synced" }
+const predatesTaint = (history: History, set: DaemonSet, owned: ReadonlyArray<Pod>): boolean => {
+  if (set.status.numberMisscheduled) return false
+  const [{ daemonsets, nodes, pods }, { uid }] = [history.now, set.metadata]
+  const synced_ms = [...pods.changedBy("owner", uid, 0)]
+    .reduce((last, pod) => Math.max(last, pods.versions(pod).at(-1)!.at_ms), daemonsets.versions(uid).at(-1)!.at_ms)
+  return nodes.all().some((node) => {
+    const { mayKeepRunning, shouldRun } = runsOn(set, node)
+    if (shouldRun || !mayKeepRunning) return false
+    const { at_ms, revision } = nodes.since(node.metadata.uid, (before) => !runsOn(set, before).shouldRun)!
+    return at_ms >= synced_ms - lag_ms && checkStatusCounts(set,
+      countsOf(set, history.at(revision - 1).nodes.all(), owned, isUpdated(history, set))) === undefined
+  })
+}
 
 const converges = eventually({
   id: "daemon-set.converges",
@@ -203,7 +229,8 @@ const converges = eventually({
       if (!mayKeepRunning && active.length > 0) return `still has ${active[0]!.metadata.name} on ${name}`
       if (active.length > 1 && !isSurging(set)) return `has ${active.length} pods on ${name}`
     }
-    return checkStatusCounts(set, countsOf(set, now.nodes.all(), owned, isUpdated(history, set)))
+    const wrong = checkStatusCounts(set, countsOf(set, now.nodes.all(), owned, isUpdated(history, set)))
+    return wrong !== undefined && predatesTaint(history, set, owned) ? taintNotSynced : wrong
   }
 })
 
