@@ -6,6 +6,8 @@
  * pod must be created or deleted, so its desiredNumberScheduled can stay stale.
  * Deviates: A sync deletes before it creates, and takes a step of the rolling update only if it has nothing else to
  * create or delete. The step takes nodes in the cache's order; Kubernetes takes them in random order.
+ * Deviates: A DaemonSet syncs at the moment when a pod becomes available. Kubernetes waits for a whole minReadySeconds
+ * after each sync.
  */
 import { Effect } from "effect"
 import { BackOff } from "#impl/keyed-backoff.ts"

@@ -16,7 +16,8 @@ export const guaranteedControllerRevision: ReadonlyArray<string> = ["metadata.na
 
 export const validateControllerRevision = ({ data, metadata, revision }: ControllerRevision): Causes => [
   ...validateMeta(metadata, true, dnsSubdomain), ...notNegative("revision", revision),
-  ...(data === undefined ? [required("data", "data is mandatory")] : [])
+  ...(data === undefined ? [required("data", "data is mandatory")]
+    : typeof data !== "object" || Array.isArray(data) ? [required("data", "data must be a valid JSON object")] : [])
 ]
 
 export const validateControllerRevisionUpdate = (

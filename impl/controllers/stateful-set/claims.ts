@@ -2,8 +2,10 @@
  * controllers/stateful-set/claims: creates a StatefulSet's claims, and gives them the owner references by which the
  * garbage collector applies the retention policy.
  * Source: pkg/controller/statefulset/stateful_pod_control.go, stateful_set_utils.go isClaimOwnerUpToDate, v1.36.
+ * Deviates: A claim gets its owner references only once its pod exists. Kubernetes also sets them after the creation of
+ * the pod was rejected.
  */
-import { Effect } from "effect"
+import { Effect, Result } from "effect"
 import type { Client } from "#impl/client.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import { ownerReference } from "#impl/controller/references.ts"
@@ -18,6 +20,12 @@ import type { StatefulSet } from "#model/objects/stateful-set.ts"
 
 const resource = "persistentvolumeclaims"
 type Owners = ReadonlyArray<OwnerReference>
+/** A claim template, with the name and the cached claim of one ordinal. */
+interface Slot {
+  readonly template: NonNullable<StatefulSet["spec"]["volumeClaimTemplates"]>[number]
+  readonly name: string
+  readonly claim: PersistentVolumeClaim | undefined
+}
 
 /** The owners that the policy requires. A claim of an earlier set or pod of the same name is left as it is. */
 const requiredOwners = (set: StatefulSet, pod: Pod, owners: Owners): Owners => {
@@ -42,12 +50,11 @@ export class Claims {
     this.#client = client
   }
 
-  #of(ordinal: number) {
+  #of(ordinal: number): ReadonlyArray<Slot> {
     const set = this.#sync.object
     return (set.spec.volumeClaimTemplates ?? []).map((template) => {
       const name = `${template.metadata?.name}-${podName(set, ordinal)}`
-      const claim: PersistentVolumeClaim | undefined = this.#view.of(resource).get(`${set.metadata.namespace}/${name}`)
-      return { template, name, claim }
+      return { template, name, claim: this.#view.of(resource).get(`${set.metadata.namespace}/${name}`) }
     })
   }
 
@@ -61,13 +68,18 @@ export class Claims {
 
   createMissing(ordinal: number): Effect.Effect<void, ApiError | NotYet> {
     const { metadata: { namespace }, spec: { selector } } = this.#sync.object
-    return Effect.forEach(this.#of(ordinal), ({ claim, name, template }): Effect.Effect<unknown, ApiError | NotYet> => {
+    const create = ({ claim, name, template }: Slot): Effect.Effect<unknown, ApiError | NotYet> => {
       if (claim !== undefined && claim.metadata.deletionTimestamp === undefined) return Effect.void
       this.#sync.acts()
       if (claim !== undefined) return Effect.fail(new NotYet(`pvc ${name} is being deleted`))
       const labels = { ...template.metadata?.labels, ...selector.matchLabels }
       return this.#sync.make(resource, { ...template, metadata: { ...template.metadata, name, namespace, labels } })
-    }, { discard: true })
+    }
+    // A failure for one claim does not prevent the creation of the others.
+    return Effect.flatMap(Effect.forEach(this.#of(ordinal), (slot) => Effect.result(create(slot))), (results) => {
+      const failed = results.find(Result.isFailure)
+      return failed === undefined ? Effect.void : Effect.fail(failed.failure)
+    })
   }
 
   applyRetention(pod: Pod): Effect.Effect<void, ApiError> {

@@ -75,7 +75,8 @@ const listsFromAnyCache = (...resources: ReadonlyArray<Resource>): Parts => ({
 const focusAreas: Readonly<Record<string, FocusArea>> = {
   namespace: "namespaces", "service-account": "namespaces", job: "jobs", "ttl-after-finished": "jobs",
   deployment: "deployments", "endpoint-slice": "services", disruption: "budgets", "garbage-collector": "owners",
-  "pod-gc": "nodes", "node-ipam": "nodes", "resource-quota": "quotas"
+  "pod-gc": "nodes", "node-ipam": "nodes", "resource-quota": "quotas", "stateful-set": "statefulsets",
+  "daemon-set": "daemonsets"
 }
 const often = 0.95 // ASSUMED
 /** The swarm weights of that search. They also make crashes in the middle of a sync likely. */
@@ -177,6 +178,30 @@ export const defects: ReadonlyArray<Defect> = [{
   controller: "deployment", class: "unobserved",
   mechanism: "the controller ignores a Deployment that was changed before it was first observed",
   parts: { deployment: { handlesAdd: ({ metadata }) => metadata.generation === 1 } }
+}, {
+  controller: "stateful-set", class: "intermediate",
+  mechanism: "a new leader skips a StatefulSet that already has pods",
+  parts: { statefulSet: { reconciles: skipsBegunWork((_, owned) => owned.length > 0) } }
+}, {
+  controller: "stateful-set", class: "stale",
+  mechanism: "the controller syncs a StatefulSet before its own writes are in its cache",
+  parts: { statefulSet: { postpones: () => false } }
+}, {
+  controller: "stateful-set", class: "unobserved",
+  mechanism: "the controller mistakes a recreated StatefulSet for the earlier one, which had its pods",
+  parts: { statefulSet: { reconciles: isKnownByName() } }
+}, {
+  controller: "daemon-set", class: "intermediate",
+  mechanism: "a new leader that finds a pod of a DaemonSet assumes that every node has one",
+  parts: { daemonSet: { reconciles: skipsBegunWork((_, owned) => owned.length > 0) } }
+}, {
+  controller: "daemon-set", class: "stale",
+  mechanism: "the controller looks for a node's pod before its own creations are in its cache",
+  parts: { daemonSet: { mayAct: () => true, postpones: () => false } }
+}, {
+  controller: "daemon-set", class: "unobserved",
+  mechanism: "the controller mistakes a recreated DaemonSet for the earlier one, which had its pods",
+  parts: { daemonSet: { reconciles: isKnownByName() } }
 }, {
   controller: "ttl-after-finished", class: "intermediate",
   mechanism: "a new leader treats a Job whose TTL has already expired as deleted",
