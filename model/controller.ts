@@ -131,7 +131,8 @@ const sync = setup({
       tags: ["gone"],
       on: {
         "sync.began": { target: "looking", actions: "begin" },
-        "sync.stale": { guard: "isBehind", actions: "postpone" }
+        "sync.stale": { guard: "isBehind", actions: "postpone" },
+        "sync.readScale": { target: "idle" }
       }
     },
     looking: {

@@ -84,6 +84,14 @@ export class Sync<R extends Resource> {
     this.#record({ type: "sync.began", uid: this.object.metadata.uid }, "looking")
   }
 
+  /** Records the informers' revisions and the scale that a decision rests on. Call it before the first action. */
+  readScale(resource: Resource, { metadata: { resourceVersion, uid } }: Scale, wall_ms: number): void {
+    const { metadata } = this.object
+    this.#shared.tell()
+    this.#record({ type: "sync.readScale", uid: metadata.uid, revision: Number(metadata.resourceVersion),
+      target: { resource, uid, revision: Number(resourceVersion) }, wall_ms }, "idle")
+  }
+
   plan(writes: ReadonlyArray<Write>, reports: boolean, acts: boolean): void {
     this.begin()
     const deletes = writes.flatMap(({ object, verb }) => verb === "delete" ? [object.metadata!.uid!] : [])

@@ -2,6 +2,13 @@ import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { make } from "#impl/client.ts"
 import { build } from "#impl/cluster.ts"
+import { Past } from "#impl/controllers/horizontal-pod-autoscaler/behavior.ts"
+import { contradicts, recommend } from "#impl/controllers/horizontal-pod-autoscaler/recommendation.ts"
+import {
+  defaultHorizontalPodAutoscaler, validateHorizontalPodAutoscaler
+} from "#model/objects/horizontal-pod-autoscaler.ts"
+import { timeOf } from "#model/objects/time.ts"
+import { proposalOf } from "#properties/controllers/horizontal-pod-autoscaler/arithmetic.ts"
 import { properties } from "#properties/all.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 
@@ -29,6 +36,60 @@ it("scales a Deployment up with its load, and down after the stabilization windo
   }
   expect([replicasAfter(400, 150_000), replicasAfter(150, 400_000), replicasAfter(150, 500_000)]).toEqual([5, 5, 2])
   expect(world.panics).toEqual([])
-  const controllers = properties.filter(({ id, kind }) => kind === "always" && /^(controller|deployment)\./.test(id))
+  const controllers = properties.filter(({ id, kind }) => kind === "always"
+    && /^(controller|deployment|horizontal-pod-autoscaler)\./.test(id))
   expect(new Monitors(controllers).onEvent(lines)).toEqual([])
+})
+
+const autoscaler = (spec: object) => defaultHorizontalPodAutoscaler({ metadata: { name: "web", namespace: "default" },
+  spec: { maxReplicas: 50, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" }, ...spec }
+} as any)
+
+const policies = [{ type: "Pods", value: 2, periodSeconds: 60 }, { type: "Percent", value: 50, periodSeconds: 60 }]
+it.each([
+  ["Max", 40, 15, "ScaleUpLimit"], ["Min", 40, 12, "ScaleUpLimit"], ["Disabled", 40, 10, "ScaleUpLimit"],
+  ["Max", 1, 5, "ScaleDownLimit"], ["Min", 1, 8, "ScaleDownLimit"], ["Min", 9, 9, "DesiredWithinRange"]
+])("with selectPolicy %s, 10 replicas that should be %i become %i", (selectPolicy, wanted, replicas, reason) => {
+  const rules = { selectPolicy, policies }
+  const { spec } = autoscaler({ behavior: { scaleUp: rules, scaleDown: rules } })
+  expect(new Past(0, 10).limit(spec, 0, 10, wanted)).toEqual({ replicas, reason })
+})
+
+it("counts a change against a policy for its period", () => {
+  const [{ spec }, past] = [autoscaler({ behavior: { scaleUp: { policies } } }), new Past(0, 10)]
+  past.scaled(0, 4)
+  expect([59_000, 61_000].map((at_ms) => past.limit(spec, at_ms, 14, 40).replicas)).toEqual([15, 21])
+})
+
+const cpu = (target: object, container?: string) => container === undefined
+  ? { type: "Resource", resource: { name: "cpu", target } }
+  : { type: "ContainerResource", containerResource: { name: "cpu", container, target } }
+const half = { type: "Utilization", averageUtilization: 50 }
+it.each([
+  ["the whole pod", cpu(half), 2, 5], ["one container", cpu(half, "main"), 2, 8],
+  ["an average value", cpu({ type: "AverageValue", averageValue: "70m" }), 2, 6],
+  ["a value within the tolerance", cpu({ type: "AverageValue", averageValue: "200m" }), 2, 2],
+  ["a pod without a sample as idle", cpu(half, "main"), 1, 4],
+  ["a surge pod as no reason to scale up", cpu({ type: "AverageValue", averageValue: "1" }), 1, 1, 1]
+])("the recommendation takes %s", (_, metric: any, sampled, replicas, current = 2) => {
+  const pods = ["a", "b"].map((uid): any => ({ metadata: { uid },
+    spec: { containers: ["main", "proxy"].map((name) => ({ name, resources: { requests: { cpu: "100m" } } })) },
+    status: { phase: "Running", startTime: timeOf(0), conditions: [{ type: "Ready", status: "True" }] } }))
+  const samples = pods.slice(0, sampled).map(({ metadata: { uid } }) => ({ uid, wall_ms: 60_000,
+    containers: [{ name: "main", cpu_m: 200, memory_bytes: 0 }, { name: "proxy", cpu_m: 10, memory_bytes: 0 }] }))
+  const observed = { spec: autoscaler({ metrics: [metric] }).spec, current, pods, samples, wall_ms: 60_000 }
+  expect(recommend(metric, { ...observed, contradicts })).toMatchObject({ replicas })
+  expect(proposalOf(observed)).toBe(replicas)
+})
+
+it.each([
+  [{ minReplicas: 51 }, "spec.maxReplicas", "must be greater than or equal to `minReplicas`"],
+  [{ metrics: [{ type: "Resource" }] }, "spec.metrics[0].resource", "must populate information"],
+  [{ metrics: [cpu({ ...half, averageValue: "1" })] }, "spec.metrics[0].resource.target.averageValue",
+    "may not set both"],
+  [{ behavior: { scaleUp: { stabilizationWindowSeconds: 3_601 } } }, "spec.behavior.scaleUp.stabilizationWindowSeconds",
+    "must be less than or equal to 3600"]
+])("rejects the spec %j", (spec, field, message) => {
+  expect(validateHorizontalPodAutoscaler(autoscaler(spec)))
+    .toMatchObject([{ field, message: expect.stringContaining(message) }])
 })

@@ -11,7 +11,7 @@ import { controller as make, type Seen, type Services } from "#impl/controller.t
 import type * as framework from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import { Past } from "#impl/controllers/horizontal-pod-autoscaler/behavior.ts"
-import { recommend } from "#impl/controllers/horizontal-pod-autoscaler/recommendation.ts"
+import { contradicts, recommend } from "#impl/controllers/horizontal-pod-autoscaler/recommendation.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import type { Metrics } from "#impl/ports/metrics.ts"
 import { keyOf, kinds, type Resource, typedResources } from "#model/kinds.ts"
@@ -24,9 +24,9 @@ import { parseLabelSelector } from "#model/objects/selector-text.ts"
 import { timeOf } from "#model/objects/time.ts"
 
 export interface Parts extends framework.Parts {
-  readonly recommend: typeof recommend
+  readonly contradicts: typeof contradicts
 }
-type OwnParts = Pick<Parts, "recommend">
+type OwnParts = Pick<Parts, "contradicts">
 /** The memory is by uid. */
 type Input = Seen<"horizontalpodautoscalers", never, OwnParts, Map<string, Past>>
 
@@ -74,6 +74,7 @@ class Reconciliation {
         return this.#set("AbleToScale", false, "FailedGetScale",
           `the HPA controller was unable to get the target's current scale: ${read.failure}`)
       }
+      this.#sync.readScale(resource!, read.success, process.wall_ms())
       this.#set("AbleToScale", true, "SucceededGetScale")
       const current = read.success.spec.replicas ?? 0
       const past = memory.get(uid) ?? new Past(process.monotonic_ms(), current)
@@ -133,8 +134,8 @@ class Reconciliation {
         `pods by selector ${selector} are controlled by multiple HPAs: [${rivals.map(keyOf).join(" ")}]`)
     }
     const samples = this.#metrics.of(this.#sync.key, pods.map(({ metadata }) => metadata.uid))
-    const observed = { spec, current, pods, samples, wall_ms: this.#on.process.wall_ms() }
-    const results = (spec.metrics ?? []).map((metric) => parts.recommend(metric, observed))
+    const observed = { spec, current, pods, samples, wall_ms: this.#on.process.wall_ms(), ...parts }
+    const results = (spec.metrics ?? []).map((metric) => recommend(metric, observed))
     this.status = { ...this.status, currentMetrics: results.map((one) => "status" in one ? one.status : { type: "" }) }
     const failure = results.find((one) => "error" in one)
     const [best] = results.filter((one) => "status" in one).toSorted((a, b) => b.replicas - a.replicas)
@@ -169,7 +170,7 @@ export const controller = (metrics: Metrics, replaced?: Partial<Parts>): Control
   make<"horizontalpodautoscalers", never, OwnParts, Map<string, Past>>("horizontal-pod-autoscaler-controller", {
     queue: "horizontalpodautoscaler", of: "horizontalpodautoscalers", workers, also: { pods: () => [] },
     delay_ms: syncPeriod_ms, limiter: { first_ms: syncPeriod_ms, max_ms: syncPeriod_ms },
-    parts: { recommend }, memory: () => new Map(),
+    parts: { contradicts }, memory: () => new Map(),
     act: (sync, input, on) => Effect.gen(function*() {
       const reconciliation = new Reconciliation(sync, input, on, metrics)
       const failure = yield* reconciliation.run()

@@ -11,6 +11,13 @@ export const SyncEvent = [
   /** The sync is postponed: the cache of `resource` is at revision `shown`, before an earlier write at `wrote`. */
   Schema.Struct({ type: Schema.tag("sync.stale"), resource: Schema.String, wrote: Schema.Number,
     shown: Schema.Number }),
+  /**
+   * A HorizontalPodAutoscaler's sync has read its target's scale. `revision` is that of the cached autoscaler, `target`
+   * names the version that the scale shows, and `wall_ms` is the controller's wall clock.
+   */
+  Schema.Struct({ type: Schema.tag("sync.readScale"), uid: Schema.String, revision: Schema.Number,
+    target: Schema.Struct({ resource: Schema.String, uid: Schema.String, revision: Schema.Number }),
+    wall_ms: Schema.Number }),
   /** The planned writes. `acts` is true if the controller also performs writes that are specific to it. */
   Schema.Struct({ type: Schema.tag("sync.planned"), creates: Schema.Number, deletes: Schema.Array(Schema.String),
     reports: Schema.Boolean, acts: Schema.Boolean }),

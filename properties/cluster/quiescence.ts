@@ -3,7 +3,8 @@
  *
  * Checked on the committed history. Exemptions: node heartbeats; the rate-limited tainting of dead nodes (one token per
  * 100 s in a large zone); a container that exits, crashes or cannot be pulled, and the resulting backoff cycle; and
- * memory pressure that comes and goes with the pods that cause it.
+ * memory pressure that comes and goes with the pods that cause it. A CronJob, its Jobs and their pods are exempt too,
+ * but other workloads only if those pods preempt, have claims, or can resize a node group.
  */
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
@@ -133,6 +134,19 @@ const isScheduled = (line: Line): boolean => {
   return job === undefined ? committed(line, "cronjobs") !== undefined : controllerOf(job.object)?.kind === "CronJob"
 }
 
+/** True if each run of this scheduled pod may move other pods or volumes: it preempts, or it has a claim. */
+const displaces = ({ spec: { volumes = [] }, status }: Pod): boolean => status.nominatedNodeName !== undefined
+  || volumes.some((volume) => (volume.persistentVolumeClaim ?? volume.ephemeral) !== undefined)
+
+/** The resources that count or list the pods of a schedule. */
+const countsPods: ReadonlySet<string> = new Set(["resourcequotas", "endpointslices", "poddisruptionbudgets"])
+/** True for a write that any new or finished pod can cause. That includes the scheduler's reason for a waiting pod. */
+const followsAnyPod = (line: Line): boolean => {
+  const pod = committed(line, "pods")
+  return pod === undefined ? isChange(line.event) && countsPods.has(line.event.resource)
+    : pod.type === "object.updated" && pod.object.spec.nodeName === undefined
+}
+
 const becomesQuiescent = ({ programs }: History) => {
   let now_ms = 0
   let exemptUntil_ms = -1
@@ -140,6 +154,7 @@ const becomesQuiescent = ({ programs }: History) => {
   const selfChanging = new Set<string>()
   const memoryUsers = new MemoryUsers()
   const scheduledJobs = new Set<string>()
+  let scheduledUntil_ms = -1
   let hasGroups = false
   const isExempt = (line: Line): boolean => {
     const node = committed(line, "nodes")
@@ -150,10 +165,7 @@ const becomesQuiescent = ({ programs }: History) => {
         (isHeartbeat(node.previous, node.object) || isTainting(node.previous, node.object)
           || memoryUsers.explains(node.previous, node.object, line.at_ms))
     }
-    if (isScheduled(line)) {
-      scheduledJobs.add(line.entity)
-      return true
-    }
+    if (isOfSchedule(line)) return true
     const set = committed(line, "replicasets")
     if (set !== undefined && changesByItself(programs, set.object.spec.template)) return true
     const pod = committed(line, "pods")
@@ -162,10 +174,22 @@ const becomesQuiescent = ({ programs }: History) => {
     if (selfChanging.size > 0 && isChange(line.event) && reflectsPods.has(line.event.resource)) return true
     return !isChange(line.event) || line.event.resource === "leases" || line.at_ms <= exemptUntil_ms
   }
+  const isOfSchedule = (line: Line): boolean => {
+    const pod = committed(line, "pods")
+    if (isScheduled(line)) scheduledJobs.add(line.entity)
+    else if (pod === undefined || !scheduledJobs.has(controllerOf(pod.object)?.uid ?? "")) {
+      return line.at_ms <= scheduledUntil_ms && followsAnyPod(line)
+    } else {
+      memoryUsers.onEvent(pod, line.at_ms, programs)
+      if (hasGroups || displaces(pod.object)) selfChanging.add(line.entity)
+      if (selfChanging.has(line.entity)) isSelfChanging(pod, line.at_ms)
+    }
+    scheduledUntil_ms = line.at_ms + consequence_ms
+    return true
+  }
   const isSelfChanging = ({ object, type }: Committed<"pods">, at_ms: number): boolean => {
     const { uid } = object.metadata
-    const isOfSchedule = scheduledJobs.has(controllerOf(object)?.uid ?? "")
-    if (!isOfSchedule && !changesByItself(programs, object, object) && !selfChanging.has(uid)) return false
+    if (!changesByItself(programs, object, object) && !selfChanging.has(uid)) return false
     if (type === "object.deleted") selfChanging.delete(uid)
     else selfChanging.add(uid)
     if (isOver(object)) exemptUntil_ms = at_ms + consequence_ms

@@ -4,6 +4,8 @@
  * Source: pkg/controller/podautoscaler/horizontal.go, v1.36.
  */
 import type { HorizontalPodAutoscaler as Autoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
+import { followsMetrics } from "#properties/controllers/horizontal-pod-autoscaler/decisions.ts"
+import { followsLoad } from "#properties/controllers/horizontal-pod-autoscaler/convergence.ts"
 import { always, type Property, sometimes } from "#properties/property.ts"
 
 const each = "horizontalpodautoscalers.updated"
@@ -29,6 +31,8 @@ export const properties: ReadonlyArray<Property> = [
       return desiredReplicas <= most || `scaled from ${currentReplicas} to ${desiredReplicas}, expected at most ${most}`
     }
   }),
+  followsMetrics,
+  followsLoad,
   sometimes({ id: "horizontal-pod-autoscaler.scaled-up", says: "a HorizontalPodAutoscaler scales its target up",
     each, while: (autoscaler, context) => changeOf(autoscaler, context) > 0 }),
   sometimes({ id: "horizontal-pod-autoscaler.scaled-down", says: "a HorizontalPodAutoscaler scales its target down",

@@ -41,7 +41,9 @@ const absent = fc.constant(undefined)
 const manyWorkers = 10
 
 const resourcesOf = (on: Swarm): ReadonlyArray<string> | undefined => {
-  const resources = [...on.has("run:openKinds") ? openResources : [], ...setResources(on)]
+  const resources = [...on.has("run:openKinds") ? openResources : [], ...setResources(on),
+    ...on.has("operation:cronJob.create") ? ["cronjobs"] : [],
+    ...on.has("operation:autoscaler.create") ? ["horizontalpodautoscalers"] : []]
   return resources.length === 0 ? undefined : resources
 }
 
@@ -91,11 +93,13 @@ const takesVolumes = (on: Swarm): boolean => on.has("run:longRun") && on.has(abo
 const takingVolumes_ms = unmountTimeout_ms + 90_000 // ASSUMED: the time for a pod to start and be deleted.
 /**
  * The length of the safety phase. Short runs find more per second. Runs with lost nodes last until the controllers
- * react, and long runs reach the default eviction time and the longest back-offs.
+ * react, runs about CronJobs and autoscalers span several of their periods, and long runs reach the default eviction
+ * time and the longest back-offs.
  */
 const safety = (on: Swarm): fc.Arbitrary<number> =>
   on.has("run:longRun") ? logUniform(takesVolumes(on) ? takingVolumes_ms : 300_000, 1_000_000)
   : on.has("scenario:lostNode") || on.has("scenario:zoneOutage") ? logUniform(100_000, 360_000)
+  : on.has(about("cronjobs")) || on.has(about("autoscalers")) ? logUniform(100_000, 300_000)
   : logUniform(30_000, 300_000)
 
 /** Covers the slowest boot (180 s for a reboot with a stop timeout), plus the recovery that run.ts allows. */

@@ -17,6 +17,7 @@ export interface Observed {
   readonly pods: ReadonlyArray<Pod>
   readonly samples: ReadonlyArray<PodMetrics>
   readonly wall_ms: number
+  readonly contradicts: typeof contradicts
 }
 export interface Failure { readonly reason: string; readonly error: string }
 export interface Recommendation { readonly replicas: number; readonly from: string; readonly status: MetricStatus }
@@ -64,6 +65,9 @@ const isTolerated = ({ spec: { behavior } }: Observed, ratio: number): boolean =
   return 1 - down! <= ratio && ratio <= 1 + up!
 }
 
+/** True if the change is against the usage ratio, as when a rollout's surge adds pods that are not replicas. */
+export const contradicts = (ratio: number, change: number): boolean => (ratio - 1) * change < 0
+
 const ofResource = (source: Source, observed: Observed) => {
   const { name, target: { averageUtilization, averageValue } } = source
   const { current, pods, samples } = observed
@@ -91,7 +95,7 @@ const ofResource = (source: Source, observed: Observed) => {
   const corrected = level(usage) / target
   const proposed = Math.ceil(corrected * usage.size)
   const isReversed = usage.size > ready.size && ((ratio - 1) * (corrected - 1) < 0
-    || (corrected - 1) * (proposed - current) < 0)
+    || observed.contradicts(corrected, proposed - current))
   const value = canonical(name === "cpu" ? `${average(ready)}m` : `${average(ready) / 1024}Ki`)!
   return { replicas: isTolerated(observed, corrected) || isReversed ? current : proposed,
     current: { averageValue: value, ...isRaw ? {} : { averageUtilization: level(ready) } } }

@@ -2,6 +2,6 @@
 export const focusAreaNames = [
   "services", "jobs", "deployments", "budgets", "quotas", "owners", "namespaces", "room", "probes", "balancers",
   "programs", "manifests", "volumes", "nodes", "outages", "evictions", "endings", "elections",
-  "statefulsets", "daemonsets"
+  "statefulsets", "daemonsets", "cronjobs", "autoscalers"
 ] as const
 export type FocusArea = (typeof focusAreaNames)[number]

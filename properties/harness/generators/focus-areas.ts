@@ -38,6 +38,12 @@ const areas = {
     operations: /^(budget\.|pod\.evict$|node\.drain$)/, features: /^operation:replicaSet\.create$/,
     resources: ["poddisruptionbudgets", "pods"]
   },
+  cronjobs: { operations: /^cronJob\./, features: /^program:job$/, resources: ["cronjobs", "jobs"], longRuns: 0.4 },
+  /** Loads change, and users scale and update the workloads that autoscalers scale. */
+  autoscalers: {
+    operations: /^(autoscaler\.|load\.|(deployment|replicaSet)\.scale$)/,
+    features: /^(operation:deployment\.create|spec:requests)$/, resources: ["horizontalpodautoscalers", "pods"]
+  },
   quotas: {
     operations: /^(quota|range)\./, features: /^operation:replicaSet\.create$/, resources: ["resourcequotas", "pods"]
   },
@@ -106,12 +112,12 @@ const areas = {
 export { type FocusArea, focusAreaNames }
 /** The operations that belong to one area only. Those on pods, ReplicaSets and Nodes are shared by all. */
 const kinds = "service|slice|traffic|job|deployment|budget|dependent|namespace|account|quota|range|claim|writer|" +
-  "statefulSet|daemonSet|volumes|manifest"
+  "statefulSet|daemonSet|cronJob|autoscaler|load|volumes|manifest"
 const areaSpecific = new RegExp(`^(run:(services|storage)$|operation:(${kinds})\\.)`)
 
 /** Areas in which more controllers interact are likelier. ASSUMED; two in three runs have a focus area. */
 const likelihoods: Readonly<Partial<Record<FocusArea, number>>> =
-  { services: 0.16, jobs: 0.16, room: 0.16, budgets: 0.12 }
+  { cronjobs: 0.04, autoscalers: 0.04, services: 0.16, jobs: 0.16, room: 0.16, budgets: 0.12 }
 export const likelihoodOf = (area: FocusArea): number => likelihoods[area] ?? 0.05
 /** The swarm option that selects the area. */
 export const about = (area: FocusArea): string => `about:${area}`

@@ -20,7 +20,7 @@ const policies: fc.Arbitrary<Rules> = fc.constantFrom<Rules>({}, {}, {},
 const indexed: fc.Arbitrary<Rules> = fc.constantFrom<Rules>({}, {}, { backoffLimitPerIndex: 1 },
   { backoffLimitPerIndex: 0, maxFailedIndexes: 1 }, { successPolicy: { rules: [{ succeededCount: 1 }] } })
 
-const jobSpec = (on: Swarm, topology: Topology): fc.Arbitrary<GivenJobSpec> => fc.record({
+export const jobSpec = (on: Swarm, topology: Topology): fc.Arbitrary<GivenJobSpec> => fc.record({
   completions: fc.constantFrom(undefined, 1, 1, 2, 3, 5), parallelism: fc.constantFrom(undefined, 2, 3, 3),
   isIndexed: fc.boolean(), backoffLimit: fc.constantFrom(undefined, 0, 1, 3),
   activeDeadlineSeconds: fc.constantFrom(undefined, undefined, undefined, 20, 60),

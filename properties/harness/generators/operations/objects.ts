@@ -85,6 +85,20 @@ export const withoutPolicy = <O extends { readonly policy?: PropagationPolicy }>
 export const sendRequest = (request: (client: Client["Service"]) => Act<unknown>): Act =>
   Effect.flatMap(Client, (client) => Effect.asVoid(request(client)))
 
+/** Creates the object, or replaces the current version of the one that exists, as `kubectl replace` does. */
+export const createOrReplace = <R extends "cronjobs" | "horizontalpodautoscalers">(
+  resource: R, name: string, spec: Objects[R]["spec"]
+): Act => sendRequest((client) => Effect.catchTag(
+  client.create(resource, { metadata: metadata(name), spec } as GivenObjects[R]), "AlreadyExists",
+  () => Effect.flatMap(client.get(resource, namespace, name), (current) =>
+    client.update(resource, { ...current, spec } as GivenObjects[R]))))
+
+/** Shrink candidates: the operation without one field of its spec, except the required ones. */
+export const withoutSpecField = (...required: ReadonlyArray<string>) =>
+  <O extends { readonly spec: object }>(operation: O): ReadonlyArray<O> =>
+    Object.keys(operation.spec).filter((field) => !required.includes(field)).map((field) =>
+      ({ ...operation, spec: Object.fromEntries(Object.entries(operation.spec).filter(([key]) => key !== field)) }))
+
 const pollInterval_ms = 1_000 // kubectl replace --force and kubectl wait poll once a second.
 const polls_max = 120 // ASSUMED
 /** Deletes the object with that uid, and waits until it is gone or another object has its name. */

@@ -9,8 +9,9 @@ import { claimOperation } from "#properties/harness/generators/operations/claims
 import { deploymentOperation } from "#properties/harness/generators/operations/deployments.ts"
 import { dependentCreation } from "#properties/harness/generators/operations/dependent-create.ts"
 import { jobOperation } from "#properties/harness/generators/operations/jobs.ts"
-import { loadOperation } from "#properties/harness/generators/operations/load.ts"
 import { sourceOperation } from "#properties/harness/generators/operations/sources.ts"
+import { autoscalerOperation } from "#properties/harness/generators/operations/autoscalers.ts"
+import { cronJobOperation } from "#properties/harness/generators/operations/cron-jobs.ts"
 import { manifestOperation } from "#properties/harness/generators/operations/static-pods.ts"
 import { namespaceOperation } from "#properties/harness/generators/operations/namespaces.ts"
 import { cordoning } from "#properties/harness/generators/operations/node-cordon.ts"
@@ -38,14 +39,13 @@ import { serviceCreation } from "#properties/harness/generators/operations/servi
 import { serviceDeletion } from "#properties/harness/generators/operations/service-delete.ts"
 import { settingsOperation } from "#properties/harness/generators/operations/config-maps.ts"
 import { sliceOperation } from "#properties/harness/generators/operations/endpoint-slices.ts"
-import { timedOperation } from "#properties/harness/generators/operations/timed.ts"
 import { trafficOperation } from "#properties/harness/generators/operations/traffic.ts"
 import { zoneOperation } from "#properties/harness/generators/operations/zone.ts"
 
 export const operationKinds: OperationKinds = {
   ...replicaSetCreation, ...replicaSetChange, ...replicaSetDeletion, ...finalization, ...podCreation, ...podDeletion,
   ...manifestOperation, ...podDebugging, ...podLabelling, ...podUngating, ...readinessGateOperation, ...podInterception,
-  ...reading, ...sourceOperation, ...loadOperation, ...timedOperation,
+  ...reading, ...sourceOperation, ...autoscalerOperation, ...cronJobOperation,
   ...cordoning, ...tainting, ...labelling, ...nodeCreation,
   ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,

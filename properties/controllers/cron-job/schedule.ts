@@ -1,0 +1,87 @@
+/**
+ * A scheduled time that has passed gets its Job. Only times that have passed open an obligation, so that a run can end.
+ * Source: pkg/controller/cronjob/cronjob_controllerv2.go syncCronJob, utils.go nextScheduleTime, v1.36.
+ */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import type { Line } from "#model/events.ts"
+import { keyOf } from "#model/kinds.ts"
+import { epoch_ms } from "#model/limits.ts"
+import type { CronJob } from "#model/objects/cron-job.ts"
+import { scheduleOf } from "#model/objects/cron-schedule.ts"
+import { millisOf, timeOf } from "#model/objects/time.ts"
+import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
+import { committed, type History } from "#properties/history.ts"
+import { caughtUp_ms, sync_ms, unable_max_ms } from "#properties/history/bounds.ts"
+import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
+
+export const queue = "cronjob"
+
+const mayStart = ({ metadata, spec, status: { active = [] } }: CronJob): boolean =>
+  !hasDeletionTimestamp({ metadata }) && spec.suspend !== true
+  && (spec.concurrencyPolicy !== "Forbid" || active.length === 0)
+
+/** Why the controller may not start the Job of that time, if it has a reason. */
+const exemptionOf = (history: History, { metadata, spec, status }: CronJob, due_ms: number): string | undefined => {
+  const { faultFree, now } = history
+  if (!faultFree.doClocksAgree) return "clock-skew"
+  if (1_000 * (spec.startingDeadlineSeconds ?? Infinity) < sync_ms) return "deadline-shorter-than-a-sync"
+  if (isNamespaceTerminating(history, metadata.namespace) || now.resourcequotas.by("namespace", metadata.namespace)
+    .some((quota) => quota.spec.hard?.["count/jobs.batch"] !== undefined)) return "creation-rejected"
+  // A schedule such as "@every 20s" has several times in one minute, and they share a name.
+  const name = `${metadata.name}-${Math.floor(due_ms / 60_000)}`
+  return status.active?.some((one) => one.name === name) === true ? "name-taken" : undefined
+}
+
+/** Obligations are polled often, and time zones are slow. */
+const known = new WeakMap<CronJob, readonly [from_ms: number, first_ms: number]>()
+const firstAfter = (cronJob: CronJob, from_ms: number): number => {
+  if (known.get(cronJob)?.[0] !== from_ms) {
+    const next = scheduleOf(cronJob.spec.schedule, cronJob.spec.timeZone)
+    known.set(cronJob, [from_ms, typeof next === "string" ? Infinity : next(from_ms)])
+  }
+  return known.get(cronJob)![1]
+}
+
+/** `open_ms`: since when the CronJob has had its spec, and has been allowed to start a Job. */
+const obligationOf = (history: History, cronJob: CronJob, open_ms: number): Obligation | undefined => {
+  const { metadata, spec: { startingDeadlineSeconds }, status } = cronJob
+  const { isSinceStart, since_ms = Infinity } = history.faultFree
+  // With a deadline, the times that pass before the controller is sure to work may be skipped.
+  const skipped_ms = startingDeadlineSeconds === undefined ? -Infinity
+    : epoch_ms + Math.max(open_ms, since_ms + (isSinceStart ? 0 : unable_max_ms))
+  const now_ms = epoch_ms + history.at_ms
+  if (skipped_ms > now_ms) return undefined
+  const due_ms = firstAfter(cronJob,
+    Math.max(skipped_ms, millisOf(status.lastScheduleTime ?? metadata.creationTimestamp)))
+  if (due_ms > now_ms) return undefined
+  const name = exemptionOf(history, cronJob, due_ms)
+  return {
+    entity: `CronJob ${keyOf(cronJob)}`, since_ms: Math.max(open_ms, due_ms - epoch_ms), within_ms: caughtUp_ms,
+    detail: `it has started no Job for ${timeOf(due_ms)} or a later time`,
+    by: "controller-manager", reads: ["cronjobs", "jobs"], retry: { queue, key: keyOf(cronJob) },
+    exempt: name === undefined ? [] : [{ exemption: { name }, until_ms: Infinity }]
+  }
+}
+
+const monitor = (history: History) => {
+  const open_ms = new Map<string, number>()
+  return {
+    line: (line: Line): number => {
+      const change = committed(line, "cronjobs")
+      if (change === undefined) return 0
+      const { metadata: { generation, uid }, status } = change.object
+      const previous = change.type === "object.updated" ? change.previous : undefined
+      if (change.type === "object.deleted" || !mayStart(change.object)) open_ms.delete(uid)
+      else if (!open_ms.has(uid) || previous?.metadata.generation !== generation) open_ms.set(uid, line.at_ms)
+      return Number(previous !== undefined && previous.status.lastScheduleTime !== status.lastScheduleTime)
+    },
+    open: () => [...open_ms].flatMap(([uid, at_ms]) =>
+      obligationOf(history, history.now.cronjobs.get(uid)!, at_ms) ?? [])
+  }
+}
+
+/** A recording does not show the controller's time zone, which a CronJob without `timeZone` follows. */
+export const dueJobStarted: Property = { isOurs: true, ...needing(["cronjobs", "resourcequotas", "namespaces", "times"],
+  leadsTo("cron-job.due-job-started",
+    "a CronJob eventually starts a Job for a time that is due, unless Forbid, suspend or its deadline forbids it", [],
+    monitor, ["cronjobs."])) }

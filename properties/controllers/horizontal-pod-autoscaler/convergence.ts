@@ -1,0 +1,64 @@
+/**
+ * An autoscaler's target ends with the replicas that its load calls for. A run therefore does not end while a change
+ * waits for a stabilization window or a policy.
+ */
+import { epoch_ms } from "#model/limits.ts"
+import { syncPeriod_ms } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
+import type { HorizontalPodAutoscaler as Autoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
+import { keyOf } from "#model/kinds.ts"
+import { changesByItself } from "#properties/cluster/quiescence.ts"
+import { podsOf, proposalOf, type Target } from "#properties/controllers/horizontal-pod-autoscaler/arithmetic.ts"
+import { withinBounds } from "#properties/controllers/horizontal-pod-autoscaler/decisions.ts"
+import { slow, sync_ms } from "#properties/history/bounds.ts"
+import { type Context, eventually } from "#properties/property.ts"
+
+/** How long a run waits for windows and policies. They may take hours, and `follows-metrics` checks each step. */
+const patience_ms = 900_000 // ASSUMED: three default windows.
+const holdingBack: ReadonlySet<string | undefined> =
+  new Set(["ScaleUpStabilized", "ScaleDownStabilized", "ScaleUpLimit", "ScaleDownLimit"])
+
+const resources = { Deployment: "deployments", ReplicaSet: "replicasets", StatefulSet: "statefulsets" } as const
+const targetOf = ({ metadata, spec: { scaleTargetRef } }: Autoscaler, { now }: Context): Target | undefined => {
+  const [, resource] = Object.entries(resources).find(([kind]) => kind === scaleTargetRef.kind) ?? []
+  return resource === undefined || scaleTargetRef.apiVersion?.startsWith("apps/") !== true ? undefined
+    : now[resource].named(`${metadata.namespace}/${scaleTargetRef.name}`) as Target | undefined
+}
+
+const isShared = (autoscaler: Autoscaler, context: Context): boolean => {
+  const { horizontalpodautoscalers, pods } = context.now
+  const own = podsOf(pods, targetOf(autoscaler, context)!)
+  return horizontalpodautoscalers.by("namespace", autoscaler.metadata.namespace).some((other) => {
+    const target = other.metadata.uid === autoscaler.metadata.uid ? undefined : targetOf(other, context)
+    return target !== undefined && podsOf(pods, target).some((pod) => own.includes(pod))
+  })
+}
+
+export const followsLoad = eventually({
+  id: "horizontal-pod-autoscaler.follows-load",
+  says: "at quiescence a HorizontalPodAutoscaler's target has the replicas that its load calls for",
+  each: "horizontalpodautoscalers", needs: ["pods", "deployments", "replicasets"], isOurs: true,
+  recalls: ["metrics.served", "phase.began"],
+  while: (autoscaler, context) => (targetOf(autoscaler, context)?.spec.replicas ?? 0) > 0,
+  unless: [{ name: "pods-of-several-autoscalers", when: isShared }],
+  check: (autoscaler, context) => {
+    const { at_ms, history, last, now } = context
+    const { spec, status: { conditions = [] } } = autoscaler
+    const target = targetOf(autoscaler, context)!
+    const [current, pods] = [target.spec.replicas, podsOf(now.pods, target)]
+    const served = last("metrics.served", keyOf(autoscaler), "world")
+    const began_ms = last("phase.began", "run", "world")?.at_ms ?? 0
+    if (served === undefined || served.at_ms < Math.max(began_ms, at_ms - slow(syncPeriod_ms) - sync_ms)) {
+      return `has not read the metrics of its ${current} replicas in the last sync period`
+    }
+    if (pods.some((pod) => changesByItself(history.programs, pod, pod))) return { name: "pods-change-by-themselves" }
+    const proposal = proposalOf({ spec, current, pods, samples: served.event.pods, wall_ms: epoch_ms + served.at_ms })
+    if (proposal === undefined) return { name: "no-usable-metric" }
+    const wanted = withinBounds(spec, proposal)
+    if (wanted === current) return true
+    if (spec.behavior?.[wanted > current ? "scaleUp" : "scaleDown"]?.selectPolicy === "Disabled") {
+      return { name: "direction-disabled" }
+    }
+    return at_ms - began_ms > patience_ms && conditions.some(({ reason }) => holdingBack.has(reason))
+      ? { name: "slow-behavior" } : `has ${current} replicas, expected ${wanted} for its load`
+  }
+})
