@@ -13,7 +13,7 @@ import { synRetries_ms } from "#model/limits/hardware.ts"
 interface Context {
   readonly timeout_ms: number
   readonly sent_ms: number
-  /** The "<ip>:<port>" to which the connection was routed. */
+  /** The "<ip>:<port>" that the client addressed, and later the one to which the connection was routed. */
   readonly backend: string
   /** When the connection was routed, and later when it arrived. */
   readonly went_ms: number
@@ -33,6 +33,7 @@ const connection = setup({
   actions: {
     rememberSending: assign({
       timeout_ms: ({ event }) => event.type === "connection.sent" ? event.timeout_ms : 0,
+      backend: ({ event }) => event.type === "connection.sent" ? `${event.to}:${event.port}` : "",
       sent_ms: ({ event }) => event.clock_ms
     }),
     rememberBackend: assign({
@@ -55,6 +56,8 @@ const connection = setup({
       description: "The client sends SYNs until it gets a response. No rule has routed the connection yet.",
       on: {
         "connection.routed": { target: "routed", actions: "rememberBackend" },
+        // A client of a headless Service addresses a pod, and no rule applies.
+        "connection.arrived": { target: "arrived", guard: "isBackend", actions: "rememberArrival" },
         "connection.balanced": { actions: "knockAgain" },
         "connection.dropped": { actions: "knockAgain" },
         "connection.refused": "refused",

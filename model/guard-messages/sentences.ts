@@ -344,7 +344,7 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
     "that controller is already running": ["isFirst"]
   },
   "node-network.connection": {
-    "the connection arrived at a different backend than it was routed to": ["isBackend"],
+    "the connection arrived at a different backend than it was sent or routed to": ["isBackend"],
     "only the backend's machine can refuse a routed connection, unless the SYN was retransmitted":
       ["isByMachine", "isToFirst"],
     "the client timed out before its timeout had passed": ["isOverdue"]

@@ -4,8 +4,8 @@
  *
  * This needs every component in turn: to detect the lost machine, remove its Node and pods, create replacements, add a
  * machine, and schedule and start the pods. Each has its own properties; this one checks that none waits for another.
- * Exemptions: pods that exit or fail by themselves or may be rejected, and machines that exist but are unhealthy, which
- * other properties cover.
+ * Exemptions: pods that exit or fail by themselves, may be rejected or lack a ConfigMap or Secret, and machines that
+ * exist but are unhealthy, which other properties cover.
  */
 import type { Line } from "#model/events.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
@@ -20,6 +20,7 @@ import { mayBeRejected, recovery_ms, Restrictions } from "#properties/controller
 import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
 import { Places } from "#properties/controllers/node-group/pending-pods.ts"
 import type { History, Part } from "#properties/history.ts"
+import { missingReference } from "#properties/kubelet/references.ts"
 import { type Context, leadsTo, type Obligation, type Property } from "#properties/property.ts"
 import { isReady, nodeOf } from "#properties/scheduler/fit.ts"
 import { clockSkew } from "#properties/exemptions.ts"
@@ -51,7 +52,7 @@ const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArra
     if (node === undefined
       || machines.goneSince_ms(nodeName) !== undefined) return `${name} is on ${nodeName}, which no longer exists`
     return pod.status.phase === "Running" || frozen().includes(nodeName) || !isReady(node)
-      || changesByItself(history.programs, pod, pod)
+      || changesByItself(history.programs, pod, pod) || missingReference(now, pod) !== undefined
       ? undefined : `${name} does not run on ${nodeName}`
   }
   return (set: ReplicaSet): string | undefined => {

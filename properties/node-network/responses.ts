@@ -32,8 +32,8 @@ interface Failing {
   readonly since_ms: number
   readonly seq: number
 }
-/** "12" for "12.3": a client sends its requests one at a time. */
-const clientOf = (entity: string): string => entity.slice(0, entity.indexOf("."))
+/** "12" for "12.3", and "shop/web" for "shop/web#3": a client sends its requests one at a time. */
+const clientOf = (entity: string): string => entity.replace(/[.#]\d+$/, "")
 
 /** A recreated Node has another podCIDR, so its pods keep addresses that another node may assign again. */
 const isShared = ({ pods }: History["now"], { metadata: { uid }, status: { podIP } }: Pod): boolean =>

@@ -20,10 +20,10 @@ const annotation = "endpoints.kubernetes.io/last-change-trigger-time"
 /** The last transition of the Ready condition, in RFC 3339 to the second, which sorts as a string. */
 const readyTimeOf = ({ status: { conditions = [] } }: Pod): string =>
   conditions.find(({ type }) => type === "Ready")?.lastTransitionTime ?? ""
-/** By name: the timestamps that a sync observed for the Service's pods. */
+/** By name and by uid: the timestamps that a sync observed for the Service's pods. */
 export type ReadyTimes = ReadonlyMap<string, string>
 export const readyTimesOf = (pods: ReadonlyArray<Pod>): ReadyTimes =>
-  new Map(pods.map((pod) => [pod.metadata.name, readyTimeOf(pod)]))
+  new Map(pods.flatMap((pod) => [pod.metadata.name, pod.metadata.uid].map((key) => [key, readyTimeOf(pod)] as const)))
 
 /** True if no sync can have observed this timestamp: every other state under this name has an earlier one. */
 const isNew = ({ now }: History, pod: Pod): boolean => {
@@ -40,7 +40,8 @@ export const checkTrigger = (
 ): string | undefined => {
   const since = slice.metadata.annotations?.[annotation]
   if (since !== undefined) {
-    const isFresh = pods.some((pod) => readyTimeOf(pod) === since && since > (last?.get(pod.metadata.name) ?? ""))
+    // By uid: a sync without a write may have forgotten the previous pod of this name.
+    const isFresh = pods.some((pod) => readyTimeOf(pod) === since && since > (last?.get(pod.metadata.uid) ?? ""))
     return isFresh || (last === undefined && since === service.metadata.creationTimestamp) ? undefined
       : `has trigger time ${since}, which matches no new change to a pod or the Service`
   }

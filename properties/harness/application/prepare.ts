@@ -2,6 +2,7 @@
 import type { ScriptObject } from "#model/events/steps.ts"
 import { builtInKind, builtInResources, isDefinition, isSimulated, locate, noMatches } from "#model/kinds/catalogue.ts"
 import { selects } from "#model/objects/label-selector.ts"
+import { notSimulated } from "#model/objects/not-simulated.ts"
 import { validateProgramAnnotations } from "#model/objects/programs/settings.ts"
 import { groupBy } from "#properties/group-by.ts"
 import { templateOf } from "#properties/harness/application/objects.ts"
@@ -124,7 +125,8 @@ export const prepare = (manifests: ReadonlyArray<Manifest>, { cluster, later = [
         && `skipped, because the manifests lack their CustomResourceDefinition: ${kindCounts(skipped)}`,
       hasRules && "the CEL rules of CustomResourceDefinitions are not evaluated",
       uncheckedServices.length > 0
-        && `Services whose pods an operator may create are not checked: ${uncheckedServices.join(", ")}`
+        && `Services whose pods an operator may create are not checked: ${uncheckedServices.join(", ")}`,
+      ...notSimulated(kept.filter((one) => !stored.includes(one)))
     ].filter((one) => one !== false)
   }
 }
