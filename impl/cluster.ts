@@ -161,7 +161,8 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
   }
   world.addBalancer("api-server", times(topology.apiServers).map((i) => `api-server/${i}`))
   for (const i of times(topology.schedulers)) {
-    const program = scheduler.program({ hasStorage }, parts.scheduler)
+    const spreadsByDefault = topology.programs !== undefined
+    const program = scheduler.program({ hasStorage, spreadsByDefault }, parts.scheduler)
     world.addProcess({ name: `scheduler/${i}`, machine: `cp-${i}`, program })
   }
   const controllers = [

@@ -39,6 +39,8 @@ export { defaultParts, type Parts } from "#impl/scheduler/parts.ts"
 export interface Config {
   /** Whether pods may use PersistentVolumeClaims. */
   readonly hasStorage?: boolean
+  /** Whether pods without topology spread constraints get the default ones. */
+  readonly spreadsByDefault?: boolean
 }
 
 /** The state and services of a running scheduler. */
@@ -223,7 +225,7 @@ const lead = Effect.fnUntraced(function*(scheduler: Instance, untilReady: Effect
 })
 
 export const program = (
-  { hasStorage = false }: Config = {}, parts?: Partial<Parts>
+  { hasStorage = false, spreadsByDefault = false }: Config = {}, parts?: Partial<Parts>
 ): Effect.Effect<never, never, Process | Network | Journal | Draws> =>
   Effect.gen(function*() {
     const process = yield* Process
@@ -245,6 +247,7 @@ export const program = (
       ready.send(undefined)
     })
     const cache = new SchedulerCache(allParts.cache, { pod: record.pod, node: record.node })
+    cache.spreadsByDefault = spreadsByDefault
     const nominator = new Nominator(
       (uid, node) => record.nomination(uid, { type: "podNomination.began", node }, "nominated"),
       (uid) => record.nomination(uid, { type: "podNomination.ended" }, "none"))

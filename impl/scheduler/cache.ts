@@ -54,6 +54,7 @@ export class SchedulerCache implements Snapshot {
   /** The existing nodes in the order in which they were added, which is the order in which a cycle evaluates them. */
   readonly nodes: Array<NodeInfo> = []
   volumes?: Volumes
+  spreadsByDefault = false
   readonly #parts: CacheParts
   readonly #write: CacheJournal
   readonly #byName = new Map<string, NodeInfo>()

@@ -16,6 +16,8 @@ export interface Snapshot {
   readonly namespaces?: ReadonlyMap<string, Labels>
   /** Claims and volumes. If absent, the volume plugins do nothing. */
   readonly volumes?: Volumes
+  /** Whether pods without topology spread constraints get the default ones. */
+  readonly spreadsByDefault?: boolean
 }
 
 /** Why a filter rejected a node, with Kubernetes' messages. */

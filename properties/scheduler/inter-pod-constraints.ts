@@ -22,6 +22,8 @@ export interface Around {
   readonly placed: ReadonlyArray<Placed>
   /** The pod's claims. Absent if it has none. */
   readonly claims?: Claims
+  /** If the default topology spread constraints apply, the uid of the pod's controller. */
+  readonly spreadSet?: string | undefined
 }
 export const noNeighbours: Around = { nodes: [], placed: [] }
 

@@ -3,8 +3,11 @@
  * inter-pod affinity.
  * Source: plugins/{podtopologyspread,interpodaffinity}/scoring.go, v1.36.
  */
+import { controllerOf } from "#model/controller.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { groupBy } from "#properties/group-by.ts"
+import { selectsNode } from "#properties/scheduler/fit.ts"
 import { type Around, domainOf, termSelects, spreadOf } from "#properties/scheduler/inter-pod-constraints.ts"
 
 const most = 100 // MaxNodeScore
@@ -40,10 +43,27 @@ export const affinityScores = (pod: Pod, nodes: ReadonlyArray<Node>, { placed }:
 
 const hostname = "kubernetes.io/hostname"
 
+/** The controller whose pods the default constraints would spread, if the pod has no constraints of its own. */
+export const spreadSetOf = (pod: Pod): string | undefined => {
+  const { kind = "", uid } = controllerOf(pod) ?? {}
+  const { topologySpreadConstraints = [] } = pod.spec
+  return /^(Replica|Stateful)Set$/.test(kind) && topologySpreadConstraints.length === 0 ? uid : undefined
+}
+const defaultSkews = [[hostname, 3], ["topology.kubernetes.io/zone", 5]] as const
+
+/** The set's pods in each domain. Zones count only the nodes that the pod selects. */
+const setCounts = (pod: Pod, key: string, { placed, spreadSet }: Around): ReadonlyMap<string | undefined, number> => {
+  const members = placed.filter(({ node, pod: other }) => controllerOf(other)?.uid === spreadSet
+    && other.metadata.deletionTimestamp === undefined && (key === hostname || selectsNode(pod, node)))
+  return new Map(Array.from(groupBy(members, ({ node }) => domainOf(node, key)), ([at, { length }]) => [at, length]))
+}
+
 /** A node that lacks a topology key scores 0. Among the others, emptier domains score higher. */
 export const spreadScores = (pod: Pod, nodes: ReadonlyArray<Node>, around: Around): ReadonlyArray<number> => {
-  const soft = (pod.spec.topologySpreadConstraints ?? [])
-    .filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "ScheduleAnyway")
+  const soft = around.spreadSet === undefined
+    ? (pod.spec.topologySpreadConstraints ?? []).filter((one) => one.whenUnsatisfiable === "ScheduleAnyway")
+    : defaultSkews.filter(([key]) => around.nodes.every((node) => domainOf(node, key) !== undefined))
+      .map(([topologyKey, maxSkew]) => ({ topologyKey, maxSkew, whenUnsatisfiable: "ScheduleAnyway" as const }))
   if (soft.length === 0) return nodes.map(() => 0)
   const rated = nodes.filter((node) => soft.every(({ topologyKey }) => domainOf(node, topologyKey) !== undefined))
   const all = soft.map((one) => {
@@ -51,7 +71,8 @@ export const spreadScores = (pod: Pod, nodes: ReadonlyArray<Node>, around: Aroun
     // With the hostname key, a node's own pods count regardless of the node inclusion policies.
     const policies = topologyKey !== hostname ? {}
       : { nodeAffinityPolicy: "Ignore", nodeTaintsPolicy: "Ignore" } as const
-    const counts = spreadOf(pod, soft, { ...one, ...policies }, around)
+    const counts = around.spreadSet === undefined ? spreadOf(pod, soft, { ...one, ...policies }, around)
+      : setCounts(pod, topologyKey, around)
     const size = new Set(rated.map((node) => domainOf(node, topologyKey))).size
     const weight = Math.log((topologyKey === hostname ? rated.length : size) + 2)
     return (node: Node) => (counts.get(domainOf(node, topologyKey)!) ?? 0) * weight + (maxSkew - 1)

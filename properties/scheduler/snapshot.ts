@@ -12,6 +12,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { type Around, hasInterPodConstraints, noNeighbours } from "#properties/scheduler/inter-pod-constraints.ts"
 import { add, allocatableOf, isAllowedOn, lacks, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
 import type { KnownNode } from "#properties/scheduler/plugins.ts"
+import { spreadSetOf } from "#properties/scheduler/preferred-placement.ts"
 
 interface Cached {
   readonly node: string
@@ -151,9 +152,11 @@ export class Snapshots {
    */
   around(actor: string, pod: Pod, revision: number): Around {
     const { affine, nodes, pods } = this.of(actor)
-    if (affine.size === 0 && !hasInterPodConstraints(pod) && !hasClaims(pod)) return noNeighbours
+    const spreadSet = this.#history.programs.areGeneric ? spreadSetOf(pod) : undefined
+    if (affine.size === 0 && !hasInterPodConstraints(pod) && !hasClaims(pod) && !spreadSet) return noNeighbours
     const then = this.#history.at(revision).pods
     return {
+      spreadSet,
       nodes: [...nodes.values()].map(({ node }) => node),
       placed: [...pods].flatMap(([uid, { node: name }]) => {
         const other = then.known(uid)

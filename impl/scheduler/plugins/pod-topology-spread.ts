@@ -3,8 +3,9 @@
  * label.
  *
  * Source: plugins/podtopologyspread, v1.36.
- * Deviates: The default topology spread constraints, for pods that a Service, ReplicaSet or StatefulSet selects, are
- * not applied.
+ * Deviates: The default topology spread constraints apply only if the topology has `programs`. They count the pods of
+ * the same ReplicaSet or StatefulSet by owner instead of by selector, ignore Services, and use zones only if every node
+ * has one.
  */
 import { type ClusterEvent, type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { type Labels, type NodeInfo, type PodInfo, toleratesAll } from "#impl/scheduler/node-info.ts"
@@ -87,24 +88,39 @@ const filter: Plugin["filter"] = ({ pod }, { nodes }) => {
   }
 }
 
-const score: Plugin["score"] = ({ pod }, feasible, { nodes }) => {
-  const constraints = constraintsOf(pod, "ScheduleAnyway")
+/** Source: systemDefaultConstraints in plugin.go. */
+const systemDefaults: ReadonlyArray<Constraint> = [
+  { topologyKey: hostname, maxSkew: 3, whenUnsatisfiable: "ScheduleAnyway" },
+  { topologyKey: "topology.kubernetes.io/zone", maxSkew: 5, whenUnsatisfiable: "ScheduleAnyway" }
+]
+/** The uid of the pod's ReplicaSet or StatefulSet. */
+const setOf = ({ metadata }: Pod): string | undefined => metadata.ownerReferences
+  ?.find(({ controller, kind }) => controller === true && (kind === "ReplicaSet" || kind === "StatefulSet"))?.uid
+const countPodsOfSet = (set: string, { pods }: NodeInfo): number =>
+  [...pods.values()].filter(({ pod }) => pod.metadata.deletionTimestamp === undefined && setOf(pod) === set).length
+
+const score: Plugin["score"] = ({ pod }, feasible, { nodes, spreadsByDefault }) => {
+  const set = spreadsByDefault === true && !pod.spec.topologySpreadConstraints?.length ? setOf(pod) : undefined
+  const constraints = set === undefined ? constraintsOf(pod, "ScheduleAnyway")
+    : systemDefaults.filter((one) => nodes.every(({ labels }) => hasKeys(labels, [one])))
   if (constraints === undefined) return undefined
   const scored = feasible.filter(({ labels }) => hasKeys(labels, constraints))
   const sums = new Map(scored.map((node) => [node, 0]))
   for (const constraint of constraints) {
     const { maxSkew, topologyKey: key } = constraint
     const selector = selectorOf(constraint, pod)
+    const countOn = (node: NodeInfo): number =>
+      set === undefined ? countMatchingPods(selector, pod, node) : countPodsOfSet(set, node)
     const counts = new Map(key === hostname ? [] : scored.map(({ labels }) => [labels[key]!, 0]))
     for (const node of counts.size === 0 ? [] : nodes) {
       const before = hasKeys(node.labels, constraints) ? counts.get(node.labels[key]!) : undefined
       if (before === undefined || !isIncluded(constraint, pod, node)) continue
-      counts.set(node.labels[key]!, before + countMatchingPods(selector, pod, node))
+      counts.set(node.labels[key]!, before + countOn(node))
     }
     // The weight makes many small domains count as much as a few large ones.
     const weight = Math.log((key === hostname ? scored.length : counts.size) + 2)
     for (const node of scored) {
-      const count = key === hostname ? countMatchingPods(selector, pod, node) : counts.get(node.labels[key]!)!
+      const count = key === hostname ? countOn(node) : counts.get(node.labels[key]!)!
       sums.set(node, sums.get(node)! + (count * weight + (maxSkew - 1)))
     }
   }
