@@ -18,6 +18,7 @@ import { bugs as kubelet } from "#properties/harness/strength/bugs/kubelet.ts"
 import { bugs as sets } from "#properties/harness/strength/bugs/sets.ts"
 import { bugs as storage } from "#properties/harness/strength/bugs/storage.ts"
 import { bugs as scheduler } from "#properties/harness/strength/bugs/scheduler.ts"
+import { bugs as timed } from "#properties/harness/strength/bugs/timed.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
 export const bugs: ReadonlyArray<Bug> = [
@@ -31,6 +32,7 @@ export const bugs: ReadonlyArray<Bug> = [
   ...etcd,
   ...garbageCollector,
   ...jobs,
+  ...timed,
   ...kubeProxy,
   ...kubelet,
   ...scheduler,
