@@ -32,8 +32,8 @@ export function* problemsOf(now: Now): Generator<Problem & { readonly id: string
 
 const stepSucceeds = always({
   id: "app.step-succeeds", says: "every step succeeds", each: ["step.rejected", "step.ended"],
-  check: (event, { entity }) => event.type === "step.rejected" ? `${event.subject}: ${event.message}`
-    : event.outcome !== "failed" || `step ${entity}: ${event.message}`
+  check: (event) => event.type === "step.rejected" ? `${event.subject}: ${event.message}`
+    : event.outcome !== "failed" || (event.message ?? "the step failed")
 })
 
 /** The default properties, and those that the script requires. A message begins with the problem's subject. */

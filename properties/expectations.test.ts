@@ -1,5 +1,7 @@
 import { expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
+import { epoch_ms } from "#model/limits.ts"
+import { timeOf } from "#model/objects/time.ts"
 import { compileCel } from "#properties/expectations/cel.ts"
 import { expectationsIn } from "#properties/harness/read/expectations.ts"
 import { parseDocuments } from "#properties/harness/read/files/documents.ts"
@@ -10,7 +12,8 @@ const read = (claim: string, kind = "Pod") => expectationsIn(parseDocuments(
   `expectations:\n- name: a\n  select: { kind: ${kind}, labels: { app: web } }\n  ${claim}`, "e.yaml"))
 const pod = (name: string, status: string, app = "web") => ({ seq: 1, at_ms: 5, event: {
   type: "object.updated", resource: "pods", object: { kind: "Pod",
-    metadata: { name, uid: name, labels: { app } }, status: { conditions: [{ type: "Ready", status }] } }
+    metadata: { name, uid: name, labels: { app }, creationTimestamp: timeOf(epoch_ms) },
+    status: { conditions: [{ type: "Ready", status }] } }
 } }) as unknown as Line
 const monitor = (claim: string) => (read(claim)[0] as Always).make(new History())
 const twoReady = "always: size(objects.filter(p, ready(p))) >= 2"
@@ -25,6 +28,13 @@ it("reports an always that never becomes true", () => {
   expect(holds()).toBe(0)
   line!(pod("a", "True"))
   expect(holds()).toContain("1 selected")
+})
+it.each([[60_000, 0], [600_000, expect.stringContaining("not ready")]])(
+  "gives a new pod time to start when a recording ends after %d ms", (end_ms, result) => {
+  const history = Object.assign(new History(), { end_ms })
+  const { holds, line } = (read("always: ready(object)")[1] as Eventually).make(history)
+  line!(pod("a", "False"))
+  expect(holds()).toEqual(result)
 })
 it("keeps an obligation while an object does not meet eventually", () => {
   const { line, open } = (read("eventually: ready(object)\n  within: 1m30s")[0] as LeadsTo).make(new History())

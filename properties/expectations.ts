@@ -1,34 +1,15 @@
 /** Compiles a user's expectations to properties. See docs/expectations.md. */
 import type { Line } from "#model/events.ts"
+import { duration_ms, type Expectation } from "#model/events/expectation.ts"
 import type { ApiObject } from "#model/kinds.ts"
+import { epoch_ms } from "#model/limits.ts"
+import { createdAt_ms } from "#model/objects/time.ts"
 import { keptResources, kindOf } from "#model/observed.ts"
-import { compileCel, type Expression, isReady } from "#properties/expectations/cel.ts"
-import { duration_ms, type Expectation } from "#properties/expectations/schema.ts"
+import { compileCel, type Expression } from "#properties/expectations/cel.ts"
+import { foundText, isSelected, selectionText } from "#properties/expectations/selection.ts"
 import { isChange } from "#properties/history.ts"
 import { always, eventually, leadsTo, needing, type Property, satisfied } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
-
-const isSelected = ({ kind, labels = {}, name, namespace }: Expectation["select"], object: ApiObject): boolean =>
-  object.kind === kind && (name ?? object.metadata.name) === object.metadata.name &&
-  (namespace ?? object.metadata.namespace) === object.metadata.namespace &&
-  Object.entries(labels).every(([key, value]) => object.metadata.labels?.[key] === value)
-
-const selectionText = ({ kind, labels = {}, name, namespace }: Expectation["select"]): string => [kind, name,
-  Object.entries(labels).map((pair) => pair.join("=")).join(","), namespace && `in ${namespace}`]
-  .filter(Boolean).join(" ")
-
-const readiness = (object: ApiObject): string =>
-  object.metadata.deletionTimestamp !== undefined ? "terminating" : isReady(object as object) ? "ready" : "not ready"
-
-/** The values of the fields that the expression reads. */
-const valuesOf = (source: string, object: ApiObject): ReadonlyArray<string> => [
-  ...source.includes("ready(") ? [readiness(object)] : [],
-  ...new Set([...source.matchAll(/\b\w+\.\??((?:metadata|spec|status|data)(?:\.\??\w+\b(?!\())*)/g)].map(([, read]) => {
-    const path = read!.replaceAll("?", "")
-    const value = path.split(".").reduce<unknown>((inner, key) => (inner as Record<string, unknown>)?.[key], object)
-    return `${path} is ${JSON.stringify(value)?.slice(0, 120) ?? "absent"}`
-  }))
-]
 
 /** The state of the expression for one object, or for the set. */
 interface Case {
@@ -37,8 +18,15 @@ interface Case {
   readonly wasEverTrue: boolean
   /** The event since which `isTrue` is unchanged. */
   readonly since: Line
+  readonly objects: ReadonlyArray<ApiObject>
   readonly found: () => string
 }
+
+/** A recording may end while an object of this age is still starting. */
+const starting_ms = 5 * 60_000 // ASSUMED: an image pull and a slow start.
+
+const isStartingAt = (end_ms: number, { objects }: Case): boolean =>
+  objects.some(({ metadata }) => epoch_ms + end_ms - createdAt_ms(metadata) < starting_ms)
 
 /** Follows the selected objects through one run. */
 class Cases {
@@ -60,8 +48,7 @@ class Cases {
     else if (!isOverSet) return void this.all.delete(uid)
     const [key, entity] = isOverSet ? ["", selectionText(select)] : [uid, nameOf(object)]
     const objects = isOverSet ? [...this.#objects.values()] : [object]
-    const found = (): string => !isOverSet ? valuesOf(source, object).join(", ") : `${objects.length} selected` +
-      objects.slice(0, 10).map((one) => `; ${[one.metadata.name, ...valuesOf(source, one)].join(", ")}`).join("")
+    const found = (): string => foundText(source, objects, isOverSet)
     let isTrue: boolean
     try {
       isTrue = test(isOverSet ? objects : object)
@@ -71,7 +58,7 @@ class Cases {
     }
     const before = this.all.get(key)
     const since = before?.isTrue === isTrue ? before.since : line
-    const now = { entity, isTrue, wasEverTrue: isTrue || before?.wasEverTrue === true, since, found }
+    const now = { entity, isTrue, wasEverTrue: isTrue || before?.wasEverTrue === true, since, objects, found }
     this.all.set(key, now)
     return now
   }
@@ -94,12 +81,15 @@ export const propertiesOf = (expectation: Expectation, where = expectation.name)
   const [id, claim] = [`expect.${name}`, source.replace(/\s*\n\s*/g, " ")]
   const says = (when: string): string => `${selectionText(select)}: ${when} ${claim}`
   const detail = ({ found }: Case): string => `does not meet ${claim} (${where})${found() === "" ? "" : `: ${found()}`}`
-  const atEnd = (id: string, when: string, isMet: (one: Case) => boolean): Property =>
-    eventually(id, says(when), [], () => {
+  const atEnd = (id: string, when: string, isMet: (one: Case) => boolean, isExempt?: typeof isStartingAt): Property =>
+    eventually(id, says(when), [], (history) => {
       const cases = new Cases(compiled)
       return { line: (line) => void cases.onEvent(line), holds: () => {
-        const unmet = [...cases.all.values()].find((one) => !isMet(one))
-        return unmet === undefined ? cases.all.size : `${unmet.entity} ${detail(unmet)}`
+        const { end_ms } = history
+        const all = [...cases.all.values()]
+          .filter((one) => isMet(one) || end_ms === undefined || isExempt?.(end_ms, one) !== true)
+        const unmet = all.find((one) => !isMet(one))
+        return unmet === undefined ? all.length : `${unmet.entity} ${detail(unmet)}`
       } }
     }, hears)
   const invariant = (): Property => always(id, says("always"), [], () => {
@@ -120,6 +110,7 @@ export const propertiesOf = (expectation: Expectation, where = expectation.name)
   }, hears)
   const properties = expectation.always === undefined
     ? [within === undefined ? atEnd(id, "eventually", ({ isTrue }) => isTrue) : bounded(within)]
-    : [invariant(), ...from === "start" ? [] : [atEnd(`${id}.reached`, "at some time", (one) => one.wasEverTrue)]]
+    : [invariant(), ...from === "start" ? []
+      : [atEnd(`${id}.reached`, "at some time", (one) => one.wasEverTrue, isStartingAt)]]
   return properties.map((property) => needing(resource === undefined ? [] : [resource], property))
 }

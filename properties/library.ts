@@ -2,6 +2,8 @@
 import { properties as all } from "#properties/all.ts"
 import type { Given, Judged } from "#properties/harness/check/external.ts"
 import type { Conclusion } from "#properties/harness/check/external/conclusion.ts"
+import type { ScenarioOptions, ScenarioResult } from "#properties/harness/cli/scenario-test.ts"
+import type { ScenarioObject } from "#properties/harness/scenario/schema.ts"
 import type { Property } from "#properties/property.ts"
 import { releasedName } from "#properties/released-names.ts"
 
@@ -37,3 +39,13 @@ export const judge = async (
   const judged = await judgeFiles([files].flat(), options)
   return { ...conclusionOf(judged), ...judged }
 }
+
+export type { ScenarioObject, ScenarioOptions, ScenarioResult }
+
+/**
+ * Plays a scenario as `plimsoll run` does. Rejects with the report of a violation, or if the scenario is invalid. Paths
+ * in an object are relative to the current directory.
+ */
+export const scenario = async (
+  given: string | URL | ScenarioObject, options: ScenarioOptions = {}
+): Promise<ScenarioResult> => (await import("#properties/harness/cli/scenario-test.ts")).testScenario(given, options)

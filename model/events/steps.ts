@@ -3,6 +3,7 @@
  * its steps in order. Each step returns before the next one begins, except where its comment says otherwise.
  */
 import { Schema } from "effect"
+import { PlacedExpectation, Selection } from "#model/events/expectation.ts"
 import { Fault } from "#model/events/faults.ts"
 import { json } from "#model/events/json.ts"
 
@@ -26,6 +27,8 @@ const target = { target: Target }
 const node = { node: Schema.String }
 /** The next step begins at once. Without `for_ms` the fault lasts until a `heal` step or the end of the script. */
 const lasting = { for_ms: optional(Schema.Number) }
+/** With `blocks`, the next step waits for this one, which fails after `timeout_ms` or the script's deadline. */
+const blocking = { blocks: optional(Schema.Boolean), timeout_ms: optional(Schema.Number) }
 
 const operatorSteps = [
   /** `kubectl apply`. Without `objects`, it applies the script's own objects again. */
@@ -50,10 +53,10 @@ const operatorSteps = [
    * `kubectl drain`, after any earlier drain has finished. The next step begins at once; a `settle` step waits for it.
    * The node is uncordoned afterwards, unless `keepCordoned` is set.
    */
-  Schema.Struct({ type: Schema.tag("drain"), ...node, keepCordoned: optional(Schema.Boolean) }),
+  Schema.Struct({ type: Schema.tag("drain"), ...node, keepCordoned: optional(Schema.Boolean), ...blocking }),
   Schema.Struct({ type: Schema.tag("uncordon"), ...node }),
   /** Drains, reboots and uncordons one node after the other. The next step begins at once. */
-  Schema.Struct({ type: Schema.tag("upgrade"), nodes: Schema.Array(Schema.String) })
+  Schema.Struct({ type: Schema.tag("upgrade"), nodes: Schema.Array(Schema.String), ...blocking })
 ] as const
 
 const faultSteps = [
@@ -78,7 +81,12 @@ const waitingSteps = [
    * Waits for the steps that still go on, and until the application has no problem on the nodes that work. It gives up
    * after the script's deadline with the outcome "unsettled", which is no failure.
    */
-  Schema.Struct({ type: Schema.tag("settle") })
+  Schema.Struct({ type: Schema.tag("settle") }),
+  /** Waits for a CEL expression (`until`), or as `kubectl wait --for` does. It fails after `timeout_ms`. */
+  Schema.Struct({ type: Schema.tag("wait"), select: Selection, until: optional(Schema.String),
+    for: optional(Schema.String), timeout_ms: Schema.Number }),
+  /** Fails unless the CEL expression is true now. */
+  Schema.Struct({ type: Schema.tag("expect"), select: Selection, that: Schema.String })
 ] as const
 
 export const Step = Schema.Union([...operatorSteps, ...faultSteps, ...waitingSteps])
@@ -97,6 +105,7 @@ export const Script = Schema.Struct({
   /** How long the application may take to settle. */
   deadline_ms: Schema.Number,
   requires: optional(Schema.Array(Schema.Literals(requirementNames))),
+  expectations: optional(Schema.Array(PlacedExpectation)),
   /** Services, as "<namespace>/<name>", whose pods only an operator would create. They are not checked. */
   uncheckedServices: optional(Schema.Array(Schema.String)),
   /** Kubernetes' own properties and the charts are checked too. */

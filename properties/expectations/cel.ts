@@ -1,7 +1,11 @@
 /** Compiles the CEL expression of an expectation, which reads either `object` or `objects`. */
-import { Environment } from "@marcbachmann/cel-js"
-import { RE2JS } from "re2js"
+import { createRequire } from "node:module"
+import type * as Cel from "@marcbachmann/cel-js"
+import type * as Re2 from "re2js"
 import { quantity } from "#model/objects/quantity.ts"
+
+/** Every run imports this file, and few compile an expression, so the libraries are loaded on first use. */
+const load = createRequire(import.meta.url)
 
 interface WithStatus {
   readonly metadata?: { readonly deletionTimestamp?: unknown }
@@ -14,13 +18,14 @@ const hasCondition = ({ status }: WithStatus, type: string): boolean =>
 export const isReady = (object: WithStatus): boolean => object.metadata?.deletionTimestamp === undefined &&
   (hasCondition(object, "Ready") || hasCondition(object, "Available"))
 
-const environment = (variable: string, type: string): Environment =>
-  new Environment({ enableOptionalTypes: true }).registerVariable(variable, type)
+const environment = (variable: string, type: string): Cel.Environment =>
+  new (load("@marcbachmann/cel-js") as typeof Cel).Environment({ enableOptionalTypes: true })
+    .registerVariable(variable, type)
     .registerFunction("ready(map): bool", isReady)
     .registerFunction("condition(map, string): bool", hasCondition)
     .registerFunction("quantity(dyn): double", (text: unknown) => quantity(String(text)))
     .registerFunction("string.re2Matches(string): bool", (text: string, pattern: string) =>
-      RE2JS.compile(pattern).matcher(text).find())
+      (load("re2js") as typeof Re2).RE2JS.compile(pattern).matcher(text).find())
 
 const converted = new WeakMap<object, unknown>()
 /** CEL's integers are bigints. */

@@ -3,16 +3,19 @@ import { ownCharts as charts } from "#model/cluster.ts"
 import { requirementNames, type Script } from "#model/events/steps.ts"
 import { properties as clusterProperties } from "#properties/all.ts"
 import { applicationProperties } from "#properties/application.ts"
+import { propertiesOf } from "#properties/expectations.ts"
 import { Conformance } from "#properties/harness/check/conformance.ts"
 import { type Choice, select } from "#properties/harness/check/selection.ts"
 import type { Options } from "#properties/harness/run.ts"
 
 /** Throws BadInput for an unknown id in `choice`. */
 export const scriptChecks = (
-  script: Pick<Script, "requires" | "uncheckedServices" | "checksCluster">, choice: Choice = {}
+  script: Pick<Script, "requires" | "expectations" | "uncheckedServices" | "checksCluster">,
+  choice: Choice = {}
 ): Options => {
-  const { checksCluster = false } = script
-  const builtIn = [...applicationProperties(script), ...checksCluster ? clusterProperties : []]
+  const { checksCluster = false, expectations = [] } = script
+  const builtIn = [...applicationProperties(script), ...checksCluster ? clusterProperties : [],
+    ...expectations.flatMap(({ expectation, where }) => propertiesOf(expectation, where))]
   const others =
     requirementNames.filter((name) => script.requires?.includes(name) !== true).map((name) => `app.${name}`)
   const { all, ids } = select(builtIn, choice, others)

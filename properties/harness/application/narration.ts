@@ -1,5 +1,7 @@
 /** Tells steps in the user's terms: as kubectl commands and as faults. */
 import type { Step, Target } from "#model/events/steps.ts"
+import { selectionText } from "#properties/expectations/selection.ts"
+import { claimText } from "#properties/expectations/step-conditions.ts"
 
 /** "5 s", "1 min 30 s". */
 export const timeText = (ms: number): string => {
@@ -50,5 +52,7 @@ export const stepText = (step: Step, files: string): string => {
     case "heal": return "all faults end"
     case "advance": return `wait ${timeText(step.by_ms)}`
     case "settle": return "wait until the application settles"
+    case "wait": return `wait up to ${timeText(step.timeout_ms)} for ${selectionText(step.select)}: ${claimText(step)}`
+    case "expect": return `expect of ${selectionText(step.select)}: ${claimText(step)}`
   }
 }

@@ -49,7 +49,7 @@ export const placed = (object: ManifestObject, isNamespaced: boolean, fallback =
     : metadata } as ManifestObject)
 }
 
-const checkAnnotations = ({ file, lineOf, object }: Manifest): void => {
+export const checkAnnotations = ({ file, lineOf, object }: Manifest): void => {
   const found = templateOf(object)
   if (found === undefined || !Array.isArray(found.template.spec?.containers)) return
   const [problem] = validateProgramAnnotations(found.template)

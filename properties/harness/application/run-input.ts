@@ -6,6 +6,7 @@ import { autoscalerOf, numberAt, templateOf } from "#properties/harness/applicat
 import type { Application } from "#properties/harness/application/prepare.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
+import { durationOf } from "#properties/harness/run/script/faults.ts"
 
 const minute_ms = 60_000
 /** Longer than the eviction from a lost node (6 min) and a forced detach (6 min) or an image's backoff (5 min). */
@@ -43,13 +44,14 @@ const deadlineOf = ({ objects, topology }: Application, steps: ReadonlyArray<Ste
 
 export const runInputFor = (
   application: Application, steps: ReadonlyArray<Step>, seed: number,
-  checks: Pick<Script, "requires" | "checksCluster"> = {}
+  checks: Pick<Script, "requires" | "expectations" | "checksCluster"> = {}
 ): RunInput => {
   const { objects, topology, uncheckedServices } = application
   const deadline_ms = deadlineOf(application, steps)
   // The safety phase ends with the script; this is only a bound.
   const safety_ms = steps.reduce((sum, step) => sum + deadline_ms
-    + ("by_ms" in step ? step.by_ms : "for_ms" in step ? step.for_ms ?? 0 : 0), 2 * deadline_ms)
+    + ("by_ms" in step ? step.by_ms : "timeout_ms" in step ? step.timeout_ms ?? 0 : durationOf(step) ?? 0),
+  2 * deadline_ms)
   return { seed, topology, swarm: [], operations: [], faults: [], choices: [], safety_ms, core_ms: 0,
     healed_ms: deadline_ms, script: { objects, steps, deadline_ms, uncheckedServices, ...checks } }
 }

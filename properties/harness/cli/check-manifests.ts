@@ -19,6 +19,7 @@ import { count, duration, plural, row, verdictLine } from "#properties/harness/c
 import { blameUser, loadChoice } from "#properties/harness/cli/user-properties.ts"
 import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
 import { readManifests } from "#properties/harness/read/manifests.ts"
+import { type Origin, scenarioText } from "#properties/harness/scenario/write.ts"
 import type { Property } from "#properties/property.ts"
 
 const defaultRuns = 20
@@ -68,10 +69,13 @@ const summaryText = (summary: Summary, { application, notes, notSimulated }: Pre
   ].join("\n")
 }
 
+const scenarioFile = ({ trace }: Finding): string => trace.replace(/\.ndjson$/, ".scenario.yaml")
+
 const findingJson = (finding: Finding, prepared: Prepared, files: string): object => {
   const { broken: { at_ms, id, kind, message, says }, field, isMinimal, seed, steps, subject, trace } = finding
   return { id, kind, says, message, at_ms, subject, field, source: sourceOf(prepared, subject, field), seed, steps,
-    commands: stepLines(finding, files), isMinimal, trace, problems: finding.outcome.problems }
+    commands: stepLines(finding, files), isMinimal, trace, scenario: scenarioFile(finding),
+    problems: finding.outcome.problems }
 }
 
 const junitOf = (summary: Summary, texts: ReadonlyArray<string>): string => {
@@ -89,7 +93,7 @@ const junitOf = (summary: Summary, texts: ReadonlyArray<string>): string => {
 const report = (summary: Summary, prepared: Prepared, given: CheckFlags): void => {
   const files = given.filename.map((file) => `-f ${file}`).join(" ")
   const { findings, outcomes, properties, resilience, ...rest } = summary
-  const texts = findings.map((finding) => findingText(finding, prepared, files))
+  const texts = findings.map((finding) => findingText(finding, prepared, files, ["Scenario", scenarioFile(finding)]))
   if (given.junit !== undefined) writeText(given.junit, junitOf(summary, texts))
   console.log(given.json
     ? JSON.stringify({ ...rest, runs: outcomes.length, properties: properties.map(({ id }) => id), resilience,
@@ -99,12 +103,13 @@ const report = (summary: Summary, prepared: Prepared, given: CheckFlags): void =
       .join("\n\n"))
 }
 
-const read = async ({ cluster, filename, namespace }: CheckFlags): Promise<Prepared> => {
+const read = async (flags: CheckFlags): Promise<Prepared & Origin> => {
+  const { filename, namespace } = flags
   const notes: Array<string> = []
   const manifests = await readManifests(filename, (note) => notes.push(note))
-  const prepared =
-    prepare(manifests, { namespace, cluster: cluster === undefined ? undefined : readClusterDescription(cluster) })
-  return { ...prepared, notes: [...notes, ...prepared.notes] }
+  const cluster = flags.cluster === undefined ? undefined : readClusterDescription(flags.cluster)
+  const prepared = prepare(manifests, { namespace, cluster })
+  return { ...prepared, flags, manifests, cluster, notes: [...notes, ...prepared.notes] }
 }
 
 /** Resolves to the exit code. */
@@ -135,6 +140,7 @@ export const checkManifests = async (given: CheckFlags, seed: number, signal: Ab
   const { findings, outcomes } = result
   refuseInvalid(outcomes[0]!, prepared)
   blameUser(findings.map(({ broken }) => broken), choice)
+  for (const one of findings) writeText(scenarioFile(one), scenarioText(scenarioFile(one), one, prepared))
   const cases = new Cases()
   for (const outcome of outcomes) cases.add(outcome.cases)
   const counts = cases.counts()

@@ -12,6 +12,7 @@ import { modelCheck } from "#properties/harness/cli/model-check.ts"
 import { rates } from "#properties/harness/cli/rates.ts"
 import { record } from "#properties/harness/cli/record.ts"
 import { replay } from "#properties/harness/cli/replay.ts"
+import { run } from "#properties/harness/cli/run.ts"
 import { show } from "#properties/harness/cli/show.ts"
 import { teeth } from "#properties/harness/cli/teeth-command.ts"
 
@@ -19,7 +20,7 @@ export const plimsoll = Command.make("plimsoll").pipe(
   Command.withDescription(
     "An executable specification of a Kubernetes cluster, and a harness that checks implementations against it."),
   Command.withSubcommands([
-    check, replay, show, modelCheck, record, judge, merge, digest,
+    check, run, replay, show, modelCheck, record, judge, merge, digest,
     { group: "For contributors", commands: [bugs, aim, teeth, draw, rates] }
   ]),
   Command.withExamples([

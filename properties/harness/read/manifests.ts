@@ -48,6 +48,10 @@ export const objectsIn = (at: Located): ReadonlyArray<Manifest> => {
     throw badInputAt(at, [], `expected a Kubernetes object, found ${found}`)
   }
   const { kind, apiVersion, items, metadata } = value
+  if (kind === undefined && Array.isArray(value["steps"]) && "manifests" in value) {
+    throw badInputAt(at, [], `this is a scenario, not a manifest; use plimsoll run ${file}, and name it `
+      + "*.scenario.yaml so that it is skipped in a directory")
+  }
   requireString(at, "the object", "kind")
   if (String(kind).endsWith("List") && (Array.isArray(items) || items === null || kind === "List")) {
     if (!Array.isArray(items ?? [])) throw badInputAt(at, ["items"], "items must be a list")
@@ -95,6 +99,8 @@ export const readManifestsSync = (
   }
   const notes: Array<string> = []
   const read = ({ path, isInDirectory }: FoundFile): ReadonlyArray<Manifest> => {
+    // `check -f` writes these, by default below the current directory.
+    if (isInDirectory && /\.scenario\.ya?ml$/.test(path)) return []
     if (!/^kustomization\.ya?ml$/.test(basename(path))) {
       return parseDocuments(readText(path), nameOf(path)).flatMap(objectsIn)
     }

@@ -6,15 +6,17 @@ import * as kubeProxy from "#impl/kube-proxy.ts"
 import { Process } from "#impl/ports.ts"
 import type { World } from "#impl/sim/world.ts"
 import type { EventOf, Line } from "#model/events.ts"
-import type { Script, Step } from "#model/events/steps.ts"
+import type { Script, Step, StepOf } from "#model/events/steps.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { problemsOf } from "#properties/application.ts"
+import { unfinishedDrains } from "#properties/application/problems.ts"
 import { ApplicationState } from "#properties/application/state.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { Applier, subjectOf } from "#properties/harness/run/script/apply.ts"
 import { Changes, deletePod, patch, remove, restart, trigger } from "#properties/harness/run/script/changes.ts"
 import { Clients } from "#properties/harness/run/script/clients.ts"
-import { type FaultBody, faultsOf } from "#properties/harness/run/script/faults.ts"
+import { Conditions } from "#properties/harness/run/script/conditions.ts"
+import { durationOf, type FaultBody, faultsOf } from "#properties/harness/run/script/faults.ts"
 import { cordon, drain, upgrade } from "#properties/harness/run/script/maintenance.ts"
 import { type Action, type Stage, until } from "#properties/harness/run/script/stage.ts"
 
@@ -23,6 +25,7 @@ type Ending = Omit<Extract<EventOf<"step">, { readonly type: "step.ended" }>, "t
 type Result = Ending | { readonly rest: Action } | void
 
 const failed = (message: string): Ending => ({ outcome: "failed", message })
+const failedIf = (message: string | undefined): Result => message === undefined ? undefined : failed(message)
 /** The control plane needs this long to notice a lost node, so the application cannot have settled before. */
 const notice_ms = 60_000
 const settlePoll_ms = 5_000
@@ -37,6 +40,7 @@ export class ScriptPlayer {
   readonly #clients: Clients
   readonly #applier = new Applier()
   readonly #changes = new Changes()
+  readonly #conditions: Conditions
   #faults = 0
   /** When the last fault or change with a duration ends. */
   #busyUntil_ms = 0
@@ -47,6 +51,7 @@ export class ScriptPlayer {
   constructor(world: World, topology: Topology, script: Script, machine: string) {
     this.#stage = { world, topology, script, state: new ApplicationState() }
     this.#clients = new Clients(this.#stage, machine)
+    this.#conditions = new Conditions(script.steps)
     world.addProcess({ name: `kube-proxy/${machine}`, machine, program: kubeProxy.program() })
     world.addProcess({ name: "user/script", machine, program: Effect.provide(this.#play(), layer("kubectl")) })
   }
@@ -55,6 +60,7 @@ export class ScriptPlayer {
   onEvent(line: Line): void {
     this.#stage.state.onEvent(line)
     this.#clients.onEvent(line)
+    this.#conditions.onEvent(line)
   }
 
   #play(): Effect.Effect<never, never, Client | Process> {
@@ -90,7 +96,8 @@ export class ScriptPlayer {
       const process = yield* Process
       wrote({ type: "step.began", step })
       const result = yield* ended(number === 0 ? this.#deploy(stage) : this.#perform(step, number, stage))
-      if ("for_ms" in step) this.#busyUntil_ms = Math.max(this.#busyUntil_ms, stage.world.now_ms + (step.for_ms ?? 0))
+      const for_ms = durationOf(step)
+      if (for_ms !== undefined) this.#busyUntil_ms = Math.max(this.#busyUntil_ms, stage.world.now_ms + for_ms)
       if (result === undefined || "outcome" in result) end(result)
       else process.fork(Effect.provideContext(Effect.map(ended(result.rest), end), yield* Effect.context<Client>()))
       this.#clients.start(process)
@@ -121,14 +128,16 @@ export class ScriptPlayer {
         const { target: { resource: _resource, ...target }, type: _type, ...load } = step
         return Effect.sync(() => world.metrics?.setLoad({ ...load, ...target }))
       }
-      case "drain": return this.#inTurn(Effect.andThen(drain(step.node, stage),
+      case "drain": return this.#inTurn(step, Effect.andThen(drain(step.node, stage),
         step.keepCordoned === true ? Effect.void : cordon(step.node, false)))
       case "uncordon": return cordon(step.node, false)
-      case "upgrade": return this.#inTurn(Effect.forEach(step.nodes, (machine) =>
+      case "upgrade": return this.#inTurn(step, Effect.forEach(step.nodes, (machine) =>
         upgrade(machine, stage, () => this.#inject({ type: "machine.reboot", machine })), { discard: true }))
       case "heal": return Effect.sync(() => world.heal())
       case "advance": return Effect.sleep(step.by_ms)
       case "settle": return this.#settle()
+      case "wait": return Effect.map(this.#conditions.wait(step), failedIf)
+      case "expect": return Effect.sync(() => failedIf(this.#conditions.expect(step)))
       default: return Effect.sync(() => faultsOf(step, stage).forEach((fault) => this.#inject(fault)))
     }
   }
@@ -140,11 +149,17 @@ export class ScriptPlayer {
     world.at(world.now_ms, () => world.inject({ ...fault, ...timing }))
   }
 
-  #inTurn(action: Action): Action<Result> {
+  #inTurn({ blocks, timeout_ms, type }: StepOf<"drain" | "upgrade">, action: Action): Action<Result> {
     const turns = this.#maintenances
     const turn = turns.begun++
-    return Effect.succeed({ rest: Effect.ensuring(Effect.andThen(until(() => turns.ended === turn), action),
-      Effect.sync(() => turns.ended++)) })
+    const rest = Effect.ensuring(Effect.andThen(until(() => turns.ended === turn), action),
+      Effect.sync(() => turns.ended++))
+    if (blocks !== true) return Effect.succeed({ rest })
+    const { script, state, world } = this.#stage
+    return Effect.timeoutOrElse(rest, { duration: timeout_ms ?? script.deadline_ms, orElse: () => Effect.sync(() => {
+      const problem = unfinishedDrains({ state, at_ms: world.now_ms, uncheckedServices: [] }).find(Boolean)
+      return failed(problem === undefined ? `the ${type} has not finished` : `${problem.subject}: ${problem.message}`)
+    }) })
   }
 
   #settle(): Action<Ending> {

@@ -39,7 +39,8 @@ const doubtsOf = ({ inputs, undecided, verdicts }: Judged): ReadonlyArray<string
       `${plural(checked + hidden, "relevant record")}`] : [],
     ...undecided.length > 0 ? [`${plural(undecided.length, "check")} could not be completed`] : []
   ]
-  const isExercised = verdicts.some(({ times, verdict }) => times > 0 || verdict === "allowed")
+  const isExercised =
+    verdicts.some(({ times, verdict }) => times > 0 || verdict === "allowed" || verdict === "broken")
   return doubts.length > 0 || isExercised ? doubts : ["the input has nothing that a property or chart applies to"]
 }
 

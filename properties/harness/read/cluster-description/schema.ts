@@ -9,7 +9,7 @@ const valid = (expected: string, complain: (text: string) => ReadonlyArray<strin
   Schema.makeFilter<string>((text) => complain(text).length === 0, { expected })
 const count = (minimum: number, maximum: number) => Schema.Int.check(Schema.isBetween({ minimum, maximum }))
 
-const Quantity = Schema.Union([Schema.String, Schema.Finite]).check(Schema.makeFilter(
+export const Quantity = Schema.Union([Schema.String, Schema.Finite]).check(Schema.makeFilter(
   (value) => canonical(String(value)) !== undefined && quantity(String(value)) >= 0,
   { expected: "a quantity such as 4, 500m or 16Gi" }))
 const Name = Schema.String.check(valid("a DNS name", dnsSubdomain))

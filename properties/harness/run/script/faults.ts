@@ -1,6 +1,6 @@
 /** The simulator's faults for each fault step. */
 import type { Fault } from "#model/events/faults.ts"
-import type { StepOf } from "#model/events/steps.ts"
+import type { Step, StepOf } from "#model/events/steps.ts"
 import { controlPlane } from "#properties/harness/generators/run-input.ts"
 import type { Stage } from "#properties/harness/run/script/stage.ts"
 
@@ -8,6 +8,10 @@ type Untimed<F> = F extends unknown ? Omit<F, "id" | "at_ms"> : never
 export type FaultBody = Untimed<Fault>
 export type FaultStep =
   StepOf<"loseNode" | "loseZone" | "partition" | "killContainers" | "loseControlPlane" | "loseRegistry" | "inject">
+
+/** How long the step's fault or change lasts, if it ends by itself. */
+export const durationOf = (step: Step): number | undefined => "for_ms" in step ? step.for_ms
+  : step.type === "inject" && "duration_ms" in step.fault ? step.fault.duration_ms : undefined
 
 export const faultsOf = (step: FaultStep, { topology, world }: Stage): ReadonlyArray<FaultBody> => {
   const lasts = "for_ms" in step && step.for_ms !== undefined ? { duration_ms: step.for_ms } : {}

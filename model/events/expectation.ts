@@ -4,19 +4,22 @@ import { Schema } from "effect"
 const units_ms: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
 
 export const Duration = Schema.String.check(
-  Schema.isPattern(/^(?:\d+(?:\.\d+)?(?:ms|s|m|h))+$/, { expected: "a duration such as 30s or 1m30s" }))
+  Schema.isPattern(/^(?:\d+(?:\.\d+)?(?:ms|s|m|h))+$/u, { expected: "a duration such as 30s or 1m30s" }))
 
 export const duration_ms = (duration: string): number => Math.round([...duration.matchAll(/([\d.]+)(ms|s|m|h)/g)]
   .reduce((sum, [, amount, unit]) => sum + Number(amount) * units_ms[unit!]!, 0))
 
+export const Selection = Schema.Struct({
+  kind: Schema.String,
+  namespace: Schema.optionalKey(Schema.String),
+  name: Schema.optionalKey(Schema.String),
+  labels: Schema.optionalKey(Schema.Record(Schema.String, Schema.String))
+})
+export type Selection = typeof Selection.Type
+
 export const Expectation = Schema.Struct({
-  name: Schema.String.check(Schema.isPattern(/^\w[\w-]*$/, { expected: "a name of letters, digits and dashes" })),
-  select: Schema.Struct({
-    kind: Schema.String,
-    namespace: Schema.optionalKey(Schema.String),
-    name: Schema.optionalKey(Schema.String),
-    labels: Schema.optionalKey(Schema.Record(Schema.String, Schema.String))
-  }),
+  name: Schema.String.check(Schema.isPattern(/^\w[\w-]*$/u, { expected: "a name of letters, digits and dashes" })),
+  select: Selection,
   always: Schema.optionalKey(Schema.String),
   from: Schema.optionalKey(Schema.Literals(["first-true", "start"])),
   eventually: Schema.optionalKey(Schema.String),
@@ -25,3 +28,7 @@ export const Expectation = Schema.Struct({
   always === undefined ? eventually !== undefined && from === undefined : (eventually ?? within) === undefined,
 { expected: 'either "always", with an optional "from", or "eventually", with an optional "within"' }))
 export type Expectation = typeof Expectation.Type
+
+/** `where` is the place of its expression, as "FILE:LINE". */
+export const PlacedExpectation = Schema.Struct({ expectation: Expectation, where: Schema.String })
+export type PlacedExpectation = typeof PlacedExpectation.Type

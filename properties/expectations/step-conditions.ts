@@ -1,0 +1,78 @@
+/** The conditions of the steps `wait` and `expect`: CEL expressions, and those of `kubectl wait --for`. */
+import type { StepOf } from "#model/events/steps.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { compileCel } from "#properties/expectations/cel.ts"
+import { foundText, selectionText } from "#properties/expectations/selection.ts"
+import { nameOf } from "#properties/property/declaration.ts"
+
+type Claim = StepOf<"wait" | "expect">
+/** Returns undefined if the selected objects meet the condition. Otherwise it names one, with the values found. */
+export type Test = (objects: ReadonlyArray<ApiObject>) => string | undefined
+
+export const claimText = (step: Claim): string =>
+  (step.type === "expect" ? step.that : step.until ?? step.for ?? "").trim().replace(/\s*\n\s*/g, " ")
+
+const count = (field: string): string => `object.status.?${field}.orValue(0)`
+const isObserved = `${count("observedGeneration")} >= object.metadata.generation`
+/** Source: kubectl pkg/polymorphichelpers/rollout_status.go, v1.36. Deviates: The progress deadline is ignored. */
+const rolledOut = new Map([
+  ["Deployment", `${isObserved} && ${count("updatedReplicas")} >= object.spec.replicas
+    && ${count("replicas")} <= ${count("updatedReplicas")}
+    && ${count("availableReplicas")} >= ${count("updatedReplicas")}`],
+  ["StatefulSet", `${isObserved} && ${count("readyReplicas")} >= object.spec.replicas && ${count("updatedReplicas")}
+    >= object.spec.replicas - object.spec.updateStrategy.?rollingUpdate.?partition.orValue(0)`],
+  ["DaemonSet", `${isObserved} && ${count("updatedNumberScheduled")} >= ${count("desiredNumberScheduled")}
+    && ${count("numberAvailable")} >= ${count("desiredNumberScheduled")}`]
+])
+
+const unmet = (subject: string, step: Claim, found: string): string =>
+  `${subject} does not meet ${claimText(step)}${found === "" ? "" : `: ${found}`}`
+
+/** At least one object must be selected. `find` returns the values of an object that does not meet the condition. */
+const forEach = (step: Claim, find: (object: ApiObject) => string | undefined): Test => (objects) => {
+  for (const object of objects) {
+    const found = find(object)
+    if (found !== undefined) return unmet(nameOf(object), step, found)
+  }
+  return objects.length > 0 ? undefined : `no object matches ${selectionText(step.select)}`
+}
+
+const ofCel = (step: Claim, source: string): Test => {
+  const { isOverSet, test } = compileCel(source)
+  const find = (objects: ReadonlyArray<ApiObject>): string | undefined => {
+    try {
+      return test(isOverSet ? objects : objects[0]!) ? undefined : foundText(source, objects, isOverSet)
+    } catch (error) {
+      return (error as Error).message
+    }
+  }
+  return !isOverSet ? forEach(step, (object) => find([object])) : (objects) => {
+    const found = find(objects)
+    return found && unmet(selectionText(step.select), step, found)
+  }
+}
+
+const ofCondition = (step: Claim, type: string, wanted: string): Test => forEach(step, (object) => {
+  const { conditions = [] } =
+    (object as { status?: { conditions?: ReadonlyArray<Readonly<Record<string, unknown>>> } }).status ?? {}
+  const isSame = (value: unknown, text: string): boolean => String(value).toLowerCase() === text.toLowerCase()
+  const found = conditions.find((one) => isSame(one["type"], type))
+  if (found === undefined) return `its conditions are ${conditions.map((one) => one["type"]).join(", ") || "empty"}`
+  return isSame(found["status"], wanted) ? undefined
+    : [`${String(found["type"])} is ${String(found["status"])}`, found["message"] ?? []].flat().join(": ")
+})
+
+/** Throws an Error if the condition is invalid. */
+export const testOf = (step: Claim): Test => {
+  if (step.type === "expect" || step.until !== undefined) {
+    return ofCel(step, step.type === "expect" ? step.that : step.until!)
+  }
+  const [, type, wanted = "True"] = /^condition=([^=]+)(?:=(.+))?$/.exec(step.for ?? "") ?? []
+  if (type !== undefined) return ofCondition(step, type, wanted)
+  if (step.for === "create") return forEach(step, () => undefined)
+  if (step.for === "delete") return ([object]) => object && `${nameOf(object)} still exists`
+  if (step.for !== "rollout") throw new Error("expected condition=TYPE[=STATUS], rollout, create or delete")
+  const source = rolledOut.get(step.select.kind)
+  if (source === undefined) throw new Error(`a ${step.select.kind} has no rollout`)
+  return ofCel(step, source)
+}

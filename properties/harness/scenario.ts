@@ -1,0 +1,132 @@
+/** Reads a scenario: an application, steps, and what to check. See docs/scenarios.md. */
+import { existsSync } from "node:fs"
+import { dirname, isAbsolute, join, resolve } from "node:path"
+import { Schema } from "effect"
+import { isDynamicPattern } from "tinyglobby"
+import type { Script, Step } from "#model/events/steps.ts"
+import { isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
+import { checkAnnotations, placed, prepare, type Prepared } from "#properties/harness/application/prepare.ts"
+import type { Filter } from "#properties/harness/check/selection.ts"
+import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
+import { isExpectationsFile, placedExpectations, readExpectationItems } from "#properties/harness/read/expectations.ts"
+import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
+import { decodeAt, readDocuments } from "#properties/harness/read/files/decode.ts"
+import { badInputAt, childOf, type Located } from "#properties/harness/read/files/documents.ts"
+import { forApply, type Manifest, objectsIn, readManifestsSync } from "#properties/harness/read/manifests.ts"
+import { kindAt, type Scope } from "#properties/harness/scenario/names.ts"
+import { decodeStep, stepOf } from "#properties/harness/scenario/read-steps.ts"
+import { Settings } from "#properties/harness/scenario/schema.ts"
+
+export interface Scenario extends Prepared {
+  /** Its name in messages. */
+  readonly file: string
+  readonly seed: number
+  readonly steps: ReadonlyArray<Step>
+  /** By step number, in which the deployment is 0: its line, and the manifests that it names. */
+  readonly origins: ReadonlyArray<{ readonly line: number; readonly manifests: ReadonlyArray<Manifest> }>
+  /** The deployment's manifests, as arguments of `kubectl apply`. */
+  readonly files: string
+  readonly checks: Pick<Script, "requires" | "expectations" | "checksCluster">
+  /** The modules of properties. Files of expectations are in `checks`. */
+  readonly modules: ReadonlyArray<string>
+  readonly filter: Filter
+}
+
+export interface Additions {
+  /** A further file of expectations or module of properties. */
+  readonly properties?: string | undefined
+  readonly allProperties?: boolean | undefined
+}
+
+const File = Schema.Struct({ ...Settings.fields, steps: Schema.optionalKey(Schema.Array(Schema.Unknown)) })
+
+const itemsOf = (at: Located): ReadonlyArray<Located> =>
+  Array.isArray(at.value) ? at.value.map((_, i) => childOf(at, i)) : at.value === undefined ? [] : [at]
+
+const pathAt = (at: Located, directory: string): string => {
+  const path = isAbsolute(String(at.value)) ? String(at.value) : join(directory, String(at.value))
+  if (existsSync(path) || isDynamicPattern(String(at.value))) return path
+  throw badInputAt(at, [], `cannot read ${path}: there is no such file`)
+}
+
+/** Neighbouring paths are read together, as `check -f` reads its files. */
+const manifestsAt = (at: Located, directory: string, onNote: (note: string) => void): ReadonlyArray<Manifest> => {
+  const items = itemsOf(at)
+  let paths: Array<string> = []
+  return items.flatMap((item, i) => {
+    if (typeof item.value !== "string") return forApply(objectsIn(item))
+    paths.push(pathAt(item, directory))
+    if (typeof items[i + 1]?.value === "string") return []
+    const manifests = readManifestsSync(paths, onNote)
+    paths = []
+    return manifests
+  })
+}
+
+/** The manifest of an `apply` step, with its namespace. */
+const placedLater = (manifest: Manifest, all: ReadonlyArray<Manifest>, namespace: string): Manifest => {
+  const { apiVersion, kind } = manifest.object
+  const located = locate(apiVersion, kind, all.map(({ object }) => object).filter(isDefinition))
+  if (located === undefined) {
+    throw new BadInput({ message: `${manifest.file}:${manifest.lineOf("apiVersion")}: ${noMatches(apiVersion, kind)}` })
+  }
+  checkAnnotations(manifest)
+  return { ...manifest, object: placed(manifest.object, located.namespaced, namespace) }
+}
+
+const expectationsOf = (at: Located, files: ReadonlyArray<string>, scope: Scope): Script["expectations"] & {} => {
+  const own = itemsOf(childOf(at, "expectations"))
+  const all = placedExpectations([...own, ...files.flatMap(readExpectationItems)])
+  // A shared file may also have expectations about kinds that this scenario lacks.
+  for (const item of own) {
+    const given = childOf(item, "select", "kind")
+    const { kind } = kindAt(given, String(given.value), scope)
+    if (kind !== given.value) throw badInputAt(given, [], `write the kind as ${kind}`)
+  }
+  return all
+}
+
+/** Paths in the scenario are relative to `directory`. Throws BadInput. */
+export const scenarioAt = (at: Located, directory: string, additions: Additions = {}): Scenario => {
+  if (childOf(at, "apiVersion").value !== undefined) {
+    throw badInputAt(at, [], `this is a manifest, not a scenario; use plimsoll check -f ${at.file}`)
+  }
+  const { allProperties, cluster, namespace = "default", only, properties, requirements = [], seed = 1, skip } =
+    decodeAt(File, at)
+  const written = itemsOf(childOf(at, "steps")).map(decodeStep)
+  const notes: Array<string> = []
+  const [first = [], ...given] = [at, ...written.map((one) => one.at)].map((one) =>
+    manifestsAt(childOf(one, "manifests"), directory, (note) => notes.push(note)))
+  const later = given.map((all) => all.map((one) => placedLater(one, [...first, ...given.flat()], namespace)))
+  const laterObjects = later.map((all) => all.map(({ object }) => object))
+  if (first.length + later.flat().length === 0) throw badInputAt(at, [], "the scenario has no manifests")
+  const prepared = prepare(first, { namespace, later: laterObjects.flat(), cluster: typeof cluster === "string"
+    ? readClusterDescription(pathAt(childOf(at, "cluster"), directory)) : cluster })
+  const { objects, topology } = prepared.application
+  const scope = { objects: [...objects, ...laterObjects.flat()], namespace, topology }
+  const sources = [properties && pathAt(childOf(at, "properties"), directory), additions.properties]
+    .filter((path) => path !== undefined).filter((path, i, all) => i === 0 || resolve(path) !== resolve(all[0]!))
+  const expectations = expectationsOf(at, sources.filter(isExpectationsFile), scope)
+  return {
+    ...prepared, notes: [...notes, ...prepared.notes], file: at.file, seed, filter: { only, skip },
+    steps: written.map((one, i) =>
+      stepOf(one, scope, childOf(one.at, "manifests").value === undefined ? undefined : laterObjects[i])),
+    origins: [{ line: at.lineAt(["manifests"]), manifests: [] },
+      ...later.map((manifests, i) => ({ line: at.lineAt(["steps", i]), manifests }))],
+    files: [...new Set(itemsOf(childOf(at, "manifests")).map((item) =>
+      `-f ${typeof item.value === "string" ? pathAt(item, directory) : "-"}`))].join(" "),
+    modules: sources.filter((path) => !isExpectationsFile(path)),
+    checks: { ...requirements.length > 0 && { requires: [...new Set(requirements)] },
+      ...expectations.length > 0 && { expectations },
+      ...(allProperties === true || additions.allProperties === true) && { checksCluster: true } }
+  }
+}
+
+/** Throws BadInput. */
+export const readScenario = (path: string, additions?: Additions): Scenario => {
+  const [document, second] = readDocuments(path)
+  if (document === undefined) throw new BadInput({ message: `${nameOf(path)} is empty` })
+  const scenario = scenarioAt(document, dirname(path), additions)
+  if (second !== undefined) throw badInputAt(second, [], "a scenario is one document; list objects under manifests")
+  return scenario
+}

@@ -1,0 +1,106 @@
+/** Writes a counterexample of `check -f` as a scenario file. */
+import { existsSync, statSync } from "node:fs"
+import { dirname, isAbsolute, relative, resolve, sep } from "node:path"
+import { Document, isMap, isSeq } from "yaml"
+import type { RequirementName, Step, Target } from "#model/events/steps.ts"
+import type { Application } from "#properties/harness/application/prepare.ts"
+import { packageFile } from "#properties/harness/package-files.ts"
+import type { ClusterDescription } from "#properties/harness/read/cluster-description/schema.ts"
+import { nameOf } from "#properties/harness/read/files/bad-input.ts"
+import type { Manifest } from "#properties/harness/read/manifests.ts"
+import { findKind, namespacesOf } from "#properties/harness/scenario/names.ts"
+import { forms } from "#properties/harness/scenario/schema.ts"
+
+/** "1m30s". */
+const durationText = (ms: number): string => ms % 1000 !== 0 ? `${ms}ms`
+  : `${ms >= 60_000 ? `${Math.floor(ms / 60_000)}m` : ""}${ms % 60_000 > 0 || ms === 0 ? `${ms % 60_000 / 1000}s` : ""}`
+
+type Objects = Pick<Application, "objects">
+
+const targetFields = ({ kind, name, namespace, resource }: Target, application: Objects): object => ({
+  target: `${findKind(kind, application)?.resource === resource ? kind.toLowerCase() : resource}/${name}`,
+  ...namespace !== "" && namespacesOf(kind, name, application).join() !== namespace && { namespace }
+})
+
+/** The fields of the step's long form. */
+const fieldsOf = (step: Step, application: Objects): Readonly<Record<string, unknown>> => {
+  if (step.type === "inject") {
+    const { at_ms: _at, duration_ms, id: _id, ...fields } = step.fault as typeof step.fault & { duration_ms?: number }
+    return { ...fields, ...duration_ms !== undefined && { for: durationText(duration_ms) } }
+  }
+  const entries = Object.entries(step).flatMap(([key, value]: [string, unknown]): Array<[string, unknown]> => {
+    switch (key) {
+      case "type": case "blocks": return []
+      case "target": return Object.entries(targetFields(value as Target, application))
+      case "objects": return [["manifests", value]]
+      case "patchType": return [["type", value]]
+      case "cascade": return [[key, String(value).toLowerCase()]]
+      case "cpu_m": return [["cpu", `${String(value)}m`]]
+      case "memory_mib": return [["memory", `${String(value)}Mi`]]
+      default: return [key.endsWith("_ms") ? [key.slice(0, -3), durationText(value as number)] : [key, value]]
+    }
+  })
+  const isBackground = (step.type === "drain" || step.type === "upgrade") && step.blocks !== true
+  return { ...Object.fromEntries(entries), ...isBackground && { background: true } }
+}
+
+/** The shortest form of the step. */
+export const writtenStep = (step: Step, application: Objects): unknown => {
+  const fields = fieldsOf(step, application)
+  const [key, other] = Object.keys(fields)
+  const isShort = step.type !== "inject" && other === undefined && key === forms[step.type].short
+  return key === undefined ? step.type : { [step.type]: isShort ? fields[key] : fields }
+}
+
+/** The flags of `check -f`, and what it read from them. */
+export interface Origin {
+  readonly flags: {
+    readonly filename: ReadonlyArray<string>
+    readonly cluster: string | undefined
+    readonly namespace: string | undefined
+    readonly properties: string | undefined
+    readonly allProperties: boolean
+    readonly only: ReadonlyArray<string>
+    readonly skip: ReadonlyArray<string>
+  }
+  readonly manifests: ReadonlyArray<Manifest>
+  readonly cluster: ClusterDescription | undefined
+  readonly application: Objects
+}
+export interface Counterexample {
+  readonly broken: { readonly id: string; readonly says: string }
+  readonly steps: ReadonlyArray<Step>
+  readonly seed: number
+  readonly requires: ReadonlyArray<RequirementName>
+}
+
+/** Standard input and pipes cannot be read again. */
+const isStream = (path: string): boolean => path === "-" || /^\/(?:dev\/(?:stdin|fd\/)|proc\/)/.test(path)
+  || (existsSync(path) && statSync(path).isFIFO())
+
+/** The text of the scenario. Its paths are relative to `file`. */
+export const scenarioText = (
+  file: string, { broken, requires, seed, steps }: Counterexample, { application, cluster, flags, manifests }: Origin
+): string => {
+  const fromHere = (path: string): string => relative(dirname(resolve(file)), resolve(path)).split(sep).join("/") || "."
+  const { allProperties, filename, namespace, only, properties, skip } = flags
+  const document = new Document({
+    cluster: flags.cluster === undefined || isStream(flags.cluster) ? cluster : fromHere(flags.cluster), namespace,
+    manifests: [...new Set(filename)].flatMap((path): ReadonlyArray<unknown> => !isStream(path) ? [fromHere(path)]
+      : manifests.filter((one) => one.file === nameOf(path)).map(({ object }) => object)),
+    ...requires.length > 0 && { requirements: requires }, properties: properties && fromHere(properties),
+    ...allProperties && { allProperties }, ...only.length > 0 && { only }, ...skip.length > 0 && { skip },
+    seed, steps: steps.map((step) => writtenStep(step, application))
+  }, { aliasDuplicateObjects: false, compat: "yaml-1.1" })
+  const list = document.get("steps")
+  for (const step of isSeq(list) ? list.items : []) {
+    const value = isMap(step) ? step.items[0]!.value : undefined
+    if (isMap(value) || isSeq(value)) value.flow = true
+  }
+  const schema = packageFile("docs/scenario.schema.json")
+  const isInProject = !relative(".", schema).startsWith("..") && !isAbsolute(relative(".", schema))
+  return [`# yaml-language-server: $schema=${isInProject ? fromHere(schema) : schema}`,
+    `# A counterexample to ${broken.id}: ${broken.says.replace(/\s+/g, " ")}`,
+    "# Run it with `plimsoll run FILE`. Paths are relative to this file.",
+    document.toString({ lineWidth: 0 })].join("\n")
+}
