@@ -234,16 +234,27 @@ const converges = eventually({
   }
 })
 
+/** The UIDs of all pods of the same DaemonSet that have failed on the pod's node, including deleted ones. */
+const failedBeside = ({ now: { pods } }: History, pod: Pod): ReadonlyArray<string> =>
+  [...pods.changedBy("owner", controllerOf(pod)!.uid, 0)].filter((uid) => {
+    const one = pods.known(uid)
+    return one?.status.phase === "Failed" && targetOf(one) === targetOf(pod)
+  })
+
+/** With maxSurge a node can have many failed pods. They share one back-off, which each deletion starts again. */
+const otherFailedPodDeleted: Unless<Pod> = { name: "other-failed-pod-deleted", when: (pod, { history, now }) => {
+  const deleted = failedBeside(history, pod).filter((uid) => now.pods.get(uid) === undefined)
+  return deleted.length > 0 && Math.max(...deleted.map((uid) => now.pods.versions(uid).at(-1)!.at_ms))
+} }
+
 /** The back-off doubles with each failed pod of the node, and a sync during it waits for a whole back-off again. */
-const failedPodWait_ms = ({ now: { pods } }: History, pod: Pod): number => {
-  const failed = [...pods.changedBy("owner", controllerOf(pod)!.uid, 0)].map((uid) => pods.known(uid))
-    .filter((one) => one?.status.phase === "Failed" && targetOf(one) === targetOf(pod))
-  return 2 * slow(Math.min(failedPodBackoff_max_ms, failedPodBackoff_ms * 2 ** failed.length))
-}
+const failedPodWait_ms = (history: History, pod: Pod): number =>
+  2 * slow(Math.min(failedPodBackoff_max_ms, failedPodBackoff_ms * 2 ** failedBeside(history, pod).length))
 
 const failedPodDeleted = leadsTo({
   id: "daemon-set.failed-pod-deleted", says: "a DaemonSet's failed pod is deleted after its back-off",
-  each: "pods", needs: ["daemonsets", "nodes"], uses: [PendingExpectations], unless: [setAwaitsItsWrites],
+  each: "pods", needs: ["daemonsets", "nodes"], uses: [PendingExpectations],
+  unless: [setAwaitsItsWrites, otherFailedPodDeleted],
   while: (pod, { history, now }) => {
     const set = pod.status.phase === "Failed" && !hasDeletionTimestamp(pod) ? setOf(history, pod) : undefined
     return set !== undefined && !hasDeletionTimestamp(set) && now.nodes.named(targetOf(pod) ?? "") !== undefined

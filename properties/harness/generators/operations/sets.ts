@@ -114,8 +114,12 @@ const operationsOf = <K extends Kind>(kind: K): OperationKinds<`${K}.${Verb}`> =
 const rejected_ms = 10_000 // ASSUMED: long enough for a few back-offs.
 const corrections_max = 100 // ASSUMED: an uncorrected DaemonSet replaces its failed pod until the run ends.
 
-/** The strategy is OnDelete, so only the deletion of the failed pod brings the corrected template to the node. */
-const overcommit = ({ name, node: nodeName }: OperationOf<"daemonSet.overcommit">) => sendRequest((client) => {
+/**
+ * The strategy is OnDelete, so only the deletion of the failed pod brings the corrected template to the node. No other
+ * operation uses the name: with maxSurge, Kubernetes creates failing pods without any back-off.
+ */
+const overcommit = (operation: OperationOf<"daemonSet.overcommit">) => sendRequest((client) => {
+  const [name, nodeName] = [`${operation.name}-${operation.node}`, operation.node]
   const labels = { [selectorLabel]: name }
   const template = (cpu: string) => ({ metadata: { labels },
     spec: { nodeName, containers: [{ name: "main", image: first!, resources: { requests: { cpu } } }] } })
