@@ -32,6 +32,7 @@ export const ownLines: Readonly<Record<string, ReadonlyArray<string>>> = {
     "deployment-controller", "disruption-controller", "job-controller", "node-ipam-controller",
     "endpointslice-controller", "ttl-after-finished-controller", "resourcequota-controller",
     "cronjob-controller", "horizontal-pod-autoscaler-controller",
+    "statefulset-controller", "daemonset-controller",
     "persistentvolume-binder-controller", "persistentvolume-attach-detach-controller",
     "persistentvolumeclaim-protection", "controller-manager"].map((controller) => [controller, ofManager])),
   "node-lifecycle": [...ofManager, "nodeHealth.", "nodeTaint.", "zone.", "taintEviction."],

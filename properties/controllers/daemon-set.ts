@@ -178,8 +178,12 @@ const statusMatchesRecentState = always({
     status.observedGeneration === metadata.generation && !equal(previous.status, status),
   unless: [reusedName],
   check: (set, context) => {
-    const { at_ms, entity, history, line, now: { nodes }, previous } = context
-    const before = history.at(Number(previous.metadata.resourceVersion)).nodes.all()
+    const { at_ms, entity, history, line, now: { daemonsets, nodes }, previous } = context
+    // The nodes at these earlier versions of the DaemonSet include those that were deleted recently.
+    const versions = daemonsets.versions(entity)
+    const old = versions.findLast((version) => at_ms - version.at_ms > lag_ms) ?? versions[0]!
+    const before = [old.revision, Number(previous.metadata.resourceVersion)]
+      .flatMap((revision) => history.at(revision).nodes.all())
     const earlier = [...nodes.all(), ...before].flatMap(({ metadata }) => beforeChanges(history, metadata.uid, at_ms))
     const seen = [nodes.all(), ...[...new Set(earlier)].map((revision) => history.at(revision).nodes.all())]
     const isCurrent = isUpdated(history, set)

@@ -32,9 +32,12 @@ export const words: Words = {
       + "client",
     "replica-set.expectations-kept-until-deletion":
       "which ReplicaSet it was syncing when it set expectations: that must be the one in its informer cache",
-    "replica-set.expectations-lowered-correctly":
+    ...each(["replica-set.expectations-lowered-correctly", "daemon-set.expectations-lowered-correctly"],
       "its expectations, writes and failures: it must set expectations before it writes, and its client reports the "
-      + "rest",
+      + "rest"),
+    // statefulset-controller
+    "stateful-set.ordered-deletion":
+      "that it deleted the pod: its client must have received that response, and every response must be reported",
     // serviceaccount-controller
     "service-account.desired-count-reached":
       "that it had a stale cache, which allows a backoff: compared with its informers; it may not report "
@@ -118,6 +121,9 @@ export const words: Words = {
     "replica-set.scale-down-prefers-crowded-nodes":
       "which pods it plans to delete: its chart allows no other deletion unless it reports custom actions, which no "
       + "other event shows",
+    // daemonset-controller
+    "daemon-set.max-unavailable-respected":
+      "which pods it plans to delete: its plans report custom actions, so its chart allows other deletions too",
     // job-controller: each of these also gets the time of the last sync from `history.origins`
     "job.no-excess-active-pods":
       "an unknown outcome, which its client must confirm; that its sync is over 10 s old: no other event shows a "
