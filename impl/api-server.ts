@@ -11,6 +11,7 @@ import { Cacher } from "#impl/api-server/cacher.ts"
 import { Catalogue } from "#impl/api-server/catalogue.ts"
 import { compactor } from "#impl/api-server/compactor.ts"
 import type { ServerContext } from "#impl/api-server/context.ts"
+import { DefinitionControllers } from "#impl/api-server/definitions.ts"
 import { EtcdClient } from "#impl/api-server/etcd-client.ts"
 import { Gate } from "#impl/api-server/gate.ts"
 import { watchHealth } from "#impl/api-server/health.ts"
@@ -26,6 +27,7 @@ import type { charts } from "#model/api-server.ts"
 import type { EventOf } from "#model/events.ts"
 import { etcdCompaction_ms } from "#model/limits/api-server.ts"
 import { type Resource, resources } from "#model/kinds.ts"
+import { definitions } from "#model/kinds/catalogue.ts"
 
 export type { Parts }
 export { defaultParts }
@@ -63,13 +65,16 @@ export const program = (
   const base = { process, draws, storage, parts: allParts, cachers }
   const context: ServerContext = {
     ...base, journal, etcd, gate: new Gate(process), services: new Allocation(base),
-    catalogue: new Catalogue(cachers, (resource) => {
+    catalogue: new Catalogue(base, (resource) => {
       const cacher = cacherOf(resource)
+      cacher.onChange = () => controllers.wake()
       process.fork(cacher.initialise)
       return cacher
     }),
     admission: new Admission(base, config.disabledAdmissionPlugins ?? [])
   }
+  const controllers = new DefinitionControllers(context)
+  if (served.includes(definitions)) cachers[definitions].onChange = () => controllers.wake()
   yield* Effect.forEach(served, (resource) => context.cachers[resource].initialise, { concurrency: "unbounded" })
 
   yield* makeSystemNamespaces(context)

@@ -183,7 +183,7 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
   }
   if (topology.resources?.includes("cronjobs") === true) controllers.push(cronJob.controller(parts.cronJob))
   if (topology.resources?.includes("horizontalpodautoscalers") === true) {
-    controllers.push(horizontalPodAutoscaler.controller(world.addMetrics(), parts.horizontalPodAutoscaler))
+    controllers.push(horizontalPodAutoscaler.controller(world.addMetrics(), parts.horizontalPodAutoscaler, served))
   }
   const { controllerRequests_per_s: rate_per_s } = topology
   const limitConfig = rate_per_s === undefined ? {} : { rateLimit: { rate_per_s, burst: rate_per_s } }

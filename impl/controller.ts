@@ -68,6 +68,7 @@ export interface Plan<R extends Resource> {
 }
 
 export type ObjectChange = "added" | "updated" | "deleted"
+type KeysOf<O> = (object: O, view: Informers["Service"], change: ObjectChange, before?: O) => ReadonlyArray<string>
 
 interface RuleOptions<R extends Resource, W extends Resource, P, M> {
   readonly queue: string
@@ -86,11 +87,11 @@ interface RuleOptions<R extends Resource, W extends Resource, P, M> {
   /** True if the object never needs another sync. */
   readonly isOver?: (object: Objects[R]) => boolean
   /** Maps events of other resources to the keys to enqueue. */
-  readonly also?: {
-    readonly [K in Resource]?: (
-      object: Objects[K], view: Informers["Service"], change: ObjectChange, before?: Objects[K]
-    ) => ReadonlyArray<string>
-  }
+  readonly also?: { readonly [K in Resource]?: KeysOf<Objects[K]> }
+  /** Runs at the start. It may call `watch` at any time, to add a resource as in `also`, and enqueue keys. */
+  readonly discovers?: (
+    on: Services, watch: (resource: Resource, keysOf: KeysOf<ApiObject>) => void, enqueue: (key: string) => void
+  ) => void
   /** Overrides `delay_ms` for events of the resources in `also`. */
   readonly alsoAfter_ms?: { readonly [K in Resource]?: number }
   readonly workers: number
@@ -196,11 +197,11 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
       ...handlers, added: (object) => this.#parts.handlesAdd(object) ? handlers.added!(object) : undefined
     })
     this.#owned?.addHandlers(ownedHandlers(context))
-    for (const [resource, keysOf] of Object.entries(also)) {
-      const informer: Informer<ApiObject> = this.#on.informers.of(resource as Resource)
-      const after_ms = alsoAfter_ms[resource as Resource] ?? delay_ms
+    const watch = (resource: Resource, keysOf: KeysOf<ApiObject>): void => {
+      const informer: Informer<ApiObject> = this.#on.informers.of(resource)
+      const after_ms = alsoAfter_ms[resource] ?? delay_ms
       const wake = (object: ApiObject, change: ObjectChange, before?: ApiObject): void => {
-        const keys = keysOf(object as never, this.#on.informers, change, before as never)
+        const keys = keysOf(object, this.#on.informers, change, before)
         for (const key of keys) this.#queue.addAfter(key, after_ms)
       }
       informer.addHandlers({
@@ -209,6 +210,8 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
       })
       this.#watched.push(informer)
     }
+    for (const [resource, keysOf] of Object.entries(also)) watch(resource as Resource, keysOf as KeysOf<ApiObject>)
+    this.#rule.discovers?.(this.#on, watch, (key) => this.#queue.add(key))
   }
 
   get synced(): Effect.Effect<void> {

@@ -333,6 +333,13 @@ const byKind = new Map(typedResources.map((resource) =>
 export const resourceOfKind = (apiVersion: string, kind: string): Resource | undefined =>
   byKind.get(`${apiVersion}/${kind}`)
 
+const apiVersions = new Map(typedResources.map((one) => [kinds[one].kind, apiVersionOf(kinds[one])]))
+/** Whether the object is of this built-in kind. A custom kind may have the same name, as Knative's Service has. */
+export const isKind = <K extends ApiObject["kind"]>(
+  object: ApiObject | undefined, kind: K
+): object is Extract<ApiObject, { readonly kind: K }> =>
+  object?.kind === kind && (object.apiVersion === apiVersions.get(kind) || object.apiVersion === undefined)
+
 /** "namespace/name", or "name" for a cluster-scoped object: the key of stores and work queues. */
 export const keyOf = ({ metadata: { name, namespace } }: {
   readonly metadata: { readonly name: string; readonly namespace?: string }

@@ -11,6 +11,7 @@ import { serviceProperties } from "#properties/api-server/services.ts"
 import { servingProperties } from "#properties/api-server/serving.ts"
 import { always, satisfied, leadsTo, type Property, sometimes } from "#properties/property.ts"
 import { dialTimeout_ms } from "#model/limits/hardware.ts"
+import { customResourceProperties } from "#properties/api-server/custom-resources.ts"
 import { slack_ms } from "#properties/history/bounds.ts"
 
 const readiness = leadsTo({ id: "api-server.becomes-ready",
@@ -65,5 +66,5 @@ const reached: ReadonlyArray<Property> = [
 
 export const properties: ReadonlyArray<Property> = [
   ...objectProperties, ...lastStateProperties, ...namespaceProperties, ...serviceProperties,
-  ...servingProperties, ...order, closed, readiness, priorityFollowsClass, ...reached
+  ...servingProperties, ...customResourceProperties, ...order, closed, readiness, priorityFollowsClass, ...reached
 ]

@@ -15,14 +15,13 @@
  * as of the current event.
  */
 import type { Line } from "#model/events.ts"
-import type { KeptResource } from "#model/observed.ts"
 import type { Need } from "#properties/required-events.ts"
 import { History } from "#properties/history.ts"
 import {
   type AlwaysDeclaration, declaredAlways, declaredEventually, declaredSometimes, type EventuallyDeclaration,
   type SometimesDeclaration
 } from "#properties/property/checks.ts"
-import type { Each, EventType } from "#properties/property/declaration.ts"
+import type { Each, EventType, ObjectResource } from "#properties/property/declaration.ts"
 import type {
   Always, Eventually, Invariants, LeadsTo, Named, Property, Sometimes, UserProperty
 } from "#properties/property/kinds.ts"
@@ -69,13 +68,13 @@ export function always(
     : declaredAlways(id)
 }
 
-export function leadsTo<const R extends KeptResource>(declaration: LeadsToDeclaration<R>): LeadsTo
+export function leadsTo<const R extends ObjectResource>(declaration: LeadsToDeclaration<R>): LeadsTo
 export function leadsTo<const E extends EventType>(declaration: FollowedByDeclaration<E>): LeadsTo
 export function leadsTo(
   id: string, says: string, invariants: Invariants, make: LeadsTo["make"], hears?: Prefixes, inCore?: true
 ): LeadsTo
 export function leadsTo(
-  id: string | LeadsToDeclaration<KeptResource> | FollowedByDeclaration<EventType>, says = "",
+  id: string | LeadsToDeclaration<ObjectResource> | FollowedByDeclaration<EventType>, says = "",
   invariants: Invariants = [], make?: LeadsTo["make"], hears?: Prefixes, inCore?: true
 ): LeadsTo {
   if (typeof id !== "string") return declaredLeadsTo(id)
@@ -83,12 +82,12 @@ export function leadsTo(
     ...(inCore === true ? { inCore } : {}) }
 }
 
-export function eventually<const R extends KeptResource>(declaration: EventuallyDeclaration<R>): Eventually
+export function eventually<const R extends ObjectResource>(declaration: EventuallyDeclaration<R>): Eventually
 export function eventually(
   id: string, says: string, invariants: Invariants, make: Eventually["make"], hears?: Prefixes
 ): Eventually
 export function eventually(
-  id: string | EventuallyDeclaration<KeptResource>, says = "", invariants: Invariants = [], make?: Eventually["make"],
+  id: string | EventuallyDeclaration<ObjectResource>, says = "", invariants: Invariants = [], make?: Eventually["make"],
   hears?: Prefixes
 ): Eventually {
   return typeof id === "string" ? { kind: "eventually", ...metadata(id, says, invariants, hears), make: make! }

@@ -7,7 +7,8 @@
  * no property reads more than it declares.
  */
 import { resources } from "#model/kinds.ts"
-import { isOpenResource } from "#model/kinds/catalogue.ts"
+import { type CustomResource, isOpenResource } from "#model/kinds/catalogue.ts"
+import { type StoredResource, storedResources } from "#model/kinds/stored.ts"
 import { type AnyResource, observedResources } from "#model/observed.ts"
 
 /** The sources of events. Each text completes "the input has no …". */
@@ -37,9 +38,9 @@ export const sources = {
 } as const
 export type Source = keyof typeof sources
 /** A source, or the committed changes of one kind. */
-export type Need = Source | AnyResource
+export type Need = Source | AnyResource | StoredResource | CustomResource
 
-const allResources: ReadonlyArray<string> = [...resources, ...observedResources]
+const allResources: ReadonlyArray<string> = [...new Set([...resources, ...observedResources, ...storedResources])]
 
 export const isSource = (need: Need): need is Source => Object.hasOwn(sources, need)
 

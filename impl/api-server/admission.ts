@@ -20,7 +20,7 @@ import { withDefaultClass, withProtection } from "#impl/api-server/admission/sto
 import { withServiceAccount } from "#impl/api-server/admission/service-account.ts"
 import type { Base } from "#impl/api-server/base.ts"
 import { ApiFailed, forbiddenTo } from "#impl/api-server/status.ts"
-import type { ApiObject, Resource } from "#model/kinds.ts"
+import { type ApiObject, type Resource, isKind } from "#model/kinds.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Binding, Pod } from "#model/objects/pod.ts"
 import type { Status } from "#model/objects/status.ts"
@@ -63,16 +63,16 @@ export class Admission {
     const { namespace } = object.metadata
     const checksNamespace = namespace !== undefined && this.#has("NamespaceLifecycle")
       ? this.#lifecycle.create(resource, object, deadline_ms) : Effect.void
-    if (object.kind === "Node") {
+    if (isKind(object, "Node")) {
       return Effect.as(checksNamespace, this.#has("TaintNodesByCondition") ? withNotReadyTaint(object) : object)
     }
-    return object.kind !== "Pod" ? Effect.as(checksNamespace, this.#admitStorage(object))
+    return !isKind(object, "Pod") ? Effect.as(checksNamespace, this.#admitStorage(object))
       : Effect.flatMap(checksNamespace, () => this.#createPod(object, deadline_ms))
   }
 
   /** The plugins for claims and volumes. Other objects are returned unchanged. */
   #admitStorage(object: ApiObject): ApiObject {
-    const classed = object.kind !== "PersistentVolumeClaim" || !this.#has("DefaultStorageClass") ? object
+    const classed = !isKind(object, "PersistentVolumeClaim") || !this.#has("DefaultStorageClass") ? object
       : withDefaultClass(object, this.#base.cachers)
     return this.#has("StorageObjectInUseProtection") ? withProtection(classed) : classed
   }
@@ -102,14 +102,14 @@ export class Admission {
 
   /** Mutating admission for an update. It is synchronous, because it runs inside a storage attempt. */
   update(object: ApiObject, existing: ApiObject): ApiObject {
-    if (object.kind !== "Pod" || object.spec === (existing as Pod).spec) return object
+    if (!isKind(object, "Pod") || object.spec === (existing as Pod).spec) return object
     const prioritised = this.#has("Priority") ? keepPriority(object, existing as Pod) : object
     return this.#has("DefaultTolerationSeconds") ? withDefaultTolerations(prioritised) : prioritised
   }
 
   /** The validating plugins that decide without waiting. Returns undefined if they admit the object. */
   validateSync(object: ApiObject, existing: ApiObject | undefined): Status | undefined {
-    return object.kind === "PriorityClass" && this.#has("Priority")
+    return isKind(object, "PriorityClass") && this.#has("Priority")
       ? checkSingleDefault(object, existing === undefined, this.#base.cachers) : undefined
   }
 
@@ -126,7 +126,7 @@ export class Admission {
     const { object, resource } = entry
     const status = this.validateSync(object, entry.existing)
     if (status !== undefined) return Effect.fail(new ApiFailed({ status }))
-    if (object.kind === "Pod" && this.#has("LimitRanger")) {
+    if (isKind(object, "Pod") && this.#has("LimitRanger")) {
       const reason = checkLimits(object, rangesOf(this.#base.cachers, object.metadata.namespace))
       if (reason !== undefined) {
         return Effect.fail(new ApiFailed({ status: forbiddenTo(resource, object.metadata.name, reason) }))

@@ -8,6 +8,7 @@ import { badRequest } from "#impl/api-server/status.ts"
 import type { FieldValidation } from "#impl/ports/api.ts"
 import { apiVersionOf, type ApiObject, type Kind, resourceOfKind } from "#model/kinds.ts"
 import { locate } from "#model/kinds/catalogue.ts"
+import { asVersion2 } from "#model/objects/horizontal-pod-autoscaler.ts"
 import type { Status } from "#model/objects/status.ts"
 
 /** The kind and schema as which a body is decoded. */
@@ -31,7 +32,7 @@ const checkType = (form: Form, given: object): string | undefined => {
     return "couldn't get version/kind; json parse error: apiVersion and kind must be strings"
   }
   if (declaredKind === kind && declaredVersion === apiVersion) return undefined
-  if (declaredKind === kind && locate(declaredVersion, kind) !== undefined) {
+  if (declaredKind === kind && form.decode === undefined && locate(declaredVersion, kind) !== undefined) {
     return `Plimsoll serves ${kind} only in version "${apiVersion}", not "${declaredVersion}"`
   }
   const version = declaredVersion.split("/").at(-1)!
@@ -41,17 +42,22 @@ const checkType = (form: Form, given: object): string | undefined => {
     : `no kind "${declaredKind}" is registered for version "${declaredVersion}" in scheme "pkg/runtime/scheme.go:111"`)
 }
 
+/** Converts a body, or a patch, from the one older version that manifests commonly have. */
+export const inServedVersion = ({ group, kind }: Form, given: object, isPatch = false): object =>
+  group === "autoscaling" && kind === "HorizontalPodAutoscaler" ? asVersion2(given, isPatch) : given
+
 const unknownField = (path: string): string => `unknown field "${path}"`
 
 /** Decodes the body. Unknown fields are ignored, warned about or rejected, according to fieldValidation. */
 export const bodyOf = <O = ApiObject>(
-  form: Form, given: unknown, validation: FieldValidation = "Warn"
+  form: Form, body: unknown, validation: FieldValidation = "Warn"
 ): Body<O> => {
   const { kind, schema, version } = form
-  if (typeof given !== "object" || given === null || Array.isArray(given)) {
+  if (typeof body !== "object" || body === null || Array.isArray(body)) {
     return reject(badRequest(`the object provided is unrecognized (must be of type ${kind}): couldn't get `
       + "version/kind; json parse error"))
   }
+  const given = inServedVersion(form, body)
   const typeError = checkType(form, given)
   if (typeError !== undefined) return reject(badRequest(typeError))
   const { object, unknown, wrong } = form.decode?.(given) ?? decodeBody(schema, given)

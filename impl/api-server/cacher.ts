@@ -31,6 +31,8 @@ interface Waiter {
 export class Cacher {
   readonly resource: Resource
   readonly cache = new WatchCache()
+  /** Called after objects in the cache have changed. */
+  onChange: (() => void) | undefined
   readonly #process: Process["Service"]
   readonly #journal: Journal["Service"]
   readonly #client: EtcdClient
@@ -148,6 +150,7 @@ export class Cacher {
       compacted: (compacted) => this.#reset(compacted)
     })
     this.#advanced()
+    this.onChange?.()
   }
 
   #received(events: ReadonlyArray<WatchEvent>): void {
@@ -161,6 +164,7 @@ export class Cacher {
       if (this.#parts.applyEvent(this.cache, event)) this.#fanOut(event)
     }
     this.#advanced()
+    this.onChange?.()
   }
 
   #fanOut(event: CacheEvent): void {

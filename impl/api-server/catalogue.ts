@@ -1,49 +1,82 @@
 /**
- * The resources that one API server serves: its built-in ones, and those of the CustomResourceDefinitions in its watch
- * cache. The cacher of a custom resource starts with the first request for it.
+ * The resources that one API server serves: its built-in ones, and those of the established CustomResourceDefinitions
+ * in its watch cache. The cacher of a custom resource starts with the first request for it.
+ *
+ * Deviates: A request for a custom resource waits until the names of a new definition have been judged; Kubernetes
+ * answers 404 meanwhile. A watch needs no definition and outlives it, so controllers never stop an informer. A creation
+ * reads the definition from etcd, not from a cache, to see whether it is terminating.
  */
 import { Effect } from "effect"
+import type { Base } from "#impl/api-server/base.ts"
 import type { Cacher } from "#impl/api-server/cacher.ts"
 import { keyFor } from "#impl/api-server/codec.ts"
 import { builtIn } from "#impl/api-server/registry.ts"
 import { servedBy } from "#impl/api-server/registry/custom.ts"
-import { asDefinition } from "#impl/api-server/registry/stored.ts"
 import type { Served } from "#impl/api-server/registry/strategy.ts"
-import { ApiFailed, internalError, noSuchPath } from "#impl/api-server/status.ts"
+import { ApiFailed, forbiddenTo, internalError, noSuchPath } from "#impl/api-server/status.ts"
+import type { Request } from "#impl/ports/api.ts"
 import type { Resource } from "#model/kinds.ts"
 import { definitions, isCustom } from "#model/kinds/catalogue.ts"
-import type { Definition } from "#model/objects/custom-resource-definition.ts"
+import { establishingPoll_ms } from "#model/limits/api-server.ts"
+import { asDefinition, type Definition, isEstablished } from "#model/objects/custom-resource-definition.ts"
+
+const missing = (): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status: noSuchPath }))
 
 export class Catalogue {
-  readonly #cachers: Record<string, Cacher>
+  readonly #base: Base
   readonly #start: (resource: Resource) => Cacher
   /** The definition that the last request for each resource found. Requests in flight still need a deleted one. */
   readonly #definitions = new Map<string, Definition>()
 
-  constructor(cachers: Record<string, Cacher>, start: (resource: Resource) => Cacher) {
-    this.#cachers = cachers
+  constructor(base: Base, start: (resource: Resource) => Cacher) {
+    this.#base = base
     this.#start = start
   }
 
   /** Fails with 404 unless the resource is served. Undefined for a served built-in resource, which needs no wait. */
-  open(resource: Resource, deadline_ms: number): Effect.Effect<void, ApiFailed> | undefined {
-    if (!isCustom(resource) && Object.hasOwn(this.#cachers, resource)) return undefined
-    const missing = Effect.fail(new ApiFailed({ status: noSuchPath }))
-    const cacher = this.#cachers[definitions]
-    if (!isCustom(resource) || cacher === undefined) return missing
-    const key = keyFor(definitions, "", resource)
-    // Before it answers 404 the server brings its cache up to date, since another may just have stored the definition.
-    const isFresh = cacher.cache.get(key) !== undefined ? Effect.succeed(true) : cacher.currentRevision(deadline_ms)
-      .pipe(Effect.flatMap((revision) => cacher.waitUntil(revision)), Effect.orElseSucceed(() => false))
-    return Effect.flatMap(isFresh, (isKnown) => {
-      const found = cacher.cache.get(key)
-      if (found === undefined) {
-        return isKnown ? missing : Effect.fail(new ApiFailed({ status: internalError("discovery is out of date") }))
+  open({ resource, verb }: Request, deadline_ms: number): Effect.Effect<void, ApiFailed> | undefined {
+    const { cachers } = this.#base
+    if (!isCustom(resource)) return Object.hasOwn(cachers, resource) ? undefined : missing()
+    if (!Object.hasOwn(cachers, definitions)) return missing()
+    return Effect.gen({ self: this }, function*() {
+      if (verb !== "watch") {
+        const cached = cachers[definitions].cache.get(keyFor(definitions, "", resource))
+        const definition = verb !== "create" && cached !== undefined && isEstablished(asDefinition(cached))
+          ? asDefinition(cached) : yield* this.#established(resource, deadline_ms)
+        if (verb === "create" && definition.metadata.deletionTimestamp !== undefined) {
+          return yield* new ApiFailed({ status:
+            forbiddenTo(resource, "", "create not allowed while custom resource definition is terminating") })
+        }
+        this.register(definition)
       }
-      this.#definitions.set(resource, asDefinition(found))
-      this.#cachers[resource] ??= this.#start(resource)
-      return Effect.void
+      const cacher = this.#cacherOf(resource)
+      if (!cacher.cache.isReady) yield* cacher.waitUntil(1)
     })
+  }
+
+  #cacherOf(resource: Resource): Cacher {
+    return (this.#base.cachers as Record<string, Cacher>)[resource] ??= this.#start(resource)
+  }
+
+  /** Reads from etcd, since another server may just have stored the definition. */
+  #established(resource: Resource, deadline_ms: number): Effect.Effect<Definition, ApiFailed> {
+    return Effect.gen({ self: this }, function*() {
+      const { process, storage } = this.#base
+      while (process.monotonic_ms() < deadline_ms) {
+        const found = asDefinition(yield* Effect.catchTag(storage.get(definitions, "", resource, deadline_ms),
+          "ApiFailed", (failure) => failure.status.code === 404 ? missing() : Effect.fail(failure)))
+        if (isEstablished(found)) return found
+        if (found.status?.conditions !== undefined) return yield* missing()
+        yield* Effect.sleep(establishingPoll_ms)
+      }
+      return yield* new ApiFailed({ status: internalError(`the definition of ${resource} is not established yet`) })
+    })
+  }
+
+  /** Makes the definition's resource available to `of`, and starts its cacher. */
+  register(definition: Definition): void {
+    this.#definitions.set(definition.metadata.name, definition)
+    this.#cacherOf(definition.metadata.name as Resource)
   }
 
   /** The kind and strategy of a resource that has been opened, for an object in the version that it declares. */

@@ -6,7 +6,9 @@
  * CheckGracefulDelete, registry/core/namespace/storage Delete.
  */
 import type { PropagationPolicy } from "#impl/ports/api.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
+import { isDefinition } from "#model/kinds/catalogue.ts"
+import { asDefinition, terminating } from "#model/objects/custom-resource-definition.ts"
 import type { ObjectMeta } from "#model/objects/metadata.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
@@ -31,7 +33,7 @@ const withMarks = (object: ApiObject, marks: Marks, finalizers: ReadonlyArray<st
 
 const propagationFinalizers = [orphanFinalizer, foregroundFinalizer]
 /** A Job's default propagation policy is Orphan. Source: DefaultGarbageCollectionPolicy of batch. */
-const isOrphaningKind = ({ kind }: ApiObject): boolean => kind === "Job"
+const isOrphaningKind = (object: ApiObject): boolean => isKind(object, "Job")
 
 /** Translates the propagation policy to a finalizer for the garbage collector. */
 const finalizersFor = (object: ApiObject, policy: PropagationPolicy | undefined): ReadonlyArray<string> => {
@@ -47,7 +49,7 @@ const finalizersFor = (object: ApiObject, policy: PropagationPolicy | undefined)
 
 /** The grace period in seconds; undefined for kinds without graceful deletion. */
 const gracePeriod_s = (object: ApiObject, requested_s: number | undefined): number | undefined => {
-  if (object.kind !== "Pod") return undefined
+  if (!isKind(object, "Pod")) return undefined
   const isUnscheduled = (object.spec.nodeName ?? "") === ""
   if (isOver(object) || isUnscheduled) return 0
   const period_s = requested_s ?? object.spec.terminationGracePeriodSeconds ?? 0
@@ -88,7 +90,11 @@ export const decideDeletion = (
   const { deletionGracePeriodSeconds: granted_s = 0, deletionTimestamp, generation } = object.metadata
   const finalizers = finalizersFor(object, policy)
   const hasFinalizers = finalizers.length > 0
-  if (object.kind === "Namespace") {
+  if (deletionTimestamp === undefined && isDefinition(object)) {
+    const marked = terminating(asDefinition(object), timeOf(now_ms))
+    return { type: "mark", thenRemove: false, object: marked as unknown as ApiObject }
+  }
+  if (isKind(object, "Namespace")) {
     if (deletionTimestamp === undefined) return terminateNamespace(object, now_ms, finalizers)
     if ((object.spec.finalizers ?? []).length > 0) return { type: "pending" }
   }

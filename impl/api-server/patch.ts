@@ -4,7 +4,7 @@
  * Source: apiserver endpoints/handlers/patch.go applyJSPatch, strategicPatchObject, v1.36.
  */
 import { applyPatch, type Operation } from "rfc6902"
-import type { Form } from "#impl/api-server/body.ts"
+import { type Form, inServedVersion } from "#impl/api-server/body.ts"
 import { decodeBody } from "#impl/api-server/decode.ts"
 import { mergePatch } from "#impl/api-server/merge-patch.ts"
 import { badRequest, invalidKind, unprocessable } from "#impl/api-server/status.ts"
@@ -45,7 +45,7 @@ export const patchObject = <O = ApiObject>(
   }
   let result: unknown
   try {
-    result = apply(schema, existing, patch, type)
+    result = apply(schema, existing, inServedVersion(form, patch, true), type)
   } catch (error) {
     if (error instanceof BadPatch) return reject(badRequest(error.message))
     throw error

@@ -43,6 +43,7 @@ import { builtInKind, builtInResources, definitions } from "#model/kinds/catalog
 import type { Causes } from "#model/objects/causes.ts"
 import { validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { pathSegment } from "#model/objects/names.ts"
+import { builtInScale } from "#model/objects/scale.ts"
 import type { Status } from "#model/objects/status.ts"
 import { timeOf } from "#model/objects/time.ts"
 
@@ -57,7 +58,7 @@ const builtIns = new Map(builtInResources.map((name): [string, Served] => {
   const [resource, kind] = [name as Resource, builtInKind(name)!]
   const strategy = isResource(name) ? strategies[name] as unknown as Strategy<ApiObject>
     : resource === definitions ? definitionStrategy(kind) : storedStrategy(kind)
-  return [name, { resource, kind, strategy }]
+  return [name, { resource, kind, strategy, scale: kind.subresources.includes("scale") ? builtInScale : undefined }]
 }))
 export const builtIn = (resource: Resource): Served => builtIns.get(resource)!
 /** A built-in resource, or any resource as the server's catalogue describes it. */
@@ -78,8 +79,8 @@ export type Prepared =
 
 const reject = (status: Status): Prepared => ({ type: "refused", status })
 const acceptIfValid = (resource: Subject, object: ApiObject, causes: Causes): Prepared => {
-  const { group, kind } = servedOf(resource).kind
-  return causes.length === 0 ? { type: "ready", object }
+  const { kind: { group, kind }, strategy } = servedOf(resource)
+  return causes.length === 0 ? { type: "ready", object: strategy.converted?.(object) ?? object }
     : reject(invalidKind(kind, group, object.metadata.name, causes))
 }
 

@@ -14,7 +14,6 @@ import type { Decide, Decision } from "#impl/api-server/storage.ts"
 import { releaseAllocations, type Result } from "#impl/api-server/writes.ts"
 import type { Preconditions, Request } from "#impl/ports/api.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
-import { definitions } from "#model/kinds/catalogue.ts"
 import { notSupported } from "#model/objects/causes.ts"
 import type { Status } from "#model/objects/status.ts"
 
@@ -49,25 +48,6 @@ export const checkDeletePreconditions = (
 }
 
 /**
- * Deletes the objects of the CustomResourceDefinition that the request deletes.
- * Deviates: The request that deletes a definition deletes its objects, without waiting for their finalizers. In
- * Kubernetes a controller does that, while a finalizer holds the definition.
- */
-const removeCustomObjects = (
-  context: ServerContext, { name, preconditions = {} }: Delete, deadline_ms: number
-): Effect.Effect<void, ApiFailed> => Effect.gen(function* () {
-  const definition = yield* context.storage.get(definitions, "", name, deadline_ms)
-  if (checkDeletePreconditions(context, definitions, definition, preconditions) !== undefined) return
-  const resource = name as Resource
-  yield* context.catalogue.open(resource, deadline_ms) ?? Effect.void
-  for (const { metadata } of yield* context.storage.list(resource, deadline_ms)) {
-    const one: Delete = { verb: "delete", resource, namespace: metadata.namespace ?? "", name: metadata.name }
-    yield* remove(context, one, deadline_ms).pipe(Effect.catchTag("ApiFailed", (failure) =>
-      failure.status.code === 404 ? Effect.void : Effect.fail(failure)))
-  }
-})
-
-/**
  * Marks the object, removes it, or does both in two writes. A server that crashes between them leaves an object with
  * grace period 0, which the next DELETE removes.
  */
@@ -92,7 +72,6 @@ export const remove = (context: ServerContext, request: Delete, deadline_ms: num
   }
   return Effect.gen(function* () {
     yield* context.admission.remove(resource, name)
-    if (resource === definitions && !dryRun) yield* removeCustomObjects(context, request, deadline_ms)
     const suggestion = context.cachers[resource].cache.get(keyFor(resource, namespace, name))
     const marked = yield* context.storage.change(resource, namespace, name, suggestion, decide, deadline_ms, dryRun)
     if (marked.outcome !== "written" || !removeNext || dryRun) return marked

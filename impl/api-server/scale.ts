@@ -1,5 +1,5 @@
 /**
- * The scale subresource of Deployments and ReplicaSets. Spec: model/api-server.ts, chart api-server.write.
+ * The scale subresource. Spec: model/api-server.ts, chart api-server.write.
  *
  * A write to the Scale becomes an update of the object, under the object's rules. A patch is applied to the current
  * Scale, and retried on conflict.
@@ -10,31 +10,30 @@ import { bodyOf } from "#impl/api-server/body.ts"
 import type { ServerContext } from "#impl/api-server/context.ts"
 import { patchObject } from "#impl/api-server/patch.ts"
 import { checkNamespace } from "#impl/api-server/registry.ts"
+import type { Served } from "#impl/api-server/registry/strategy.ts"
 import { ApiFailed, badRequest, conflict, invalidKind, noSuchPath, notFound } from "#impl/api-server/status.ts"
 import type { Written } from "#impl/api-server/storage.ts"
 import { change } from "#impl/api-server/writes.ts"
 import type { Request } from "#impl/ports/api.ts"
-import type { ApiObject, Resource } from "#model/kinds.ts"
-import {
-  type GivenScale, hasScale, type Scale, scaledTo, scaleKind, scaleOf, validateScale
-} from "#model/objects/scale.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { type GivenScale, type Scale, scaledTo, scaleKind, scaleOf, validateScale } from "#model/objects/scale.ts"
 import { isStatus, type Status } from "#model/objects/status.ts"
 
 export type Rescaling = Extract<Request, { readonly verb: "update" | "patch"; readonly subresource?: "scale" }>
 
 const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status }))
 
-const checkScale = (resource: Resource, existing: ApiObject, scale: GivenScale): Status | undefined => {
+const checkScale = (served: Served, existing: ApiObject, scale: GivenScale): Status | undefined => {
   const { name, namespace = "", uid } = existing.metadata
   const { name: givenName = "", uid: expectedUid = "" } = scale.metadata ?? {}
-  const mismatch = checkNamespace(resource, namespace, scale)
+  const mismatch = checkNamespace(served, namespace, scale)
   if (mismatch !== undefined) return mismatch
   if (givenName !== name) {
     return badRequest(`the name of the object (${givenName}) does not match the name on the URL (${name})`)
   }
   const causes = validateScale({ ...scale, metadata: { ...scale.metadata, namespace } })
   if (causes.length > 0) return invalidKind(scaleKind.kind, scaleKind.group, name, causes)
-  return expectedUid === "" || expectedUid === uid ? undefined : conflict(`${resource}/scale`, name,
+  return expectedUid === "" || expectedUid === uid ? undefined : conflict(`${served.resource}/scale`, name,
     `Precondition failed: UID in precondition: ${expectedUid}, UID in object meta: ${uid}`)
 }
 
@@ -43,7 +42,9 @@ export const rescale = (
   context: ServerContext, request: Rescaling, deadline_ms: number
 ): Effect.Effect<Written<Scale>, ApiFailed> => {
   const { dryRun = false, fieldValidation, name, namespace, resource } = request
-  if (!hasScale(resource)) return fail(noSuchPath)
+  const served = context.catalogue.of(resource)
+  const paths = served.scale
+  if (paths === undefined) return fail(noSuchPath)
   const body = request.verb === "update" ? bodyOf<GivenScale>(scaleKind, request.object, fieldValidation) : undefined
   if (body?.type === "refused") return fail(body.status)
   let warnings = body?.warnings ?? []
@@ -56,8 +57,11 @@ export const rescale = (
   }
   const written = change(context, { resource, namespace, name, part: undefined, dryRun, deadline_ms }, (existing) => {
     if (existing === undefined) return notFound(`${resource}/scale`, name)
-    const scale = requestedScale(scaleOf(existing))
-    return isStatus(scale) ? scale : checkScale(resource, existing, scale) ?? scaledTo(existing, scale)
+    const scale = requestedScale(scaleOf(existing, paths))
+    if (isStatus(scale)) return scale
+    // A Scale without a resourceVersion is written unconditionally, also where the object itself cannot be.
+    const resourceVersion = scale.metadata?.resourceVersion || existing.metadata.resourceVersion
+    return checkScale(served, existing, scale) ?? scaledTo(existing, { ...scale, metadata: { resourceVersion } }, paths)
   })
-  return Effect.map(written, ({ object, ...rest }) => ({ ...rest, object: scaleOf(object), warnings }))
+  return Effect.map(written, ({ object, ...rest }) => ({ ...rest, object: scaleOf(object, paths), warnings }))
 }

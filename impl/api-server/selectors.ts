@@ -5,7 +5,7 @@
  */
 import { keyFor } from "#impl/api-server/codec.ts"
 import { badRequest } from "#impl/api-server/status.ts"
-import type { ApiObject, Resource } from "#model/kinds.ts"
+import { type ApiObject, type Resource, isKind } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Node } from "#model/objects/node.ts"
@@ -48,7 +48,7 @@ const isSelectable = (resource: Resource, field: string): boolean => field === "
 /** An object's index entries are its name and, for a pod, its node. */
 export const nameIndex = (object: ApiObject): string => `name/${object.metadata.name}`
 export const nodeIndex = (object: ApiObject): string | undefined => {
-  if (object.kind !== "Pod") return undefined
+  if (!isKind(object, "Pod")) return undefined
   return `node/${object.spec.nodeName ?? ""}`
 }
 

@@ -20,7 +20,7 @@ import type { EventOf } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { spaced } from "#model/objects/string-interning.ts"
-import { hasScale, type Scale, scaleOf } from "#model/objects/scale.ts"
+import { type Scale, scaleOf } from "#model/objects/scale.ts"
 
 type State = StateOf<(typeof charts)["api-server.write"]>
 type Mutation = Extract<Request, { readonly verb: "update" | "patch" | "delete" }>
@@ -105,7 +105,7 @@ export class Session implements Client {
   }
 
   #route(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
-    const opened = this.#context.catalogue.open(incoming.request.resource, incoming.deadline_ms)
+    const opened = this.#context.catalogue.open(incoming.request, incoming.deadline_ms)
     return opened === undefined ? this.#respond(incoming) : Effect.flatMap(opened, () => this.#respond(incoming))
   }
 
@@ -113,12 +113,14 @@ export class Session implements Client {
     const { deadline_ms, id, request } = incoming
     const context = this.#context
     switch (request.verb) {
-      case "get":
-        if (request.subresource === "scale" && !hasScale(request.resource)) {
+      case "get": {
+        const paths = request.subresource === "scale" ? context.catalogue.of(request.resource).scale : undefined
+        if (request.subresource === "scale" && paths === undefined) {
           return Effect.fail(new ApiFailed({ status: noSuchPath }))
         }
         return get(context, incoming as Incoming<typeof request>).pipe(Effect.map((object) =>
-          ({ type: "object", id, code: 200, object: request.subresource === "scale" ? scaleOf(object) : object })))
+          ({ type: "object", id, code: 200, object: paths === undefined ? object : scaleOf(object, paths) })))
+      }
       case "list":
         return list(context, incoming as Incoming<typeof request>).pipe(Effect.map(({ items, revision }) =>
           ({ type: "list", id, resourceVersion: String(revision), items })))

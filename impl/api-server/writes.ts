@@ -15,12 +15,13 @@ import { defaulted, withIdentity, type Part, prepareForCreate, prepareForUpdate,
   from "#impl/api-server/registry.ts"
 import type { Served } from "#impl/api-server/registry/strategy.ts"
 import {
-  ApiFailed, badRequest, invalidKind, modified, noSuchPath, notFound, plainError
+  ApiFailed, badRequest, invalidKind, modified, noStrategicMerge, noSuchPath, notFound, plainError
 } from "#impl/api-server/status.ts"
 import type { Decide, Decision, Written } from "#impl/api-server/storage.ts"
 import type { Preconditions, Request } from "#impl/ports/api.ts"
 import { generateNameAttempts_max } from "#model/limits/api-server.ts"
-import type { ApiObject, Kind, Resource } from "#model/kinds.ts"
+import { apiVersionOf, type ApiObject, type Kind, type Resource, isKind } from "#model/kinds.ts"
+import { isCustom } from "#model/kinds/catalogue.ts"
 import { invalidValue } from "#model/objects/causes.ts"
 import type { Binding, Pod } from "#model/objects/pod.ts"
 import { isStatus, type Status } from "#model/objects/status.ts"
@@ -38,7 +39,7 @@ const fail = (status: Status): Effect.Effect<never, ApiFailed> => Effect.fail(ne
 /** Releases a Service's allocations after it is removed. */
 export const releaseAllocations = (context: ServerContext, deadline_ms: number, dryRun: boolean) =>
   (result: Result): Result =>
-  Effect.tap(result, (written) => written.outcome === "removed" && written.object.kind === "Service" && !dryRun
+  Effect.tap(result, (written) => written.outcome === "removed" && isKind(written.object, "Service") && !dryRun
     ? context.services.removed(written, deadline_ms) : Effect.void)
 /** Adds warnings to the response. */
 const withWarnings = (result: Result, warnings: ReadonlyArray<string>): Result =>
@@ -70,7 +71,7 @@ export const create = (context: ServerContext, request: CreateObject, deadline_m
       return admitted === undefined ? stored : Effect.andThen(admitted, stored)
     }
     const created = context.admission.create(resource, object, deadline_ms).pipe(Effect.flatMap((admitted) =>
-      admitted.kind === "Service" ? context.services.writing(admitted, undefined, { deadline_ms, dryRun }, store)
+      isKind(admitted, "Service") ? context.services.writing(admitted, undefined, { deadline_ms, dryRun }, store)
         : store(admitted)))
     return number >= attempts_max ? created : created.pipe(Effect.catchTag("ApiFailed", (failure) =>
       failure.status.reason === "AlreadyExists" ? attempt(number + 1) : Effect.fail(failure)))
@@ -104,7 +105,7 @@ const isReleased = (existing: ApiObject, next: ApiObject): boolean => {
   const { deletionGracePeriodSeconds = 0, deletionTimestamp } = existing.metadata
   if (deletionTimestamp === undefined || deletionGracePeriodSeconds !== 0) return false
   if ((next.metadata.finalizers ?? []).length > 0) return false
-  return next.kind !== "Namespace" || (next.spec.finalizers ?? []).length === 0
+  return !isKind(next, "Namespace") || (next.spec.finalizers ?? []).length === 0
 }
 
 /** A terminating object with grace period 0 that loses its last finalizer is removed instead of written. */
@@ -213,11 +214,13 @@ export const update = (context: ServerContext, request: RequestOf<"update">, dea
 export const patch = (context: ServerContext, request: RequestOf<"patch">, deadline_ms: number): Result => {
   const { dryRun = false, fieldValidation, name, namespace, resource, subresource: part, type } = request
   if (!hasPart(context.catalogue.of(resource), part)) return fail(noSuchPath)
+  if (type === "strategic" && isCustom(resource)) return fail(noStrategicMerge)
   let warnings: ReadonlyArray<string> = []
   const make: Make = (existing) => {
     if (existing === undefined) return notFound(resource, name)
-    const served = context.catalogue.of(resource, existing)
-    const made = patchObject(served.kind, existing, request.patch, type, fieldValidation)
+    const served = context.catalogue.of(resource, { apiVersion: existing.apiVersion, ...request.patch })
+    const base = isCustom(resource) ? { ...existing, apiVersion: apiVersionOf(served.kind) } : existing
+    const made = patchObject(served.kind, base, request.patch, type, fieldValidation)
     if (made.type === "refused") return made.status
     warnings = made.warnings
     const bodyName = made.object.metadata.name

@@ -3,18 +3,19 @@
  * Spec: model/controllers/garbage-collector.ts.
  *
  * Source: pkg/controller/garbagecollector/garbagecollector.go, v1.36.
- * Deviates: Custom objects are neither collected nor looked up as owners. No Events are written. Informer handlers
- * update the graph directly instead of through a queue. An owner is read before its dependents are orphaned, and
- * they are left alone if it is gone; Kubernetes removes the references regardless.
+ * Deviates: No Events are written. Informer handlers update the graph directly instead of through a queue. An owner is
+ * read before its dependents are orphaned, and they are left alone if it is gone; Kubernetes removes the references
+ * regardless.
  */
 import { Effect, Result } from "effect"
 import { reasonOf } from "#impl/client/errors.ts"
 import { type Services, services } from "#impl/controller.ts"
+import { Mapper, watchDefinitions } from "#impl/controller/discovery.ts"
 import { type Shared, Sync } from "#impl/controller/sync.ts"
 import { AbsentOwners } from "#impl/controllers/garbage-collector/absent-owners.ts"
 import * as graph from "#impl/controllers/garbage-collector/graph.ts"
 import {
-  blockingDependents, Graph, type Identity, ownerIdentity, type Node, resourceOf
+  blockingDependents, Graph, type Identity, ownerIdentity, type Node
 } from "#impl/controllers/garbage-collector/graph.ts"
 import * as requests from "#impl/controllers/garbage-collector/requests.ts"
 import { type Failure, Requests } from "#impl/controllers/garbage-collector/requests.ts"
@@ -23,6 +24,7 @@ import type { PropagationPolicy } from "#impl/ports/api.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { make as makeQueue, run as runQueue, type WorkQueue } from "#impl/work-queue.ts"
 import { type ApiObject, type Resource, resources } from "#model/kinds.ts"
+import { definitions } from "#model/kinds/catalogue.ts"
 import * as limits from "#model/limits/controllers/garbage-collector.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
@@ -70,7 +72,9 @@ const recorderOf = (journal: Journal["Service"]) => ({
 class Collector {
   readonly #on: Services
   readonly #parts: Parts
-  readonly #served: ReadonlyArray<Resource>
+  /** The watched resources. Custom ones are added as they are discovered. */
+  readonly #served: Array<Resource>
+  readonly #mapper = new Mapper()
   readonly #requests: Requests
   readonly #graph: Graph
   readonly #absent: AbsentOwners
@@ -79,12 +83,12 @@ class Collector {
   readonly #record: ReturnType<typeof recorderOf>
 
   constructor(on: Services, parts: Parts, served: ReadonlyArray<string>, deletions: WorkQueue, orphanings: WorkQueue) {
-    this.#served = served as ReadonlyArray<Resource>
+    this.#served = [...served] as Array<Resource>
     this.#on = on
     this.#record = recorderOf(on.journal)
     this.#parts = parts
     this.#deletions = deletions
-    this.#requests = new Requests(on, parts)
+    this.#requests = new Requests(on, parts, this.#mapper)
     this.#absent = new AbsentOwners(parts.identify)
     this.#shared = {
       client: on.client, journal: on.journal, expectations: undefined, tell: () => {}, noteWrite: () => {}
@@ -96,22 +100,31 @@ class Collector {
         this.#record.owner(uid, { type: "garbageOwner.supposed", kind, name }, "virtual"),
       observed: ({ identity: { uid } }) => this.#record.owner(uid, { type: "garbageOwner.observed" }, "unasked"),
       absent: (identity) => this.#absent.add(identity)
-    }, parts)
+    }, parts, this.#mapper)
   }
 
   /** Watches every resource that can be deleted, and waits for the caches to sync. */
   watch(): Effect.Effect<unknown> {
     const graph = this.#graph
-    const informers = this.#served.map((resource) => {
+    const monitor = (resource: Resource) => {
       const informer = this.#on.informers.of(resource)
       informer.addHandlers({
-        added: (object) => graph.changed(resource, undefined, object),
-        updated: (before, object) => graph.changed(resource, before, object),
+        added: (object) => graph.changed(undefined, object), updated: (before, object) => graph.changed(before, object),
         deleted: (object) => graph.deleted(object)
       })
       return informer
+    }
+    const informers = this.#served.map(monitor)
+    const synced = Effect.suspend(() => Effect.forEach([...informers], (one) => one.synced, { discard: true }))
+    if (!this.#served.includes(definitions)) return synced
+    watchDefinitions(this.#on.informers, (mapping, isNew, definition) => {
+      this.#mapper.add(mapping, definition)
+      if (!isNew) return
+      this.#served.push(mapping.resource)
+      informers.push(monitor(mapping.resource))
     })
-    return Effect.forEach(informers, ({ synced }) => synced, { discard: true })
+    // The second wait is for the custom resources that the first one has discovered.
+    return Effect.andThen(synced, synced)
   }
 
   readonly attemptToDelete = (uid: string): Effect.Effect<void, Failure | StillVirtual> => Effect.suspend(() => {
@@ -140,7 +153,7 @@ class Collector {
     queue: string, node: Node, object: ApiObject, act: (sync: Sync<Resource>) => Effect.Effect<A, E>
   ): Effect.Effect<A, E> {
     const { identity } = node
-    const sync = new Sync(this.#shared, queue, resourceOf(identity)!, identity.uid, object)
+    const sync = new Sync(this.#shared, queue, this.#mapper.of(identity)!.resource, identity.uid, object)
     sync.plan([], false, true)
     return act(sync).pipe(
       Effect.tap(() => Effect.sync(() => sync.ended("done"))),
@@ -188,7 +201,7 @@ class Collector {
     return Effect.gen({ self: this }, function*() {
       const owners: Owners = { solid: [], dangling: [], waiting: [] }
       for (const reference of references) {
-        const identity = ownerIdentity(reference, namespace)
+        const identity = ownerIdentity(this.#mapper, reference, namespace)
         const owner = this.#absent.has(identity) ? undefined : yield* this.#requests.live(identity)
         if (owner === undefined) this.#absent.add(identity)
         owners[owner === undefined ? "dangling" : isWaiting(owner) ? "waiting" : "solid"].push(reference)

@@ -3,7 +3,7 @@
  *
  * Source: pkg/controller/podautoscaler/horizontal.go reconcileAutoscaler, v1.36.
  * Deviates: A HorizontalPodAutoscaler that is recreated under its name between two syncs starts without the past
- * recommendations, which Kubernetes keeps by name. It cannot scale a custom resource.
+ * recommendations, which Kubernetes keeps by name.
  */
 import { Effect, Result } from "effect"
 import { type ApiError, messageOf } from "#impl/client/errors.ts"
@@ -14,9 +14,11 @@ import { Past } from "#impl/controllers/horizontal-pod-autoscaler/behavior.ts"
 import { contradicts, recommend } from "#impl/controllers/horizontal-pod-autoscaler/recommendation.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import type { Metrics } from "#impl/ports/metrics.ts"
-import { keyOf, kinds, type Resource, typedResources } from "#model/kinds.ts"
+import { keyOf, type Resource, resources } from "#model/kinds.ts"
+import { builtInKind, builtInResources, definitions } from "#model/kinds/catalogue.ts"
 import { scaleAttempts, syncPeriod_ms, workers } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
 import { withCondition } from "#model/objects/conditions.ts"
+import { asDefinition, isEstablished } from "#model/objects/custom-resource-definition.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { HorizontalPodAutoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
 import type { Scale } from "#model/objects/scale.ts"
@@ -44,6 +46,16 @@ const messages = {
   DesiredWithinRange: "the desired count is within the acceptable range"
 } as Readonly<Record<string, string>>
 
+/** Any version of a kind names its resource. */
+const resourceOf = (
+  { informers }: Services, served: ReadonlyArray<string>, group: string, kind: string
+): Resource | undefined => {
+  const custom = !served.includes(definitions) ? [] : [...informers.of(definitions).values()].map(asDefinition)
+  return (builtInResources.find((one) => builtInKind(one)!.group === group && builtInKind(one)!.kind === kind)
+    ?? custom.find((one) => one.spec.group === group && one.spec.names.kind === kind && isEstablished(one))
+      ?.metadata.name) as Resource | undefined
+}
+
 /** One sync, and the status that it builds. */
 class Reconciliation {
   status: HorizontalPodAutoscaler["status"]
@@ -51,8 +63,12 @@ class Reconciliation {
   readonly #input: Input
   readonly #on: Services
   readonly #metrics: Metrics
+  readonly #served: ReadonlyArray<string>
 
-  constructor(sync: Sync<"horizontalpodautoscalers">, input: Input, on: Services, metrics: Metrics) {
+  constructor(
+    sync: Sync<"horizontalpodautoscalers">, input: Input, on: Services, metrics: Metrics, served: ReadonlyArray<string>
+  ) {
+    this.#served = served
     this.status = input.object.status
     this.#sync = sync
     this.#input = input
@@ -67,7 +83,7 @@ class Reconciliation {
       const { client, process } = this.#on
       const { apiVersion = "", kind, name } = spec.scaleTargetRef
       const group = apiVersion.includes("/") ? apiVersion.split("/")[0] : ""
-      const resource = typedResources.find((one) => kinds[one].group === group && kinds[one].kind === kind)
+      const resource = resourceOf(this.#on, this.#served, group!, kind)
       const read = resource === undefined ? Result.fail(`no matches for kind "${kind}" in group "${group}"`)
         : yield* Effect.result(Effect.mapError(client.getScale(resource, namespace, name), messageOf))
       if (Result.isFailure(read)) {
@@ -122,6 +138,9 @@ class Reconciliation {
   /** The highest recommendation. If some metrics fail, the others may scale up but not down. */
   #recommended(selector: string, current: number): number | undefined {
     const { memory, object: { metadata: { namespace }, spec }, parts, view } = this.#input
+    if (selector === "") {
+      return this.#set("ScalingActive", false, "InvalidSelector", "the HPA target's scale is missing a selector")
+    }
     const isMatch = parseLabelSelector(selector)
     const pods = [...view.of("pods").values()]
       .filter(({ metadata }) => metadata.namespace === namespace && isMatch(metadata.labels ?? {}))
@@ -166,13 +185,15 @@ class Reconciliation {
   }
 }
 
-export const controller = (metrics: Metrics, replaced?: Partial<Parts>): Controller =>
+export const controller = (
+  metrics: Metrics, replaced?: Partial<Parts>, served: ReadonlyArray<string> = resources
+): Controller =>
   make<"horizontalpodautoscalers", never, OwnParts, Map<string, Past>>("horizontal-pod-autoscaler-controller", {
     queue: "horizontalpodautoscaler", of: "horizontalpodautoscalers", workers, also: { pods: () => [] },
     delay_ms: syncPeriod_ms, limiter: { first_ms: syncPeriod_ms, max_ms: syncPeriod_ms },
     parts: { contradicts }, memory: () => new Map(),
     act: (sync, input, on) => Effect.gen(function*() {
-      const reconciliation = new Reconciliation(sync, input, on, metrics)
+      const reconciliation = new Reconciliation(sync, input, on, metrics, served)
       const failure = yield* reconciliation.run()
       if (!equal(reconciliation.status, input.object.status)) {
         sync.acts()

@@ -14,11 +14,12 @@ import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
 import { controller as make, type ObjectChange, type Seen, type Services } from "#impl/controller.ts"
 import type * as framework from "#impl/controller.ts"
+import { watchDefinitions } from "#impl/controller/discovery.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import type { Informers } from "#impl/informer.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
-import { type ApiObject, keyOf, type Resource, resources } from "#model/kinds.ts"
-import { isNamespaced } from "#model/kinds/catalogue.ts"
+import { type ApiObject, keyOf, type Resource, resources, isKind } from "#model/kinds.ts"
+import { definitions, isCustom, isNamespaced } from "#model/kinds/catalogue.ts"
 import * as limits from "#model/limits/controllers/resource-quota.ts"
 import type { Quantities } from "#model/objects/metadata.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
@@ -43,7 +44,7 @@ const usedOf = (quota: ResourceQuota, view: View, now_ms: number, counted: Count
   let used: Quantities = {}
   for (const resource of counted) {
     const names = takenFrom(resource, Object.keys(hard))
-    if (names.length === 0) continue
+    if (names.length === 0 || (isCustom(resource) && !view.of(resource).hasSynced())) continue
     used = { ...used, ...Object.fromEntries(names.map((name) => [name, "0"])) }
     for (const object of view.of(resource).values()) {
       if (object.metadata.namespace !== namespace || !isInScope(quota, object)) continue
@@ -64,8 +65,8 @@ const isUncounted = ({ spec, status: { hard, used = {} } }: ResourceQuota, count
 const releasesQuota = (object: ApiObject, change: ObjectChange, before?: ApiObject): boolean => {
   if (change !== "updated") return change === "deleted"
   if (before!.metadata.uid !== object.metadata.uid) return true
-  if (object.kind === "Service") return object.spec.type !== (before as typeof object).spec.type
-  if (object.kind !== "Pod") return false
+  if (isKind(object, "Service")) return object.spec.type !== (before as typeof object).spec.type
+  if (!isKind(object, "Pod")) return false
   const oldPod = before as typeof object
   return isTerminating(oldPod) !== isTerminating(object) || (isCharged(oldPod, 0) && !isCharged(object, 0))
 }
@@ -92,12 +93,26 @@ const act = (counted: Counted) => (
 })
 
 export const controller = (parts: Partial<Parts> = {}, served: ReadonlyArray<string> = resources): Controller => {
-  const counted = served.filter(isNamespaced) as Counted
-  return make<"resourcequotas", never, Pick<Parts, "report">>("resourcequota-controller", {
-    queue: "resourcequota_primary", of: "resourcequotas", workers: limits.workers,
-    // A status update by admission does not trigger a recount.
-    wakes: (quota, isNew) => isNew || isUncounted(quota, counted),
-    also: Object.fromEntries(counted.map((resource) => [resource, quotasOf(resource)])),
-    parts: { report: (sync, status) => sync.put(status) }, act: act(counted)
-  })(parts)
+  const builtIn = served.filter(isNamespaced) as Counted
+  const build = (counted: Array<Resource>): Controller =>
+    make<"resourcequotas", never, Pick<Parts, "report">>("resourcequota-controller", {
+      queue: "resourcequota_primary", of: "resourcequotas", workers: limits.workers,
+      // A status update by admission does not trigger a recount.
+      wakes: (quota, isNew) => isNew || isUncounted(quota, counted),
+      also: Object.fromEntries(builtIn.map((resource) => [resource, quotasOf(resource)])),
+      discovers: ({ informers, process }, watch, enqueue) => {
+        if (!served.includes(definitions)) return
+        watchDefinitions(informers, ({ namespaced, resource }) => {
+          if (!namespaced || counted.includes(resource)) return
+          watch(resource, quotasOf(resource))
+          counted.push(resource)
+          process.fork(Effect.map(informers.of(resource).synced, () => {
+            for (const quota of informers.of("resourcequotas").values()) enqueue(keyOf(quota))
+          }))
+        })
+      },
+      parts: { report: (sync, status) => sync.put(status) }, act: act(counted)
+    })(parts)
+  // Each start of the controller discovers the custom resources again.
+  return { name: "resourcequota-controller", run: Effect.suspend(() => build([...builtIn]).run) }
 }

@@ -8,6 +8,7 @@
 import type { Metrics, PodMetrics } from "#impl/ports/metrics.ts"
 import type { EventOf, StoreChange } from "#model/events.ts"
 import type { OperationOf } from "#model/events/operations.ts"
+import { isKind } from "#model/kinds.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { idleCpu_m, idleMemory_bytes, metricsWindow_ms } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
 import { selects } from "#model/objects/label-selector.ts"
@@ -49,11 +50,11 @@ export class SimMetrics implements Metrics {
 
   committed({ previous, value }: StoreChange): void {
     const object = value ?? previous
-    if (object?.kind === "Pod") {
+    if (isKind(object, "Pod")) {
       const { uid } = object.metadata
       if (value === undefined || object.status.phase !== "Running") this.#running.delete(uid)
       else this.#running.set(uid, { pod: object, since_ms: this.#running.get(uid)?.since_ms ?? this.#on.now_ms() })
-    } else if (object !== undefined && workloadKinds.has(object.kind)) {
+    } else if (object !== undefined && workloadKinds.has(object.kind) && object.apiVersion === "apps/v1") {
       const key = `${object.kind}/${object.metadata.namespace}/${object.metadata.name}`
       if (value === undefined) this.#selectors.delete(key)
       else this.#selectors.set(key, (object as { spec: { selector: LabelSelector } }).spec.selector)

@@ -5,6 +5,7 @@
  */
 import type { EventOf, Judged } from "#model/events.ts"
 import type { ApiObject, Generations } from "#model/kinds.ts"
+import { definitions } from "#model/kinds/catalogue.ts"
 import type { ObjectMeta } from "#model/objects/metadata.ts"
 import { equal } from "#model/objects/equality.ts"
 import { millisOf } from "#model/objects/time.ts"
@@ -81,6 +82,7 @@ export const isLawfulCreation = (event: ObjectEvent): boolean => {
 const isGraceful = (resource: string): boolean => resource !== "namespaces"
 const isMarked = (resource: string, deletionTimestamp: string | undefined, grace_s: number | undefined): boolean =>
   (deletionTimestamp !== undefined && isGraceful(resource)) === (grace_s !== undefined)
+  || (resource === definitions && grace_s === undefined)
 
 /** Validates the initial observation of an object that existed before the trace, at any point of its lifecycle. */
 export const isLawfulSight = (event: ObjectEvent): boolean => {
@@ -107,6 +109,8 @@ export const deletionIsLawful = (before: Remembered, meta: ObjectMeta, resource:
   if (before.deletionTimestamp === undefined) {
     return isMarked(resource, deletionTimestamp, grace_s) && (grace_s ?? 0) >= 0
   }
+  // A definition gets its grace period of 0 only from a second DELETE.
+  if (resource === definitions) return deletionTimestamp === before.deletionTimestamp && (grace_s ?? 0) === 0
   if (!isGraceful(resource)) return deletionTimestamp === before.deletionTimestamp && grace_s === undefined
   if (deletionTimestamp === undefined || grace_s === undefined || before.grace_s === undefined) return false
   if (grace_s === before.grace_s) return deletionTimestamp === before.deletionTimestamp

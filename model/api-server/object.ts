@@ -19,10 +19,11 @@ import { kindOf } from "#model/observed.ts"
  * may have no status subresource. Source: kubernetes registry/core/service/strategy.go dropTypeDependentFields, v1.36.
  */
 const allowsJointWrite = (resource: string): boolean => resource === "services" || kindOf(resource) === undefined
+const marksStatus = ["namespaces", "customresourcedefinitions"]
 
 /**
- * Spec and status are written through different endpoints, never together. Only a namespace changes its status in the
- * write that marks it for deletion. Source: kubernetes registry/core/namespace/storage/storage.go Delete, v1.36.
+ * Spec and status are written through different endpoints, never together. Only a namespace and a definition change
+ * their status in the write that marks them for deletion. Source: Delete in the storage of both kinds, v1.36.
  */
 export const isLawfulUpdate = ({ context, event }: Args): boolean => {
   if (event.type !== "object.updated") return false
@@ -30,7 +31,7 @@ export const isLawfulUpdate = ({ context, event }: Args): boolean => {
   const isFirstDelete = context.deletionTimestamp === undefined && !isLive(event)
   return isLawfulChange(context, event, changes)
     && !(changes.spec && changes.status && !allowsJointWrite(event.resource))
-    && !(isFirstDelete && (changes.spec || (changes.status && event.resource !== "namespaces")))
+    && !(isFirstDelete && (changes.spec || (changes.status && !marksStatus.includes(event.resource))))
 }
 
 export const object = setup({

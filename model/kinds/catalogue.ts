@@ -5,6 +5,18 @@
  */
 import { apiVersionOf, isResource, type Kind, kinds, type Resource, resources, typedResources } from "#model/kinds.ts"
 import { isStoredResource, storedKinds, storedResources } from "#model/kinds/stored.ts"
+import type { ObjectMeta } from "#model/objects/metadata.ts"
+
+/** "plural.group", where the group has a dot. */
+export type CustomResource = `${string}.${string}.${string}`
+
+/** A custom object, or one of a kind that is only stored. */
+export interface OpenObject {
+  readonly apiVersion: string
+  readonly kind: string
+  readonly metadata: ObjectMeta
+  readonly [field: string]: unknown
+}
 
 /** The resource under which objects of some kind are stored. */
 export interface Located {
@@ -45,7 +57,7 @@ export const isNamespaced = (resource: string): boolean => builtInKind(resource)
 export const builtInResourceOf = (apiVersion: string, kind: string): Resource | undefined =>
   byKind.get(`${apiVersion}/${kind}`) as Resource | undefined
 
-/** These versions are located, so that the API server can name the version to use instead. */
+/** The API server converts the first of these versions, and names the version to use instead of the second. */
 const otherVersions = new Map([
   ["autoscaling/v1/HorizontalPodAutoscaler", "horizontalpodautoscalers"], ["events.k8s.io/v1/Event", "events"]
 ])

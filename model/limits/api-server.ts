@@ -47,3 +47,7 @@ export const disruptedPods_max = 2_000 // MaxDisruptedPodSize; same
 export const leakGrace_ms = 60_000 // gracePeriod of an IPAddress without its Service; repairip.go, v1.36
 export const quotaAttempts_max = 4 // checkQuotas, and 3 times again; plugin/resourcequota/controller.go, v1.36
 export const quotaEvaluation_ms = 10_000 // until Evaluate gives up; same
+/** How long the controllers of CustomResourceDefinitions wait after a failure. ASSUMED */
+export const definitionRetry_ms = 1_000
+/** How often a request for a custom resource reads a definition whose names have not been judged. ASSUMED */
+export const establishingPoll_ms = 50

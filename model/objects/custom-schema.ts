@@ -2,15 +2,16 @@
  * Prunes, defaults and validates a custom object by the structural schema of its CustomResourceDefinition.
  *
  * Source: apiextensions-apiserver pkg/apiserver/schema/{pruning,defaulting,listtype}, pkg/apiserver/validation, v1.36.
- * Deviates: In the schema of a custom resource, `x-kubernetes-validations`, `format`, `multipleOf`, `minProperties`,
- * `maxProperties`, `allOf`, `anyOf`, `oneOf` and `not` are accepted and not evaluated.
+ * Deviates: In the schema of a custom resource, `x-kubernetes-validations` is accepted and not evaluated.
  */
 import { RE2JS } from "re2js"
 import { type Causes, duplicate, invalidValue, required, tooLong, tooMany } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
+import { hasFormat } from "#model/objects/string-formats.ts"
 
-type Bound = "minimum" | "maximum" | "minLength" | "maxLength" | "minItems" | "maxItems"
+type Bound = "minimum" | "maximum" | "minLength" | "maxLength" | "minItems" | "maxItems" | "multipleOf"
+  | "minProperties" | "maxProperties"
 type Flag = "nullable" | "exclusiveMinimum" | "exclusiveMaximum" | "x-kubernetes-int-or-string"
   | "x-kubernetes-preserve-unknown-fields" | "x-kubernetes-embedded-resource"
 export interface CustomSchema extends Readonly<Partial<Record<Bound, number> & Record<Flag, boolean>>> {
@@ -22,6 +23,11 @@ export interface CustomSchema extends Readonly<Partial<Record<Bound, number> & R
   readonly default?: unknown
   readonly enum?: ReadonlyArray<unknown>
   readonly pattern?: string
+  readonly format?: string
+  readonly allOf?: ReadonlyArray<CustomSchema>
+  readonly anyOf?: ReadonlyArray<CustomSchema>
+  readonly oneOf?: ReadonlyArray<CustomSchema>
+  readonly not?: CustomSchema
   readonly "x-kubernetes-list-type"?: string
   readonly "x-kubernetes-list-map-keys"?: ReadonlyArray<string>
 }
@@ -80,6 +86,10 @@ const inBody = (path: string, value: unknown, detail: string): Causes =>
 
 const validateNumber = (schema: CustomSchema, value: number, path: string): Causes => {
   const { exclusiveMaximum = false, exclusiveMinimum = false, maximum = Infinity, minimum = -Infinity } = schema
+  const quotient = schema.multipleOf === undefined ? 0 : value / schema.multipleOf
+  if (Math.abs(quotient - Math.round(quotient)) > 1e-9) {
+    return inBody(path, value, `should be a multiple of ${schema.multipleOf}`)
+  }
   if (value < minimum || (exclusiveMinimum && value === minimum)) {
     return inBody(path, value, `should be greater than ${exclusiveMinimum ? "" : "or equal to "}${minimum}`)
   }
@@ -88,10 +98,11 @@ const validateNumber = (schema: CustomSchema, value: number, path: string): Caus
 }
 
 const validateText = (schema: CustomSchema, value: string, path: string): Causes => {
-  const { maxLength = Infinity, minLength = 0, pattern } = schema
+  const { format = "", maxLength = Infinity, minLength = 0, pattern } = schema
   const { length } = Array.from(value)
   if (length > maxLength) return [tooLong(path, maxLength)]
   if (length < minLength) return inBody(path, value, `should be at least ${minLength} chars long`)
+  if (!hasFormat(format, value)) return inBody(path, value, `must be of type ${format}: "${value}"`)
   return pattern === undefined || matches(pattern, value) ? [] : inBody(path, value, `should match '${pattern}'`)
 }
 
@@ -107,6 +118,34 @@ const validateList = (schema: CustomSchema, value: ReadonlyArray<unknown>, path:
   ]
 }
 
+const validateFields = (schema: CustomSchema, value: Fields, path: string): Causes => {
+  const { maxProperties = Infinity, minProperties = 0 } = schema
+  const { length } = Object.keys(value)
+  return [
+    ...(length > maxProperties ? [tooMany(path, length, maxProperties)] : []),
+    ...(length < minProperties ? inBody(path, length, `should have at least ${minProperties} properties`) : []),
+    ...(schema.required ?? []).filter((key) => !Object.hasOwn(value, key)).map((key) => required(child(path, key))),
+    ...Object.entries(value).flatMap(([key, one]) => {
+      const own = fieldOf(schema, key)
+      return own === undefined ? [] : validateValue(own, one, child(path, key))
+    })
+  ]
+}
+
+const validateJunctors = ({ allOf = [], anyOf, not, oneOf }: CustomSchema, value: unknown, path: string): Causes => {
+  const isValid = (one: CustomSchema): boolean => validateValue(one, value, path).length === 0
+  const valid = oneOf?.filter(isValid).length ?? 1
+  const ofAll = allOf.flatMap((one) => validateValue(one, value, path))
+  const failures = [
+    ...(anyOf?.some(isValid) === false ? ["must validate at least one schema (anyOf)"] : []),
+    ...(valid === 1 ? [] : [`must validate one and only one schema (oneOf). Found ${
+      valid === 0 ? "none valid" : `${valid} valid alternatives`}`]),
+    ...(ofAll.length > 0 ? ["must validate all the schemas (allOf)"] : []),
+    ...(not !== undefined && isValid(not) ? ["must not validate the schema (not)"] : [])
+  ]
+  return [...failures.map((failure) => invalidValue("<nil>", "", `"${path}" ${failure}`)), ...ofAll]
+}
+
 export const validateValue = (schema: CustomSchema, value: unknown, path = ""): Causes => {
   if (value === null && schema.nullable === true) return []
   const actual = typeOf(value)
@@ -119,14 +158,9 @@ export const validateValue = (schema: CustomSchema, value: unknown, path = ""): 
     return [{ reason: "FieldValueNotSupported", field: path,
       message: `Unsupported value: ${JSON.stringify(value)}: supported values: ${supported}` }]
   }
-  if (typeof value === "number") return validateNumber(schema, value, path)
-  if (typeof value === "string") return validateText(schema, value, path)
-  if (Array.isArray(value)) return validateList(schema, value, path)
-  return !isRecord(value) ? [] : [
-    ...(schema.required ?? []).filter((key) => !Object.hasOwn(value, key)).map((key) => required(child(path, key))),
-    ...Object.entries(value).flatMap(([key, one]) => {
-      const own = fieldOf(schema, key)
-      return own === undefined ? [] : validateValue(own, one, child(path, key))
-    })
-  ]
+  const own = typeof value === "number" ? validateNumber(schema, value, path)
+    : typeof value === "string" ? validateText(schema, value, path)
+    : Array.isArray(value) ? validateList(schema, value, path)
+    : isRecord(value) ? validateFields(schema, value, path) : []
+  return [...validateJunctors(schema, value, path), ...own]
 }

@@ -39,6 +39,21 @@ export const defaultHorizontalPodAutoscaler = (given: HorizontalPodAutoscaler): 
     scaleUp: { ...scaleUp, ...behavior.scaleUp }, scaleDown: { ...scaleDown, ...behavior.scaleDown } } } } }
 }
 
+/**
+ * Converts an autoscaling/v1 object, or a merge patch of one, to autoscaling/v2. Anything else is returned unchanged.
+ * Deviates: The annotations in which autoscaling/v1 carries other metrics and the behavior are not converted.
+ */
+export const asVersion2 = (given: object, isPatch = false): object => {
+  const { apiVersion, spec, status: _status, ...rest } = given as Readonly<Record<string, unknown>>
+  const { targetCPUUtilizationPercentage: averageUtilization, ...others } = (spec ?? {}) as Record<string, unknown>
+  const isImplied = isPatch && apiVersion === undefined && averageUtilization !== undefined
+  if (apiVersion !== "autoscaling/v1" && !isImplied) return given
+  const metrics = averageUtilization === null ? null
+    : [{ type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization } } }]
+  return { ...rest, apiVersion: "autoscaling/v2", spec: averageUtilization === undefined ? others
+    : { ...others, metrics } }
+}
+
 const inRange = (field: string, value: number, least: 0 | 1, most = Infinity): Causes =>
   value < least ? [invalidValue(field, value, `must be greater than ${least === 0 ? "or equal to " : ""}zero`)]
     : value > most ? [invalidValue(field, value, `must be less than or equal to ${most}`)] : []

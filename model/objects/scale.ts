@@ -1,17 +1,16 @@
 /**
- * The scale subresource of a Deployment or a ReplicaSet. It is derived from the object and not stored.
+ * The scale subresource of a workload or a custom object. It is derived from the object and not stored.
  *
  * Source: ScaleSpec and ScaleStatus in apis/autoscaling/v1; registry/apps/{deployment,replicaset}/storage ScaleREST,
- * v1.36.
+ * apiextensions-apiserver registry/customresource/etcd.go, v1.36.
  */
 import { type ApiObject, isResource, type Kind, kinds, type Resource } from "#model/kinds.ts"
 import { type Causes, notNegative } from "#model/objects/causes.ts"
-import type { Deployment } from "#model/objects/deployment.ts"
 import { selectorText } from "#model/objects/label-selector.ts"
-import type { Schemas } from "#model/objects/metadata.ts"
+import type { LabelSelector, Schemas } from "#model/objects/metadata.ts"
 import { validateMeta } from "#model/objects/metadata-rules.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
-import type { ReplicaSet } from "#model/objects/replica-set.ts"
+import { ownValue } from "#model/objects/own.ts"
 
 export type GivenScale = Schemas["io.k8s.api.autoscaling.v1.Scale"]
 export interface Scale {
@@ -27,28 +26,53 @@ export interface Scale {
 export const scaleKind: Pick<Kind, "group" | "version" | "kind" | "schema"> =
   { group: "autoscaling", version: "v1", kind: "Scale", schema: "io.k8s.api.autoscaling.v1.Scale" }
 
-type Scaled = Deployment | ReplicaSet
+/** Where an object has the fields of its Scale, such as ".spec.replicas". */
+export interface ScalePaths {
+  readonly specReplicasPath: string
+  readonly statusReplicasPath: string
+  readonly labelSelectorPath?: string
+}
+export const builtInScale: ScalePaths =
+  { specReplicasPath: ".spec.replicas", statusReplicasPath: ".status.replicas", labelSelectorPath: ".spec.selector" }
+
+type Fields = Readonly<Record<string, unknown>>
+const keysOf = (path: string): ReadonlyArray<string> => path.split(".").slice(1)
+const valueAt = (object: unknown, path: string): unknown =>
+  keysOf(path).reduce((value, key) => ownValue((value ?? {}) as Fields, key), object)
+const withValue = (object: unknown, [key, ...rest]: ReadonlyArray<string>, value: unknown): unknown =>
+  key === undefined ? value
+    : { ...object as Fields, [key]: withValue(ownValue((object ?? {}) as Fields, key), rest, value) }
+
 export const hasScale = (resource: Resource): boolean =>
   isResource(resource) && kinds[resource].subresources.includes("scale")
 
-/** The Scale of a Deployment or a ReplicaSet. */
-export const scaleOf = (object: ApiObject): Scale => {
-  const { metadata: { creationTimestamp, name, namespace, resourceVersion, uid }, spec, status } = object as Scaled
-  const selector = selectorText(spec.selector)
+/** A custom object has its selector as a string, and a ReplicationController as a map of labels. */
+const selectorOf = (object: ApiObject, paths: ScalePaths): string => {
+  const found = paths.labelSelectorPath === undefined ? "" : valueAt(object, paths.labelSelectorPath)
+  if (paths !== builtInScale) return typeof found === "string" ? found : ""
+  return selectorText((object.apiVersion === "v1" ? { matchLabels: found } : found) as LabelSelector)
+}
+
+export const scaleOf = (object: ApiObject, paths = builtInScale): Scale => {
+  const { creationTimestamp, name, namespace = "", resourceVersion, uid } = object.metadata
+  const [replicas = 0, current = 0] =
+    [paths.specReplicasPath, paths.statusReplicasPath].map((path) => Number(valueAt(object, path)) || 0)
+  const selector = selectorOf(object, paths)
   return {
     kind: "Scale", apiVersion: "autoscaling/v1",
     metadata: { name, namespace, uid, resourceVersion, creationTimestamp },
-    spec: spec.replicas === 0 ? {} : { replicas: spec.replicas },
-    status: { replicas: status.replicas ?? 0, ...(selector === "" ? {} : { selector }) }
+    spec: replicas === 0 ? {} : { replicas }, status: { replicas: current, ...(selector === "" ? {} : { selector }) }
   }
 }
 
 export const validateScale = ({ metadata = {}, spec: { replicas } = {} }: GivenScale): Causes =>
-  [...validateMeta(metadata, true, dnsSubdomain), ...notNegative("spec.replicas", replicas)]
+  [...validateMeta(metadata, metadata.namespace !== "", dnsSubdomain), ...notNegative("spec.replicas", replicas)]
 
 /** The object with the Scale's replicas, and with its resourceVersion as the precondition. */
-export const scaledTo = (object: ApiObject, { metadata = {}, spec: { replicas = 0 } = {} }: GivenScale): ApiObject => {
-  const scaled = object as Scaled
+export const scaledTo = (
+  object: ApiObject, { metadata = {}, spec: { replicas = 0 } = {} }: GivenScale, paths = builtInScale
+): ApiObject => {
   const { resourceVersion = "" } = metadata
-  return { ...scaled, metadata: { ...scaled.metadata, resourceVersion }, spec: { ...scaled.spec, replicas } } as Scaled
+  return withValue({ ...object, metadata: { ...object.metadata, resourceVersion } }, keysOf(paths.specReplicasPath),
+    replicas) as ApiObject
 }

@@ -13,4 +13,5 @@ export type StatusDetails = Schemas["io.k8s.apimachinery.pkg.apis.meta.v1.Status
 export type Status = Omit<With<Published, "code" | "status">, "reason"> & { readonly reason?: StatusReason }
 
 /** Whether a response is a Status instead of an object. */
-export const isStatus = (object: { readonly kind?: string }): object is Status => object.kind === "Status"
+export const isStatus = (object: { readonly apiVersion?: string; readonly kind?: string }): object is Status =>
+  object.kind === "Status" && object.apiVersion?.includes("/") !== true

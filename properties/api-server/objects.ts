@@ -1,5 +1,5 @@
 /** Properties of every stored object. Invariants 14 to 24, 47 and 81 of model/invariants.ts. */
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -9,6 +9,7 @@ import { ByActor } from "#properties/by-actor.ts"
 import { mayBePredecessorsStatus, type Reported, retriedByName } from "#properties/controller/reused-names.ts"
 import { always, satisfied, needing, type Property } from "#properties/property.ts"
 import type { Line } from "#model/events.ts"
+import { definitions } from "#model/kinds/catalogue.ts"
 import { Latest } from "#traces/latest.ts"
 import { slack_ms, slow } from "#properties/history/bounds.ts"
 
@@ -24,11 +25,11 @@ const finalizersOf = (object: ApiObject): ReadonlyArray<string> => object.metada
 
 /** The status without what a binding changes: nominatedNodeName and the PodScheduled condition. */
 const withoutScheduled = (object: ApiObject): unknown => {
-  if (object.kind !== "Pod") return statusOf(object)
+  if (!isKind(object, "Pod")) return statusOf(object)
   const { nominatedNodeName: _nominated, conditions = [], ...status } = object.status
   return { ...status, conditions: conditions.filter(({ type }) => type !== "PodScheduled") }
 }
-const isBinding = (object: ApiObject, before: ApiObject): boolean => object.kind === "Pod" && before.kind === "Pod"
+const isBinding = (object: ApiObject, before: ApiObject): boolean => isKind(object, "Pod") && isKind(before, "Pod")
   && (before.spec.nodeName ?? "") === "" && (object.spec.nodeName ?? "") !== ""
 
 const writeEnds = ["write.done", "write.refused", "write.outcomeUnknown"] as const
@@ -167,7 +168,7 @@ const finalizers = needing(["objects", "requests", "servers"], always("api-serve
 
 /** Changing a Service's type clears its load balancer status (dropTypeDependentFields). */
 const losesItsBalancer = (object: ApiObject, before: ApiObject): boolean =>
-  object.kind === "Service" && before.kind === "Service" && before.spec.type === "LoadBalancer"
+  isKind(object, "Service") && isKind(before, "Service") && before.spec.type === "LoadBalancer"
   && object.spec.type !== "LoadBalancer" && equal(object.status, { ...before.status, loadBalancer: {} })
 
 const controllersOf = ({ object }: { readonly object: unknown }): ReadonlyArray<string> =>
@@ -236,6 +237,8 @@ export const objectProperties: ReadonlyArray<Property> = [
   // A binding writes spec.nodeName and the PodScheduled condition in one step.
   ofUpdates("api-server.spec-and-status-separate", "a write changes the spec or the status, never both",
     [24], (object, before, event) => {
+      // A definition's storedVersions follow its spec. custom-resources.ts checks custom objects.
+      if (event.resource === definitions || /[.@]/.test(event.resource)) return undefined
       if (equal(specOf(object), specOf(before)) || losesItsBalancer(object, before)) return undefined
       const isSame = isBinding(object, before) ? equal(withoutScheduled(object), withoutScheduled(before))
         : equal(statusOf(object), statusOf(before))

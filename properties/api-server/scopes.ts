@@ -4,7 +4,7 @@
  */
 import { digested, emptyDigest } from "#model/events/digest.ts"
 import type { Line } from "#model/events.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
 import { isObject } from "#properties/api-server/history.ts"
@@ -30,10 +30,10 @@ interface Traits {
 const noLabels: Readonly<Record<string, string>> = {}
 const traitsOf = (object: ApiObject): Traits => ({
   name: object.metadata.name, namespace: object.metadata.namespace ?? "", labels: object.metadata.labels ?? noLabels,
-  node: object.kind === "Pod" ? object.spec.nodeName ?? "" : "",
-  phase: object.kind === "Pod" ? object.status.phase : "",
-  unschedulable: object.kind === "Node" ? String(object.spec.unschedulable ?? false) : "",
-  clusterIP: object.kind === "Service" ? object.spec.clusterIP ?? "" : ""
+  node: isKind(object, "Pod") ? object.spec.nodeName ?? "" : "",
+  phase: isKind(object, "Pod") ? object.status.phase : "",
+  unschedulable: isKind(object, "Node") ? String(object.spec.unschedulable ?? false) : "",
+  clusterIP: isKind(object, "Service") ? object.spec.clusterIP ?? "" : ""
 })
 
 interface Entry {

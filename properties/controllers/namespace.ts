@@ -5,7 +5,7 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
 import type { Line } from "#model/events.ts"
-import { type ApiObject, keyOf } from "#model/kinds.ts"
+import { type ApiObject, isKind, keyOf } from "#model/kinds.ts"
 import { slowestRetry_ms } from "#model/limits/client.ts"
 import { syncDelay_ms } from "#model/limits/controllers/namespace.ts"
 import { contentFinalizer } from "#model/objects/namespace.ts"
@@ -45,7 +45,7 @@ const deletionCompletes: LeadsTo["make"] = (history) => {
       if (!hasDeletionTimestamp(namespace) || namespace.spec.finalizers?.includes(contentFinalizer) !== true) return []
       const { name } = namespace.metadata
       const content = contentOf(history, name)
-      const pods = content.filter(({ kind }) => kind === "Pod")
+      const pods = content.filter((one) => isKind(one, "Pod"))
       if (content.length > 0 && (pods.length > 0 ? pods : content).every(hasDeletionTimestamp)) return []
       const { at_ms: since_ms, seq } = changed.get(name)!
       return { entity: `Namespace ${name}`, since_ms, seq, by: "controller-manager", reads: ["namespaces"],
@@ -70,7 +70,7 @@ export const properties: ReadonlyArray<Property> = [
     check: (write, context) => {
       const namespace = keyIn("namespace", context.entity)!
       const leftover = contentOf(context.history, namespace, context.last("sync.began")?.seq ?? -1)
-        .find(({ kind }) => isFinalize(write) || kind === "Pod")
+        .find((one) => isFinalize(write) || isKind(one, "Pod"))
       if (leftover === undefined) return true
       // If listing or deleting pods fails, the controller continues with the other content (deleteAllContent).
       if (!isFinalize(write) && recentFault.when(write, context)) return recentFault

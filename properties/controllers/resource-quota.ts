@@ -9,6 +9,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { keyOf } from "#model/kinds.ts"
+import { isCustom } from "#model/kinds/catalogue.ts"
 import { syncPeriod_ms } from "#model/limits/controllers/resource-quota.ts"
 import type { LimitRange } from "#model/objects/limit-range.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -22,6 +23,7 @@ import { recentFault } from "#properties/exemptions.ts"
 import { reported_ms, retried_ms } from "#properties/history/bounds.ts"
 import { changedBeforeEnd } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
+import { definitionOf } from "#properties/history/definitions.ts"
 import { always, eventually, leadsTo, needing, simulatorOnly, type Property, sometimes } from "#properties/property.ts"
 
 const queue = "resourcequota_primary"
@@ -40,6 +42,13 @@ const checkUsage = (
   return undefined
 }
 
+/** The custom resource that a quota name counts. */
+const customIn = (name: string): string | undefined =>
+  isCustom(countedResource(name) ?? "") ? countedResource(name) : undefined
+/** False for the name of a custom resource that is not served in namespaces, which no controller counts. */
+const isServed = ({ now }: History, name: string): boolean =>
+  customIn(name) === undefined || definitionOf(now, customIn(name)!)?.spec.scope === "Namespaced"
+
 /** Usage reflects each informer cache at the start of the sync, and never overwrites a later charge. */
 const statusMatchesCache = always({
   id: "resource-quota.status-matches-cache",
@@ -57,13 +66,16 @@ const statusMatchesCache = always({
       return `overwrote revision ${replaced} of ${keyOf(quota)}, which it had not observed`
     }
     const when = { at_ms: began.at_ms, late_ms: 0, doClocksAgree: history.faultFree.doClocksAgree }
-    const wrong = checkUsage(quota, (name) => usageIn(history.at(cached(countedResource(name))), quota, name, when))
+    // The usage of a custom resource is carried over until its informer has synced.
+    const wrong = checkUsage(quota, (name) => customIn(name) !== undefined && cached(customIn(name)) === 0 ? undefined
+      : usageIn(history.at(cached(countedResource(name))), quota, name, when))
     return wrong && `wrote a status of ${keyOf(quota)} that ${wrong} from its caches`
   }
 })
 
 const isCounted = ({ spec, status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
   Object.entries(spec.hard ?? {}).every(([name, bound]) => countedResource(name) === undefined
+    || customIn(name) !== undefined
     || (hard[name] !== undefined && used[name] !== undefined && quantity(hard[name]) === quantity(bound)))
 
 /** True if the recording has no object of the kind that this quota name counts: Secrets are never recorded. */
@@ -81,8 +93,12 @@ const usageConverges = eventually({
     const when = { at_ms, late_ms: 1.5 * syncPeriod_ms, doClocksAgree: history.faultFree.doClocksAgree }
     // The charge of a creation that then failed stays until the next resync.
     const mayBeOvercharged = changedBeforeEnd(history, now.resourcequotas, quota.metadata.uid, when.late_ms)
+    const uncounted = Object.keys(quota.status.hard ?? {}).find((name) =>
+      customIn(name) !== undefined && isServed(history, name) && quota.status.used?.[name] === undefined)
+    if (uncounted !== undefined) return `reports no usage of ${uncounted}`
     return checkUsage(quota, (name) => {
-      const range = mayBeUnrecorded(history, name) ? undefined : usageIn(now, quota, name, when)
+      const range = mayBeUnrecorded(history, name) || !isServed(history, name) ? undefined
+        : usageIn(now, quota, name, when)
       return range !== undefined && mayBeOvercharged ? { ...range, most: Infinity } : range
     })
   }

@@ -6,7 +6,7 @@
  * their digest. O(1) per change, O(log n) per query.
  */
 import type { Line } from "#model/events.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
 import { isOver } from "#model/pod/phase.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 import { digestMinus, digestPlus } from "#model/objects/digest.ts"
@@ -76,11 +76,11 @@ const unfinished = "pods?status.phase!=Succeeded,status.phase!=Failed"
 const setsOf = (resource: string, object: ApiObject): ReadonlyArray<string> => {
   if (resource === "services" || resource === "endpointslices") {
     const [set, label] = proxied[resource]
-    const isHeadless = object.kind === "Service" && object.spec.clusterIP === "None"
+    const isHeadless = isKind(object, "Service") && object.spec.clusterIP === "None"
     return isHeadless || object.metadata.labels?.[label] !== undefined ? [resource] : [resource, set]
   }
   if (resource === "nodes") return [resource, `${resource}?metadata.name=${object.metadata.name}`]
-  if (object.kind !== "Pod") return [resource]
+  if (!isKind(object, "Pod")) return [resource]
   const sets = isOver(object) ? [resource] : [resource, unfinished]
   if (object.spec.nodeName) sets.push(`${resource}?spec.nodeName=${object.spec.nodeName}`)
   return sets

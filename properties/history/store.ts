@@ -1,8 +1,8 @@
 /** The committed objects of every kind, built from the `object.*` events. */
 import type { Line } from "#model/events.ts"
-import type { Objects, Resource } from "#model/kinds.ts"
-import { isCustom } from "#model/kinds/catalogue.ts"
-import { isStoredResource } from "#model/kinds/stored.ts"
+import { type Objects, type Resource, isKind } from "#model/kinds.ts"
+import { type CustomResource, isCustom, type OpenObject } from "#model/kinds/catalogue.ts"
+import { isStoredResource, type StoredResource } from "#model/kinds/stored.ts"
 import { type KeptResource, keptResources, type ObservedObjects } from "#model/observed.ts"
 import { Versioned, type Moment, View } from "#properties/history/versioned.ts"
 
@@ -10,14 +10,15 @@ import { Versioned, type Moment, View } from "#properties/history/versioned.ts"
 type By = "owner" | "node" | "namespace"
 /** The store as of some moment, for the kinds that the simulated API server serves. */
 export type Served = { readonly [R in Resource]: View<Objects[R], By> }
-/** Adds the kinds that only a real cluster has. */
+/** Adds the kinds that only a real cluster has, those that are only stored, and custom resources. */
 export type Stored = Served & { readonly [R in Exclude<KeptResource, Resource>]: View<ObservedObjects[R], By> }
+  & { readonly [R in Exclude<StoredResource, KeptResource> | CustomResource]: View<OpenObject, By> }
 type Everything = { readonly [R in KeptResource]: Versioned<unknown, By> }
 
 const ownerOf = ({ metadata }: Objects[Resource]): string | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid
 const nodeOf = (object: Objects[Resource]): string | undefined => {
-  const node = object.kind === "Pod" ? object.spec.nodeName : undefined
+  const node = isKind(object, "Pod") ? object.spec.nodeName : undefined
   return node === "" ? undefined : node
 }
 const namespaceOf = ({ metadata }: Objects[Resource]): string | undefined => metadata.namespace

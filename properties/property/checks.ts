@@ -1,10 +1,9 @@
 /** Turns declarations of `always`, `eventually` and `sometimes` properties into monitors. */
-import type { ApiObject } from "#model/kinds.ts"
-import type { KeptResource } from "#model/observed.ts"
+import type { ApiObject, Resource } from "#model/kinds.ts"
 import { isChange } from "#properties/history.ts"
 import {
   type Context, Contexts, type Declaration, described, type Each, type EventContext, exemptionOf, isResource, listOf,
-  matcher, nameOf, type Subject, subjectOf, type Unless
+  matcher, nameOf, type ObjectResource, type Subject, subjectOf, type Unless
 } from "#properties/property/declaration.ts"
 import type { Always, Eventually, Exemption, MonitorResult, Sometimes } from "#properties/property/kinds.ts"
 
@@ -26,7 +25,7 @@ export interface AlwaysDeclaration<in out E extends Each>
   extends Declaration, Claim<NoInfer<Subject<E>>, NoInfer<EventContext<E>>> {
   readonly each: E | ReadonlyArray<E>
 }
-export interface EventuallyDeclaration<in out R extends KeptResource>
+export interface EventuallyDeclaration<in out R extends ObjectResource>
   extends Declaration, Claim<NoInfer<Subject<R>>, Context> {
   readonly each: R
 }
@@ -63,7 +62,7 @@ export const declaredAlways = <E extends Each>(declaration: AlwaysDeclaration<E>
   } }
 }
 
-export const declaredEventually = <R extends KeptResource>(declaration: EventuallyDeclaration<R>): Eventually => {
+export const declaredEventually = <R extends ObjectResource>(declaration: EventuallyDeclaration<R>): Eventually => {
   const named = described(declaration, listOf(declaration.each))
   if (!isResource(declaration.each)) throw new TypeError(`"each" of ${named.id} must be a resource, such as "pods"`)
   requireCheck(declaration)
@@ -74,7 +73,7 @@ export const declaredEventually = <R extends KeptResource>(declaration: Eventual
       holds: () => {
         const context = contexts.current()
         let count = 0
-        for (const object of history.now[declaration.each].all()) {
+        for (const object of history.now[declaration.each as Resource].all()) {
           const said = evaluate(declaration, object as Subject<R>, context)
           if (typeof said === "string") return `${nameOf(object as ApiObject)} ${said}`
           if (typeof said === "number") count += said

@@ -1,9 +1,8 @@
 /** What the declarations of all four kinds share: their subjects, the context of their callbacks, and their needs. */
 import { Event, type Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { isOpenResource } from "#model/kinds/catalogue.ts"
+import { type CustomResource, isOpenResource, type OpenObject } from "#model/kinds/catalogue.ts"
 import type { StoredResource } from "#model/kinds/stored.ts"
-import type { ObjectMeta } from "#model/objects/metadata.ts"
 import { type AnyObjects, type KeptResource, keptResources } from "#model/observed.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type Need, sourceOf } from "#properties/required-events.ts"
@@ -23,18 +22,15 @@ type Subjects = Events & {
   readonly [R in KeptResource as R | `${R}.${"created" | "updated" | "deleted"}`]: AnyObjects[R]
 } & {
   readonly [R in OpenResource as R | `${R}.${"created" | "updated" | "deleted"}`]: OpenObject
-}
+} & { readonly [resource: CustomResource]: OpenObject }
 type OpenResource = Exclude<StoredResource, KeptResource>
-/** An object of a kind that is only stored. */
-export interface OpenObject {
-  readonly apiVersion: string
-  readonly kind: string
-  readonly metadata: ObjectMeta
-  readonly [field: string]: unknown
-}
+export type { OpenObject }
 
 /** Every version of the objects of a resource ("pods"), one sort of change ("pods.updated"), or an event type. */
 export type Each = keyof Subjects
+
+/** A resource whose objects the history keeps. */
+export type ObjectResource = KeptResource | OpenResource | CustomResource
 
 /** The object or the event that callbacks receive. */
 export type Subject<E extends Each> = Subjects[E]

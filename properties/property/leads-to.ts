@@ -1,12 +1,12 @@
 /** Turns a declaration of a `leadsTo` property into a monitor that opens and closes its obligations. */
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
-import type { KeptResource } from "#model/observed.ts"
+import type { CustomResource } from "#model/kinds/catalogue.ts"
 import { sourceOf } from "#properties/required-events.ts"
 import { type History, isChange } from "#properties/history.ts"
 import {
   type Context, Contexts, type Declaration, described, type Each, type EventContext, type EventType, isResource, listOf,
-  matcher, nameOf, processEnds, type Subject, subjectOf, type Unless
+  matcher, nameOf, type ObjectResource, processEnds, type Subject, subjectOf, type Unless
 } from "#properties/property/declaration.ts"
 import type { LeadsTo, Obligation } from "#properties/property/kinds.ts"
 
@@ -31,7 +31,7 @@ interface Bound<S> extends Declaration {
 }
 
 /** No object stays in the state that `while` describes for longer than the deadline. */
-export interface LeadsToDeclaration<in out R extends KeptResource> extends Bound<NoInfer<Subject<R>>> {
+export interface LeadsToDeclaration<in out R extends ObjectResource> extends Bound<NoInfer<Subject<R>>> {
   readonly each: R
   readonly while: NoInfer<(object: Subject<R>, context: Context) => boolean>
   /** True for an update that starts the deadline again, because it gives the component new work. */
@@ -41,7 +41,8 @@ export interface LeadsToDeclaration<in out R extends KeptResource> extends Bound
    * function that returns the objects that such a change or event affects. A resource includes its deletions.
    */
   readonly related?: NoInfer<{
-    readonly [E in Each]?: (subject: Subject<E>, context: EventContext<E>) => Iterable<Subject<R> | undefined>
+    readonly [E in Each]?: E extends CustomResource ? (subject: any, context: any) => Iterable<Subject<R> | undefined>
+      : (subject: Subject<E>, context: EventContext<E>) => Iterable<Subject<R> | undefined>
   }>
 }
 
@@ -96,7 +97,7 @@ const obligationOf = <S>(
   }
 }
 
-const ofObjects = <R extends KeptResource>(declaration: LeadsToDeclaration<R>, history: History) => {
+const ofObjects = <R extends ObjectResource>(declaration: LeadsToDeclaration<R>, history: History) => {
   type S = Subject<R>
   const { each, related = {}, restarts } = declaration
   const contexts = new Contexts(declaration, history)
@@ -180,7 +181,7 @@ const ofEvents = <E extends EventType>(declaration: FollowedByDeclaration<E>, hi
   }
 }
 
-export const declaredLeadsTo = <R extends KeptResource, E extends EventType>(
+export const declaredLeadsTo = <R extends ObjectResource, E extends EventType>(
   declaration: LeadsToDeclaration<R> | FollowedByDeclaration<E>
 ): LeadsTo => {
   const { each, id, within_ms } = declaration

@@ -12,7 +12,7 @@ import { Effect, Result, Semaphore } from "effect"
 import type { Base } from "#impl/api-server/base.ts"
 import { revisionOf } from "#impl/api-server/codec.ts"
 import { ApiFailed, forbiddenTo, internalError, modified, notFound } from "#impl/api-server/status.ts"
-import type { ApiObject, Resource } from "#model/kinds.ts"
+import { type ApiObject, type Resource, isKind } from "#model/kinds.ts"
 import { quotaAttempts_max, quotaEvaluation_ms } from "#model/limits/api-server.ts"
 import type { Quantities } from "#model/objects/metadata.ts"
 import { ownValue } from "#model/objects/own.ts"
@@ -50,7 +50,7 @@ const charge = (quotas: ReadonlyArray<ResourceQuota>, entry: Entry, now_ms: numb
     const { metadata: { name }, status: { hard = {}, used = {} } } = quota
     const names = takenFrom(resource, Object.keys(hard))
     if (names.length === 0 || !isInScope(quota, object)) continue
-    const unspecifiedResources = object.kind === "Pod"
+    const unspecifiedResources = isKind(object, "Pod")
       ? missingResources(object.spec, names) : new Map<string, ReadonlyArray<string>>()
     if (unspecifiedResources.size > 0) {
       const missing = [...unspecifiedResources].toSorted(([a], [b]) => a < b ? -1 : 1)

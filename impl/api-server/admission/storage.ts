@@ -16,7 +16,7 @@ const protections: Readonly<Record<string, string>> =
 
 export const withProtection = <O extends ApiObject>(object: O): O => {
   const { finalizers = [] } = object.metadata
-  const finalizer = protections[object.kind]
+  const finalizer = object.apiVersion === "v1" ? protections[object.kind] : undefined
   return finalizer === undefined || finalizers.includes(finalizer) ? object
     : { ...object, metadata: { ...object.metadata, finalizers: [...finalizers, finalizer] } }
 }

@@ -15,7 +15,7 @@ import type { charts as volumeCharts } from "#model/controllers/persistent-volum
 import type { charts as replicaSetCharts } from "#model/controllers/replica-set.ts"
 import type { charts as quotaCharts } from "#model/controllers/resource-quota.ts"
 import type { charts as statefulSetCharts } from "#model/controllers/stateful-set.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
 import type { charts as leaseCharts } from "#model/leader-election.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { contentFinalizer } from "#model/objects/namespace.ts"
@@ -110,7 +110,8 @@ const byKind: { readonly [K in ApiObject["kind"]]?: ChartMapping<K> } = {
 
 export const stateOf = (object: ApiObject, isRemoved: boolean): ChartState => {
   const life = isRemoved ? "removed" : object.metadata.deletionTimestamp === undefined ? "live" : "terminating"
-  const own = byKind[object.kind] as ChartMapping<ApiObject["kind"]> | undefined
+  const own = (isKind(object, object.kind) ? byKind[object.kind] : undefined) as
+    ChartMapping<ApiObject["kind"]> | undefined
   return own === undefined ? { chart: "api-server.object", state: life }
     : { chart: own.chart, state: own.state(object as never, life) }
 }

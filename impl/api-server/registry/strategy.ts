@@ -6,6 +6,7 @@
 import type { Form } from "#impl/api-server/body.ts"
 import type { ApiObject, Kind, Resource } from "#model/kinds.ts"
 import type { Causes } from "#model/objects/causes.ts"
+import type { ScalePaths } from "#model/objects/scale.ts"
 
 export interface Strategy<O extends ApiObject> {
   /** PUT to a missing object creates it. */
@@ -16,6 +17,8 @@ export interface Strategy<O extends ApiObject> {
   readonly returnsDeleted: boolean
   /** Whether the strategy itself separates spec and status in an update. */
   readonly isWhole?: boolean
+  /** Converts a valid object to the version in which it is stored. */
+  readonly converted?: (object: O) => O
   /** Applies the defaults, on every write. Absent if the kind has none. */
   readonly defaulted?: (object: O) => O
   /** Resets the fields that a client may not set at creation. It runs after defaulting and admission. */
@@ -43,4 +46,6 @@ export interface Served {
   readonly resource: Resource
   readonly kind: Kind & Form
   readonly strategy: Strategy<ApiObject>
+  /** Undefined without a scale subresource. */
+  readonly scale: ScalePaths | undefined
 }

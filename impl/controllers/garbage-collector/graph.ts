@@ -8,8 +8,8 @@
  * Kubernetes keeps the old graph node and its dependents until it restarts. A cluster-scoped owner of a namespaced
  * object is looked up at cluster scope at once.
  */
-import { type ApiObject, apiVersionOf, type Resource } from "#model/kinds.ts"
-import { builtInKind, builtInResourceOf, isNamespaced } from "#model/kinds/catalogue.ts"
+import type { Mapper } from "#impl/controller/discovery.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
@@ -60,18 +60,13 @@ export interface Callbacks {
   readonly absent: (identity: Identity) => void
 }
 
-/** Undefined if the kind is unknown. */
-export const resourceOf = ({ apiVersion, kind }: Pick<Identity, "apiVersion" | "kind">): Resource | undefined =>
-  builtInResourceOf(apiVersion, kind)
-
 /** Resolves an owner reference of a dependent in `namespace` to the owner's identity. */
-export const ownerIdentity = ({ apiVersion, kind, name, uid }: OwnerReference, namespace: string): Identity => {
-  const resource = resourceOf({ apiVersion, kind })
-  const isClusterScoped = resource !== undefined && !isNamespaced(resource)
-  return { apiVersion, kind, name, uid, namespace: isClusterScoped ? "" : namespace }
+export const ownerIdentity = (mapper: Mapper, reference: OwnerReference, namespace: string): Identity => {
+  const { apiVersion, kind, name, uid } = reference
+  return { apiVersion, kind, name, uid, namespace: mapper.of(reference)?.namespaced === false ? "" : namespace }
 }
-const identityOf = (resource: Resource, { metadata: { name, namespace = "", uid } }: ApiObject): Identity =>
-  ({ apiVersion: apiVersionOf(builtInKind(resource)!), kind: builtInKind(resource)!.kind, name, namespace, uid })
+const identityOf = ({ apiVersion, kind, metadata: { name, namespace = "", uid } }: ApiObject): Identity =>
+  ({ apiVersion, kind, name, namespace, uid })
 
 const isBlocking = ({ blockOwnerDeletion }: OwnerReference): boolean => blockOwnerDeletion === true
 export const blockingDependents = ({ dependents, identity: { uid } }: Node): ReadonlyArray<Node> =>
@@ -83,8 +78,10 @@ export class Graph {
   readonly #nodes = new Map<string, Node>()
   readonly #callbacks: Callbacks
   readonly #parts: Parts
+  readonly #mapper: Mapper
 
-  constructor(callbacks: Callbacks, parts: Parts) {
+  constructor(callbacks: Callbacks, parts: Parts, mapper: Mapper) {
+    this.#mapper = mapper
     this.#callbacks = callbacks
     this.#parts = parts
   }
@@ -94,7 +91,7 @@ export class Graph {
   }
 
   /** Handles an add or update event. `before` is undefined for an add. */
-  changed(resource: Resource, before: ApiObject | undefined, object: ApiObject): void {
+  changed(before: ApiObject | undefined, object: ApiObject): void {
     if (before !== undefined && this.#parts.isReplacement(before, object)) {
       this.deleted(before)
       before = undefined
@@ -102,12 +99,12 @@ export class Graph {
     const { deletionTimestamp, ownerReferences: owners = noOwners, uid } = object.metadata
     let node = this.#nodes.get(uid)
     if (node === undefined) {
-      node = { identity: identityOf(resource, object), isVirtual: false, owners, dependents: new Set(),
+      node = { identity: identityOf(object), isVirtual: false, owners, dependents: new Set(),
         isBeingDeleted: false, isDeletingDependents: false }
       this.#nodes.set(uid, node)
       this.#join(node, owners)
     } else {
-      if (node.isVirtual) this.#observe(node, identityOf(resource, object))
+      if (node.isVirtual) this.#observe(node, identityOf(object))
       if (node.owners !== owners && !equal(node.owners, owners)) this.#setOwners(node, owners)
     }
     if (deletionTimestamp === undefined) return
@@ -160,7 +157,8 @@ export class Graph {
   /** Whether one of the node's owner references resolves to exactly this identity. */
   #references({ identity: { namespace }, owners }: Node, owner: Identity): boolean {
     const name = this.#parts.identify(owner)
-    return owners.some((one) => one.uid === owner.uid && this.#parts.identify(ownerIdentity(one, namespace)) === name)
+    return owners.some((one) => one.uid === owner.uid
+      && this.#parts.identify(ownerIdentity(this.#mapper, one, namespace)) === name)
   }
 
   /** The next identity in sort order among those that the dependents reference, wrapping around at the end. */
@@ -168,7 +166,7 @@ export class Graph {
     const text = ({ apiVersion, kind, name, namespace }: Identity): string =>
       [kind, apiVersion, namespace, name].join("\n")
     const names = others.flatMap((other) => other.owners.filter(({ uid }) => uid === identity.uid)
-      .map((owner) => ownerIdentity(owner, other.identity.namespace)))
+      .map((owner) => ownerIdentity(this.#mapper, owner, other.identity.namespace)))
       .toSorted((a, b) => text(a) < text(b) ? -1 : 1)
     return names.find((name) => text(name) > text(identity)) ?? names[0]!
   }
@@ -188,8 +186,8 @@ export class Graph {
     for (const reference of owners) {
       let owner = this.#nodes.get(reference.uid)
       if (owner === undefined) {
-        owner = { identity: ownerIdentity(reference, node.identity.namespace), isVirtual: true, owners: noOwners,
-          dependents: new Set([node]), isBeingDeleted: false, isDeletingDependents: false }
+        owner = { identity: ownerIdentity(this.#mapper, reference, node.identity.namespace), isVirtual: true,
+          owners: noOwners, dependents: new Set([node]), isBeingDeleted: false, isDeletingDependents: false }
         this.#nodes.set(reference.uid, owner)
         this.#callbacks.supposed(owner)
         this.#callbacks.attemptToDelete(owner)

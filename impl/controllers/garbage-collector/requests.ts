@@ -6,11 +6,12 @@ import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import type { Services } from "#impl/controller.ts"
+import type { Mapper } from "#impl/controller/discovery.ts"
 import type { Sync } from "#impl/controller/sync.ts"
-import { type Identity, resourceOf } from "#impl/controllers/garbage-collector/graph.ts"
+import type { Identity } from "#impl/controllers/garbage-collector/graph.ts"
 import type { PatchType, PropagationPolicy } from "#impl/ports/api.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
-import { isNamespaced } from "#model/kinds/catalogue.ts"
+import { isCustom } from "#model/kinds/catalogue.ts"
 import { releaseBackoff_ms, releaseTries_max } from "#model/limits/controllers/garbage-collector.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
@@ -40,26 +41,28 @@ export type Writing = Pick<Sync<Resource>, "write">
 export class Requests {
   readonly #client: Client["Service"]
   readonly #get: (...args: [resource: Resource, namespace: string, name: string]) => Effect.Effect<ApiObject, ApiError>
+  readonly #mapper: Mapper
 
-  constructor(on: Services, { get }: Parts) {
+  constructor(on: Services, { get }: Parts, mapper: Mapper) {
+    this.#mapper = mapper
     this.#client = on.client
     this.#get = (...args) => get(on, ...args)
   }
 
   /** Reads the live object. Returns undefined if it does not exist or has another UID. */
   live(identity: Identity): Effect.Effect<ApiObject | undefined, Failure> {
-    const resource = resourceOf(identity)
-    if (resource === undefined) return Effect.fail(new UnknownKind())
+    const mapping = this.#mapper.of(identity)
+    if (mapping === undefined) return Effect.fail(new UnknownKind())
     const { name, namespace, uid } = identity
-    if (isNamespaced(resource) && namespace === "") return Effect.fail(new NeverResolved())
-    return this.#get(resource, namespace, name).pipe(
+    if (mapping.namespaced && namespace === "") return Effect.fail(new NeverResolved())
+    return this.#get(mapping.resource, mapping.namespaced ? namespace : "", name).pipe(
       Effect.map((object) => object.metadata.uid === uid ? object : undefined),
       Effect.catchTag("NotFound", () => Effect.succeed(undefined)))
   }
 
   /** Deletes the object. After a conflict, retries only if its UID and owner references are unchanged. */
   delete(writer: Writing, { metadata }: ApiObject, identity: Identity, propagationPolicy: PropagationPolicy) {
-    const resource = resourceOf(identity)!
+    const { resource } = this.#mapper.of(identity)!
     const { name, namespace = "", ownerReferences, resourceVersion, uid } = metadata
     const remove = (preconditions: { readonly uid: string; readonly resourceVersion?: string }) =>
       writer.write({ verb: "delete", resource, uid },
@@ -73,14 +76,28 @@ export class Requests {
   /** Removes the references to these owner UIDs, if present. */
   detach(writer: Writing, identity: Identity, owners: ReadonlyArray<string>): Effect.Effect<void, ApiError> {
     const ownerReferences = owners.map((uid) => ({ $patch: "delete", uid }))
-    return this.#patch(writer, identity, { uid: identity.uid, ownerReferences }, "strategic")
+    return this.#patchOwners(writer, identity, ownerReferences, (all) => all.filter(({ uid }) => !owners.includes(uid)))
   }
 
   /** Sets blockOwnerDeletion to false on the object's blocking owner references. */
   unblock(writer: Writing, identity: Identity, owners: ReadonlyArray<OwnerReference>): Effect.Effect<void, ApiError> {
     const ownerReferences = owners.filter(({ blockOwnerDeletion }) => blockOwnerDeletion === true)
       .map((owner) => ({ ...owner, blockOwnerDeletion: false }))
-    return this.#patch(writer, identity, { uid: identity.uid, ownerReferences }, "strategic")
+    return this.#patchOwners(writer, identity, ownerReferences, (all) =>
+      all.map((owner) => owner.blockOwnerDeletion === true ? { ...owner, blockOwnerDeletion: false } : owner))
+  }
+
+  /** A custom resource takes no strategic merge patch, so its references are read, edited and written conditionally. */
+  #patchOwners(
+    writer: Writing, identity: Identity, ownerReferences: ReadonlyArray<object>,
+    edit: (all: ReadonlyArray<OwnerReference>) => ReadonlyArray<OwnerReference>
+  ): Effect.Effect<void, ApiError> {
+    const { name, namespace, uid } = identity
+    const { resource } = this.#mapper.of(identity)!
+    if (!isCustom(resource)) return this.#patch(writer, identity, { uid, ownerReferences }, "strategic")
+    return Effect.flatMap(this.#client.get(resource, namespace, name), ({ metadata }) => metadata.uid !== uid
+      ? Effect.void : this.#patch(writer, identity,
+        { resourceVersion: metadata.resourceVersion, ownerReferences: edit(metadata.ownerReferences ?? []) }, "merge"))
   }
 
   /** Removes the finalizer, retrying on conflicts. Succeeds if the object is already gone. */
@@ -102,7 +119,7 @@ export class Requests {
 
   #patch(writer: Writing, identity: Identity, metadata: object, type: PatchType): Effect.Effect<void, ApiError> {
     const { name, namespace, uid } = identity
-    const resource = resourceOf(identity)!
+    const { resource } = this.#mapper.of(identity)!
     return Effect.asVoid(writer.write({ verb: "patch", resource, uid },
       this.#client.patch(resource, namespace, name, { metadata }, type)))
   }

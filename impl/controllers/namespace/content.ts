@@ -10,7 +10,7 @@ import type { Services } from "#impl/controller.ts"
 import { StillThere, type Sync } from "#impl/controller/sync.ts"
 import type { Resource } from "#model/kinds.ts"
 import { builtInKind, definitions, isCustom, isNamespaced } from "#model/kinds/catalogue.ts"
-import type { Definition } from "#model/objects/custom-resource-definition.ts"
+import { asDefinition, isEstablished } from "#model/objects/custom-resource-definition.ts"
 import { finalizerEstimate_s } from "#model/limits/controllers/namespace.ts"
 import { withCondition } from "#model/objects/conditions.ts"
 import type { Namespace, NamespaceCondition } from "#model/objects/namespace.ts"
@@ -58,8 +58,8 @@ export const deleteContent = (
   yield* deleteAllOf("pods")
   if (waitsForPods && remainder.remaining.has("pods")) return remainder
   const custom = !served.includes(definitions) ? [] : yield* client.list(definitions).pipe(
-    Effect.map(({ items }) => items.filter((one) => (one as unknown as Definition).spec.scope === "Namespaced")
-      .map(({ metadata: { name } }) => name)),
+    Effect.map(({ items }) => items.map(asDefinition)
+      .filter((one) => one.spec.scope === "Namespaced" && isEstablished(one)).map(({ metadata: { name } }) => name)),
     Effect.catch((failure) => Effect.as(Effect.sync(() => remainder.failures.push(failure)), [])))
   const others = [...served.filter((one) => isNamespaced(one) && one !== "pods"), ...custom] as Array<Resource>
   return yield* Effect.as(Effect.forEach(others, deleteAllOf), remainder)

@@ -5,8 +5,8 @@
  * {pods,services,registry}.go, v1.36.
  * Deviates: Quota usage ignores pod-level resources, resizes and resource claims.
  */
-import type { ApiObject, Resource } from "#model/kinds.ts"
-import { builtInKind, isCustom } from "#model/kinds/catalogue.ts"
+import { type ApiObject, type Resource, isKind } from "#model/kinds.ts"
+import { builtInKind } from "#model/kinds/catalogue.ts"
 import type { Quantities } from "#model/objects/metadata.ts"
 import type { Pod, PodSpec } from "#model/objects/pod.ts"
 import { qosClassOf } from "#model/objects/pod/defaults.ts"
@@ -20,9 +20,9 @@ import { millisOf } from "#model/objects/time.ts"
 type Names = ReadonlyArray<string>
 const none: Quantities = {}
 
-/** "count/deployments.apps" */
+/** "count/deployments.apps". The name of a custom resource has its group already. */
 const countName = (resource: Resource): string => {
-  const { group } = builtInKind(resource)!
+  const group = builtInKind(resource)?.group ?? ""
   return group === "" ? `count/${resource}` : `count/${resource}.${group}`
 }
 
@@ -91,17 +91,15 @@ const ofService = ({ spec: { allocateLoadBalancerNodePorts, ports = [], type } }
 
 /** An object's usage, by quota resource name. */
 export const usageOf = (resource: Resource, object: ApiObject, now_ms: number): Quantities => {
-  if (object.kind === "Service") return ofService(object)
+  if (isKind(object, "Service")) return ofService(object)
   const count = { [countName(resource)]: "1" }
-  if (object.kind === "Pod") return isCharged(object, now_ms) ? { ...count, ...takenBy(object.spec) } : count
+  if (isKind(object, "Pod")) return isCharged(object, now_ms) ? { ...count, ...takenBy(object.spec) } : count
   return resource === "resourcequotas" ? { ...count, resourcequotas: "1" } : count
 }
 
 const ofServices = ["services", "count/services", "services.nodeports", "services.loadbalancers"]
 /** The names among `names` that objects of the resource can be charged for. */
 export const takenFrom = (resource: Resource, names: Names): Names => {
-  // Deviates: Quotas do not count custom objects.
-  if (isCustom(resource)) return []
   if (resource === "pods") return names.filter(isOfPods)
   if (resource === "services") return names.filter((name) => ofServices.includes(name))
   const countResource = countName(resource)
@@ -141,7 +139,7 @@ const isWithin = (pod: Pod, requirement: ScopeRequirement): boolean => {
 export const isInScope = ({ spec }: Pick<ResourceQuota, "spec">, object: ApiObject): boolean => {
   const scopes = scopesOf(spec)
   return scopes.length === 0
-    || (object.kind === "Pod" && scopes.every((requirement) => isWithin(object, requirement)))
+    || (isKind(object, "Pod") && scopes.every((requirement) => isWithin(object, requirement)))
 }
 
 /** The requests and limits that the quota requires and that containers omit. */

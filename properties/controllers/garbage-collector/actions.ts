@@ -78,7 +78,7 @@ export const respectsLiveOwners = (history: History): (line: Line) => MonitorRes
       if (object === undefined) return `${actor} synced ${uid}, which never existed`
       const owners = ownersOf(object).filter((owner) => {
         const state = graph.stateOf(owner, object)
-        return state === "unknown"
+        return (state === "unknown" && !graph.wasDefined(owner))
           || (state === "staying" && !everHadFinalizer(history, owner.uid, foregroundFinalizer))
       })
       keepers.set(actor, entity, { object, owners, isInCycle: isInCycle(uid) })

@@ -6,14 +6,17 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
+import { builtInResourceOf, definitions, isCustom, isNamespaced, isOpenResource } from "#model/kinds/catalogue.ts"
 import { queueBackoff_max_ms } from "#model/limits/client.ts"
+import { asDefinition, isEstablished } from "#model/objects/custom-resource-definition.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import { foregroundFinalizer } from "#model/objects/metadata-rules.ts"
 import { createdAt_ms, millisOf } from "#model/objects/time.ts"
-import { type AnyResource, anyResourceOf, type KeptResource, keptResources, kindOf } from "#model/observed.ts"
+import { anyResourceOf, type KeptResource, keptResources } from "#model/observed.ts"
 import { recentOutage } from "#properties/controller/staleness.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
+import { resourcesIn } from "#properties/history/store.ts"
 import type { Version } from "#properties/history/versioned.ts"
 
 /** The fields of an object that ownership depends on. */
@@ -48,8 +51,17 @@ const skew_ms = request_ms
 const none: ReadonlyArray<never> = []
 const isSame = (a: ReadonlyArray<OwnerReference>, b: ReadonlyArray<OwnerReference>): boolean =>
   a.length === b.length && a.every(({ uid }, place) => uid === b[place]!.uid)
-const isStored = (resource: AnyResource | undefined): resource is KeptResource =>
-  resource !== undefined && (keptResources as ReadonlyArray<AnyResource>).includes(resource)
+const kept: ReadonlySet<string> = new Set(keptResources)
+const isStored = (resource: string | undefined): resource is KeptResource => resource !== undefined
+  && (kept.has(resource) || (resource !== "events" && resource !== "endpoints" && isOpenResource(resource)))
+
+/** A kind that an established CustomResourceDefinition has, or had. */
+interface CustomKind {
+  readonly resource: string
+  readonly namespaced: boolean
+  readonly isServed: boolean
+  readonly since_ms: number
+}
 
 export interface Dependent {
   readonly resource: KeptResource
@@ -64,6 +76,8 @@ export class OwnerGraph {
   readonly #changed = new Map<string, Line>()
   /** True if the trace starts with an empty cluster, so that an owner that never appeared does not exist. */
   #isComplete = false
+  /** By "group/version/kind". */
+  readonly #custom = new Map<string, CustomKind>()
 
   constructor(history: History) {
     this.#history = history
@@ -72,7 +86,8 @@ export class OwnerGraph {
   onEvent(line: Line): void {
     const { entity: uid, event } = line
     if (event.type === "run.started") this.#isComplete = true
-    if (!isChange(event) || !isStored(event.resource as AnyResource)) return
+    if (!isChange(event) || !isStored(event.resource)) return
+    if (event.resource === definitions) this.#define(event.object as object, line)
     const before = this.#dependents.get(uid)
     const object = event.object as unknown as AnyObject
     const owners = event.type === "object.deleted" ? none : ownersOf(object)
@@ -100,10 +115,33 @@ export class OwnerGraph {
     }
   }
 
+  #define(object: object, { at_ms, event }: Line): void {
+    const { metadata, spec: { group, names, scope, versions } } = asDefinition(object)
+    for (const { name } of isEstablished(asDefinition(object)) ? versions : none) {
+      const key = `${group}/${name}/${names.kind}`
+      const before = this.#custom.get(key)
+      this.#custom.set(key, { resource: metadata.name, namespaced: scope === "Namespaced",
+        isServed: event.type !== "object.deleted", since_ms: before?.isServed === true ? before.since_ms : at_ms })
+    }
+  }
+  #customKindOf({ apiVersion, kind }: OwnerReference): CustomKind | undefined {
+    return this.#custom.size === 0 ? undefined : this.#custom.get(`${apiVersion}/${kind}`)
+  }
+  #resourceOf(owner: OwnerReference): string | undefined {
+    const custom = this.#customKindOf(owner)
+    return custom?.isServed === true ? custom.resource
+      : anyResourceOf(owner.apiVersion, owner.kind) ?? builtInResourceOf(owner.apiVersion, owner.kind)
+  }
+  /** True if the definition of the owner's kind was deleted. A collector that still knows the kind finds no owner. */
+  wasDefined(owner: OwnerReference): boolean {
+    return this.#customKindOf(owner)?.isServed === false
+  }
+
   /** Drops an owner that has no dependent left, so that memory does not grow with a long recording. */
   #forget(uid: string): void {
     this.#byOwner.delete(uid)
-    if (keptResources.every((resource) => this.#history.now[resource].get(uid) === undefined)) this.#changed.delete(uid)
+    const { now } = this.#history
+    if (resourcesIn(now).every((resource) => now[resource].get(uid) === undefined)) this.#changed.delete(uid)
   }
 
   all(): Iterable<Dependent> {
@@ -121,8 +159,9 @@ export class OwnerGraph {
    * of a watch outage. The collector processes it only at the owner's next sync, when another blocking dependent is
    * removed. Source: garbagecollector/graph_builder.go processGraphChanges, v1.36.
    */
-  isOverlooked({ apiVersion, kind, uid }: OwnerReference, object: AnyObject): boolean {
-    const resource = anyResourceOf(apiVersion, kind)
+  isOverlooked(reference: OwnerReference, object: AnyObject): boolean {
+    const { uid } = reference
+    const resource = this.#resourceOf(reference)
     const owner = isStored(resource) ? this.#history.now[resource].get(uid) as AnyObject | undefined : undefined
     if (!isStored(resource) || owner === undefined) return false
     const waits = (this.#history.now[resource].versions(uid) as ReadonlyArray<Version<AnyObject>>)
@@ -143,7 +182,10 @@ export class OwnerGraph {
     const versions = this.#history.now[resource].versions(object.metadata.uid) as ReadonlyArray<Version<AnyObject>>
     const last = versions.findLastIndex(({ object: was }) =>
       was !== undefined && ownersOf(was).some((owner) => this.stateOf(owner, was) === "unknown"))
-    return last < 0 ? -Infinity : (versions[last + 1]?.at_ms ?? since_ms) + queueBackoff_max_ms
+    // A custom kind that was defined after the object had been created was unknown until then.
+    const defined_ms = versions.flatMap(({ at_ms, object: was }) => (was === undefined ? none : ownersOf(was))
+      .map((owner) => this.#customKindOf(owner)?.since_ms ?? -Infinity).filter((one) => one > at_ms))
+    return Math.max(last < 0 ? -Infinity : versions[last + 1]?.at_ms ?? since_ms, ...defined_ms) + queueBackoff_max_ms
   }
 
   /** Timestamps may come from servers with different clocks, so use event times if the trace is complete. */
@@ -156,17 +198,18 @@ export class OwnerGraph {
       : created.at_ms >= deleted.at_ms - skew_ms
   }
 
-  stateOf({ apiVersion, kind, name, uid }: OwnerReference, { metadata }: AnyObject): OwnerState {
-    const resource = anyResourceOf(apiVersion, kind)
+  stateOf(reference: OwnerReference, { metadata }: AnyObject): OwnerState {
+    const { name, uid } = reference
+    const resource = this.#resourceOf(reference)
     if (!isStored(resource)) return "unknown"
-    const isNamespaced = kindOf(resource)!.namespaced
+    const namespaced = isCustom(resource) ? this.#customKindOf(reference)!.namespaced : isNamespaced(resource)
     // The reference has no namespace, so the owner can never be resolved.
-    if (isNamespaced && metadata.namespace === undefined) return "unknown"
+    if (namespaced && metadata.namespace === undefined) return "unknown"
     const view = this.#history.now[resource]
     const owner = view.get(uid) as AnyObject | undefined
     if (owner === undefined) return this.#isComplete || view.known(uid) !== undefined ? "gone" : "unknown"
     const isMeant = owner.metadata.name === name
-      && (!isNamespaced || owner.metadata.namespace === metadata.namespace)
+      && (!namespaced || owner.metadata.namespace === metadata.namespace)
     return !isMeant ? "gone" : hasDeletionTimestamp(owner) && hasFinalizer(owner, foregroundFinalizer) ? "waiting"
       : "staying"
   }

@@ -7,7 +7,7 @@
  * Source: kubernetes.io, "Resource Quotas", quota scopes; pkg/quota/v1/evaluator/core/pods.go QuotaV1Pod, v1.36.
  */
 import type { Resource } from "#model/kinds.ts"
-import { isNamespaced } from "#model/kinds/catalogue.ts"
+import { builtInKind, isCustom, isNamespaced, isOpenResource } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -36,8 +36,11 @@ export const unitsOf = (name: string, text: string): number => amount(ownValue(r
 
 /** The resource whose objects this name counts, as in "count/jobs.batch" or "services". */
 const countedBy = (name: string): Resource | undefined => {
-  const plural = name.startsWith("count/") ? name.slice("count/".length).split(".")[0]! : name
-  return name !== "pods" && isNamespaced(plural) ? plural as Resource : undefined
+  const counted = name.replace(/^count\//, "")
+  const [plural = "", ...group] = counted.split(".")
+  const isBuiltIn = isNamespaced(plural) && builtInKind(plural)!.group === group.join(".")
+  if (isBuiltIn) return name === "pods" ? undefined : plural as Resource
+  return counted !== name && isCustom(counted) && isOpenResource(counted) ? counted as Resource : undefined
 }
 /** The resource whose objects consume this quota name; undefined if it is not supported. */
 export const countedResource = (name: string): Resource | undefined =>

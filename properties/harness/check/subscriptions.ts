@@ -52,16 +52,18 @@ export class Subscriptions<Member> {
     const { resource } = event
     let byType = this.#byResource.get(resource)
     if (byType === undefined) this.#byResource.set(resource, byType = new Map())
-    return byType.get(type) ?? this.#find(byType, type, [type, type.replace("object", resource)])
+    return byType.get(type) ?? this.#find(byType, type, [type, type.replace("object", resource)], resource)
   }
 
   /** Finds the groups that subscribe to one of the names, and stores them under the type. */
   #find(
-    cache: Map<string, ReadonlyArray<Group<Member>>>, type: string, names: ReadonlyArray<string>
+    cache: Map<string, ReadonlyArray<Group<Member>>>, type: string, names: ReadonlyArray<string>, resource = ""
   ): ReadonlyArray<Group<Member>> {
     const subscribed = new Set(this.#byPrefix.get(""))
     for (const name of names) {
-      for (let end = 1; end <= name.length; end++) {
+      // A subscription to "services." is not one to the custom resource "services.serving.knative.dev".
+      const shortest = name !== type && resource.includes(".") ? resource.length : 1
+      for (let end = shortest; end <= name.length; end++) {
         for (const group of this.#byPrefix.get(name.slice(0, end)) ?? []) subscribed.add(group)
       }
     }

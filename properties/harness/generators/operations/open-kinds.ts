@@ -1,9 +1,10 @@
-/** Users apply and delete a CustomResourceDefinition, its objects, Ingresses and Roles. */
+/** Users apply and delete CustomResourceDefinitions, their objects, Ingresses, Roles and quotas that count them. */
 import { Effect } from "effect"
 import * as fc from "fast-check"
+import type { Client } from "#impl/client.ts"
 import type { OperationOf } from "#model/events/operations.ts"
 import type { GivenObject, Resource } from "#model/kinds.ts"
-import { definitions } from "#model/kinds/catalogue.ts"
+import { definitions, isCustom } from "#model/kinds/catalogue.ts"
 import { namespaceName } from "#properties/harness/generators/operations/namespaces.ts"
 import { namespace as usual, sendRequest } from "#properties/harness/generators/operations/objects.ts"
 import { type Act, fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
@@ -12,44 +13,93 @@ const needs = "run:openKinds"
 /** The `topology.resources` of a run with these operations. */
 export const openResources = ["customresourcedefinitions", "ingresses", "roles"]
 
-const widgets = "widgets.example.com"
-const widgetSchema = { type: "object", properties: { spec: { type: "object", properties: {
-  size: { type: "integer", minimum: 1 }, colour: { type: "string", default: "red" }
-} } } }
-const definition = { metadata: { name: widgets }, spec: {
-  group: "example.com", scope: "Namespaced", names: { kind: "Widget", plural: "widgets" },
-  versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: widgetSchema } }]
-} } as unknown as GivenObject
+const [widgets, services, gizmos] = ["widgets.example.com", "services.example.com", "gizmos.example.com"] as const
+const size = { type: "integer", minimum: 1 }
+const version = (name: string, storage: boolean): object => ({
+  name, served: true, storage,
+  subresources: { status: {}, scale: { specReplicasPath: ".spec.size", statusReplicasPath: ".status.size" } },
+  schema: { openAPIV3Schema: { type: "object", properties: {
+    spec: { type: "object", properties: { size, colour: { type: "string", default: "red" } } },
+    status: { type: "object", properties: { size } }
+  } } }
+})
+/** A custom Service has the kind of a built-in one. Gizmos are cluster-scoped, and compete with it for a short name. */
+const names: Readonly<Record<string, object>> = {
+  [widgets]: { kind: "Widget", plural: "widgets" },
+  [services]: { kind: "Service", plural: "services", shortNames: ["x"] },
+  [gizmos]: { kind: "Gizmo", plural: "gizmos", shortNames: ["x"] }
+}
+const definitionOf = (name: string): GivenObject => ({ metadata: { name }, spec: {
+  group: "example.com", scope: name === gizmos ? "Cluster" : "Namespaced", names: names[name],
+  versions: [version("v1beta1", false), version("v1", true)]
+} }) as unknown as GivenObject
+const definitionNamed = (name: string): string => Object.hasOwn(names, name) ? name : widgets
+const scopeOf = (resource: string, namespace: string): string => resource === gizmos ? "" : namespace
 
 type Apply = OperationOf<"open.apply">
-/** A Widget has an unknown field, and its size 0 is invalid. */
-const contentOf = ({ resource, size }: Apply): object => resource === widgets ? { spec: { size, unknown: true } }
+/** A custom object has an unknown field and a status, which are dropped, and its size 0 is invalid. */
+const contentOf = ({ resource, size }: Apply): object => isCustom(resource)
+  ? { apiVersion: `example.com/${size === 2 ? "v1beta1" : "v1"}`, spec: { size, unknown: true }, status: { size } }
   : resource === "roles" ? { rules: [{ apiGroups: [""], resources: [`things-${size}`], verbs: ["get"] }] }
-  : { spec: { defaultBackend: { service: { name: "web", port: { number: 80 + size } } } } }
+  : resource === "ingresses" ? { spec: { defaultBackend: { service: { name: "web", port: { number: 80 + size } } } } }
+  : { spec: { hard: { [`count/${widgets}`]: `${size}`, [`count/${services}`]: "2" } } }
+
+const applyObject = (client: Client["Service"], operation: Apply) => Effect.gen(function*() {
+  const { hasFinalizer, name, owner, size, subresource } = operation
+  const [resource, namespace] = [operation.resource as Resource, scopeOf(operation.resource, operation.namespace)]
+  const content = contentOf(operation)
+  if (subresource === "status") return yield* client.patchStatus(resource, namespace, name, content)
+  if (subresource === "scale") return yield* client.scale(resource as "deployments", namespace, name, size)
+  const found = owner === undefined ? undefined : yield* Effect.catchTag(
+    client.get(owner.resource as Resource, scopeOf(owner.resource, operation.namespace), owner.name), "NotFound",
+    () => Effect.undefined)
+  const metadata = {
+    ...hasFinalizer === undefined ? {} : { finalizers: hasFinalizer ? ["plimsoll.test/held"] : [] },
+    ...found && { ownerReferences: [{ apiVersion: found.apiVersion, kind: found.kind, name: found.metadata.name,
+      uid: found.metadata.uid, blockOwnerDeletion: size !== 3 }] }
+  }
+  return yield* Effect.catchTag(client.patch(resource, namespace, name, { ...content, metadata }), "NotFound",
+    () => client.create(resource, { ...content, metadata: { ...metadata, name, namespace } }))
+})
 
 const apply = (operation: Apply): Act => sendRequest((client) => Effect.gen(function*() {
-  const { name, namespace, resource } = operation
-  if (resource === widgets || resource === "customresourcedefinitions") {
+  const { name, resource } = operation
+  const isDefinition = resource === "customresourcedefinitions"
+  if (isDefinition || isCustom(resource)) {
+    const definition = definitionOf(definitionNamed(isDefinition ? name : resource))
     yield* Effect.catchTag(client.create(definitions, definition), "AlreadyExists", () => Effect.void)
   }
-  if (resource === "customresourcedefinitions") return
-  const content = contentOf(operation)
-  yield* Effect.catchTag(client.create(resource as Resource, { metadata: { name, namespace }, ...content }),
-    "AlreadyExists", () => client.patch(resource as Resource, namespace, name, content))
+  if (!isDefinition) yield* applyObject(client, operation)
 }))
 
-const target = {
-  resource: fc.constantFrom(widgets, widgets, widgets, "ingresses", "roles", "customresourcedefinitions"),
-  namespace: fc.oneof(fc.constant(usual), namespaceName), name: fc.constantFrom("open-0", "open-1")
-}
+const owned = [widgets, widgets, widgets, services, gizmos, "ingresses", "roles"] as const
+const name = fc.constantFrom("open-0", "open-1")
+const namespace = fc.oneof({ arbitrary: fc.constant(usual), weight: 4 }, namespaceName)
+const owner = fc.record({ resource: fc.constantFrom(...owned), name })
+const object = { resource: fc.constantFrom(...owned), namespace, name }
+const applying = { ...object, size: fc.constantFrom(1, 2, 3, 1, 2, 0) }
 
 export const openKindOperation: OperationKinds<"open.apply" | "open.delete"> = {
   "open.apply": {
-    weight: 6, likelihood: 0.9, needs, generate: () => fields("open.apply", { ...target, size: fc.nat(3) }), act: apply
+    weight: 16, likelihood: 0.9, needs, act: apply,
+    generate: () => fc.oneof(
+      { weight: 3, arbitrary: fields("open.apply", applying) },
+      { weight: 5, arbitrary: fields("open.apply", { ...applying, owner }) },
+      fields("open.apply", { ...applying, hasFinalizer: fc.boolean() }),
+      fields("open.apply", { ...applying, resource: fc.constant("resourcequotas" as const) }),
+      { weight: 2, arbitrary: fields("open.apply", { ...applying, resource: fc.constant(widgets),
+        subresource: fc.constantFrom("status", "scale") }) })
   },
   "open.delete": {
-    weight: 3, needs, generate: () => fields("open.delete", target),
-    act: ({ name, namespace, resource }) => sendRequest((client) => resource === "customresourcedefinitions"
-      ? client.delete(definitions, "", widgets) : client.delete(resource as Resource, namespace, name))
+    weight: 6, needs,
+    generate: () => fc.oneof(
+      { weight: 3, arbitrary:
+        fields("open.delete", { ...object, policy: fc.constantFrom("Background", "Foreground", "Orphan") }) },
+      fields("open.delete", { resource: fc.constant("customresourcedefinitions" as const), namespace: fc.constant(""),
+        name: fc.constantFrom(widgets, services, gizmos) })),
+    act: ({ name, namespace, policy, resource }) => sendRequest((client) => resource === "customresourcedefinitions"
+      ? client.delete(definitions, "", definitionNamed(name))
+      : client.delete(resource as Resource, scopeOf(resource, namespace), name,
+        policy && { propagationPolicy: policy }))
   }
 }
