@@ -14,11 +14,12 @@ type Refusal = { readonly code: number; readonly times: number; readonly retryAf
 
 const groups: Readonly<Record<string, ReadonlyArray<string>>> = {
   "/api/v1": ["pods", "nodes", "configmaps", "namespaces", "secrets"], "/apis/apps/v1": ["deployments"],
-  "/apis/coordination.k8s.io/v1": ["leases"]
+  "/apis/coordination.k8s.io/v1": ["leases"], "/apis/example.com/v1": ["widgets"],
+  "/apis/rbac.authorization.k8s.io/v1": ["roles"]
 }
 const kindOf: Readonly<Record<string, string>> = {
   pods: "Pod", nodes: "Node", configmaps: "ConfigMap", namespaces: "Namespace", deployments: "Deployment",
-  leases: "Lease", secrets: "Secret"
+  leases: "Lease", secrets: "Secret", widgets: "Widget", roles: "Role"
 }
 
 export class TestServer {
@@ -62,12 +63,12 @@ export class TestServer {
     this.#server.close()
   }
 
-  /** `more` is the JSON text of further members. */
-  put(resource: string, name: string, more = ""): void {
+  /** `more` is the JSON text of further members, and `meta` that of further members of the metadata. */
+  put(resource: string, name: string, more = "", meta = ""): void {
     const objects = this.#objects.get(resource) ?? new Map<string, string>()
     this.#objects.set(resource, objects)
     const type = objects.has(name) ? "MODIFIED" : "ADDED"
-    const text = `{"metadata":{"name":"${name}","resourceVersion":"${++this.revision}"}${more}}`
+    const text = `{"metadata":{"name":"${name}","resourceVersion":"${++this.revision}"${meta}}${more}}`
     objects.set(name, text)
     this.#tell({ revision: this.revision, resource, type, text })
   }
@@ -145,7 +146,7 @@ export class TestServer {
     if (this.extra.has(pathname)) return say(200, this.extra.get(pathname))
     const group = groups[pathname]
     if (group !== undefined) {
-      return say(200, { resources: group.map((name) => ({ name, verbs: ["get", "list", "watch"] })) })
+      return say(200, { resources: group.map((name) => ({ name, namespaced: true, verbs: ["get", "list", "watch"] })) })
     }
     if (!isServed) return say(404, { kind: "Status", message: "not found", code: 404 })
     if (searchParams.get("watch") === "true") return this.#watch(resource, searchParams, response, say)

@@ -50,7 +50,9 @@ const flags = {
   namespace: text("namespace", "Record one namespace, together with cluster-scoped resources and Leases " +
     "(default: all namespaces)").pipe(Flag.withAlias("n")),
   resources: text("resources",
-    "Comma-separated resources, such as pods,nodes,leases (default: all that Plimsoll checks)"),
+    "Comma-separated resources, such as pods,nodes,leases (default: those of the control plane and workloads)"),
+  also: text("also", "Record these resources too, such as ingresses,widgets.example.com, or custom for every " +
+    "custom resource (default: none)"),
   flag: Flag.String("flag").pipe(Flag.withDescription("Name a non-default flag that cannot be read from the cluster, " +
     "such as kube-controller-manager.node-monitor-grace-period=12s; may be repeated"), Flag.atLeast(0)),
   keepContents: toggle("keep-contents", "Record ConfigMap data, env values and last-applied annotations as they are " +
@@ -62,6 +64,9 @@ const flags = {
   json
 }
 
+const namesIn = (list: string): ReadonlyArray<string> =>
+  list.split(",").map((name) => name.trim()).filter((name) => name !== "")
+
 const recordWith = async (given: Values<typeof flags>): Promise<Recorded> => {
   const { context, keepContents, kubeconfig, namespace, out, resources = "", scenario = "", why = "" } = given
   const for_ms = given.for === undefined ? undefined : millis("for", given.for)
@@ -72,7 +77,7 @@ const recordWith = async (given: Values<typeof flags>): Promise<Recorded> => {
   try {
     return await recorder.record({
       kubeconfig, context, namespace, out, scenario, why, keepContents, flags: given.flag, by: `plimsoll ${version}`,
-      resources: resources.split(",").map((name) => name.trim()).filter((name) => name !== "")
+      resources: namesIn(resources), also: namesIn(given.also ?? "")
     }, {
       host: {
         env: process.env, home: process.env["HOME"] || homedir(), isInteractive: isatty(0),

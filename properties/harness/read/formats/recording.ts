@@ -2,6 +2,7 @@
  * Reads a recording of `plimsoll record`: the header {"recording":1,…}, then in order of arrival LIST, OPENED, ADDED,
  * MODIFIED, DELETED, BOOKMARK, ERROR, CLOSED and FAILED for each resource, and the marks of a test driver.
  */
+import { isOpenResource } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { kindOf } from "#model/observed.ts"
 import { Account } from "#properties/harness/read/account.ts"
@@ -64,7 +65,8 @@ export class RecordingReader {
     }
     const at_ms = this.#at_ms
     if (resource !== undefined) {
-      return this.#readWatchLine(line, kindOf(resource) === undefined ? `${resource}@` : resource, { at_ms, where })
+      const isKnown = kindOf(resource) !== undefined || isOpenResource(resource)
+      return this.#readWatchLine(line, isKnown ? resource : `${resource}@`, { at_ms, where })
     }
     if (changeTypes.has(type)) throw new BadInputFile(`${where}: the ${type} event has no "resource"`)
     return type === "FAULT" ? { what: "disturbed", at_ms, where, why: String(what) } : { what: "ticked", at_ms, where }

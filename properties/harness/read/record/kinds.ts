@@ -3,11 +3,12 @@
  * is meant to be shared.
  */
 import { resources } from "#model/kinds.ts"
+import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import { type AnyResource, kindOf } from "#model/observed.ts"
 import type { Cluster } from "#properties/harness/read/record/cluster.ts"
 
 export interface ApiResource {
-  /** The plural name of the resource. */
+  /** The plural name of a built-in resource, or "plural.group" of a custom one. */
   readonly resource: string
   readonly group: string
   readonly version: string
@@ -17,12 +18,21 @@ export interface ApiResource {
 /** Resources that some of Plimsoll's properties check, although the simulated API server does not serve them. */
 const unsimulatedResources: ReadonlyArray<AnyResource> = ["controllerrevisions", "daemonsets", "events", "statefulsets"]
 
+/** The resources that are recorded by default. */
 export const recordable: ReadonlyArray<ApiResource> = [...new Set([...resources, ...unsimulatedResources])].toSorted()
   .filter((resource) => resource !== "secrets").map((resource) => {
     const { group, namespaced, version } = kindOf(resource)!
     return { resource, group, version, namespaced }
   })
 
+/** The other built-in resources, which are recorded if they are named. */
+export const optional: ReadonlyArray<ApiResource> = builtInResources.toSorted()
+  .filter((name) => name !== "secrets" && !recordable.some(({ resource }) => resource === name)).map((resource) => {
+    const { group, namespaced, version } = builtInKind(resource)!
+    return { resource, group, version, namespaced }
+  })
+
+const pluralOf = ({ resource }: ApiResource): string => resource.split(".")[0]!
 const groupPath = ({ group, version }: ApiResource): string =>
   group === "" ? `/api/${version}` : `/apis/${group}/${version}`
 
@@ -33,10 +43,11 @@ const groupPath = ({ group, version }: ApiResource): string =>
 export const collectionUrl = (kind: ApiResource, namespace: string | undefined): string => {
   const { namespaced, resource } = kind
   if (namespace !== undefined && namespaced && resource !== "leases") {
-    return `${groupPath(kind)}/namespaces/${namespace}/${resource}?`
+    return `${groupPath(kind)}/namespaces/${namespace}/${pluralOf(kind)}?`
   }
-  const selectsOneNamespace = namespace !== undefined && resource === "namespaces"
-  return `${groupPath(kind)}/${resource}?${selectsOneNamespace ? `fieldSelector=metadata.name%3D${namespace}&` : ""}`
+  const selector =
+    namespace !== undefined && resource === "namespaces" ? `fieldSelector=metadata.name%3D${namespace}&` : ""
+  return `${groupPath(kind)}/${pluralOf(kind)}?${selector}`
 }
 
 export interface MissingResource {
@@ -58,7 +69,7 @@ export const discover = async (
     const { code, value, why } = await cluster.json<ResourceList>(path, signal)
     for (const kind of requested.filter((one) => groupPath(one) === path)) {
       const { resource } = kind
-      const discovered = value?.resources?.find(({ name }) => name === resource)
+      const discovered = value?.resources?.find(({ name }) => name === pluralOf(kind))
       const missingVerbs = ["list", "watch"].filter((verb) => discovered?.verbs?.includes(verb) !== true)
       if (value === undefined && code !== 404) missing.push({ resource, why })
       else if (discovered === undefined) missing.push({ resource, why: "the cluster does not serve it" })

@@ -6,6 +6,7 @@ import { PassThrough, Readable, Writable } from "node:stream"
 import { gunzipSync } from "node:zlib"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
 import { parse } from "yaml"
+import { propertiesOf } from "#properties/expectations.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { recordable } from "#properties/harness/read/record/kinds.ts"
 import { linesOf } from "#properties/harness/read/record/lines.ts"
@@ -13,6 +14,8 @@ import { membersOf, resourceVersionOf } from "#properties/harness/read/record/ra
 import { record, type Progress, type Recorded } from "#properties/harness/read/record/recorder.ts"
 import { TestServer } from "#properties/testing/mock-api-server.ts"
 import { Writer } from "#properties/harness/read/record/writer.ts"
+import { always } from "#properties/property.ts"
+import { judged } from "#properties/testing/judge-inputs.ts"
 
 interface Line {
   readonly type: string; readonly resource?: string; readonly code?: number; readonly resourceVersion?: string
@@ -452,5 +455,38 @@ describe("text", () => {
       expect(membersOf(text), text).toBeUndefined()
     }
     expect(resourceVersionOf("{\"spec\":{\"metadata\":{}},\"metadata\":{\"resourceVersion\":\"7\"}}")).toBe("7")
+  })
+})
+
+describe("other resources", () => {
+  const widgets = "widgets.example.com"
+  const meta = ',"namespace":"shop","uid":"u","creationTimestamp":"2026-03-02T10:00:00Z"'
+  beforeEach(() => void server.extra.set("/apis/example.com", { versions: [{ version: "v2" }, { version: "v1" }] }))
+
+  it("records a custom resource, so that judge checks expectations and properties on it", async () => {
+    server.put("widgets", "one", ',"spec":{"size":1}', meta)
+    const { isWatched, progress, stop, tally, until } =
+      await begin([widgets, "roles.rbac.authorization.k8s.io", "gizmos.example.com"], { namespace: "shop" })
+    expect(progress.missing).toEqual([{ resource: "gizmos.example.com", why: "the cluster does not serve it" }])
+    await until(() => isWatched("roles") && tally(widgets).isOpen)
+    server.put("widgets", "one", ',"spec":{"size":9}', meta)
+    await until(() => tally(widgets).changes === 1)
+    await stop()
+    expect(server.count("/apis/example.com/v1/namespaces/shop/widgets?")).toBe(2)
+    const properties = [
+      ...propertiesOf({ name: "small", select: { kind: "Widget" }, always: "object.spec.size < 5" }),
+      always({ id: "own.small", says: "a Widget is small", each: "widgets.example.com",
+        check: ({ metadata }, { now }) => now[widgets].get(metadata.uid).spec.size < 5 })
+    ]
+    const { violations } = await judged(join(directory, "run.ndjson"), { properties })
+    expect(violations.map((one) => one.split(" ")[0]).sort()).toEqual(["expect.small", "own.small"])
+  })
+
+  it("finds every custom resource by its definition", async () => {
+    server.extra.set("/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
+      { items: [{ metadata: { name: widgets } }] })
+    const { progress } = await begin(["custom"])
+    expect(progress.watches.map(({ kind }) => kind))
+      .toEqual([{ resource: widgets, group: "example.com", version: "v1", namespaced: true }])
   })
 })

@@ -2,11 +2,13 @@
  * Makes one recording: inspects the cluster, writes the header, watches every resource, and writes END when it is
  * stopped. Any error that prevents a start is reported before the file is created.
  */
+import { isCustom, isOpenResource } from "#model/kinds/catalogue.ts"
 import { connect, type Cluster } from "#properties/harness/read/record/cluster.ts"
+import { customNames, locateCustom } from "#properties/harness/read/record/custom-resources.ts"
 import { describeError, CannotRecord } from "#properties/harness/read/record/errors.ts"
 import { inspect, withOverrides } from "#properties/harness/read/record/flags.ts"
 import {
-  collectionUrl, discover, recordable, type ApiResource, type MissingResource
+  collectionUrl, discover, optional, recordable, type ApiResource, type MissingResource
 } from "#properties/harness/read/record/kinds.ts"
 import type { Selection } from "#properties/harness/read/record/kubeconfig.ts"
 import type { Session } from "#properties/harness/read/record/plugin-process.ts"
@@ -19,8 +21,10 @@ export interface Options extends Selection {
   readonly out: string
   /** Undefined means all namespaces. */
   readonly namespace?: string | undefined
-  /** Plural names; empty means all that can be recorded. */
+  /** Plurals, "plural.group" for a custom resource, or "custom" for all of those. Empty means the default ones. */
   readonly resources: ReadonlyArray<string>
+  /** Recorded besides `resources`, and named in the same way. */
+  readonly also?: ReadonlyArray<string>
   /** COMPONENT.FLAG=VALUE */
   readonly flags: ReadonlyArray<string>
   readonly scenario: string
@@ -57,16 +61,43 @@ export interface Recorded extends Subject {
   readonly failed: string | undefined
 }
 
-const selectResources = (names: ReadonlyArray<string>): ReadonlyArray<ApiResource> => {
-  if (names.includes("secrets")) {
-    throw new CannotRecord("--resources secrets: Plimsoll never records Secrets; remove them from the list")
+const allCustom = "custom"
+const builtIn = [...recordable, ...optional]
+interface Selected {
+  readonly builtIn: ReadonlyArray<ApiResource>
+  readonly custom: ReadonlyArray<string>
+}
+
+/** Accepts a built-in resource with its group too, as kubectl does. */
+const checkNames = (flag: string, given: ReadonlyArray<string>): ReadonlyArray<string> => {
+  if (given.includes("secrets")) {
+    throw new CannotRecord(`${flag} secrets: Plimsoll never records Secrets; remove them from the list`)
   }
-  const unknown = names.filter((name) => !recordable.some(({ resource }) => resource === name))
-  if (unknown.length > 0) {
-    const choices = recordable.map(({ resource }) => resource).join(", ")
-    throw new CannotRecord(`--resources ${unknown.join(",")}: unknown resource; choose from ${choices}`)
-  }
-  return names.length === 0 ? recordable : recordable.filter(({ resource }) => names.includes(resource))
+  const names =
+    given.map((name) => builtIn.find(({ group, resource }) => `${resource}.${group}` === name)?.resource ?? name)
+  const unknown = names.filter((name) =>
+    name !== allCustom && !isOpenResource(name) && !builtIn.some(({ resource }) => resource === name))
+  if (unknown.length === 0) return names
+  throw new CannotRecord(`${flag} ${unknown.join(",")}: unknown resource; choose from ${
+    builtIn.map(({ resource }) => resource).join(", ")}, PLURAL.GROUP for a custom resource, or ${allCustom} for all`)
+}
+
+const selectResources = ({ also = [], resources }: Options): Selected => {
+  const names = [...resources.length === 0 ? recordable.map(({ resource }) => resource)
+    : checkNames("--resources", resources), ...checkNames("--also", also)]
+  if (names.includes(allCustom)) names.push("customresourcedefinitions")
+  return { builtIn: builtIn.filter(({ resource }) => names.includes(resource)),
+    custom: names.filter((name) => name === allCustom || isCustom(name)) }
+}
+
+const findResources = async (cluster: Cluster, selected: Selected, signal: AbortSignal) => {
+  const names = new Set(selected.custom)
+  if (names.delete(allCustom)) for (const name of await customNames(cluster, signal)) names.add(name)
+  const located: Array<ApiResource | MissingResource> = []
+  for (const name of names) located.push(await locateCustom(cluster, name, signal))
+  const { served, missing } =
+    await discover(cluster, [...selected.builtIn, ...located.filter((one) => "group" in one)], signal)
+  return { served, missing: [...missing, ...located.filter((one) => "why" in one)] }
 }
 
 const inspectionTimeout_ms = 60_000 // ASSUMED: a server that takes longer for the first requests is unreachable
@@ -89,13 +120,13 @@ const namespaceNotes = async (cluster: Cluster, namespace: string | undefined, s
     ? [`the namespace ${namespace} does not exist yet`] : []
 
 const inspectCluster =
-  async (cluster: Cluster, kinds: ReadonlyArray<ApiResource>, options: Options, stop: AbortSignal) => {
+  async (cluster: Cluster, kinds: Selected, options: Options, stop: AbortSignal) => {
   const { context, proxy, server } = cluster
   const at = `${server} (context ${context}${proxy === undefined ? "" : `, through the proxy ${proxy}`})`
   const signal = withTimeout(stop, inspectionTimeout_ms)
   try {
     const version = await versionOf(cluster, at, signal)
-    const { served, missing } = await discover(cluster, kinds, signal)
+    const { served, missing } = await findResources(cluster, kinds, signal)
     if (served.length === 0) {
       throw new CannotRecord(`${server} serves none of these resources: ${
         missing.map(({ resource, why }) => `${resource} (${why})`).join("; ")}`)
@@ -115,7 +146,7 @@ export const record = async (options: Options, runtime: Runtime): Promise<Record
   if (namespace !== undefined && !/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace)) {
     throw new CannotRecord(`--namespace ${namespace}: expected one name of lower-case letters, digits and "-"`)
   }
-  const kinds = selectResources(options.resources)
+  const kinds = selectResources(options)
   // Rejects a malformed --flag before a plugin prompts for a password.
   withOverrides({}, options.flags)
   const writeFailed = new AbortController()
