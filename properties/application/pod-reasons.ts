@@ -26,6 +26,9 @@ const unscheduled = ({ spec, status }: Pod): Reason => {
 const claimsOf = ({ spec }: Pod): ReadonlyArray<string> =>
   (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
 
+/** Every pod mounts this ConfigMap, which the simulator does not store. */
+const rootCertificate = "kube-root-ca.crt"
+
 /** The kubelet reports a volume that it cannot mount only in an Event, so this looks at the objects themselves. */
 const unmounted = (pod: Pod, state: ApplicationState): Reason | undefined => {
   const { namespace } = pod.metadata
@@ -33,7 +36,7 @@ const unmounted = (pod: Pod, state: ApplicationState): Reason | undefined => {
     const sources = [{ configMap, secret: secret && { name: secret.secretName, optional: secret.optional } },
       ...projected?.sources ?? []]
     const missing = sources.flatMap((one) => (["configMap", "secret"] as const).filter((kind) =>
-      one[kind] !== undefined && one[kind].optional !== true
+      one[kind] !== undefined && one[kind].optional !== true && one[kind].name !== rootCertificate
       && state.get(kind === "secret" ? "secrets" : "configmaps", namespace, one[kind].name ?? "") === undefined)
       .map((kind) => `${kind.toLowerCase()} "${one[kind]!.name}" not found`))
     if (missing.length > 0) return { text: `cannot mount its volumes: ${missing[0]}`, field: `volumes[${index}]` }

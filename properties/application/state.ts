@@ -38,7 +38,8 @@ export class ApplicationState {
   readonly newImages = new Set<string>()
   /** The last creation, deletion or restart of a pod that belongs to no Job. */
   lastChange: { readonly pod: Pod; readonly root: ApiObject; readonly what: string; readonly at_ms: number } | undefined
-  lastFault_ms = -Infinity
+  /** The last fault or change of a load. */
+  disturbed_ms = -Infinity
   /** The uids of the Jobs that CronJobs created after the script. A schedule never ends, so no run waits for them. */
   readonly lateJobs = new Set<string>()
   #isScriptOver = false
@@ -62,7 +63,7 @@ export class ApplicationState {
         return void this.#down.add(machineOf(actor))
       case "machine.unitsStarted": return void this.#down.delete(machineOf(actor))
       case "fault.injected":
-        this.lastFault_ms = at_ms
+        this.disturbed_ms = at_ms
         if (event.fault.type === "network.partition") this.#partitioned.set(event.fault.id, event.fault.from)
         return
       case "fault.ended": return void this.#partitioned.delete(event.fault.id)
@@ -71,6 +72,7 @@ export class ApplicationState {
       case "sync.began": return void this.#failedCreations.delete(entity)
       case "sync.failed": return void (event.verb === "create" && this.#failedCreations.set(entity, event.reason))
       case "step.began":
+        if (event.step.type === "load") this.disturbed_ms = at_ms
         if (event.step.type === "setImage") this.newImages.add(event.step.image)
         return void this.steps.set(entity, { step: event.step, blocked: new Map() })
       case "step.blocked": return void this.steps.get(entity)?.blocked.set(event.pod, event)

@@ -10,7 +10,7 @@ import type { Outcome } from "#properties/harness/application/trial.ts"
 
 export interface Trial {
   readonly condition: Condition
-  /** Names the trace: "node-node-a1". */
+  /** Names the trace: "lost-node-a1". */
   readonly name: string
   readonly steps: ReadonlyArray<Step>
   readonly seed: number
@@ -49,7 +49,8 @@ export const disruptions = (
   seed: number
 ): ReadonlyArray<Trial> => {
   const trial = (condition: Condition, place: string, ...steps: ReadonlyArray<Step>): Trial =>
-    ({ condition, name: place === "" ? condition : `${condition}-${place}`, steps: [...steps, settle], seed })
+    ({ condition, name: place === "" ? condition : `${condition === "drain" ? "drain" : "lost"}-${place}`,
+      steps: [...steps, settle], seed })
   const zoneOf = new Map(workers.map(({ name, zone }) => [name, zone]))
   const nodes = worstPlaces(placement, [...zoneOf.keys()])
   const zones = worstPlaces(placement.map((all) => all.map((node) => zoneOf.get(node) ?? "")), [...zoneOf.values()])

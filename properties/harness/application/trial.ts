@@ -75,8 +75,8 @@ export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOp
   const problems = [...problemsOf({ state, at_ms: virtual_ms, uncheckedServices: script.uncheckedServices ?? [] })]
   const violationOf = (broken: Broken): Violation => {
     const subject = subjectIn(broken.message)
-    const isDefault = broken.kind === "liveness"
-    const problem = problems.find((one) => one.subject === subject && isDefault && one.id === broken.id)
+    const problem = problems.find((one) => broken.message === `${one.subject}: ${one.message}`)
+      ?? problems.find((one) => one.subject === subject && one.id === broken.id)
     return { broken, subject, field: problem?.field }
   }
   return {

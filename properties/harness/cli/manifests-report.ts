@@ -31,17 +31,20 @@ export const findingText = (finding: Finding, prepared: Pick<Prepared, "sources"
     && problems.findIndex((other) => other.subject === one.subject) === i)
   const missing = [...new Set([broken, ...others].flatMap(({ message }) =>
     /(?:secret|configmap) "[^"]+"(?= not found)/.exec(message)?.[0] ?? []))]
-  const since_ms = broken.at_ms - (began_ms.at(-1) ?? 0)
+  // The steps up to the violation, without the waiting at their end.
+  const shown =
+    2 + steps.slice(0, began_ms.length - 1).findLastIndex(({ type }) => type !== "settle" && type !== "advance")
+  const since_ms = broken.at_ms - (began_ms[shown - 1] ?? 0)
   const rows: ReadonlyArray<readonly [string, string] | false> = [
     source !== undefined && ["Manifest", field === undefined ? source : `${source}  ${field}`],
     others.length > 0 && ["Also", [...others.slice(0, others_max).map((one) => `${one.subject}: ${one.message}`),
       ...others.length > others_max ? [`and ${count(others.length - others_max)} more`] : []].join("\n")],
     missing.length > 0 && ["Missing", `${missing.join(", ")}\nIf a program or a person creates `
       + `${missing.length === 1 ? "it, supply it" : "them, supply them"} with another -f.`],
-    ["Steps", stepLines(finding, files).slice(0, began_ms.length).map((text, i) => `${i + 1}. ${text}`).join("\n")],
-    ["When", `${timeText(since_ms)} after step ${began_ms.length} began`
+    ["Steps", stepLines(finding, files).slice(0, shown).map((text, i) => `${i + 1}. ${text}`).join("\n")],
+    since_ms >= 1000 && ["When", `${timeText(since_ms)} after step ${shown} began`
       + (broken.kind === "liveness" ? ", with no fault in force" : "")],
-    (before > steps.length || !isMinimal) && ["Shrunk", `from ${plural(before + 1, "step")}`
+    (before > steps.length + 1 || !isMinimal) && ["Shrunk", `from ${plural(before + 1, "step")}`
       + (isMinimal ? "" : "; the time ran out, so a shorter sequence may exist")],
     ["Trace", trace], ...more
   ]

@@ -95,9 +95,14 @@ export class Phases {
     this.#checker.core_ms = this.phase === "core" ? now_ms - this.#began_ms : 0
     this.phase = "healed"
     this.#healed_ms = this.#began_ms = now_ms
-    this.ends_ms = now_ms + this.#input.healed_ms
+    this.ends_ms = now_ms + this.#input.healed_ms - this.#alreadyWaited_ms()
     this.#world.heal()
     this.#world.wrote("run.phase", "run", { type: "phase.began", phase: "healed", frozen: [] }, "healed")
+  }
+
+  /** Kubernetes' own deadlines count from the start of the healed phase, so they need all of it. */
+  #alreadyWaited_ms(): number {
+    return this.#input.script?.checksCluster === true ? 0 : this.#workload.player?.waited_ms ?? 0
   }
 
   /** Deadlines count from the last boot of a healed machine, so none is overdue while one boots. */

@@ -26,7 +26,9 @@ type Result = Ending | { readonly rest: Action } | void
 
 const failed = (message: string): Ending => ({ outcome: "failed", message })
 const failedIf = (message: string | undefined): Result => message === undefined ? undefined : failed(message)
-/** The control plane needs this long to notice a lost node, so the application cannot have settled before. */
+/**
+ * The control plane needs this long to notice a lost node or a new load, so the application cannot have settled before.
+ */
 const notice_ms = 60_000
 const settlePoll_ms = 5_000
 const startup_ms = 120_000 // ASSUMED: a bound on the time until the nodes of a new cluster are ready.
@@ -36,6 +38,8 @@ export class ScriptPlayer {
   isOver = false
   /** True if the API server refused one of the script's objects, so that the run has no meaning. */
   isRejected = false
+  /** How long the last step waited in vain without a fault in force. The healed phase need not wait that long again. */
+  waited_ms = 0
   readonly #stage: Omit<Stage, "wrote">
   readonly #clients: Clients
   readonly #applier = new Applier()
@@ -94,6 +98,7 @@ export class ScriptPlayer {
       wrote({ type: "step.ended", ...result !== undefined && "outcome" in result ? result : { outcome: "ok" } })
     return Effect.gen({ self: this }, function*() {
       const process = yield* Process
+      this.waited_ms = 0
       wrote({ type: "step.began", step })
       const result = yield* ended(number === 0 ? this.#deploy(stage) : this.#perform(step, number, stage))
       const for_ms = durationOf(step)
@@ -167,10 +172,12 @@ export class ScriptPlayer {
     const problem = () => problemsOf({ state, at_ms: world.now_ms, uncheckedServices }).next().value
     return Effect.gen({ self: this }, function*() {
       yield* Effect.sleep(Math.max(settlePoll_ms, this.#busyUntil_ms - world.now_ms))
+      const isFaultFree = world.faultsInForce.length === 0
       // The only open step is this one.
-      const isSettled = yield* until(() => world.now_ms >= state.lastFault_ms + notice_ms && state.steps.size === 1
+      const isSettled = yield* until(() => world.now_ms >= state.disturbed_ms + notice_ms && state.steps.size === 1
         && problem() === undefined, deadline_ms, settlePoll_ms)
       const last = problem()
+      if (!isSettled && isFaultFree) this.waited_ms = deadline_ms - notice_ms
       return isSettled ? { outcome: "ok" } as const
         : { outcome: "unsettled" as const, ...last && { message: `${last.subject}: ${last.message}` } }
     })
