@@ -32,6 +32,8 @@ export function* problemsOf(now: Now): Generator<Problem & { readonly id: string
 
 const stepSucceeds = always({
   id: "app.step-succeeds", says: "every step succeeds", each: ["step.rejected", "step.ended"],
+  // The deployment goes on after a refused object, so that one run shows all of them.
+  while: (event, { entity }) => event.type === "step.ended" || entity !== "0",
   check: (event) => event.type === "step.rejected" ? `${event.subject}: ${event.message}`
     : event.outcome !== "failed" || (event.message ?? "the step failed")
 })

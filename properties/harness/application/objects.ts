@@ -45,3 +45,13 @@ export const autoscalerOf =
 /** The workloads that `kubectl rollout restart` accepts. */
 export const rollable = (all: ReadonlyArray<ScriptObject>): ReadonlyArray<ScriptObject> => all.filter((one) =>
   ["deployments", "statefulsets", "daemonsets"].includes(resourceOf(one) ?? "") && fieldOf(one, "spec.paused") !== true)
+
+/** Reads objects that are not validated yet. If one is malformed, the API server will say so in its own words. */
+export const unlessMalformed = <A>(read: () => A, fallback: A): A => {
+  try {
+    return read()
+  } catch (error) {
+    if (error instanceof TypeError) return fallback
+    throw error
+  }
+}

@@ -5,7 +5,7 @@ import { selects } from "#model/objects/label-selector.ts"
 import { notSimulated } from "#model/objects/not-simulated.ts"
 import { validateProgramAnnotations } from "#model/objects/programs/settings.ts"
 import { groupBy } from "#properties/group-by.ts"
-import { templateOf } from "#properties/harness/application/objects.ts"
+import { templateOf, unlessMalformed } from "#properties/harness/application/objects.ts"
 import { plural } from "#properties/harness/counts.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { clusterFor } from "#properties/harness/read/cluster-description.ts"
@@ -51,8 +51,8 @@ export const placed = (object: ManifestObject, isNamespaced: boolean, fallback =
 
 export const checkAnnotations = ({ file, lineOf, object }: Manifest): void => {
   const found = templateOf(object)
-  if (found === undefined || !Array.isArray(found.template.spec?.containers)) return
-  const [problem] = validateProgramAnnotations(found.template)
+  if (found === undefined) return
+  const [problem] = unlessMalformed(() => validateProgramAnnotations(found.template), [])
   if (problem === undefined) return
   const line = lineOf(`${found.path}.metadata.annotations[${problem.key}]`)
   throw new BadInput({ message: `${file}:${line}: ${problem.message}` })
@@ -123,6 +123,7 @@ export const prepare = (manifests: ReadonlyArray<Manifest>, { cluster, later = [
       stored.length > 0 && `validated and stored only: ${kindCounts(stored)}`,
       skipped.length > 0
         && `skipped, because the manifests lack their CustomResourceDefinition: ${kindCounts(skipped)}`,
+      ...unlessMalformed(() => notSimulated(kept), []),
       hasRules && "the CEL rules of CustomResourceDefinitions are not evaluated",
       uncheckedServices.length > 0
         && `Services whose pods an operator may create are not checked: ${uncheckedServices.join(", ")}`,

@@ -2,7 +2,7 @@
 import type { Script, ScriptObject, Step } from "#model/events/steps.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
 import { replacement_ms } from "#properties/application/timing.ts"
-import { autoscalerOf, numberAt, templateOf } from "#properties/harness/application/objects.ts"
+import { autoscalerOf, numberAt, templateOf, unlessMalformed } from "#properties/harness/application/objects.ts"
 import type { Application } from "#properties/harness/application/prepare.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
@@ -24,13 +24,9 @@ const turnover_ms = (object: ScriptObject, all: ReadonlyArray<ScriptObject>, nod
   const pods = object.kind === "DaemonSet" ? nodes
     : job !== undefined ? numberAt(job, "spec.completions", 1) / Math.max(1, numberAt(job, "spec.parallelism", 1))
     : Math.max(numberAt(object, "spec.replicas", 1), numberAt(autoscalerOf(object, all), "spec.maxReplicas", 1))
-  try {
-    return (pods + retries) * (replacement_ms(template, rules) + 1000 * numberAt(object, "spec.minReadySeconds", 0))
-      + retries * jobBackoff_max_ms + 1000 * numberAt(job, "spec.activeDeadlineSeconds", 0)
-  } catch {
-    // The object is malformed, which the API server reports in its own words.
-    return 0
-  }
+  const each_ms = unlessMalformed(() => replacement_ms(template, rules), 0)
+  return (pods + retries) * (each_ms + 1000 * numberAt(object, "spec.minReadySeconds", 0))
+    + retries * jobBackoff_max_ms + 1000 * numberAt(job, "spec.activeDeadlineSeconds", 0)
 }
 
 const deadlineOf = ({ objects, topology }: Application, steps: ReadonlyArray<Step>): number => {

@@ -35,15 +35,20 @@ export const writeTrace = (
   writeText(file, traceOf(recorder, broken === undefined ? input : pinned(input, broken), broken, { why }))
 }
 
-const perform = ({ application, checksCluster }: Setup, choice: Choice, task: Task): Outcome => {
+const perform = (setup: Setup, choice: Choice, task: Task): Outcome => {
+  const { application, checksCluster } = setup
   const { measuring, only, requires = [], seed, steps, trace } = task
   const input = runInputFor(application, steps, seed,
     { ...requires.length > 0 && { requires }, ...checksCluster && { checksCluster } })
   const lines: Array<Line> = []
-  const outcome = runTrial(input, { measuring, record: trace && ((line) => void lines.push(line)),
+  const outcome = runTrial(input, { measuring: measuring?.length === 0 ? undefined : measuring,
+    record: trace && ((line) => void lines.push(line)),
     choice: only === undefined ? choice : { ...choice, only: [only], skip: [] } })
   const first = outcome.violations.find(({ broken }) => !measuring?.some((name) => `app.${name}` === broken.id))
-  if (trace !== undefined) writeTrace(trace.file, trace.why, input, lines, first?.broken)
+  // A trace ends at its violation, and a measuring run goes on after it.
+  if (first !== undefined && measuring !== undefined && measuring.length > 0) perform(setup, choice,
+    { seed, steps, ...trace && { trace } })
+  else if (trace !== undefined) writeTrace(trace.file, trace.why, input, lines, first?.broken)
   return outcome
 }
 

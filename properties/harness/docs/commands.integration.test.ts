@@ -1,7 +1,8 @@
 /**
  * Runs the manual as a reader would, block by block.
  *
- *   sh       Each line is a command that must succeed.
+ *   sh       Each line is a command that must succeed, or end as its comment "exit code N" says. A block without a
+ *            language shows, as below, the output of the last such command.
  *   console  "$ COMMAND", then lines that its output must contain in this order. A line "..." stands for omitted lines,
  *            and "…" for omitted text within a line. The command may end with a violation.
  *   ts       Saved under the name in its first comment, and compiled with tsc --strict --module nodenext.
@@ -29,9 +30,12 @@ const shell = (command: string, cwd: string) => new Promise<{ status: unknown; o
   execFile("sh", ["-c", `exec 2>&1; ${command.replaceAll(placeholder, checkout)}`], { cwd, env, maxBuffer: 1e8 },
     (error, output) => resolve({ status: error === null ? 0 : error.code, output }))
 })
+let violationOutput = ""
 const succeed = async (command: string, cwd: string) => {
   const { output, status } = await shell(command, cwd)
-  expect(status, `${command}\n${output}`).toBe(0)
+  const code = Number(/# exit code (\d+)/.exec(command)?.[1] ?? 0)
+  expect(status, `${command}\n${output}`).toBe(code)
+  if (code !== 0) violationOutput = output
 }
 
 /** The first expected line that the output lacks. Lines must be adjacent unless "..." stands between them. */
@@ -48,7 +52,10 @@ const blocksOf = (page: string) => marked.lexer(readFileSync(packageFile(page), 
 const runBlock = async ({ lang, text }, cwd: string) => {
   const [first, ...rest] = text.split("\n")
   if (lang === "sh") {
-    for (const command of text.split("\n")) await succeed(command, cwd)
+    // The copy of the checkout shares its node_modules.
+    for (const command of text.split("\n").filter((one) => one !== "npm ci")) await succeed(command, cwd)
+  } else if (!lang) {
+    expect(firstMissing([first, ...rest], violationOutput), violationOutput).toBeUndefined()
   } else if (lang === "console") {
     const { output, status } = await shell(first.replace(/^\$ /, ""), cwd)
     expect([0, 1, 2, 3], `${first}\n${output}`).toContain(status)
@@ -93,8 +100,7 @@ it("detects output that differs from the page", () => {
 })
 
 it("the README's commands work and print what it shows", async () => {
-  const [first, second] = blocksOf("README.md")
-  expect([first.text, second.text.split("\n")[0]]).toEqual([twoCommands, "$ npx plimsoll check --bug API-01"])
+  expect(blocksOf("README.md").map(({ text }) => text)).toContain(twoCommands)
   expect(await runPage("README.md")).not.toBe(checkout)
 })
 

@@ -11,6 +11,7 @@ import type { Workload } from "#properties/harness/run/workload.ts"
 import type { Obligation } from "#properties/property.ts"
 
 const coreDuration_min_ms = 30_000 // ASSUMED: time for the machines that stay faulty to do harm.
+const scriptCheck_ms = 5_000
 const longestBoot_ms = 300_000 // ASSUMED: a boot after the reset of a management controller takes 273 s.
 
 export class Phases {
@@ -24,6 +25,7 @@ export class Phases {
   readonly #input: RunInput
   readonly #checker: Checker
   readonly #workload: Workload
+  readonly #checksDuringScript: boolean
   #began_ms = 0
   /** When the phase's healing was complete, which is after the machines that it powered on have booted. */
   #healed_ms = 0
@@ -40,6 +42,7 @@ export class Phases {
     this.#checker = checker
     this.#workload = workload
     this.ends_ms = input.safety_ms
+    this.#checksDuringScript = input.script !== undefined && input.script.checksCluster !== true
   }
 
   /** Receives each event after it has been checked. */
@@ -58,6 +61,15 @@ export class Phases {
   check(now_ms: number): void {
     if (this.phase === "healed") this.#checkHealed(now_ms)
     else if (this.phase === "core") this.#checkCore(now_ms)
+    else if (this.#checksDuringScript && now_ms % scriptCheck_ms === 0) this.#checkScript(now_ms)
+  }
+
+  /** A user's deadlines count whenever no fault is in force, because a script goes on for hours. */
+  #checkScript(now_ms: number): void {
+    this.#checker.flush()
+    if (this.#checker.isDecided) return
+    if (this.#world.faultsInForce.length > 0 || this.noted.down.size > 0) this.#healed_ms = now_ms
+    else this.#overdue(now_ms, "healed")
   }
 
   next(now_ms: number): void {
