@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as fc from "fast-check"
@@ -121,7 +121,7 @@ afterAll(() => rmSync(out, { recursive: true }))
 
 it("check -f prints the steps and the table, and their traces replay", () => {
   const [file, cluster] = [join(out, "app.yaml"), join(out, "cluster.yaml")]
-  writeFileSync(file, web())
+  writeFileSync(file, `${web()}---\n{apiVersion: v1, kind: Secret, metadata: {name: key}, stringData: {a: b}}`)
   writeFileSync(cluster, "zones: 1\nnodes: 2")
   const { status, stdout } = plimsoll("check", "-f", file, "--cluster", cluster, "--faults", "none",
     "--expect", "available", "--seed", "1", "--jobs", "2", "--out", out)
@@ -130,5 +130,6 @@ it("check -f prints the steps and the table, and their traces replay", () => {
   expect(status).toBe(1)
   for (const trace of [join(out, "app.available.ndjson"), /^ {2}\[1\] (.*)$/m.exec(stdout)[1]]) {
     expect(plimsoll("replay", trace).stdout).toMatch(/^same: /)
+    expect(statSync(trace).mode & 0o777).toBe(0o600)
   }
 })

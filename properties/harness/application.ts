@@ -56,6 +56,8 @@ export interface Result {
   /** Of every run except those for shrinking; the first is the deployment alone. */
   readonly outcomes: ReadonlyArray<Outcome>
   readonly generated: number
+  /** The number of violations beyond the findings. */
+  readonly omitted: number
 }
 
 interface Ran extends Pick<Trial, "steps" | "seed"> {
@@ -134,7 +136,7 @@ export const checkApplication = async (plan: Plan): Promise<Result> => {
   const { placement, rejections, violations } = deployed.outcome
   if (violations.length + rejections.length > 0) {
     const findings = rejections.length > 0 ? [] : await findingsOf([deployed], plan)
-    return { findings, resilience: [], outcomes: [deployed.outcome], generated: 0 }
+    return { findings, resilience: [], outcomes: [deployed.outcome], generated: 0, omitted: 0 }
   }
   const trials = disruptions(application, placement, budget, seed)
   const total = trials.length + plan.runs
@@ -160,8 +162,10 @@ export const checkApplication = async (plan: Plan): Promise<Result> => {
       return { steps, seed: own, requires, outcome }
     })
   const generated = all.filter((_, index) => index <= last)
+  const findings = await findingsOf([...measured, ...generated], plan)
+  const keys = new Set([...measured, ...generated].flatMap(({ outcome }) => outcome.violations.map(keyOf)))
   return {
-    findings: await findingsOf([...measured, ...generated], plan), resilience: resilienceOf(measured),
+    findings, omitted: keys.size - findings.length, resilience: resilienceOf(measured),
     outcomes: [deployed, ...measured, ...generated].map(({ outcome }) => outcome), generated: generated.length
   }
 }

@@ -1,5 +1,5 @@
 /** Reads the few fields of manifests that the planning of runs needs. */
-import type { ScriptObject, Target } from "#model/events/steps.ts"
+import type { ScriptObject, Step, Target } from "#model/events/steps.ts"
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
@@ -55,3 +55,8 @@ export const unlessMalformed = <A>(read: () => A, fallback: A): A => {
     throw error
   }
 }
+
+/** True if these objects, or those that the steps apply, include a Secret. Files that copy them must be private. */
+export const hasSecret = (objects: ReadonlyArray<ScriptObject>, steps: ReadonlyArray<Step> = []): boolean =>
+  [...objects, ...steps.flatMap((step) => step.type === "apply" ? step.objects ?? [] : [])]
+    .some((one) => resourceOf(one) === "secrets")

@@ -4,6 +4,7 @@ import { join } from "node:path"
 import { checkApplication, type Finding, type Result } from "#properties/harness/application.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { parseFaults, parseRequirements } from "#properties/harness/application/flags.ts"
+import { hasSecret, templateOf } from "#properties/harness/application/objects.ts"
 import { prepare, type Prepared } from "#properties/harness/application/prepare.ts"
 import type { Outcome } from "#properties/harness/application/trial.ts"
 import { Cases } from "#properties/harness/check/cases.ts"
@@ -20,6 +21,7 @@ import { blameUser, loadChoice } from "#properties/harness/cli/user-properties.t
 import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
 import { readManifests } from "#properties/harness/read/manifests.ts"
 import { type Origin, scenarioText } from "#properties/harness/scenario/write.ts"
+import { type KnownDefect, knownDefects as allDefects } from "#properties/known-defects.ts"
 import type { Property } from "#properties/property.ts"
 
 const defaultRuns = 20
@@ -41,9 +43,14 @@ interface Summary extends Result {
   /** The ids of the user's properties whose premise was never true. */
   readonly unchecked: ReadonlyArray<string>
   readonly undecided: ReadonlyArray<string>
-  readonly knownDefects: ReadonlyArray<{ readonly subject: string; readonly reference: string }>
+  readonly knownDefects: ReadonlyArray<KnownDefect & { readonly count: number; readonly subjects: ReadonlyArray<string> }>
   readonly wall_ms: number
 }
+
+const knownDefectsOf = (outcomes: ReadonlyArray<Outcome>): Summary["knownDefects"] => allDefects.flatMap((defect) => {
+  const met = outcomes.flatMap(({ workarounds }) => workarounds).filter(({ reference }) => reference === defect.source)
+  return met.length === 0 ? [] : { ...defect, count: met.length, subjects: [...new Set(met.map((one) => one.subject))] }
+})
 
 const summaryText = (summary: Summary, { application, notes, notSimulated }: Prepared): string => {
   const { objects, topology } = application
@@ -61,8 +68,9 @@ const summaryText = (summary: Summary, { application, notes, notSimulated }: Pre
     row("Simulated", `${duration(virtual_ms)} in ${duration(summary.wall_ms)}`),
     row("Checked", plural(properties.length - unchecked.length, "property", "properties")),
     ...listed("Not checked", [...unchecked.map((id) => `${id}: it selected nothing`), ...notSimulated]),
-    ...listed("Known defect", knownDefects.map(({ reference, subject }) =>
-      `${subject} is stuck after the rollback of a bad image until its pod is deleted (${reference})`)),
+    ...listed("Known defect", knownDefects.map(({ says, source, subjects }) =>
+      `${source}, in ${subjects.join(", ")}: ${says}; the pod was deleted`)),
+    ...listed("Not shown", summary.omitted === 0 ? [] : [`${plural(summary.omitted, "more violation")}`]),
     ...listed("Inconclusive", undecided), "",
     verdictLine(verdict, verdict === "held" ? "no property was violated"
       : verdict === "unknown" ? undecided[0]! : `${ids.join(", ")} ${ids.length === 1 ? "does" : "do"} not hold`)
@@ -140,19 +148,21 @@ export const checkManifests = async (given: CheckFlags, seed: number, signal: Ab
   const { findings, outcomes } = result
   refuseInvalid(outcomes[0]!, prepared)
   blameUser(findings.map(({ broken }) => broken), choice)
-  for (const one of findings) writeText(scenarioFile(one), scenarioText(scenarioFile(one), one, prepared))
+  for (const one of findings) {
+    writeText(scenarioFile(one), scenarioText(scenarioFile(one), one, prepared), hasSecret(application.objects))
+  }
   const cases = new Cases()
   for (const outcome of outcomes) cases.add(outcome.cases)
   const counts = cases.counts()
   const own = new Set(choice.properties?.map(({ id, name }) => id ?? name))
   const unchecked = properties.map(({ id }) => id).filter((id) => own.has(id) && (counts[id]?.premises ?? 0) === 0
     && !findings.some(({ broken }) => broken.id === id))
+  const isEmpty = own.size === unchecked.length && !application.objects.some((one) => templateOf(one) !== undefined)
   const undecided = [...signal.aborted ? ["the campaign was interrupted"] : [],
+    ...isEmpty ? ["the manifests are valid, but they run no pod, so there was nothing to check"] : [],
     ...new Set(outcomes.flatMap((one) => one.violations.length > 0 ? [] : one.undecided))].slice(0, 3)
   const verdict = findings[0]?.broken.kind ?? (undecided.length > 0 ? "unknown" : "held")
-  const knownDefects = [...new Map(outcomes.flatMap(({ workarounds }) => workarounds)
-    .map(({ reference, subject }) => [subject, { subject, reference }])).values()]
-  report({ ...result, verdict, seed, properties, unchecked, undecided, knownDefects,
+  report({ ...result, verdict, seed, properties, unchecked, undecided, knownDefects: knownDefectsOf(outcomes),
     wall_ms: performance.now() - began_ms }, prepared, given)
   return exitCodes[verdict]
 }

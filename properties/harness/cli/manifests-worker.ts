@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process"
 import type { Line } from "#model/events.ts"
 import type { Task } from "#properties/harness/application.ts"
+import { hasSecret } from "#properties/harness/application/objects.ts"
 import type { Application } from "#properties/harness/application/prepare.ts"
 import { runInputFor } from "#properties/harness/application/run-input.ts"
 import { type Outcome, runTrial } from "#properties/harness/application/trial.ts"
@@ -32,7 +33,8 @@ export const writeTrace = (
 ): void => {
   const recorder = makeRecorder()
   for (const line of lines.slice(0, (broken?.line?.seq ?? Infinity) + 1)) recorder.line(line)
-  writeText(file, traceOf(recorder, broken === undefined ? input : pinned(input, broken), broken, { why }))
+  writeText(file, traceOf(recorder, broken === undefined ? input : pinned(input, broken), broken, { why }),
+    hasSecret(input.script!.objects, input.script!.steps))
 }
 
 const perform = (setup: Setup, choice: Choice, task: Task): Outcome => {

@@ -1,5 +1,5 @@
 /** Exit codes, and writing files with errors that name their cause. */
-import { closeSync, existsSync, mkdirSync, openSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { chmodSync, closeSync, existsSync, mkdirSync, openSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
 import { Schema } from "effect"
 import { BadInput, describeFileError } from "#properties/harness/read/files/bad-input.ts"
@@ -17,11 +17,12 @@ export type Verdict = keyof typeof exitCodes
 /** An id or a name from a file must not be able to name a path. */
 export const fileNameOf = (id: string): string => id.replace(/[^\w.-]+/g, "-").replace(/^[.-]+/, "").slice(0, 100)
 
-/** Writes a file and the directories above it. */
-export const writeText = (file: string, text: string): void => {
+/** Writes a file and the directories above it. Only its owner can read a private file. */
+export const writeText = (file: string, text: string, isPrivate = false): void => {
   try {
     mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, text)
+    if (isPrivate && existsSync(file)) chmodSync(file, 0o600)
+    writeFileSync(file, text, isPrivate ? { mode: 0o600 } : {})
   } catch (error) {
     throw new BadInput({ message: `cannot write ${file}: ${describeFileError(error)}` })
   }
