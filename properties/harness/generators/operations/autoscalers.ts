@@ -8,7 +8,7 @@ import type { OperationOf } from "#model/events/operations.ts"
 import { containerOf } from "#model/objects/programs.ts"
 import { defined } from "#properties/harness/generators/numbers.ts"
 import {
-  change, createOrReplace, namespace, removal, replicaSet, sendRequest, withoutSpecField
+  change, createOrReplace, namespace, removal, replicaSet, sendRequest, withoutPolicy, withoutSpecField
 } from "#properties/harness/generators/operations/objects.ts"
 import { type Act, fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 import { type Load, Shell } from "#properties/harness/generators/operations/shell.ts"
@@ -67,8 +67,9 @@ export const autoscalerOperation: OperationKinds<
     simpler: withoutSpecField("maxReplicas", "scaleTargetRef")
   },
   "autoscaler.delete": {
-    weight: 1, needs, generate: () => fields("autoscaler.delete", { name }),
-    act: ({ name }) => removal("horizontalpodautoscalers", name, undefined)
+    weight: 1, needs,
+    generate: () => fields("autoscaler.delete", { name, policy: fc.constantFrom(undefined, "Foreground") }),
+    act: ({ name, policy }) => removal("horizontalpodautoscalers", name, policy), simpler: withoutPolicy
   },
   "autoscaler.restartTarget": {
     weight: 4, needs, generate: () => fields("autoscaler.restartTarget", { name: fc.constant("shop-0") }),
