@@ -38,6 +38,13 @@ export const words: Words = {
     // statefulset-controller
     "stateful-set.ordered-deletion":
       "that it deleted the pod: its client must have received that response, and every response must be reported",
+    // cronjob-controller
+    "cron-job.existing-job-recorded":
+      "that a name was taken, and that it wrote the status: its client must have received those responses",
+    // horizontal-pod-autoscaler-controller
+    "horizontal-pod-autoscaler.follows-metrics":
+      "its wall clock and which versions it read, whose contents come from the store; and that it wrote the scale: "
+      + "its client must have received that response",
     // serviceaccount-controller
     "service-account.desired-count-reached":
       "that it had a stale cache, which allows a backoff: compared with its informers; it may not report "
