@@ -27,9 +27,13 @@ const end_ms = lines.at(-1)!.at_ms
 const others: Array<Line> = []
 const { capacity, zone } = worker("")
 const cloud = { groups: [{ name: "workers", zone, capacity, size_min: 2, size_max: 2 }], quota: 2 }
+const resources = ["horizontalpodautoscalers"]
 const template = { containers: [{ name: "main", image: "web" }] }
-run({ ...input, topology: { ...input.topology, hasStorage: true, cloud }, operations: [
+run({ ...input, topology: { ...input.topology, hasStorage: true, cloud, resources }, operations: [
   { id: 1, at_ms: 10_000, type: "deployment.create", name: "shop-0", replicas: 2, template },
+  { id: 30, at_ms: 10_000, type: "autoscaler.create", name: "shop-0", spec: { minReplicas: 2, maxReplicas: 4,
+    scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "shop-0" },
+    metrics: [{ type: "Resource", resource: { name: "cpu", target: { type: "AverageValue", averageValue: "1" } } }] } },
   { id: 2, at_ms: 10_000, type: "job.create", name: "batch-0",
     spec: { template: { spec: { ...template, restartPolicy: "Never" } } } },
   { id: 3, at_ms: 10_000, type: "service.create", name: "svc-0", set: "shop-0", kind: "ClusterIP" },
@@ -202,6 +206,9 @@ const liesOfOthers: typeof lies = {
     [altered(change("deployments"), (one) => ({ ...one, status: { ...one.status, replicas: 7 } })),
       /has status.replicas 7/],
     [altered(change("deployments"), (one) => ({ ...one, spec: { ...one.spec, replicas: 3 } })), /expected at least 3/]],
+  "horizontal-pod-autoscaler.follows-load": [
+    [altered(change("deployments"), (one) => ({ ...one, spec: { ...one.spec, replicas: 3 } })), /expected 2 for/],
+    [without(of("metrics.served")), /has not read the metrics/]],
   "job.converges": [
     [altered(change("jobs"), (one) => ({ ...one, status: { ...one.status, active: 5 } })), /reports 5 active/],
     [altered(change("jobs"), (one) => ({ ...one, spec: { ...one.spec, suspend: true } })),
@@ -254,5 +261,24 @@ describe("memory pressure", () => {
     expect(unrest("m")).toContain("node n was updated")
     expect(unrest("n", 500_000)).toContain("node n was updated")
     expect(unrest("n", undefined, pressed({ taints, unschedulable: true }))).toContain("node n was updated")
+  })
+})
+
+describe("a CronJob's finished pod", () => {
+  const rests = conditions.find(({ id }) => id === "cluster.quiesces")!
+  const owned = (object: any, kind: string, uid: string) =>
+    ({ ...object, metadata: { ...object.metadata, ownerReferences: [{ kind, uid, name: uid, controller: true }] } })
+  const job = owned({ kind: "Job", metadata: { name: "report-1", namespace: "default", uid: "j" } }, "CronJob", "c")
+  const unrest = (status: object, ...more: Array<any>) => {
+    const commits = new hand.Commits()
+    const pod = { ...owned(hand.podOf("report-1-a", "p", template), "Job", "j"),
+      status: { phase: "Succeeded", ...status } }
+    return says(rests, hand.lined([commits.put(1e6, "jobs", job), commits.put(1e6, "pods", pod),
+      ...more.map((other) => commits.put(1e6, "pods", other))]))
+  }
+  it("exempts other pods only if it preempted", () => {
+    const other = hand.podOf("web", "u", template)
+    expect([unrest({}), unrest({ nominatedNodeName: "n" }, other)]).toEqual([undefined, undefined])
+    expect(unrest({}, other)).toContain("web was created")
   })
 })
