@@ -9,7 +9,7 @@ import {
 } from "#properties/application/problems.ts"
 import { requirements } from "#properties/application/requirements.ts"
 import { ApplicationState } from "#properties/application/state.ts"
-import { always, eventually, type Property } from "#properties/property.ts"
+import { always, eventually, type Property, satisfied } from "#properties/property.ts"
 
 /** A cause comes before its consequences, because a run reports the first property that does not hold. */
 const checks = [
@@ -30,13 +30,12 @@ export function* problemsOf(now: Now): Generator<Problem & { readonly id: string
   }
 }
 
-const stepSucceeds = always({
-  id: "app.step-succeeds", says: "every step succeeds", each: ["step.rejected", "step.ended"],
+const stepSucceeds = always("app.step-succeeds", "every step succeeds", [], () => ({ entity, event }) => {
   // The deployment goes on after a refused object, so that one run shows all of them.
-  while: (event, { entity }) => event.type === "step.ended" || entity !== "0",
-  check: (event) => event.type === "step.rejected" ? `${event.subject}: ${event.message}`
-    : event.outcome !== "failed" || (event.message ?? "the step failed")
-})
+  if (event.type === "step.rejected") return entity === "0" ? undefined : `${event.subject}: ${event.message}`
+  if (event.type !== "step.ended") return undefined
+  return event.outcome === "failed" ? event.message ?? "the step failed" : satisfied
+}, ["step."])
 
 /** The default properties, and those that the script requires. A message begins with the problem's subject. */
 export const applicationProperties = (

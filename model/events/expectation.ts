@@ -3,8 +3,9 @@ import { Schema } from "effect"
 
 const units_ms: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
 
-export const Duration = Schema.String.check(
-  Schema.isPattern(/^(?:\d+(?:\.\d+)?(?:ms|s|m|h))+$/u, { expected: "a duration such as 30s or 1m30s" }))
+const expected = "a duration such as 30s or 1m30s"
+export const Duration =
+  Schema.String.annotate({ expected }).check(Schema.isPattern(/^(?:\d+(?:\.\d+)?(?:ms|s|m|h))+$/u, { expected }))
 
 export const duration_ms = (duration: string): number => Math.round([...duration.matchAll(/([\d.]+)(ms|s|m|h)/g)]
   .reduce((sum, [, amount, unit]) => sum + Number(amount) * units_ms[unit!]!, 0))

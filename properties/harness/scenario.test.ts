@@ -67,7 +67,8 @@ it("reads every kind of step, and writes it so that it is read back the same", (
 it.each([
   ["loseNode: node-x", 'unknown node "node-x"; expected node-a1'], ["loseZone: mars", 'unknown zone "mars"'],
   ["restart: deploymnt/web", 'unknown kind "deploymnt"'], ["restart: deploy/db", 'unknown Deployment "default/db"'],
-  ["reboot: node-a1", 'unknown step "reboot"'], ["advance: 30", "advance: expected"],
+  ["reboot: node-a1", 'unknown step "reboot"'], ["advance: 30", "advance: expected a duration"],
+  ["heal: { node: node-a1 }", "heal takes no value"],
   ["drain: { node: node-a1, force: true }", "drain.force is unknown"], ["drain", "drain.node is required"],
   ["{ heal: {}, settle: {} }", "a step has exactly one key"], ["apply: none.yaml", "cannot read none.yaml"],
   ["inject: { type: machine.reboot, machine: cp-7 }", 'unknown machine "cp-7"'],
@@ -87,7 +88,8 @@ it("goes on after conditions that are met, and names the object and its values w
     { scale: { target: web, replicas: 1 } }, { wait: { target: web, for: "rollout" } },
     { wait: { target: web, for: "condition=available" } }, { wait: { target: "pod/none", for: "delete" } },
     { expect: { target: web, that: "object.status.replicas == 2" } }
-  ] })).rejects.toThrow(/Deployment default\/web does not meet .*: status.replicas is 1\n[^]*scenario:6 {2}step 6/))
+  ] })).rejects
+    .toThrow(/Found +Deployment default\/web does not meet .*: status.replicas is 1\n[^]*scenario:6 {2}step 6/))
 
 it("fails a wait at its timeout", () =>
   expect(play({ steps: [{ wait: { target: web, for: "delete", timeout: "3s" } }] })).rejects

@@ -25,7 +25,7 @@ export interface PlayOptions {
 }
 
 export interface ScenarioFinding extends Finding {
-  /** The step that failed, or else the last one that began. The deployment is step 1. */
+  /** The step that failed, or else the last one that did more than wait. The deployment is step 1. */
   readonly step: { readonly number: number; readonly source: string; readonly command: string }
   /** The manifest's file and line. */
   readonly source: string | undefined
@@ -51,8 +51,9 @@ const choiceOf = async ({ filter, modules }: Scenario, given: ReadonlyArray<User
 }
 
 const described = (finding: Finding, scenario: Scenario, isOneOfMany: boolean): ScenarioFinding => {
-  const { broken: { line }, field, outcome: { began_ms }, seed, subject } = finding
-  const index = line?.chart === "run.step" ? Number(line.entity) : Math.max(0, began_ms.length - 1)
+  const { broken: { id, line }, field, outcome: { began_ms }, seed, steps, subject } = finding
+  const index = line !== undefined && id === "app.step-succeeds" ? Number(line.entity)
+    : 1 + steps.slice(0, began_ms.length - 1).findLastIndex(({ type }) => type !== "settle" && type !== "advance")
   const applied = scenario.origins.slice(0, began_ms.length).flatMap(({ manifests }) => manifests)
   const sources = new Map([...scenario.sources, ...applied.map((one) => [subjectOf(one.object), one] as const)])
   const step = { number: index + 1, source: `${scenario.file}:${scenario.origins[index]!.line}`,
@@ -61,6 +62,20 @@ const described = (finding: Finding, scenario: Scenario, isOneOfMany: boolean): 
     ["Scenario", `${step.source}  step ${step.number}`],
     ...isOneOfMany ? [["Seed", `${seed}; repeat this run alone with --seed ${seed}`] as const] : [])
   return { ...finding, step, source: sourceOf({ sources }, subject, field), text }
+}
+
+/** These may go on after the last step has returned. */
+const mayGoOn: ReadonlySet<string> = new Set(["setImage", "scale", "drain", "upgrade"])
+
+/** A run ends all faults at its time limit, even if a step has not returned. The later steps then prove nothing. */
+const unfinished = (lines: ReadonlyArray<Line>, { file, origins, steps }: Scenario): ReadonlyArray<string> => {
+  const end = lines.findIndex(({ event }) => event.type === "phase.began" && event.phase === "healed")
+  const events = lines.slice(0, end).filter(({ chart }) => chart === "run.step")
+  const last = Number(events.findLast(({ event }) => event.type === "step.began")?.entity ?? 0)
+  const hasReturned = mayGoOn.has(steps[last - 1]?.type ?? "")
+    || events.some(({ entity, event }) => event.type === "step.ended" && Number(entity) === last)
+  return end < 0 || (last === steps.length && hasReturned) ? []
+    : [`the step at ${file}:${origins[last]!.line} never returned; a fault may keep it from the API server`]
 }
 
 /** Rejects with BadInput. */
@@ -82,7 +97,7 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
     const outcome = runTrial(input, { choice, record: (line) => void lines.push(line) })
     refuseInvalid(outcome, scenario)
     blameUser(outcome.violations.map(({ broken }) => broken), { properties: own })
-    outcomes.push(outcome)
+    outcomes.push({ ...outcome, undecided: [...unfinished(lines, scenario), ...outcome.undecided] })
     cases.add(outcome.cases)
     const [violation] = outcome.violations
     if (violation !== undefined) {

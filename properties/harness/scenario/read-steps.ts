@@ -38,6 +38,9 @@ export const decodeStep = (step: Located): Written => {
     throw badInputAt(type, [], `unknown fault "${String(type.value)}"; expected ${[...rawFaults.keys()].join(", ")}`)
   }
   const { fields, short } = forms[name]
+  if (Object.keys(fields.fields).length === 0 && JSON.stringify(given.value) !== "{}") {
+    throw badInputAt(given, [], `${name} takes no value; write \`- ${name}\``)
+  }
   const isShort = short !== undefined && (!isMapping(given.value) || (name === "apply" && "kind" in given.value))
   if (isShort) decodeNamed(name, (fields.fields as Record<string, Schema.Codec<unknown>>)[short]!, given)
   const at: Located = !isShort ? given

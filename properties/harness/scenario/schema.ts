@@ -96,10 +96,13 @@ export type ScenarioObject = typeof Settings.Type & {
 /** The JSON Schema of a scenario file. */
 export const jsonSchema = (): object => {
   const all = Object.entries(forms)
-  const needsNoValue = ({ fields }: typeof forms[StepName]): boolean => Schema.is(fields)({})
+  const needsNoValue = ({ fields }: { readonly fields: typeof forms[StepName]["fields"] }): boolean =>
+    Schema.is(fields)({})
   const steps = all.map(([name, { description, fields, short }]) => {
     const field = (fields.fields as Schema.Struct.Fields)[String(short)]
-    return [name, optional(described(description, field === undefined ? fields : Schema.Union([field, fields])))]
+    const long = Object.keys(fields.fields).length === 0 ? Mapping.check(Schema.isMaxProperties(0)) : fields
+    const values = [...field === undefined ? [] : [field], long, ...needsNoValue({ fields }) ? [Schema.Null] : []]
+    return [name, optional(described(description, Schema.Union(values)))]
   })
   const inject = optional(described("Injects any fault of the simulator", Schema.Union([...rawFaults.values()])))
   const step = Schema.Union([Schema.Literals(all.flatMap(([name, one]) => needsNoValue(one) ? name : [])),

@@ -9,7 +9,8 @@ const format = SchemaIssue.makeFormatterStandardSchemaV1({
   leafHook: (issue) => issue._tag === "MissingKey" ? "is required"
     : issue._tag === "UnexpectedKey" && issue.ast._tag === "Objects"
       ? `is unknown; the fields are ${issue.ast.propertySignatures.map(({ name }) => String(name)).join(", ")}`
-      : SchemaIssue.defaultLeafHook(issue)
+      : issue._tag === "InvalidType" && typeof issue.ast.annotations?.["expected"] === "string"
+        ? `expected ${issue.ast.annotations["expected"]}` : SchemaIssue.defaultLeafHook(issue)
 })
 
 const pathText = (path: Path): string =>
