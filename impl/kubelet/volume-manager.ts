@@ -49,6 +49,11 @@ export class VolumeManager {
   readonly #local: LocalVolumes
   /** The volumes that each pod waits for or has mounted, by pod UID. */
   readonly #desired = new Map<string, ReadonlyArray<string>>()
+  /**
+   * The volumes that need no attachment and have been set up, by pod UID.
+   * Deviates: A PersistentVolume without a CSI source, such as hostPath, local or nfs, is a directory on each node.
+   */
+  readonly #directories = new Map<string, Set<string>>()
   readonly #waiting = new Set<Waiting>()
   /** The lowest revision of the Node whose volumesAttached can be trusted. */
   #trustedFrom = 0
@@ -79,7 +84,13 @@ export class VolumeManager {
       const volumes: Array<readonly [string, PersistentVolume]> = []
       for (const { name, persistentVolumeClaim: claim } of pod.spec.volumes ?? []) {
         if (claim === undefined || mounted.some(({ volume }) => volume === name)) continue
-        volumes.push([name, yield* this.#volumeOf(pod, claim.claimName)])
+        if (this.#directories.get(uid)?.has(name) === true) continue
+        const volume = yield* this.#volumeOf(pod, claim.claimName)
+        if (volume.spec.csi !== undefined) volumes.push([name, volume])
+        else {
+          this.#on.volumes.bind(uid, name, `volumes/${volume.metadata.name}`)
+          this.#directories.set(uid, (this.#directories.get(uid) ?? new Set()).add(name))
+        }
       }
       if (volumes.length === 0) return
       this.#desired.set(uid, volumes.map(([, one]) => uniqueNameOf(one)!))
@@ -116,6 +127,7 @@ export class VolumeManager {
   /** Unmounts all of the pod's volumes, then calls `onUnmounted`. */
   unmount(uid: string, onUnmounted: () => void): void {
     this.#local.tearDown(uid)
+    this.#directories.delete(uid)
     const mounts = this.#mountsOf(uid)
     const wasDesired = this.#desired.delete(uid)
     if (mounts.length === 0 && !wasDesired) return onUnmounted()

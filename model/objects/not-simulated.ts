@@ -61,6 +61,11 @@ const storageClassRules: ReadonlyArray<Rule<Schemas["io.k8s.api.storage.v1.Stora
   ["allowedTopologies is ignored", ({ allowedTopologies }) => hasItems(allowedTopologies)]
 ]
 
+const volumeRules: ReadonlyArray<Rule<Schemas["io.k8s.api.core.v1.PersistentVolume"]>> = [
+  ["PersistentVolumes from manifests need no attachment, so several nodes can mount them at once",
+    ({ spec }) => spec?.local === undefined && spec?.accessModes?.every((mode) => !mode.endsWith("Many"))]
+]
+
 interface Templated { readonly spec?: { readonly template?: { readonly spec?: GivenPodSpec } } }
 const templatedKinds: ReadonlySet<string | undefined> =
   new Set(["DaemonSet", "Deployment", "Job", "ReplicaSet", "StatefulSet"])
@@ -89,6 +94,6 @@ export const notSimulated = (objects: ReadonlyArray<Manifest>): ReadonlyArray<st
   return [
     ...sentences(podRules, podSpecOf), ...sentences(serviceRules, ofKind("Service")),
     ...sentences(autoscalerRules, ofKind("HorizontalPodAutoscaler")),
-    ...sentences(storageClassRules, ofKind("StorageClass"))
+    ...sentences(storageClassRules, ofKind("StorageClass")), ...sentences(volumeRules, ofKind("PersistentVolume"))
   ]
 }

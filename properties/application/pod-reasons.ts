@@ -1,6 +1,7 @@
 /** Says why a pod does not work, in the words of the scheduler and the kubelet. */
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { isReady } from "#model/objects/pod/phase.ts"
+import { problemWith, volumeReferences } from "#model/objects/pod/references.ts"
 import { type ApplicationState, restartsOf } from "#properties/application/state.ts"
 
 /** `field` is the part of the pod spec that the reason concerns, if one is evident. */
@@ -26,20 +27,13 @@ const unscheduled = ({ spec, status }: Pod): Reason => {
 const claimsOf = ({ spec }: Pod): ReadonlyArray<string> =>
   (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
 
-/** Every pod mounts this ConfigMap, which the simulator does not store. */
-const rootCertificate = "kube-root-ca.crt"
-
 /** The kubelet reports a volume that it cannot mount only in an Event, so this looks at the objects themselves. */
 const unmounted = (pod: Pod, state: ApplicationState): Reason | undefined => {
   const { namespace } = pod.metadata
-  for (const [index, { configMap, projected, secret }] of (pod.spec.volumes ?? []).entries()) {
-    const sources = [{ configMap, secret: secret && { name: secret.secretName, optional: secret.optional } },
-      ...projected?.sources ?? []]
-    const missing = sources.flatMap((one) => (["configMap", "secret"] as const).filter((kind) =>
-      one[kind] !== undefined && one[kind].optional !== true && one[kind].name !== rootCertificate
-      && state.get(kind === "secret" ? "secrets" : "configmaps", namespace, one[kind].name ?? "") === undefined)
-      .map((kind) => `${kind.toLowerCase()} "${one[kind]!.name}" not found`))
-    if (missing.length > 0) return { text: `cannot mount its volumes: ${missing[0]}`, field: `volumes[${index}]` }
+  for (const reference of volumeReferences(pod.spec)) {
+    const problem = problemWith(reference, namespace, state.get(reference.resource, namespace, reference.name))
+    const index = pod.spec.volumes!.findIndex(({ name }) => name === reference.volume)
+    if (problem !== undefined) return { text: `cannot start: ${problem}`, field: `volumes[${index}]` }
   }
   for (const name of claimsOf(pod)) {
     const modes = state.get("persistentvolumeclaims", namespace, name)?.spec.accessModes ?? []

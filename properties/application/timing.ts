@@ -7,7 +7,8 @@ import { sleepOf } from "#model/objects/programs/sleep.ts"
 
 export interface Template {
   readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> }
-  readonly spec?: Pick<GivenPodSpec, "containers" | "initContainers" | "terminationGracePeriodSeconds">
+  readonly spec?:
+    Pick<GivenPodSpec, "containers" | "initContainers" | "restartPolicy" | "terminationGracePeriodSeconds">
 }
 
 /** Longer than the default start-up time, an image pull and the default run time of a Job together. */
@@ -32,7 +33,10 @@ export const stable_ms = (template: Template, rules: ProgramRules): number =>
 export const replacement_ms = (template: Template, rules: ProgramRules): number =>
   containersOf(template).reduce((sum, container) => {
     const settings = settingsOf(template, container, rules)
-    const sleep = sleepOf([...container.command ?? [], ...container.args ?? []])?.sleep_ms ?? 0
+    // A pod that always restarts is ready while its regular containers sleep.
+    const { containers, restartPolicy = "Always" } = template.spec!
+    const sleep = restartPolicy === "Always" && containers?.includes(container) ? 0
+      : sleepOf([...container.command ?? [], ...container.args ?? []])?.sleep_ms ?? 0
     return sum + durationOf(settings.startup ?? "") + durationOf(settings["run-time"] ?? "")
       + (Number.isFinite(sleep) ? sleep : 0)
       + 1000 * Math.max(...[container.readinessProbe, container.startupProbe]

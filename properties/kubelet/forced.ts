@@ -3,6 +3,7 @@
  * events. The client is a user or the garbage collector, whose deletions other properties check.
  */
 import type { Line } from "#model/events.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 
@@ -33,6 +34,8 @@ export class Forced {
       case "object.created":
         if (event.resource !== "pods") return
         this.#present.set(event.key, entity)
+        // Every deletion of such a pod has the grace period 0.
+        if ((event.object as Pod).spec.terminationGracePeriodSeconds === 0) this.#mark(entity, seq)
         for (const [, , key] of this.#open) if (key === event.key) this.#mark(entity, seq)
         return
       case "object.deleted":

@@ -12,13 +12,16 @@ import { containerNamed } from "#model/objects/pod/roles.ts"
 import { claimProtection } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import { always, type Context, satisfied, type LineOf, type Property } from "#properties/property.ts"
+import { isDirectory } from "#properties/storage/attachments.ts"
 
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
 
 /** The type of the event that a container emits when it reads the volume. */
-const readEventOf = ({ emptyDir, hostPath, persistentVolumeClaim }: Volume): string =>
-  persistentVolumeClaim !== undefined ? "volume.read"
-    : emptyDir !== undefined || hostPath !== undefined ? "directory.read" : "files.read"
+const readEventOf = (history: History, pod: Pod, volume: Volume): string => {
+  const { emptyDir, hostPath, persistentVolumeClaim } = volume
+  if (persistentVolumeClaim === undefined) return emptyDir || hostPath ? "directory.read" : "files.read"
+  return isDirectory(history, pod, volume) ? "directory.read" : "volume.read"
+}
 
 /** A container's start time and the volumes that it has not read yet. */
 interface PendingReads {
@@ -46,7 +49,8 @@ const mountsAreComplete = (history: History) => {
   const started = ({ at_ms, entity }: Line, pod: Pod, name: string): number => {
     const mounted = (containerNamed(pod.spec, name)?.volumeMounts ?? []).map((one) => one.name)
     const volumes = new Map((pod.spec.volumes ?? [])
-      .filter((one) => !isTokenVolume(one) && mounted.includes(one.name)).map((one) => [one.name, readEventOf(one)]))
+      .filter((one) => !isTokenVolume(one) && mounted.includes(one.name))
+      .map((one) => [one.name, readEventOf(history, pod, one)]))
     if (lasting.has(entity) && volumes.size > 0) pendingReads.set(entity, { at_ms, pod: pod.metadata.name, volumes })
     return satisfied
   }

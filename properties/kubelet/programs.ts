@@ -19,6 +19,7 @@ export const isPredictable = (program: Program, { ports = [] }: Container, probe
   const { exec, grpc, httpGet, tcpSocket } = probe
   const listens = program.ports ?? (program.kind === "server" || program.kind === "stubborn" ? [8080] : [])
   if (exec !== undefined) return program.isGeneric === true || exec.command?.[0] === "get"
+  if (((httpGet ?? tcpSocket)?.host ?? "") !== "") return false
   const port = httpGet?.port ?? tcpSocket?.port ?? grpc?.port
   return listens.some((one) => one === port || ports.some(({ containerPort, name }) => name === port
     && one === containerPort))

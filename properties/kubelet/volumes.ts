@@ -18,6 +18,7 @@ import { isNodeReady, isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
 import {
   always, type Context, eventually, satisfied, type LineOf, type Property, type MonitorResult
 } from "#properties/property.ts"
+import { volumesOf } from "#properties/storage/attachments.ts"
 
 type Files = Readonly<Record<string, string>>
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
@@ -226,7 +227,9 @@ const mountsAtOnce = (history: History, deadlines: Deadlines) => {
     else if (event.type === "container.exited") {
       const pod = now.pods.get(event.podUid)
       const hasStopped = pod?.metadata.deletionTimestamp !== undefined && containers.ofUid(event.podUid).length === 0
-      if (hasStopped && claimsOf(pod).length === 1) deadlines.open(pod, "unmount", "has stopped but is not unmounted")
+      if (hasStopped && claimsOf(pod).length === 1 && volumesOf(history, pod).every(({ spec }) => spec.csi)) {
+        deadlines.open(pod, "unmount", "has stopped but is not unmounted")
+      }
     } else if (event.type === "container.started") deadlines.close(event.podUid, "unmount")
     else if (committed(line, "pods")?.type === "object.deleted") deadlines.close(entity, "mount")
     for (const [pod, isAttached] of waiting.check(at_ms)) {

@@ -127,6 +127,9 @@ export const volumesOf = ({ now }: Pick<History, "now">, { metadata, spec }: Pod
     const claim = reference && now.persistentvolumeclaims.named(`${metadata.namespace}/${reference.claimName}`)
     return now.persistentvolumes.named(claim?.spec.volumeName ?? "") ?? []
   })
+/** True if the pod's volume is a claim on a PersistentVolume without a CSI source, which is never attached. */
+export const isDirectory = (history: Pick<History, "now">, pod: Pod, volume: NonNullable<Pod["spec"]["volumes"]>[number]
+): boolean => volumesOf(history, { ...pod, spec: { ...pod.spec, volumes: [volume] } }).some(({ spec }) => !spec.csi)
 /** The zones of the pod's volumes. Most volumes have none. */
 export const zonesOf = (history: Pick<History, "now">, pod: Pod): ReadonlyArray<string> =>
   volumesOf(history, pod).flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? [])

@@ -3,7 +3,7 @@ import { isUsedBy } from "#model/controllers/volume-protection.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { History } from "#properties/history.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
-import { Attachments, volumeAt } from "#properties/storage/attachments.ts"
+import { Attachments, volumeAt, isDirectory } from "#properties/storage/attachments.ts"
 
 /** A terminating volume that is pre-bound to a claim that names it is bound without a check (syncUnboundClaim). */
 const wasPreBoundWhileTerminating = ({ now }: History, volume: PersistentVolume, claim: string): boolean => {
@@ -61,8 +61,9 @@ const startsMounted = always({
     const attachments = history.part(Attachments)
     const mounts = attachments.handles().flatMap((handle) => attachments.of(handle).mounts)
       .filter((mount) => mount.podUid === podUid && actor.endsWith(`/${mount.node}`))
-    const missing = now.pods.known(podUid)!.spec.volumes!.find((one) =>
-      one.persistentVolumeClaim !== undefined && !mounts.some(({ volume }) => volume === one.name))
+    const pod = now.pods.known(podUid)!
+    const missing = pod.spec.volumes!.find((one) => one.persistentVolumeClaim !== undefined
+      && !mounts.some(({ volume }) => volume === one.name) && !isDirectory(history, pod, one))
     return missing === undefined || `started container ${name} of pod ${podUid} before ${missing.name} was mounted`
   }
 })

@@ -126,8 +126,7 @@ export const prepare = (manifests: ReadonlyArray<Manifest>, { cluster, later = [
       ...unlessMalformed(() => notSimulated(kept), []),
       hasRules && "the CEL rules of CustomResourceDefinitions are not evaluated",
       uncheckedServices.length > 0
-        && `Services whose pods an operator may create are not checked: ${uncheckedServices.join(", ")}`,
-      ...notSimulated(kept.filter((one) => !stored.includes(one)))
+        && `Services whose pods an operator may create are not checked: ${uncheckedServices.join(", ")}`
     ].filter((one) => one !== false)
   }
 }

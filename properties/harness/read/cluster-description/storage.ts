@@ -9,10 +9,18 @@ const classOf = (claim: unknown): unknown => fieldOf(claim, "spec.storageClassNa
 const isShared = (claim: unknown): boolean =>
   listAt(claim, "spec.accessModes").some((mode) => String(mode).endsWith("Many"))
 
-/** Returns a StorageClass with the simulated driver in place of its own, and any other object as it is. */
-export const withSimulatedDriver = (object: ManifestObject): ManifestObject =>
-  object.kind === "StorageClass" && typeof object["provisioner"] === "string" && object["provisioner"] !== noProvisioner
-    ? { ...object, provisioner: driver } : object
+/**
+ * Returns a StorageClass with the simulated driver in place of its own, and any other object as it is. The simulated
+ * storage system lacks the disk of a given CSI PersistentVolume, so that volume becomes a directory.
+ */
+export const withSimulatedDriver = (object: ManifestObject): ManifestObject => {
+  if (object.kind === "PersistentVolume" && typeof fieldOf(object, "spec.csi.volumeHandle") === "string") {
+    const { csi: _csi, ...spec } = object["spec"] as Record<string, unknown>
+    return { ...object, spec: { ...spec, hostPath: { path: "/csi" } } }
+  }
+  const isProvisioned = typeof object["provisioner"] === "string" && object["provisioner"] !== noProvisioner
+  return object.kind === "StorageClass" && isProvisioned ? { ...object, provisioner: driver } : object
+}
 
 /** A volume stays in one zone, as a cloud's disk does, unless a claim of its class is for many nodes. */
 export const storageClassesFor = (
