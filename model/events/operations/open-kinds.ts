@@ -10,7 +10,7 @@ export const openKindOperations = [
   /** Creates or patches the object, after its definition if it is custom. `size` varies its content. */
   Schema.Struct({
     ...target, type: Schema.tag("open.apply"), size: Schema.Number,
-    /** An existing object of the same namespace. */
+    /** An object of the same namespace, which is created if it is missing. */
     owner: Schema.optionalKey(Schema.Struct({ resource, name: Schema.String })),
     hasFinalizer: Schema.optionalKey(Schema.Boolean),
     /** Writes the size to this subresource of an existing object instead. */

@@ -44,15 +44,23 @@ const contentOf = ({ resource, size }: Apply): object => isCustom(resource)
   : resource === "ingresses" ? { spec: { defaultBackend: { service: { name: "web", port: { number: 80 + size } } } } }
   : { spec: { hard: { [`count/${widgets}`]: `${size}`, [`count/${services}`]: "2" } } }
 
+const ensureDefinition = (client: Client["Service"], name: string) => !isCustom(name) ? Effect.void
+  : Effect.catchTag(client.create(definitions, definitionOf(name)), "AlreadyExists", () => Effect.void)
+
+const ensureOwner = (client: Client["Service"], owner: Apply) => {
+  const [resource, metadata] =
+    [owner.resource as Resource, { name: owner.name, namespace: scopeOf(owner.resource, owner.namespace) }]
+  return Effect.catchTag(client.get(resource, metadata.namespace, metadata.name), "NotFound", () =>
+    Effect.andThen(ensureDefinition(client, resource), client.create(resource, { ...contentOf(owner), metadata })))
+}
+
 const applyObject = (client: Client["Service"], operation: Apply) => Effect.gen(function*() {
   const { hasFinalizer, name, owner, size, subresource } = operation
   const [resource, namespace] = [operation.resource as Resource, scopeOf(operation.resource, operation.namespace)]
   const content = contentOf(operation)
   if (subresource === "status") return yield* client.patchStatus(resource, namespace, name, content)
   if (subresource === "scale") return yield* client.scale(resource as "deployments", namespace, name, size)
-  const found = owner === undefined ? undefined : yield* Effect.catchTag(
-    client.get(owner.resource as Resource, scopeOf(owner.resource, operation.namespace), owner.name), "NotFound",
-    () => Effect.undefined)
+  const found = owner && (yield* ensureOwner(client, { ...operation, ...owner, size: 1 }))
   const metadata = {
     ...hasFinalizer === undefined ? {} : { finalizers: hasFinalizer ? ["plimsoll.test/held"] : [] },
     ...found && { ownerReferences: [{ apiVersion: found.apiVersion, kind: found.kind, name: found.metadata.name,
@@ -65,33 +73,32 @@ const applyObject = (client: Client["Service"], operation: Apply) => Effect.gen(
 const apply = (operation: Apply): Act => sendRequest((client) => Effect.gen(function*() {
   const { name, resource } = operation
   const isDefinition = resource === "customresourcedefinitions"
-  if (isDefinition || isCustom(resource)) {
-    const definition = definitionOf(definitionNamed(isDefinition ? name : resource))
-    yield* Effect.catchTag(client.create(definitions, definition), "AlreadyExists", () => Effect.void)
-  }
+  yield* ensureDefinition(client, isDefinition ? definitionNamed(name) : resource)
   if (!isDefinition) yield* applyObject(client, operation)
 }))
 
 const owned = [widgets, widgets, widgets, services, gizmos, "ingresses", "roles"] as const
-const name = fc.constantFrom("open-0", "open-1")
+const name = fc.constantFrom("open-0", "open-1", "open-2")
 const namespace = fc.oneof({ arbitrary: fc.constant(usual), weight: 4 }, namespaceName)
-const owner = fc.record({ resource: fc.constantFrom(...owned), name })
 const object = { resource: fc.constantFrom(...owned), namespace, name }
 const applying = { ...object, size: fc.constantFrom(1, 2, 3, 1, 2, 0) }
+/** An owner's name comes before its dependent's: in Kubernetes, a cycle of foreground deletions never ends. */
+const dependent = (own: string, owners: ReadonlyArray<string>) => fields("open.apply", { ...applying,
+  name: fc.constant(own), owner: fc.record({ resource: object.resource, name: fc.constantFrom(...owners) }) })
 
 export const openKindOperation: OperationKinds<"open.apply" | "open.delete"> = {
   "open.apply": {
     weight: 16, likelihood: 0.9, needs, act: apply,
     generate: () => fc.oneof(
       { weight: 3, arbitrary: fields("open.apply", applying) },
-      { weight: 5, arbitrary: fields("open.apply", { ...applying, owner }) },
+      { weight: 5, arbitrary: fc.oneof(dependent("open-1", ["open-0"]), dependent("open-2", ["open-0", "open-1"])) },
       fields("open.apply", { ...applying, hasFinalizer: fc.boolean() }),
       fields("open.apply", { ...applying, resource: fc.constant("resourcequotas" as const) }),
       { weight: 2, arbitrary: fields("open.apply", { ...applying, resource: fc.constant(widgets),
         subresource: fc.constantFrom("status", "scale") }) })
   },
   "open.delete": {
-    weight: 6, needs,
+    weight: 8, likelihood: 0.9, needs,
     generate: () => fc.oneof(
       { weight: 3, arbitrary:
         fields("open.delete", { ...object, policy: fc.constantFrom("Background", "Foreground", "Orphan") }) },
