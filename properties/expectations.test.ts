@@ -3,6 +3,7 @@ import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { compileCel } from "#properties/expectations/cel.ts"
+import { isSelected } from "#properties/expectations/selection.ts"
 import { expectationsIn } from "#properties/harness/read/expectations.ts"
 import { parseDocuments } from "#properties/harness/read/files/documents.ts"
 import { History } from "#properties/history.ts"
@@ -53,4 +54,10 @@ it("reports mistakes with file and line", () => {
   expect(() => read("always: ready(object)\n  within: 1s")).toThrow("e.yaml:2: expectations[0]: expected either")
   expect(() => read("eventually: ready(object)\n  within: soon")).toThrow("e.yaml:5")
   expect(() => read(twoReady, "pods")).toThrow("e.yaml:3: write the kind as Pod")
+})
+
+it("selects a custom kind by its group", () => {
+  const select = { kind: "Service.serving.knative.dev" }
+  expect(["serving.knative.dev/v1", "v1"].map((apiVersion) =>
+    isSelected(select, { apiVersion, kind: "Service", metadata: {} }))).toEqual([true, false])
 })

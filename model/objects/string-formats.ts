@@ -7,9 +7,10 @@
 import { parseAddress, parseRange } from "#model/objects/ip.ts"
 import { dnsLabel, dnsSubdomain } from "#model/objects/names.ts"
 import { ownValue } from "#model/objects/own.ts"
+import { dateOf, millisOf } from "#model/objects/time.ts"
 
-const isDate = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(Date.parse(text))
-  && new Date(text).toISOString().startsWith(text)
+const isDate = (text: string): boolean => /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/.test(text)
+  && dateOf(millisOf(`${text}T00:00:00Z`)).toISOString().startsWith(text)
 
 /** By name without dashes, as Kubernetes looks them up. */
 const formats: Readonly<Record<string, (text: string) => boolean>> = {

@@ -48,12 +48,13 @@ const fieldOf = (object: unknown, name: "spec" | "status"): unknown => (object a
 
 export const customResourceProperties: ReadonlyArray<Property> = [
   leadsTo({
-    id: "custom-resources.names-judged", says: "a new CustomResourceDefinition is eventually established or rejected",
+    id: "api-server.definition-names-judged",
+    says: "a new CustomResourceDefinition is eventually established or rejected",
     each, within_ms: caughtUp_ms, detail: () => "it has no conditions",
     while: (one) => one.metadata.deletionTimestamp === undefined && !asDefinition(one).status?.conditions?.length
   }),
   eventually({
-    id: "custom-resources.established", each,
+    id: "api-server.definition-established", each,
     says: "at quiescence a CustomResourceDefinition is established, unless another one has one of its names",
     while: ({ metadata }) => metadata.deletionTimestamp === undefined,
     check: (object, { now }) => {
@@ -63,7 +64,8 @@ export const customResourceProperties: ReadonlyArray<Property> = [
     }
   }),
   always({
-    id: "custom-resources.names-unique", says: "no two CustomResourceDefinitions of a group accept the same name",
+    id: "api-server.definition-names-unique",
+    says: "no two CustomResourceDefinitions of a group accept the same name",
     each, isOurs: true,
     check: (object, { now }) => {
       const one = asDefinition(object)
@@ -72,7 +74,8 @@ export const customResourceProperties: ReadonlyArray<Property> = [
     }
   }),
   always({
-    id: "custom-resources.objects-removed-first", says: "no custom object outlives its CustomResourceDefinition",
+    id: "api-server.custom-objects-removed-first",
+    says: "no custom object outlives its CustomResourceDefinition",
     each: `${each}.deleted`,
     check: (object, { now }) => {
       const { name, uid } = object.metadata
@@ -86,7 +89,7 @@ export const customResourceProperties: ReadonlyArray<Property> = [
     }
   }),
   eventually({
-    id: "custom-resources.deletion-completes", each, isOurs: true,
+    id: "api-server.definition-deletion-completes", each, isOurs: true,
     says: "at quiescence a terminating CustomResourceDefinition waits only for terminating objects",
     while: ({ metadata }) => metadata.deletionTimestamp !== undefined
       && metadata.finalizers?.includes(cleanupFinalizer) === true,
@@ -94,7 +97,8 @@ export const customResourceProperties: ReadonlyArray<Property> = [
       .some(({ metadata }) => metadata.deletionTimestamp !== undefined) || "waits although no object is terminating"
   }),
   always({
-    id: "custom-resources.pruned", says: "a custom object is stored without fields that its schema does not have",
+    id: "api-server.custom-object-pruned",
+    says: "a custom object is stored without fields that its schema does not have",
     each: ["object.created", "object.updated"], needs,
     // An API server may use an earlier schema for a while.
     while: ({ resource }, { now }) => isCustom(resource) && definitionOf(now, resource)?.metadata.generation === 1,
@@ -106,7 +110,7 @@ export const customResourceProperties: ReadonlyArray<Property> = [
     }
   }),
   always({
-    id: "custom-resources.status-separate", each: "object.updated", needs,
+    id: "api-server.custom-status-separate", each: "object.updated", needs,
     says: "with a status subresource, a write of a custom object's status changes neither its spec nor its generation",
     while: ({ object, previous, resource }, { now }) => isCustom(resource) && separatesStatus(now, resource)
       && definitionOf(now, resource)!.metadata.generation === 1
@@ -117,6 +121,7 @@ export const customResourceProperties: ReadonlyArray<Property> = [
         || "changed its generation together with its status"
   }),
   sometimes({
-    id: "custom-resources.definition-removed", says: "a CustomResourceDefinition is removed", each: `${each}.deleted`
+    id: "api-server.definition-removed",
+    says: "a CustomResourceDefinition is removed", each: `${each}.deleted`
   })
 ]

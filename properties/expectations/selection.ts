@@ -3,8 +3,12 @@ import type { Selection } from "#model/events/expectation.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isReady } from "#properties/expectations/cel.ts"
 
+/** A kind may be qualified with its group, as in "Service.serving.knative.dev". */
+const isOfKind = (kind: string, object: ApiObject): boolean =>
+  object.kind === kind || (kind.includes(".") && `${object.kind}.${object.apiVersion?.split("/")[0]}` === kind)
+
 export const isSelected = ({ kind, labels = {}, name, namespace }: Selection, object: ApiObject): boolean =>
-  object.kind === kind && (name ?? object.metadata.name) === object.metadata.name &&
+  isOfKind(kind, object) && (name ?? object.metadata.name) === object.metadata.name &&
   (namespace ?? object.metadata.namespace) === object.metadata.namespace &&
   Object.entries(labels).every(([key, value]) => object.metadata.labels?.[key] === value)
 

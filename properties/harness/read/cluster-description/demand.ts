@@ -1,4 +1,5 @@
 /** What the pods of some manifests need from nodes: capacity and labels. The manifests are not yet validated. */
+import { locate } from "#model/kinds/catalogue.ts"
 import { platformLabels } from "#model/limits/kubelet.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
 import type { NodeSelectorTerm, PodSpec } from "#model/objects/pod.ts"
@@ -57,7 +58,7 @@ const termsOf = ({ affinity, nodeSelector }: PodSpec): Demand["terms"] => {
 }
 
 export const demandsOf = (objects: ReadonlyArray<ManifestObject>): ReadonlyArray<Demand> =>
-  objects.filter(({ kind }) => podSpecPaths.has(kind)).flatMap((object) => {
+  objects.filter((one) => podSpecPaths.has(one.kind) && locate(one.apiVersion, one.kind)).flatMap((object) => {
     try {
       const spec = fieldOf(object, podSpecPaths.get(object.kind)!) as PodSpec
       const [pods, isDaemon] = [peakPods(object, objects), object.kind === "DaemonSet"]
