@@ -40,9 +40,12 @@ export class ApplicationState {
   lastChange: { readonly pod: Pod; readonly root: ApiObject; readonly what: string; readonly at_ms: number } | undefined
   /** The last fault or change of a load. */
   disturbed_ms = -Infinity
-  /** The uids of the Jobs that CronJobs created after the script. A schedule never ends, so no run waits for them. */
+  /**
+   * The uids of the Jobs that CronJobs created during or after the latest wait for the application to settle. A
+   * schedule never ends, so nothing waits for them.
+   */
   readonly lateJobs = new Set<string>()
-  #isScriptOver = false
+  #isWaiting = false
   readonly #byName = new Map<string, Map<string, ApiObject>>(kept.map((resource) => [resource, new Map()]))
   readonly #byUid = new Map<string, ApiObject>()
   readonly #dependents = new Map<string, Set<string>>()
@@ -58,7 +61,7 @@ export class ApplicationState {
     if (isChange(event)) return this.#onChange(event.resource, event.object as ApiObject, event.type, at_ms)
     switch (event.type) {
       case "run.started": return void (this.programs = event.programs ?? [])
-      case "phase.began": return void (this.#isScriptOver = event.phase === "healed")
+      case "phase.began": return void (this.#isWaiting = event.phase === "healed")
       case "machine.powerLost": case "machine.poweredOff": case "machine.reset": case "machine.panicked":
         return void this.#down.add(machineOf(actor))
       case "machine.unitsStarted": return void this.#down.delete(machineOf(actor))
@@ -72,6 +75,8 @@ export class ApplicationState {
       case "sync.began": return void this.#failedCreations.delete(entity)
       case "sync.failed": return void (event.verb === "create" && this.#failedCreations.set(entity, event.reason))
       case "step.began":
+        if (event.step.type === "settle") this.lateJobs.clear()
+        this.#isWaiting = event.step.type === "settle" || entity === "0"
         if (event.step.type === "load") this.disturbed_ms = at_ms
         if (event.step.type === "setImage") this.newImages.add(event.step.image)
         return void this.steps.set(entity, { step: event.step, blocked: new Map() })
@@ -98,7 +103,7 @@ export class ApplicationState {
     this.#byUid.set(uid, object)
     if (owner === undefined) return
     this.#dependents.set(owner, (this.#dependents.get(owner) ?? new Set<string>()).add(uid))
-    if (resource === "jobs" && before === undefined && this.#isScriptOver) this.lateJobs.add(uid)
+    if (resource === "jobs" && before === undefined && this.#isWaiting) this.lateJobs.add(uid)
   }
 
   #onPod(pod: Pod, before: Pod | undefined, isDeleted: boolean, at_ms: number): void {

@@ -43,7 +43,7 @@ interface Summary extends Result {
   /** The ids of the user's properties whose premise was never true. */
   readonly unchecked: ReadonlyArray<string>
   readonly undecided: ReadonlyArray<string>
-  readonly knownDefects: ReadonlyArray<KnownDefect & { readonly count: number; readonly subjects: ReadonlyArray<string> }>
+  readonly knownDefects: ReadonlyArray<KnownDefect & { readonly count: number; readonly subjects: Array<string> }>
   readonly wall_ms: number
 }
 
