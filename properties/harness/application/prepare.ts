@@ -35,6 +35,7 @@ export interface Prepared {
 
 const builtInGroups: ReadonlySet<string> =
   new Set(["extensions", ...builtInResources.map((resource) => builtInKind(resource)!.group)])
+const builtInKinds: ReadonlySet<string> = new Set(builtInResources.map((resource) => builtInKind(resource)!.kind))
 const groupOf = ({ apiVersion }: ManifestObject): string => apiVersion.includes("/") ? apiVersion.split("/")[0]! : ""
 const systemNamespaces = ["default", "kube-system", "kube-public", "kube-node-lease"]
 
@@ -58,7 +59,8 @@ export const checkAnnotations = ({ file, lineOf, object }: Manifest): void => {
   throw new BadInput({ message: `${file}:${line}: ${problem.message}` })
 }
 
-const kindCounts = (objects: ReadonlyArray<ManifestObject>): string => [...groupBy(objects, ({ kind }) => kind)]
+const kindCounts = (objects: ReadonlyArray<ManifestObject>): string => [...groupBy(objects, (one) =>
+  builtInGroups.has(groupOf(one)) || !builtInKinds.has(one.kind) ? one.kind : `${one.kind}.${groupOf(one)}`)]
   .map(([kind, all]) => all.length === 1 ? kind : `${kind} (${all.length})`).sort().join(", ")
 
 /** A Service that selects none of the manifests' pods, in a namespace in which an operator may create others. */
