@@ -64,6 +64,11 @@ const answers = ({ programs }: History, pod: Pod, port: number): boolean => pod.
     && (program.start_ms ?? 0) <= requestPeriod_ms && portsOf(program).some((one) => one === port || one === anyPort)
 })
 
+/** A script's clients, which have the names of their Services, stop before the next phase. */
+const forgetScriptClients = (...maps: ReadonlyArray<Map<string, Failing>>): undefined => {
+  for (const clients of maps) for (const name of clients.keys()) if (name.includes("/")) clients.delete(name)
+}
+
 const areAnswered = (history: History) => {
   const { now } = history
   const machines = history.part(CloudMachines)
@@ -123,9 +128,8 @@ const areAnswered = (history: History) => {
           return undefined
         }
         // The client gives up, for example when the name no longer resolves.
-        case "operation.completed":
-          failing.delete(entity)
-          return undefined
+        case "operation.completed": return void failing.delete(entity)
+        case "phase.began": return forgetScriptClients(failing, lastRequests)
         default: return undefined
       }
     },
@@ -153,6 +157,6 @@ const endings = ([
 export const responses = [
   leadsTo("node-network.service-reachable",
     "a client that keeps calling a Service with working pods eventually gets a response", [], areAnswered,
-    ["connection.sent", ...ends, "operation.completed", ...endpointEvents, ...staleCallEvents]),
+    ["connection.sent", ...ends, "operation.completed", "phase.began", ...endpointEvents, ...staleCallEvents]),
   ...endings
 ]

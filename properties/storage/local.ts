@@ -69,7 +69,7 @@ const endsWithItsProgram =
 const follow_ms = 300_000 // ASSUMED: allows for an API server outage.
 
 const filesFollow = leadsTo("storage.config-map-update-propagates",
-  "a ready pod eventually reads the current content of its ConfigMap", [], ({ containers, now }) => {
+  "a ready pod eventually reads the current content of its ConfigMap", [], ({ containers, now, programs }) => {
     const open = new Map<string, Obligation>()
     /** By pod and volume: what each of the pod's containers has read. */
     const read = new Map<string, Map<string, string>>()
@@ -79,8 +79,9 @@ const filesFollow = leadsTo("storage.config-map-update-propagates",
         : now.configmaps.named(`${pod.metadata.namespace}/${configMap.name}`)
       const data = source?.binaryData === undefined ? source?.data : undefined
       const seen = read.get(`${pod.metadata.uid} ${name}`)
-      // What an exited container read no longer counts.
+      // What an exited container read no longer counts. Only a program that keeps writing reads its files again.
       return data !== undefined && seen !== undefined && containers.ofUid(pod.metadata.uid)
+        .filter((one) => programs.of(pod, containerNamed(pod.spec, one.name)!)?.write_ms !== undefined)
         .some(({ id }) => (seen.get(`${id} ${name}`) ?? contentOf(data)) !== contentOf(data))
     })
     return {
