@@ -6,7 +6,8 @@ import { isMissing } from "#model/objects/programs.ts"
 import { defined } from "#properties/harness/generators/numbers.ts"
 
 export const programRules: ProgramRules = [
-  { image: "postgres", startup: "20s", shutdown: "3s" }, { image: "*/legacy", shutdown: "ignore" }
+  { image: "postgres", startup: "20s", shutdown: "3s" }, { image: "*/legacy", shutdown: "ignore" },
+  { image: "redis", memory: "1200Mi" }
 ]
 export const sourceName = fc.constantFrom("source-0", "source-1")
 export const sourceKeys = ["user", "password"] as const
