@@ -258,6 +258,12 @@ export const refusals: Readonly<Record<string, Readonly<Record<string, Reasons>>
     ...ofForeign, isSeenUnobserved: ofObservation, isSeenRolling: ofObservation, isSeenCurrent: ofObservation,
     isUnobserved: ofReport, isRolling: ofReport, isCurrent: ofReport
   },
+  "cron-job.cronJob": {
+    ...ofForeign, isSeenWaiting: ofObservation, isSeenRunning: ofObservation, isWaiting: ofChange, isRunning: ofChange
+  },
+  "horizontal-pod-autoscaler.autoscaler": {
+    ...ofForeign, isSeenInactive: ofObservation, isSeenActive: ofObservation, isInactive: ofChange, isActive: ofChange
+  },
   "job.job": {
     ...ofForeign, isSeenWaiting: ofObservation, isSeenSuspended: ofObservation, isSeenActive: ofObservation,
     isSeenSucceeding: ofObservation, isSeenFailing: ofObservation, isSeenComplete: ofObservation,
