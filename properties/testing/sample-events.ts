@@ -2,6 +2,7 @@
  * Generates random events from the event schemas. Half of the numbers and strings come from a chart's context, so that
  * guards that compare identities and times are both satisfied and not.
  */
+import type { Remembered } from "#model/api-server/object-laws.ts"
 import { Event } from "#model/events.ts"
 
 export type Draw = (below: number) => number
@@ -30,6 +31,17 @@ export const sampleEvent = (type: string, draw: Draw, context: unknown, clock_ms
   if (event.object !== undefined && draw(4) > 0) event.object.metadata.resourceVersion = String(event.revision)
   return { ...event, seq: 0, at_ms: clock_ms, clock_ms,
     actor: pick(["a", "b"], draw), entity: pick(["a", "b"], draw) }
+}
+
+/** A valid creation or status update of the object that the chart remembers. Other events are left as they are. */
+export const withValidObject = (
+  event: any, resource: string, status: object, { revision: before }: Remembered
+): any => {
+  if (event.type !== "object.created" && event.type !== "object.updated") return event
+  const at = (revision: number) => ({ spec: {}, status, metadata: { name: "a", namespace: "b", uid: "a", generation: 1,
+    creationTimestamp: "2026-01-01T00:00:00Z", resourceVersion: String(revision) } })
+  return { ...event, entity: "a", resource, key: `/registry/${resource}/b/a`, revision: before + 1,
+    object: at(before + 1), ...event.type === "object.updated" ? { previous: { ...at(before), status: {} } } : {} }
 }
 
 const sample = (ast: any, draw: Draw, known: ReadonlyArray<unknown>, depth: number): any => {

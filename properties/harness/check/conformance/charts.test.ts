@@ -8,7 +8,7 @@ import { generateRun } from "#properties/harness/generators.ts"
 import { run } from "#properties/harness/run.ts"
 import { Twins, walk } from "#properties/testing/against-xstate.ts"
 import { compile } from "#properties/harness/check/conformance/compile.ts"
-import { draws, sampleEvent } from "#properties/testing/sample-events.ts"
+import { draws, sampleEvent, withValidObject } from "#properties/testing/sample-events.ts"
 
 const root = fileURLToPath(new URL("../../../../model/", import.meta.url))
 const components = globSync("{,controllers/}*.ts", { cwd: root })
@@ -27,6 +27,12 @@ const isRare = new Set(["persistent-volume.persistentVolume", "persistent-volume
   "endpoint-slice.endpointSlice", "resource-quota.resourceQuota"])
 /** Charts of objects that no simulated run has. recorded.test.ts checks them on recordings. */
 const foreign = new Set(Object.keys(foreignCharts))
+/** Half of the events of these charts have a valid object of the resource, with one status for each live state. */
+const samples: Readonly<Record<string, readonly [resource: string, ...statuses: Array<object>]>> = {
+  "cron-job.cronJob": ["cronjobs", {}, { active: [{ name: "a-1" }], lastScheduleTime: "2026-01-01T00:01:00Z" }],
+  "horizontal-pod-autoscaler.autoscaler":
+    ["horizontalpodautoscalers", {}, { conditions: [{ type: "ScalingActive", status: "True" }] }]
+}
 
 describe("the composition", () => {
   // A controller on the shared framework may have no chart of its own.
@@ -61,7 +67,10 @@ describe("a compiled chart agrees with XState on random walks", () => {
       let clock_ms = 0
       const result = walk(machine, {}, 100, (context) => {
         clock_ms += [0, 1, 500, 2_000, 20_000, 400_000][draw(6)]!
-        return sampleEvent([...types, "nonsense"][draw(types.length + 1)]!, draw, context, clock_ms)
+        const event = sampleEvent([...types, "nonsense"][draw(types.length + 1)]!, draw, context, clock_ms)
+        if (samples[name] === undefined || draw(2) === 0) return event
+        const [resource, ...statuses] = samples[name]
+        return withValidObject(event, resource, statuses[draw(statuses.length)]!, context as never)
       })
       expect(result.parted).toBeUndefined()
       taken += result.taken
