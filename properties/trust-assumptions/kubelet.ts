@@ -151,6 +151,8 @@ export const words: Words = {
       `${failed}; ${synced}; ${refused}; that a pull failed: its runtime must have reported that, and its chart `
       + "bounds the wait",
     "kubelet.sidecar-stopped-promptly": failed,
+    "kubelet.config-error-names-reference":
+      `that its cache of a ConfigMap or Secret failed to sync: that message is accepted as it is; ${posted}`,
     "kubelet.volumes-mounted-promptly": failed,
 
     "kubelet.rejection-justified":
