@@ -27,13 +27,19 @@ const end_ms = lines.at(-1)!.at_ms
 const others: Array<Line> = []
 const { capacity, zone } = worker("")
 const cloud = { groups: [{ name: "workers", zone, capacity, size_min: 2, size_max: 2 }], quota: 2 }
-const resources = ["horizontalpodautoscalers"]
+const resources = ["horizontalpodautoscalers", "statefulsets", "daemonsets", "customresourcedefinitions"]
 const template = { containers: [{ name: "main", image: "web" }] }
 run({ ...input, topology: { ...input.topology, hasStorage: true, cloud, resources }, operations: [
   { id: 1, at_ms: 10_000, type: "deployment.create", name: "shop-0", replicas: 2, template },
   { id: 30, at_ms: 10_000, type: "autoscaler.create", name: "shop-0", spec: { minReplicas: 2, maxReplicas: 4,
     scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "shop-0" },
     metrics: [{ type: "Resource", resource: { name: "cpu", target: { type: "AverageValue", averageValue: "1" } } }] } },
+  { id: 31, at_ms: 10_000, type: "statefulSet.create", name: "db", image: "web", spec: { replicas: 1,
+    revisionHistoryLimit: 0, volumeClaimTemplates: [{ metadata: { name: "data" },
+      spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } }] } },
+  { id: 32, at_ms: 10_000, type: "daemonSet.create", name: "logger", image: "web", spec: { revisionHistoryLimit: 0 } },
+  { id: 33, at_ms: 10_000, type: "open.apply", resource: "widgets.example.com", namespace: "default", name: "one",
+    size: 1 },
   { id: 2, at_ms: 10_000, type: "job.create", name: "batch-0",
     spec: { template: { spec: { ...template, restartPolicy: "Never" } } } },
   { id: 3, at_ms: 10_000, type: "service.create", name: "svc-0", set: "shop-0", kind: "ClusterIP" },
@@ -154,8 +160,37 @@ const named = (resource: string, name: string): Which => (line) =>
 const ofBatch: Which = (line) => change("pods")(line)
   && (line.event as { readonly object: any }).object.metadata.name.startsWith("batch-0-")
 const aside = others.find(({ event }) => event.type === "container.started" && event.name === "aside")!.entity
+const withFields = (resource: string, part: string, fields: object): Lie =>
+  altered(change(resource), (one) => ({ ...one, [part]: { ...one[part], ...fields } }))
+/** Adds an older revision beside the set's only one. */
+const withUnusedRevision = (set: string): Lie => (told) => told.flatMap((line) => {
+  const { key, object } = line.event as { readonly key: string; readonly object: any }
+  if (!change("controllerrevisions")(line) || !object.metadata.name.startsWith(`${set}-`)) return [line]
+  const metadata = { ...object.metadata, name: `${object.metadata.name}-old`, uid: "old", labels: {} }
+  return [line, { ...line, seq: line.seq + 0.5, entity: "old",
+    event: { ...line.event, key: `${key}-old`, object: { ...object, metadata, revision: 0 } } } as Line]
+})
 
 const liesOfOthers: typeof lies = {
+  "api-server.definition-established": [
+    [withFields("customresourcedefinitions", "status", { conditions: [] }), /is not established, although/]],
+  "api-server.definition-deletion-completes": [
+    [withFields("customresourcedefinitions", "metadata", { deletionTimestamp: "2026-01-01T00:00:00Z",
+      finalizers: ["customresourcecleanup.apiextensions.k8s.io"] }), /waits although no object is terminating/]],
+  "stateful-set.converges": [
+    [withFields("statefulsets", "spec", { replicas: 2 }), /has no pod 1/],
+    [withFields("statefulsets", "status", { readyReplicas: 7 }), /readyReplicas 7/]],
+  "stateful-set.outdated-pod-replaced": [
+    [withFields("statefulsets", "status", { updateRevision: "db-next" }), /leaves db-0 at .*, expected db-next/]],
+  "stateful-set.claims-follow-retention-policy": [
+    [withFields("statefulsets", "spec", { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } }),
+      /does not own data-db-0, but whenDeleted is Delete/]],
+  "stateful-set.history-limited": [[withUnusedRevision("db"), /has 1 unused revisions, expected at most 0/]],
+  "daemon-set.converges": [
+    [withFields("daemonsets", "status", { numberReady: 7 }), /numberReady 7/]],
+  "daemon-set.rollout-finishes": [
+    [withFields("daemonsets", "status", { updatedNumberScheduled: 1 }), /updatedNumberScheduled 1/]],
+  "daemon-set.history-limited": [[withUnusedRevision("logger"), /has 1 unused revisions, expected at most 0/]],
   "kubelet.static-pods-converge": [
     [altered(named("pods", "agent-worker-1"), (one) => ({ ...one, status: { ...one.status, phase: "Pending" } })),
       /its mirror pod is Pending/]],
