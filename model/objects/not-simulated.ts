@@ -28,7 +28,7 @@ const podRules: ReadonlyArray<Rule<GivenPodSpec>> = [
   ["Only default-scheduler runs, so pods with another schedulerName stay Pending",
     ({ nodeName, schedulerName }) => !nodeName && schedulerName && schedulerName !== "default-scheduler"],
   ["No controller removes schedulingGates, so the pods stay Pending", (spec) => hasItems(spec.schedulingGates)],
-  ["No controller sets readinessGates, so the pods never become ready", (spec) => hasItems(spec.readinessGates)],
+  ["readinessGates become True as soon as the containers are ready", (spec) => hasItems(spec.readinessGates)],
   ["resourceClaims are ignored", (spec) => hasItems(spec.resourceClaims)],
   ["runtimeClassName adds no overhead and selects no nodes", (spec) => spec.runtimeClassName],
   ["Pod-level resources do not count as requests", (spec) => Object.keys(spec.resources ?? {}).length > 0],

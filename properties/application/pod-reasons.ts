@@ -49,10 +49,11 @@ const unmounted = (pod: Pod, state: ApplicationState): Reason | undefined => {
 const restarting = (pod: Pod, { lastState, name, restartCount }: ContainerStatus, state: ApplicationState): Reason => {
   const index = pod.spec.containers.findIndex((one) => one.name === name)
   const { exitCode, reason } = lastState.terminated ?? {}
-  const probe = state.failedProbe(pod, name)
-  const cause = probe !== undefined ? `its ${probe} probe failed` : `it exited with ${exitCode} (${reason})`
+  const probe = state.failedProbe(pod, name, ["startup", "liveness"])
+  const cause = probe !== undefined ? `its ${probe.kind} probe failed (${probe.why})`
+    : `it exited with ${exitCode} (${reason})`
   return { text: `keeps restarting: container ${name} has restarted ${restartCount} times, because ${cause}`,
-    field: index < 0 ? "initContainers" : `containers[${index}]${probe === undefined ? "" : `.${probe}Probe`}` }
+    field: index < 0 ? "initContainers" : `containers[${index}]${probe === undefined ? "" : `.${probe.kind}Probe`}` }
 }
 
 export const reasonOf = (pod: Pod, state: ApplicationState): Reason => {
@@ -78,6 +79,8 @@ export const reasonOf = (pod: Pod, state: ApplicationState): Reason => {
   if (isReady(pod)) return { text: "has only just become ready" }
   const { message = status.message ?? status.phase } = status.conditions?.find(({ type }) => type === "Ready") ?? {}
   const index = spec.containers.findIndex(({ name }) => containers.some((one) => one.name === name && !one.ready))
-  return { text: `is not ready: ${message}`,
+  const probe = state.failedProbe(pod, spec.containers[index]?.name ?? "", ["startup", "readiness"])
+  const cause = probe === undefined ? "" : `; its ${probe.kind} probe fails (${probe.why})`
+  return { text: `is not ready: ${message}${cause}`,
     field: index < 0 ? "readinessGates" : `containers[${index}].readinessProbe` }
 }

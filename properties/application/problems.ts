@@ -2,7 +2,7 @@
 import type { ApiObject, Objects } from "#model/kinds.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { selects } from "#model/objects/label-selector.ts"
-import type { Pod } from "#model/objects/pod.ts"
+import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
 import { isActive, isOver, isReady } from "#model/objects/pod/phase.ts"
 import { isMissing } from "#model/objects/programs.ts"
 import { reasonOf } from "#properties/application/pod-reasons.ts"
@@ -42,10 +42,14 @@ const hasBadImage = (object: ApiObject, { newImages }: ApplicationState): boolea
   return [...containers, ...initContainers].some(({ image = "" }) => isMissing(image) && newImages.has(image))
 }
 
+/** False for a pod that waits for another scheduler, or for a controller that would remove its gates. */
+const isScheduledHere = ({ schedulerName, schedulingGates = [] }: Partial<GivenPodSpec>): boolean =>
+  schedulerName === "default-scheduler" && schedulingGates.length === 0
+
 /** Pods that must keep running. A pod of a Job, or one that is not to restart, must only be scheduled. */
 const checkedPods = ({ state }: Now): ReadonlyArray<Pod> => state.all("pods").filter((pod) => isActive(pod)
   && !state.isLost(pod.spec.nodeName) && !hasBadImage(state.rootOf(pod), state)
-  && pod.spec.schedulerName === "default-scheduler"
+  && isScheduledHere(pod.spec)
   && pod.metadata.ownerReferences?.some(({ uid }) => state.lateJobs.has(uid)) !== true)
 
 export const unscheduledPods = (now: Now): Findings =>
@@ -83,11 +87,14 @@ export const shortfall = (workload: Workload, state: ApplicationState, lead: str
   const failure = creationFailure(workload, state)
   const pod = blocking ?? (failure === undefined ? pods.find((one) => !isActive(one) || !isReady(one)) : undefined)
   if (pod !== undefined) return podProblem(pod, state, `${lead}; `)
-  return { subject: nameOf(workload), message: failure === undefined ? lead : `${lead}; ${failure}` }
+  const field = /PriorityClass/.test(failure ?? "") ? "priorityClassName"
+    : /service ?account/i.test(failure ?? "") ? "serviceAccountName" : undefined
+  return { subject: nameOf(workload), field: field && `spec.template.spec.${field}`,
+    message: failure === undefined ? lead : `${lead}; ${failure}` }
 }
 
 const checkedWorkloads = (state: ApplicationState): ReadonlyArray<Workload> => state.workloads.filter((one) =>
-  !hasBadImage(one, state) && one.spec.template.spec.schedulerName === "default-scheduler")
+  !hasBadImage(one, state) && isScheduledHere(one.spec.template.spec!))
 
 export const unfinishedRollouts = ({ state }: Now): Findings => checkedWorkloads(state).map((workload) => {
   const { metadata, status } = workload
@@ -124,7 +131,8 @@ const isFinished = ({ status }: Objects["jobs"]): boolean =>
   hasCondition(status, "Complete") || hasCondition(status, "Failed")
 
 export const unfinishedJobs = ({ state }: Now): Findings => state.all("jobs")
-  .filter(({ metadata, spec }) => spec.suspend !== true && !state.lateJobs.has(metadata.uid)).map((job) => {
+  .filter(({ metadata, spec }) => spec.suspend !== true && !state.lateJobs.has(metadata.uid)
+    && isScheduledHere(spec.template.spec)).map((job) => {
     if (isFinished(job)) return undefined
     const lead = `Job ${job.metadata.name} has not ended`
     const pod = state.podsOf(job).find((one) => !isOver(one))

@@ -50,8 +50,8 @@ export class ApplicationState {
   readonly #byUid = new Map<string, ApiObject>()
   readonly #dependents = new Map<string, Set<string>>()
   readonly #readySince_ms = new Map<string, number>()
-  /** The probes whose last result was a failure, as "<pod uid>/<container>/<kind>". */
-  readonly #failedProbes = new Set<string>()
+  /** The reason for each probe whose last result was a failure, by "<pod uid>/<container>/<kind>". */
+  readonly #failedProbes = new Map<string, string>()
   /** The reason for which a controller last failed to create a pod, by "<queue>:<key>". */
   readonly #failedCreations = new Map<string, string>()
   readonly #down = new Set<string>()
@@ -70,7 +70,7 @@ export class ApplicationState {
         if (event.fault.type === "network.partition") this.#partitioned.set(event.fault.id, event.fault.from)
         return
       case "fault.ended": return void this.#partitioned.delete(event.fault.id)
-      case "probe.failed": return void this.#failedProbes.add(entity)
+      case "probe.failed": return void this.#failedProbes.set(entity, event.why)
       case "probe.succeeded": return void this.#failedProbes.delete(entity)
       case "sync.began": return void this.#failedCreations.delete(entity)
       case "sync.failed": return void (event.verb === "create" && this.#failedCreations.set(entity, event.reason))
@@ -162,9 +162,13 @@ export class ApplicationState {
       this.all("nodes").filter(({ metadata }) => !this.isLost(metadata.name)).length,
       Math.max(0, (workload.status.desiredNumberScheduled ?? 0) - lost.size))
   }
-  /** The kind of probe that can kill the container and failed the last time. */
-  failedProbe({ metadata: { uid } }: Pod, container: string): string | undefined {
-    return ["startup", "liveness"].find((kind) => this.#failedProbes.has(`${uid}/${container}/${kind}`))
+  /** The first of these kinds of probe that failed the last time, and why. */
+  failedProbe({ metadata: { uid } }: Pod, container: string, kinds: ReadonlyArray<string>
+  ): { readonly kind: string; readonly why: string } | undefined {
+    return kinds.flatMap((kind) => {
+      const why = this.#failedProbes.get(`${uid}/${container}/${kind}`)
+      return why === undefined ? [] : { kind, why }
+    })[0]
   }
   creationFailure({ kind, metadata: { name, namespace } }: ApiObject): string | undefined {
     const reason = this.#failedCreations.get(`${kind.toLowerCase()}:${namespace}/${name}`)

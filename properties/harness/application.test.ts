@@ -74,6 +74,10 @@ describe("a run", () => {
     expect(trial(web("", "wbe")).violations).toMatchObject([{ subject: "Service shop/web", field: "spec.selector",
       broken: { id: "app.service-has-endpoint", kind: "liveness" } }])
   })
+  it("sets readiness gates", () => {
+    const gated = web().replace("      containers:", "      readinessGates: [{conditionType: example.com/lb}]\n$&")
+    expect(trial(gated)).toMatchObject({ violations: [], undecided: [], problems: [] })
+  })
   it("does not require a rollout to a bad image to finish", () => {
     expect(trial(web(), [{ type: "setImage", target, container: "web", image: "missing/web" }]))
       .toMatchObject({ violations: [], undecided: [] })

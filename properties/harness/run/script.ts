@@ -18,6 +18,7 @@ import { Clients } from "#properties/harness/run/script/clients.ts"
 import { Conditions } from "#properties/harness/run/script/conditions.ts"
 import { durationOf, type FaultBody, faultsOf } from "#properties/harness/run/script/faults.ts"
 import { cordon, drain, upgrade } from "#properties/harness/run/script/maintenance.ts"
+import { setReadinessGates } from "#properties/harness/run/script/readiness-gates.ts"
 import { type Action, type Stage, until } from "#properties/harness/run/script/stage.ts"
 
 type Ending = Omit<Extract<EventOf<"step">, { readonly type: "step.ended" }>, "type">
@@ -58,6 +59,9 @@ export class ScriptPlayer {
     this.#conditions = new Conditions(script.steps)
     world.addProcess({ name: `kube-proxy/${machine}`, machine, program: kubeProxy.program() })
     world.addProcess({ name: "user/script", machine, program: Effect.provide(this.#play(), layer("kubectl")) })
+    if (!JSON.stringify(script).includes("readinessGates")) return
+    world.addProcess({ name: "user/readiness-gates", machine,
+      program: Effect.provide(setReadinessGates(this.#stage.state), layer("kubectl")) })
   }
 
   /** Receives each event as it is written. */
