@@ -137,7 +137,7 @@ describe("check --bug", () => {
     const { status, stdout } =
       plimsoll("check", "--bug", "API-01", "--shrink-seconds", "0", "--json", "--out", directory)
     const { broken, runs, trace } = JSON.parse(stdout)
-    expect([status, broken.id, runs]).toEqual([1, "informer.initial-list-fresh", 4])
+    expect([status, broken.id, runs]).toEqual([1, "informer.initial-list-fresh", 1])
     expect(plimsoll("replay", trace, "--to", trace).stdout).toMatch(/^violated informer.initial-list-fresh/)
   })
   it("is inconclusive if no run exposes the bug", () => {
