@@ -30,7 +30,8 @@ const shortRun_steps = 8
 /** Process starts and leader elections before this time are part of start-up, and do not count as restarts. */
 const startUp_ms = 5_000
 
-const isStep = ({ event }: Line): boolean => event.type === "operation.invoked" || event.type === "fault.injected"
+const isStep = ({ event }: Line): boolean =>
+  event.type === "operation.invoked" || event.type === "fault.injected" || event.type === "step.began"
 const isChange = ({ event }: Line): boolean => event.type.startsWith("object.")
 /** "etcd" for the member "etcd/0". */
 const componentOf = (actor: string): string => actor.split("/")[0]!

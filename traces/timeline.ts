@@ -33,7 +33,7 @@ const detailsOf = (event: Line["event"]): string => fieldsText(event, ["type", "
 
 /** An event's details in an explanation: operations and faults are spelled out, and an update lists its changes. */
 const explainedDetailsOf = ({ event }: Line, subject: string, names: Names): string => {
-  const step = event.type === "operation.invoked" ? event.operation
+  const step = event.type === "operation.invoked" ? event.operation : event.type === "step.began" ? event.step
     : event.type === "fault.injected" || event.type === "fault.ended" ? event.fault : undefined
   if (step !== undefined) return `${step.type} ${fieldsText(step, ["type", "id", "at_ms", "upon"])}`.trim()
   if (event.type === "object.created" || event.type === "object.deleted") return `revision ${event.revision}`
