@@ -32,14 +32,18 @@ const retention = fc.record(
   { whenDeleted: fc.constantFrom("Retain", "Delete"), whenScaled: fc.constantFrom("Retain", "Delete") })
 const claim = { metadata: { name: "data" },
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } }
-const daemonStrategy = fc.constantFrom<object>({ type: "OnDelete" },
-  ...[[1, 0], [2, 0], ["50%", 0], [0, 1], [0, "50%"]].map(([maxUnavailable, maxSurge]) =>
-    ({ type: "RollingUpdate", rollingUpdate: { maxUnavailable, maxSurge } })))
+/**
+ * No surge in a run with node pressure: the kubelet would reject the pods, and Kubernetes would create thousands,
+ * because with maxSurge only their deletion has a back-off (podsShouldBeOnNode in daemon_controller.go, v1.36).
+ */
+const daemonStrategy = ({ on }: Scene): fc.Arbitrary<object> => fc.constantFrom<object>({ type: "OnDelete" },
+  ...[[1, 0], [2, 0], ["50%", 0], ...on.has("fault:machine.pressure") ? [] : [[0, 1], [0, "50%"]]]
+    .map(([maxUnavailable, maxSurge]) => ({ type: "RollingUpdate", rollingUpdate: { maxUnavailable, maxSurge } })))
 
 interface Options {
   readonly names: ReadonlyArray<string>
   readonly spec: (scene: Scene) => Readonly<Record<string, fc.Arbitrary<unknown>>>
-  readonly change: fc.Arbitrary<object>
+  readonly change: (scene: Scene) => fc.Arbitrary<object>
 }
 const options: Readonly<Record<Kind, Options>> = {
   statefulSet: {
@@ -50,13 +54,14 @@ const options: Readonly<Record<Kind, Options>> = {
       volumeClaimTemplates: topology.hasStorage === true ? sometimes([claim], [claim]) : sometimes(),
       persistentVolumeClaimRetentionPolicy: retention
     }),
-    change: fc.oneof(fc.record({ updateStrategy: partitioned }),
+    change: () => fc.oneof(fc.record({ updateStrategy: partitioned }),
       fc.record({ ordinals: fc.record({ start: fc.nat(2) }) }),
       fc.record({ persistentVolumeClaimRetentionPolicy: retention }))
   },
   daemonSet: {
     names: ["agent", "agent", "logger"],
-    spec: () => ({ ...common, updateStrategy: daemonStrategy }), change: fc.record({ updateStrategy: daemonStrategy })
+    spec: (scene) => ({ ...common, updateStrategy: daemonStrategy(scene) }),
+    change: (scene) => fc.record({ updateStrategy: daemonStrategy(scene) })
   }
 }
 
@@ -95,7 +100,7 @@ const operationsOf = <K extends Kind>(kind: K): OperationKinds<`${K}.${Verb}`> =
         name, { spec: { template: { spec: { containers: [{ name: "main", image }] } } } }, "strategic"))
     },
     [`${kind}.change`]: {
-      weight: 2, needs, generate: () => generate("change", { spec: own.change }),
+      weight: 2, needs, generate: (scene: Scene) => generate("change", { spec: own.change(scene) }),
       act: ({ name, spec }: OperationOf<`${Kind}.change`>) =>
         sendRequest((client) => client.patch(resource, namespace, name, { spec }))
     },
