@@ -141,6 +141,8 @@ export const unfinishedJobs = ({ state }: Now): Findings => state.all("jobs")
     return { subject: nameOf(state.rootOf(job)), message: cause === undefined ? lead : `${lead}; ${cause}` }
   })
 
+const identityLabels = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"]
+
 /** The workloads and pods that should be behind the Service. Undefined if none is expected. */
 export const backendsOf = ({ metadata, spec }: Objects["services"], { state, uncheckedServices }: Now
 ): ReadonlyArray<ApiObject> | undefined => {
@@ -149,7 +151,10 @@ export const backendsOf = ({ metadata, spec }: Objects["services"], { state, unc
   if (uncheckedServices.includes(`${metadata.namespace}/${metadata.name}`)) return undefined
   const isSelected = (object: ApiObject, labels: Readonly<Record<string, string>> = {}): boolean =>
     object.metadata.namespace === metadata.namespace && selects({ matchLabels: selector }, labels)
-  const workloads = state.workloads.filter((one) => isSelected(one, one.spec.template.metadata.labels))
+  // A Service for one pod of a StatefulSet also selects labels that the template lacks.
+  const identity = Object.fromEntries(Object.entries(selector).filter(([key]) => identityLabels.includes(key)))
+  const workloads = state.workloads.filter((one) =>
+    isSelected(one, { ...one.spec.template.metadata.labels, ...one.kind === "StatefulSet" && identity }))
   const pods = state.all("pods").filter((pod) => isSelected(pod, pod.metadata.labels))
   const batch = [...state.all("jobs").filter((one) => isSelected(one, one.spec.template.metadata?.labels)),
     ...state.all("cronjobs").filter((one) => isSelected(one, one.spec.jobTemplate.spec?.template.metadata?.labels))]
