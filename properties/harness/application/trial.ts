@@ -4,14 +4,14 @@ import type { RequirementName } from "#model/events/steps.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import { problemsOf } from "#properties/application.ts"
 import { Availability, type Replicas, type Requests } from "#properties/application/availability.ts"
-import type { Problem } from "#properties/application/problems.ts"
+import { type Problem, slicesOf } from "#properties/application/problems.ts"
+import type { ApplicationState } from "#properties/application/state.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { type Broken, Run } from "#properties/harness/run.ts"
-import { nameOf } from "#properties/property/declaration.ts"
 
 export interface Violation {
   readonly broken: Broken
@@ -30,7 +30,7 @@ export interface Outcome {
   /** When each step began, by its number. */
   readonly began_ms: ReadonlyArray<number>
   readonly workarounds: ReadonlyArray<{ readonly subject: string; readonly reference: string }>
-  /** The node of each pod of each workload that is no DaemonSet, at the end. */
+  /** For each workload and Service, the node of each of its pods at the end. */
   readonly placement: ReadonlyArray<ReadonlyArray<string>>
   readonly replicas: ReadonlyArray<readonly [subject: string, Replicas]>
   readonly requests: ReadonlyArray<readonly [subject: string, Requests]>
@@ -47,6 +47,14 @@ export interface TrialOptions {
 }
 
 const subjectIn = (message: string): string | undefined => /^([A-Z]\w* \S+?):? /.exec(message)?.[1]
+
+/** Every node has a pod of a DaemonSet, so no place is worse for one than another. */
+const placementIn = (state: ApplicationState): Outcome["placement"] => [
+  ...state.workloads.filter(({ kind }) => kind !== "DaemonSet")
+    .map((one) => state.podsOf(one).filter(isActive).flatMap(({ spec }) => spec.nodeName ?? [])),
+  ...state.all("services").map((one) => slicesOf(one, state)
+    .flatMap(({ endpoints }) => endpoints ?? []).flatMap(({ nodeName }) => nodeName ?? []))
+]
 
 export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOptions = {}): Outcome => {
   const script = input.script!
@@ -82,9 +90,7 @@ export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOp
   return {
     violations: (panic === undefined ? all : [run.withStack(panic)]).map(violationOf),
     problems, rejections, began_ms, workarounds, undecided, virtual_ms, cases: run.cases(),
-    placement: state.workloads.filter(({ kind }) => kind !== "DaemonSet").toSorted((a, b) =>
-      nameOf(a) < nameOf(b) ? -1 : 1)
-      .map((one) => state.podsOf(one).filter(isActive).flatMap(({ spec }) => spec.nodeName ?? [])),
+    placement: placementIn(state),
     replicas: [...availability.replicas], requests: [...availability.requests]
   }
 }
