@@ -10,7 +10,6 @@ import type { Choice } from "#properties/harness/check/selection.ts"
 import { traceOf } from "#properties/harness/cli/checks.ts"
 import { BadInput, writeText } from "#properties/harness/cli/outcome.ts"
 import { type ChoiceFlags, loadChoice } from "#properties/harness/cli/user-properties.ts"
-import { v8Flags } from "#properties/harness/cli/workers.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Broken } from "#properties/harness/run.ts"
 import { pinned } from "#properties/harness/shrink/counterexample.ts"
@@ -60,9 +59,12 @@ const inThisProcess = (setup: Setup, choice: Choice): Runner => ({
   close: () => {}
 })
 
+/** Half of what a campaign's workers have, so that two workers and their parent stay below 1 GB. */
+const youngGeneration = "--max-semi-space-size=32"
+
 const inChildren = (setup: Setup, jobs: number): Runner => {
   const children = Array.from({ length: jobs }, () => spawn(process.execPath,
-    [...v8Flags, ...process.execArgv, process.argv[1]!, "check", "--worker", "manifests"],
+    [...process.execArgv, youngGeneration, process.argv[1]!, "check", "--worker", "manifests"],
     { stdio: ["ignore", "inherit", "inherit", "ipc"], serialization: "advanced" }))
   // A message that arrives before the child listens is lost, so the child speaks first.
   const ready = new Map(children.map((child) => [child, new Promise((resolve) =>
