@@ -102,6 +102,11 @@ describe("generated steps", () => {
     const steps = [cut, cut, { type: "advance", by_ms: 6_000 }, cut]
     expect([1, 2].map((n) => withinBudget(steps, parseFaults(`at-once=${n}`)).length)).toEqual([3, 4])
   })
+  it("have no bad image for a workload that a rollback would not repair", () => {
+    const text = web().replace("Deployment", "DaemonSet").replace("spec:\n", "$&  updateStrategy: {type: OnDelete}\n")
+    const steps = fc.sample(randomSteps(prepared(text).application, parseFaults()), { seed: 1, numRuns: 100 }).flat()
+    expect([...new Set(steps.flatMap(({ image }) => image ?? []))]).toEqual(["redis:next"])
+  })
   it.each([1, 3])("shrink to the same result with %i workers", async (width) => {
     const steps =
       [{ type: "apply" }, { type: "upgrade", nodes: ["a", "b"] }, { type: "advance", by_ms: 50_000 }, { type: "heal" }]

@@ -11,6 +11,7 @@ import {
 } from "#properties/harness/application/objects.ts"
 import type { Application } from "#properties/harness/application/prepare.ts"
 import { logUniform } from "#properties/harness/generators/numbers.ts"
+import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 
 type Weighted = { readonly weight: number; readonly arbitrary: fc.Arbitrary<Step> }
 
@@ -27,8 +28,9 @@ const workloadStep = (object: ScriptObject, all: ReadonlyArray<ScriptObject>): f
   const options: ReadonlyArray<Weighted> = [
     { weight: 3, arbitrary: fc.constant({ type: "restart", target }) },
     { weight: 2, arbitrary: fc.constant({ type: "setImage", target, container, image: `${repository}:next` }) },
-    { weight: 2, arbitrary: seconds(5, 300).map((for_ms) =>
-      ({ type: "setImage", target, container, image: `missing/${container}:bad`, for_ms })) },
+    // Under OnDelete a rollback replaces no pod, so a bad image is not something that passes.
+    { weight: fieldOf(object, "spec.updateStrategy.type") === "OnDelete" ? 0 : 2, arbitrary: seconds(5, 300)
+      .map((for_ms) => ({ type: "setImage", target, container, image: `missing/${container}:bad`, for_ms })) },
     { weight: 1, arbitrary: fc.constant({ type: "deletePod", target }) },
     { weight: isAutoscaled ? 4 : 0,
       arbitrary: fc.constantFrom(0, 0.2, 0.5, 1).map((share) => loadOf(object, all, share)) },
