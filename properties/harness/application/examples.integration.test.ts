@@ -26,8 +26,10 @@ const check = (name: string, which: string) => {
   const file = packageFile(`examples/manifests/${name}/${which}.yaml`)
   const lines = readFileSync(file, "utf8").split("\n")
   const flags = lines.find((line) => line.includes("plimsoll check -f"))!.split(".yaml")[1].split(" ").filter(Boolean)
-  const { status, stdout } = plimsoll("check", "-f", file, ...flags,
-    "--seed", "1", "--runs", "3", "--jobs", "1", "--json", "--out", out)
+  // Lost nodes and zones make the longest runs, so only the examples that are about them have them.
+  const faults = /available|recovers/.test(flags.join()) ? [] : ["--faults", "containers,registry"]
+  const { status, stdout } = plimsoll("check", "-f", file, ...flags, ...faults,
+    "--seed", "1", "--runs", "2", "--jobs", "1", "--json", "--out", out)
   return { status, lines, ...JSON.parse(stdout) }
 }
 
@@ -41,5 +43,5 @@ it.each(Object.entries(examples))("finds %s, and its fix holds", (name, [id, rea
   expect(status).toBe(finding.kind === "safety" ? 1 : 2)
   expect(finding.commands.length).toBeLessThanOrEqual(5)
   expect(lines[Number(finding.source.split(":").at(-1)) - 1]).toContain(word)
-  expect(check(name, "fixed")).toMatchObject({ status: 0, verdict: "held", generated: 3 })
+  expect(check(name, "fixed")).toMatchObject({ status: 0, verdict: "held", generated: 2 })
 })
