@@ -1,7 +1,7 @@
 /**
  * The properties that are checked only on recorded clusters, including their `sometimes` properties. Those of
- * controllers are keyed by the name under which the controller manager starts each. Campaigns omit them: no simulated
- * run creates such objects, so none could violate or reach them.
+ * controllers are keyed by the name under which the controller manager starts each. They need only committed
+ * objects. Campaigns omit them, because a simulated run has more events and is checked by properties that use those.
  */
 import { identityProperties } from "#properties/api-server/identity.ts"
 import { claimProperties } from "#properties/controller/selectors.ts"
