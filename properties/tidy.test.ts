@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest"
 const root = new URL("../", import.meta.url).pathname
 const listed = execFileSync("git", ["ls-files", "-co", "--exclude-standard"], { cwd: root, encoding: "utf8" })
   .split("\n").filter((file) => file !== "" && existsSync(root + file))
-const sources = listed.filter((file) => /^(model|impl|properties|traces)\/.*\.ts$/.test(file))
+const sources = listed.filter((file) => /^(model|impl|properties|traces)\/.*\.tsx?$/.test(file))
 const text = new Map(sources.map((file) => [file, readFileSync(root + file, "utf8")]))
 
 interface Import { readonly file: string; readonly target: string; readonly typeOnly: boolean }
@@ -101,7 +101,7 @@ describe("the harness", () => {
   const shipped = importsOf("properties").filter(({ file }) => !isTestHelper(file))
   /** The stages of the harness. A stage imports only those in its own row and in later rows. */
   const layers =
-    [["docs"], ["cli", "library"], ["bench", "strength", "fidelity"], ["scenario"],
+    [["docs"], ["cli", "library"], ["bench", "strength", "fidelity"], ["spec"], ["pages"], ["scenario"],
     ["application", "campaign", "search"],
     ["shrink"], ["run"], ["check", "generators"], ["read"], ["package-files", "counts"]]
   const layer = (path: string): number => {
@@ -164,7 +164,7 @@ describe("names", () => {
     expect(components.filter((one) => !page.includes(links(one)))).toEqual([])
   })
   it("are kebab-case and say what they hold", () => {
-    const kebab = /^([a-z0-9]+(-[a-z0-9]+)*\/)*[a-z0-9]+(-[a-z0-9]+)*(\.test|\.integration\.test|\.d)?\.ts$/
+    const kebab = /^([a-z0-9]+(-[a-z0-9]+)*\/)*[a-z0-9]+(-[a-z0-9]+)*(\.test|\.integration\.test|\.d)?\.tsx?$/
     const empty = /\/(utils?|common|helpers?|types|index|misc)\.ts$/
     const bad = sources.filter((file) => !kebab.test(file) || empty.test(file))
     expect(bad).toEqual([])
