@@ -13,6 +13,7 @@ import { dirname, posix } from "node:path"
 import { fileURLToPath } from "node:url"
 import { build } from "rolldown"
 import { globSync } from "tinyglobby"
+import { writeSourceNotes } from "./source-notes.js"
 
 process.chdir(dirname(dirname(fileURLToPath(import.meta.url))))
 const dependencies = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).dependencies)
@@ -51,6 +52,7 @@ const buildDeclarations = () => {
 }
 
 await buildCli()
+await writeSourceNotes()
 if (!process.argv.includes("--cli")) {
   rmSync("dist/lib", { recursive: true, force: true })
   await buildLibrary()

@@ -95,7 +95,8 @@ export const listOf = <T extends string>(each: T | ReadonlyArray<T> | undefined)
 
 /** Everything of a property but its kind and its monitor. `subscribed` is needed; `also` only serves exemptions. */
 export const described = (
-  declaration: Declaration, subscribed: ReadonlyArray<Each>, also: ReadonlyArray<string> = []
+  declaration: Declaration & { readonly unless?: ReadonlyArray<Exemption> }, subscribed: ReadonlyArray<Each>,
+  also: ReadonlyArray<string> = []
 ): Named => {
   const { aliases, forgetsAt = [], id, invariants = [], isOurs, needs = [], optional, recalls = [], says } = declaration
   if (typeof id !== "string" || typeof says !== "string") throw new TypeError('a property needs an "id" and a "says"')
@@ -108,7 +109,8 @@ export const described = (
     hears: [...new Set([...prefixes, ...also, ...forgetsAt, ...recalls.length === 0 ? [] : processEnds])],
     needs: [...new Set([...prefixes.map(sourceOf), ...needs])],
     ...(aliases === undefined ? {} : { aliases }), ...(optional === undefined ? {} : { optional }),
-    ...(isOurs === undefined ? {} : { isOurs })
+    ...(isOurs === undefined ? {} : { isOurs }),
+    ...(declaration.unless === undefined ? {} : { exemptions: declaration.unless })
   }
 }
 

@@ -27,6 +27,8 @@ export interface Named {
   readonly needs?: ReadonlyArray<Need>
   /** Kinds that it reads if the input has them. Without them it checks less, and reports nothing that is valid. */
   readonly optional?: ReadonlyArray<Need>
+  /** The exemptions that a declaration lists in `unless`. */
+  readonly exemptions?: ReadonlyArray<Exemption>
   /** True if it assumes that code takes no time, or depends on Plimsoll's design. Never checked on external traces. */
   readonly isOurs?: true
 }

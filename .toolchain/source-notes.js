@@ -1,0 +1,126 @@
+/**
+ * Extracts the comments that `plimsoll spec` exports into dist/source-notes.json, since the package has no source.
+ * properties/harness/spec/source-notes.ts has the type of the result. Run from the root of the repository.
+ */
+import { readFileSync, writeFileSync } from "node:fs"
+import { build } from "rolldown"
+import { parseSync } from "rolldown/utils"
+import { globSync } from "tinyglobby"
+
+const sourcesIn = (patterns) => globSync(patterns, { ignore: ["**/*.test.ts", "**/*.d.ts"] }).sort()
+const withoutStars = (comment) => comment.value.replace(/^[ \t]*\* ?/gm, "").trim()
+const oneLine = (comment) => comment === undefined ? "" : withoutStars(comment).replace(/\s+/g, " ")
+
+const parse = (file) => {
+  const text = readFileSync(file, "utf8")
+  const { comments, program } = parseSync(file, text)
+  /** The docstring directly before a node. */
+  const docOf = (node) => oneLine(comments.find(({ end, start, type }) =>
+    type === "Block" && start > 0 && end <= node.start && text.slice(end, node.start).trim() === ""))
+  const docsOf = (members) => Object.fromEntries(members.filter((one) => one.key !== undefined && docOf(one) !== "")
+    .map((one) => [one.key.name, docOf(one)]))
+  /** The `//` comments that have lines to themselves, with adjacent lines joined. */
+  const remarks = []
+  for (const comment of comments) {
+    if (comment.type !== "Line" || !/\n *$/.test(text.slice(0, comment.start).slice(-40))) continue
+    const last = remarks.at(-1)
+    if (last === undefined || !/^\r?\n *$/.test(text.slice(last.end, comment.start))) remarks.push({ ...comment })
+    else Object.assign(last, { end: comment.end, value: `${last.value} ${comment.value}` })
+  }
+  return { comments, docOf, docsOf, program, remarks, text }
+}
+
+const nodesOf = (node, found = []) => {
+  if (typeof node.type === "string") found.push(node)
+  for (const child of Object.values(node)) if (typeof child === "object" && child !== null) nodesOf(child, found)
+  return found
+}
+const valueOf = (object, name) => object?.properties?.find(({ key }) => key?.name === name)?.value
+const isCallOf = (node, method) => node?.type === "CallExpression" && node.callee.property?.name === method
+
+/** By chart id, the docstrings of the interface in `setup({ types: { context: {} as X } }).createMachine({ id })`. */
+const contextsOf = (file) => {
+  const { docsOf, program } = parse(file)
+  const nodes = nodesOf(program)
+  return Object.fromEntries(nodes.filter((node) => isCallOf(node, "createMachine")).map((call) => {
+    const type = valueOf(valueOf(call.callee.object.arguments?.[0], "types"), "context")?.typeAnnotation
+    const declared = nodes.find((node) =>
+      node.type === "TSInterfaceDeclaration" && node.id.name === type?.typeName?.name)
+    return [valueOf(call.arguments[0], "id")?.value ?? "(machine)", docsOf(type?.members ?? declared?.body.body ?? [])]
+  }))
+}
+
+const files = () => Object.fromEntries(sourcesIn(["model/**/*.ts", "!model/objects"]).map((file) => {
+  const text = readFileSync(file, "utf8")
+  return [file, { header: withoutStars({ value: /^\/\*([^]*?)\*\//.exec(text)[1] }),
+    contexts: text.includes(".createMachine(") ? contextsOf(file) : {} }]
+}))
+
+const events = () => Object.fromEntries(sourcesIn("model/events/{,controllers/}*.ts").flatMap((file) => {
+  const { comments, docOf, docsOf, program, remarks } = parse(file)
+  return nodesOf(program).filter((node) => isCallOf(node, "Struct")).flatMap((struct) => {
+    const tag = valueOf(struct.arguments[0], "type")
+    if (!isCallOf(tag, "tag")) return []
+    const group = oneLine(remarks.findLast(({ end }) => end < struct.start) ?? comments[0])
+    return [[tag.arguments[0].value,
+      { file, doc: docOf(struct), group, fields: docsOf(struct.arguments[0].properties) }]]
+  })
+}))
+
+const constantsOf = (program) => program.body.flatMap((statement) =>
+  (statement.declaration ?? statement).declarations?.map(({ id, init }) => ({ name: id.name, init, statement })) ?? [])
+
+const records = () => Object.fromEntries(["model/events.ts", "traces/format.ts"].flatMap((file) => {
+  const { docsOf, program } = parse(file)
+  return constantsOf(program).filter(({ init }) => isCallOf(init, "Struct")).map(({ init, name }) =>
+    [name, docsOf(nodesOf(init).filter(({ type }) => type === "Property"))])
+}))
+
+/** The modules' exports, by file. Node 20 cannot import TypeScript, so they are bundled first. */
+const evaluate = async (modules) => {
+  const entry = modules.map((file, i) => `export * as m${i} from "#${file}"`).join("\n")
+  const plugin = { name: "entry", resolveId: (id) => id === "entry" ? id : null,
+    load: (id) => id === "entry" ? entry : null }
+  const { output } = await build({ input: "entry", plugins: [plugin], write: false })
+  const exported = await import(`data:text/javascript;base64,${Buffer.from(output[0].code).toString("base64")}`)
+  return new Map(modules.map((file, i) => [file, exported[`m${i}`]]))
+}
+
+/** Returns a function from a limit to the files that import it. */
+const importers = () => {
+  const imports = sourcesIn(["{model,impl,properties}/**/*.ts", "!properties/harness"]).flatMap((user) => {
+    const text = readFileSync(user, "utf8")
+    return [...text.matchAll(/^import (?:\{([^}]*)\}|\* as (\w+)) from "#(model\/limits[^"]*)"/gm)]
+      .map(([, names, alias, file]) => ({ user, file,
+        names: names?.match(/\w+/g) ?? text.match(new RegExp(`(?<=\\b${alias}\\.)\\w+`, "g")) ?? [] }))
+  })
+  return (file, name) => imports.filter((one) => one.file === file && one.names.includes(name)).map(({ user }) => user)
+}
+
+/** A note may refer to the previous constant's source as "same". Returns the note with that source in its place. */
+const resolved = (note, previous) => note.replace(/(?<=^|[;:,] )same(?=$|[;,])/,
+  () => previous.replace(/^ASSUMED:? ?/, "").split("; ").findLast((part) => /\.go\b|v\d|\.md\b/.test(part))
+    ?? previous.replace(/^ASSUMED:? ?/, ""))
+
+const limits = async () => {
+  const modules = sourcesIn("model/limits{,/**/*}.ts")
+  const [values, usersOf] = [await evaluate(modules), importers()]
+  return modules.flatMap((file) => {
+    const { comments, docOf, program, text } = parse(file)
+    const ofFile = /Sources?: (.*)/.exec(oneLine(comments[0]))?.[1] ?? ""
+    let previous = ""
+    return constantsOf(program).flatMap(({ name, statement }) => {
+      const value = values.get(file)[name]
+      if (value === undefined || typeof value === "function") return []
+      const lineEnd = text.indexOf("\n", statement.end)
+      const notes = comments.filter(({ start, type }) => type === "Line" && start > statement.start && start < lineEnd)
+        .map((comment) => previous = resolved(oneLine(comment), previous))
+      const isComplete = notes.some((note) => /ASSUMED|v\d/.test(note))
+      const note = [...notes, ...isComplete || ofFile === "" ? [] : [ofFile]].join("; ")
+      return [{ file, name, value, doc: docOf(statement), note, users: usersOf(file, name) }]
+    })
+  })
+}
+
+export const writeSourceNotes = async () => writeFileSync("dist/source-notes.json",
+  JSON.stringify({ files: files(), events: events(), records: records(), limits: await limits() }))

@@ -1,0 +1,43 @@
+/** The components and their deviations, read from the pages of the manual that list them. */
+import { readFileSync } from "node:fs"
+import { packageFile } from "#properties/harness/package-files.ts"
+import type { ComponentSpec, DeviationSpec } from "#properties/harness/spec/shape.ts"
+
+export type Listed = Pick<ComponentSpec, "name" | "group" | "covers" | "file">
+
+/** These have charts, properties or events, but no implementation of their own. */
+const acrossComponents: ReadonlyArray<Listed> = [
+  { name: "pod", covers: "The committed Pod object, which several components write", file: "model/pod.ts" },
+  { name: "cluster", covers: "Properties of the whole cluster", file: "model/cluster.ts" },
+  { name: "run", covers: "The phases, operations, faults and steps of a run", file: "model/events/run.ts" }
+].map((one) => ({ ...one, group: "Across components" }))
+
+const linesOf = (page: string): ReadonlyArray<string> => readFileSync(packageFile(page), "utf8").split(/\r?\n/)
+
+export const listedComponents = (): ReadonlyArray<Listed> => {
+  let group = ""
+  const rows = linesOf("docs/architecture.md").flatMap((line) => {
+    group = /^\| \*\*(.+?)\*\* \|/.exec(line)?.[1] ?? group
+    const [, name, covers, file] = /^\| ([\w-]+) \| (.+?) \| \[model\]\(\.\.\/(.+?)\)/.exec(line) ?? []
+    return name === undefined ? [] : [{ name, group, covers: covers!, file: file! }]
+  })
+  return [...rows, ...acrossComponents]
+}
+
+/** The component of a file that is named after none, by its path below the top-level directory. */
+const others: ReadonlyArray<readonly [RegExp, string]> = [
+  [/^objects\/programs/, "container-runtime"], [/^objects\//, "api-server"], [/^sim\/cloud/, "cloud-provider"],
+  [/^sim\/network/, "hardware"], [/^sim\/metrics/, "horizontal-pod-autoscaler"], [/^(harness|expectations)/, "run"]
+]
+
+/** The component that a source file belongs to. */
+export const componentOfFile = (file: string, names: ReadonlyArray<string>): string => {
+  const path = file.slice(file.indexOf("/") + 1)
+  const first = path.replace(/^((limits|events|controllers|sim|ports)\/)+/, "").split(/[./]/)[0]!
+  return names.includes(first) ? first : others.find(([paths]) => paths.test(path))?.[1] ?? "cluster"
+}
+
+export const deviations = (): ReadonlyArray<DeviationSpec> => linesOf("docs/deviations.md").flatMap((line) => {
+  const [, text, file] = /^- (.+) \(\[[^\]]+\]\(\.\.\/([^)]+)\)\)$/.exec(line) ?? []
+  return text === undefined ? [] : [{ text, file: file! }]
+})

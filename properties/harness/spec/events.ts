@@ -1,0 +1,76 @@
+/** The events as data, and the JSON Schemas of the events and of a trace's lines. */
+import { Schema } from "effect"
+import { Event } from "#model/events.ts"
+import type { ChartSpec, EventSpec, Json, JsonObject } from "#properties/harness/spec/shape.ts"
+import { sourceNotes } from "#properties/harness/spec/source-notes.ts"
+
+const isObject = (value: Json | undefined): value is JsonObject =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+
+/**
+ * Effect's JSON codec accepts "NaN" and "Infinity" for a number, but a trace is read without that codec. Also shortens
+ * what Effect spells out.
+ */
+const simplified = (schema: Json): Json => {
+  if (Array.isArray(schema)) return schema.map(simplified)
+  if (!isObject(schema)) return schema
+  const { anyOf, ...rest } = schema
+  const alternatives = (anyOf as ReadonlyArray<JsonObject> | undefined)
+    ?.filter((one) => !(one["enum"] as ReadonlyArray<Json> | undefined)?.includes("NaN"))
+  if (alternatives?.length === 1) return simplified({ ...alternatives[0], ...rest })
+  return Object.fromEntries(Object.entries<Json>(alternatives === undefined ? rest : { ...rest, anyOf: alternatives })
+    .filter(([key, value]) => key !== "additionalProperties" || value !== true)
+    .map(([key, value]) => key === "enum" && (value as ReadonlyArray<Json>).length === 1
+      ? ["const", (value as ReadonlyArray<Json>)[0]!] : [key, simplified(value)]))
+}
+
+export const jsonSchemaOf = (codec: Schema.Top): JsonObject => {
+  const { definitions, schema } = Schema.toJsonSchemaDocument(codec)
+  return simplified({ ...schema, ...Object.keys(definitions).length > 0 && { $defs: definitions } } as Json) as
+    JsonObject
+}
+
+/** A schema's type, in TypeScript's notation. A union of many objects is given by its tag. */
+const typeOf = (schema: JsonObject): string => {
+  const { anyOf, items, properties, type } = schema as {
+    anyOf?: Array<JsonObject>; items?: JsonObject; properties?: Record<string, JsonObject>; type?: string
+  }
+  if ("const" in schema) return JSON.stringify(schema["const"])
+  if ("enum" in schema) return (schema["enum"] as Array<Json>).map((one) => JSON.stringify(one)).join(" | ")
+  if (anyOf !== undefined) {
+    return anyOf.length > 4 ? `one of ${anyOf.length} kinds of object, by its \`type\`` : anyOf.map(typeOf).join(" | ")
+  }
+  if (type === "array") return typeOf(items ?? {}).replace(/^[^{].* .*/, "($&)") + "[]"
+  if (properties !== undefined) {
+    const required = (schema["required"] ?? []) as Array<string>
+    return `{ ${Object.entries(properties).map(([name, one]) =>
+      `${name}${required.includes(name) ? "" : "?"}: ${typeOf(one)}`).join(", ")} }`
+  }
+  const values = schema["additionalProperties"]
+  return isObject(values) ? `{ [key]: ${typeOf(values)} }` : type ?? "any JSON"
+}
+
+/** By event type. */
+export const eventSchemas = (): ReadonlyMap<string, JsonObject> =>
+  new Map(Event.members.map((member) => [member.fields.type.schema.literal, jsonSchemaOf(member)]))
+
+/** The sentences of an event's comment that name the field. */
+const sentencesAbout = (field: string, doc: string): string =>
+  doc.split(/(?<=\.) (?=[A-Z`])/).filter((sentence) => sentence.includes(`\`${field}\``)).join(" ")
+
+export const eventSpecs = (charts: ReadonlyArray<ChartSpec>): ReadonlyArray<EventSpec> =>
+  [...eventSchemas()].map(([type, schema]) => {
+    const { doc, fields, file, group } = sourceNotes().events[type]!
+    const accepting = charts.filter(({ events }) => events.includes(type))
+    const defining = /([\w-]+)\.ts$/.exec(file)![1]!.replace(/^steps$/, "run")
+    const noted = /[Cc]hart "([\w-]+)\./.exec(group)?.[1]
+    return {
+      type, component: noted ?? defining, description: doc, recordedAs: group,
+      fields: Object.entries(schema["properties"] as Record<string, JsonObject>).filter(([name]) => name !== "type")
+        .map(([name, field]) => ({
+          name, type: typeOf(field), isOptional: !(schema["required"] as Array<string>).includes(name),
+          description: fields[name] ?? sentencesAbout(name, doc)
+        })),
+      charts: accepting.map(({ name }) => name)
+    }
+  })

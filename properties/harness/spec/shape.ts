@@ -1,0 +1,186 @@
+/**
+ * The specification as plain JSON data. Each chart, event, limit, property and invariant is listed once, and the others
+ * refer to it by its `name`, `type`, `id` or `number`. Text is plain, except that backticks enclose code. A number that
+ * JSON cannot hold is the string "Infinity" or "-Infinity".
+ */
+export type Json = null | boolean | number | string | ReadonlyArray<Json> | { readonly [key: string]: Json }
+export type JsonObject = { readonly [key: string]: Json }
+
+export interface Specification {
+  /** The version of the package. */
+  readonly version: string
+  /** In the order of the table in docs/architecture.md. */
+  readonly components: ReadonlyArray<ComponentSpec>
+  readonly charts: ReadonlyArray<ChartSpec>
+  readonly events: ReadonlyArray<EventSpec>
+  readonly limits: ReadonlyArray<LimitSpec>
+  readonly properties: ReadonlyArray<PropertySpec>
+  readonly invariants: ReadonlyArray<InvariantSpec>
+}
+
+/** The opening comment of a model file. A label that the comment lacks is "". */
+export interface HeaderSpec {
+  readonly summary: string
+  readonly states: string
+  readonly time: string
+  readonly errors: string
+  readonly source: string
+}
+
+export interface ComponentSpec {
+  /** "leader-election". It is the first part of the names of its charts and of the ids of its properties. */
+  readonly name: string
+  /** "Client libraries". */
+  readonly group: string
+  /** What it covers, in a few words. */
+  readonly covers: string
+  /** Its model file, from the root of the repository. */
+  readonly file: string
+  readonly header: HeaderSpec
+  readonly charts: ReadonlyArray<string>
+  /** The events that it defines, and those that its charts accept. */
+  readonly events: ReadonlyArray<string>
+  /** The limits that it defines, and those that its model, implementation or properties use. */
+  readonly limits: ReadonlyArray<string>
+  readonly properties: ReadonlyArray<string>
+  /** The invariants that its properties cite. */
+  readonly invariants: ReadonlyArray<number>
+  readonly deviations: ReadonlyArray<DeviationSpec>
+}
+
+export interface ChartSpec {
+  /** "leader-election.elector": the `chart` of a trace line. */
+  readonly name: string
+  readonly component: string
+  readonly file: string
+  /** Present if the chart has a file of its own. */
+  readonly header?: HeaderSpec
+  /** In document order, without the root. */
+  readonly states: ReadonlyArray<StateSpec>
+  /** The kind of the root state, whose path is "". */
+  readonly type: "compound" | "parallel"
+  /** The state value of a new instance: a name, or a value per region. */
+  readonly initial: Json
+  /** The context of a new instance. */
+  readonly context: JsonObject
+  /** The meaning of the context's fields, where the model describes it. */
+  readonly contextDescriptions: { readonly [field: string]: string }
+  /** By index. The transitions of one state for one event are tried in this order. */
+  readonly transitions: ReadonlyArray<TransitionSpec>
+  readonly guards: ReadonlyArray<GuardSpec>
+  readonly actions: ReadonlyArray<ActionSpec>
+  /** The types of the events that it has transitions for. */
+  readonly events: ReadonlyArray<string>
+}
+
+export interface StateSpec {
+  /** Keys from the root, joined by dots. */
+  readonly path: string
+  readonly key: string
+  /** The path of the parent; "" for a child of the root. */
+  readonly parent: string
+  readonly type: "atomic" | "compound" | "parallel" | "final"
+  /** True if it is the initial child of a compound state. */
+  readonly isInitial: boolean
+  readonly description: string
+  readonly tags: ReadonlyArray<string>
+}
+
+export interface TransitionSpec {
+  /** The index that coverage reports and test vectors use. */
+  readonly index: number
+  /** A state's path; "" if the transition applies in every state. */
+  readonly source: string
+  readonly event: string
+  /** Absent if the transition does not change the state. */
+  readonly target?: string
+  readonly guard?: string
+  readonly actions: ReadonlyArray<string>
+}
+
+export interface GuardSpec {
+  readonly name: string
+  /** The condition under which the guard is true. */
+  readonly requires: string
+  /** The causes that `judge` reports when the guard rejects an event. */
+  readonly rejectsWhen: ReadonlyArray<string>
+}
+
+export interface ActionSpec {
+  readonly name: string
+  /** assign: changes the context. emit: opens an obligation. none: only marks the event as allowed. */
+  readonly kind: "assign" | "emit" | "none"
+  readonly description: string
+  /** For `emit`: the event that must follow. */
+  readonly obligation?: { readonly event: string; readonly chart: string; readonly within_ms: number }
+}
+
+export interface EventSpec {
+  readonly type: string
+  /** The component that defines it. */
+  readonly component: string
+  readonly description: string
+  /** The actor, chart and entity of its trace lines, as the model notes them. */
+  readonly recordedAs: string
+  /** Without `type`. */
+  readonly fields: ReadonlyArray<FieldSpec>
+  /** The charts that have a transition for it. */
+  readonly charts: ReadonlyArray<string>
+}
+
+export interface FieldSpec {
+  readonly name: string
+  /** For display: `number`, `string[]`, `"a" | "b"`. The event's JSON Schema is exact. */
+  readonly type: string
+  readonly isOptional: boolean
+  readonly description: string
+}
+
+export interface LimitSpec {
+  /** "client.clockGrain_ms". The limits of model/limits.ts begin with "shared.". */
+  readonly id: string
+  readonly name: string
+  readonly value: Json
+  /** "ms", "s", "bytes", "per second", or "" for a count, a ratio or a name. */
+  readonly unit: string
+  readonly description: string
+  /** Where the value comes from, or why it was chosen. */
+  readonly source: string
+  /** True if the value has no source (marked ASSUMED). */
+  readonly isAssumed: boolean
+  readonly file: string
+}
+
+export interface PropertySpec {
+  readonly id: string
+  readonly component: string
+  readonly says: string
+  readonly kind: "always" | "leadsTo" | "eventually" | "sometimes"
+  readonly invariants: ReadonlyArray<number>
+  /** The prefixes of the event types and the resources that it subscribes to. Empty if it receives every event. */
+  readonly subscribesTo: ReadonlyArray<string>
+  /** What an input must contain, or the property is skipped: a source of events, or a resource. */
+  readonly needs: ReadonlyArray<{ readonly name: string; readonly description: string }>
+  /** The named exemptions of a declared property. A property with its own monitor may have others. */
+  readonly exemptions: ReadonlyArray<{ readonly name: string; readonly atMost_ms?: number }>
+  readonly aliases: ReadonlyArray<string>
+  /** True if it is never checked on the trace of another implementation. */
+  readonly isSimulatorOnly: boolean
+}
+
+export interface InvariantSpec {
+  readonly number: number
+  /** none: Kubernetes does not guarantee it. */
+  readonly kind: "safety" | "liveness" | "none"
+  readonly says: string
+  readonly source: string
+  /** The only conditions under which it may be false. */
+  readonly unless: ReadonlyArray<string>
+  /** The properties that cite it. */
+  readonly properties: ReadonlyArray<string>
+}
+
+export interface DeviationSpec {
+  readonly text: string
+  readonly file: string
+}

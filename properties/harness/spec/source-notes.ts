@@ -1,0 +1,42 @@
+/** Reads the comments of the source, which .toolchain/source-notes.js extracts: an installed package has no source. */
+import { existsSync, readFileSync } from "node:fs"
+import { packageFile } from "#properties/harness/package-files.ts"
+import type { HeaderSpec, Json } from "#properties/harness/spec/shape.ts"
+
+type Texts = Readonly<Record<string, string>>
+
+export interface SourceNotes {
+  /** By model file: its opening comment, and the comments on the fields of each chart's context. */
+  readonly files: Readonly<Record<string, {
+    readonly header: string; readonly contexts: Readonly<Record<string, Texts>>
+  }>>
+  /** By event type. `group` is the latest `//` comment before it in its file. */
+  readonly events: Readonly<Record<string, {
+    readonly file: string; readonly doc: string; readonly group: string; readonly fields: Texts
+  }>>
+  /** The comments on the fields of a trace's line, header and footer. */
+  readonly records: Readonly<Record<string, Texts>>
+  /** `doc` is the comment above the constant, `note` the one after it, and `users` the files that import it. */
+  readonly limits: ReadonlyArray<{
+    readonly file: string; readonly name: string; readonly value: Json; readonly doc: string; readonly note: string
+    readonly users: ReadonlyArray<string>
+  }>
+}
+
+let notes: SourceNotes | undefined
+export const sourceNotes = (): SourceNotes => {
+  const file = packageFile("dist/source-notes.json")
+  if (notes === undefined && !existsSync(file)) throw new Error(`${file} is missing; run npm run build`)
+  return notes ??= JSON.parse(readFileSync(file, "utf8")) as SourceNotes
+}
+
+/** Splits an opening comment at its labels. The summary loses the name with which it begins. */
+export const headerOf = (comment: string): HeaderSpec => {
+  const [summary = "", ...rest] = comment.split(/^(States|Time|Errors|Source):/m)
+    .map((part) => part.replace(/\s+/g, " ").trim())
+  const labelled = (label: string): string => rest.includes(label) ? rest[rest.indexOf(label) + 1]! : ""
+  return { summary: capitalized(summary.replace(/^[\w./-]+: /, "")), states: labelled("States"),
+    time: labelled("Time"), errors: labelled("Errors"), source: labelled("Source") }
+}
+
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)

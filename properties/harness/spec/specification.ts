@@ -1,0 +1,63 @@
+/** Collects the specification from the model, the properties, the source's comments and the manual. */
+import { charts as machines } from "#model/cluster.ts"
+import { invariants } from "#model/invariants.ts"
+import { properties as allProperties } from "#properties/all.ts"
+import { version } from "#properties/harness/package-files.ts"
+import { chartSpec } from "#properties/harness/spec/charts.ts"
+import { componentOfFile, deviations, listedComponents } from "#properties/harness/spec/components.ts"
+import { eventSpecs } from "#properties/harness/spec/events.ts"
+import type { InvariantSpec, LimitSpec, PropertySpec, Specification } from "#properties/harness/spec/shape.ts"
+import { headerOf, type SourceNotes, sourceNotes } from "#properties/harness/spec/source-notes.ts"
+import type { Property } from "#properties/property.ts"
+import { isSource, needsOf, sources } from "#properties/required-events.ts"
+
+const units: ReadonlyArray<readonly [RegExp, string]> =
+  [[/_per_s(_|$)/, "per second"], [/_ms(_|$)/, "ms"], [/_s(_|$)/, "s"], [/_bytes(_|$)/, "bytes"]]
+
+const limitSpec = ({ doc, file, name, note, value }: SourceNotes["limits"][number]): LimitSpec => ({
+  id: `${file === "model/limits.ts" ? "shared" : /([\w-]+)\.ts$/.exec(file)![1]!}.${name}`, name, value,
+  unit: units.find(([suffix]) => suffix.test(name))?.[1] ?? "", description: doc, source: note,
+  isAssumed: `${doc} ${note}`.includes("ASSUMED"), file
+})
+
+const propertySpec = (property: Property): PropertySpec => ({
+  id: property.id, component: property.id.split(".")[0]!, says: property.says, kind: property.kind,
+  invariants: property.invariants, subscribesTo: property.hears ?? [],
+  needs: needsOf(property).map((name) => ({ name, description: isSource(name) ? sources[name] : `committed ${name}` })),
+  exemptions: (property.exemptions ?? []).map(({ atMost_ms, name }) =>
+    ({ name, ...atMost_ms !== undefined && { atMost_ms } })),
+  aliases: property.aliases ?? [], isSimulatorOnly: property.isOurs === true
+})
+
+const invariantSpecs = (properties: ReadonlyArray<PropertySpec>): ReadonlyArray<InvariantSpec> =>
+  Object.entries(invariants).map(([key, invariant]) => ({
+    number: Number(key), ...invariant,
+    properties: properties.filter((one) => one.invariants.includes(Number(key))).map(({ id }) => id)
+  }))
+
+export const specification = (): Specification => {
+  const notes = sourceNotes()
+  const listed = listedComponents()
+  const names = listed.map(({ name }) => name)
+  const charts = Object.entries(machines).map(([name, machine]) =>
+    chartSpec(name, machine, listed.find((one) => name.startsWith(`${one.name}.`))!.file))
+  const events = eventSpecs(charts)
+  const limits = notes.limits.map(limitSpec)
+  const limitUsers = notes.limits.map(({ file, users }) => [file, ...users].map((one) => componentOfFile(one, names)))
+  const properties = allProperties.map(propertySpec)
+  const allDeviations = deviations()
+  const components = listed.map((component) => {
+    const isOwn = (one: { readonly component: string }): boolean => one.component === component.name
+    const ownCharts = charts.filter(isOwn).map(({ name }) => name)
+    return {
+      ...component, header: headerOf(notes.files[component.file]!.header), charts: ownCharts,
+      events: events.filter((event) => isOwn(event) || event.charts.some((chart) => ownCharts.includes(chart)))
+        .map(({ type }) => type),
+      limits: limits.filter((_, i) => limitUsers[i]!.includes(component.name)).map(({ id }) => id),
+      properties: properties.filter(isOwn).map(({ id }) => id),
+      invariants: [...new Set(properties.filter(isOwn).flatMap((one) => one.invariants))].toSorted((a, b) => a - b),
+      deviations: allDeviations.filter(({ file }) => componentOfFile(file, names) === component.name)
+    }
+  })
+  return { version, components, charts, events, limits, properties, invariants: invariantSpecs(properties) }
+}
