@@ -4,6 +4,7 @@
  *   dist/cli/  the command. Effect is bundled into it, since loading its modules one by one is slow.
  *   dist/lib/  the library and plimsoll/model/*: one module and one declaration file per source file. All dependencies
  *              stay external, so that users share their Effect, XState and fast-check with it.
+ *   dist/viewer/  the applications of the HTML pages; see build-viewer.js.
  *
  * Usage: node .toolchain/build.js [--cli]
  */
@@ -14,6 +15,7 @@ import { fileURLToPath } from "node:url"
 import { build } from "rolldown"
 import { globSync } from "tinyglobby"
 import { writeSourceNotes } from "./source-notes.js"
+import { buildViewer } from "./build-viewer.js"
 
 process.chdir(dirname(dirname(fileURLToPath(import.meta.url))))
 const dependencies = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).dependencies)
@@ -53,6 +55,7 @@ const buildDeclarations = () => {
 
 await buildCli()
 await writeSourceNotes()
+await buildViewer()
 if (!process.argv.includes("--cli")) {
   rmSync("dist/lib", { recursive: true, force: true })
   await buildLibrary()
