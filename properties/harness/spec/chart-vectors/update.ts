@@ -1,0 +1,43 @@
+/**
+ * `npm run vectors -- [--fresh] [CHART…]` regenerates the stored vectors of these charts, or of all. `--fresh` ignores
+ * the stored vectors instead of keeping those that are still valid.
+ */
+import { existsSync, writeFileSync } from "node:fs"
+import { gzipSync } from "fflate"
+import { charts } from "#model/cluster.ts"
+import { compile } from "#properties/harness/check/conformance/compile.ts"
+import { chartVectors, storedVectors, vectorsFile } from "#properties/harness/spec/chart-vectors.ts"
+import { generate } from "#properties/harness/spec/chart-vectors/generate.ts"
+import { harvest } from "#properties/harness/spec/chart-vectors/harvest.ts"
+import { unexplained } from "#properties/harness/spec/chart-vectors/missing.ts"
+import { nameOf } from "#properties/harness/spec/chart-vectors/steps.ts"
+
+const log = (line: string): void => void process.stdout.write(`${line}\n`)
+
+const update = (names: ReadonlyArray<string>, isFresh: boolean): void => {
+  const all = new Map(existsSync(vectorsFile) ? storedVectors() : [])
+  const sequences = harvest(log)
+  for (const name of names) {
+    const vectors = generate(name, sequences[name] ?? [], isFresh || !all.has(name) ? undefined : chartVectors(name))
+    all.set(name, JSON.stringify(vectors))
+    log(`${name}: ${vectors.accepted.length} accepted, ${vectors.rejected.length} rejected`)
+    for (const missing of vectors.missing.filter(({ reason }) => reason.startsWith(unexplained))) {
+      const what = "guard" in missing ? missing.guard
+        : nameOf(compile(charts[name]!).structure.transitions[missing.transition]!)
+      log(`  no vector for "${what}"`)
+      process.exitCode = 1
+    }
+  }
+  const text = Object.keys(charts).filter((name) => all.has(name)).toSorted()
+    .map((name) => `${name}\t${all.get(name)!}\n`).join("")
+  // Unlike node:zlib, fflate writes the same bytes on every platform.
+  writeFileSync(vectorsFile, gzipSync(Buffer.from(text), { level: 9, mtime: 0 }))
+}
+
+const given = process.argv.slice(2).filter((one) => one !== "--fresh")
+const unknown = given.find((name) => !Object.hasOwn(charts, name))
+if (unknown === undefined) update(given.length > 0 ? given : Object.keys(charts), process.argv.includes("--fresh"))
+else {
+  process.stderr.write(`There is no chart "${unknown}". The charts are: ${Object.keys(charts).toSorted().join(", ")}\n`)
+  process.exitCode = 2
+}
