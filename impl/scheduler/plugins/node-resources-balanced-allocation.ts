@@ -1,6 +1,6 @@
 /**
  * NodeResourcesBalancedAllocation: scores how the pod changes the balance of CPU and memory use on a node. A pod
- * without requests scores the same everywhere, so that such pods do not pile up on one node.
+ * without requests is skipped, so that such pods do not pile up on one node.
  * Source: plugins/noderesources/balanced_allocation.go, v1.36.
  */
 import type { Plugin } from "#impl/scheduler/framework.ts"
@@ -23,7 +23,7 @@ const balance = ({ allocatable, used }: NodeInfo, addedRequests: Amounts): numbe
 
 export const nodeResourcesBalancedAllocation: Plugin = {
   name: "NodeResourcesBalancedAllocation",
-  score: ({ requests }, feasible) =>
-    feasible.map((node) => half + Math.floor((half + balance(node, requests) - balance(node, noRequests)) / 2)),
+  score: ({ requests }, feasible) => (requests["cpu"] ?? 0) + (requests["memory"] ?? 0) === 0 ? undefined
+    : feasible.map((node) => half + Math.floor((half + balance(node, requests) - balance(node, noRequests)) / 2)),
   weight: limits.balancedAllocationWeight
 }
