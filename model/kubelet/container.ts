@@ -41,7 +41,7 @@ type ContainerEvent = Judged<EventOf<"containerStatus">>
 const clockTolerance_ms = 1
 
 /** The delay before the next restart, if it were decided now. */
-const restartDelay_ms = (context: ContainerContext): number =>
+export const restartDelay_ms = (context: ContainerContext): number =>
   context.backOff_ms === 0 || context.finished_ms - context.backOffSince_ms > context.limits.crashLoopReset_ms
     ? 0 : context.backOff_ms
 const nextBackOff_ms = (context: ContainerContext): number => {
@@ -50,7 +50,7 @@ const nextBackOff_ms = (context: ContainerContext): number => {
     : nextBackoff_ms(before_ms, context.limits.crashLoopBackOff_max_ms)
 }
 /** The back-off resets when the last failure is older than twice the maximum. */
-const nextPullBackOff_ms = (context: ContainerContext, now_ms: number): number =>
+export const nextPullBackOff_ms = (context: ContainerContext, now_ms: number): number =>
   context.pullBackOff_ms === 0 || now_ms - context.pullFailed_ms > 2 * context.limits.imagePullBackOff_max_ms
     ? context.limits.imagePullBackOff_ms
     : nextBackoff_ms(context.pullBackOff_ms, context.limits.imagePullBackOff_max_ms)

@@ -81,8 +81,8 @@ const evaluate = ({ nodes, scored, used }: Known, pod: Pod, around: Around, comi
     kept: feasible.find(({ name }) => name === kept)?.name, coming, places: noPlaces }
 }
 
-/** The expected result for a pod in a small cluster: the feasible nodes' scores, and the reasons for the others. */
-export const ideal = (pod: Pod, nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>) => {
+/** What a scheduler knows once it has observed these nodes and pods. */
+export const knownFrom = (nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>): Known & { around: Around } => {
   const known = new Map(nodes.map((node) => [node.metadata.name, { node, allocatable: allocatableOf(node) }]))
   const placed = pods.flatMap((other) => {
     const node = known.get(nodeOf(other))?.node
@@ -96,8 +96,13 @@ export const ideal = (pod: Pod, nodes: ReadonlyArray<Node>, pods: ReadonlyArray<
     const before = scored.get(name)!
     scored.set(name, { cpu: before.cpu + cpu, memory: before.memory + memory })
   }
-  const around = { nodes, placed }
-  const { feasible, reasons } = evaluate({ nodes: known, used, scored }, pod, around, noNominees)
+  return { nodes: known, used, scored, around: { nodes, placed } }
+}
+
+/** The expected result for a pod in a small cluster: the feasible nodes' scores, and the reasons for the others. */
+export const ideal = (pod: Pod, nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>) => {
+  const { around, ...known } = knownFrom(nodes, pods)
+  const { feasible, reasons } = evaluate(known, pod, around, noNominees)
   return { reasons, scores: scoresOf(pod, feasible, around, nodes) }
 }
 

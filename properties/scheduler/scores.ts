@@ -14,7 +14,13 @@ import { imageScores } from "#properties/scheduler/images.ts"
 import { affinityScores, spreadScores } from "#properties/scheduler/preferred-placement.ts"
 
 const most = 100 // MaxNodeScore
-const weights = { taints: 3, labels: 2, spread: 2, affinity: 2 } // default_plugins.go
+/** The score plugins' weights in default_plugins.go. */
+export const weights = {
+  TaintToleration: 3, NodeAffinity: 2, NodeResourcesFit: 1, PodTopologySpread: 2, InterPodAffinity: 2,
+  NodeResourcesBalancedAllocation: 1, ImageLocality: 1
+} as const
+export type ScorePlugin = keyof typeof weights
+const scorePlugins = Object.keys(weights) as ReadonlyArray<ScorePlugin>
 
 /** A feasible node as the cycle saw it. */
 export interface Candidate {
@@ -58,26 +64,37 @@ const unwanted = ({ spec }: Pod, { node }: Candidate): number =>
     !(spec.tolerations ?? []).some((toleration) => toleratesTaint(toleration, taint))).length
 
 /**
- * Scores by node name. The node with the most untolerated taints gets 0 of 100 for them, a node with none 100.
- * `withImages` are all nodes with their images, or empty if images do not matter.
+ * Each plugin's scores from 0 to 100, in the order of `candidates`; empty if the plugin has nothing to score. The node
+ * with the most untolerated taints gets 0 for them, a node with none 100. `withImages` are all nodes with their images,
+ * or empty if images do not matter.
  */
-export const scoresOf = (
+export const pluginScores = (
   pod: Pod, candidates: ReadonlyArray<Candidate>, around: Around, withImages: ReadonlyArray<Node>
-): ReadonlyMap<string, number> => {
+): Readonly<Record<ScorePlugin, ReadonlyArray<number>>> => {
   const requests = requestsOf(pod.spec)
   const scored = scoredRequestsOf(pod.spec)
   const nodes = candidates.map(({ node }) => node)
   const worst = Math.max(0, ...candidates.map((one) => unwanted(pod, one)))
-  const tolerated = (one: Candidate) => worst === 0 ? most : most - Math.floor(unwanted(pod, one) * most / worst)
   const likes = nodes.map((node) => preferenceFor(pod, node))
   const highest = Math.max(...likes)
-  const liked = likes.map((sum) => highest === 0 ? 0 : Math.floor(most * sum / highest))
   const byName = new Map(withImages.map((node) => [node.metadata.name, node]))
-  const near = withImages.length === 0 ? [] : imageScores(pod, nodes.map((node) =>
-    byName.get(node.metadata.name) ?? node), withImages)
-  const spread = around === noNeighbours ? [] : spreadScores(pod, nodes, around)
-  const affinity = around === noNeighbours ? [] : affinityScores(pod, nodes, around)
-  return new Map(candidates.map((one, i) => [one.name,
-    least(scored, one) + balanced(requests, one) + weights.taints * tolerated(one) + weights.labels * liked[i]! +
-    (near[i] ?? 0) + weights.spread * (spread[i] ?? 0) + weights.affinity * (affinity[i] ?? 0)]))
+  return {
+    NodeResourcesFit: candidates.map((one) => least(scored, one)),
+    NodeResourcesBalancedAllocation: candidates.map((one) => balanced(requests, one)),
+    TaintToleration: candidates.map((one) => worst === 0 ? most : most - Math.floor(unwanted(pod, one) * most / worst)),
+    NodeAffinity: likes.map((sum) => highest === 0 ? 0 : Math.floor(most * sum / highest)),
+    ImageLocality: withImages.length === 0 ? []
+      : imageScores(pod, nodes.map((node) => byName.get(node.metadata.name) ?? node), withImages),
+    PodTopologySpread: around === noNeighbours ? [] : spreadScores(pod, nodes, around),
+    InterPodAffinity: around === noNeighbours ? [] : affinityScores(pod, nodes, around)
+  }
+}
+
+/** The weighted sums of `pluginScores`, by node name. */
+export const scoresOf = (
+  pod: Pod, candidates: ReadonlyArray<Candidate>, around: Around, withImages: ReadonlyArray<Node>
+): ReadonlyMap<string, number> => {
+  const scores = pluginScores(pod, candidates, around, withImages)
+  return new Map(candidates.map(({ name }, i) =>
+    [name, scorePlugins.reduce((sum, plugin) => sum + weights[plugin] * (scores[plugin][i] ?? 0), 0)]))
 }

@@ -51,7 +51,8 @@ export const endOf_ms = ({ metadata, spec, status }: Pod): number => {
 export const backOffAfter_ms = (failures: number): number =>
   failures === 0 ? 0 : exponentialBackoff_ms(podBackOff_ms, podBackOff_ms_max, failures - 1)
 
-const after = (before: Memory, { failed, succeeded }: NewlyFinished): Memory => {
+/** The failures since the last success, once these pods have finished too. */
+export const failuresAfter = (before: Memory, { failed, succeeded }: NewlyFinished): Memory => {
   const success_ms = Math.max(-Infinity, ...succeeded.map(endOf_ms))
   const failures_ms = failed.map(endOf_ms).filter((at_ms) => at_ms > success_ms)
   const since = succeeded.length > 0 ? none : before
@@ -73,7 +74,7 @@ export class BackOffRecords {
 
   began({ actor, entity }: Line, job: string, finished: NewlyFinished): void {
     const before = this.#known.get(actor, job)
-    const memory = after(before === undefined ? none : before.memory, finished)
+    const memory = failuresAfter(before === undefined ? none : before.memory, finished)
     this.#syncs.set(actor, entity, { memory, areReported: finished.areReported, isPlanned: false })
   }
   line({ actor, entity, event }: Line): void {
