@@ -11,8 +11,11 @@ const sourcesIn = (patterns) => globSync(patterns, { ignore: ["**/*.test.ts", "*
 const withoutStars = (comment) => comment.value.replace(/^[ \t]*\* ?/gm, "").trim()
 const oneLine = (comment) => comment === undefined ? "" : withoutStars(comment).replace(/\s+/g, " ")
 
-const parse = (file) => {
-  const text = readFileSync(file, "utf8")
+const memoized = (compute, known = new Map()) => (file) => known.get(file) ?? known.set(file, compute(file)).get(file)
+const read = memoized((file) => readFileSync(file, "utf8"))
+
+const parse = memoized((file) => {
+  const text = read(file)
   const { comments, program } = parseSync(file, text)
   /** The docstring directly before a node. */
   const docOf = (node) => oneLine(comments.find(({ end, start, type }) =>
@@ -28,7 +31,7 @@ const parse = (file) => {
     else Object.assign(last, { end: comment.end, value: `${last.value} ${comment.value}` })
   }
   return { comments, docOf, docsOf, program, remarks, text }
-}
+})
 
 const nodesOf = (node, found = []) => {
   if (typeof node.type === "string") found.push(node)
@@ -38,23 +41,39 @@ const nodesOf = (node, found = []) => {
 const valueOf = (object, name) => object?.properties?.find(({ key }) => key?.name === name)?.value
 const isCallOf = (node, method) => node?.type === "CallExpression" && node.callee.property?.name === method
 
-/** By chart id, the docstrings of the interface in `setup({ types: { context: {} as X } }).createMachine({ id })`. */
-const contextsOf = (file) => {
-  const { docsOf, program } = parse(file)
-  const nodes = nodesOf(program)
-  return Object.fromEntries(nodes.filter((node) => isCallOf(node, "createMachine")).map((call) => {
-    const type = valueOf(valueOf(call.callee.object.arguments?.[0], "types"), "context")?.typeAnnotation
-    const declared = nodes.find((node) =>
-      node.type === "TSInterfaceDeclaration" && node.id.name === type?.typeName?.name)
-    return [valueOf(call.arguments[0], "id")?.value ?? "(machine)", docsOf(type?.members ?? declared?.body.body ?? [])]
-  }))
+const constantsOf = (program) => program.body.flatMap((statement) =>
+  (statement.declaration ?? statement).declarations?.map(({ id, init }) => ({ name: id.name, init, statement })) ?? [])
+
+/** Follows an identifier, through imports, to the expression that defines it and that expression's file. */
+const definitionOf = (file, node) => {
+  if (node.type !== "Identifier") return { file, node }
+  const { program } = parse(file)
+  for (const { source, specifiers } of program.body.filter(({ type }) => type === "ImportDeclaration")) {
+    const specifier = specifiers.find(({ local }) => local.name === node.name)
+    if (specifier !== undefined) return definitionOf(source.value.slice(1), specifier.imported)
+  }
+  return definitionOf(file, constantsOf(program).find(({ name }) => name === node.name).init)
 }
 
-const files = () => Object.fromEntries(sourcesIn(["model/**/*.ts", "!model/objects"]).map((file) => {
-  const text = readFileSync(file, "utf8")
-  return [file, { header: withoutStars({ value: /^\/\*([^]*?)\*\//.exec(text)[1] }),
-    contexts: text.includes(".createMachine(") ? contextsOf(file) : {} }]
-}))
+/** The file of a machine, and the docstrings of X in `setup({ types: { context: {} as X } }).createMachine()`. */
+const chartOf = (registry, identifier) => {
+  const { file, node } = definitionOf(registry, identifier)
+  const { docsOf, program } = parse(file)
+  const types = valueOf(definitionOf(file, node.callee.object).node.arguments[0], "types")
+  const type = valueOf(types, "context")?.typeAnnotation
+    ?? types?.typeAnnotation?.members?.find(({ key }) => key.name === "context")?.typeAnnotation.typeAnnotation
+  const declared = program.body.map((statement) => statement.declaration ?? statement)
+    .find((one) => one.type === "TSInterfaceDeclaration" && one.id.name === type?.typeName?.name)
+  return { file, context: docsOf(type?.members ?? declared?.body.body ?? []) }
+}
+
+const modelFiles = () => sourcesIn(["model/**/*.ts", "!model/objects"])
+const headers = () => Object.fromEntries(modelFiles().map((file) =>
+  [file, withoutStars({ value: /^\/\*([^]*?)\*\//.exec(read(file))[1] })]))
+
+const charts = () => Object.fromEntries(modelFiles().filter((file) => read(file).includes("export const charts = {"))
+  .flatMap((file) => nodesOf(constantsOf(parse(file).program).find(({ name }) => name === "charts").init)
+    .filter(({ type }) => type === "Property").map(({ key, value }) => [key.value, chartOf(file, value)])))
 
 const events = () => Object.fromEntries(sourcesIn("model/events/{,controllers/}*.ts").flatMap((file) => {
   const { comments, docOf, docsOf, program, remarks } = parse(file)
@@ -66,9 +85,6 @@ const events = () => Object.fromEntries(sourcesIn("model/events/{,controllers/}*
       { file, doc: docOf(struct), group, fields: docsOf(struct.arguments[0].properties) }]]
   })
 }))
-
-const constantsOf = (program) => program.body.flatMap((statement) =>
-  (statement.declaration ?? statement).declarations?.map(({ id, init }) => ({ name: id.name, init, statement })) ?? [])
 
 const records = () => Object.fromEntries(["model/events.ts", "traces/format.ts"].flatMap((file) => {
   const { docsOf, program } = parse(file)
@@ -89,7 +105,7 @@ const evaluate = async (modules) => {
 /** Returns a function from a limit to the files that import it. */
 const importers = () => {
   const imports = sourcesIn(["{model,impl,properties}/**/*.ts", "!properties/harness"]).flatMap((user) => {
-    const text = readFileSync(user, "utf8")
+    const text = read(user)
     return [...text.matchAll(/^import (?:\{([^}]*)\}|\* as (\w+)) from "#(model\/limits[^"]*)"/gm)]
       .map(([, names, alias, file]) => ({ user, file,
         names: names?.match(/\w+/g) ?? text.match(new RegExp(`(?<=\\b${alias}\\.)\\w+`, "g")) ?? [] }))
@@ -123,4 +139,4 @@ const limits = async () => {
 }
 
 export const writeSourceNotes = async () => writeFileSync("dist/source-notes.json",
-  JSON.stringify({ files: files(), events: events(), records: records(), limits: await limits() }))
+  JSON.stringify({ headers: headers(), charts: charts(), events: events(), records: records(), limits: await limits() }))

@@ -21,6 +21,9 @@ export const onlyIf = <A extends ReadonlyArray<unknown>>(applies: (...args: A) =
 export interface Explained<Args> {
   (args: Args): boolean
   readonly why: (args: Args) => string | undefined
+  /** The causes of the rules that it checks, for the exported specification. */
+  readonly causes?: ReadonlyArray<string>
 }
-export const explained = <Args>(guard: (args: Args) => boolean, why: Explained<Args>["why"]): Explained<Args> =>
-  Object.assign(guard, { why })
+export const explained = <Args>(
+  guard: (args: Args) => boolean, why: Explained<Args>["why"], rules: ReadonlyArray<Rule<never>> = []
+): Explained<Args> => Object.assign(guard, { why, causes: rules.map(([cause]) => cause) })

@@ -32,6 +32,7 @@ export const stages = <O, Stage extends string>({ isFresh, isSound, mayBecome, s
   const ofEach = rulesOf("the object is invalid", isSound)
   const ofFirst = rulesOf("it is created with a status that a new object cannot have", isFresh)
   const ofUpdate = rulesOf("the change is not allowed for this kind", mayBecome)
+  const ofUpdated = [...ofEach, ...ofUpdate]
   const now = (event: ObjectEvent): O => event.object as unknown as O
   const violated = (event: ObjectEvent): string | undefined => firstCause(ofEach, now(event))
     ?? (event.type === "object.created" ? firstCause(ofFirst, now(event))
@@ -48,16 +49,18 @@ export const stages = <O, Stage extends string>({ isFresh, isSound, mayBecome, s
   const { beginsToTerminate, staysTerminating, ...removals } = endings(isLawful)
   return {
     createdAs: (stage: Stage) => explained(({ event }: Args) =>
-      stageOf(now(event)) === stage && isLawfulCreation(event) && violated(event) === undefined, why),
+      stageOf(now(event)) === stage && isLawfulCreation(event) && violated(event) === undefined, why,
+    [...ofEach, ...ofFirst]),
     seenAs: (stage: Stage) => explained(({ event }: Args) =>
-      isLive(event) && stageOf(now(event)) === stage && isLawfulSight(event) && violated(event) === undefined, why),
+      isLive(event) && stageOf(now(event)) === stage && isLawfulSight(event) && violated(event) === undefined, why,
+    ofEach),
     becomes: (stage: Stage) => explained((args: Args) =>
-      isLive(args.event) && stageOf(now(args.event)) === stage && isLawful(args), why),
+      isLive(args.event) && stageOf(now(args.event)) === stage && isLawful(args), why, ofUpdated),
     ends: {
       isSeenTerminating: explained(({ event }: Args) =>
-        !isLive(event) && isLawfulSight(event) && violated(event) === undefined, why),
-      beginsToTerminate: explained(beginsToTerminate, why),
-      staysTerminating: explained(staysTerminating, why),
+        !isLive(event) && isLawfulSight(event) && violated(event) === undefined, why, ofEach),
+      beginsToTerminate: explained(beginsToTerminate, why, ofUpdated),
+      staysTerminating: explained(staysTerminating, why, ofUpdated),
       ...removals
     }
   }

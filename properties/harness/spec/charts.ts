@@ -1,23 +1,12 @@
 /** The charts of the model as data, and as the machine configuration that XState and Stately's editor read. */
 import { type AnyStateMachine, initialTransition } from "xstate"
 import { Structure } from "#properties/harness/check/conformance/structure.ts"
-import { describeGuard } from "#properties/harness/pages/guard-descriptions.ts"
-import type {
-  ActionSpec, ChartSpec, Json, JsonObject, StateSpec, TransitionSpec
-} from "#properties/harness/spec/shape.ts"
+import { describeAction, describeGuard, describeTerms } from "#properties/harness/pages/guard-descriptions.ts"
+import type { ChartSpec, Json, JsonObject, StateSpec, TransitionSpec } from "#properties/harness/spec/shape.ts"
 import { headerOf, sourceNotes } from "#properties/harness/spec/source-notes.ts"
 
 const toJson = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? {},
   (_, one: unknown) => one === Infinity || one === -Infinity ? String(one) : one)) as Json
-
-const actionOf = (machine: AnyStateMachine, name: string, context: unknown): ActionSpec => {
-  const action = machine.implementations.actions[name] as { readonly type?: string; readonly event?: Function }
-  if (action.type === "xstate.assign") return { name, kind: "assign", description: "Updates the context." }
-  if (action.type !== "xstate.emit") return { name, kind: "none", description: "Changes nothing." }
-  const { chart, type, within_ms } = action.event!({ context, event: {} })
-  return { name, kind: "emit", obligation: { event: type, chart, within_ms },
-    description: `Requires \`${type}\` in the chart \`${chart}\` within ${within_ms} ms.` }
-}
 
 const statesOf = ({ nodes }: Structure): ReadonlyArray<StateSpec> => nodes.flatMap(({ parent, path, state }) =>
   parent === undefined ? [] : [{
@@ -34,19 +23,21 @@ const transitionsOf = ({ transitions }: Structure): ReadonlyArray<TransitionSpec
 
 /** `componentFile` is the model file of the chart's component. */
 export const chartSpec = (name: string, machine: AnyStateMachine, componentFile: string): ChartSpec => {
-  const { files } = sourceNotes()
-  const ownFile = Object.keys(files).find((file) => files[file]!.header.startsWith(`${name}:`))
-  const file = ownFile ?? componentFile
+  const { charts, headers } = sourceNotes()
+  const { context: contextDescriptions, file } = charts[name]!
   const structure = new Structure(machine)
   const transitions = transitionsOf(structure)
   const [{ context, value }] = initialTransition(machine, {})
+  const guards = [...new Set(transitions.flatMap(({ guard }) => guard ?? []))]
+    .map((guard) => ({ name: guard, ...describeGuard(name, guard) }))
+  const actions = [...new Set(transitions.flatMap((one) => one.actions))]
+    .map((action) => ({ name: action, ...describeAction(name, action, context) }))
   return {
-    name, component: name.split(".")[0]!, file, ...ownFile !== undefined && { header: headerOf(files[file]!.header) },
+    name, component: name.split(".")[0]!, file, ...file !== componentFile && { header: headerOf(headers[file]!) },
     states: statesOf(structure), type: machine.root.type as ChartSpec["type"], initial: toJson(value),
-    context: toJson(context) as JsonObject, contextDescriptions: files[file]?.contexts[machine.id] ?? {}, transitions,
-    guards: [...new Set(transitions.flatMap(({ guard }) => guard ?? []))]
-      .map((guard) => ({ name: guard, ...describeGuard(name, guard) })),
-    actions: [...new Set(transitions.flatMap(({ actions }) => actions))].map((one) => actionOf(machine, one, context)),
+    context: toJson(context) as JsonObject, contextDescriptions, transitions,
+    guards, actions,
+    terms: describeTerms(name, [...guards.map((one) => one.requires), ...actions.map((one) => one.description)]),
     events: [...new Set(transitions.map(({ event }) => event))]
   }
 }

@@ -69,6 +69,8 @@ export interface ChartSpec {
   readonly transitions: ReadonlyArray<TransitionSpec>
   readonly guards: ReadonlyArray<GuardSpec>
   readonly actions: ReadonlyArray<ActionSpec>
+  /** The definitions of the terms that the descriptions of its guards and actions use, such as "a valid update". */
+  readonly terms: { readonly [term: string]: string }
   /** The types of the events that it has transitions for. */
   readonly events: ReadonlyArray<string>
 }

@@ -6,10 +6,10 @@ import type { HeaderSpec, Json } from "#properties/harness/spec/shape.ts"
 type Texts = Readonly<Record<string, string>>
 
 export interface SourceNotes {
-  /** By model file: its opening comment, and the comments on the fields of each chart's context. */
-  readonly files: Readonly<Record<string, {
-    readonly header: string; readonly contexts: Readonly<Record<string, Texts>>
-  }>>
+  /** By model file: its opening comment. */
+  readonly headers: Texts
+  /** By chart: the file that defines it, and the comments on the fields of its context. */
+  readonly charts: Readonly<Record<string, { readonly file: string; readonly context: Texts }>>
   /** By event type. `group` is the latest `//` comment before it in its file. */
   readonly events: Readonly<Record<string, {
     readonly file: string; readonly doc: string; readonly group: string; readonly fields: Texts

@@ -50,7 +50,7 @@ export const specification = (): Specification => {
     const isOwn = (one: { readonly component: string }): boolean => one.component === component.name
     const ownCharts = charts.filter(isOwn).map(({ name }) => name)
     return {
-      ...component, header: headerOf(notes.files[component.file]!.header), charts: ownCharts,
+      ...component, header: headerOf(notes.headers[component.file]!), charts: ownCharts,
       events: events.filter((event) => isOwn(event) || event.charts.some((chart) => ownCharts.includes(chart)))
         .map(({ type }) => type),
       limits: limits.filter((_, i) => limitUsers[i]!.includes(component.name)).map(({ id }) => id),

@@ -1,0 +1,99 @@
+/** Describes what the charts of committed objects share: the rules for every kind, and the guards of a deletion. */
+import { keptResources, generationsOf } from "#model/observed.ts"
+import { storedResources } from "#model/kinds/stored.ts"
+import { type ChartTexts, each, type Texts } from "#properties/harness/pages/guard-descriptions/texts.ts"
+
+const counting = (generations: string): string => [...new Set([...keptResources, ...storedResources])]
+  .filter((resource) => generationsOf(resource) === generations).join(", ")
+
+export const objectTerms: Texts = {
+  live: `The object has no metadata.deletionTimestamp. Here and in the other terms, the object is event.object, and the
+    previous version is event.previous.`,
+  "is identified": `metadata.uid equals event.entity. It, metadata.name and metadata.creationTimestamp are not empty.
+    event.key is "/registry/RESOURCE/NAMESPACE/NAME", with event.resource, and without "NAMESPACE/" if the object has
+    none.`,
+  "counts generations": `What raises metadata.generation depends on event.resource. A change of the spec:
+    ${counting("spec")}. A change of the spec, or optionally of the annotations without the status:
+    ${counting("annotations")}. A change of the labels or of anything outside the metadata: ${counting("content")}.
+    Nothing, and it begins at 1: ${counting("fixed")}. Other built-in kinds do not count generations, and neither does
+    a Pod without the field.`,
+  "a valid creation": `The object is live and is identified, and metadata.resourceVersion, as a number, equals
+    event.revision. metadata.generation is 1 if the kind counts generations, and not negative for another built-in
+    kind.`,
+  "grace period is consistent": `metadata.deletionGracePeriodSeconds is present exactly if metadata.deletionTimestamp
+    is. A Namespace never has it, and a CustomResourceDefinition may lack it.`,
+  "a valid observation": `The object is identified, its grace period is consistent, and metadata.resourceVersion ≤
+    event.revision. metadata.generation (0 if absent) is at least 1 if the kind counts generations, and otherwise not
+    negative.`,
+  "the deletion proceeds": `If context.deletionTimestamp is absent, the grace period is consistent and not negative.
+    Otherwise metadata.deletionTimestamp and metadata.deletionGracePeriodSeconds equal context.deletionTimestamp and
+    context.grace_s; or the grace period is shorter and not negative, and the timestamp moves back by at most the
+    difference. A Namespace and a CustomResourceDefinition keep their timestamp, the former without a grace period and
+    the latter with none or 0. A terminating object gains no finalizer beyond context.finalizers, except "orphan" and
+    "foregroundDeletion".`,
+  "a valid change": `metadata.uid, event.key and metadata.creationTimestamp equal context.uid, context.key and
+    context.creationTimestamp, and the key fits event.resource and the object's name. event.revision exceeds
+    context.revision and equals metadata.resourceVersion. event.previous has the UID context.uid and the version
+    context.revision, and differs from the object in more than its version. Also the deletion proceeds. For a built-in
+    kind, metadata.generation is absent if context.generation is. Otherwise it is context.generation + 1 if the
+    deletion begins or the kind counts generations for this change, and else context.generation.`,
+  "a valid update": `It is a valid change. It changes the spec and the status together only for a Service or a custom
+    resource. The write that begins a deletion changes neither, except the status of a Namespace or a
+    CustomResourceDefinition.`,
+  "a valid removal": `In event.object, metadata.uid, metadata.generation and metadata.deletionTimestamp equal
+    context.uid, context.generation and context.deletionTimestamp, and event.key equals context.key. event.revision
+    exceeds context.revision and equals metadata.resourceVersion.`
+}
+
+export const remember = `Sets context.key to event.key. From the metadata of event.object, sets context.uid,
+  context.generation, context.creationTimestamp, context.deletionTimestamp and context.finalizers (empty if absent) to
+  the fields of these names, context.grace_s to deletionGracePeriodSeconds, and context.revision to resourceVersion.`
+
+export const graceIsOver = "context.deletionTimestamp is present, and context.grace_s is 0 or absent"
+
+/** The chart of a kind. `rules` completes "The event is a valid update" in the guards of its deletion. */
+export const objectChart = (guards: Texts, rules = "", terms: Texts = {}): ChartTexts => ({
+  terms: { ...terms, ...objectTerms },
+  guards: {
+    isSeenTerminating: "The event is a valid observation of an object that is not live.",
+    beginsToTerminate: `The event is a valid update${rules}. The object is not live, and has a finalizer.`,
+    staysTerminating: `The event is a valid update${rules}. The object is not live.`,
+    isRemovedAtOnce: "The event is a valid removal, and context.finalizers is empty.",
+    isRemovedAtLast: `The event is a valid removal, ${graceIsOver}.`,
+    ...guards
+  },
+  actions: { remember }
+})
+
+interface Staged {
+  /** How the stage follows from the object. */
+  readonly stage: string
+  /** The rules for every version, for the first version, and for an update. */
+  readonly always: string
+  readonly atCreation?: string
+  readonly atUpdate?: string
+  /** The stage that each guard requires. */
+  readonly created: Texts
+  readonly seen: Texts
+  readonly becomes: Texts
+  readonly guards?: Texts
+}
+
+const satisfies = " that satisfies the kind's rules"
+
+/** A chart whose guards come from `stages` of model/api-server/stages.ts. */
+export const stagedChart = ({ always, atCreation, atUpdate, becomes, created, guards, seen, stage }: Staged) =>
+  objectChart({
+    ...each(created, (name) => `The event is a valid creation${satisfies}, and the stage is "${name}".`),
+    ...each(seen, (name) =>
+      `The event is a valid observation${satisfies}. The object is live, and the stage is "${name}".`),
+    ...each(becomes, (name) =>
+      `The event is a valid update${satisfies}. The object is live, and the stage is "${name}".`),
+    isSeenTerminating: `The event is a valid observation${satisfies}. The object is not live.`,
+    ...guards
+  }, satisfies, {
+    "the stage": stage,
+    "the kind's rules": `An absent count is 0. In every version: ${always}` +
+      (atCreation === undefined ? "" : ` At creation: ${atCreation}`) +
+      (atUpdate === undefined ? "" : ` In an update: ${atUpdate}`)
+  })
