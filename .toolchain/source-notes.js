@@ -138,5 +138,5 @@ const limits = async () => {
   })
 }
 
-export const writeSourceNotes = async () => writeFileSync("dist/source-notes.json",
-  JSON.stringify({ headers: headers(), charts: charts(), events: events(), records: records(), limits: await limits() }))
+export const writeSourceNotes = async () => writeFileSync("dist/source-notes.json", JSON.stringify(
+  { headers: headers(), charts: charts(), events: events(), records: records(), limits: await limits() }))

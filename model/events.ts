@@ -65,6 +65,7 @@ export const Line = Schema.Struct({
   chart: Schema.String,
   /** The instance of the chart within the actor. */
   entity: Schema.String,
+  /** What happened: a fact in the past tense. */
   event: Event,
   /** The chart's full state value after the event. If it is absent, the checker computes it. */
   state: Schema.optionalKey(StateValue),

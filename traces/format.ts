@@ -13,6 +13,7 @@ export const formatVersion = 2
 
 export const Header = Schema.Struct({
   plimsoll: Schema.Literal("trace"),
+  /** The version of the trace format. */
   format: Schema.Number,
   /** Plimsoll's own version. */
   version: Schema.String,
@@ -51,7 +52,11 @@ export const Header = Schema.Struct({
 })
 export type Header = typeof Header.Type
 
-const Footer = Schema.Struct({ plimsoll: Schema.Literal("end"), lines: Schema.Number })
+export const Footer = Schema.Struct({
+  plimsoll: Schema.Literal("end"),
+  /** The number of events, which shows that none is missing. */
+  lines: Schema.Number
+})
 
 /** The file is not a trace that this version can read. `message` says where, and what to do. */
 export class BadTrace extends Schema.TaggedError<BadTrace>()("BadTrace", { message: Schema.String }) {}

@@ -14,13 +14,14 @@ import { record } from "#properties/harness/cli/record.ts"
 import { replay } from "#properties/harness/cli/replay.ts"
 import { run } from "#properties/harness/cli/run.ts"
 import { show } from "#properties/harness/cli/show.ts"
+import { spec } from "#properties/harness/cli/spec.ts"
 import { teeth } from "#properties/harness/cli/teeth-command.ts"
 
 export const plimsoll = Command.make("plimsoll").pipe(
   Command.withDescription(
     "An executable specification of a Kubernetes cluster, and a harness that checks implementations against it."),
   Command.withSubcommands([
-    check, run, replay, show, modelCheck, record, judge, merge, digest,
+    check, run, replay, show, modelCheck, record, judge, merge, spec, digest,
     { group: "For contributors", commands: [bugs, aim, teeth, draw, rates] }
   ]),
   Command.withExamples([

@@ -1,9 +1,9 @@
-/** The charts of the model as data, and as the machine configuration that XState and Stately's editor read. */
+/** The charts of the model as data. */
 import { type AnyStateMachine, initialTransition } from "xstate"
 import { Structure } from "#properties/harness/check/conformance/structure.ts"
 import { describeAction, describeGuard, describeTerms } from "#properties/harness/pages/guard-descriptions.ts"
 import type { ChartSpec, Json, JsonObject, StateSpec, TransitionSpec } from "#properties/harness/spec/shape.ts"
-import { headerOf, sourceNotes } from "#properties/harness/spec/source-notes.ts"
+import { headerOf, limitId, sourceNotes } from "#properties/harness/spec/source-notes.ts"
 
 const toJson = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? {},
   (_, one: unknown) => one === Infinity || one === -Infinity ? String(one) : one)) as Json
@@ -23,7 +23,7 @@ const transitionsOf = ({ transitions }: Structure): ReadonlyArray<TransitionSpec
 
 /** `componentFile` is the model file of the chart's component. */
 export const chartSpec = (name: string, machine: AnyStateMachine, componentFile: string): ChartSpec => {
-  const { charts, headers } = sourceNotes()
+  const { charts, headers, limits } = sourceNotes()
   const { context: contextDescriptions, file } = charts[name]!
   const structure = new Structure(machine)
   const transitions = transitionsOf(structure)
@@ -38,6 +38,7 @@ export const chartSpec = (name: string, machine: AnyStateMachine, componentFile:
     context: toJson(context) as JsonObject, contextDescriptions, transitions,
     guards, actions,
     terms: describeTerms(name, [...guards.map((one) => one.requires), ...actions.map((one) => one.description)]),
+    limits: limits.filter(({ users }) => users.includes(file)).map(limitId),
     events: [...new Set(transitions.map(({ event }) => event))]
   }
 }

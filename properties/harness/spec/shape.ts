@@ -71,6 +71,8 @@ export interface ChartSpec {
   readonly actions: ReadonlyArray<ActionSpec>
   /** The definitions of the terms that the descriptions of its guards and actions use, such as "a valid update". */
   readonly terms: { readonly [term: string]: string }
+  /** The ids of the limits that its file imports. */
+  readonly limits: ReadonlyArray<string>
   /** The types of the events that it has transitions for. */
   readonly events: ReadonlyArray<string>
 }

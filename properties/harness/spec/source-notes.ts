@@ -30,6 +30,9 @@ export const sourceNotes = (): SourceNotes => {
   return notes ??= JSON.parse(readFileSync(file, "utf8")) as SourceNotes
 }
 
+export const limitId = ({ file, name }: SourceNotes["limits"][number]): string =>
+  `${file === "model/limits.ts" ? "shared" : /([\w-]+)\.ts$/.exec(file)![1]!}.${name}`
+
 /** Splits an opening comment at its labels. The summary loses the name with which it begins. */
 export const headerOf = (comment: string): HeaderSpec => {
   const [summary = "", ...rest] = comment.split(/^(States|Time|Errors|Source):/m)

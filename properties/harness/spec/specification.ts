@@ -7,18 +7,19 @@ import { chartSpec } from "#properties/harness/spec/charts.ts"
 import { componentOfFile, deviations, listedComponents } from "#properties/harness/spec/components.ts"
 import { eventSpecs } from "#properties/harness/spec/events.ts"
 import type { InvariantSpec, LimitSpec, PropertySpec, Specification } from "#properties/harness/spec/shape.ts"
-import { headerOf, type SourceNotes, sourceNotes } from "#properties/harness/spec/source-notes.ts"
+import { headerOf, limitId, type SourceNotes, sourceNotes } from "#properties/harness/spec/source-notes.ts"
 import type { Property } from "#properties/property.ts"
 import { isSource, needsOf, sources } from "#properties/required-events.ts"
 
 const units: ReadonlyArray<readonly [RegExp, string]> =
   [[/_per_s(_|$)/, "per second"], [/_ms(_|$)/, "ms"], [/_s(_|$)/, "s"], [/_bytes(_|$)/, "bytes"]]
 
-const limitSpec = ({ doc, file, name, note, value }: SourceNotes["limits"][number]): LimitSpec => ({
-  id: `${file === "model/limits.ts" ? "shared" : /([\w-]+)\.ts$/.exec(file)![1]!}.${name}`, name, value,
-  unit: units.find(([suffix]) => suffix.test(name))?.[1] ?? "", description: doc, source: note,
-  isAssumed: `${doc} ${note}`.includes("ASSUMED"), file
-})
+const limitSpec = (limit: SourceNotes["limits"][number]): LimitSpec => {
+  const { doc, file, name, note, value } = limit
+  return { id: limitId(limit), name, value, unit: units.find(([suffix]) => suffix.test(name))?.[1] ?? "",
+    description: doc, source: note === "" ? /(ASSUMED|Source:).*/.exec(doc)?.[0] ?? "" : note,
+    isAssumed: `${doc} ${note}`.includes("ASSUMED"), file }
+}
 
 const propertySpec = (property: Property): PropertySpec => ({
   id: property.id, component: property.id.split(".")[0]!, says: property.says, kind: property.kind,

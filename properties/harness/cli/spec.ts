@@ -1,0 +1,28 @@
+/** plimsoll spec: exports the specification for implementations in other languages. */
+import { join } from "node:path"
+import { Command, Flag } from "effect/cli"
+import { handler, json, type Values } from "#properties/harness/cli/flags.ts"
+import { BadInput, version } from "#properties/harness/cli/outcome.ts"
+
+const flags = {
+  out: Flag.String("out").pipe(Flag.withMetavar("DIR"),
+    Flag.withDescription("Write the files to this directory. An earlier export is replaced; other files are kept")),
+  json
+}
+
+const run = async ({ json: isJson, out }: Values<typeof flags>): Promise<number> => {
+  if (out === "") throw new BadInput({ message: "--out needs a directory" })
+  const { indexPath, specFiles, specFormat } = await import("#properties/harness/spec.ts")
+  const { writeExport } = await import("#properties/harness/cli/spec-directory.ts")
+  const files = specFiles()
+  const removed = writeExport(out, files)
+  const index = join(out, indexPath)
+  const obsolete = removed.length === 0 ? "" : `, and removed ${removed.length} of an earlier export`
+  console.log(isJson ? JSON.stringify({ out, index, format: specFormat, version, files: files.size, removed })
+    : `Wrote ${files.size} files to ${out}${obsolete}.\nData   ${join(out, "data/README.md")} explains the files`)
+  return 0
+}
+
+export const spec = Command.make("spec", flags, handler(run)).pipe(
+  Command.withDescription("Export the specification: JSON Schemas, charts, properties and test vectors"),
+  Command.withExamples([{ command: "plimsoll spec --out plimsoll-spec", description: "Write it to plimsoll-spec/" }]))
