@@ -30,6 +30,7 @@ class Generator {
   readonly #player: Player
   readonly #vocabulary: Vocabulary
   readonly #search: Search
+  readonly #nearMisses: NearMisses
   readonly #candidates: ReadonlyArray<Position>
   readonly #stored: ReadonlyMap<string, Position>
   /** The sequence of each covered transition. */
@@ -40,6 +41,7 @@ class Generator {
     const observations = sequences.flatMap((moves) => isAboutObject(moves[0]!) ? [[asSeen(moves.at(-1)!)]] : [])
     this.#player = player
     this.#vocabulary = new Vocabulary(player.name, types, sequences)
+    this.#nearMisses = new NearMisses(player, this.#vocabulary)
     this.#candidates = [...sequences, ...observations].flatMap((moves) => player.play(linked(moves)) ?? [])
       .filter((position) => !isRejected(position)).toSorted(byLength)
     this.#stored = new Map([
@@ -78,9 +80,7 @@ class Generator {
     const takes: Goal = ({ taken }) => taken.includes(transition)
     // The checker delivers a process's event only to an instance that exists, so another event should come first.
     const isDeliverable: Goal = (one) => takes(one) && !this.#player.isDelivered(one.moves[0]!.event.type)
-    const witness = this.#find(name, [transition], isDeliverable)
-      ?? (this.#player.chart.structure.transitions.some(({ descriptor }) => this.#player.isDelivered(descriptor))
-        ? this.#find(name, [transition], takes) : undefined)
+    const witness = this.#find(name, [transition], isDeliverable) ?? this.#find(name, [transition], takes)
     if (witness === undefined) {
       this.missing.push({ transition: transition.index, reason: reasonFor(this.#player.name, name) })
       return
@@ -95,12 +95,10 @@ class Generator {
     if (!this.accepted.some((other) => JSON.stringify(other.steps) === steps)) this.accepted.push(vector)
   }
 
-  falsify(guard: string, nearMisses: NearMisses): void {
+  falsify(guard: string): void {
     const player = this.#player
     const near = player.chart.structure.transitions.filter((one) => one.guard === guard)
-    const checked = near.filter(({ descriptor }) => !player.isDelivered(descriptor))
-    const isChecked: Goal = ({ moves }) => !player.isDelivered(moves.at(-1)!.event.type)
-    const misses = nearMisses.of(guard, [...this.#witnesses, ...this.#candidates].filter(isChecked))
+    const misses = this.#nearMisses.of(guard, [...this.#witnesses, ...this.#candidates])
     for (const { atBound, change, rejected } of misses) {
       this.rejected.push(rejectedVector(player, `${guard}: ${change}`, guard, rejected))
       if (atBound === undefined) continue
@@ -109,8 +107,7 @@ class Generator {
     if (misses.length > 0) return
     const name = `${guard}: false`
     const isFalse: Goal = ({ falseGuards }) => falseGuards.includes(guard)
-    const rejected = checked.length === 0 ? undefined
-      : this.#find(name, checked, (one) => isFalse(one) && isRejected(one) && isChecked(one))
+    const rejected = this.#find(name, near, (one) => isFalse(one) && isRejected(one))
     if (rejected !== undefined) {
       this.rejected.push(rejectedVector(player, name, guard, rejected))
       return
@@ -118,7 +115,7 @@ class Generator {
     const selecting = this.#find(name, near, (one) => isFalse(one) && !isRejected(one))
     if (selecting !== undefined) this.accepted.push(acceptedVector(name, selecting, guard))
     this.missing.push({ guard, reason: reasonFor(player.name, guard)
-      + (selecting === undefined ? "" : ` The guard is false in the accepted vector "${name}".`) })
+      + (selecting === undefined ? "" : ` It is false in the accepted vector "${name}".`) })
   }
 
   /** For each state, an event of the chart for which the state has no transition, if there is one. */
@@ -141,10 +138,6 @@ class Generator {
       this.rejected.push(rejectedVector(player, name, null, this.#shortened(found, isGoal)))
     }
   }
-
-  nearMisses(): NearMisses {
-    return new NearMisses(this.#player, this.#vocabulary)
-  }
 }
 
 /** Appends " (2)", " (3)" and so on to repeated names. */
@@ -160,9 +153,8 @@ export const generate = (chart: string, sequences: ReadonlyArray<Sequence>, stor
   const generator = new Generator(player, sequences, stored)
   const { transitions } = player.chart.structure
   for (const transition of transitions) generator.cover(transition)
-  const nearMisses = generator.nearMisses()
   for (const guard of new Set(transitions.flatMap((one) => one.guard as string | undefined ?? []))) {
-    generator.falsify(guard, nearMisses)
+    generator.falsify(guard)
   }
   generator.rejectUnexpected()
   const { limits } = (player.start.context ?? {}) as Pick<ChartVectors, "limits">

@@ -62,6 +62,8 @@ export class NearMisses {
         yield [path, value, this.#with(accepted, path, value)]
       }
     }
+    // After an earlier move, an event with another entity would belong to another instance.
+    if (accepted.moves.length === 1) yield [["entity"], "other", this.#with(accepted, ["entity"], "other")]
   }
 
   /** The first candidate for each field and direction; for an object, for each reason and each part of the object. */

@@ -7,6 +7,12 @@ import type { Vocabulary } from "#properties/harness/spec/chart-vectors/vocabula
 /** Picks one of the values. */
 export type Pick = <T>(values: ReadonlyArray<T>) => T
 
+interface Condition {
+  readonly type: string
+  readonly status: string
+  readonly reason: string
+}
+
 const pause_ms = 1_000
 
 /** The example as an event of the type that follows the position: same instance, later time, next revision. */
@@ -43,6 +49,16 @@ const recalled = ({ context, moves }: Position, move: Move, pick: Pick): Move =>
 const withMetadata = (move: Move, fields: object): Move =>
   replaced(move, ["event", "object", "metadata"], { ...move.event.object.metadata, ...fields })
 
+const withCondition = (condition: Condition) => (status: { readonly conditions?: ReadonlyArray<Condition> }): object =>
+  ({ ...status, conditions: [...status.conditions?.filter(({ type }) => type !== condition.type) ?? [], condition] })
+
+/** Statuses that simulated runs seldom write, by resource. Each is given the current status. */
+const rareStatuses: Readonly<Record<string, (status: any) => object>> = {
+  persistentvolumeclaims: (status) => ({ ...status, phase: "Lost" }),
+  deployments: withCondition({ type: "Progressing", status: "False", reason: "ReplicaSetCreateError" }),
+  jobs: withCondition({ type: "Suspended", status: "True", reason: "JobSuspended" })
+}
+
 /** One of the changes that clients and controllers make to an object. */
 const edited = (vocabulary: Vocabulary, before: Position, move: Move, pick: Pick): Move => {
   const { object, resource, revision, type } = move.event
@@ -52,6 +68,7 @@ const edited = (vocabulary: Vocabulary, before: Position, move: Move, pick: Pick
     () => copy("status"), () => copy("status"), () => copy(pick(["spec", "endpoints"])),
     () => mutated(vocabulary, before, move, pick, "status"), () => mutated(vocabulary, before, move, pick, "status"),
     () => mutated(vocabulary, before, move, pick, "spec"), () => mutated(vocabulary, before, move, pick),
+    () => replaced(move, ["event", "object", "status"], rareStatuses[resource]?.(object.status ?? {}) ?? other.status),
     () => withMetadata(move, { labels: { ...object.metadata.labels, step: String(revision) } }),
     () => withMetadata(move, { finalizers: ["example.com/keep"] }),
     () => replaced(move, ["event", "object", "metadata", "finalizers"], undefined),

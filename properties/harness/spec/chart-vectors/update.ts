@@ -24,7 +24,7 @@ const update = (names: ReadonlyArray<string>, isFresh: boolean): void => {
     for (const missing of vectors.missing.filter(({ reason }) => reason.startsWith(unexplained))) {
       const what = "guard" in missing ? missing.guard
         : nameOf(compile(charts[name]!).structure.transitions[missing.transition]!)
-      log(`  no vector for "${what}"`)
+      log(`  no vector for "${what}": if none can exist, give the reason in missing.ts; else extend proposals.ts`)
       process.exitCode = 1
     }
   }

@@ -31,8 +31,8 @@ const samplesOf = (ast: any): ReadonlyArray<unknown> => {
   }
 }
 
-/** The fields of a move that a mutation leaves alone, because no trace could have another value there. */
-const fixed = /^(actor|entity|event(\.(type|resource|previous.*|object(\.(apiVersion|kind|metadata))?))?)?$/
+/** The fields of an event about an object that a mutation leaves alone, because they select the chart. */
+const fixed = /^event\.(resource|object(\.(apiVersion|kind|metadata))?)$/
 /** The fields that every stored object has. */
 export const identifying =
   /^event\.object\.metadata\.(name|namespace|uid|resourceVersion|creationTimestamp|generation)$/
@@ -96,7 +96,8 @@ export class Vocabulary {
       return keys.filter((key) => key !== "previous")
         .flatMap((key) => [[...path, key], ...below([...path, key], valueAt(part, [key]))])
     }
-    return [["clock_ms"], ...below(["event"], move.event).filter((path) => !fixed.test(patternOf(path)))]
+    return [["clock_ms"], ...below(["event"], move.event)
+      .filter((path) => path[1] !== "type" && !(isAboutObject(move) && fixed.test(patternOf(path))))]
   }
 
   /** Other values for a site of a move that follows `before`, the most plausible first. Undefined removes the part. */
@@ -118,7 +119,7 @@ export class Vocabulary {
   }
 
   #numbers(position: Position): ReadonlyArray<number> {
-    return this.#memory(position).filter((one): one is number => Number.isFinite(one) && (one as number) >= 0)
+    return this.#memory(position).filter((one): one is number => Number.isInteger(one) && (one as number) >= 0)
   }
 
   #related(before: Position, like: unknown): ReadonlyArray<unknown> {
@@ -135,7 +136,7 @@ export class Vocabulary {
     const last = before.moves.at(-1)?.clock_ms ?? 0
     const durations = this.#numbers(before)
     const instants = distinct([last, ...Object.entries(before.context ?? {})
-      .flatMap(([key, value]) => key.endsWith("_ms") && Number.isFinite(value) ? [value as number] : [])])
+      .flatMap(([key, value]) => key.endsWith("_ms") && Number.isInteger(value) ? [value as number] : [])])
     return distinct([last, last + 1_000, last + day_ms,
       ...instants.flatMap((instant) => durations.map((duration) => instant + duration))]).filter((one) => one >= last)
   }
