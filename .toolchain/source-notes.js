@@ -114,7 +114,7 @@ const importers = () => {
 }
 
 /** A note may refer to the previous constant's source as "same". Returns the note with that source in its place. */
-const resolved = (note, previous) => note.replace(/(?<=^|[;:,] )same(?=$|[;,])/,
+const resolved = (note, previous) => note.replace(/(?<=^|[;:,] )same(?=$|[;:,])/,
   () => previous.replace(/^ASSUMED:? ?/, "").split("; ").findLast((part) => /\.go\b|v\d|\.md\b/.test(part))
     ?? previous.replace(/^ASSUMED:? ?/, ""))
 
@@ -127,7 +127,7 @@ const limits = async () => {
     let previous = ""
     return constantsOf(program).flatMap(({ name, statement }) => {
       const value = values.get(file)[name]
-      if (value === undefined || typeof value === "function") return []
+      if (value === undefined || typeof value === "function" || docOf(statement).startsWith("@deprecated")) return []
       const lineEnd = text.indexOf("\n", statement.end)
       const notes = comments.filter(({ start, type }) => type === "Line" && start > statement.start && start < lineEnd)
         .map((comment) => previous = resolved(oneLine(comment), previous))

@@ -1,6 +1,13 @@
 /**
  * leader-election: one instance that competes for a lease, and the Lease object as it is committed.
  *
+ * An instance reads the Lease, and waits retryPeriod_ms × (1 + electionJitter × a random fraction) between attempts. It
+ * creates a missing Lease, and takes one that has no holder or in whose spec it has observed no change for
+ * leaseDurationSeconds on its own monotonic clock. It writes its identity, leaseDurationSeconds, acquireTime and
+ * renewTime, and raises leaseTransitions by one if the Lease named another holder or none. Every update is conditional
+ * on the resourceVersion that the instance last read or wrote. The leader updates renewTime every retryPeriod_ms, and
+ * stops leading when its attempts have failed for renewDeadline_ms. It releases the Lease only if that still names it.
+ *
  * States: elector: standby, leading, renewing, releasing, lost, stopped, released (initial: standby); lease: absent,
  *         free, held, removed (initial: absent). A Node's Lease is deleted with the Node.
  * Time:   an instance gives up no earlier than renewDeadline after its last success; a lease passes from one holder to
@@ -18,7 +25,9 @@ const limits = { leaseDuration_ms, renewDeadline_ms }
 type ElectorEvent = Judged<EventOf<"elector">>
 interface ElectorContext {
   readonly limits: typeof limits
+  /** The identity with which the instance started. */
   readonly identity: string
+  /** When it began to compete, on its own clock. */
   readonly startedAt_ms: number
   /** The last success known to this chart. Fast, successful renewals emit no event. */
   readonly succeededAt_ms: number
@@ -102,8 +111,11 @@ type LeaseEvent = Judged<EventOf<"object">>
 interface LeaseContext {
   readonly limits: typeof limits
   readonly uid: string
+  /** The revision of the last version. */
   readonly revision: number
+  /** The spec of the last version. */
   readonly spec: Lease["spec"]
+  /** The `clock_ms` of the line that committed the last version. */
   readonly changedAt_ms: number
 }
 /** The largest ratio between two clock rates at which the election is safe: leaseDuration / renewDeadline. */

@@ -12,8 +12,11 @@ export const nodeMonitorPeriod_ms = 5_000 // --node-monitor-period; nodelifecycl
 export const nodeMonitorGracePeriod_ms = 50_000 // --node-monitor-grace-period; 40 s before v1.32; nodelifecycle, v1.36
 export const terminationGracePeriod_s = 30 // DefaultTerminationGracePeriodSeconds; core/v1 types, v1.36
 export const defaultTolerationSeconds_s = 300 // admission DefaultTolerationSeconds, v1.36
+/** How long a Lease must be observed unchanged before another instance may take it over. */
 export const leaseDuration_ms = 15_000 // --leader-elect-lease-duration; component-base/config/v1alpha1, v1.36
+/** How long a leader tries to renew its Lease before it stops leading. */
 export const renewDeadline_ms = 10_000 // --leader-elect-renew-deadline; same
+/** The time between attempts to acquire or renew a Lease. */
 export const retryPeriod_ms = 2_000 // --leader-elect-retry-period; same
 export const http2ReadIdle_ms = 30_000 // HTTP2_READ_IDLE_TIMEOUT_SECONDS; apimachinery util/net/http.go, v1.36
 export const http2PingTimeout_ms = 15_000 // HTTP2_PING_TIMEOUT_SECONDS; same

@@ -23,11 +23,13 @@ const delivered = { events: number, digest: number }
 export const ApiServerEvent = [
   // Ground truth, actor "etcd": one event per object and revision, from the first member that applied it. Entity: the
   // uid. Chart: that of the object's kind (kinds.ts).
+  /** An object was committed for the first time, at `revision`. `key` is "/registry/<resource>/<namespace>/<name>". */
   Schema.Struct({ type: Schema.tag("object.created"), revision: Schema.Number, resource: Schema.String,
     key: Schema.String, object: StoredObject }),
   /** The initial observation of an existing object in an external trace. `revision` is where that trace begins. */
   Schema.Struct({ type: Schema.tag("object.seen"), revision: Schema.Number, resource: Schema.String,
     key: Schema.String, object: StoredObject }),
+  /** A new version of the object was committed at `revision`. `previous` is the version that it replaced. */
   Schema.Struct({ type: Schema.tag("object.updated"), revision: Schema.Number, resource: Schema.String,
     key: Schema.String, object: StoredObject, previous: StoredObject }),
   /** `object`: the last state; its resourceVersion is that of the deletion. */
@@ -35,6 +37,7 @@ export const ApiServerEvent = [
     key: Schema.String, object: StoredObject }),
 
   // Actor "api-server/<n>", chart "api-server.instance", entity: the process's name.
+  /** The process started, and initializes its watch caches. */
   Schema.Struct({ type: Schema.tag("apiServer.started") }),
   /** Its watch caches are initialized and etcd responds, so it accepts connections. */
   Schema.Struct({ type: Schema.tag("apiServer.becameReady") }),
@@ -42,9 +45,14 @@ export const ApiServerEvent = [
   Schema.Struct({ type: Schema.tag("apiServer.becameUnready") }),
   /** It received SIGTERM. It finishes in-flight requests, and rejects new ones with Retry-After. */
   Schema.Struct({ type: Schema.tag("apiServer.draining") }),
+  /** The server has finished its requests and closed its connections. */
   Schema.Struct({ type: Schema.tag("apiServer.stopped") }),
 
   // Actor "api-server/<n>", chart "api-server.watchCache", entity: the resource.
+  /**
+   * The cache was filled from a list of etcd at `revision`. It has `count` objects, whose resourceVersions add up to
+   * `versions`.
+   */
   Schema.Struct({ type: Schema.tag("watchCache.initialised"), resource: text, revision: number, ...snapshot }),
   /** The watch on etcd broke and resumes after `revision`, perhaps on another member. */
   Schema.Struct({ type: Schema.tag("watchCache.resumed"), resource: text, revision: number }),
@@ -79,6 +87,7 @@ export const ApiServerEvent = [
   /** source: the watch cache or etcd. */
   Schema.Struct({ type: Schema.tag("read.served"), revision: number, ...snapshot,
     source: Schema.Literals(["cache", "etcd"]) }),
+  /** The list failed with this Status. */
   Schema.Struct({ type: Schema.tag("read.refused"), code: number, reason: text }),
 
   // Actor "api-server/<n>", chart "api-server.write", entity "<connection>/<request id>". Only writes with a
@@ -89,6 +98,7 @@ export const ApiServerEvent = [
     resource: text, key: text, expected: number, uid: text, grace: optional(number) }),
   /** The uid and revision of the written object, or of the existing one for a no-op. A removal has its own revision. */
   Schema.Struct({ type: Schema.tag("write.done"), uid: text, revision: number, removed: Schema.Boolean }),
+  /** The write was rejected with this Status, and had no effect. */
   Schema.Struct({ type: Schema.tag("write.refused"), code: number, reason: text }),
   /** etcd did not respond, so the write may have committed. */
   Schema.Struct({ type: Schema.tag("write.outcomeUnknown") }),

@@ -5,6 +5,7 @@ const optional = Schema.optionalKey
 
 export const ClientEvent = [
   // Chart "client.request", entity "<incarnation>.<request id>". Only writes; for Leases only deletecollection.
+  /** The client sent a write, and waits at most `timeout_ms` for the response. */
   Schema.Struct({ type: Schema.tag("request.sent"),
     verb: Schema.Literals(["create", "update", "patch", "delete", "deletecollection"]),
     resource: Schema.String, subresource: optional(Schema.String), key: Schema.String, timeout_ms: Schema.Number }),
@@ -13,6 +14,7 @@ export const ClientEvent = [
     uid: optional(Schema.String), revision: optional(Schema.Number) }),
   /** A 429 or 5xx with Retry-After. The request is resent after that time. */
   Schema.Struct({ type: Schema.tag("request.postponed"), code: Schema.Number, retryAfter_s: Schema.Number }),
+  /** The request has no usable response, so the write may have committed. */
   Schema.Struct({ type: Schema.tag("request.outcomeUnknown"),
     reason: Schema.Literals(["timeout", "connection lost", "server timeout"]) }),
   /** The request was never sent. */
@@ -26,11 +28,13 @@ export const ClientEvent = [
    */
   Schema.Struct({ type: Schema.tag("reflector.listed"), resource: Schema.String, resourceVersion: Schema.Number,
     objects: Schema.Number, digest: Schema.Number, isStreamed: Schema.Boolean }),
+  /** The reflector opened a watch from `resourceVersion`. */
   Schema.Struct({ type: Schema.tag("reflector.watched"), resourceVersion: Schema.Number }),
   /** The watch ended, by its timeout or with its connection. */
   Schema.Struct({ type: Schema.tag("reflector.watchEnded"), resourceVersion: Schema.Number }),
   /** A 410, or another error that requires a relist. */
   Schema.Struct({ type: Schema.tag("reflector.expired"), reason: Schema.String }),
+  /** A list or a watch failed. `step` is the request that the reflector tries next. */
   Schema.Struct({ type: Schema.tag("reflector.failed"), step: Schema.Literals(["list", "watch"]),
     reason: Schema.String }),
   /** The cache's content shortly after a change. The reflector records it only for the properties. */
@@ -38,26 +42,49 @@ export const ClientEvent = [
     objects: Schema.Number, digest: Schema.Number }),
 
   // Chart "work-queue.key", entity "<queue>:<key>".
+  /** The key was added to the queue. */
   Schema.Struct({ type: Schema.tag("key.added") }),
+  /** A worker took the key from the queue. */
   Schema.Struct({ type: Schema.tag("key.taken") }),
+  /** The worker has finished with the key. */
   Schema.Struct({ type: Schema.tag("key.done") }),
   // Chart "work-queue.rateLimit", same entity.
+  /** A sync failed, and the key is added again after a back-off. `failures` counts the consecutive failures. */
   Schema.Struct({ type: Schema.tag("retry.postponed"), failures: Schema.Number }),
+  /** The back-off is over, and the key is added to the queue. */
   Schema.Struct({ type: Schema.tag("retry.due") }),
+  /** The key's count of failures was reset. */
   Schema.Struct({ type: Schema.tag("retry.forgotten") }),
 
-  // Chart "leader-election.elector", entity: the lease's name.
-  Schema.Struct({ type: Schema.tag("elector.started"), identity: Schema.String }),
-  /** `how`: why it was allowed. "own": the Lease already named this identity, because a response had been lost. */
+  // Chart "leader-election.elector", entity: the Lease's name. The actor is the process that competes.
+  /** The instance begins to compete, before its first request. */
+  Schema.Struct({ type: Schema.tag("elector.started"),
+    /** The holderIdentity that it writes. It is unique to this start of the process. */
+    identity: Schema.String }),
+  /** A write of the Lease with this identity as holder has succeeded, and the instance begins to act as leader. */
   Schema.Struct({ type: Schema.tag("elector.acquired"), identity: Schema.String,
-    how: Schema.Literals(["created", "free", "expired", "own"]), transitions: Schema.Number, took_ms: Schema.Number }),
+    /**
+     * Why it was allowed. "created": the Lease did not exist. "free": it had no holder. "expired": this instance
+     * observed no change of it for its leaseDurationSeconds. "own": it already named this identity, because a response
+     * had been lost.
+     */
+    how: Schema.Literals(["created", "free", "expired", "own"]),
+    /** The spec.leaseTransitions that it wrote: 0 if created, unchanged if own, and otherwise one more than it read. */
+    transitions: Schema.Number,
+    /** The duration of the successful attempt. */
+    took_ms: Schema.Number }),
+  /** A renewal failed after a success. Further failures in a row are not recorded. The instance still leads. */
   Schema.Struct({ type: Schema.tag("elector.renewFailed") }),
-  /** Recorded only after failures, or if the renewal was slow. */
-  Schema.Struct({ type: Schema.tag("elector.renewed"), took_ms: Schema.Number }),
+  /** A renewal succeeded. It must be recorded after a failure, and may be omitted otherwise. */
+  Schema.Struct({ type: Schema.tag("elector.renewed"),
+    /** The duration of the successful attempt. */
+    took_ms: Schema.Number }),
   /** The renew deadline has passed. The instance tries to release the Lease, and acts as leader until it is lost. */
   Schema.Struct({ type: Schema.tag("elector.gaveUp"), identity: Schema.String }),
+  /** No renewal succeeded within the renew deadline. The instance stops acting as leader, and its process exits. */
   Schema.Struct({ type: Schema.tag("elector.lost"), identity: Schema.String }),
-  /** The leader's work has stopped. The Lease is released next. */
+  /** The leader was asked to stop, and its work has stopped. It may release the Lease next. */
   Schema.Struct({ type: Schema.tag("elector.stopped"), identity: Schema.String }),
+  /** A write that empties holderIdentity and keeps leaseTransitions has succeeded. */
   Schema.Struct({ type: Schema.tag("elector.released") })
 ] as const

@@ -29,12 +29,15 @@ export const SyncEvent = [
   /** `reason` is the Status reason, "unreachable", or "unknown" if the write may have committed. */
   Schema.Struct({ type: Schema.tag("sync.failed"), verb: Verb, resource: Schema.String,
     subresource: optional(Schema.String), uid: optional(Schema.String), reason: Schema.String }),
+  /** The sync returned. The key of a failed one is retried after a back-off. */
   Schema.Struct({ type: Schema.tag("sync.ended"), outcome: Schema.Literals(["done", "failed"]) }),
 
   // Chart "controller.expectations": the creations and deletions that the informers have not observed yet.
+  /** The controller expects to observe these numbers of creations and deletions. */
   Schema.Struct({ type: Schema.tag("expectations.set"), creates: Schema.Number, deletes: Schema.Number }),
   /** Every expected write was observed or has failed. */
   Schema.Struct({ type: Schema.tag("expectations.met") }),
+  /** The expected writes were not observed within the timeout. */
   Schema.Struct({ type: Schema.tag("expectations.expired") }),
   /** The object was deleted. */
   Schema.Struct({ type: Schema.tag("expectations.forgotten") })

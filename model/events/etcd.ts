@@ -20,6 +20,7 @@ export const EtcdEvent = [
   Schema.Struct({ type: Schema.tag("raft.electionTimedOut"), term: number }),
   /** A majority granted pre-votes. The member raised its term, voted for itself and requests votes. */
   Schema.Struct({ type: Schema.tag("raft.campaigned"), term: number, voters: Schema.Array(text) }),
+  /** A majority voted for the member, which is now the leader of `term`. */
   Schema.Struct({ type: Schema.tag("raft.elected"), term: number, voters: Schema.Array(text) }),
   /** The member follows `leader` in this term; "" while the leader is unknown. */
   Schema.Struct({ type: Schema.tag("raft.followed"), term: number, leader: text }),
@@ -55,18 +56,21 @@ export const EtcdEvent = [
   Schema.Struct({ type: Schema.tag("wal.failed"), reason: text }),
 
   // Actor "etcd/<n>", chart "etcd.watch", entity: "<connection's number>/<watch id>".
+  /** The member confirmed a watch of `prefix` at its current `revision`. A `startRevision` of 0 means the next one. */
   Schema.Struct({ type: Schema.tag("etcdWatch.opened"), client: text, prefix: text, startRevision: number,
     revision: number }),
   /** All events of one revision for this watch, in one response. */
   Schema.Struct({ type: Schema.tag("etcdWatch.sent"), revision: number, keys: Schema.Array(text) }),
   /** A progress notification: everything up to `revision` has been sent. */
   Schema.Struct({ type: Schema.tag("etcdWatch.progressed"), revision: number }),
+  /** The member ended the watch, because its next revision is compacted or the member has no leader. */
   Schema.Struct({ type: Schema.tag("etcdWatch.canceled"), reason: Schema.Literals(["compacted", "noLeader"]),
     compactRevision: number }),
   /** The client cancelled it or its connection ended. */
   Schema.Struct({ type: Schema.tag("etcdWatch.closed") }),
 
   // Actor "api-server/<n>", chart "etcd.request", entity: `id`. Operations on single keys, for linearizability.
+  /** The API server sent an operation to etcd. */
   Schema.Struct({ type: Schema.tag("kv.invoked"), id: text, key: text,
     kind: Schema.Literals(["put", "delete", "txn", "get", "range"]),
     /** The mod revision that a conditional write requires; 0 if the key must not exist. Absent: unconditional. */

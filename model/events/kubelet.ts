@@ -9,11 +9,14 @@ const RestartPolicy = Schema.Literals(["Always", "OnFailure", "Never"])
 /** What runs on a machine: ground truth, actor "container-runtime/<node>". */
 const RuntimeEvent = [
   // chart "container-runtime.sandbox", entity: the sandbox's id.
+  /** The runtime created the pod's sandbox, with the address `ip`. */
   Schema.Struct({ type: Schema.tag("sandbox.created"), ...pod, attempt: Schema.Number, ip: Schema.String }),
   /** Its network is torn down and none of its containers runs. `lost`: it was found stopped after a reboot. */
   Schema.Struct({ type: Schema.tag("sandbox.stopped"), ...pod, lost: Schema.Boolean }),
+  /** The runtime removed the sandbox's record. */
   Schema.Struct({ type: Schema.tag("sandbox.removed"), ...pod }),
   // chart "container-runtime.container", entity: the container's id.
+  /** The runtime created a container in `sandbox`. `program` is what its image does. */
   Schema.Struct({ type: Schema.tag("container.created"), ...pod, name: Schema.String, attempt: Schema.Number,
     sandbox: Schema.String, image: Schema.String, program: json<Program>(),
     /** In bytes. */
@@ -34,10 +37,14 @@ const RuntimeEvent = [
     signal: Schema.optionalKey(Schema.Number), finished_ms: Schema.Number,
     reason: Schema.Literals(["exited", "killed", "oomKilled", "unknown"]),
     byNode: Schema.optionalKey(Schema.Literal(true)) }),
+  /** The runtime removed the container's record. */
   Schema.Struct({ type: Schema.tag("container.removed"), ...pod }),
   // chart "container-runtime.image", entity: the image.
+  /** The runtime began to pull the image. */
   Schema.Struct({ type: Schema.tag("image.pullBegan") }),
+  /** The image is on the node. */
   Schema.Struct({ type: Schema.tag("image.pulled") }),
+  /** The pull failed. */
   Schema.Struct({ type: Schema.tag("image.pullFailed"), reason: Schema.String }),
   /** Image garbage collection removed an unused image under disk pressure. */
   Schema.Struct({ type: Schema.tag("image.removed") })
@@ -146,6 +153,7 @@ export const KubeletEvent = [
   /** `volume`: the emptyDir that exceeds its sizeLimit, which evicts the pod regardless of node pressure. */
   Schema.Struct({ type: Schema.tag("shortage.evicted"), podUid: Schema.String, namespace: Schema.String,
     pod: Schema.String, volume: Schema.optionalKey(Schema.String) }),
+  /** The threshold is no longer crossed. */
   Schema.Struct({ type: Schema.tag("shortage.eased") }),
   /** The pressure condition is cleared. `seen_ms`: when a threshold was last observed to be crossed. */
   Schema.Struct({ type: Schema.tag("shortage.over"), seen_ms: Schema.Number }),

@@ -31,5 +31,6 @@ export const NodeNetworkEvent = [
     by: Schema.Literals(["rule", "machine"]) }),
   /** The connection broke because the container, its pod or the network failed. */
   Schema.Struct({ type: Schema.tag("connection.reset") }),
+  /** The client's timeout expired without a response. */
   Schema.Struct({ type: Schema.tag("connection.timedOut") })
 ] as const

@@ -38,8 +38,11 @@ export const RunEvent = [
     uid: Schema.String, wall_ms: Schema.Number,
     containers: Schema.Array(Schema.Struct({ name: Schema.String, cpu_m: Schema.Number, memory_bytes: Schema.Number }))
   })) }),
+  /** A fault began. */
   Schema.Struct({ type: Schema.tag("fault.injected"), fault: Fault }),
+  /** A fault was healed. */
   Schema.Struct({ type: Schema.tag("fault.ended"), fault: Fault }),
+  /** A simulated user began an operation. */
   Schema.Struct({ type: Schema.tag("operation.invoked"), operation: Operation }),
   /** `outcome`: "ok", the Status reason, or "unknown" if the response was lost. */
   Schema.Struct({ type: Schema.tag("operation.completed"), operation: Operation, outcome: Schema.String })

@@ -115,6 +115,7 @@ export type Script = typeof Script.Type
 
 /** Events of actor "world", chart "run.step". The entity is the step's number. */
 export const StepEvent = [
+  /** The script began a step. */
   Schema.Struct({ type: Schema.tag("step.began"), step: Step }),
   /** The API server refused a request of the step. `subject` is the object, as "Deployment shop/web". */
   Schema.Struct({ type: Schema.tag("step.rejected"), subject: Schema.String, message: Schema.String }),
@@ -123,6 +124,7 @@ export const StepEvent = [
   /** The operator deleted a pod to get past a known defect of Kubernetes. `reference` names the upstream report. */
   Schema.Struct({ type: Schema.tag("step.workedAround"), subject: Schema.String, pod: Schema.String,
     reference: Schema.String }),
+  /** The step is over, with this `outcome`. */
   Schema.Struct({ type: Schema.tag("step.ended"), outcome: Schema.Literals(["ok", "unsettled", "failed"]),
     message: optional(Schema.String) })
 ] as const

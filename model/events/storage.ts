@@ -14,9 +14,13 @@ const use = { ...mount, container: Schema.String, records: Schema.Number }
 export const StorageEvent = [
   /** `name`: the name in the CreateVolume call. `size`: a quantity. */
   Schema.Struct({ type: Schema.tag("volume.created"), name: Schema.String, size: Schema.String }),
+  /** The volume and its data were deleted. */
   Schema.Struct({ type: Schema.tag("volume.deleted") }),
+  /** The volume was attached to `node`. */
   Schema.Struct({ type: Schema.tag("volume.attached"), ...node }),
+  /** The volume was detached from `node`. */
   Schema.Struct({ type: Schema.tag("volume.detached"), ...node }),
+  /** The node mounted the volume for a pod. */
   Schema.Struct({ type: Schema.tag("volume.mounted"), ...mount }),
   /** Also recorded when the node loses power or reboots. */
   Schema.Struct({ type: Schema.tag("volume.unmounted"), ...mount }),
@@ -26,7 +30,9 @@ export const StorageEvent = [
   Schema.Struct({ type: Schema.tag("volume.written"), ...use }),
 
   // Chart "storage.directory", entity: "<node>:<path>"; actor "storage/disks".
+  /** A container read the directory, and found `records` records. */
   Schema.Struct({ type: Schema.tag("directory.read"), ...local, container: Schema.String, records: Schema.Number }),
+  /** A container appended one record, so that there are `records`. */
   Schema.Struct({ type: Schema.tag("directory.written"), ...local, container: Schema.String, records: Schema.Number }),
   /** The directory was removed with its pod, or lost with the disk. */
   Schema.Struct({ type: Schema.tag("directory.lost") }),

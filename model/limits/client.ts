@@ -24,18 +24,22 @@ export const slowestRetry_ms: Readonly<Record<string, number>> = {
   "csi-provisioner": 300_000, "csi-deleter": 300_000, "csi-attacher": 300_000 // --retry-interval-max
 }
 export const firstRetry_ms: Readonly<Record<string, number>> = {
-  job: 1_000, job_orphan_pod: 1_000, // DefaultJobApiBackOff; same
+  job: 1_000, job_orphan_pod: 1_000, // DefaultJobApiBackOff; pkg/controller/job/job_controller.go, v1.36
   endpoint_slice: 1_000, // defaultSyncBackOff; pkg/controller/endpointslice/endpointslice_controller.go, v1.36
   horizontalpodautoscaler: 15_000, // as its slowest retry
-  service_lb: 5_000, // minRetryDelay; same
+  service_lb: 5_000, // minRetryDelay; cloud-provider controllers/service/controller.go, v0.36
   "csi-provisioner": 1_000, "csi-deleter": 1_000, "csi-attacher": 1_000 // --retry-interval-start
 }
-export const queueRate_per_s = 10 // same, rate.NewLimiter(10, 100)
+export const queueRate_per_s = 10 // DefaultTypedControllerRateLimiter; client-go util/workqueue, v0.37
 export const queueBurst = 100 // same
 
+/** A standby instance waits longer than retryPeriod_ms by a random fraction of it, up to this factor. */
 export const electionJitter = 1.2 // JitterFactor; client-go tools/leaderelection/leaderelection.go, v0.37
+/** The timeout of each request for the Lease. */
 export const electionRequestTimeout_ms = 5_000 // renewDeadline / 2; kube-scheduler app/options, v1.36
 export const slowRenewal_ms = 500 // ASSUMED: Plimsoll's own: a slower renewal is recorded as an event
+/** The leaseDurationSeconds of a released Lease. */
 export const releasedLeaseDuration_s = 1 // release(); leaderelection.go, v0.37
 
+/** The tolerance of guards that compare two readings of a clock: an event may come this much before its time. */
 export const clockGrain_ms = 1 // ASSUMED: events have whole milliseconds, and timers may fire within one

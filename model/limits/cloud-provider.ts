@@ -19,9 +19,9 @@ export const answer_ms_max = 300 // ASSUMED
 export const callTimeout_ms = 10_000 // ASSUMED: SDKs have 5–60 s
 export const staleness_ms_max = 3_000 // ASSUMED: "describe" lags "run" by seconds
 
-/** Health checks of a load balancer's machines. Source: kubernetes.io, "Service: other ELB annotations" (defaults). */
-export const checkInterval_ms = 10_000
-export const checkTimeout_ms = 5_000
+/** Health checks of a load balancer's machines. */
+export const checkInterval_ms = 10_000 // kubernetes.io, "Service: other ELB annotations" (defaults)
+export const checkTimeout_ms = 5_000 // same
 /** The consecutive checks after which a machine becomes healthy or unhealthy. */
-export const healthyThreshold = 2
-export const unhealthyThreshold = 6
+export const healthyThreshold = 2 // same
+export const unhealthyThreshold = 6 // same

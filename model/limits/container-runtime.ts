@@ -2,8 +2,8 @@
 
 export const serverStop_ms = 50 // ASSUMED: a server's time to exit after SIGTERM, unless its program sets one
 export const recordBytes = 512 // ASSUMED: size of one record of a sandbox, container or image
-/** Exit code of a container whose exit was not observed, as after a power loss. containerd unknownExitCode, v2. */
-export const unknownExitCode = 255
+/** Exit code of a container whose exit was not observed, as after a power loss. */
+export const unknownExitCode = 255 // containerd unknownExitCode, v2
 export const sigkillExitCode = 137 // 128 + SIGKILL
 export const sigtermExitCode = 143 // 128 + SIGTERM
 export const startErrorExitCode = 128 // errorStartExitCode; containerd v2 internal/cri/server

@@ -90,4 +90,4 @@ export const pullRefused_ms = 200 // ASSUMED: the registry's 404 or the refused 
  */
 export const slowestClock = 0.8
 /** The highest such rate. Two rates strictly between these differ by a factor of less than 1.5. */
-export const fastestClock = 1.2
+export const fastestClock = 1.2 // ASSUMED, as slowestClock

@@ -7,6 +7,7 @@ export const GarbageCollectorEvent = [
   // Chart "garbage-collector.owner".
   /** A dependent references the owner, which no informer has observed. */
   Schema.Struct({ type: Schema.tag("garbageOwner.supposed"), kind: Schema.String, name: Schema.String }),
+  /** An informer observed the owner. */
   Schema.Struct({ type: Schema.tag("garbageOwner.observed") }),
   /** A live GET found no object of that kind, name and namespace with that uid. */
   Schema.Struct({ type: Schema.tag("garbageOwner.missed") }),
@@ -19,6 +20,7 @@ export const GarbageCollectorEvent = [
   Schema.Struct({ type: Schema.tag("garbage.detached") }),
   /** Its references no longer block its owners, because one of its dependents is in foreground deletion too. */
   Schema.Struct({ type: Schema.tag("garbage.unblocked") }),
+  /** The dependent was deleted with this propagation `policy`. */
   Schema.Struct({ type: Schema.tag("garbage.deleted"), policy: Policy }),
   /** `reason` is the Status reason, "unreachable", or "unknown" if the write may have committed. */
   Schema.Struct({ type: Schema.tag("garbage.failed"), reason: Schema.String }),
@@ -28,11 +30,14 @@ export const GarbageCollectorEvent = [
   Schema.Struct({ type: Schema.tag("garbageRelease.began"), dependents: Schema.Number }),
   /** The foregroundDeletion finalizer was removed. */
   Schema.Struct({ type: Schema.tag("garbageRelease.ended") }),
+  /** The removal of the foregroundDeletion finalizer failed. */
   Schema.Struct({ type: Schema.tag("garbageRelease.failed"), reason: Schema.String }),
 
   // Chart "garbage-collector.orphaning": an owner that is deleted without its dependents.
   /** `dependents` is the number of objects that reference the owner. */
   Schema.Struct({ type: Schema.tag("garbageOrphaning.began"), dependents: Schema.Number }),
+  /** The references to the owner were removed from its dependents, and then its orphan finalizer. */
   Schema.Struct({ type: Schema.tag("garbageOrphaning.ended") }),
+  /** The removal of a reference or of the orphan finalizer failed. */
   Schema.Struct({ type: Schema.tag("garbageOrphaning.failed"), reason: Schema.String })
 ] as const

@@ -11,15 +11,18 @@ export const NodeGroupEvent = [
   Schema.Struct({ type: Schema.tag("nodeGroup.failed"), reason: Schema.String }),
   /** All requested machines have registered. */
   Schema.Struct({ type: Schema.tag("nodeGroup.completed") }),
+  /** The group's back-off is over, and it may grow again. */
   Schema.Struct({ type: Schema.tag("nodeGroup.reopened") }),
 
   // Chart "node-group.node", entity: the Node's name.
   /** The node is underutilized, and its pods would fit elsewhere. */
   Schema.Struct({ type: Schema.tag("idleNode.seen") }),
+  /** The node is no longer a candidate for removal. */
   Schema.Struct({ type: Schema.tag("idleNode.needed") }),
   /** The node is tainted against new pods, and its pods are evicted. */
   Schema.Struct({ type: Schema.tag("idleNode.drained") }),
   /** The node's instance is deleted. */
   Schema.Struct({ type: Schema.tag("idleNode.returned") }),
+  /** The removal of the node failed, and the node stays. */
   Schema.Struct({ type: Schema.tag("idleNode.kept"), reason: Schema.String })
 ] as const

@@ -9,9 +9,9 @@ const counting = (generations: string): string => [...new Set([...keptResources,
 export const objectTerms: Texts = {
   live: `The object has no metadata.deletionTimestamp. Here and in the other terms, the object is event.object, and the
     previous version is event.previous.`,
-  "is identified": `metadata.uid equals event.entity. It, metadata.name and metadata.creationTimestamp are not empty.
-    event.key is "/registry/RESOURCE/NAMESPACE/NAME", with event.resource, and without "NAMESPACE/" if the object has
-    none.`,
+  "is identified": `In event.object, metadata.uid equals event.entity. It, metadata.name and
+    metadata.creationTimestamp are not empty. event.key is "/registry/RESOURCE/NAMESPACE/NAME", with event.resource,
+    and without "NAMESPACE/" if the object has none.`,
   "counts generations": `What raises metadata.generation depends on event.resource. A change of the spec:
     ${counting("spec")}. A change of the spec, or optionally of the annotations without the status:
     ${counting("annotations")}. A change of the labels or of anything outside the metadata: ${counting("content")}.
