@@ -4,7 +4,7 @@ import { changesText } from "#traces/changes.ts"
 import type { Names } from "#traces/names.ts"
 
 /** "a.b" for a nested state, "x: a.b, y: c" for parallel regions. */
-const stateText = (state: StateValue): string => {
+export const stateText = (state: StateValue): string => {
   if (typeof state === "string") return state
   const keys = Object.keys(state)
   if (keys.length === 1) return `${keys[0]}.${stateText(state[keys[0]!]!)}`
@@ -32,7 +32,7 @@ const fieldsText = (fields: object, omitted: ReadonlyArray<string>, isShown = (_
 const detailsOf = (event: Line["event"]): string => fieldsText(event, ["type", "previous", "key"])
 
 /** An event's details in an explanation: operations and faults are spelled out, and an update lists its changes. */
-const explainedDetailsOf = ({ event }: Line, subject: string, names: Names): string => {
+export const explainedDetailsOf = ({ event }: Line, subject: string, names: Names): string => {
   const step = event.type === "operation.invoked" ? event.operation : event.type === "step.began" ? event.step
     : event.type === "fault.injected" || event.type === "fault.ended" ? event.fault : undefined
   if (step !== undefined) return `${step.type} ${fieldsText(step, ["type", "id", "at_ms", "upon"])}`.trim()

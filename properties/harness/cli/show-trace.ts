@@ -3,6 +3,7 @@ import type { Line } from "#model/events.ts"
 import { explanationText, namesIn } from "#properties/harness/cli/explanation.ts"
 import { atLeast } from "#properties/harness/cli/flags.ts"
 import { BadInput } from "#properties/harness/cli/outcome.ts"
+import { checkFormat, type ExportFlags, showAs } from "#properties/harness/cli/show-export.ts"
 import { readTrace, type StoredTrace } from "#properties/harness/cli/stored.ts"
 import { plural, row } from "#properties/harness/cli/terminal.ts"
 import { describeViolation, violationText } from "#properties/harness/cli/violation.ts"
@@ -18,6 +19,7 @@ export interface ShowFlags {
   readonly chart: string | undefined
   readonly last: number | undefined
   readonly json: boolean
+  readonly format: ExportFlags["format"]
 }
 
 const heading = ({ header: { broke, bug, simulator, version, why }, lines }: StoredTrace, names: Names) => [
@@ -35,13 +37,16 @@ const allEventsOf = ({ lines, relevant }: Why): ReadonlyArray<Line> =>
   [...new Set([...lines, ...relevant])].sort((a, b) => a.seq - b.seq)
 
 /** Returns the exit code. */
-export const show = ({ all, at, chart = "", file, json, last, why }: ShowFlags): number => {
+export const show = (flags: ShowFlags): number => {
+  const { all, at, chart = "", file, json, last, why } = flags
+  checkFormat(flags)
   atLeast("last", last, 0)
   const trace = readTrace(file)
   const { header } = trace
   if (at !== undefined && trace.lines[at] === undefined) {
     throw new BadInput({ message: `--at ${at}: the trace has ${trace.lines.length} events, numbered from 0` })
   }
+  if (flags.format !== undefined) return showAs(trace, flags)
   const explained = why ? explain(header.broke, trace.lines, at) : undefined
   const { actors = [], seen = [], seq = at ?? header.broke?.seq ?? trace.lines.length - 1 } = explained ?? {}
   const filtered = (lines: ReadonlyArray<Line>): ReadonlyArray<Line> =>

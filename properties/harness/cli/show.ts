@@ -10,6 +10,8 @@ export const show = Command.make("show", {
   at: optional(Flag.Int("at"), "Sequence number of the event to mark and explain (default: the violation)"),
   chart: optional(Flag.String("chart"), "Print only events of charts with this prefix, such as etcd (default: all)"),
   last: optional(Flag.Int("last"), "Print only the last N events (default: all)"),
+  format: optional(Flag.Literals("format", ["perfetto", "mermaid", "itf"]),
+    "Print the events for another tool; mermaid implies --why (default: a timeline)"),
   json
 }, handler(async (given: ShowFlags) => (await import("#properties/harness/cli/show-trace.ts")).show(given))).pipe(
   Command.withDescription("Print a trace as a timeline"))
