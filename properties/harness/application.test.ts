@@ -15,7 +15,7 @@ import { refuseInvalid } from "#properties/harness/cli/check-manifests.ts"
 import { parseManifests } from "#properties/harness/read/manifests.ts"
 import { threeWayPatch } from "#properties/harness/run/script/three-way-patch.ts"
 import { leadsTo } from "#properties/property.ts"
-import { plimsoll } from "#properties/testing/cli.ts"
+import { inProcess, plimsoll } from "#properties/testing/cli.ts"
 
 const web = (container = "", selector = "web") => `apiVersion: apps/v1
 kind: Deployment
@@ -128,7 +128,7 @@ it.each([
 const out = mkdtempSync(join(tmpdir(), "plimsoll-manifests-"))
 afterAll(() => rmSync(out, { recursive: true }))
 
-it("check -f prints the steps and the table, and their traces replay", () => {
+it("check -f prints the steps and the table, and their traces replay", async () => {
   const [file, cluster] = [join(out, "app.yaml"), join(out, "cluster.yaml")]
   writeFileSync(file, `${web()}---\n{apiVersion: v1, kind: Secret, metadata: {name: key}, stringData: {a: b}}`)
   writeFileSync(cluster, "zones: 1\nnodes: 2")
@@ -138,7 +138,7 @@ it("check -f prints the steps and the table, and their traces replay", () => {
   expect(stdout).toMatch(/^Deployment web +1\/1 +1\/1 +0\/1, \d+ s \[1\]$/m)
   expect(status).toBe(1)
   for (const trace of [join(out, "app.available.ndjson"), /^ {2}\[1\] (.*)$/m.exec(stdout)[1]]) {
-    expect(plimsoll("replay", trace).stdout).toMatch(/^same: /)
+    expect((await inProcess("replay", trace)).stdout).toMatch(/^same: /)
     expect(statSync(trace).mode & 0o777).toBe(0o600)
   }
 })

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url"
 import { gzipSync } from "node:zlib"
 import { beforeAll, describe, expect, it } from "vitest"
 import { stale } from "#properties/harness/cli/draw.ts"
-import { launcher as main, plimsoll, plimsollWith } from "#properties/testing/cli.ts"
+import { inProcess, launcher as main, plimsoll, plimsollWith } from "#properties/testing/cli.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 
 const golden = packageFile("traces/golden.ndjson")
@@ -39,19 +39,25 @@ describe("a user's mistake", () => {
     ["a place that cannot be written", () => ["check", "--runs", "1", "--out", "/dev/null/x"],
       /cannot write to \/dev\/null\/x/]
   ]
-  it.each(mistakes)("%s: exit 64 and a sentence", (_, args, sentence) => {
-    const { status, stderr } = plimsoll(...args())
+  it.each(mistakes)("%s: exit 64 and a sentence", async (_, args, sentence) => {
+    const { status, stderr } = await inProcess(...args())
     expect(stderr).toMatch(sentence)
     expect(stderr).not.toMatch(/\n\s+at /)
     expect(status).toBe(64)
   })
-  it("a bad row: file, line, column, and what was expected", () => {
+  it("ends the process with that code and that sentence", () => {
+    expect(plimsoll("check", "--sed", "1"))
+      .toMatchObject({ status: 64, stderr: expect.stringContaining("Unrecognized flag: --sed") })
+    expect(plimsoll("check", "--runs", "0"))
+      .toEqual({ status: 64, stdout: "", stderr: "plimsoll: --runs 0: must be at least 1\n" })
+  })
+  it("a bad row: file, line, column, and what was expected", async () => {
     const nodes = join(directory, "nodes.csv")
     const pods = join(directory, "pods.csv")
     writeFileSync(nodes, "sn,cpu_milli,memory_mib,gpu,model\nn-0,32000,lots,0,\n")
     writeFileSync(pods, "name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec,qos,pod_phase,creation_time," +
       "deletion_time,scheduled_time\n")
-    const { status, stderr } = plimsoll("check", "--nodes", nodes, "--pods", pods, "--out", directory)
+    const { status, stderr } = await inProcess("check", "--nodes", nodes, "--pods", pods, "--out", directory)
     expect(stderr).toContain(`${nodes}:2: column memory_mib: expected a whole number`)
     expect(status).toBe(64)
   })
@@ -72,25 +78,25 @@ describe("a checkout", () => {
 })
 
 describe("a trace", () => {
-  it("of a violating run replays byte for byte, is explained, and gets the same verdict", () => {
+  it("of a violating run replays byte for byte, is explained, and gets the same verdict", async () => {
     const recorded = golden
     const replayed = plimsoll("replay", recorded)
     expect(replayed.stderr).toBe("")
     expect(replayed.stdout).toMatch(/^same: \d+ events, byte for byte/)
-    expect(plimsoll("show", recorded, "--why").stdout).toContain("✗")
-    expect(plimsoll("judge", recorded).status).toBeGreaterThan(0)
+    expect((await inProcess("show", recorded, "--why")).stdout).toContain("✗")
+    expect((await inProcess("judge", recorded)).status).toBeGreaterThan(0)
   })
-  it("of another format version, truncated or changed is rejected or detected", () => {
+  it("of another format version, truncated or changed is rejected or detected", async () => {
     const recorded = readFileSync(golden, "utf8")
     const file = join(directory, "trace.ndjson")
     const given = (text: string) => {
       writeFileSync(file, text)
-      return plimsoll("replay", file)
+      return inProcess("replay", file)
     }
-    expect(given(recorded.replace("\"format\":2", "\"format\":3")))
+    expect(await given(recorded.replace("\"format\":2", "\"format\":3")))
       .toMatchObject({ status: 64, stderr: expect.stringContaining("format 3") })
-    expect(given(recorded.slice(0, recorded.length - 40))).toMatchObject({ status: 64 })
-    const changed = given(recorded.replace("\"seq\":0,\"at_ms\":0,", "\"seq\":0,\"at_ms\":1,"))
+    expect(await given(recorded.slice(0, recorded.length - 40))).toMatchObject({ status: 64 })
+    const changed = await given(recorded.replace("\"seq\":0,\"at_ms\":0,", "\"seq\":0,\"at_ms\":1,"))
     expect(changed.status).toBe(4)
     expect(changed.stdout).toContain("differs: the replay diverges at event 0")
   })
@@ -120,8 +126,8 @@ describe("hostile and unusual input", () => {
     const input = gzipSync(Buffer.from(`\ufeff${readFileSync(golden, "utf8").replaceAll("\n", "\r\n")}`, "utf16le"))
     expect(plimsollWith({ input }, "replay", "-")).toMatchObject({ status: 0, stdout: expect.stringMatching(/^same/) })
   })
-  it.each([["replay"], ["check", "--crash-each-write", "job", "--input"]])("names a manifest: %s", (...args) => {
-    expect(plimsoll(...args, packageFile("traces/fixtures/inputs/job.yaml")))
+  it.each([["replay"], ["check", "--crash-each-write", "job", "--input"]])("names a manifest: %s", async (...args) => {
+    expect(await inProcess(...args, packageFile("traces/fixtures/inputs/job.yaml")))
       .toMatchObject({ status: 64, stderr: expect.stringContaining("job.yaml: this is a manifest") })
   })
   it("fails before the campaign if stdout cannot be written", () => {
@@ -133,34 +139,34 @@ describe("hostile and unusual input", () => {
 
 describe("check --bug", () => {
   // The manual's integration test also shrinks it, which takes longer than finding it.
-  it("finds the planted bug, and writes a trace that has it too", () => {
-    const { status, stdout } =
-      plimsoll("check", "--bug", "API-01", "--shrink-seconds", "0", "--json", "--out", directory)
+  it("finds the planted bug, and writes a trace that has it too", async () => {
+    const { status, stdout } = await inProcess("check", "--bug", "API-01", "--shrink-seconds", "0",
+      "--jobs", "1", "--json", "--out", directory)
     const { broken, runs, trace } = JSON.parse(stdout)
     expect([status, broken.id, runs]).toEqual([1, "informer.initial-list-fresh", 1])
-    expect(plimsoll("replay", trace, "--to", trace).stdout).toMatch(/^violated informer.initial-list-fresh/)
+    expect((await inProcess("replay", trace, "--to", trace)).stdout).toMatch(/^violated informer.initial-list-fresh/)
   })
-  it("is inconclusive if no run exposes the bug", () => {
-    expect(plimsoll("check", "--bug", "api-01", "--runs", "1", "--seed", "3", "--out",
+  it("is inconclusive if no run exposes the bug", async () => {
+    expect(await inProcess("check", "--bug", "api-01", "--runs", "1", "--seed", "3", "--out",
       directory)).toMatchObject({ status: 5,
       stdout: expect.stringContaining("inconclusive: no run exposed the planted bug API-01") })
   })
 })
 
 describe("an input without lines", () => {
-  it("is recorded by replay --to, and only so", () => {
+  it("is recorded by replay --to, and only so", async () => {
     const whole = readFileSync(golden, "utf8")
     const file = join(directory, "no-lines.ndjson")
     writeFileSync(file, `${whole.split("\n")[0]!}\n{"plimsoll":"end","lines":0}\n`)
-    expect(plimsoll("replay", file)).toMatchObject({ status: 64, stderr: expect.stringContaining("--to FILE") })
-    expect(plimsoll("replay", file, "--to", file)).toMatchObject({ status: 0 })
+    expect(await inProcess("replay", file)).toMatchObject({ status: 64, stderr: expect.stringContaining("--to FILE") })
+    expect(await inProcess("replay", file, "--to", file)).toMatchObject({ status: 0 })
     expect(readFileSync(file, "utf8")).toBe(whole)
   })
 })
 
 describe("check", () => {
-  it("reports what it checked, and the same seed gives the same report", () => {
-    const once = plimsoll("check", "--seed", "3", "--runs", "1", "--no-examples", "--json", "--out", directory)
+  it("reports what it checked, and the same seed gives the same report", async () => {
+    const once = await inProcess("check", "--seed", "3", "--runs", "1", "--no-examples", "--json", "--out", directory)
     const twice = plimsoll("check", "--seed", "3", "--runs", "1", "--no-examples", "--json", "--out", directory)
     const { wall_ms: _, times: __, ...first } = JSON.parse(once.stdout) as Record<string, unknown>
     const { wall_ms: ___, times: ____, ...second } = JSON.parse(twice.stdout) as Record<string, unknown>
@@ -190,27 +196,27 @@ describe("the chart diagrams", () => {
 
 describe("a campaign in shares", () => {
   const shares = [join(tmpdir(), "unset"), join(tmpdir(), "unset")]
-  beforeAll(() => {
+  beforeAll(async () => {
     for (const i of [0, 1]) {
       shares[i] = mkdtempSync(join(tmpdir(), "plimsoll-share-"))
-      const { status } = plimsoll("check", "--seed", "3", "--runs", "4", "--no-examples", "--jobs", "1",
+      const { status } = await inProcess("check", "--seed", "3", "--runs", "4", "--no-examples", "--jobs", "1",
         "--shard", `${i + 1}/2`, "--out", shares[i]!)
       expect(status).toBe(0)
     }
   })
-  const merge = (...args: ReadonlyArray<string>) => plimsoll("merge", ...args, "--out", directory)
+  const merge = (...args: ReadonlyArray<string>) => inProcess("merge", ...args, "--out", directory)
 
-  it("merges into one campaign, with optional JUnit output", () => {
+  it("merges into one campaign, with optional JUnit output", async () => {
     const file = join(directory, "junit.xml")
-    const { status, stdout } = merge(...shares, "--json", "--junit", file)
+    const { status, stdout } = await merge(...shares, "--json", "--junit", file)
     expect(JSON.parse(stdout)).toMatchObject({ verdict: "held", runs: 4, seed: 3, failures: [], unfinished: [] })
     expect(status).toBe(0)
     const xml = readFileSync(file, "utf8")
     expect(xml).toMatch(/<testsuites tests="\d+" failures="0" errors="0" skipped="\d+"/)
     expect(xml).toContain("<testcase classname=\"plimsoll.campaign\" name=\"the campaign is complete\"/>")
   })
-  it("with a missing or unfinished shard is inconclusive", () => {
-    const missing = merge(shares[0]!)
+  it("with a missing or unfinished shard is inconclusive", async () => {
+    const missing = await merge(shares[0]!)
     expect([missing.status, missing.stdout]).toEqual([5, expect.stringContaining("shard 2/2 is missing")])
     const cut = mkdtempSync(join(tmpdir(), "plimsoll-cut-"))
     const [name] = results(shares[1]!)
@@ -219,26 +225,27 @@ describe("a campaign in shares", () => {
     const lines = text.split("\n")
     const first = lines.findIndex((line) => line.includes("\"ran\""))
     writeFileSync(join(cut, name!), `${lines.slice(0, first + 1).join("\n")}\n${lines[first + 1]!.slice(0, 50)}`)
-    const half = merge(shares[0]!, cut, "--json")
+    const half = await merge(shares[0]!, cut, "--json")
     expect([half.status, JSON.parse(half.stdout)]).toMatchObject([5,
       { runs: 3, verdict: "unknown", unfinished: ["shard 2/2 did not finish"] }])
   })
-  it("may have been run by machines of different size", () => {
+  it("may have been run by machines of different size", async () => {
     const two = mkdtempSync(join(tmpdir(), "plimsoll-two-"))
     plimsoll("check", "--seed", "3", "--runs", "4", "--no-examples", "--jobs", "2", "--shard", "2/2", "--out", two)
     expect(results(two)).toEqual(["results-2-of-2.1-of-2.ndjson", "results-2-of-2.2-of-2.ndjson"])
-    expect(JSON.parse(merge(shares[0]!, two, "--json").stdout)).toMatchObject({ verdict: "held", runs: 4 })
+    expect(JSON.parse((await merge(shares[0]!, two, "--json")).stdout)).toMatchObject({ verdict: "held", runs: 4 })
   })
-  it("rejects results of different campaigns", () => {
-    expect(merge(shares[0]!, shares[0]!).stderr).toContain("that shard is given twice")
+  it("rejects results of different campaigns", async () => {
+    expect((await merge(shares[0]!, shares[0]!)).stderr).toContain("that shard is given twice")
     const other = mkdtempSync(join(tmpdir(), "plimsoll-other-"))
     const [name] = results(shares[1]!)
     writeFileSync(join(other, name!), readFileSync(join(shares[1]!, name!), "utf8").replace("\"seed\":3", "\"seed\":4"))
-    expect(merge(shares[0]!, other)).toMatchObject({ status: 64, stderr: expect.stringContaining("another campaign") })
-    expect(merge(mkdtempSync(join(tmpdir(), "plimsoll-none-")))).toMatchObject({ status: 64 })
-    expect(plimsoll("check", "--shard", "3/2", "--seed", "1")).toMatchObject({ status: 64,
+    expect(await merge(shares[0]!, other))
+      .toMatchObject({ status: 64, stderr: expect.stringContaining("another campaign") })
+    expect(await merge(mkdtempSync(join(tmpdir(), "plimsoll-none-")))).toMatchObject({ status: 64 })
+    expect(await inProcess("check", "--shard", "3/2", "--seed", "1")).toMatchObject({ status: 64,
       stderr: expect.stringContaining("--shard 3/2: expected I/N") })
-    expect(plimsoll("check", "--shard", "1/2")).toMatchObject({ status: 64 })
+    expect(await inProcess("check", "--shard", "1/2")).toMatchObject({ status: 64 })
   })
   it("loses nothing that was over when it is killed", async () => {
     const out = mkdtempSync(join(tmpdir(), "plimsoll-killed-"))
@@ -250,7 +257,7 @@ describe("a campaign in shares", () => {
     await until(() => written() >= 4)
     child.kill("SIGKILL")
     await new Promise((resolve) => child.on("close", resolve))
-    const { status, stdout } = merge(out, "--json")
+    const { status, stdout } = await merge(out, "--json")
     const summary = JSON.parse(stdout) as { readonly runs: number; readonly unfinished: unknown }
     expect([status, summary.unfinished]).toEqual([5, ["worker 1/1 did not finish"]])
     expect(summary.runs).toBeGreaterThanOrEqual(3)
@@ -272,22 +279,23 @@ describe("a user's own scope", () => {
       name: "mine", says: "pods end",
       components: {}, channels: {}, always: { "one is less than ${limit}": () => 1 < ${limit} }
     }`
-  it("is searched, and its violations are reported", () => {
-    const file = join(directory, "scope.ts")
+  it("is searched, and its violations are reported", async () => {
+    // A process loads a module once, so each text has its own file.
+    const [file, violated] = [join(directory, "scope.ts"), join(directory, "violated.ts")]
     writeFileSync(file, scope(2))
-    const searched = plimsoll("model-check", "--file", file)
+    const searched = await inProcess("model-check", "--file", file)
     expect(searched).toMatchObject({ status: 0, stdout: expect.stringContaining("mine") })
-    writeFileSync(file, scope(1))
-    expect(plimsoll("model-check", "--file", file)).toMatchObject({ status: 1 })
+    writeFileSync(violated, scope(1))
+    expect(await inProcess("model-check", "--file", violated)).toMatchObject({ status: 1 })
   })
-  it("gives a clear error if the module has none", () => {
-    const file = join(directory, "no-scope.ts")
+  it("gives a clear error if the module has none", async () => {
+    const [file, broken] = [join(directory, "no-scope.ts"), join(directory, "broken.ts")]
     writeFileSync(file, "export const x = 1\n")
-    expect(plimsoll("model-check", "--file", file)).toMatchObject({ status: 64,
+    expect(await inProcess("model-check", "--file", file)).toMatchObject({ status: 64,
       stderr: expect.stringContaining("exports no scope") })
-    writeFileSync(file, "export const x = \n")
-    expect(plimsoll("model-check", "--file", file)).toMatchObject({ status: 64,
+    writeFileSync(broken, "export const x = \n")
+    expect(await inProcess("model-check", "--file", broken)).toMatchObject({ status: 64,
       stderr: expect.stringContaining("cannot be loaded") })
-    expect(plimsoll("model-check", "--file", join(directory, "nowhere.ts"))).toMatchObject({ status: 64 })
+    expect(await inProcess("model-check", "--file", join(directory, "nowhere.ts"))).toMatchObject({ status: 64 })
   })
 })

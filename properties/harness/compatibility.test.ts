@@ -8,7 +8,7 @@ import { readText } from "#properties/harness/cli/outcome.ts"
 import { replay } from "#properties/harness/cli/replay-trace.ts"
 import { show } from "#properties/harness/cli/show-trace.ts"
 import { readStored, runInputOf } from "#properties/harness/cli/stored.ts"
-import { newDirectory, plimsoll, printedBy } from "#properties/testing/cli.ts"
+import { inProcess, newDirectory, printedBy } from "#properties/testing/cli.ts"
 import { helpOf } from "#properties/harness/docs/cli.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import * as library from "#properties/library.ts"
@@ -43,10 +43,10 @@ describe("a program written against release 0.1.0", () => {
       expect(missing(names, flags), command).toEqual([])
     }
   })
-  it.each(Object.entries(surface.json))("gets its exit code and JSON keys from %s", (command, { exitCode, keys }) => {
+  it.each(Object.entries(surface.json))("keeps the exit code and keys of %s", async (command, { exitCode, keys }) => {
     const [name, file, ...flags] = command.split(" ")
     const out = name === "merge" ? ["--out", newDirectory()] : []
-    const { status, stdout } = plimsoll(name, release(file), ...flags, ...out, "--json")
+    const { status, stdout } = await inProcess(name, release(file), ...flags, ...out, "--json")
     expect([status, missing(keys, pathsOf(JSON.parse(stdout)))]).toEqual([exitCode, []])
   })
   it("finds each property by the sentence that it had", () => {
@@ -76,9 +76,10 @@ describe("a program written against release 0.1.0", () => {
     const [input] = fc.sample(library.runInput({ operations: 1, faults: 0 }), { seed: 1, numRuns: 1 })
     expect(() => library.holds([own])(input)).toThrow("1,true,0,false,false")
   })
-  it("finds the verdict of a merged property by its name", () => {
+  it("finds the verdict of a merged property by its name", async () => {
     const id = "replica-set.single-controller"
-    const { verdicts } = JSON.parse(plimsoll("judge", release("recording.ndjson.gz"), "--only", id, "--json").stdout)
+    const { stdout } = await inProcess("judge", release("recording.ndjson.gz"), "--only", id, "--json")
+    const { verdicts } = JSON.parse(stdout)
     expect(verdicts.find(({ name }) => name === releasedNames[id][0]))
       .toMatchObject({ id, verdict: "held", aliasOf: "api-server.single-controller-reference" })
   })
@@ -91,12 +92,12 @@ describe("files of release 0.1.0", () => {
     const { stdout } = await replayed(release(file), { to: newTrace(), json: true })
     expect(JSON.parse(stdout)).toMatchObject(file === "bug.json" ? { id: broke.id } : { verdict: "held" })
   })
-  it("campaign results keep their violations and their counts", () => {
+  it("campaign results keep their violations and their counts", async () => {
     const out = newDirectory()
-    const summary = JSON.parse(plimsoll("merge", release("violated"), "--out", out, "--json").stdout)
+    const summary = JSON.parse((await inProcess("merge", release("violated"), "--out", out, "--json")).stdout)
     expect(summary.broken).toMatchObject({ id: "informer.initial-list-fresh",
       property: "a reflector's copy holds all that was committed before it asked" })
-    const held = JSON.parse(plimsoll("merge", release("held"), "--out", out, "--json").stdout)
+    const held = JSON.parse((await inProcess("merge", release("held"), "--out", out, "--json")).stdout)
     const reached = Object.keys(held.sometimesById).filter((id) => held.sometimesById[id] > 0)
     expect([held.runs, reached.length > 10]).toEqual([2, true])
     expect(reached.map((id) => held.sometimes[releasedNames[id][0]]))

@@ -3,6 +3,8 @@ import { spawnSync, type SpawnSyncOptions } from "node:child_process"
 import { mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { format } from "node:util"
+import { escapeControls } from "#properties/harness/cli/output.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 
 /** The launcher uses the bundle if it is current, which starts much faster than the source. */
@@ -21,6 +23,25 @@ export const plimsollWith = (options: SpawnSyncOptions, ...args: ReadonlyArray<s
 }
 
 export const plimsoll = (...args: ReadonlyArray<string>): Ended => plimsollWith({}, ...args)
+
+/**
+ * Runs a command line in this process, whose code is already loaded and optimized; a new process needs several CPU
+ * seconds for that. Use `plimsoll` for standard input, signals, `--help` and more than one job.
+ */
+export const inProcess = async (...args: ReadonlyArray<string>): Promise<Ended> => {
+  const { runCommandLine } = await import("#properties/harness/cli/command-line.ts")
+  const { error, log } = console
+  const printed = { stdout: "", stderr: "" }
+  const printTo = (stream: keyof typeof printed) => (...values: ReadonlyArray<unknown>): void =>
+    void (printed[stream] += `${escapeControls(format(...values))}\n`)
+  Object.assign(console, { log: printTo("stdout"), error: printTo("stderr") })
+  try {
+    const status = await runCommandLine(args)
+    return { status, ...printed }
+  } finally {
+    Object.assign(console, { error, log })
+  }
+}
 
 /** Calls a command's function in this process, which saves the start of Node. Returns what the command printed. */
 export const printedBy = async (command: () => number | Promise<number>): Promise<Omit<Ended, "stderr">> => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import { packageFile } from "#properties/harness/package-files.ts"
-import { plimsoll } from "#properties/testing/cli.ts"
+import { inProcess } from "#properties/testing/cli.ts"
 
 const out = mkdtempSync(join(tmpdir(), "plimsoll-examples-"))
 afterAll(() => rmSync(out, { recursive: true }))
@@ -22,13 +22,13 @@ const examples = {
   "zone-spread-zone-down": ["app.recovers", "topology spread constraints", "topologySpreadConstraints"]
 }
 
-const check = (name: string, which: string) => {
+const check = async (name: string, which: string) => {
   const file = packageFile(`examples/manifests/${name}/${which}.yaml`)
   const lines = readFileSync(file, "utf8").split("\n")
   const flags = lines.find((line) => line.includes("plimsoll check -f"))!.split(".yaml")[1].split(" ").filter(Boolean)
   // Lost nodes and zones make the longest runs, so only the examples that are about them have them.
   const faults = /available|recovers/.test(flags.join()) ? [] : ["--faults", "containers,registry"]
-  const { status, stdout } = plimsoll("check", "-f", file, ...flags, ...faults,
+  const { status, stdout } = await inProcess("check", "-f", file, ...flags, ...faults,
     "--seed", "1", "--runs", "2", "--jobs", "1", "--json", "--out", out)
   return { status, lines, ...JSON.parse(stdout) }
 }
@@ -37,11 +37,11 @@ it("knows every example", () => {
   expect(readdirSync(packageFile("examples/manifests")).sort()).toEqual(Object.keys(examples))
 })
 
-it.each(Object.entries(examples))("finds %s, and its fix holds", (name, [id, reason, word]) => {
-  const { findings: [finding], lines, status } = check(name, "broken")
+it.each(Object.entries(examples))("finds %s, and its fix holds", async (name, [id, reason, word]) => {
+  const { findings: [finding], lines, status } = await check(name, "broken")
   expect(finding).toMatchObject({ id, message: expect.stringContaining(reason), isMinimal: true })
   expect(status).toBe(finding.kind === "safety" ? 1 : 2)
   expect(finding.commands.length).toBeLessThanOrEqual(5)
   expect(lines[Number(finding.source.split(":").at(-1)) - 1]).toContain(word)
-  expect(check(name, "fixed")).toMatchObject({ status: 0, verdict: "held", generated: 2 })
+  expect(await check(name, "fixed")).toMatchObject({ status: 0, verdict: "held", generated: 2 })
 })

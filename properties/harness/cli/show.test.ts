@@ -6,7 +6,7 @@ import { foundText } from "#properties/harness/cli/report.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
-import { plimsoll } from "#properties/testing/cli.ts"
+import { inProcess } from "#properties/testing/cli.ts"
 import { decodeTrace } from "#traces/format.ts"
 import { why } from "#traces/why.ts"
 
@@ -29,16 +29,16 @@ it("a missed deadline is explained by the event that started it", () => {
   expect(output).toContain(seen[0])
 }, 60_000)
 
-it("show --why prints at most 20 events, counts the rest, and prints them with --all", () => {
-  const show = (...flags: Array<string>) =>
-    plimsoll("show", packageFile("traces/golden.ndjson"), "--why", ...flags).stdout
+it("show --why prints at most 20 events, counts the rest, and prints them with --all", async () => {
+  const show = async (...flags: Array<string>) =>
+    (await inProcess("show", packageFile("traces/golden.ndjson"), "--why", ...flags)).stdout
   const events = (text: string) => text.match(/^ +\d+ +[\d.]+ s /gm)!.length
-  const short = show()
+  const short = await show()
   expect(events(short)).toBeLessThanOrEqual(20)
   expect(short)
     .toMatch(/pod\.create[^]*process\.crashed +kubelet[^]*read\.served.*source cache[^]*reflector\.listed.*✗/)
   const omitted = Number(/Left out: (\d+) less relevant events/.exec(short)![1])
-  expect(events(show("--all"))).toBe(events(short) + omitted)
-  const { lines, relevant } = JSON.parse(show("--json"))
+  expect(events(await show("--all"))).toBe(events(short) + omitted)
+  const { lines, relevant } = JSON.parse(await show("--json"))
   expect([lines.length > 100, relevant.length]).toEqual([true, events(short)])
 })

@@ -9,7 +9,7 @@ import { loadChoice } from "#properties/harness/cli/user-properties.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { run } from "#properties/harness/run.ts"
 import { always, judge, leadsTo } from "#properties/library.ts"
-import { newDirectory, plimsoll } from "#properties/testing/cli.ts"
+import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 
 const moduleOf = (text) => {
   const file = join(newDirectory(), "mine.ts")
@@ -18,7 +18,7 @@ const moduleOf = (text) => {
 }
 const recording = packageFile("traces/recordings/from-the-beginning.ndjson.gz")
 const check = (out, ...args) =>
-  plimsoll("check", "--seed", "1", "--runs", "2", "--jobs", "1", "--no-examples", "--out", out, ...args)
+  inProcess("check", "--seed", "1", "--runs", "2", "--jobs", "1", "--no-examples", "--out", out, ...args)
 
 describe("--only and --skip", () => {
   const ids = (choice) => [...select(properties, choice).ids]
@@ -54,27 +54,29 @@ describe("--properties", () => {
     const blocks = [...page.matchAll(/```ts\n([^]*?)```/g)].map(([, code]) => code)
     expect([blocks.length, blocks.filter((code) => !example.includes(code))]).toEqual([3, []])
   })
-  it("counts the premises of the manual's examples, which hold", { timeout: 60_000 }, () => {
-    const { status, stdout } = check(newDirectory(), "--properties", packageFile("examples/properties.ts"),
+  it("counts the premises of the manual's examples, which hold", { timeout: 60_000 }, async () => {
+    const { status, stdout } = await check(newDirectory(), "--properties", packageFile("examples/properties.ts"),
       "--only", "mine.*")
     expect(stdout).toMatch(/mine.pod-stays-bound: [1-9]/)
     expect([status, stdout.trim().split("\n").at(-1)]).toEqual([0, "held: no selected property was violated"])
   })
-  it("finds, merges and replays a violation", { timeout: 60_000 }, () => {
+  it("finds, merges and replays a violation", { timeout: 60_000 }, async () => {
     const file = moduleOf('export default [always({ id: "mine.no-nodes", says: "no Node exists", each: "nodes",' +
       ' check: () => "exists" })]')
     const out = newDirectory()
-    const { status, stdout } = check(out, "--properties", file, "--shrink-seconds", "3")
+    const { status, stdout } = await check(out, "--properties", file, "--shrink-seconds", "3")
     const trace = join(out, "mine.no-nodes.ndjson")
     expect([status, /Node worker-\d exists/.test(stdout)]).toEqual([1, true])
     expect(stdout).toContain(`replay ${trace} --properties ${file}`)
-    expect(plimsoll("replay", trace)).toMatchObject({ status: 64, stderr: expect.stringContaining("--properties") })
-    expect(plimsoll("replay", trace, "--properties", file).status).toBe(0)
-    expect(plimsoll("merge", out)).toMatchObject({ status: 64, stderr: expect.stringContaining("--properties") })
+    expect(await inProcess("replay", trace))
+      .toMatchObject({ status: 64, stderr: expect.stringContaining("--properties") })
+    expect((await inProcess("replay", trace, "--properties", file)).status).toBe(0)
+    expect(await inProcess("merge", out))
+      .toMatchObject({ status: 64, stderr: expect.stringContaining("--properties") })
   })
-  it("reports an exception in the user's property as bad input", () => {
+  it("reports an exception in the user's property as bad input", async () => {
     const file = moduleOf('export const p = always({ id: "mine.p", says: "x", each: "pods", check: (p) => p.a.b })')
-    const { status, stderr } = plimsoll("judge", recording, "--properties", file, "--only", "mine.p")
+    const { status, stderr } = await inProcess("judge", recording, "--properties", file, "--only", "mine.p")
     expect([status, stderr.trim().split("\n").length]).toEqual([64, 1])
     expect(stderr).toContain("your property mine.p threw TypeError")
   })
