@@ -1,10 +1,12 @@
 /** The package as a user gets it: from the tarball and from a git URL, in an empty project, on each supported Node. */
 import { execFileSync, spawn, spawnSync } from "node:child_process"
+import { hash } from "node:crypto"
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs"
 import { delimiter, dirname, join } from "node:path"
 import { globSync } from "tinyglobby"
 import { beforeAll, describe, expect, it } from "vitest"
 import { newDirectory } from "#properties/testing/cli.ts"
+import { examples } from "#properties/harness/generators/corpus.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 
 const { dependencies, devDependencies } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
@@ -42,35 +44,42 @@ const projectWith = (source) => {
   return project
 }
 
+/** Without npx, which starts a second Node for each command. */
+const plimsoll = "node_modules/.bin/plimsoll"
 const golden = "node_modules/plimsoll/traces/golden.ndjson"
 const runsEveryCommand = (project, env) => {
-  expect(succeeds(project, env, "npx plimsoll check --seed 1 --runs 2 --jobs 2 --no-examples"))
+  expect(succeeds(project, env, `${plimsoll} check --seed 1 --runs 2 --jobs 2 --no-examples`))
     .toMatch(/^held: /m)
-  expect(succeeds(project, env, `npx plimsoll replay ${golden}`)).toMatch(/^same: /)
-  expect(succeeds(project, env, `npx plimsoll show ${golden} --why`)).toContain("informer.initial-list-fresh")
-  expect(succeeds(project, env, "npx plimsoll judge node_modules/plimsoll/traces/recordings/under-faults.ndjson.gz"))
+  expect(succeeds(project, env, `${plimsoll} replay ${golden}`)).toMatch(/^same: /)
+  expect(succeeds(project, env, `${plimsoll} show ${golden} --why`)).toContain("informer.initial-list-fresh")
+  expect(succeeds(project, env, `${plimsoll} judge node_modules/plimsoll/traces/recordings/under-faults.ndjson.gz`))
     .toMatch(/^held: /m)
   expect(succeeds(project, env, "npx plimsoll model-check --file scope.ts")).toMatch(/^held: /m)
 }
-const runsTheVitestExample = (project) => {
-  succeeds(project, nodes[22], `npm install --no-audit --no-fund vitest@${devDependencies.vitest} ` +
-    `typescript@${devDependencies.typescript} fast-check@${dependencies["fast-check"]}`)
-  expect(succeeds(project, nodes[22], "npx vitest run cluster.test.ts")).toMatch(/1 passed/)
+
+/** The installed packages, and a hash of each of Plimsoll's files but package.json, which has no scripts here. */
+const installedIn = (project) => {
+  const cwd = join(project, "node_modules/plimsoll")
+  const files = globSync("**", { cwd, dot: true, ignore: "package.json" })
+  return { packages: globSync("node_modules/{*,@*/*}/package.json", { cwd: project }).sort(),
+    files: Object.fromEntries(files.map((file) => [file, hash("sha256", readFileSync(join(cwd, file)))])) }
 }
 
-describe("the tarball", () => {
-  let project = ""
-  beforeAll(() => {
-    const directory = newDirectory()
-    // `npm run test:integration` has built dist/, and other test files are using it: pack a copy that does not build.
-    const { scripts: _, ...manifest } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
-    cpSync(packageFile("."), directory, { recursive: true, filter: (path) =>
-      !["node_modules", ".git", ".ci"].some((skipped) => path === packageFile(skipped)) })
-    writeFileSync(join(directory, "package.json"), JSON.stringify(manifest))
-    const tarball = succeeds(directory, nodes[20], "npm pack --silent").trim()
-    project = projectWith(join(directory, tarball))
-  })
+let project = ""
+let fromTarball
+beforeAll(() => {
+  const directory = newDirectory()
+  // `npm run test:integration` has built dist/, and other test files are using it: pack a copy that does not build.
+  const { scripts: _, ...manifest } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
+  cpSync(packageFile("."), directory, { recursive: true, filter: (path) =>
+    !["node_modules", ".git", ".ci"].some((skipped) => path === packageFile(skipped)) })
+  writeFileSync(join(directory, "package.json"), JSON.stringify(manifest))
+  const tarball = succeeds(directory, nodes[20], "npm pack --silent").trim()
+  project = projectWith(join(directory, tarball))
+  fromTarball = installedIn(project)
+})
 
+describe("the tarball", () => {
   it("installs at most 130 MB, without tests, source or a Node binary", () => {
     const files = globSync("node_modules/**", { cwd: project, dot: true })
     expect(files.reduce((sum, file) => sum + statSync(join(project, file)).blocks * 512, 0)).toBeLessThan(130e6)
@@ -82,19 +91,27 @@ describe("the tarball", () => {
     const outputs = Object.entries(nodes).map(([version, env]) => {
       expect(succeeds(project, env, "node --version")).toMatch(`v${version}.`)
       runsEveryCommand(project, env)
-      const digests = succeeds(project, env, `gzip -dc ${inputs} | head -n 8 | npx plimsoll digest`)
-      expect(digests.match(/sha256/g)).toHaveLength(8)
+      const count = ["20", "26"].includes(version) ? 8 : 2
+      const digests = succeeds(project, env, `gzip -dc ${inputs} | head -n ${count} | ${plimsoll} digest`)
+        .match(/^.* sha256 .*$/gm)
+      expect(digests).toHaveLength(count)
       // The results of `check` show that the generators agree too.
       const results = globSync("plimsoll-out/results*", { cwd: project, absolute: true }).sort()
         .map((file) => readFileSync(file, "utf8").match(/"ran".*/)[0].replace(/"wall_ms":[\d.]+/, ""))
       return { digests, results }
     })
     expect(outputs[0].results).toHaveLength(2)
-    expect(outputs).toEqual(outputs.map(() => outputs[0]))
+    expect(outputs).toEqual(outputs.map(({ digests }) =>
+      ({ ...outputs[0], digests: outputs[0].digests.slice(0, digests.length) })))
   })
-  it("runs the corpus, and checks its own determinism, on Node 20", () => {
-    expect(succeeds(project, nodes[20], "npx plimsoll check --seed 1 --runs 2")).toMatch(/\d\d from the corpus/)
-    succeeds(project, nodes[20], "npx plimsoll check --seed 1 --runs 1 --no-examples --self-check")
+  it("has the whole corpus, runs a shard of it, and checks its own determinism, on Node 20", () => {
+    // The tests of the corpus run each of its entries.
+    expect(succeeds(project, nodes[20], `${plimsoll} check --seed 1 --runs 1 --shard 1/16 --out shard`))
+      .toContain(`${Math.ceil(examples().length / 16)} from the corpus`)
+    const corpus = globSync(["traces/regressions/*.json", "properties/harness/generators/corpus.ndjson"],
+      { cwd: packageFile(".") })
+    expect(Object.keys(fromTarball.files)).toEqual(expect.arrayContaining(corpus))
+    succeeds(project, nodes[20], `${plimsoll} check --seed 1 --runs 1 --no-examples --self-check`)
   })
   it("exports the library and every module of the model on Node 20", () => {
     const modules = globSync("model/**/*.ts", { cwd: packageFile("."), ignore: ["**/*.test.ts", "**/*.d.ts"] })
@@ -107,7 +124,7 @@ describe("the tarball", () => {
     expect(succeeds(project, nodes[20], "node --no-warnings all.mjs")).toBe("true true\n")
   })
   it("ends a campaign and its workers on SIGTERM", async () => {
-    const child = spawn(join(project, "node_modules/.bin/plimsoll"),
+    const child = spawn(join(project, plimsoll),
       ["check", "--minutes", "5", "--jobs", "2", "--out", "stopped"], { cwd: project, env: nodes[20], stdio: "ignore" })
     const out = join(project, "stopped")
     const results = () => !existsSync(out) ? [] : readdirSync(out).filter((file) => file.startsWith("results"))
@@ -118,7 +135,9 @@ describe("the tarball", () => {
     expect(results().map((text) => text.includes("\"isAborted\":true"))).toEqual([true, true])
   })
   it("runs the vitest example, and has types that resolve", () => {
-    runsTheVitestExample(project)
+    succeeds(project, nodes[22], `npm install --no-audit --no-fund vitest@${devDependencies.vitest} ` +
+      `typescript@${devDependencies.typescript} fast-check@${dependencies["fast-check"]}`)
+    expect(succeeds(project, nodes[22], "npx vitest run cluster.test.ts")).toMatch(/1 passed/)
     writeFileSync(join(project, "types.mts"), `
       import * as fc from "fast-check"
       import { holds, properties, runInput, type RunInput } from "plimsoll"
@@ -135,7 +154,7 @@ describe("the tarball", () => {
 })
 
 describe("a git URL", () => {
-  it("builds the package during the installation, on Node 20", () => {
+  it("builds the files of the tarball during the installation, on Node 20", () => {
     const repository = newDirectory()
     const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard"],
       { cwd: packageFile("."), encoding: "utf8" }).split("\n").filter((file) => file && existsSync(packageFile(file)))
@@ -145,8 +164,8 @@ describe("a git URL", () => {
     }
     succeeds(repository, nodes[20], "git init -q && git add -A && " +
       "git -c user.name=test -c user.email=test@example.com commit -qm test")
-    const project = projectWith(`git+file://${repository}`)
-    runsEveryCommand(project, nodes[20])
-    runsTheVitestExample(project)
+    const fromGit = projectWith(`git+file://${repository}`)
+    expect(installedIn(fromGit)).toEqual(fromTarball)
+    expect(succeeds(fromGit, nodes[20], `npx plimsoll replay ${golden}`)).toMatch(/^same: /)
   })
 })

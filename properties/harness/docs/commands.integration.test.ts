@@ -7,14 +7,15 @@
  *            and "…" for omitted text within a line. The command may end with a violation.
  *   ts       Saved under the name in its first comment, and compiled with tsc --strict --module nodenext.
  *
- * A page begins in a copy of the checkout, and moves to an empty project at the first block that names `placeholder`.
+ * A page begins in a copy of the checkout, and moves to a project at the first block that names `placeholder`. The
+ * project starts empty, and the pages share it, so that the package is packed and installed once.
  */
 import { execFile, execFileSync } from "node:child_process"
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { marked } from "marked"
-import { afterAll, beforeAll, expect, it } from "vitest"
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest"
 import { packageFile } from "#properties/harness/package-files.ts"
 
 const placeholder = "/path/to/plimsoll"
@@ -23,7 +24,8 @@ const twoCommands = "npm ci && npm run check   # main job\nnpm ci && npm test   
 
 const directory = mkdtempSync(join(tmpdir(), "plimsoll-manual-"))
 const checkout = join(directory, "plimsoll")
-const env = Object.fromEntries(Object.entries({ ...process.env, NO_COLOR: "1" })
+const project = join(directory, "project")
+const env = Object.fromEntries(Object.entries({ ...process.env, NO_COLOR: "1", npm_config_audit: "false" })
   .filter(([name]) => !/^(VITEST|FORCE_COLOR|npm_config_local_prefix|npm_package_)/.test(name)))
 
 const shell = (command: string, cwd: string) => new Promise<{ status: unknown; output: string }>((resolve) => {
@@ -49,11 +51,26 @@ const firstMissing = (expected: ReadonlyArray<string>, output: string) => {
 const blocksOf = (page: string) => marked.lexer(readFileSync(packageFile(page), "utf8"))
   .filter(({ type }) => type === "code")
 
+/** The copy of the checkout shares its node_modules, so `npm ci` is done. */
+const installations = new Set([`${checkout}: npm ci`])
+const runLine = async (command: string, cwd: string) => {
+  if (installations.has(`${cwd}: ${command}`)) return
+  await succeed(command, cwd)
+  if (/^npm (pack|install) /.test(command)) installations.add(`${cwd}: ${command}`)
+}
+
+/** One compiler checks all the files of a test, because it spends most of its time on the package's declarations. */
+const uncompiled: Array<string> = []
+afterEach(async () => {
+  const files = uncompiled.splice(0).map((file) => `"${file}"`).join(" ")
+  if (files === "") return
+  await succeed(`"${packageFile("node_modules/.bin/tsc")}" --strict --module nodenext --noEmit ${files}`, project)
+})
+
 const runBlock = async ({ lang, text }, cwd: string) => {
   const [first, ...rest] = text.split("\n")
   if (lang === "sh") {
-    // The copy of the checkout shares its node_modules.
-    for (const command of text.split("\n").filter((one) => one !== "npm ci")) await succeed(command, cwd)
+    for (const command of text.split("\n")) await runLine(command, cwd)
   } else if (!lang) {
     expect(firstMissing([first, ...rest], violationOutput), violationOutput).toBeUndefined()
   } else if (lang === "console") {
@@ -62,9 +79,10 @@ const runBlock = async ({ lang, text }, cwd: string) => {
     expect(firstMissing(rest, output), `${first}\n${output}`).toBeUndefined()
   } else {
     expect([lang, first]).toEqual(["ts", expect.stringMatching(/^\/\/ [\w.-]+\.ts$/)])
-    const file = first.slice("// ".length)
-    writeFileSync(join(cwd, file), text)
-    await succeed(`"${packageFile("node_modules/.bin/tsc")}" --strict --module nodenext --noEmit ${file}`, cwd)
+    const file = join(cwd, first.slice("// ".length))
+    expect(uncompiled, "two blocks have the same file name").not.toContain(file)
+    writeFileSync(file, text)
+    uncompiled.push(file)
   }
 }
 
@@ -72,10 +90,7 @@ const runBlock = async ({ lang, text }, cwd: string) => {
 const runPage = async (page: string) => {
   let cwd = checkout
   for (const block of blocksOf(page).filter(({ text }) => text !== twoCommands)) {
-    if (cwd === checkout && block.text.includes(placeholder)) {
-      cwd = mkdtempSync(join(directory, "project-"))
-      writeFileSync(join(cwd, "package.json"), JSON.stringify({ private: true, type: "module" }))
-    }
+    if (block.text.includes(placeholder)) cwd = project
     await runBlock(block, cwd)
   }
   return cwd
@@ -84,12 +99,16 @@ const runPage = async (page: string) => {
 // A copy, because npm pack builds dist/ again while other tests use it.
 beforeAll(async () => {
   mkdirSync(checkout)
+  mkdirSync(project)
+  writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }))
   const files = execFileSync("git", ["ls-files", "-zco", "--exclude-standard"],
     { cwd: packageFile("."), encoding: "utf8" })
   for (const file of files.split("\0").filter((one) => one !== "" && existsSync(packageFile(one)))) {
     cpSync(packageFile(file), join(checkout, file))
   }
   symlinkSync(packageFile("node_modules"), join(checkout, "node_modules"))
+  // The build keeps this library if it is current.
+  cpSync(packageFile("dist/lib"), join(checkout, "dist/lib"), { recursive: true })
   await succeed("npm run build -- --cli", checkout)
 })
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -101,12 +120,11 @@ it("detects output that differs from the page", () => {
 
 it("the README's commands work and print what it shows", async () => {
   expect(blocksOf("README.md").map(({ text }) => text)).toContain(twoCommands)
-  expect(await runPage("README.md")).not.toBe(checkout)
+  expect(await runPage("README.md")).toBe(project)
 })
 
-it("getting started works from an empty project, and so does the library's example", async () => {
-  const project = await runPage("docs/getting-started.md")
-  expect(project).not.toBe(checkout)
+it("getting started works in a project, and so does the library's example", async () => {
+  expect(await runPage("docs/getting-started.md")).toBe(project)
   for (const block of blocksOf("docs/library.md")) await runBlock(block, project)
   await succeed("npx vitest run own-property.test.ts", project)
   const example = readFileSync(packageFile("examples/properties.ts"), "utf8")
