@@ -3,13 +3,15 @@
  *
  *   dist/cli/  the command. Effect is bundled into it, since loading its modules one by one is slow.
  *   dist/lib/  the library and plimsoll/model/*: one module and one declaration file per source file. All dependencies
- *              stay external, so that users share their Effect, XState and fast-check with it.
+ *              stay external, so that users share their Effect, XState and fast-check with it. It is the
+ *              slow part, and is kept while its sources are unchanged.
  *   dist/viewer/  the applications of the HTML pages; see build-viewer.js.
  *
  * Usage: node .toolchain/build.js [--cli]
  */
 import { execFileSync } from "node:child_process"
-import { readFileSync, rmSync, writeFileSync } from "node:fs"
+import { createHash } from "node:crypto"
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, posix } from "node:path"
 import { fileURLToPath } from "node:url"
 import { build } from "rolldown"
@@ -43,8 +45,9 @@ const buildLibrary = () => build({
 
 /** The aliases such as #model/ point at the source, which is not installed: they become relative paths. */
 const buildDeclarations = () => {
-  execFileSync(process.execPath, ["node_modules/typescript/bin/tsc", "-p", ".toolchain/tsconfig.json"],
-    { stdio: "inherit" })
+  const tsc = "node_modules/typescript/bin/tsc"
+  // Each further checker would infer the same large types again.
+  execFileSync(process.execPath, [tsc, "-p", ".toolchain/tsconfig.json", "--checkers", "1"], { stdio: "inherit" })
   for (const file of globSync("model/**/*.d.ts")) writeFileSync(`dist/lib/${file}`, readFileSync(file))
   for (const file of globSync("**/*.d.ts", { cwd: "dist/lib" })) {
     const text = readFileSync(`dist/lib/${file}`, "utf8").replace(/"#([a-z]+\/[^"]+?)(?:\.d)?\.ts"/g,
@@ -53,11 +56,26 @@ const buildDeclarations = () => {
   }
 }
 
-await buildCli()
-await writeSourceNotes()
-await buildViewer()
-if (!process.argv.includes("--cli")) {
+/** A hash of all that dist/lib/ is built from. */
+const hashOfSources = () => {
+  const hash = createHash("sha256")
+  const files = globSync(["{model,impl,properties,traces}/**/*.{ts,js,json}", ".toolchain/*.{js,json}",
+    "{package,package-lock,tsconfig}.json"], { ignore: "**/*.test.ts" })
+  for (const file of files.sort()) hash.update(`${file}\0`).update(readFileSync(file)).update("\0")
+  return hash.digest("hex")
+}
+
+const updateLibrary = async () => {
+  const [stamp, sources] = ["dist/lib/sources.sha256", hashOfSources()]
+  if (existsSync(stamp) && readFileSync(stamp, "utf8") === sources) return
   rmSync("dist/lib", { recursive: true, force: true })
   await buildLibrary()
   buildDeclarations()
+  // Written last, so that an interrupted build is repeated.
+  writeFileSync(stamp, sources)
 }
+
+await buildCli()
+await writeSourceNotes()
+await buildViewer()
+if (!process.argv.includes("--cli")) await updateLibrary()
