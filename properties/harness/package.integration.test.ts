@@ -149,7 +149,7 @@ describe("the tarball", () => {
       export const seed = (input: RunInput): string => input.seed
       // @ts-expect-error The same for the generated types of the API.
       export const nodeName = (pod: Pod): number | undefined => pod.spec.nodeName`)
-    succeeds(project, nodes[22], "npx tsc --strict --module nodenext --noEmit types.mts scope.ts")
+    succeeds(project, nodes[22], "npx tsc --checkers 1 --strict --module nodenext --noEmit types.mts scope.ts")
   })
 })
 

@@ -64,7 +64,8 @@ const uncompiled: Array<string> = []
 afterEach(async () => {
   const files = uncompiled.splice(0).map((file) => `"${file}"`).join(" ")
   if (files === "") return
-  await succeed(`"${packageFile("node_modules/.bin/tsc")}" --strict --module nodenext --noEmit ${files}`, project)
+  const tsc = packageFile("node_modules/.bin/tsc")
+  await succeed(`"${tsc}" --checkers 1 --strict --module nodenext --noEmit ${files}`, project)
 })
 
 const runBlock = async ({ lang, text }, cwd: string) => {
