@@ -29,6 +29,8 @@ const points = {
 const shortRun_steps = 8
 /** Process starts and leader elections before this time are part of start-up, and do not count as restarts. */
 const startUp_ms = 5_000
+/** A change of a related object this close to the marked event counts as a change of the named one. */
+const recent_ms = 1_500
 
 const isStep = ({ event }: Line): boolean =>
   event.type === "operation.invoked" || event.type === "fault.injected" || event.type === "step.began"
@@ -73,8 +75,11 @@ const subjectsOf = (text: string, marked: Line, lines: ReadonlyArray<Line>) => {
   const isNode = ({ resource }: NamedObject): boolean => resource === "nodes" || resource === "csinodes"
   const main = named.every(isNode) && named.some(({ uid }) => uid === marked.entity) ? named
     : named.filter((object) => !isNode(object))
-  const related = all.filter(({ owners, uid }) =>
-    main.some((one) => owners.includes(one.uid) || one.owners.includes(uid)))
+  const ownedBy = (some: ReadonlyArray<NamedObject>) =>
+    all.filter(({ owners }) => some.some((one) => owners.includes(one.uid)))
+  // A Deployment's pods are two owners away.
+  const related = [...all.filter(({ uid }) => main.some((one) => one.owners.includes(uid))), ...ownedBy(main),
+    ...ownedBy(ownedBy(main))]
   return {
     main: referenceTo(withContainers(main, lines)), related: referenceTo(related),
     nodes: referenceTo(named.filter(isNode)), hasMain: main.length > 0
@@ -94,6 +99,9 @@ const scorer = ({ actors, isDeadline, seq, text }: Focus, lines: ReadonlyArray<L
   const isRestart = ({ actor, at_ms, chart, entity, event }: Line): boolean => at_ms > startUp_ms &&
     (chart === "hardware.process" ? isResponsible(entity)
       : isResponsible(actor) && (event.type === "elector.lost" || event.type === "elector.acquired"))
+  const isRecent = ({ at_ms }: Line): boolean => Math.abs(at_ms - marked.at_ms) <= recent_ms
+  const bindsToNamedNode = ({ event }: Line): boolean => event.type === "object.updated" &&
+    event.previous?.spec?.nodeName === undefined && words.has(event.object?.spec?.nodeName)
 
   const changeScore = (line: Line): number => {
     const { entity, event } = line
@@ -102,7 +110,10 @@ const scorer = ({ actors, isDeadline, seq, text }: Focus, lines: ReadonlyArray<L
     const own = { ...line, event: { type: event.type } as Line["event"] }
     if (main(own) !== undefined || entity === marked.entity) return points.change
     if (causes.has(line.seq)) return points.cause
-    return related(own) !== undefined ? points.relatedChange : nodes(own) !== undefined ? points.nodeEvent : 0
+    if (related(own) !== undefined) {
+      return bindsToNamedNode(line) || isRecent(line) ? points.change : points.relatedChange
+    }
+    return nodes(own) === undefined ? 0 : isRecent(line) ? points.change : points.nodeEvent
   }
   const actionScore = (line: Line): number => {
     if (isTransport(line)) return hasMain || !causes.has(line.seq) ? 0 : points.mention

@@ -10,7 +10,7 @@ import { relevantEvents } from "#traces/relevance.ts"
 import { causalPast } from "#traces/timeline.ts"
 
 export interface Why {
-  /** The event that started the deadline, or that violated the property. */
+  /** The event that started the deadline or violated the property, or else the last change of the named object. */
   readonly seq: number
   /** The whole explanation, often hundreds of events. */
   readonly lines: ReadonlyArray<Line>
@@ -36,13 +36,17 @@ const wordsOf = (text: string): ReadonlyArray<string> =>
  * that time, this prefers the entity's own, and then the one whose type shares the most words with the property.
  */
 const startOf = (
-  { seq, since_ms }: Obligation, property: string, lines: ReadonlyArray<Line>, reference: (line: Line) => Reference
+  { actor, seq, since_ms }: Obligation, property: string, lines: ReadonlyArray<Line>,
+  reference: (line: Line) => Reference
 ): Line | undefined => {
   if (seq !== undefined) return lines[seq]
   const words = new Set(wordsOf(property))
   const before = lines.filter(({ at_ms }) => at_ms <= since_ms)
   const atStart = before.filter(({ at_ms }) => at_ms === since_ms)
-  const candidates = ["own", "mentioned"].map((kind) => atStart.filter((line) => reference(line) === kind))
+  // Another component's view of the same change starts no deadline of the responsible one.
+  const isEligible = (line: Line): boolean => actor === undefined || line.actor === actor || isBystander(line.actor)
+  const candidates = ["own", "mentioned"]
+    .map((kind) => atStart.filter((line) => reference(line) === kind && isEligible(line)))
     .find(({ length }) => length > 0)
   const sharedWordCount = ({ event }: Line) => wordsOf(event.type).filter((word) => words.has(word)).length
   return candidates?.reduce((best, line) => sharedWordCount(line) > sharedWordCount(best) ? line : best) ??
@@ -132,14 +136,26 @@ export const seenBy = (
   }))
 }
 
+/**
+ * A violation at the end of a run has no event of its own. This is the last change of an object that its message names,
+ * or of a Node if it names nothing else; the run's last event is usually a heartbeat.
+ */
+const lastChangeNamedIn = (message: string, lines: ReadonlyArray<Line>): number | undefined => {
+  const named = objectsNamedIn(message, objectsIn(lines)).filter(({ resource }) => resource !== "namespaces")
+  const others = named.filter(({ resource }) => resource !== "nodes" && resource !== "csinodes")
+  const uids = new Set((others.length > 0 ? others : named).map(({ uid }) => uid))
+  return lines.findLast(({ entity, event }) => uids.has(entity) && event.type.startsWith("object."))?.seq
+}
+
 type Violation = Pick<NonNullable<Header["broke"]>, "obligation" | "property" | "seq"> & { readonly message?: string }
 
 /** `at`: an event to explain instead of the violation. */
 export const why = (violation: Violation | undefined, lines: ReadonlyArray<Line>, at?: number): Why => {
   const { message = "", obligation, property = "", seq } = at === undefined ? violation ?? {} : {} as Partial<Violation>
   const deadline = obligation === undefined ? undefined : explainDeadline(obligation, property, lines)
-  const explanation = deadline ?? explainEvent(at ?? seq ?? lines.length - 1, lines)
+  const lastChange = (at ?? seq ?? deadline) === undefined ? lastChangeNamedIn(message, lines) : undefined
+  const explanation = deadline ?? explainEvent(at ?? seq ?? lastChange ?? lines.length - 1, lines)
   const text = `${message} ${obligation?.entity ?? ""}`
-  const relevant = relevantEvents({ ...explanation, isDeadline: deadline !== undefined, text }, lines)
+  const relevant = relevantEvents({ ...explanation, isDeadline: (deadline ?? lastChange) !== undefined, text }, lines)
   return { ...explanation, relevant }
 }
