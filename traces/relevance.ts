@@ -100,8 +100,6 @@ const scorer = ({ actors, isDeadline, seq, text }: Focus, lines: ReadonlyArray<L
     (chart === "hardware.process" ? isResponsible(entity)
       : isResponsible(actor) && (event.type === "elector.lost" || event.type === "elector.acquired"))
   const isRecent = ({ at_ms }: Line): boolean => Math.abs(at_ms - marked.at_ms) <= recent_ms
-  const bindsToNamedNode = ({ event }: Line): boolean => event.type === "object.updated" &&
-    event.previous?.spec?.nodeName === undefined && words.has(event.object?.spec?.nodeName)
 
   const changeScore = (line: Line): number => {
     const { entity, event } = line
@@ -110,9 +108,7 @@ const scorer = ({ actors, isDeadline, seq, text }: Focus, lines: ReadonlyArray<L
     const own = { ...line, event: { type: event.type } as Line["event"] }
     if (main(own) !== undefined || entity === marked.entity) return points.change
     if (causes.has(line.seq)) return points.cause
-    if (related(own) !== undefined) {
-      return bindsToNamedNode(line) || isRecent(line) ? points.change : points.relatedChange
-    }
+    if (related(own) !== undefined) return isRecent(line) ? points.change : points.relatedChange
     return nodes(own) === undefined ? 0 : isRecent(line) ? points.change : points.nodeEvent
   }
   const actionScore = (line: Line): number => {

@@ -31,11 +31,15 @@ const fieldsText = (fields: object, omitted: ReadonlyArray<string>, isShown = (_
 /** An event's fields without its type. */
 const detailsOf = (event: Line["event"]): string => fieldsText(event, ["type", "previous", "key"])
 
+/** An operation, a fault or a step of a script: its type and its arguments. */
+export const stepDetails = (step: { readonly type: string }): string =>
+  `${step.type} ${fieldsText(step, ["type", "id", "at_ms", "upon"])}`.trim()
+
 /** An event's details in an explanation: operations and faults are spelled out, and an update lists its changes. */
 export const explainedDetailsOf = ({ event }: Line, subject: string, names: Names): string => {
   const step = event.type === "operation.invoked" ? event.operation : event.type === "step.began" ? event.step
     : event.type === "fault.injected" || event.type === "fault.ended" ? event.fault : undefined
-  if (step !== undefined) return `${step.type} ${fieldsText(step, ["type", "id", "at_ms", "upon"])}`.trim()
+  if (step !== undefined) return stepDetails(step)
   if (event.type === "object.created" || event.type === "object.deleted") return `revision ${event.revision}`
   if (event.type === "object.updated" && event.previous !== undefined) {
     return `revision ${event.revision}: ${changesText(event.previous, event.object) || "only timestamps changed"}`

@@ -73,7 +73,8 @@ const proxied = {
 } as const
 /** What a scheduler watches. */
 const unfinished = "pods?status.phase!=Succeeded,status.phase!=Failed"
-const setsOf = (resource: string, object: ApiObject): ReadonlyArray<string> => {
+/** The reflectors that select an object, by their entities. */
+export const setsOf = (resource: string, object: ApiObject): ReadonlyArray<string> => {
   if (resource === "services" || resource === "endpointslices") {
     const [set, label] = proxied[resource]
     const isHeadless = isKind(object, "Service") && object.spec.clusterIP === "None"
@@ -85,6 +86,11 @@ const setsOf = (resource: string, object: ApiObject): ReadonlyArray<string> => {
   if (object.spec.nodeName) sets.push(`${resource}?spec.nodeName=${object.spec.nodeName}`)
   return sets
 }
+
+/** True if the reflector with this entity reports its revision, and `setsOf` knows its selector. */
+export const isTrackedSet = (entity: string): boolean => entity !== "leases" &&
+  (!entity.includes("?") || /^(pods\?spec\.nodeName|nodes\?metadata\.name)=[^,&=]+$/.test(entity)
+    || entity === unfinished || entity === proxied.services[0] || entity === proxied.endpointslices[0])
 
 export class CommittedSets {
   readonly hears = ["object.created", "object.updated", "object.deleted"] as const
@@ -98,10 +104,7 @@ export class CommittedSets {
 
   /** Looks up a reflector's entity. Returns undefined if its selector is not tracked. */
   get(entity: string): CommittedSet | undefined {
-    if (entity === "leases") return undefined
-    const isFollowed = !entity.includes("?") || /^(pods\?spec\.nodeName|nodes\?metadata\.name)=[^,&=]+$/.test(entity)
-      || entity === unfinished || entity === proxied.services[0] || entity === proxied.endpointslices[0]
-    return isFollowed ? this.#of(entity) : undefined
+    return isTrackedSet(entity) ? this.#of(entity) : undefined
   }
 
   onEvent(line: Line): void {

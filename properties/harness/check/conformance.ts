@@ -9,7 +9,7 @@
 import type { AnyStateMachine } from "xstate"
 import type { Line, StateValue } from "#model/events.ts"
 import {
-  compile, type CompiledChart, type Configuration, type Instance
+  compile, type CompiledChart, type Configuration, type Instance, type Plan
 } from "#properties/harness/check/conformance/compile.ts"
 import { type ChartCoverage, Coverage, countStep } from "#properties/harness/check/conformance/coverage.ts"
 import { type Emitted, Obligations } from "#properties/harness/check/conformance/obligations.ts"
@@ -57,6 +57,7 @@ export class Conformance {
   readonly #obligations = new Obligations()
   #judged = 0
   #lastState: StateValue | undefined
+  #lastPlan: Plan | undefined
 
   constructor(options: {
     readonly charts: Charts
@@ -80,6 +81,10 @@ export class Conformance {
   /** The state that the last accepted event led to. */
   get lastState(): StateValue | undefined {
     return this.#lastState
+  }
+  /** The indexes of the transitions that the last accepted event took. */
+  get lastTransitions(): ReadonlyArray<number> {
+    return this.#lastPlan?.transitions.map(({ index }) => index) ?? []
   }
   /** The number of checked events, by chart. */
   get judgedBy(): ReadonlyMap<string, number> {
@@ -114,6 +119,7 @@ export class Conformance {
     this.#recordStep(checker, line.seq, line.at_ms, line.actor)
     const after = instance.configuration
     this.#lastState = after.value
+    this.#lastPlan = checker.chart.taken
     if (line.state !== undefined && !equal(after.value, line.state)) {
       return this.#disagreement(line, checker, instance, "wrong state", before,
         `moves from ${show(before.value)} to ${show(after.value)}, but the event reports the state ${show(line.state)}`)

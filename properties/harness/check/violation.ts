@@ -40,3 +40,8 @@ export const conformsTo = (chart: string): string => `every event conforms to th
 
 /** An exception with its stack. */
 export const textOf = (error: unknown): string => error instanceof Error ? error.stack ?? error.message : String(error)
+
+export const violationHeadings: Readonly<Record<Broken["kind"], string>> = {
+  safety: "Safety violation", liveness: "Liveness violation", conformance: "Conformance failure",
+  crash: "Internal error"
+}

@@ -46,7 +46,7 @@ const select = (
   const violation = at !== undefined || broke === undefined ? undefined
     : { ...describeViolation(broke), message: names.beside(broke.message), isDeadline: broke.obligation !== undefined }
   const mark = at ?? (violation === undefined ? undefined
-    : violation.isDeadline ? (why ?? explain(broke, all)).seq : broke!.seq ?? all.length - 1)
+    : (violation.isDeadline ? undefined : broke!.seq) ?? (why ?? explain(broke, all)).seq)
   return { title, all, names, mark, violation, seen: why?.seen ?? [],
     lines: ofChart.slice(Math.max(0, ofChart.length - (last ?? Infinity))) }
 }

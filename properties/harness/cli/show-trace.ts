@@ -4,6 +4,7 @@ import { explanationText, namesIn } from "#properties/harness/cli/explanation.ts
 import { atLeast } from "#properties/harness/cli/flags.ts"
 import { BadInput } from "#properties/harness/cli/outcome.ts"
 import { checkFormat, type ExportFlags, showAs } from "#properties/harness/cli/show-export.ts"
+import { showPage } from "#properties/harness/cli/show-page.ts"
 import { readTrace, type StoredTrace } from "#properties/harness/cli/stored.ts"
 import { plural, row } from "#properties/harness/cli/terminal.ts"
 import { describeViolation, violationText } from "#properties/harness/cli/violation.ts"
@@ -18,6 +19,7 @@ export interface ShowFlags {
   readonly at: number | undefined
   readonly chart: string | undefined
   readonly last: number | undefined
+  readonly html: string | undefined
   readonly json: boolean
   readonly format: ExportFlags["format"]
 }
@@ -38,15 +40,19 @@ const allEventsOf = ({ lines, relevant }: Why): ReadonlyArray<Line> =>
 
 /** Returns the exit code. */
 export const show = (flags: ShowFlags): number => {
-  const { all, at, chart = "", file, json, last, why } = flags
+  const { all, at, chart = "", file, html, json, last, why } = flags
   checkFormat(flags)
   atLeast("last", last, 0)
+  if (html !== undefined && (chart !== "" || last !== undefined)) {
+    throw new BadInput({ message: "--html takes no --chart or --last: the page has filters of its own" })
+  }
   const trace = readTrace(file)
   const { header } = trace
   if (at !== undefined && trace.lines[at] === undefined) {
     throw new BadInput({ message: `--at ${at}: the trace has ${trace.lines.length} events, numbered from 0` })
   }
   if (flags.format !== undefined) return showAs(trace, flags)
+  if (html !== undefined) return showPage({ ...trace, file, at }, html, json)
   const explained = why ? explain(header.broke, trace.lines, at) : undefined
   const { actors = [], seen = [], seq = at ?? header.broke?.seq ?? trace.lines.length - 1 } = explained ?? {}
   const filtered = (lines: ReadonlyArray<Line>): ReadonlyArray<Line> =>
@@ -72,6 +78,8 @@ export const show = (flags: ShowFlags): number => {
     ...heading(trace, names),
     ...!isDeadline ? [] : [`Event ${seq} (✗) started the deadline.` +
       (hasLater ? ` The later events show what ${actors.join(", ")} did since.` : ""), ""],
+    ...isDeadline || (at ?? header.broke?.seq ?? trace.lines.length - 1) === seq ? []
+      : [`The violation was found at the end of the run. Event ${seq} (✗) is the last change of its object.`, ""],
     ...explanationText(explained, printedEvents, mark, names),
     ...omitted === 0 ? [] : ["", `Left out: ${plural(omitted, "less relevant event")}; --all prints them.`]
   ].join("\n"))

@@ -12,6 +12,7 @@ export const show = Command.make("show", {
   last: optional(Flag.Int("last"), "Print only the last N events (default: all)"),
   format: optional(Flag.Literals("format", ["perfetto", "mermaid", "itf"]),
     "Print the events for another tool; mermaid implies --why (default: a timeline)"),
+  html: optional(Flag.String("html"), "Write the trace viewer, a self-contained page, to this file (default: print)"),
   json
 }, handler(async (given: ShowFlags) => (await import("#properties/harness/cli/show-trace.ts")).show(given))).pipe(
   Command.withDescription("Print a trace as a timeline"))

@@ -3,7 +3,7 @@ import { properties } from "#properties/all.ts"
 import { cited } from "#properties/harness/cli/cited-invariants.ts"
 import { coloured } from "#properties/harness/cli/terminal.ts"
 import { internalFailures } from "#properties/harness/check/internal-failures.ts"
-import { type Broken, conformsTo } from "#properties/harness/check/violation.ts"
+import { type Broken, conformsTo, violationHeadings } from "#properties/harness/check/violation.ts"
 
 type Stored = Pick<Broken, "id" | "kind"> & Partial<Pick<Broken, "property" | "says">>
 
@@ -16,11 +16,6 @@ export const describeViolation = ({ id, kind, property, says }: Stored): Pick<Br
   says: currentWording.get(id)?.says ?? (kind === "conformance" ? conformsTo(id) : says ?? property ?? id)
 })
 
-const headings: Readonly<Record<Broken["kind"], string>> = {
-  safety: "Safety violation", liveness: "Liveness violation", conformance: "Conformance failure",
-  crash: "Internal error"
-}
-
 const labelled = (label: string, lines: ReadonlyArray<string>): ReadonlyArray<string> =>
   lines.flatMap((line) => line.split("\n")).map((line, i) => `  ${(i === 0 ? label : "").padEnd(11)}${line}`)
 
@@ -29,7 +24,7 @@ export const violationText = (
   { id, invariants, kind, message, says }: Pick<Broken, "id" | "invariants" | "kind" | "message" | "says">,
   ...details: ReadonlyArray<readonly [label: string, text: string]>
 ): ReadonlyArray<string> => [
-  coloured(kind, `${headings[kind]}: ${id}`),
+  coloured(kind, `${violationHeadings[kind]}: ${id}`),
   ...labelled("Property", [says]),
   ...labelled("Found", [message]),
   ...labelled(invariants.length === 1 ? "Invariant" : "Invariants", cited(invariants).map((line) => line.slice(7))),
