@@ -6,6 +6,7 @@ import type { Transition } from "#properties/harness/check/conformance/structure
 import type { Accepted, ChartVectors, Missing, Rejected } from "#properties/harness/spec/chart-vectors.ts"
 import { reasonFor } from "#properties/harness/spec/chart-vectors/missing.ts"
 import { NearMisses } from "#properties/harness/spec/chart-vectors/near-misses.ts"
+import { variantsOf } from "#properties/harness/spec/chart-vectors/other-limits.ts"
 import { fitted } from "#properties/harness/spec/chart-vectors/proposals.ts"
 import { Search } from "#properties/harness/spec/chart-vectors/search.ts"
 import {
@@ -62,11 +63,11 @@ class Generator {
   }
 
   /** A short sequence that meets the goal. A stored one of this name stays, so that a second run changes nothing. */
-  #find(name: string, near: ReadonlyArray<Transition>, isGoal: Goal): Position | undefined {
+  #find(name: string, near: ReadonlyArray<Transition>, isGoal: Goal, tries = attempts): Position | undefined {
     const stored = this.#stored.get(name)
     if (stored !== undefined && isGoal(stored)) return stored
     const known = [...this.#candidates, ...this.#stored.values()].filter(isGoal).slice(0, 3)
-    const found = known.length > 0 ? known : [this.#search.find(near, isGoal, attempts) ?? []].flat()
+    const found = known.length > 0 ? known : [this.#search.find(near, isGoal, tries) ?? []].flat()
     let best = found.map((one) => this.#shortened(one, isGoal)).toSorted(byLength)[0]
     for (let round = 0; round < 3 && best !== undefined && best.moves.length > moves_long; round++) {
       const other = this.#search.find(near, isGoal, attempts / 20)
@@ -118,6 +119,22 @@ class Generator {
       + (selecting === undefined ? "" : ` It is false in the accepted vector "${name}".`) })
   }
 
+  /** For each limit, vectors that the chart would fail with twice or half the value, if the search finds them. */
+  showLimits(): void {
+    const player = this.#player
+    const reached = [...this.accepted.map(({ steps }) => steps),
+      ...this.rejected.map(({ event, steps }) => [...steps, event])]
+      .flatMap((steps) => pathTo(player.play(steps.map(moveOf))!))
+    for (const { diverges, follow, name } of variantsOf(player, reached)) {
+      const found = reached.some(diverges) ? undefined
+        : this.#find(name, player.chart.structure.transitions, diverges, attempts / 2)
+      if (found === undefined) continue
+      reached.push(found)
+      if (!isRejected(found)) this.accepted.push(acceptedVector(name, found))
+      else this.rejected.push(rejectedVector(player, name, follow(found)!.taken[0]!.guard as string, found))
+    }
+  }
+
   /** For each state, an event of the chart for which the state has no transition, if there is one. */
   rejectUnexpected(): void {
     const player = this.#player
@@ -156,6 +173,7 @@ export const generate = (chart: string, sequences: ReadonlyArray<Sequence>, stor
   for (const guard of new Set(transitions.flatMap((one) => one.guard as string | undefined ?? []))) {
     generator.falsify(guard)
   }
+  generator.showLimits()
   generator.rejectUnexpected()
   const { limits } = (player.start.context ?? {}) as Pick<ChartVectors, "limits">
   return { format: 1, chart, ...limits === undefined ? {} : { limits }, accepted: named(generator.accepted),

@@ -56,7 +56,7 @@ export class Player {
   readonly start: Position
   #falseGuards: Array<string> = []
 
-  constructor(name: string) {
+  constructor(name: string, limits?: unknown) {
     const machine = charts[name]!
     const guards = Object.entries<any>(machine.implementations.guards).map(([guard, holds]) =>
       [guard, (args: unknown) => {
@@ -65,7 +65,7 @@ export class Player {
         return false
       }])
     this.name = name
-    this.chart = new CompiledChart(machine.provide({ guards: Object.fromEntries(guards) }), {})
+    this.chart = new CompiledChart(machine.provide({ guards: Object.fromEntries(guards) }), { limits })
     this.start = { ...this.chart.start(), moves: [], before: undefined, taken: [], falseGuards: [], emits: [] }
   }
 
