@@ -1,17 +1,19 @@
 /**
- * Builds dist/viewer/: for each folder of traces/viewer/ with a main.tsx, one script and one style sheet, and the
- * layout library, which a page unpacks when it first draws a chart.
+ * Builds dist/viewer/: for each folder of traces/viewer/ with a main.tsx, one script and one style sheet; the
+ * layout library, which a page unpacks when it first draws a chart; and the engine with which the site steps a chart.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { basename, dirname } from "node:path"
 import { gzipSync } from "node:zlib"
+import { build as bundle } from "rolldown"
 import { globSync } from "tinyglobby"
 import { build } from "vite"
 
 const outDir = "dist/viewer"
 /** The libraries that the pages contain, with their licence files. */
 const libraries = {
-  preact: "LICENSE", fflate: "LICENSE", diff: "LICENSE", yaml: "LICENSE", minisearch: "LICENSE.txt", elkjs: "LICENSE.md"
+  preact: "LICENSE", fflate: "LICENSE", diff: "LICENSE", yaml: "LICENSE", minisearch: "LICENSE.txt",
+  elkjs: "LICENSE.md", effect: "LICENSE", xstate: "LICENSE"
 }
 
 export const buildViewer = async () => {
@@ -29,6 +31,10 @@ export const buildViewer = async () => {
       }
     })
   }
+  await bundle({
+    input: "properties/harness/spec/site/engine.ts", platform: "browser",
+    output: { file: `${outDir}/engine.js`, format: "iife", minify: true }
+  })
   const banner = "/*! elkjs, Eclipse Public License 2.0. Source: https://github.com/kieler/elkjs */\n"
   writeFileSync(`${outDir}/elk.js.gz`, gzipSync(banner + readFileSync("node_modules/elkjs/lib/elk.bundled.js", "utf8")))
   writeFileSync(`${outDir}/THIRD-PARTY-LICENSES.txt`, Object.entries(libraries)

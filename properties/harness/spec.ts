@@ -1,5 +1,6 @@
 /** The exported specification: every file that `plimsoll spec` writes. */
 import { dataFiles, jsonText } from "#properties/harness/spec/data-files.ts"
+import { siteFiles } from "#properties/harness/spec/site.ts"
 import { specification } from "#properties/harness/spec/specification.ts"
 import { formatVersion } from "#traces/format.ts"
 
@@ -10,7 +11,7 @@ export const indexPath = "data/index.json"
 /** The text of each file, by its path from the output directory. The index comes first, and lists the others. */
 export const specFiles = (): ReadonlyMap<string, string> => {
   const collected = specification()
-  const files = new Map([...dataFiles(collected)])
+  const files = new Map([...dataFiles(collected), ...siteFiles(collected)])
   const index = { plimsoll: "specification", format: specFormat, version: collected.version,
     traceFormat: formatVersion, files: [...files.keys()].toSorted() }
   return new Map([[indexPath, jsonText(index)], ...files])

@@ -19,10 +19,11 @@ const run = async ({ json: isJson, out }: Values<typeof flags>): Promise<number>
   const index = join(out, indexPath)
   const obsolete = removed.length === 0 ? "" : `, and removed ${removed.length} of an earlier export`
   console.log(isJson ? JSON.stringify({ out, index, format: specFormat, version, files: files.size, removed })
-    : `Wrote ${files.size} files to ${out}${obsolete}.\nData   ${join(out, "data/README.md")} explains the files`)
+    : `Wrote ${files.size} files to ${out}${obsolete}.\nSite   ${join(out, "index.html")}\n` +
+      `Data   ${join(out, "data/README.md")} explains the files`)
   return 0
 }
 
 export const spec = Command.make("spec", flags, handler(run)).pipe(
-  Command.withDescription("Export the specification: JSON Schemas, charts, properties and test vectors"),
+  Command.withDescription("Export the specification as a site, and as JSON Schemas, charts and test vectors"),
   Command.withExamples([{ command: "plimsoll spec --out plimsoll-spec", description: "Write it to plimsoll-spec/" }]))

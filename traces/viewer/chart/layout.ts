@@ -57,8 +57,31 @@ const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIn
 const titleOf = (state: DrawnState | undefined): string =>
   state === undefined ? "in any state" : `${state.isInitial ? "● " : ""}${state.path.split(".").at(-1)!}`
 
+interface Group { readonly source: string; readonly target: string; readonly labels: ReadonlyArray<Label> }
+
+const uncrowdedArrows_max = 16
+const repeatedArrows_min = 4
+
+/**
+ * In a crowded chart, two kinds of arrow become lines that name their target: an object's first observation, which
+ * leads to every state, and an arrow that many states have in common. The last of the latter is still drawn.
+ */
+const thinned = (groups: ReadonlyArray<Group>): ReadonlyArray<Group> => {
+  const arrows = groups.filter(({ source, target }) => source !== target)
+  if (arrows.length <= uncrowdedArrows_max) return groups
+  const textOf = ({ labels, target }: Group): string => JSON.stringify([target, labels.map(({ text }) => text)])
+  const isLine = (arrow: Group): boolean => {
+    const alike = arrows.filter((other) => textOf(other) === textOf(arrow))
+    return arrow.labels.every(({ text }) => text.startsWith("object.seen "))
+      || alike.length >= repeatedArrows_min && arrow !== alike.at(-1)
+  }
+  const lines = arrows.filter(isLine)
+  return [...groups.filter((group) => !lines.includes(group)), ...lines.map(({ labels, source, target }) =>
+    ({ source, target: source, labels: labels.map((label) => ({ ...label, text: `${label.text} → ${target}` })) }))]
+}
+
 /** The labels of each pair of source and target. A state's own lines have it as both. */
-const labelsByEnds = (chart: ChartDrawing) => {
+const labelsByEnds = (chart: ChartDrawing): ReadonlyArray<Group> => {
   const ends = chart.transitions.map(({ source, target = source }) => JSON.stringify([source, target]))
   return [...new Set(ends)].map((pair) => {
     const [source, target] = JSON.parse(pair) as [string, string]
@@ -73,10 +96,10 @@ const spacing = {
 }
 
 const compute = async (chart: ChartDrawing): Promise<Layout> => {
-  const groups = labelsByEnds(chart)
+  const groups = thinned(labelsByEnds(chart))
   const arrows = groups.filter(({ source, target }) => source !== target)
   const ownLabels = (path: string): ReadonlyArray<Label> =>
-    groups.find(({ source, target }) => source === path && target === path)?.labels ?? []
+    groups.flatMap(({ labels, source, target }) => source === path && target === path ? labels : [])
   const idOf = (path: string): string => `state:${path}`
   const childrenOf = (path: string): Array<ElkNode> =>
     chart.states.filter((state) => parentOf(state.path) === path).map(nodeOf)

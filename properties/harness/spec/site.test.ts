@@ -1,0 +1,84 @@
+import { posix } from "node:path"
+import { describe, expect, it } from "vitest"
+import { specFiles } from "#properties/harness/spec.ts"
+import { chartVectors } from "#properties/harness/spec/chart-vectors.ts"
+import { siteFiles } from "#properties/harness/spec/site.ts"
+import { steppedChart } from "#properties/harness/spec/site/stepping.ts"
+import { specification } from "#properties/harness/spec/specification.ts"
+
+const spec = specification()
+const files = specFiles()
+const pages = [...files].filter(([path]) => path.endsWith(".html"))
+const all = (text, pattern) => [...text.matchAll(pattern)].map((match) => match[1])
+const ids = new Map(pages.map(([path, text]) => [path, all(text, / id="([^"]*)"/g)]))
+const resolves = (from, url) => {
+  const [path, anchor] = url.split("#")
+  const file = path === "" ? from : posix.join(posix.dirname(from), path)
+  return files.has(file) && (!anchor || ids.get(file).includes(anchor))
+}
+const row = (component, id) => files.get(`components/${component}.html`).split(` id="${id}">`)[1]?.split("</tr>")[0]
+const letters = (text) => text.replace(/[^a-z]/gi, "")
+const lettersOf = (markup = "") => letters(markup.replace(/<[^>]*>|&#\d+;/g, ""))
+
+describe("the site", () => {
+  it("has no broken link, and no anchor twice", () => {
+    expect(pages).toHaveLength(spec.components.length + 2)
+    expect(pages.flatMap(([path, text]) => [...new Set(all(text, / (?:href|src)="(?!data:)([^"]*)"/g))]
+      .filter((url) => !resolves(path, url)).map((url) => `${path}: ${url}`))).toEqual([])
+    const index = JSON.parse(files.get("assets/search-index.js").replace(/^.*? = /, ""))
+    expect(index.length).toBeGreaterThan(spec.properties.length)
+    expect(index.filter(({ url }) => !resolves("index.html", url))).toEqual([])
+    expect([...ids].filter(([, list]) => new Set(list).size < list.length).map(([path]) => path)).toEqual([])
+  })
+
+  it("has the text of every guard, event, limit and property at its anchor", () => {
+    const expected = [
+      ...spec.charts.flatMap(({ component, guards, name }) =>
+        guards.map((guard) => [component, `guard-${name.split(".")[1]}-${guard.name}`, guard.requires])),
+      ...spec.events.map(({ component, description, type }) => [component, `event-${type}`, description || type]),
+      ...spec.limits.map(({ id, name, source }) => [spec.components.find(({ limits }) => limits.includes(id)).name,
+        `limit-${id}`, source.replace(/^ASSUMED/, "") || name]),
+      ...spec.properties.map(({ component, id, says }) => [component, `property-${id}`, says.slice(1)])
+    ]
+    expect(expected.filter(([component, id, text]) => !lettersOf(row(component, id)).includes(letters(text))))
+      .toEqual([])
+  })
+
+  it.each([
+    ["guard-elector-isOverdue", "limit-shared.renewDeadline_ms"], ["guard-elector-mayAcquire", "transition-elector-1"],
+    ...spec.properties.filter(({ component, invariants }) => component === "leader-election" && invariants.length > 0)
+      .slice(0, 1).map(({ id, invariants }) => [`property-${id}`, `invariant-${invariants[0]}`])
+  ])("links %s and %s both ways", (a, b) => {
+    expect(row("leader-election", a)).toContain(`href="#${b}"`)
+    expect(row("leader-election", b)).toContain(`href="#${a}"`)
+  })
+
+  it("keeps text from becoming markup", () => {
+    const component = { ...spec.components.find(({ name }) => name === "run"), events: [], limits: [],
+      deviations: [{ text: "</script><img> `<b>`", file: "\"<i>" }] }
+    const page = siteFiles({ ...spec, components: [component], limits: [] }).get("components/run.html")
+    expect(page).toContain("&#60;/script&#62;&#60;img&#62; <code>&#60;b&#62;</code>")
+  })
+})
+
+describe("the stepper", () => {
+  it("offers examples that lead out of the initial state of every chart", () => {
+    const leaves = (position, start, depth) => depth > 0 && position.examples().some(({ outcome: { next } }) =>
+      next !== undefined && (next.active.join() !== start || leaves(next, start, depth - 1)))
+    expect(spec.charts.map(({ name }) => name).filter((name) => {
+      const { start } = steppedChart(chartVectors(name))
+      return !leaves(start, start.active.join(), 2)
+    })).toEqual([])
+  })
+
+  it.each([
+    ["leader-election.elector", null, /must be a JSON object/],
+    ["leader-election.elector", { type: "elected" }, /no event of the type "elected"/],
+    ["leader-election.elector", { type: "elector.started", identity: 1 }, /schema of elector.started.*identity/],
+    ["leader-election.elector", { type: "elector.renewFailed", clock_ms: 1 }, /schema of elector.renewFailed/],
+    ["leader-election.lease", { type: "object.seen", revision: 1, resource: "leases", key: "", object: {} }, /field/]
+  ])("explains an invalid event for %s: %j", (chart, event, reason) => {
+    expect(steppedChart(chartVectors(chart)).start.send({ clock_ms: 0, actor: "a", entity: "e", event }))
+      .toEqual({ kind: "invalid", reason: expect.stringMatching(reason) })
+  })
+})

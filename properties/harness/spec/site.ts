@@ -1,0 +1,32 @@
+/**
+ * The specification as a static site. All text is in the HTML. The scripts of assets/ add the drawings, the stepper
+ * and the search; they are classic scripts and fetch nothing, so the site also works when it is opened from a file.
+ */
+import { gunzipSync } from "node:zlib"
+import { viewerFile } from "#properties/harness/pages/html.ts"
+import { storedVectors } from "#properties/harness/spec/chart-vectors.ts"
+import type { Specification } from "#properties/harness/spec/shape.ts"
+import { componentPage } from "#properties/harness/spec/site/component-page.ts"
+import { invariantsPageHtml } from "#properties/harness/spec/site/invariants-page.ts"
+import { Catalogue, invariantsPage, Links, pageOf } from "#properties/harness/spec/site/links.ts"
+import { searchIndex } from "#properties/harness/spec/site/search-index.ts"
+import { startPage } from "#properties/harness/spec/site/start-page.ts"
+
+/** The content of each file, by its path from the root of the site. The pages also link the files of data/. */
+export const siteFiles = (specification: Specification): Map<string, string> => {
+  const catalogue = new Catalogue(specification)
+  const page = (path: string, render: (links: Links) => string): [string, string] =>
+    [path, render(new Links(catalogue, path))]
+  return new Map([
+    page("index.html", startPage),
+    page(invariantsPage, invariantsPageHtml),
+    ...specification.components.map((component) =>
+      page(pageOf(component.name), (links) => componentPage(links, component))),
+    ...["site.js", "site.css", "engine.js", "THIRD-PARTY-LICENSES.txt"].map((name): [string, string] =>
+      [`assets/${name}`, viewerFile(name).toString()]),
+    ["assets/elk.js", gunzipSync(viewerFile("elk.js.gz")).toString()],
+    ["assets/search-index.js", `globalThis.plimsollSearchIndex = ${JSON.stringify(searchIndex(catalogue))}\n`],
+    ...[...storedVectors()].map(([chart, json]): [string, string] =>
+      [`assets/vectors/${chart}.js`, `(globalThis.plimsollVectors ??= {})[${JSON.stringify(chart)}] = ${json}\n`])
+  ])
+}

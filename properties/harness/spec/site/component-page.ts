@@ -1,0 +1,108 @@
+/** The page of a component. */
+import type { ComponentSpec, EventSpec, LimitSpec, PropertySpec } from "#properties/harness/spec/shape.ts"
+import { chartSection, headerFacts } from "#properties/harness/spec/site/chart-section.ts"
+import { limitsOf } from "#properties/harness/spec/site/conditions.ts"
+import { framed, permalink, type Section } from "#properties/harness/spec/site/frame.ts"
+import { invariantTable } from "#properties/harness/spec/site/invariants-page.ts"
+import { anchors, dataFiles, type Links, pageOf, shortName } from "#properties/harness/spec/site/links.ts"
+import {
+  bullets, type Content, facts, html, joined, type Markup, prose, related, sentence, table
+} from "#properties/harness/spec/site/markup.ts"
+
+/** The page of the component that defines an event lists all its uses, and any other page lists its own. */
+const eventRow = (links: Links, component: string, event: EventSpec): Markup => {
+  const { charts, description, fields, type } = event
+  const { catalogue } = links
+  const isHome = event.component === component
+  const isListed = (user: { readonly component: string }): boolean => isHome || user.component === component
+  const id = anchors.event(type)
+  return html`<tr id="${id}"><th scope="row">${permalink(id, html`<code>${type}</code>`)}
+    <p class="related">${links.file(dataFiles.event(type), "JSON Schema")}</p></th><td>
+    ${description !== "" && html`<p>${prose(description)}</p>`}
+    ${fields.length === 0 ? html`<p class="muted">No fields besides <code>type</code>.</p>`
+      : html`<ul class="fields">${fields.map((field) => html`<li><code><b>${field.name}</b>${field.isOptional && "?"}:
+        ${field.type}</code> ${!description.includes(field.description) && prose(field.description)}</li>\n`)}</ul>`}
+    ${related("Charts", charts.filter((name) => isListed(catalogue.charts.get(name)!)).map((one) => links.chart(one)))}
+    ${related("Properties", catalogue.subscribersOf(type).filter(isListed).map((one) => links.property(one.id)))}
+    ${!isHome && related("All uses", [links.to(pageOf(event.component), id, event.component)])}</td></tr>\n`
+}
+
+const eventTable = (links: Links, component: ComponentSpec): Markup => {
+  const events = component.events.map((type) => links.catalogue.events.get(type)!)
+    .toSorted((a, b) => Number(b.component === component.name) - Number(a.component === component.name))
+  return table("events", ["Event", "Meaning and fields"], events.map((event, i) => [
+    event.recordedAs !== events[i - 1]?.recordedAs &&
+      html`<tr class="group"><td colspan="2">${prose(event.recordedAs)}</td></tr>\n`,
+    eventRow(links, component.name, event)
+  ]))
+}
+
+const limitRow = (links: Links, limit: LimitSpec): Markup => {
+  const { description, isAssumed, name, source, unit, value } = limit
+  const id = anchors.limit(limit.id)
+  const guards = links.catalogue.specification.charts.filter(({ limits }) => limits.includes(limit.id))
+    .flatMap((chart) => chart.guards.filter((guard) => limitsOf(chart, guard).includes(limit.id)).map((guard) =>
+      links.inChart(chart.name, anchors.guard(chart.name, guard.name), `${shortName(chart.name)}: ${guard.name}`)))
+  const others = links.catalogue.usersOf(limit.id).filter((user) => pageOf(user) !== links.page)
+  return html`<tr id="${id}"><th scope="row">${permalink(id, html`<code>${name}</code>`)}</th>
+    <td><code>${JSON.stringify(value, undefined, 1)}</code> ${unit}</td>
+    <td>${description !== "" && html`<p>${prose(description)}</p>`}
+    <p>${isAssumed && html`<span class="badge warn">assumed</span> `}${prose(source.replace(/^ASSUMED:? ?/, ""))}</p>
+    ${related("Guards", guards)}
+    ${related("Also in", others.map((user) => links.to(pageOf(user), id, user)))}</td></tr>\n`
+}
+
+const propertyKinds: Readonly<Record<PropertySpec["kind"], string>> = {
+  always: "holds at every event.",
+  leadsTo: "must follow within a time limit.",
+  eventually: "holds once the faults have ended and the cluster is quiescent.",
+  sometimes: "is a situation that some generated run must reach. It requires nothing of an implementation."
+}
+
+const propertyRow = (links: Links, property: PropertySpec): Markup => {
+  const { exemptions, invariants, isSimulatorOnly, needs, says, subscribesTo } = property
+  const id = anchors.property(property.id)
+  const subscriptions = subscribesTo.map((prefix) => {
+    const [first] = links.catalogue.eventsOf(prefix)
+    const text = prefix.replace(/\.$/, ".*")
+    return first === undefined ? html`<code>${text}</code>` : links.event(first.type, text)
+  })
+  return html`<tr id="${id}"><th scope="row">${permalink(id, html`<code>${property.id}</code>`)}</th><td>
+    <p>${sentence(says)} ${isSimulatorOnly && html`<span class="badge">simulator only</span>`}</p>
+    ${exemptions.length > 0 && html`<p>Exemptions: ${joined(exemptions.map(({ atMost_ms, name }) =>
+      [prose(name), atMost_ms !== undefined && ` (at most ${atMost_ms} ms)`]), "; ")}.</p>`}
+    ${related("Checks", invariants.map((number) => links.invariant(number)))}
+    <details class="related"><summary>Inputs</summary>
+    <p>Events: ${subscriptions.length === 0 ? "all" : joined(subscriptions)}</p>
+    ${needs.length > 0 && html`<p>Skipped unless the trace has: ${needs.map((one) => one.description).join("; ")}</p>`}
+    </details></td></tr>\n`
+}
+
+const propertyTable = (links: Links, properties: ReadonlyArray<PropertySpec>): Markup =>
+  table("properties", ["Property", "Claim"], Object.entries(propertyKinds).map(([kind, meaning]) => {
+    const ofKind = properties.filter((property) => property.kind === kind)
+    return ofKind.length > 0 && html`<tr class="group"><td colspan="2"><b>${kind}</b>: each ${meaning}</td></tr>
+      ${ofKind.map((property) => propertyRow(links, property))}`
+  }))
+
+export const componentPage = (links: Links, component: ComponentSpec): string => {
+  const { catalogue } = links
+  const { charts, deviations, events, file, header, invariants, limits, name, properties } = component
+  const section = (title: string, { length }: ReadonlyArray<unknown>, body: Content): ReadonlyArray<Section> =>
+    length === 0 ? [] : [{ id: title.toLowerCase(), title: `${title} (${length})`, body }]
+  const opening = html`<p class="lead">${prose(header.summary)}</p>
+    ${facts([...headerFacts(header), ["Model", html`<code>${file}</code>`]])}`
+  const parts = charts.map((chart) => ({ id: anchors.chart(chart), title: shortName(chart) }))
+  return framed(links, name, opening, [
+    ...section("Charts", charts, charts.map((chart) => chartSection(links, catalogue.charts.get(chart)!)))
+      .map((one) => ({ ...one, parts })),
+    ...section("Events", events, eventTable(links, component)),
+    ...section("Limits", limits, table("limits", ["Limit", "Value", "Meaning and source"],
+      limits.map((id) => limitRow(links, catalogue.limits.get(id)!)))),
+    ...section("Properties", properties, propertyTable(links, properties.map((id) => catalogue.properties.get(id)!))),
+    ...section("Invariants", invariants,
+      invariantTable(links, catalogue.specification.invariants.filter(({ number }) => invariants.includes(number)))),
+    ...section("Deviations", deviations, html`<p>Where Plimsoll differs from Kubernetes.</p>${bullets(
+      deviations.map((one) => html`${prose(one.text)} <code class="muted">${one.file}</code>`))}`)
+  ])
+}

@@ -1,0 +1,48 @@
+/** What every page of the site has: the head, the top bar and the navigation. */
+import type { ComponentSpec, Specification } from "#properties/harness/spec/shape.ts"
+import { invariantsPage, type Links, pageOf } from "#properties/harness/spec/site/links.ts"
+import { bullets, type Content, html, type Markup } from "#properties/harness/spec/site/markup.ts"
+
+export interface Section {
+  readonly id: string
+  readonly title: string
+  readonly body: Content
+  readonly parts?: ReadonlyArray<{ readonly id: string; readonly title: string }>
+}
+
+export const groupsOf = ({ components }: Specification): ReadonlyArray<[string, ReadonlyArray<ComponentSpec>]> =>
+  [...new Set(components.map(({ group }) => group))].map((name) => [name, components.filter((c) => c.group === name)])
+
+/** A name that links to its own anchor, so that a reader can copy its address. */
+export const permalink = (id: string, text: Content): Markup => html`<a class="permalink" href="#${id}">${text}</a>`
+
+const navigation = (links: Links, sections: ReadonlyArray<Section>): Markup => {
+  const contents = bullets(sections.map(({ id, parts = [], title }) =>
+    [links.to(links.page, id, title), bullets(parts.map((part) => links.to(links.page, part.id, part.title)))]))
+  const entry = (page: string, title: string): Content => page === links.page
+    ? html`<a href="#" aria-current="page">${title}</a>${contents}` : links.file(page, title)
+  return html`<nav aria-label="Pages">${bullets([entry("index.html", "Start"), entry(invariantsPage, "Invariants")])}
+    ${groupsOf(links.catalogue.specification).map(([group, components]) =>
+      html`<p>${group}</p>${bullets(components.map(({ name }) => entry(pageOf(name), name)))}`)}</nav>`
+}
+
+export const framed = (links: Links, title: string, opening: Content, sections: ReadonlyArray<Section>): string =>
+  html`<!doctype html>
+    <html lang="en" data-root="${links.root}">
+    <meta charset="utf-8">
+    <meta name="viewport" content="width=device-width, initial-scale=1">
+    <title>${title} · Plimsoll specification</title>
+    <link rel="icon" href="data:,">
+    <link rel="stylesheet" href="${links.root}assets/site.css">
+    <script src="${links.root}assets/site.js"></script>
+    <body>
+    <header><a class="skip" href="#content">Skip to the content</a>
+    ${links.file("index.html", "Plimsoll specification")}
+    <span class="muted">${links.catalogue.specification.version}</span><div id="tools"></div></header>
+    ${navigation(links, sections)}
+    <main id="content"><h1>${title}</h1>
+    ${opening}
+    ${sections.map(({ body, id, title }) => html`<section><h2 id="${id}">${permalink(id, title)}</h2>
+      ${body}</section>\n`)}</main>
+    </body>
+    </html>\n`.markup

@@ -1,0 +1,35 @@
+/** Adds the search, the drawings and the stepper to a page of the specification's site. It runs before the body. */
+import { render } from "preact"
+import type { ChartDrawing } from "#traces/page-data/chart.ts"
+import { ThemeButton } from "#traces/viewer/theme.tsx"
+import { Search } from "#traces/viewer/site/search.tsx"
+import { Figure } from "#traces/viewer/site/figure.tsx"
+import "#traces/viewer/site/site.css"
+
+const themeKey = "plimsoll-theme"
+
+/** Keeps the chosen theme from page to page. */
+const rememberTheme = (): void => {
+  const root = document.documentElement
+  try {
+    const theme = localStorage.getItem(themeKey)
+    if (theme !== null) root.dataset["theme"] = theme
+    new MutationObserver(() => localStorage.setItem(themeKey, root.dataset["theme"]!))
+      .observe(root, { attributeFilter: ["data-theme"] })
+  } catch {
+    // The browser denies access to storage, so each page begins with the system's theme.
+  }
+}
+
+rememberTheme()
+document.addEventListener("DOMContentLoaded", () => {
+  render(<><Search /><ThemeButton /></>, document.getElementById("tools")!)
+  for (const place of document.querySelectorAll(".drawing")) {
+    const chart = JSON.parse(place.textContent) as ChartDrawing
+    place.replaceChildren()
+    render(<Figure chart={chart} />, place)
+  }
+  const navigation = document.querySelector("nav")!
+  const current = navigation.querySelector<HTMLElement>("[aria-current]")!
+  navigation.scrollTop = current.offsetTop - navigation.clientHeight / 3
+})
