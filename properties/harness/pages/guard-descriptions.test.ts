@@ -66,7 +66,7 @@ describe("on the test vectors", () => {
   it("names each field that a guard reads and that an action changes", () => {
     const omitted: Array<string> = []
     const compared = new Set<string>()
-    for (const { actions, guards, name, terms } of spec.charts) {
+    for (const { actions, guards, name } of spec.charts) {
       const machine = charts[name]!
       const expectNamed = (what: string, text: string, paths: ReadonlyArray<string>) => {
         for (const path of paths.filter((one) => !compared.has(`${name} ${what}: ${one}`))) {

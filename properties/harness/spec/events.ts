@@ -58,6 +58,31 @@ export const eventSchemas = (): ReadonlyMap<string, JsonObject> =>
 const sentencesAbout = (field: string, doc: string): string =>
   doc.split(/(?<=\.) (?=[A-Z`])/).filter((sentence) => sentence.includes(`\`${field}\``)).join(" ")
 
+/** The fields that mean the same in every event. */
+const commonFields: Readonly<Record<string, string>> = {
+  agent: "The client that sent the request.",
+  bootId: "The ID that the machine's kernel generated at this boot.",
+  code: "The HTTP status code.",
+  controller: "The controller's name.",
+  exitCode: "The container's exit code.",
+  fieldSelector: "The request's field selector.",
+  identity: "The holderIdentity with which this instance competes.",
+  incarnation: "The number of this start of the process, from 1.",
+  labelSelector: "The request's label selector.",
+  machineId: "The ID that the machine keeps across boots.",
+  node: "The name of a machine, which is also that of its Node.",
+  object: "The whole object, as the API server returns it.",
+  podUid: "The pod's UID.",
+  process: "The process's name, which is the `actor` of its own events.",
+  range: "A podCIDR.",
+  resource: "The plural name of an API resource, such as \"pods\".",
+  restartCount: "The container's restartCount, as in the pod's status.",
+  subresource: "The subresource of the request, such as \"status\".",
+  term: "A Raft term.",
+  verb: "The API verb of the request.",
+  versions: "The sum of the objects' resourceVersions."
+}
+
 export const eventSpecs = (charts: ReadonlyArray<ChartSpec>): ReadonlyArray<EventSpec> =>
   [...eventSchemas()].map(([type, schema]) => {
     const { doc, fields, file, group } = sourceNotes().events[type]!
@@ -69,7 +94,7 @@ export const eventSpecs = (charts: ReadonlyArray<ChartSpec>): ReadonlyArray<Even
       fields: Object.entries(schema["properties"] as Record<string, JsonObject>).filter(([name]) => name !== "type")
         .map(([name, field]) => ({
           name, type: typeOf(field), isOptional: !(schema["required"] as Array<string>).includes(name),
-          description: fields[name] ?? sentencesAbout(name, doc)
+          description: fields[name] ?? (sentencesAbout(name, doc) || (commonFields[name] ?? ""))
         })),
       charts: accepting.map(({ name }) => name)
     }

@@ -1,9 +1,9 @@
 /** Describes what the charts of committed objects share: the rules for every kind, and the guards of a deletion. */
-import { keptResources, generationsOf } from "#model/observed.ts"
-import { storedResources } from "#model/kinds/stored.ts"
+import { resources } from "#model/kinds.ts"
+import { generationsOf, observedResources } from "#model/observed.ts"
 import { type ChartTexts, each, type Texts } from "#properties/harness/pages/guard-descriptions/texts.ts"
 
-const counting = (generations: string): string => [...new Set([...keptResources, ...storedResources])]
+const counting = (generations: string): string => [...new Set([...resources, ...observedResources])]
   .filter((resource) => generationsOf(resource) === generations).join(", ")
 
 export const objectTerms: Texts = {
@@ -15,11 +15,10 @@ export const objectTerms: Texts = {
   "counts generations": `What raises metadata.generation depends on event.resource. A change of the spec:
     ${counting("spec")}. A change of the spec, or optionally of the annotations without the status:
     ${counting("annotations")}. A change of the labels or of anything outside the metadata: ${counting("content")}.
-    Nothing, and it begins at 1: ${counting("fixed")}. Other built-in kinds do not count generations, and neither does
-    a Pod without the field.`,
+    Nothing, and it begins at 1: ${counting("fixed")}. A Pod without the field does not count generations, and neither
+    do ${counting("given")}. Every resource named here is a known kind.`,
   "a valid creation": `The object is live and is identified, and metadata.resourceVersion, as a number, equals
-    event.revision. metadata.generation is 1 if the kind counts generations, and not negative for another built-in
-    kind.`,
+    event.revision. metadata.generation is 1 if the kind counts generations, and not negative for another known kind.`,
   "grace period is consistent": `metadata.deletionGracePeriodSeconds is present exactly if metadata.deletionTimestamp
     is. A Namespace never has it, and a CustomResourceDefinition may lack it.`,
   "a valid observation": `The object is identified, its grace period is consistent, and metadata.resourceVersion ≤
@@ -34,11 +33,11 @@ export const objectTerms: Texts = {
   "a valid change": `metadata.uid, event.key and metadata.creationTimestamp equal context.uid, context.key and
     context.creationTimestamp, and the key fits event.resource and the object's name. event.revision exceeds
     context.revision and equals metadata.resourceVersion. event.previous has the UID context.uid and the version
-    context.revision, and differs from the object in more than its version. Also the deletion proceeds. For a built-in
+    context.revision, and differs from the object in more than its version. Also the deletion proceeds. For a known
     kind, metadata.generation is absent if context.generation is. Otherwise it is context.generation + 1 if the
     deletion begins or the kind counts generations for this change, and else context.generation.`,
-  "a valid update": `It is a valid change. It changes the spec and the status together only for a Service or a custom
-    resource. The write that begins a deletion changes neither, except the status of a Namespace or a
+  "a valid update": `It is a valid change. It changes the spec and the status together only for a Service, or for what
+    is no known kind. The write that begins a deletion changes neither, except the status of a Namespace or a
     CustomResourceDefinition.`,
   "a valid removal": `In event.object, metadata.uid, metadata.generation and metadata.deletionTimestamp equal
     context.uid, context.generation and context.deletionTimestamp, and event.key equals context.key. event.revision
