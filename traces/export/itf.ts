@@ -19,15 +19,13 @@ export interface Itf {
   readonly lines: () => Iterable<string>
 }
 
-const integer = (value: number): object => ({ "#bigint": BigInt(value).toString() })
-
 /**
  * A JSON value as an ITF value. An object becomes a map, because readers take a record's fields as identifiers, which
  * labels and `from` are not. ITF has neither fractions nor null.
  */
 const valueOf = (value: unknown): unknown => {
   if (typeof value === "string" || typeof value === "boolean") return value
-  if (typeof value === "number" && Number.isInteger(value)) return integer(value)
+  if (typeof value === "number" && Number.isInteger(value)) return { "#bigint": BigInt(value).toString() }
   if (typeof value !== "object" || value === null) return { "#unserializable": String(value) }
   return Array.isArray(value) ? value.map(valueOf) : {
     "#map": Object.entries(value).flatMap(([key, field]) => field === undefined ? [] : [[key, valueOf(field)]])
@@ -45,8 +43,8 @@ const leavesOf = (state: StateValue): ReadonlyArray<string> => typeof state === 
 const opening = ({ actor, at_ms, cause = -1, chart, entity, event, seq }: Line, index: number): string => {
   const { type, ...fields } = event
   const state = {
-    "#meta": { index }, at_ms: integer(Math.floor(at_ms)),
-    event: { seq: integer(seq), cause: integer(Math.floor(cause)), actor, chart, entity, name: type,
+    "#meta": { index }, at_ms: valueOf(Math.floor(at_ms)),
+    event: { seq: valueOf(seq), cause: valueOf(Math.floor(cause)), actor, chart, entity, name: type,
       fields: valueOf(fields) }
   }
   return `${JSON.stringify(state).slice(0, -1)},"instances":{"#map":[`
