@@ -2,7 +2,7 @@
  * npm run bench. Ratios within one run are comparable; absolute numbers depend on the machine. Times are the CPU time
  * of the main thread (bench/measured.ts).
  *
- * Usage: npm run bench [-- --json] [-- --only kernel|cluster|traffic|size|answers|decisions|judge|search]
+ * Usage: npm run bench [-- --json] [-- --only kernel|cluster|traffic|size|answers|decisions|judge|search|viewer]
  */
 import "#properties/harness/run/v8.ts"
 import type { Measured } from "#properties/harness/bench/measured.ts"
@@ -22,7 +22,8 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   answers: async () => (await import("#properties/harness/bench/api-responses.ts")).answersBench(print),
   decisions: async () => (await import("#properties/harness/bench/decisions.ts")).decisionsBench(print),
   judge: async () => (await import("#properties/harness/bench/judge.ts")).judgeBench(),
-  search: async () => (await import("#properties/harness/bench/search.ts")).searchBench()
+  search: async () => (await import("#properties/harness/bench/search.ts")).searchBench(),
+  viewer: async () => (await import("#properties/harness/bench/viewer.ts")).viewerBench()
 }
 
 const only = args.includes("--only") ? args[args.indexOf("--only") + 1] : undefined

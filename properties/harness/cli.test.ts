@@ -286,7 +286,8 @@ describe("a user's own scope", () => {
     const searched = await inProcess("model-check", "--file", file)
     expect(searched).toMatchObject({ status: 0, stdout: expect.stringContaining("mine") })
     writeFileSync(violated, scope(1))
-    expect(await inProcess("model-check", "--file", violated)).toMatchObject({ status: 1 })
+    expect(await inProcess("model-check", "--file", violated, "--out", directory))
+      .toMatchObject({ status: 1, stdout: expect.stringContaining(join(directory, "mine.one-is-less-than-1.html")) })
   })
   it("gives a clear error if the module has none", async () => {
     const [file, broken] = [join(directory, "no-scope.ts"), join(directory, "broken.ts")]

@@ -16,6 +16,8 @@ export interface Move {
   readonly changed: Readonly<Record<string, { readonly before: View; readonly after: View }>>
 }
 export interface Counterexample {
+  /** The state of each component before the first step. */
+  readonly initial: Readonly<Record<string, View>>
   readonly prefix: ReadonlyArray<Move>
   /** For liveness: the loop that repeats for ever. It is empty if the run ends in a quiescent state. */
   readonly loop?: ReadonlyArray<Move>
@@ -194,7 +196,7 @@ class Search {
     for (const sentence of Object.keys(this.#scope.always)) {
       if (this.#broken?.sentence === sentence) {
         verdicts.push({ sentence, kind: "always", verdict: "broken",
-          counterexample: { prefix: this.#path(this.#broken.state) } })
+          counterexample: this.#pathTo(this.#broken.state) })
       } else verdicts.push({ sentence, kind: "always", verdict: complete ? "holds" : "unknown" })
     }
     for (const sentence of Object.keys(this.#scope.sometimes ?? {})) {
@@ -215,13 +217,18 @@ class Search {
     const fair = this.#successors.rules.actions.map((action) => action.fair)
     const { lasso, cut } = findUnfulfilled(this.#graph!.graph(this.#pool.count), propertyIndex, fair)
     if (lasso === undefined) return { verdict: cut ? "unknown" : "holds" }
-    return { verdict: "broken", counterexample: { prefix: this.#path(lasso.state), loop: this.#loop(lasso) } }
+    return { verdict: "broken", counterexample: { ...this.#pathTo(lasso.state), loop: this.#loop(lasso) } }
   }
 
-  #path(state: number): ReadonlyArray<Move> {
+  #pathTo(state: number): Counterexample {
     const states = [state]
     for (let up = this.#pool.parent[state]!; up >= 0; up = this.#pool.parent[up]!) states.unshift(up)
-    return states.slice(1).map((to, i) => this.#move(states[i]!, to))
+    const { layout, rules: { components } } = this.#successors
+    return {
+      initial: Object.fromEntries(components.map(({ name, views }, c) =>
+        [name, views[layout.get(this.#pool.data, states[0]! * layout.words, c)]!])),
+      prefix: states.slice(1).map((to, i) => this.#move(states[i]!, to))
+    }
   }
   #loop(lasso: Lasso): ReadonlyArray<Move> {
     return lasso.loop.map(({ from, to, action }) => this.#move(from, to, action))
@@ -261,7 +268,8 @@ export const render = ({ prefix, loop }: Counterexample): string => {
     : `      and then for ever\n${lines(loop).join("")}`)
 }
 
-const difference = (before: View, after: View): string => {
+/** The changes of a component's state and context. */
+export const difference = (before: View, after: View): string => {
   const state = JSON.stringify(before.state) === JSON.stringify(after.state) ? []
     : [`${JSON.stringify(before.state)} -> ${JSON.stringify(after.state)}`]
   const fields = Object.keys(after.context ?? {}).filter((field) =>

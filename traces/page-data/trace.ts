@@ -61,8 +61,8 @@ export type Part =
   /** `reported` is the row at which the cache reported its revision. */
   | { readonly kind: "cache"; readonly actor: string; readonly reflector: string; readonly resource: string
     readonly revision: number; readonly reported: number; readonly isWatching: boolean }
-  /** A component of a model-checked scope. */
-  | { readonly kind: "component"; readonly name: string; readonly chart: string; readonly state: string
+  /** A component of a model-checked scope. Its chart has its name. */
+  | { readonly kind: "component"; readonly name: string; readonly state: string
     readonly taken: ReadonlyArray<number>; readonly context: unknown }
 /** The values of one part of the cluster, each from its row on; null while the part does not exist. */
 export type PartHistory = ReadonlyArray<readonly [row: number, value: Part | null]>

@@ -10,10 +10,13 @@ const flags = {
   scope: optional(Flag.String("scope"), "Name of the scope to search (default: all)"),
   file: optional(Flag.String("file"), "TypeScript or JavaScript module that exports scopes (default: built-in scopes)"),
   statesMax: defaulted(Flag.Int("states-max"), 50_000_000, "Number of states after which the search of a scope stops"),
+  out: defaulted(Flag.String("out"), "plimsoll-out", "Directory for the pages of counterexamples"),
   json
 }
 
 interface Timed extends Report {
+  /** `page` is the file in which the viewer shows the counterexample. */
+  readonly verdicts: ReadonlyArray<Report["verdicts"][number] & { readonly page?: string }>
   readonly seconds: number
 }
 
@@ -23,9 +26,9 @@ const textOf = (report: Timed, render: typeof Render): string => [
   `Scope ${report.scope}: ${plural(report.states, "state")}, ${plural(report.transitions, "transition")} in ` +
     `${report.seconds.toFixed(1)} s` + (report.cut === 0 ? "" : `; its bounds cut off ${count(report.cut)} steps`) +
     (report.complete ? "" : "; the search stopped early"),
-  ...report.verdicts.flatMap(({ counterexample, id, kind, sentence, verdict }) => [
+  ...report.verdicts.flatMap(({ counterexample, id, kind, page, sentence, verdict }) => [
     `  ${words[verdict].padEnd(12)}  ${kind.padEnd(9)}  ${id === sentence ? "" : `${id}: `}${sentence}`,
-    ...(counterexample === undefined ? [] : [render(counterexample)])
+    ...(counterexample === undefined ? [] : [render(counterexample) + (page ? `      Page  ${page}\n` : "")])
   ]),
   ""
 ].join("\n")
@@ -55,9 +58,10 @@ const verdictOf = (reports: ReadonlyArray<Report>): readonly [Verdict, string] =
     : ["unknown", `the search could not decide ${plural(unknown, "property", "properties")}`]
 }
 
-const run = async ({ file, json: isJson, scope: name, statesMax }: Values<typeof flags>): Promise<number> => {
+const run = async ({ file, json: isJson, out, scope: name, statesMax }: Values<typeof flags>): Promise<number> => {
   atLeast("states-max", statesMax, 1)
   const { render, search } = await import("#properties/harness/search.ts")
+  const { withPages } = await import("#properties/harness/cli/counterexample-pages.ts")
   const scopes = file === undefined ? (await import("#model/cluster.ts")).scopes : await scopesIn(file)
   const chosen = scopes.filter((scope) => name === undefined || scope.name === name)
   if (chosen.length === 0) {
@@ -74,7 +78,8 @@ const run = async ({ file, json: isJson, scope: name, statesMax }: Values<typeof
   }
   const reports = chosen.map((scope): Timed => {
     const began_ms = performance.now()
-    const report = { ...searched(scope), seconds: (performance.now() - began_ms) / 1000 }
+    const found = { ...searched(scope), seconds: (performance.now() - began_ms) / 1000 }
+    const report = { ...found, verdicts: withPages(scope, found.verdicts, out) }
     if (!isJson) console.log(textOf(report, render))
     return report
   })

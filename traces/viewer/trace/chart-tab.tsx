@@ -86,7 +86,8 @@ export const ChartTab = ({ view }: { view: View }): JSX.Element => {
 export const ComponentChartTab = ({ parts, view }: { parts: ReadonlyArray<Current>; view: View }): JSX.Element => {
   const [chosen, choose] = useState("")
   const components = ofKind(parts, "component")
-  const component = components.find(({ name }) => name === (chosen || view.store.actor(view.row))) ?? components[0]!
+  const component = components.find(({ name }) => name === (chosen || view.store.actor(view.row))) ?? components[0]
+  if (component === undefined) return <p class="muted">The scope has no components.</p>
   return <>
     <div class="toolbar">
       <b>{component.name}</b>
@@ -96,6 +97,7 @@ export const ComponentChartTab = ({ parts, view }: { parts: ReadonlyArray<Curren
         {components.map(({ name }) => <option value={name}>{name}</option>)}
       </select>
     </div>
-    <Drawn step={{ ...component, taken: component.since === view.row ? component.taken : [] }} view={view} />
+    <Drawn view={view} step={{ chart: component.name, state: component.state,
+      taken: component.since === view.row ? component.taken : [] }} />
   </>
 }

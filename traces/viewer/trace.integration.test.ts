@@ -1,0 +1,133 @@
+/** Uses the trace viewer in Chromium. No page may log an error or make a request. */
+import { writeFileSync } from "node:fs"
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest"
+import { readTrace } from "#properties/harness/cli/stored.ts"
+import { packageFile } from "#properties/harness/package-files.ts"
+import { tracePage } from "#properties/harness/pages/trace-page.ts"
+import { accessibilityViolations, launchBrowser, openPage } from "#properties/testing/browser.ts"
+import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { renamed, traceOfBug } from "#properties/testing/pages.ts"
+
+const directory = newDirectory()
+const staleRead = `${directory}/stale-read.html`
+let browser, opened, trace
+
+beforeAll(async () => {
+  browser = await launchBrowser()
+  const file = await traceOfBug("api-01")
+  trace = readTrace(file)
+  await inProcess("show", file, "--html", staleRead)
+})
+afterEach(async () => {
+  await opened.page.close()
+  expect(opened.problems).toEqual([])
+})
+afterAll(() => browser.close())
+
+const open = async (file, options) => (opened = await openPage(browser, file, options)).page
+const text = (selector) => expect.poll(() => opened.page.locator(selector).first().textContent(), { timeout: 20_000 })
+const selected = "[role=option][aria-selected=true]"
+const panel = "[role=tabpanel]"
+const tab = (name) => opened.page.getByRole("tab", { name }).click()
+const listed = (column) => opened.page.locator(`[role=option] ${column}`).allTextContents()
+
+it("opens on the failure, with its steps and the stale cache", async () => {
+  const page = await open(staleRead)
+  await text("h1").toContain("informer.initial-list-fresh")
+  await text(".steps").toContain("process.crash process kubelet/worker-1")
+  await text(selected).toMatch(/reflector\.listed.*✗ violation/)
+  await text(`${panel} summary`).toContain("stale default/solo-0 is missing from the cache")
+  await text(`${panel} pre`).toContain("+   name: solo-0")
+  expect(await page.locator(".lanes .span.fault").count()).toBe(3)
+  expect(await page.locator(".lanes .arrow").count()).toBeGreaterThan(3)
+  expect(await accessibilityViolations(page)).toEqual([])
+})
+
+it("travels in time by slider, keys and links", async () => {
+  const crash = trace.lines.find(({ event }) => event.type === "process.crashed")
+  const page = await open(staleRead, { fragment: `#seq=${crash.seq}&tab=cluster`, colorScheme: "dark" })
+  await text(`${selected} .seq`).toBe(String(crash.seq))
+  await text(panel).toMatch(/kubelet stopped.*solo-0 Pending.*etcd\/0 leader, term \d/)
+  expect(await accessibilityViolations(page)).toEqual([])
+  await page.keyboard.press("ArrowRight")
+  await text(selected).toContain("process.started")
+  await text(panel).not.toContain("stopped")
+  await page.getByRole("slider").fill(String(crash.seq - 20))
+  await text(panel).not.toContain("solo-0")
+  await expect.poll(() => page.url()).toContain(`#seq=${crash.seq - 20}&`)
+  await page.getByRole("listbox").press("f")
+  await text(selected).toContain("✗ violation")
+  await page.keyboard.press("c")
+  await text(`${selected} .seq`).toBe(String(trace.lines.at(-1).cause))
+  await page.evaluate("location.hash = '#seq=99999'")
+  await text("[role=alert]").toBe("This page has no event 99999.")
+})
+
+it("filters, searches and zooms", async () => {
+  const page = await open(staleRead)
+  await page.getByLabel("Filter by actor").selectOption("scheduler/0")
+  await expect.poll(async () => [...new Set(await listed(".actor"))]).toEqual(["scheduler/0"])
+  await page.getByLabel("Filter by actor").selectOption("")
+  await page.getByLabel("Filter by object").selectOption({ label: "leases/kube-system/kube-scheduler" })
+  await page.getByLabel("Filter by event").selectOption("object.updated")
+  await text(".empty").toContain("No event matches")
+  await page.getByLabel("Heartbeats").check()
+  await text("[role=option]").toContain("spec.renewTime")
+  await page.getByLabel("Filter by object").selectOption("-1")
+  await page.getByLabel("Filter by event").selectOption("")
+  await page.getByLabel("Search events").fill("SOLO-0 created")
+  await expect.poll(() => listed("b")).toEqual(["object.created"])
+  await page.getByLabel("Search events").fill("")
+  await expect.poll(() => page.locator(".lanes .ticks").count()).toBeGreaterThan(5)
+  for (let i = 0; i < 4; i++) await page.getByLabel("Zoom in on the timeline").click()
+  await expect.poll(() => page.locator(".lanes .dot").count()).toBeGreaterThan(10)
+})
+
+it("shows an object's history as diffs, and the transition that an event took", async () => {
+  const update = trace.lines.findLast(({ event }) => event.type === "object.updated" && event.resource === "nodes")
+  const page = await open(staleRead, { fragment: `#seq=${update.seq}&tab=object` })
+  await text(`${panel} del`).toContain(`resourceVersion: "${update.event.previous.metadata.resourceVersion}"`)
+  await text(`${panel} ins`).toContain(`resourceVersion: "${update.event.revision}"`)
+  await page.getByRole("listbox").press("f")
+  await tab("Chart")
+  await text(".chart .label.taken").toContain("reflector.listed")
+  await text(".chart .active .title").toContain(trace.lines.at(-1).state)
+  await page.getByLabel("Previous event of this entity").click()
+  await text(".chart .label.taken").toContain("reflector.listStarted")
+  expect(await accessibilityViolations(page)).toEqual([])
+})
+
+it("names the guard that refused an event", async () => {
+  const { header, lines } = readTrace(packageFile("examples/own-trace.ndjson"))
+  const broke = { kind: "conformance", property: "leader-election.elector", invariants: [], message: "", seq: 3 }
+  writeFileSync(`${directory}/refused.html`, tracePage({ header: { ...header, broke }, lines }))
+  await open(`${directory}/refused.html`)
+  await text(".chart-notes").toContain("refused by isOverdue")
+  await text(".chart .label.refused").toContain("elector.lost [isOverdue]")
+  await text(".chart .active .title").toBe("renewing")
+})
+
+it("shows markup in names as text", async () => {
+  const markup = `</script><img src=x onerror=alert(1)><b id="injected">`
+  const lines = ["solo-0", "worker-1"].reduce((all, name) => renamed(all, name, markup), trace.lines)
+  const header = { why: markup, broke: { ...trace.header.broke, id: markup, says: markup, message: markup } }
+  writeFileSync(`${directory}/markup.html`, tracePage({ header, lines, file: markup }))
+  const page = await open(`${directory}/markup.html`)
+  await text("h1").toContain(markup)
+  for (const name of ["Cluster", "Informer caches", "Object history", "Chart", "Event"]) {
+    await tab(name)
+    await text(panel).toContain(markup)
+    expect(await page.locator("img, #injected").count()).toBe(0)
+  }
+  expect(await page.title()).toContain(markup)
+})
+
+it("opens a counterexample of the model checker", async () => {
+  const { stdout } = await inProcess("model-check", "--file", packageFile("examples/scope/lock.ts"), "--out", directory)
+  const page = await open(/Page +(.*)/.exec(stdout)[1])
+  await text("h1").toContain("at most one client holds the lock")
+  await text(panel).toMatch(/a\s*holding.*b\s*holding/s)
+  await page.keyboard.press("ArrowLeft")
+  await tab("Chart")
+  await text(".chart .label.taken").toContain("expire")
+})
