@@ -32,6 +32,8 @@ export interface Plan {
   readonly runs: number
   readonly limit_ms: number
   readonly shrink_ms: number
+  /** Stops at the first violation, even among the single disruptions, and reports only that one. */
+  readonly failFast?: boolean
   /** The runs at one time. */
   readonly width: number
   readonly run: (task: Task) => Promise<Outcome>
@@ -116,7 +118,7 @@ const findingsOf = async (all: ReadonlyArray<Ran>, plan: Plan): Promise<Readonly
     for (const one of ran.outcome.violations) if (!firsts.has(keyOf(one))) firsts.set(keyOf(one), [ran, one])
   }
   const end_ms = performance.now() + plan.shrink_ms
-  const chosen = [...firsts.values()].slice(0, findings_max)
+  const chosen = [...firsts.values()].slice(0, plan.failFast === true ? 1 : findings_max)
   const findings: Array<Finding> = []
   for (const [index, [ran, violation]] of chosen.entries()) {
     const { id } = violation.broken
@@ -140,14 +142,17 @@ export const checkApplication = async (plan: Plan): Promise<Result> => {
   }
   const trials = disruptions(application, placement, budget, seed)
   const total = trials.length + plan.runs
-  const measured = await inParallel(width, (index) => index < trials.length && !isStopped(), async (index) => {
+  let lastTrial = trials.length - 1
+  const tried = await inParallel(width, (index) => index <= lastTrial && !isStopped(), async (index) => {
     const { condition, name, steps } = trials[index]!
     const [requires, trace] = [requiredUnder(plan, condition), plan.traceFile(`resilience/${name}`)]
     progress(index / total, `disruption ${index + 1} of ${trials.length}: ${name}`)
     const why = `plimsoll check -f measured the disruption ${name} with --seed ${seed}`
-    return { condition, steps, seed, requires, trace,
-      outcome: await run({ steps, seed, measuring: requires, trace: { file: trace, why } }) }
+    const outcome = await run({ steps, seed, measuring: requires, trace: { file: trace, why } })
+    if (plan.failFast === true && outcome.violations.length > 0) lastTrial = Math.min(lastTrial, index)
+    return { condition, steps, seed, requires, trace, outcome }
   })
+  const measured = tried.slice(0, lastTrial + 1)
   const [arbitrary, requires] = [randomSteps(application, budget), requiredUnder(plan, "mixed")]
   const end_ms = performance.now() + plan.limit_ms
   let last = measured.some(({ outcome }) => outcome.violations.length > 0) ? -1 : plan.runs - 1

@@ -31,7 +31,7 @@ export interface CampaignOptions extends Options {
   readonly wall_ms?: number
   /** The time that a run in progress gets to finish after `wall_ms`. */
   readonly overtime_ms?: number
-  /** The index of the last generated run that is wanted. It may decrease; a later run is then abandoned. */
+  /** The index of the last generated run that is wanted, or -1. It may decrease; a later run is then abandoned. */
   readonly lastRun?: () => number
   /** Stops between two slices of a run. */
   readonly signal?: AbortSignal
@@ -136,7 +136,8 @@ class Campaign {
   }
 
   #shouldContinue(count: number): boolean {
-    const { runs = Infinity, signal } = this.#options
+    const { lastRun, runs = Infinity, signal } = this.#options
+    if (lastRun !== undefined && lastRun() < 0) return false
     return !this.#isStopped && signal?.aborted !== true && count < runs && !this.#isLate(0)
   }
 

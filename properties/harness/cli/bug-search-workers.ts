@@ -4,7 +4,7 @@
  */
 import { spawn, type ChildProcess } from "node:child_process"
 import {
-  type Alarm, alarms, search, type Search, searchTogether, shrunk, type Share
+  type Alarm, alarms, search, type Search, searchTogether, shrunk, type Share, type SideEffect
 } from "#properties/harness/strength/bug-search.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 import { judging, record } from "#properties/harness/cli/checks.ts"
@@ -25,8 +25,10 @@ export interface BugSearchOptions {
 /** The result of one worker. */
 interface Report {
   readonly runs: number
+  /** The CPU seconds of the search, without shrinking. */
   readonly seconds: number
-  /** Absent: not found within the budget. */
+  readonly sideEffect?: SideEffect | undefined
+  /** Absent if the bug caused no violation within the budget. Without `isNamed` it is a side effect. */
   readonly found?: {
     readonly run: number
     readonly broken: Omit<Broken, "line">
@@ -42,11 +44,17 @@ export interface Catch extends Report {
   readonly falseAlarms: ReadonlyArray<string>
 }
 
-const foundSign = "found\n"
+/** A line of a worker's output. `isFound`: a named property is violated, and the worker begins to shrink. */
+type Message =
+  | { readonly progress: Pick<Report, "runs" | "seconds">; readonly isFound?: boolean }
+  | { readonly report: Report }
+const say = (message: Message): void => void process.stdout.write(`${JSON.stringify(message)}\n`)
+/** A worker that is stopped has used at most this much more CPU time than it reported, plus one slice of a run. */
+const progressEvery_s = 0.05
 
 /** Shrinks the counterexample, and saves it as a trace and as an input. */
-const shrinkAndSave = (bug: Bug, { found, runs, seconds }: Search, options: BugSearchOptions): Report => {
-  if (found === undefined) return { runs, seconds }
+const shrinkAndSave = (bug: Bug, { found, ...rest }: Search, options: BugSearchOptions): Report => {
+  if (found === undefined) return rest
   const began = performance.now()
   const shrunkInput = shrunk(bug, found, judging().options, options.shrinkSeconds * 1000)
   const shrinkSeconds = (performance.now() - began) / 1000
@@ -67,13 +75,13 @@ const shrinkAndSave = (bug: Bug, { found, runs, seconds }: Search, options: BugS
     found: `seed ${options.seed}, run ${run}`,
     broke: { kind, id, invariants }, reaches: [], input: shrunkInput
   }))
-  return { runs, seconds, found: {
+  return { ...rest, found: {
     run, isNamed, before, after, shrinkSeconds, broken: { ...broken, message: broken.message.split("\n")[0]! }
   } }
 }
 
 /**
- * The body of a worker process, for the shard "FIRST/EVERY". It prints `foundSign` as soon as it finds the bug, and its
+ * The body of a worker process, for the shard "FIRST/EVERY". It prints its progress as `Message`s, and its
  * result at the end. With `healthyRuns` it repeats that many runs without the bug and prints their violations instead.
  */
 export const work = (bug: Bug, options: BugSearchOptions, shard: string, healthyRuns: number | undefined): void => {
@@ -83,21 +91,33 @@ export const work = (bug: Bug, options: BugSearchOptions, shard: string, healthy
     process.stdout.write(JSON.stringify(alarms(bug, options.seed, judging().options, healthyRuns, share)))
     return
   }
-  const found = search(bug, options.seed, judging().options, options.findSeconds, share)
-  if (found.found !== undefined) process.stdout.write(foundSign)
-  process.stdout.write(JSON.stringify(shrinkAndSave(bug, found, options)))
+  let said_s = 0
+  const result = search(bug, options.seed, judging().options, options.findSeconds, share, (runs, seconds) => {
+    if (seconds - said_s < progressEvery_s) return
+    said_s = seconds
+    say({ progress: { runs, seconds } })
+  })
+  const { found, runs, seconds } = result
+  say({ progress: { runs, seconds }, isFound: found?.isNamed === true })
+  say({ report: shrinkAndSave(bug, result, options) })
 }
 
 interface Child {
   readonly process: ChildProcess
-  /** Its output, or undefined if a signal ended it. */
+  /** Its output, apart from the messages, or undefined if a signal ended it. */
   readonly text: Promise<string | undefined>
 }
-const start = (args: ReadonlyArray<string>, onText: (text: string) => void = () => {}): Child => {
+const start = (args: ReadonlyArray<string>, onMessage?: (message: Message) => void): Child => {
   const child = spawn(process.execPath, [...process.execArgv, process.argv[1]!, "bugs", ...args],
     { stdio: ["ignore", "pipe", "inherit"] })
   let text = ""
-  child.stdout.on("data", (chunk: Buffer) => onText(text += chunk.toString()))
+  child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
+    text += chunk
+    if (onMessage === undefined) return
+    const lines = text.split("\n")
+    text = lines.pop()!
+    for (const line of lines) onMessage(JSON.parse(line) as Message)
+  })
   return {
     process: child,
     text: new Promise((resolve, reject) => {
@@ -126,23 +146,32 @@ const alarmsOf = ({ jobs, seed }: BugSearchOptions, bug: Bug): Alarms => {
   }
 }
 
+/** The result of a search from the last reports of its workers. A named violation takes precedence. */
+export const joined = (reports: ReadonlyArray<Report>): Report => {
+  const sum = (key: "runs" | "seconds"): number => reports.reduce((all, one) => all + one[key], 0)
+  const findings = reports.flatMap(({ found }) => found ?? []).toSorted((a, b) => a.run - b.run)
+  const [sideEffect] = reports.flatMap((one) => one.sideEffect ?? []).toSorted((a, b) => a.run - b.run)
+  const named = findings.find(({ isNamed }) => isNamed)
+  const found = named ?? findings[0]
+  return { runs: named?.run ?? sum("runs"), seconds: sum("seconds"), sideEffect, ...found && { found } }
+}
+
 const searchOne = async (bug: Bug, options: BugSearchOptions, alarms: Alarms): Promise<Catch> => {
   const { jobs, seed } = options
   let finder: Child | undefined
+  const used: Array<Report> = Array.from({ length: jobs }, () => ({ runs: 0, seconds: 0 }))
   const children: Array<Child> = Array.from({ length: jobs }, (_, first) => start(
     ["--only", bug.id, "--seed", String(seed), "--find-seconds", String(options.findSeconds / jobs),
       "--shrink-seconds", String(options.shrinkSeconds), "--out", options.out, "--share", `${first}/${jobs}`],
-    (text) => {
-      if (finder !== undefined || !text.startsWith(foundSign)) return
+    (message) => {
+      used[first] = "report" in message ? message.report : message.progress
+      if (finder !== undefined || "report" in message || message.isFound !== true) return
       finder = children[first]!
       for (const child of children) if (child !== finder) child.process.kill()
     }))
-  const reports = (await Promise.all(children.map((child) => child.text)))
-    .flatMap((text) => text === undefined ? [] : [JSON.parse(text.replace(foundSign, "")) as Report])
-  const best = reports.find(({ found }) => found?.isNamed === true)
-    ?? reports.find(({ found }) => found !== undefined) ?? reports[0]!
-  const runs = best.found?.run ?? reports.reduce((sum, one) => sum + one.runs, 0)
-  return { ...best, bug: bug.id, runs, seconds: best.seconds * jobs, falseAlarms: await alarms(runs) }
+  await Promise.all(children.map((child) => child.text))
+  const total = joined(used)
+  return { ...total, bug: bug.id, falseAlarms: await alarms(total.runs) }
 }
 
 /** Searches for one bug after the other, and calls `onResult` after each. */

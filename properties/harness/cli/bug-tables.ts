@@ -34,10 +34,14 @@ const link = (text: string, target: string, record: string): string => {
 
 const bugSection: Section = {
   name: "bugs", keyed: 1, keys: bugs.map(({ id }) => id),
-  heads: ["Bug", "Source", "Mechanism", "Violated property", "Runs", "Seconds", "Input size", "False alarms"],
-  intro: "Published bugs, each planted by replacing one part of the simulated cluster. Seconds are CPU seconds " +
-    "divided by two. Input size counts operations, faults and task-order choices, before and after shrinking."
+  heads: ["Bug", "Source", "Mechanism", "Violated property", "Runs", "CPU seconds", "Input size", "False alarms"],
+  intro: "Published bugs, each planted by replacing one part of the simulated cluster. CPU seconds are summed over " +
+    "all processes. Input size counts operations, faults and task-order choices, before and after shrinking."
 }
+/** A table of an earlier release gives CPU seconds divided by two, under the head "Seconds". It keeps that unit. */
+const isHalved = (text: string): boolean => text.includes("| Runs | Seconds |")
+const bugSectionIn = (text: string): Section => !isHalved(text) ? bugSection
+  : { ...bugSection, heads: bugSection.heads.map((head) => head === "CPU seconds" ? "Seconds" : head) }
 /** `results`: the cells from "Violated property" on. */
 const bugRow = ({ id, mechanism, source }: Bug, results: Row, record: string): Row =>
   [link(id, `traces/bugs/${id.toLowerCase()}.json`, record), source, mechanism, ...results]
@@ -79,17 +83,21 @@ export const refreshed = (text: string, record: string): string => {
     })
     return rows.length === 0 ? current : withRows(current, section, rows)
   }
-  const withBugs = refresh(text, bugSection, new Map(bugs.map((bug) => [bug.id, bug])),
+  const withBugs = refresh(text, bugSectionIn(text), new Map(bugs.map((bug) => [bug.id, bug])),
     (bug, results) => bugRow(bug, results, record))
   const withClasses = refresh(withBugs, classSection, new Map(defects.map((one) => [defectKey(one), one])), classRow)
   return withRegressions(withClasses, record)
 }
 
+const textOf = (record: string): string => existsSync(record) ? readText(record) : ""
 const save = (record: string, section: Section, row: Row): void =>
-  writeText(record, withRows(existsSync(record) ? readText(record) : "", section, [row]))
+  writeText(record, withRows(textOf(record), section, [row]))
 
 /** Writes one row into the file `record`, which is created if it does not exist. */
-export const saveBugRow = (record: string, bug: Bug, results: Row): void =>
-  save(record, bugSection, bugRow(bug, results, record))
+export const saveBugRow = (record: string, bug: Bug, results: Row): void => {
+  const text = textOf(record)
+  const inUnit = results.map((cell, i) => i === 2 && isHalved(text) ? (Number(cell) / 2).toFixed(1) : cell)
+  save(record, bugSectionIn(text), bugRow(bug, inUnit, record))
+}
 export const saveClassRow = (record: string, defect: Defect, results: Row): void =>
   save(record, classSection, classRow(defect, results))

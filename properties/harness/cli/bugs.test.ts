@@ -7,8 +7,10 @@ import { Effect } from "effect"
 import { Command } from "effect/cli"
 import { afterAll, expect, it, vi } from "vitest"
 import { properties } from "#properties/all.ts"
+import { joined } from "#properties/harness/cli/bug-search-workers.ts"
 import { refreshed } from "#properties/harness/cli/bug-tables.ts"
 import { bugs } from "#properties/harness/cli/bugs.ts"
+import { report, summaryOf } from "#properties/harness/cli/planted-bugs.ts"
 import { rowsIn } from "#properties/harness/cli/track-record.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { bugs as catalogue } from "#properties/harness/strength/bugs/catalogue.ts"
@@ -62,6 +64,21 @@ it("a search that misses says so in its JSON, its table and its exit code", asyn
   const text = readFileSync(file, "utf8")
   expect([...rowsIn(text, "bugs"), ...rowsIn(text, "classes")].map((row) => row[3]))
     .toEqual(["not found", "**not found**", "**not found**", "**not found**"])
+})
+
+it("a search adds up its workers' CPU time, and counts a side effect apart from a finding", () => {
+  const size = { operations: 30, faults: 0, choices: 0 }
+  const found = (run, id, isNamed) =>
+    ({ run, isNamed, before: size, after: size, shrinkSeconds: 0, broken: { kind: "safety", id, message: "m" } })
+  const side = { runs: 4, seconds: 2, found: found(1, "a.other", false), sideEffect: { run: 1, id: "a.other" } }
+  const own = joined([side, { runs: 3, seconds: 1.5, found: found(6, "a.own", true) }])
+  expect(own).toMatchObject({ runs: 6, seconds: 3.5, found: { run: 6 }, sideEffect: { run: 1 } })
+  const results = [own, joined([side, { runs: 5, seconds: 2 }])].map((one) => ({ ...one, bug: "X", falseAlarms: [] }))
+  expect(report(results[0], false)).toMatch(/^found .*run 6, 3.5 s of CPU\n.*a.own[^]*side effect in run 1: a.other/)
+  expect(report(results[0], true)).toMatch(/^MISSED.*limit: 25/)
+  expect(report(results[1], false)).toMatch(/^MISSED.*not found in 9 runs, 4.0 s of CPU\n.*side effect in run 1/)
+  expect(summaryOf(results, false))
+    .toBe("1 of 2 planted bugs found, without false alarms; 1 more by a side effect only; 7.5 s of CPU")
 })
 
 it("--keep updates a track record of release 0.1.0 and preserves its measurements", async () => {

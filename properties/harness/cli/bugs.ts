@@ -15,7 +15,7 @@ const flags = {
   findSeconds: Flag.Finite("find-seconds").pipe(Flag.withDefault(120),
     Flag.withDescription("CPU time for finding each bug, summed over all processes, in seconds (default: 120)")),
   shrinkSeconds: Flag.Finite("shrink-seconds").pipe(Flag.withDefault(120),
-    Flag.withDescription("Time for shrinking each counterexample, in seconds (default: 120)")),
+    Flag.withDescription("Time for shrinking each counterexample, in seconds; 0 skips it (default: 120)")),
   out: Flag.String("out").pipe(Flag.withDefault("plimsoll-out"),
     Flag.withDescription("Directory for the traces and shrunk inputs (default: plimsoll-out)")),
   markdown: Flag.String("markdown").pipe(Flag.optional,

@@ -70,10 +70,10 @@ const bugOf = async (id: string): Promise<Bug> => {
 }
 
 const planOf = (given: CheckFlags, seed: number, bug: Bug | undefined, hasWorkload: boolean): Plan => {
-  const { minutes, only, out, properties, runs, selfCheck, skip } = given
+  const { failFast, minutes, only, out, properties, runs, selfCheck, skip } = given
   const isUnbounded = runs === undefined && minutes === undefined
   return {
-    seed, out, selfCheck, bug: bug?.id, about: given.about ?? bug?.about,
+    seed, out, selfCheck, failFast, bug: bug?.id, about: given.about ?? bug?.about,
     runs: hasWorkload ? 1 : isUnbounded && bug === undefined ? defaultRuns : runs,
     minutes: isUnbounded && bug !== undefined && !hasWorkload ? defaultBugMinutes : minutes,
     ...(isSelective(given) ? { selected: { properties, only, skip } } : {}),

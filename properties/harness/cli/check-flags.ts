@@ -33,6 +33,7 @@ export const flags = {
   runs: optional(Flag.Int("runs"),
     "Number of generated runs, not counting the corpus (default without --minutes: 10, or 20 with -f)"),
   minutes: optional(Flag.Finite("minutes"), "Wall time limit, in minutes (default: none; 5 with --bug)"),
+  failFast: toggle("fail-fast", "Stop all workers at the first violation, then shrink it"),
   examples: Flag.Boolean("examples").pipe(Flag.withDefault(true), Flag.withDescription(
     "Also run the corpus of some 60 saved inputs, and variations of it (default: on; --no-examples disables)")),
   bug: optional(Flag.String("bug"),

@@ -138,6 +138,7 @@ export const checkManifests = async (given: CheckFlags, seed: number, signal: Ab
   const progress = new Progress()
   const result = await checkApplication({
     application, seed, budget, requirements, width: jobs, run: runner.run, isStopped: () => signal.aborted,
+    failFast: given.failFast,
     runs: given.runs ?? (minutes === undefined ? defaultRuns : Infinity), limit_ms: (minutes ?? Infinity) * 60_000,
     shrink_ms: given.shrinkSeconds * 1000, progress: (done, text) => progress.update(done, text),
     traceFile: (name) => `${join(out, ...name.split("/").map(fileNameOf))}.ndjson`

@@ -4,7 +4,10 @@ import type { Plan, Report, Worker } from "#properties/harness/cli/workers.ts"
 import { count, duration, plural } from "#properties/harness/cli/terminal.ts"
 
 export class CampaignProgress {
-  /** With a planted bug, the index of the earliest run with a violation: later runs are not needed. */
+  /**
+   * With a planted bug, the index of the earliest run with a violation: later runs are not needed. With --fail-fast,
+   * -1 after any violation.
+   */
   lastRun = Infinity
   readonly #plan: Plan
   readonly #total: number | undefined
@@ -47,6 +50,7 @@ export class CampaignProgress {
       this.#progress.clear()
       console.error(`${name} violated ${id}`)
     }
+    if (this.#plan.failFast === true) this.lastRun = -1
     this.#violated.add(id)
   }
 }

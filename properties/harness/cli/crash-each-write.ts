@@ -15,6 +15,7 @@ interface Given {
   readonly input: string | undefined
   readonly runs: number
   readonly json: boolean
+  readonly failFast?: boolean
 }
 
 const readInput = (file: string): RunInput => {
@@ -67,10 +68,16 @@ export const crashEachWrite = (given: Given): number => {
     }
     for (const other of expected.writes.keys()) others.add(other)
     if (!expected.writes.has(controller)) continue
-    const table = { run: name, operations: input.operations.length,
-      crashes: [...crashes(input, controller, expected, options)] }
+    const made: Array<Table["crashes"][number]> = []
+    const isOver = (): boolean => given.failFast === true && (made.at(-1)?.parted.length ?? 0) > 0
+    for (const crash of crashes(input, controller, expected, options)) {
+      made.push(crash)
+      if (isOver()) break
+    }
+    const table = { run: name, operations: input.operations.length, crashes: made }
     if (!json) console.log(textOf(table))
     tables.push(table)
+    if (isOver()) break
   }
   if (tables.length === 0) {
     throw new BadInput({ message: `--crash-each-write ${controller}: no controller of that name wrote anything; ` +

@@ -30,33 +30,49 @@ export const listBugs = (chosen: ReadonlyArray<Bug>, json: boolean): void => {
 /** A counterexample that is still larger than this after shrinking counts as a miss. */
 const shrunkSize_max = 25
 const total = ({ choices, faults, operations }: Size): number => operations + faults + choices
-const passes = ({ falseAlarms, found }: Catch): boolean =>
-  found !== undefined && found.isNamed && falseAlarms.length === 0 && total(found.after) <= shrunkSize_max
+const isTooLarge = ({ found }: Catch, shrinks: boolean): boolean =>
+  shrinks && found !== undefined && total(found.after) > shrunkSize_max
+
+/** Only the violation of a property that the catalogue names for the bug counts as finding it. */
+const outcomeOf = ({ found }: Catch): "found" | "side effect" | "missed" =>
+  found === undefined ? "missed" : found.isNamed ? "found" : "side effect"
+const passes = (result: Catch, shrinks: boolean): boolean =>
+  outcomeOf(result) === "found" && result.falseAlarms.length === 0 && !isTooLarge(result, shrinks)
 
 /** An alarm reads "run 3: safety NAME"; people are shown the property's id instead of its name. */
 const alarmsOf = ({ falseAlarms }: Catch): string =>
   falseAlarms.map((alarm) => alarm.replace(/(?<=^run \d+: \w+ ).*/, idOf)).join("; ")
 
-/** The table gives the time that two otherwise idle cores would take. */
-const cores = 2
-const cells = (result: Catch): Row => {
+const cells = (result: Catch, shrinks: boolean): Row => {
   const { found, runs } = result
-  const [seconds, alarms] = [(result.seconds / cores).toFixed(1), alarmsOf(result) || "none"]
+  const [seconds, alarms] = [result.seconds.toFixed(1), alarmsOf(result) || "none"]
   return found === undefined ? ["not found", String(runs), seconds, "", alarms]
     : [`\`${found.broken.id}\`${found.isNamed ? "" : unexpected}`, String(found.run), seconds,
-      `${total(found.before)} → ${total(found.after)}`, alarms]
+      `${total(found.before)}${shrinks ? ` → ${total(found.after)}` : ""}`, alarms]
 }
 
-const report = (result: Catch): string => {
-  const { bug, falseAlarms, found, runs, seconds } = result
+/** The text about one bug. `shrinks`: false with --shrink-seconds 0. */
+export const report = (result: Catch, shrinks: boolean): string => {
+  const { bug, falseAlarms, found, runs, seconds, sideEffect } = result
   const cpu = `${seconds.toFixed(1)} s of CPU`
-  const lines = found === undefined ? [`not found in ${plural(runs, "run")}, ${cpu}`] : [
-    `run ${found.run}, ${cpu}, input shrunk from ${total(found.before)} to ${total(found.after)} in ` +
-      `${found.shrinkSeconds.toFixed(0)} s${total(found.after) > shrunkSize_max ? ` (limit: ${shrunkSize_max})` : ""}`,
-    `${found.broken.kind}: ${found.broken.id}${found.isNamed ? "" : unexpected}`, found.broken.message]
+  const shrinking = found === undefined || !shrinks ? ""
+    : `, input shrunk from ${total(found.before)} to ${total(found.after)} in ${found.shrinkSeconds.toFixed(0)} s` +
+      (isTooLarge(result, shrinks) ? ` (limit: ${shrunkSize_max})` : "")
+  const lines = found?.isNamed !== true ? [`not found in ${plural(runs, "run")}, ${cpu}`]
+    : [`run ${found.run}, ${cpu}${shrinking}`, `${found.broken.kind}: ${found.broken.id}`, found.broken.message]
+  const side = sideEffect === undefined ? [] : [`side effect in run ${sideEffect.run}: ${sideEffect.id}${unexpected}`]
   const alarms = falseAlarms.length === 0 ? [] : [`false alarms in the same runs without the bug: ${alarmsOf(result)}`]
-  const head = `${passes(result) ? "found " : "MISSED"}  ${bug.padEnd(10)}`
-  return head + [...lines, ...alarms].join(`\n${" ".repeat(head.length)}`)
+  const head = `${passes(result, shrinks) ? "found " : "MISSED"}  ${bug.padEnd(10)}`
+  return head + [...lines, ...side, ...alarms].join(`\n${" ".repeat(head.length)}`)
+}
+
+/** The last line of a search. */
+export const summaryOf = (results: ReadonlyArray<Catch>, shrinks: boolean): string => {
+  const passed = results.filter((result) => passes(result, shrinks)).length
+  const sideEffects = results.filter((result) => outcomeOf(result) === "side effect").length
+  const seconds = results.reduce((sum, result) => sum + result.seconds, 0)
+  return `${passed} of ${plural(results.length, "planted bug")} found${shrinks ? " and shrunk" : ""}, without false ` +
+    `alarms${sideEffects === 0 ? "" : `; ${sideEffects} more by a side effect only`}; ${seconds.toFixed(1)} s of CPU`
 }
 
 export interface SearchOptions extends BugSearchOptions {
@@ -68,16 +84,16 @@ export interface SearchOptions extends BugSearchOptions {
 /** Returns true if every bug was found through an expected property, shrunk, and without false alarms. */
 export const searchBugs = async (chosen: ReadonlyArray<Bug>, options: SearchOptions): Promise<boolean> => {
   const { json, markdown, out, together } = options
+  const shrinks = options.shrinkSeconds > 0
   probeDirectory(out)
   const results: Array<Catch> = []
   await (together ? searchCombined : searchEach)(chosen, options, (bug, result) => {
     results.push(result)
-    if (!json) console.log(report(result))
-    if (markdown !== undefined) saveBugRow(markdown, bug, cells(result))
+    if (!json) console.log(report(result, shrinks))
+    if (markdown !== undefined) saveBugRow(markdown, bug, cells(result, shrinks))
   })
-  const passed = results.filter(passes).length
-  const isComplete = passed === results.length
-  const summary = `${passed} of ${plural(results.length, "planted bug")} found and shrunk, without false alarms`
-  console.log(json ? JSON.stringify(results) : `\n${coloured(isComplete ? "held" : "safety", summary)}`)
+  const isComplete = results.every((result) => passes(result, shrinks))
+  console.log(json ? JSON.stringify(results.map((result) => ({ ...result, outcome: outcomeOf(result) })))
+    : `\n${coloured(isComplete ? "held" : "safety", summaryOf(results, shrinks))}`)
   return isComplete
 }

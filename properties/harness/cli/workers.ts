@@ -19,6 +19,7 @@ export interface Plan {
   readonly about: FocusArea | undefined
   readonly bug: string | undefined
   readonly selfCheck: boolean
+  readonly failFast?: boolean
   readonly out: string
   /** Absent if all built-in properties are checked, and no others. */
   readonly selected?: ChoiceFlags
@@ -31,7 +32,7 @@ export type Report =
 
 export interface Controls {
   readonly signal: AbortSignal
-  /** The index of the last generated run that is still wanted. */
+  /** The index of the last generated run that is still wanted; -1 if no run is. */
   readonly lastRun: () => number
   readonly report: (report: Report) => void
 }

@@ -41,8 +41,15 @@ export interface Detection {
   /** Whether the catalogue names the violated property for this bug. */
   readonly isNamed: boolean
 }
+/** A violation that the bug causes, of a property that the catalogue does not name for it. */
+export interface SideEffect {
+  readonly run: number
+  readonly id: string
+}
 export interface Search {
+  /** The violation of a named property, or else the first side effect. */
   readonly found: Detection | undefined
+  readonly sideEffect?: SideEffect | undefined
   readonly runs: number
   /** CPU time. */
   readonly seconds: number
@@ -53,31 +60,45 @@ export const isNamed = ({ charts = [], names }: Bug, broken: Broken): boolean =>
   names.some((name) => typeof name === "number" ? broken.invariants.includes(name) : broken.id === name)
   || charts.some((prefix) => broken.property.startsWith(prefix))
 
+/** Called between two slices of a run with the runs begun and the CPU seconds used so far. */
+export type OnProgress = (runs: number, seconds: number) => void
+
 /**
- * Searches until the time is up. A run's first violation may be a distant consequence of the bug, so the run and the
- * search continue until a named property is violated. Another violation is the result only if none is.
+ * Searches until `find_s` CPU seconds are used, even in the middle of a run. A run's first violation may be a distant
+ * consequence of the bug, so the run and the search continue until a named property is violated.
  */
-export const search = (bug: Bug, seed: number, options: Options, find_s: number, share: Share = alone): Search => {
+export const search = (
+  bug: Bug, seed: number, options: Options, find_s: number, share: Share = alone, onProgress?: OnProgress
+): Search => {
   const planted: Options = { ...options, parts: bug.parts }
   const seconds = stopwatch()
   let runs = 0
+  const violationsOf = (input: RunInput, given: Options): ReadonlyArray<Broken> => {
+    const one = new Run(input, given)
+    for (let now_s = 0; now_s < find_s && one.step();) {
+      now_s = seconds()
+      onProgress?.(runs, now_s)
+      if (given.collect === true && one.result().all.some((broken) => isNamed(bug, broken))) break
+    }
+    return one.result().all
+  }
   let other: Detection | undefined
+  const result = (found: Detection | undefined): Search =>
+    ({ found, sideEffect: other && { run: other.run, id: other.broken.id }, runs, seconds: seconds() })
   for (let index = share.first; seconds() < find_s; index += share.every) {
     const input = searchRun(bug, seed, index)
     runs++
-    const { broken } = run(input, planted)
+    const [broken] = violationsOf(input, planted)
     if (broken === undefined) continue
-    const all = isNamed(bug, broken) ? [broken] : run(input, { ...planted, collect: true }).all
+    const all = isNamed(bug, broken) ? [broken] : violationsOf(input, { ...planted, collect: true })
     const fitting = all.find((one) => isNamed(bug, one))
-    if (fitting !== undefined) {
-      return { found: { run: index + 1, input, broken: fitting, isNamed: true }, runs, seconds: seconds() }
-    }
+    if (fitting !== undefined) return result({ run: index + 1, input, broken: fitting, isNamed: true })
     // A run that also fails without the bug is a false alarm, which `alarms` looks for afterwards.
-    if (other === undefined && run(input, options).broken === undefined) {
+    if (other === undefined && violationsOf(input, options).length === 0 && seconds() < find_s) {
       other = { run: index + 1, input, broken, isNamed: false }
     }
   }
-  return { found: other, runs, seconds: seconds() }
+  return result(other)
 }
 
 /** A greedy selection of bugs that replace different override points, so that they can be planted together. */
@@ -158,7 +179,7 @@ export const firstViolation = (
 }
 
 export const shrunk = (bug: Bug, { broken, input }: Detection, options: Options, shrink_ms: number): RunInput =>
-  reduce(input, broken, { ...options, parts: bug.parts }, shrink_ms).input
+  shrink_ms === 0 ? input : reduce(input, broken, { ...options, parts: bug.parts }, shrink_ms).input
 
 export interface Alarm {
   readonly run: number
