@@ -10,6 +10,8 @@ import { groundTruth } from "#impl/api-server/ground-truth.ts"
 import * as containerRuntime from "#impl/container-runtime.ts"
 import * as controllerManager from "#impl/controller-manager.ts"
 import * as etcd from "#impl/etcd.ts"
+import * as abstractEndpoint from "#impl/etcd/abstract-endpoint.ts"
+import { AbstractStore } from "#impl/etcd/abstract-store.ts"
 import type * as hardware from "#impl/hardware.ts"
 import * as kubeProxy from "#impl/kube-proxy.ts"
 import * as kubelet from "#impl/kubelet.ts"
@@ -58,6 +60,8 @@ export interface Topology {
   readonly schedulers: number
   readonly controllerManagers: number
   readonly workers: ReadonlyArray<WorkerConfig>
+  /** If present, the processes etcd/i are endpoints of one store without raft. */
+  readonly store?: "abstract"
   /** The interval at which the API servers compact etcd. */
   readonly etcdCompaction_ms?: number
   /** Overrides the maximum number of endpoints per EndpointSlice. */
@@ -137,6 +141,13 @@ const controlPlaneCapacity = { cpu: "8", memory: "32Gi", pods: "0" }
  */
 const disabledAdmissionPlugins = ["Priority"] as const
 
+const addStore = (world: World, members: ReadonlyArray<string>, { store }: Topology, parts: Parts): void => {
+  const endpoint = store && abstractEndpoint.program(new AbstractStore(parts.etcd), world.quorum(members))
+  for (const [i, id] of members.entries()) {
+    world.addProcess({ name: id, machine: `cp-${i}`, program: endpoint ?? etcd.program({ members, id }, parts.etcd) })
+  }
+}
+
 const addControlPlane = (world: World, topology: Topology, parts: Parts): void => {
   const members = times(topology.etcds).map((i) => `etcd/${i}`)
   const { hasStorage = false } = topology
@@ -145,10 +156,7 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
   for (const i of times(machines)) {
     world.addMachine({ name: `cp-${i}`, role: "control-plane", capacity: controlPlaneCapacity, labels: {} })
   }
-  for (const i of times(topology.etcds)) {
-    const id = `etcd/${i}`
-    world.addProcess({ name: id, machine: `cp-${i}`, program: etcd.program({ members, id }, parts.etcd) })
-  }
+  addStore(world, members, topology, parts)
   for (const i of times(topology.apiServers)) {
     world.addProcess({
       name: `api-server/${i}`, machine: `cp-${i}`,

@@ -67,3 +67,12 @@ export type ServerFrame =
       readonly events: ReadonlyArray<WatchEvent> }
   | { readonly type: "watchCanceled"; readonly id: number; readonly reason: "compacted" | "noLeader" | "closed"
       readonly compactRevision: number }
+
+/** What the active faults add to an exchange between a member and a majority of the members. */
+export interface Reach {
+  readonly delay_ms: number
+  /** The probability that a proposal is lost. */
+  readonly loss: number
+}
+/** The simulator's answer to an endpoint of the abstract store; undefined while it could reach no majority. */
+export type Quorum = (member: string) => Reach | undefined

@@ -5,6 +5,7 @@
 import type { StateValue } from "#impl/journal.ts"
 import type { Parts as HardwareParts } from "#impl/hardware.ts"
 import type { Draws } from "#impl/ports.ts"
+import type { Quorum } from "#impl/ports/etcd.ts"
 import { Cloud } from "#impl/sim/cloud.ts"
 import { Chance } from "#impl/sim/draws.ts"
 import { Faults } from "#impl/sim/faults.ts"
@@ -15,6 +16,7 @@ import { SimMetrics } from "#impl/sim/metrics.ts"
 import { SimNetwork } from "#impl/sim/network.ts"
 import { Fabric } from "#impl/sim/node-network/fabric.ts"
 import type { Program, SimProcess } from "#impl/sim/process.ts"
+import { quorumOf } from "#impl/sim/quorum.ts"
 import { Registry } from "#impl/sim/registry.ts"
 import { SimStorage } from "#impl/sim/storage.ts"
 import type { Surroundings } from "#impl/sim/surroundings.ts"
@@ -122,6 +124,11 @@ export class World {
 
   addBalancer(name: string, backends: ReadonlyArray<string>): void {
     this.#surroundings.network.addBalancer(name, backends)
+  }
+
+  /** Whether each of these processes could reach a majority of them. */
+  quorum(members: ReadonlyArray<string>): Quorum {
+    return quorumOf(this.#surroundings.network, this.processes, members)
   }
 
   addMetrics(): SimMetrics {

@@ -19,6 +19,8 @@ export const RunEvent = [
   Schema.Struct({ type: Schema.tag("run.started"), etcds: Schema.Number, apiServers: Schema.Number,
     schedulers: Schema.Number, controllerManagers: Schema.Number,
     workers: Schema.Array(Schema.String), zones: Schema.Record(Schema.String, Schema.String),
+    /** Present if the processes etcd/i are endpoints of the abstract store, which records no events of raft. */
+    store: Schema.optionalKey(Schema.Literal("abstract")),
     /** --max-endpoints-per-slice, if it is not the default. */
     endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
     /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */

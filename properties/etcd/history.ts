@@ -141,7 +141,7 @@ export class Watches {
   }
 }
 
-export const memberEvents = ["process.", "raft.", "entry.applied", "phase.began"]
+export const memberEvents = ["run.started", "process.", "raft.", "entry.applied", "phase.began"]
 
 /** Which members run, on which machines, and which of them an active fault blocks. */
 export class Members {
@@ -151,6 +151,8 @@ export class Members {
   readonly applied = new Map<string, number>()
   readonly #machineOf = new Map<string, string>()
   #frozen: ReadonlySet<string> = new Set()
+  /** False with the abstract store, whose endpoints serve as soon as they start. */
+  #hasRaft = true
   phase = "safety"
   /** When the phase or the set of working members last changed. */
   since: Pick<Line, "at_ms" | "seq"> = { at_ms: 0, seq: 0 }
@@ -158,8 +160,13 @@ export class Members {
   onEvent(line: Line): void {
     const { actor, event } = line
     switch (event.type) {
+      case "run.started":
+        this.#hasRaft = event.store === undefined
+        return
       case "process.started":
-        if (event.process.startsWith("etcd/")) this.#machineOf.set(event.process, actor.slice("machine/".length))
+        if (!event.process.startsWith("etcd/")) return
+        this.#machineOf.set(event.process, actor.slice("machine/".length))
+        if (!this.#hasRaft) this.running.add(event.process)
         return
       case "raft.recovered":
         this.size = event.members
@@ -192,9 +199,9 @@ export class Members {
   isFree(member: string): boolean {
     return this.running.has(member) && !this.paused.has(member) && !this.#frozen.has(this.#machineOf.get(member) ?? "")
   }
-  /** True if a majority runs and is free of faults. */
+  /** True if a majority of raft members runs and is free of faults. */
   get canWork(): boolean {
-    if (this.phase === "safety") return false
+    if (this.phase === "safety" || !this.#hasRaft) return false
     let free = 0
     for (const member of this.running) if (this.isFree(member)) free++
     return free * 2 > this.size

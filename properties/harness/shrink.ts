@@ -10,6 +10,7 @@
  */
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
+import { withAbstractStore } from "#properties/harness/generators/abstract-store.ts"
 import { simplerFault, within } from "#properties/harness/generators/faults.ts"
 import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import { sizeOf, type RunInput, type Topology } from "#properties/harness/generators/run-input.ts"
@@ -87,6 +88,8 @@ export class Shrinker {
     for (let before = ""; before !== JSON.stringify(this.best);) {
       before = JSON.stringify(this.best)
       yield* shrinkTime(this)
+      // Early, because it makes every later candidate cheaper and the trace shorter.
+      yield* this.accepts(withAbstractStore(this.best))
       if (this.best.choices.length > 0) yield* this.accepts({ ...this.best, choices: [] })
       yield* this.without((run) => run.faults, withFaults)
       yield* this.without((run) => run.coreFaults ?? [], (run, coreFaults) => ({ ...run, coreFaults }))

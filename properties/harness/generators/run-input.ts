@@ -39,6 +39,8 @@ export const Topology = Schema.Struct({
   schedulers: Schema.Number,
   controllerManagers: Schema.Number,
   workers: Schema.Array(Worker),
+  /** If present, the processes etcd/i are endpoints of the abstract store, which has no raft. See docs/simulator.md. */
+  store: Schema.optionalKey(Schema.Literal("abstract")),
   /** --etcd-compaction-interval of the API servers, if it is not the default. */
   etcdCompaction_ms: Schema.optionalKey(Schema.Number),
   /** --max-endpoints-per-slice of the controller-managers, if it is not the default. */

@@ -35,9 +35,14 @@ export class Membership {
   readonly #lost = new Set<string>()
   /** Machines whose etcd member has a log. A member that stopped before it had one must first ask all its peers. */
   readonly #begun = new Set<string>()
+  /** The endpoints of the abstract store have no data to lose. */
+  #hasData = true
 
   onEvent({ actor, event }: Line): void {
     switch (event.type) {
+      case "run.started":
+        this.#hasData = event.store === undefined
+        break
       case "fault.injected":
         if (event.fault.type === "disk.lose") this.#lost.add(event.fault.machine)
         break
@@ -51,6 +56,6 @@ export class Membership {
 
   /** True if the machine's etcd member has lost its data or has not bootstrapped. */
   isOut(machine: string): boolean {
-    return this.#lost.has(machine) || !this.#begun.has(machine)
+    return this.#hasData && (this.#lost.has(machine) || !this.#begun.has(machine))
   }
 }

@@ -64,6 +64,7 @@ export class Workload {
       type: "run.started", etcds: topology.etcds, apiServers: topology.apiServers, schedulers: topology.schedulers,
       controllerManagers: topology.controllerManagers, workers: workers.map(({ name }) => name),
       zones: Object.fromEntries(workers.map(({ name, zone }) => [name, zone])),
+      ...(topology.store === undefined ? {} : { store: topology.store }),
       ...(endpointsPerSlice_max === undefined ? {} : { endpointsPerSlice_max }),
       ...(controllerRequests_per_s === undefined ? {} : { controllerRequests_per_s }),
       ...(topology.resources === undefined ? {} : { resources: topology.resources }),
