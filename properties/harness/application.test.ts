@@ -16,6 +16,7 @@ import { parseManifests } from "#properties/harness/read/manifests.ts"
 import { threeWayPatch } from "#properties/harness/run/script/three-way-patch.ts"
 import { leadsTo } from "#properties/property.ts"
 import { inProcess, plimsoll } from "#properties/testing/cli.ts"
+import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 
 const web = (container = "", selector = "web") => `apiVersion: apps/v1
 kind: Deployment
@@ -137,6 +138,11 @@ it("check -f prints the steps and the table, and their traces replay", async () 
   expect(stdout).toMatch(/Found +Deployment shop\/web: its ready replicas fell from 1 to 0[^]*2\. kubectl drain node-/)
   expect(stdout).toMatch(/^Deployment web +1\/1 +1\/1 +0\/1, \d+ s \[1\]$/m)
   expect(status).toBe(1)
+  const [index, page] = [/^Index +(.*)$/m.exec(stdout)[1], /^ {2}Page +(.*)$/m.exec(stdout)[1]]
+  expect([index, page].map((one) => statSync(one).mode & 0o777)).toEqual([0o600, 0o600])
+  const { failures, resilience } = campaignDataIn(index)
+  expect(failures[0].trace.page).toBe("app.available.html")
+  expect(resilience.rows[0].cells.map(({ harm }) => harm)).toEqual(["none", "none", "outage"])
   for (const trace of [join(out, "app.available.ndjson"), /^ {2}\[1\] (.*)$/m.exec(stdout)[1]]) {
     expect((await inProcess("replay", trace)).stdout).toMatch(/^same: /)
     expect(statSync(trace).mode & 0o777).toBe(0o600)

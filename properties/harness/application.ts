@@ -49,6 +49,8 @@ export interface Finding extends Violation {
   readonly isMinimal: boolean
   readonly outcome: Outcome
   readonly trace: string
+  /** The path of the trace's page, once that is written. */
+  readonly page?: string | undefined
 }
 export interface Result {
   readonly findings: ReadonlyArray<Finding>

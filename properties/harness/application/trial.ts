@@ -36,6 +36,8 @@ export interface Outcome {
   readonly requests: ReadonlyArray<readonly [subject: string, Requests]>
   readonly undecided: ReadonlyArray<string>
   readonly cases: CaseCounts
+  /** The injected faults by kind. */
+  readonly faults: Readonly<Record<string, number>>
   readonly virtual_ms: number
 }
 
@@ -79,7 +81,7 @@ export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOp
     }
   })
   while (run.step()) { /* The run does the work. */ }
-  const { all, counts: { virtual_ms }, undecided } = run.result()
+  const { all, counts: { faults, virtual_ms }, undecided } = run.result()
   const problems = [...problemsOf({ state, at_ms: virtual_ms, uncheckedServices: script.uncheckedServices ?? [] })]
   const violationOf = (broken: Broken): Violation => {
     const subject = subjectIn(broken.message)
@@ -89,7 +91,7 @@ export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOp
   }
   return {
     violations: (panic === undefined ? all : [run.withStack(panic)]).map(violationOf),
-    problems, rejections, began_ms, workarounds, undecided, virtual_ms, cases: run.cases(),
+    problems, rejections, began_ms, workarounds, undecided, virtual_ms, faults, cases: run.cases(),
     placement: placementIn(state),
     replicas: [...availability.replicas], requests: [...availability.requests]
   }

@@ -15,16 +15,20 @@ export const knownDefectsIn = (cases: CaseCounts): ReadonlyArray<KnownDefect & {
     ...defect, count: Object.values(cases).reduce((sum, { exempted }) => sum + (exempted[defect.name] ?? 0), 0)
   })).filter((defect) => defect.count > 0)
 
+export const premisesText = (cases: CaseCounts): string => {
+  const all = Object.values(cases)
+  const mostlyExempt = all.filter((one) => exemptedOf(one) > one.premises / 2).length
+  return `true at least once for ${count(all.filter(({ premises }) => premises > 0).length)} of ` +
+    `${plural(all.length, "property", "properties")}; ${count(mostlyExempt)} exempted in most cases`
+}
+
 /** `isListed` is true for the properties whose counts are printed. */
 export const caseRows = (cases: CaseCounts, isListed: (id: string) => boolean): ReadonlyArray<string> => {
   const all = Object.entries(cases)
   if (all.length === 0) return []
   const listed = all.filter(([id]) => isListed(id))
-  const unused = all.filter(([, { premises }]) => premises === 0).length
-  const mostlyExempt = all.filter(([, one]) => exemptedOf(one) > one.premises / 2).length
-  const lead = `true at least once for ${count(all.length - unused)} of ` +
-    `${plural(all.length, "property", "properties")}; ${count(mostlyExempt)} exempted in most cases`
-  return [row("Premises", lead + (listed.length < all.length ? " (see --verbose)" : ""), ...listed.map(caseText)),
+  return [row("Premises", premisesText(cases) + (listed.length < all.length ? " (see --verbose)" : ""),
+    ...listed.map(caseText)),
     ...knownDefectsIn(cases).map(({ count: n, says, source }) =>
       row("Known defect", `${source}, ${plural(n, "time")}: ${says}`))]
 }

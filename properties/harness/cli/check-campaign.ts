@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os"
 import type { CheckFlags } from "#properties/harness/cli/check-flags.ts"
 import { CampaignProgress } from "#properties/harness/cli/check-progress.ts"
 import { workloadOf } from "#properties/harness/cli/check-workload.ts"
+import { commandText, flagName } from "#properties/harness/cli/command-text.ts"
 import { atLeast } from "#properties/harness/cli/flags.ts"
 import { BadInput, exitCodes, probeDirectory, probeFile } from "#properties/harness/cli/outcome.ts"
 import { asWorker, type Plan, type Report, runWorkers, type Worker } from "#properties/harness/cli/workers.ts"
@@ -29,7 +30,6 @@ const isSelective = ({ only, properties, skip }: CheckFlags): boolean =>
   properties !== undefined || only.length + skip.length > 0
 
 const isGiven = (value: unknown): boolean => Array.isArray(value) ? value.length > 0 : (value ?? false) !== false
-const flagName = (key: string): string => `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
 
 const validateManifestFlags = (given: CheckFlags): void => {
   const hasManifests = given.filename.length > 0
@@ -161,6 +161,6 @@ export const check = async (given: CheckFlags): Promise<number> => {
   const { failedWorkers, isStopped } = await runCampaign(plan, workers, workload?.input)
   const { conclude } = await import("#properties/harness/cli/conclude.ts")
   const campaign = readShares(plan, workers, { failedWorkers, isStopped })
-  conclude(campaign, { ...given, choice, note: workload?.note })
+  conclude(campaign, { ...given, choice, note: workload?.note, command: commandText(["check"], { ...given, seed }) })
   return exitCodes[campaign.summary.verdict]
 }

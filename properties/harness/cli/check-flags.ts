@@ -6,7 +6,7 @@ import { selectionFlags } from "#properties/harness/cli/selection-flags.ts"
 
 /** The flags that `merge` has too. */
 export const reportFlags = {
-  out: defaulted(Flag.String("out"), "plimsoll-out", "Directory for results and for the traces of violations"),
+  out: defaulted(Flag.String("out"), "plimsoll-out", "Directory for results, index.html and the traces of violations"),
   shrinkSeconds: defaulted(Flag.Finite("shrink-seconds"), 60, "Total time for shrinking violations, in seconds"),
   junit: optional(Flag.String("junit"), "Also write the results to this file as JUnit XML"),
   verbose: toggle("verbose", "Print the long lists in full: operations, faults, premises, what was not covered"),

@@ -9,20 +9,26 @@ import { prepare, type Prepared } from "#properties/harness/application/prepare.
 import type { Outcome } from "#properties/harness/application/trial.ts"
 import { Cases } from "#properties/harness/check/cases.ts"
 import type { CheckFlags } from "#properties/harness/cli/check-flags.ts"
+import { commandText } from "#properties/harness/cli/command-text.ts"
 import { type Case, document } from "#properties/harness/cli/junit-xml.ts"
-import { findingText, resilienceText, sourceOf, stepLines } from "#properties/harness/cli/manifests-report.ts"
+import { resilienceIndex, trialsIndex } from "#properties/harness/cli/manifests-index.ts"
+import {
+  factsText, findingRows, findingText, listed, resilienceText, sourceOf, stepLines
+} from "#properties/harness/cli/manifests-report.ts"
 import { runnerOf } from "#properties/harness/cli/manifests-worker.ts"
 import {
   BadInput, exitCodes, fileNameOf, probeDirectory, probeFile, type Verdict, writeText
 } from "#properties/harness/cli/outcome.ts"
 import { Progress } from "#properties/harness/cli/progress.ts"
-import { count, duration, plural, row, verdictLine } from "#properties/harness/cli/terminal.ts"
+import { count, duration, plural, verdictLine } from "#properties/harness/cli/terminal.ts"
 import { blameUser, loadChoice } from "#properties/harness/cli/user-properties.ts"
+import { writeIndex, writePageBeside } from "#properties/harness/cli/write-pages.ts"
 import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
 import { readManifests } from "#properties/harness/read/manifests.ts"
 import { type Origin, scenarioText } from "#properties/harness/scenario/write.ts"
 import { type KnownDefect, knownDefects as allDefects } from "#properties/known-defects.ts"
 import type { Property } from "#properties/property.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
 
 const defaultRuns = 20
 
@@ -52,37 +58,39 @@ const knownDefectsOf = (outcomes: ReadonlyArray<Outcome>): Summary["knownDefects
   return met.length === 0 ? [] : { ...defect, count: met.length, subjects: [...new Set(met.map((one) => one.subject))] }
 })
 
-const summaryText = (summary: Summary, { application, notes, notSimulated }: Prepared): string => {
+const factsOf = (summary: Summary, { application, notes, notSimulated }: Prepared): ReadonlyArray<Fact> => {
   const { objects, topology } = application
-  const { findings, generated, knownDefects, outcomes, properties, seed, unchecked, undecided, verdict } = summary
-  const listed = (label: string, lines: ReadonlyArray<string>) => lines.length === 0 ? [] : [row(label, ...lines)]
+  const { generated, knownDefects, outcomes, properties, seed, unchecked, undecided } = summary
   const virtual_ms = outcomes.reduce((sum, one) => sum + one.virtual_ms, 0)
   const zones = new Set(topology.workers.map(({ zone }) => zone))
-  const ids = [...new Set(findings.map(({ broken }) => broken.id))]
   const runs = outcomes.length === 1 ? "the deployment alone"
     : `the deployment, ${plural(outcomes.length - 1 - generated, "single disruption")}, ${count(generated)} generated`
   return [
-    row("Cluster", `${plural(topology.workers.length, "node")} in ${plural(zones.size, "zone")}, `
-      + plural(objects.length, "object"), ...notes),
-    row("Runs", `${count(outcomes.length)} (seed ${seed}): ${runs}`),
-    row("Simulated", `${duration(virtual_ms)} in ${duration(summary.wall_ms)}`),
-    row("Checked", plural(properties.length - unchecked.length, "property", "properties")),
+    ["Cluster", `${plural(topology.workers.length, "node")} in ${plural(zones.size, "zone")}, `
+      + plural(objects.length, "object"), ...notes],
+    ["Runs", `${count(outcomes.length)} (seed ${seed}): ${runs}`],
+    ["Simulated", `${duration(virtual_ms)} in ${duration(summary.wall_ms)}`],
+    ["Checked", plural(properties.length - unchecked.length, "property", "properties")],
     ...listed("Not checked", [...unchecked.map((id) => `${id}: it selected nothing`), ...notSimulated]),
     ...listed("Known defect", knownDefects.map(({ says, source, subjects }) =>
       `${source}, in ${subjects.join(", ")}: ${says}; the pod was deleted`)),
     ...listed("Not shown", summary.omitted === 0 ? [] : [`${plural(summary.omitted, "more violation")}`]),
-    ...listed("Inconclusive", undecided), "",
-    verdictLine(verdict, verdict === "held" ? "no property was violated"
-      : verdict === "unknown" ? undecided[0]! : `${ids.join(", ")} ${ids.length === 1 ? "does" : "do"} not hold`)
-  ].join("\n")
+    ...listed("Inconclusive", undecided)
+  ]
+}
+
+const sentenceOf = ({ findings, undecided, verdict }: Summary): string => {
+  const ids = [...new Set(findings.map(({ broken }) => broken.id))]
+  return verdict === "held" ? "no property was violated"
+    : verdict === "unknown" ? undecided[0]! : `${ids.join(", ")} ${ids.length === 1 ? "does" : "do"} not hold`
 }
 
 const scenarioFile = ({ trace }: Finding): string => trace.replace(/\.ndjson$/, ".scenario.yaml")
 
 const findingJson = (finding: Finding, prepared: Prepared, files: string): object => {
-  const { broken: { at_ms, id, kind, message, says }, field, isMinimal, seed, steps, subject, trace } = finding
+  const { broken: { at_ms, id, kind, message, says }, field, isMinimal, page, seed, steps, subject, trace } = finding
   return { id, kind, says, message, at_ms, subject, field, source: sourceOf(prepared, subject, field), seed, steps,
-    commands: stepLines(finding, files), isMinimal, trace, scenario: scenarioFile(finding),
+    commands: stepLines(finding, files), isMinimal, trace, page, scenario: scenarioFile(finding),
     problems: finding.outcome.problems }
 }
 
@@ -101,14 +109,21 @@ const junitOf = (summary: Summary, texts: ReadonlyArray<string>): string => {
 const report = (summary: Summary, prepared: Prepared, given: CheckFlags): void => {
   const files = given.filename.map((file) => `-f ${file}`).join(" ")
   const { findings, outcomes, properties, resilience, ...rest } = summary
-  const texts = findings.map((finding) => findingText(finding, prepared, files, ["Scenario", scenarioFile(finding)]))
+  const rows = findings.map((one) => [one, findingRows(one, prepared, files, ["Scenario", scenarioFile(one)])] as const)
+  const texts = rows.map((one) => findingText(...one))
   if (given.junit !== undefined) writeText(given.junit, junitOf(summary, texts))
+  const [{ out }, { seed, verdict }] = [given, summary]
+  const [facts, sentence] = [factsOf(summary, prepared), sentenceOf(summary)]
+  const index = writeIndex(out, () => ({
+    ...trialsIndex({ out, outcomes, properties, findings: rows, module: given.properties }), verdict, sentence, facts,
+    command: commandText(["check"], { ...given, seed }), resilience: resilienceIndex(resilience)
+  }), hasSecret(prepared.application.objects))
   console.log(given.json
     ? JSON.stringify({ ...rest, runs: outcomes.length, properties: properties.map(({ id }) => id), resilience,
       findings: findings.map((one) => findingJson(one, prepared, files)), notes: prepared.notes,
-      notSimulated: prepared.notSimulated })
-    : [...texts, ...resilience.length === 0 ? [] : [resilienceText(resilience)], summaryText(summary, prepared)]
-      .join("\n\n"))
+      notSimulated: prepared.notSimulated, index })
+    : [...texts, ...resilience.length === 0 ? [] : [resilienceText(resilience)], factsText(facts, index),
+      verdictLine(verdict, sentence)].join("\n\n"))
 }
 
 const read = async (flags: CheckFlags): Promise<Prepared & Origin> => {
@@ -145,9 +160,10 @@ export const checkManifests = async (given: CheckFlags, seed: number, signal: Ab
     runner.close()
     progress.clear()
   })
-  const { findings, outcomes } = result
+  const { outcomes } = result
   refuseInvalid(outcomes[0]!, prepared)
-  blameUser(findings.map(({ broken }) => broken), choice)
+  blameUser(result.findings.map(({ broken }) => broken), choice)
+  const findings = result.findings.map((one) => ({ ...one, page: writePageBeside(one.trace) }))
   for (const one of findings) {
     writeText(scenarioFile(one), scenarioText(scenarioFile(one), one, prepared), hasSecret(application.objects))
   }
@@ -162,7 +178,7 @@ export const checkManifests = async (given: CheckFlags, seed: number, signal: Ab
     ...isEmpty ? ["the manifests are valid, but they run no pod, so there was nothing to check"] : [],
     ...new Set(outcomes.flatMap((one) => one.violations.length > 0 ? [] : one.undecided))].slice(0, 3)
   const verdict = findings[0]?.broken.kind ?? (undecided.length > 0 ? "unknown" : "held")
-  report({ ...result, verdict, seed, properties, unchecked, undecided, knownDefects: knownDefectsOf(outcomes),
-    wall_ms: performance.now() - began_ms }, prepared, given)
+  report({ ...result, findings, verdict, seed, properties, unchecked, undecided,
+    knownDefects: knownDefectsOf(outcomes), wall_ms: performance.now() - began_ms }, prepared, given)
   return exitCodes[verdict]
 }

@@ -2,14 +2,15 @@
 import type { CheckFlags } from "#properties/harness/cli/check-flags.ts"
 import { atLeast } from "#properties/harness/cli/flags.ts"
 import { BadInput, readText } from "#properties/harness/cli/outcome.ts"
-import { count, plural, row } from "#properties/harness/cli/terminal.ts"
+import { count, plural } from "#properties/harness/cli/terminal.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { nameOf } from "#properties/harness/read/files/bad-input.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
 
 export interface Workload {
   readonly input: RunInput
   /** A row for the summary. */
-  readonly note: string
+  readonly note: Fact
 }
 
 /** Undefined if the flags name no workload. */
@@ -34,7 +35,7 @@ export const workloadOf = async (given: CheckFlags, seed: number): Promise<Workl
     })
     const size = `${plural(input.operations.length, "pod")} on ${plural(input.topology.workers.length, "node")}`
     const pending = neverFit.length === 0 ? "" : `; ${count(neverFit.length)} fit on no node and must stay Pending`
-    return { input, note: row("Workload", size + pending, ...assumed) }
+    return { input, note: ["Workload", size + pending, ...assumed] }
   } catch (error) {
     throw error instanceof BadRow ? new BadInput({ message: error.message }) : error
   }

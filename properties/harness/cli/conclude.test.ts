@@ -1,5 +1,5 @@
 /** A failure is reported whatever the outcome of shrinking and recording. */
-import { mkdtempSync, readFileSync } from "node:fs"
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, vi } from "vitest"
@@ -8,6 +8,7 @@ import { junit } from "#properties/harness/cli/junit.ts"
 import { readTrace } from "#properties/harness/cli/stored.ts"
 import { campaign } from "#properties/harness/campaign.ts"
 import type { Options } from "#properties/harness/run.ts"
+import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 import { always } from "#properties/property.ts"
 
 const noDeletion = always("test.no-deletion", "no pod is ever deleted", [], () => ({ event }) =>
@@ -32,6 +33,10 @@ describe("a failure", () => {
     expect(output).toMatch(/run \d+ of seed 5, and \d+ more runs?\n +Shrunk +operations \d+ → [12],/)
     const { header, lines } = readTrace(file)
     expect([header.broke?.property, lines.at(-1)!.event.type]).toEqual(["no pod is ever deleted", "object.deleted"])
+    expect(output).toContain(`Page         ${join(out, "test.no-deletion.html")}\n`)
+    expect(output).toContain(`Index        ${join(out, "index.html")}\n`)
+    expect(campaignDataIn(join(out, "index.html")).failures).toMatchObject([{ runs: summary.failures[0]!.count,
+      trace: { page: "test.no-deletion.html" }, replayCommand: `npx plimsoll replay ${file}` }])
   })
   it("is printed and written if it does not reproduce", () => {
     const output = concluded({ properties: [] }, 60)
@@ -40,7 +45,10 @@ describe("a failure", () => {
     expect(readTrace(file).header.input).toEqual(summary.failures[0]!.input)
   })
   it("is printed and written when there is no time to shrink or record it", () => {
+    writeFileSync(join(out, "index.html"), "the user's own page")
     const output = concluded({ properties: [noDeletion] }, 0)
+    expect(readFileSync(join(out, "index.html"), "utf8")).toBe("the user's own page")
+    expect(campaignDataIn(join(out, "index.plimsoll.html")).failures[0]!.trace.page).toBeUndefined()
     expect(output).toContain("Safety violation: test.no-deletion\n  Property   no pod is ever deleted")
     expect(output).toContain(`npx plimsoll replay ${file} --to ${file}`)
     const { header, lines } = readTrace(file)

@@ -4,14 +4,16 @@
  */
 import { join } from "node:path"
 import type { Line } from "#model/events.ts"
+import { campaignIndex, failureOf } from "#properties/harness/cli/campaign-index.ts"
 import { judging, traceOf } from "#properties/harness/cli/checks.ts"
 import { junit } from "#properties/harness/cli/junit.ts"
 import { BadInput, fileNameOf, writeText } from "#properties/harness/cli/outcome.ts"
 import { Progress } from "#properties/harness/cli/progress.ts"
-import { foundText, sizeOf, speed, summaryText, verdictText } from "#properties/harness/cli/report.ts"
+import { type Found, foundText, sizeOf, speed, summaryText, verdictSentence } from "#properties/harness/cli/report.ts"
 import type { Campaign } from "#properties/harness/cli/results.ts"
 import { runInputOf } from "#properties/harness/cli/stored.ts"
-import { plural } from "#properties/harness/cli/terminal.ts"
+import { plural, row, verdictLine } from "#properties/harness/cli/terminal.ts"
+import { writeIndex, writePageBeside } from "#properties/harness/cli/write-pages.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Coverage } from "#properties/harness/check/conformance/coverage.ts"
 import { Run, type Options } from "#properties/harness/run.ts"
@@ -19,6 +21,7 @@ import { narrowed, reduce } from "#properties/harness/shrink/counterexample.ts"
 import { nameOf, type Failed, type Summary } from "#properties/harness/campaign/tally.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
 import type { Property } from "#properties/property.ts"
+import type { Fact, Failure } from "#traces/page-data/campaign.ts"
 import { make as makeRecorder } from "#traces/recorder.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
 import { caseRows, knownDefectsIn } from "#properties/harness/cli/cases-report.ts"
@@ -26,13 +29,15 @@ import { blameUser } from "#properties/harness/cli/user-properties.ts"
 
 export interface ConcludeOptions {
   readonly out: string
+  /** The command that repeats the campaign, for its page. */
+  readonly command?: string
   /** The time limit for shrinking, shared by all failures. */
   readonly shrinkSeconds: number
   readonly json: boolean
   readonly verbose: boolean
   readonly junit: string | undefined
   /** A first row for the summary. */
-  readonly note?: string | undefined
+  readonly note?: Fact | undefined
   /** The checks for rerunning a failure; default: all properties and charts. */
   readonly listening?: Options
   readonly choice?: Choice
@@ -64,8 +69,8 @@ const shrink = ({ broken, input }: Failed, options: Options, budget_ms: number) 
   return small
 }
 
-/** Writes the failure's trace, and returns its text. */
-const explain = (failed: Failed, campaign: Campaign, file: string, budget_ms: number, options: Options): string => {
+/** Writes the failure's trace and its page. */
+const explain = (failed: Failed, campaign: Campaign, file: string, budget_ms: number, options: Options): Found => {
   const { bug, summary: { seed } } = campaign
   const { broken: asFound, input: original } = failed
   const end_ms = performance.now() + budget_ms
@@ -87,24 +92,28 @@ const explain = (failed: Failed, campaign: Campaign, file: string, budget_ms: nu
     lines: recorded?.lines ?? [], properties: campaign.selected?.properties }
   if (recorded === undefined) {
     writeInputOnly(input)
-    return foundText({ ...details, isMinimal: false, note: "the trace has the input only, without events" })
+    return { ...details, isMinimal: false, note: "the trace has the input only, without events" }
   }
   writeText(file, traceOf(recorded.recorder, input, repeats ? recorded.result.broken : undefined, about(input)))
   const note = repeats ? undefined
     : recorded.result.broken !== undefined ? "the violation did not recur with this property alone, so it is not shrunk"
     : campaign.isOfOtherSimulator === true ? "the violation did not recur: another version of the simulator found it"
     : "the violation did not recur: the simulator is not deterministic here; please report this"
-  return foundText({ ...details, isMinimal, note })
+  return { ...details, isMinimal, note, page: writePageBeside(file) }
 }
+
+/** The files of a failure, and its part of the index. */
+type Written = Pick<Found, "file" | "page"> & { readonly failure: Failure }
 
 /** The keys `sometimes`, `never` and `missed` name properties as release 0.1.0 did; `sometimesById` has ids. */
 const jsonOf = (
-  summary: Summary, coverage: Coverage, properties: ReadonlyArray<Property>, files: ReadonlyArray<string>
+  summary: Summary, coverage: Coverage, properties: ReadonlyArray<Property>, files: ReadonlyArray<Written>
 ): object => {
   const names = new Map(properties.map(({ id, name }) => [id, name]))
   const named = (id: string): string => names.get(id) ?? id
   const failures = summary.failures.map(({ broken, count, example, run }, i) =>
-    ({ broken: { ...broken, line: broken.line?.seq }, count, run, example, trace: files[i]! }))
+    ({ broken: { ...broken, line: broken.line?.seq }, count, run, example, trace: files[i]!.file,
+      page: files[i]!.page }))
   const { count: _, ...first } = failures[0] ?? { count: 0 }
   return {
     ...summary, times: speed(summary), never: summary.never.map(named), missed: summary.missed.map(named),
@@ -135,28 +144,37 @@ export const conclude = (campaign: Campaign, settings: ConcludeOptions): void =>
   const rerun = settings.listening ?? judging(parts, choice).options
   const names = new Set<string>()
   const end_ms = performance.now() + settings.shrinkSeconds * 1000
-  const files = summary.failures.map((failed, i) => {
+  const files = summary.failures.map((failed, i): Written => {
     const plain = fileNameOf(failed.broken.id)
     const name = names.has(plain) ? `${plain}-${i + 1}` : plain
     names.add(name)
     const budget_ms = Math.max(0, end_ms - performance.now()) / (summary.failures.length - i)
     const file = join(settings.out, `${name}.ndjson`)
     const input = runInputOf(failed.input ?? null, `the result of ${nameOf(failed)}`)
-    const text = explain({ ...failed, input }, campaign, file, budget_ms, rerun)
-    if (!settings.json) console.log(text)
-    return file
+    const found = explain({ ...failed, input }, campaign, file, budget_ms, rerun)
+    if (!settings.json) console.log(foundText(found))
+    return { file, page: found.page, failure: failureOf(found, settings.out) }
   })
-  if (settings.junit !== undefined) writeText(settings.junit, junit(summary, options.properties, files))
+  if (settings.junit !== undefined) {
+    writeText(settings.junit, junit(summary, options.properties, files.map(({ file }) => file)))
+  }
+  const index = writeIndex(settings.out, () => campaignIndex(campaign, {
+    command: settings.command ?? "npx plimsoll check", coverage, selection, checked: options.properties,
+    failures: files.map(({ failure }) => failure), note: settings.note
+  }))
   if (settings.json) {
     return console.log(JSON.stringify({ ...jsonOf(summary, coverage, options.properties, files), cases,
-      knownDefects: knownDefectsIn(cases) }))
+      knownDefects: knownDefectsIn(cases), index }))
   }
+  const rows: Array<string> = []
   // A search for a planted bug stops at the violation, so its totals say little.
   if (bug === undefined || files.length === 0 || settings.verbose) {
-    if (settings.note !== undefined) console.log(settings.note)
+    if (settings.note !== undefined) rows.push(row(...settings.note))
     const isListed = (id: string): boolean =>
       settings.verbose || options.properties.length <= listed_max || selection.own.some((own) => own.id === id)
-    console.log(`${summaryText(summary, coverage, options.properties, settings.verbose, caseRows(cases, isListed))}\n`)
+    rows.push(summaryText(summary, coverage, options.properties, settings.verbose, caseRows(cases, isListed)))
   }
-  console.log(verdictText(summary, selection.isNarrowed))
+  if (index !== undefined) rows.push(row("Index", index))
+  if (rows.length > 0) console.log(`${rows.join("\n")}\n`)
+  console.log(verdictLine(summary.verdict, verdictSentence(summary, selection.isNarrowed)))
 }

@@ -4,8 +4,9 @@ import { type Condition, conditions } from "#properties/harness/application/flag
 import { stepText, timeText } from "#properties/harness/application/narration.ts"
 import type { Prepared } from "#properties/harness/application/prepare.ts"
 import type { Cell, Row } from "#properties/harness/application/resilience.ts"
-import { count, plural } from "#properties/harness/cli/terminal.ts"
+import { count, plural, row } from "#properties/harness/cli/terminal.ts"
 import { violationText } from "#properties/harness/cli/violation.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
 
 /** "app.yaml:17", the line of the field or of the object. */
 export const sourceOf = (
@@ -19,11 +20,22 @@ export const sourceOf = (
 export const stepLines = ({ steps }: Pick<Finding, "steps">, files: string): ReadonlyArray<string> =>
   [stepText({ type: "apply" }, files), ...steps.map((step) => stepText(step, files))]
 
+/** A row of the summary, unless it has no lines. */
+export const listed = (label: string, lines: ReadonlyArray<string>): ReadonlyArray<Fact> =>
+  lines.length === 0 ? [] : [[label, ...lines]]
+
+/** The summary. `index` is the path of its page. */
+export const factsText = (facts: ReadonlyArray<Fact>, index: string | undefined): string =>
+  [...facts, ...listed("Index", index === undefined ? [] : [index])].map((fact) => row(...fact)).join("\n")
+
 const others_max = 8
 
-export const findingText = (finding: Finding, prepared: Pick<Prepared, "sources">, files: string,
-  ...more: ReadonlyArray<readonly [string, string]>): string => {
-  const { before, broken, field, isMinimal, outcome: { began_ms, problems }, steps, subject, trace } = finding
+export type Labelled = readonly [label: string, text: string]
+
+/** The rows below a finding's property and message. */
+export const findingRows = (finding: Finding, prepared: Pick<Prepared, "sources">, files: string,
+  ...more: ReadonlyArray<Labelled>): ReadonlyArray<Labelled> => {
+  const { before, broken, field, isMinimal, outcome: { began_ms, problems }, page, steps, subject, trace } = finding
   const source = sourceOf(prepared, subject, field)
   // A Service without an endpoint is mostly a consequence of another problem.
   const others = broken.kind !== "liveness" ? [] : problems.filter((one, i) => one.subject !== subject
@@ -35,7 +47,7 @@ export const findingText = (finding: Finding, prepared: Pick<Prepared, "sources"
   const shown =
     2 + steps.slice(0, began_ms.length - 1).findLastIndex(({ type }) => type !== "settle" && type !== "advance")
   const since_ms = broken.at_ms - (began_ms[shown - 1] ?? 0)
-  const rows: ReadonlyArray<readonly [string, string] | false> = [
+  const rows: ReadonlyArray<Labelled | false> = [
     source !== undefined && ["Manifest", field === undefined ? source : `${source}  ${field}`],
     others.length > 0 && ["Also", [...others.slice(0, others_max).map((one) => `${one.subject}: ${one.message}`),
       ...others.length > others_max ? [`and ${count(others.length - others_max)} more`] : []].join("\n")],
@@ -46,18 +58,21 @@ export const findingText = (finding: Finding, prepared: Pick<Prepared, "sources"
       + (broken.kind === "liveness" ? ", with no fault in force" : "")],
     (before > steps.length + 1 || !isMinimal) && ["Shrunk", `from ${plural(before + 1, "step")}`
       + (isMinimal ? "" : "; the time ran out, so a shorter sequence may exist")],
-    ["Trace", trace], ...more
+    ["Trace", trace], page !== undefined && ["Page", page], ...more
   ]
-  return violationText(broken, ...rows.filter((one) => one !== false)).join("\n")
+  return rows.filter((one) => one !== false)
 }
 
-const headings: Readonly<Record<Condition, string>> = {
+export const findingText = ({ broken }: Finding, rows: ReadonlyArray<Labelled>): string =>
+  violationText(broken, ...rows).join("\n")
+
+export const headings: Readonly<Record<Condition, string>> = {
   rollout: "rollout", reapply: "re-apply", drain: "drain", node: "lost node", zone: "lost zone", mixed: "mixed"
 }
 const outageText = (ms: number): string => ms < 120_000 ? timeText(ms) : `${Math.round(ms / 60_000)} min`
 
 /** Undefined if nothing was harmed. */
-const harmText = (cell: Cell): string | undefined => {
+export const harmText = (cell: Cell): string | undefined => {
   if ("requests" in cell) {
     const { failed, outage_ms } = cell.requests
     return failed === 0 ? undefined : `${count(failed)} failed, ${outageText(outage_ms)}`
@@ -67,27 +82,36 @@ const harmText = (cell: Cell): string | undefined => {
     : `${fewest}/${before}${isStuck ? ", stuck" : fewest === 0 ? `, ${outageText(outage_ms)}` : ""}`
 }
 
+export const cellText = (cell: Cell): string =>
+  harmText(cell) ?? ("replicas" in cell ? `${cell.replicas.before}/${cell.replicas.before}` : "0 failed")
+
+export const columnsOf = (rows: ReadonlyArray<Row>): ReadonlyArray<Condition> =>
+  conditions.filter((condition) => rows.some(({ under }) => under[condition] !== undefined))
+
+export const resilienceNotes = (rows: ReadonlyArray<Row>): ReadonlyArray<string> => [
+  "Workloads: the fewest ready replicas, and the longest time with none.",
+  ...rows.some(({ under }) => Object.values(under).some((cell) => "replicas" in cell && cell.replicas.isStuck))
+    ? ["Stuck: replicas were still missing at the deadline, while the disruption lasted."] : [],
+  "Services: the failed requests, and the longest time in which all failed."
+]
+
 export const resilienceText = (rows: ReadonlyArray<Row>): string => {
-  const columns = conditions.filter((condition) => rows.some(({ under }) => under[condition] !== undefined))
+  const columns = columnsOf(rows)
   const traces: Array<string> = []
-  const cellText = (cell: Cell | undefined): string => {
+  const withFootnote = (cell: Cell | undefined): string => {
     if (cell === undefined) return "-"
-    const harm = harmText(cell)
-    if (harm === undefined) return "replicas" in cell ? `${cell.replicas.before}/${cell.replicas.before}` : "0 failed"
+    if (harmText(cell) === undefined) return cellText(cell)
     if (!traces.includes(cell.trace)) traces.push(cell.trace)
-    return `${harm} [${traces.indexOf(cell.trace) + 1}]`
+    return `${cellText(cell)} [${traces.indexOf(cell.trace) + 1}]`
   }
   const hasOneNamespace = new Set(rows.map(({ subject }) => subject.split(/[ /]/)[1])).size === 1
   const table = [["Resilience", ...columns.map((condition) => headings[condition])], ...rows.map(({ subject, under }) =>
     [hasOneNamespace ? subject.replace(/ .*\//, " ") : subject,
-      ...columns.map((condition) => cellText(under[condition]))])]
+      ...columns.map((condition) => withFootnote(under[condition]))])]
   const widths = table[0]!.map((_, i) => Math.max(...table.map((cells) => cells[i]!.length)))
   return [
     ...table.map((cells) => cells.map((cell, i) => cell.padEnd(widths[i]!)).join("  ").trimEnd()), "",
-    "  Workloads: the fewest ready replicas, and the longest time with none.",
-    ...table.flat().some((cell) => cell.includes(", stuck"))
-      ? ["  Stuck: replicas were still missing at the deadline, while the disruption lasted."] : [],
-    "  Services: the failed requests, and the longest time in which all failed.",
+    ...resilienceNotes(rows).map((note) => `  ${note}`),
     ...traces.map((trace, i) => `  [${i + 1}] ${trace}`)
   ].join("\n")
 }

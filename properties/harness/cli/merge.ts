@@ -1,6 +1,7 @@
 /** plimsoll merge: joins the shards of one campaign into one verdict. */
 import { Argument, Command } from "effect/cli"
 import { reportFlags } from "#properties/harness/cli/check-flags.ts"
+import { commandText } from "#properties/harness/cli/command-text.ts"
 import { handler, type Values } from "#properties/harness/cli/flags.ts"
 import { BadInput, exitCodes, probeDirectory, probeFile } from "#properties/harness/cli/outcome.ts"
 import { propertiesFlag } from "#properties/harness/cli/selection-flags.ts"
@@ -20,7 +21,8 @@ const run = async ({ directories, ...given }: Given): Promise<number> => {
   if (campaign.selected?.properties !== undefined && given.properties === undefined) {
     throw new BadInput({ message: `give --properties ${campaign.selected.properties}, as the campaign had it` })
   }
-  conclude(campaign, { ...given, choice: await loadChoice({ ...campaign.selected, properties: given.properties }) })
+  conclude(campaign, { ...given, command: commandText(["merge", ...directories], given),
+    choice: await loadChoice({ ...campaign.selected, properties: given.properties }) })
   return exitCodes[campaign.summary.verdict]
 }
 

@@ -8,7 +8,9 @@ import { type Outcome, runTrial } from "#properties/harness/application/trial.ts
 import { Cases } from "#properties/harness/check/cases.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
 import { refuseInvalid } from "#properties/harness/cli/check-manifests.ts"
-import { findingText, sourceOf, stepLines } from "#properties/harness/cli/manifests-report.ts"
+import {
+  findingRows, findingText, type Labelled, sourceOf, stepLines
+} from "#properties/harness/cli/manifests-report.ts"
 import { writeTrace } from "#properties/harness/cli/manifests-worker.ts"
 import { BadInput, fileNameOf, type Verdict } from "#properties/harness/cli/outcome.ts"
 import { blameUser, loadChoice } from "#properties/harness/cli/user-properties.ts"
@@ -21,6 +23,8 @@ export interface PlayOptions {
   readonly seeds: number
   readonly out: string
   readonly properties?: ReadonlyArray<UserProperty> | undefined
+  /** Writes the page of a trace, and returns its path. */
+  readonly writePage?: (trace: string) => string | undefined
   readonly progress?: (done: number, text: string) => void
 }
 
@@ -29,6 +33,8 @@ export interface ScenarioFinding extends Finding {
   readonly step: { readonly number: number; readonly source: string; readonly command: string }
   /** The manifest's file and line. */
   readonly source: string | undefined
+  /** The rows of `text` below the property and the message. */
+  readonly rows: ReadonlyArray<Labelled>
   readonly text: string
 }
 
@@ -58,10 +64,10 @@ const described = (finding: Finding, scenario: Scenario, isOneOfMany: boolean): 
   const sources = new Map([...scenario.sources, ...applied.map((one) => [subjectOf(one.object), one] as const)])
   const step = { number: index + 1, source: `${scenario.file}:${scenario.origins[index]!.line}`,
     command: stepLines(finding, scenario.files)[index]! }
-  const text = findingText(finding, { sources }, scenario.files,
+  const rows = findingRows(finding, { sources }, scenario.files,
     ["Scenario", `${step.source}  step ${step.number}`],
     ...isOneOfMany ? [["Seed", `${seed}; repeat this run alone with --seed ${seed}`] as const] : [])
-  return { ...finding, step, source: sourceOf({ sources }, subject, field), text }
+  return { ...finding, step, source: sourceOf({ sources }, subject, field), rows, text: findingText(finding, rows) }
 }
 
 /** These may go on after the last step has returned. */
@@ -105,7 +111,7 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
       const trace = join(out, `${name}-seed-${seed}.ndjson`)
       writeTrace(trace, `plimsoll run ${file} found it with --seed ${seed}`, input, lines, violation.broken)
       finding = described({ ...violation, steps, seed, requires: checks.requires ?? [], before: steps.length,
-        isMinimal: true, outcome, trace }, scenario, seeds > 1)
+        isMinimal: true, outcome, trace, page: options.writePage?.(trace) }, scenario, seeds > 1)
     }
     await new Promise((resolve) => setImmediate(resolve))
   }

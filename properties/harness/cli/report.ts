@@ -1,7 +1,8 @@
 /** The text of a campaign's summary, of its failures, and of its verdict. */
 import type { Line } from "#model/events.ts"
+import { commandText } from "#properties/harness/cli/command-text.ts"
 import { explanationText, namesIn } from "#properties/harness/cli/explanation.ts"
-import { count, duration, plural, row, verdictLine } from "#properties/harness/cli/terminal.ts"
+import { count, duration, plural, row } from "#properties/harness/cli/terminal.ts"
 import { violationText } from "#properties/harness/cli/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Coverage } from "#properties/harness/check/conformance/coverage.ts"
@@ -9,6 +10,7 @@ import type { Broken } from "#properties/harness/run.ts"
 import { nameOf, type Summary } from "#properties/harness/campaign/tally.ts"
 import type { Property } from "#properties/property.ts"
 import type { Names } from "#traces/names.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
 import { why } from "#traces/why.ts"
 
 export interface Size { readonly operations: number; readonly faults: number; readonly choices: number }
@@ -38,20 +40,29 @@ const listRow = (label: string, lead: string, items: ReadonlyArray<string>, isLi
   items.length === 0 ? []
     : [isListed ? row(label, `${lead}:`, ...items.map((item) => `  ${item}`)) : row(label, `${lead} (see --verbose)`)]
 
-const runRows = ({ examples, failures, rested, runs, seed, variations }: Summary): ReadonlyArray<string> => [
-  row("Runs", `${count(runs + examples + variations)} (seed ${seed})` + (examples === 0 ? ""
-    : `: ${count(runs)} generated, ${count(examples)} from the corpus, ${plural(variations, "variation")}`)),
-  row("Quiescence", `reached in ${count(rested)} of ${plural(runs, examples === 0 ? "run" : "generated run")}` +
-    (rested === runs ? ""
-      : `; ${count(runs - rested)} hit ${failures.length === 0 ? "" : "a violation or "}the time limit first`))
-]
+/** The first rows of the summary. */
+export const runFacts = (summary: Summary, properties: ReadonlyArray<Property>): ReadonlyArray<Fact> => {
+  const { examples, failures, lines, rested, runs, seed, variations, virtual_ms, wall_ms } = summary
+  return [
+    ["Runs", `${count(runs + examples + variations)} (seed ${seed})` + (examples === 0 ? ""
+      : `: ${count(runs)} generated, ${count(examples)} from the corpus, ${plural(variations, "variation")}`)],
+    ["Quiescence", `reached in ${count(rested)} of ${plural(runs, examples === 0 ? "run" : "generated run")}` +
+      (rested === runs ? ""
+        : `; ${count(runs - rested)} hit ${failures.length === 0 ? "" : "a violation or "}the time limit first`)],
+    ["Simulated", `${duration(virtual_ms)} in ${duration(wall_ms)} of worker time ` +
+      `(${count(Math.round(speed(summary)))}x real time)`],
+    ["Checked", `${plural(lines, "event")} against ${plural(properties.length, "property", "properties")}`]
+  ]
+}
+
+export const coverageText = ({ reachable, reached, transitions }: Coverage): string =>
+  `${transitions.reached} of ${transitions.reachable} chart transitions; ${reached} of ${reachable} state/event pairs`
 
 export const summaryText = (
   summary: Summary, coverage: Coverage, properties: ReadonlyArray<Property>, verbose: boolean,
   caseRows: ReadonlyArray<string> = []
 ): string => {
-  const { faults, missed, never, operations, sometimes, undecided, unfinished, virtual_ms, wall_ms } = summary
-  const { transitions } = coverage
+  const { faults, missed, never, operations, sometimes, undecided, unfinished } = summary
   const sentences = new Map(properties.map(({ id, says }) => [id, `${id}: ${says}`]))
   const described = (ids: ReadonlyArray<string>): ReadonlyArray<string> => ids.map((id) => sentences.get(id) ?? id)
   const ofSometimes = (ids: ReadonlyArray<string>): string =>
@@ -59,15 +70,11 @@ export const summaryText = (
   const rare = never.filter((id) => !missed.includes(id))
   const uncovered = coverage.unreached().map((pair) => pair.replace(/^(\S+) {2}(\S*) {2}(\S+)$/, "$1: $3 in state $2"))
   return [
-    ...runRows(summary),
-    row("Simulated", `${duration(virtual_ms)} in ${duration(wall_ms)} of worker time ` +
-      `(${count(Math.round(speed(summary)))}x real time)`),
-    row("Checked", `${plural(summary.lines, "event")} against ${plural(properties.length, "property", "properties")}`),
+    ...runFacts(summary, properties).map((fact) => row(...fact)),
     ...caseRows,
     row("Operations", ...largest("by outcome", operations, verbose)),
     row("Faults", ...largest(`${count(total(faults))} injected`, faults, verbose)),
-    row("Coverage", `${transitions.reached} of ${transitions.reachable} chart transitions; ` +
-      `${coverage.reached} of ${coverage.reachable} state/event pairs`),
+    row("Coverage", coverageText(coverage)),
     ...listRow("Not covered", plural(uncovered.length, "state/event pair"), uncovered, verbose),
     ...listRow("Not reached", `${ofSometimes(rare)}, not required in this campaign`, described(rare),
       verbose || rare.length <= shown_max),
@@ -89,28 +96,32 @@ export interface Found {
   readonly after: Size
   readonly isMinimal: boolean
   readonly file: string
+  /** The path of the trace's page, if one was written. */
+  readonly page?: string | undefined
   readonly lines: ReadonlyArray<Line>
   readonly note?: string | undefined
   /** The module of --properties. */
   readonly properties?: string | undefined
 }
 
+/** The operations and faults of a shrunk run are the counterexample. */
+export const stepsOf = (lines: ReadonlyArray<Line>): ReadonlyArray<string> => lines.flatMap(({ at_ms, event }) => {
+  const step = event.type === "operation.invoked" ? event.operation
+    : event.type === "fault.injected" ? event.fault : undefined
+  if (step === undefined) return []
+  const fields = Object.entries(step).filter(([key]) => !["type", "id", "at_ms", "upon"].includes(key))
+    .map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)] as const)
+    .map(([key, text]) => `${key} ${text.length > 40 ? "…" : text}`)
+  const kind = event.type === "fault.injected" ? "fault" : "user "
+  return [`${`${(at_ms / 1000).toFixed(3)} s`.padStart(10)}  ${kind}  ${step.type}  ${fields.join(", ")}`.trimEnd()]
+})
+
+/** A longer list is left to `show`. */
 const steps_max = 20
 
-/** The operations and faults of a shrunk run are the counterexample. A longer list is left to `show`. */
-const stepsOf = (lines: ReadonlyArray<Line>): ReadonlyArray<string> => {
-  const steps = lines.flatMap(({ at_ms, event }) => {
-    const step = event.type === "operation.invoked" ? event.operation
-      : event.type === "fault.injected" ? event.fault : undefined
-    if (step === undefined) return []
-    const fields = Object.entries(step).filter(([key]) => !["type", "id", "at_ms", "upon"].includes(key))
-      .map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)] as const)
-      .map(([key, text]) => `${key} ${text.length > 40 ? "…" : text}`)
-    const kind = event.type === "fault.injected" ? "fault" : "user "
-    return [`  ${`${(at_ms / 1000).toFixed(3)} s`.padStart(10)}  ${kind}  ${step.type}  ${fields.join(", ")}`.trimEnd()]
-  })
-  return steps.length === 0 || steps.length > steps_max ? [] : ["Operations and faults:", ...steps, ""]
-}
+const stepsText = (steps: ReadonlyArray<string>): ReadonlyArray<string> =>
+  steps.length === 0 || steps.length > steps_max ? []
+    : ["Operations and faults:", ...steps.map((step) => `  ${step}`), ""]
 
 const eventsOf = (
   { line, message, obligation, property }: Broken, lines: ReadonlyArray<Line>, names: Names
@@ -124,24 +135,35 @@ const eventsOf = (
   ]
 }
 
-/** A failure: the violation, how far it was shrunk, what led to it, and the commands that show it again. */
-export const foundText = (found: Found): string => {
-  const { after, before, broken, file, lines, note, properties } = found
-  const names = namesIn(lines)
-  const replay = `npx plimsoll replay ${file}${properties === undefined ? "" : ` --properties ${properties}`}`
+/** The run in which a failure was found, and how far it was shrunk. */
+export const foundFacts = (found: Found): ReadonlyArray<readonly [label: string, text: string]> => {
+  const { after, before, note } = found
   const shrunk = (of: keyof Size, name: string = of): string => `${name} ${before[of]} → ${after[of]}`
   return [
-    ...violationText({ ...broken, message: names.beside(broken.message) },
-      ["Run", `${nameOf(found)} of seed ${found.seed}` +
-        (found.count === 1 ? "" : `, and ${plural(found.count - 1, "more run")}`)],
-      ["Shrunk", `${shrunk("operations")}, ${shrunk("faults")}, ${shrunk("choices", "task-order choices")}` +
-        (found.isMinimal ? "" : " (--shrink-seconds ran out, so it may not be minimal)")],
-      ...note === undefined ? [] : [["Note", note] as const]),
+    ["Run", `${nameOf(found)} of seed ${found.seed}` +
+      (found.count === 1 ? "" : `, and ${plural(found.count - 1, "more run")}`)],
+    ["Shrunk", `${shrunk("operations")}, ${shrunk("faults")}, ${shrunk("choices", "task-order choices")}` +
+      (found.isMinimal ? "" : " (--shrink-seconds ran out, so it may not be minimal)")],
+    ...note === undefined ? [] : [["Note", note] as const]
+  ]
+}
+
+/** If the trace has the input only, the command also records its events. */
+export const replayCommand = ({ file, lines, properties }: Found): string =>
+  commandText(["replay", file], { properties, to: lines.length === 0 ? file : undefined })
+
+/** A failure: the violation, how far it was shrunk, what led to it, and the commands that show it again. */
+export const foundText = (found: Found): string => {
+  const { broken, file, lines, page } = found
+  const names = namesIn(lines)
+  return [
+    ...violationText({ ...broken, message: names.beside(broken.message) }, ...foundFacts(found)),
     "",
-    ...lines.length === 0 ? [row("Record", `${replay} --to ${file}`)] : [
-      ...stepsOf(lines), ...eventsOf(broken, lines, names), "",
-      row("Replay", replay), row("Explain", `npx plimsoll show ${file} --why`)
+    ...lines.length === 0 ? [row("Record", replayCommand(found))] : [
+      ...stepsText(stepsOf(lines)), ...eventsOf(broken, lines, names), "",
+      row("Replay", replayCommand(found)), row("Explain", commandText(["show", file], { why: true }))
     ],
+    ...page === undefined ? [] : [row("Page", page)],
     ""
   ].join("\n")
 }
@@ -159,12 +181,12 @@ export const inconclusiveReasons = (summary: Summary): ReadonlyArray<string> => 
   ]
 }
 
-/** The last line of the output. */
-export const verdictText = (summary: Summary, isNarrowed = false): string => {
+/** The last line of the output, after the verdict's word. */
+export const verdictSentence = (summary: Summary, isNarrowed = false): string => {
   const { failures: [first, ...others], isAborted, verdict } = summary
   const sentence = verdict === "held" ? `no ${isNarrowed ? "selected " : ""}property was violated`
     : first === undefined ? inconclusiveReasons(summary).join("; ")
     : `${first.broken.id} does not hold` +
       (others.length === 0 ? "" : `, and ${plural(others.length, "more failure")} occurred`)
-  return verdictLine(verdict, sentence + (isAborted ? " (stopped by a signal)" : ""))
+  return sentence + (isAborted ? " (stopped by a signal)" : "")
 }

@@ -1,11 +1,17 @@
 /** plimsoll run: plays a scenario file, and reports the result as text, JSON and JUnit XML. */
+import { existsSync } from "node:fs"
+import { hasSecret } from "#properties/harness/application/objects.ts"
+import { commandText } from "#properties/harness/cli/command-text.ts"
 import { type Case, document } from "#properties/harness/cli/junit-xml.ts"
-import { stepLines } from "#properties/harness/cli/manifests-report.ts"
+import { trialsIndex } from "#properties/harness/cli/manifests-index.ts"
+import { factsText, listed, stepLines } from "#properties/harness/cli/manifests-report.ts"
 import { exitCodes, probeFile, writeText } from "#properties/harness/cli/outcome.ts"
 import { type Played, playScenario } from "#properties/harness/cli/play-scenario.ts"
 import { Progress } from "#properties/harness/cli/progress.ts"
-import { count, duration, plural, row, verdictLine } from "#properties/harness/cli/terminal.ts"
+import { count, duration, plural, verdictLine } from "#properties/harness/cli/terminal.ts"
+import { writeIndex, writePageBeside } from "#properties/harness/cli/write-pages.ts"
 import { readScenario, type Scenario } from "#properties/harness/scenario.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
 
 export interface RunFlags {
   readonly file: string
@@ -13,7 +19,7 @@ export interface RunFlags {
   readonly seeds: number
   readonly properties: string | undefined
   readonly allProperties: boolean
-  readonly out: string
+  readonly out: string | undefined
   readonly junit: string | undefined
   readonly json: boolean
 }
@@ -21,27 +27,44 @@ export interface RunFlags {
 const knownDefectsOf = ({ outcomes }: Played) => [...new Map(outcomes.flatMap(({ workarounds }) => workarounds)
   .map(({ reference, subject }) => [subject, { subject, reference }])).values()]
 
-const summaryText = (played: Played, scenario: Scenario, wall_ms: number): string => {
-  const { finding, outcomes, properties, seed, unchecked, undecided, verdict } = played
+const factsOf = (played: Played, scenario: Scenario, wall_ms: number): ReadonlyArray<Fact> => {
+  const { finding, outcomes, properties, seed, unchecked, undecided } = played
   const { application: { objects, topology: { workers } }, notes, notSimulated, steps } = scenario
-  const listed = (label: string, lines: ReadonlyArray<string>) => lines.length === 0 ? [] : [row(label, ...lines)]
   const seeds = outcomes.length === 1 ? `seed ${seed}` : `seeds ${seed} to ${seed + outcomes.length - 1}`
   const zones = new Set(workers.map(({ zone }) => zone))
   return [
-    row("Cluster", `${plural(workers.length, "node")} in ${plural(zones.size, "zone")}, `
-      + plural(objects.length, "object"), ...notes),
-    row("Runs", `${count(outcomes.length)} (${seeds}): the deployment and ${plural(steps.length, "step")}`),
-    row("Simulated", `${duration(outcomes.reduce((sum, one) => sum + one.virtual_ms, 0))} in ${duration(wall_ms)}`),
-    ...finding !== undefined ? []
-      : [row("Checked", plural(properties.length - unchecked.length, "property", "properties"))],
+    ["Cluster", `${plural(workers.length, "node")} in ${plural(zones.size, "zone")}, `
+      + plural(objects.length, "object"), ...notes],
+    ["Runs", `${count(outcomes.length)} (${seeds}): the deployment and ${plural(steps.length, "step")}`],
+    ["Simulated", `${duration(outcomes.reduce((sum, one) => sum + one.virtual_ms, 0))} in ${duration(wall_ms)}`],
+    ...listed("Checked",
+      finding !== undefined ? [] : [plural(properties.length - unchecked.length, "property", "properties")]),
     ...listed("Not checked", [...unchecked.map((id) => `${id}: it selected nothing`), ...notSimulated]),
     ...listed("Known defect", knownDefectsOf(played).map(({ reference, subject }) =>
       `the player deleted a stuck pod of ${subject} after the rollback of a bad image (${reference})`)),
-    ...listed("Inconclusive", undecided), "",
-    verdictLine(verdict, finding === undefined ? undecided[0] ?? "every step succeeded, and no property was violated"
-      : finding.broken.id === "app.step-succeeds" ? `the step at ${finding.step.source} failed`
-      : `${finding.broken.id} does not hold`)
-  ].join("\n")
+    ...listed("Inconclusive", undecided)
+  ]
+}
+
+const sentenceOf = ({ finding, undecided }: Played): string =>
+  finding === undefined ? undecided[0] ?? "every step succeeded, and no property was violated"
+    : finding.broken.id === "app.step-succeeds" ? `the step at ${finding.step.source} failed`
+    : `${finding.broken.id} does not hold`
+
+const defaultOut = "plimsoll-out"
+
+/** A scenario without a violation creates no directory unless --out names one, but it replaces an earlier index. */
+const writeScenarioIndex = (
+  played: Played, scenario: Scenario, facts: ReadonlyArray<Fact>, { file, ...given }: RunFlags
+): string | undefined => {
+  const { finding, outcomes, properties, seed, verdict } = played
+  const { out = defaultOut } = given
+  if (finding === undefined && given.out === undefined && !existsSync(out)) return undefined
+  return writeIndex(out, () => ({
+    ...trialsIndex({ out, outcomes, properties, findings: finding === undefined ? [] : [[finding, finding.rows]],
+      module: given.properties ?? scenario.modules[0] }),
+    verdict, sentence: sentenceOf(played), facts, command: commandText(["run", file], { ...given, seed })
+  }), hasSecret(scenario.application.objects, scenario.steps))
 }
 
 const jsonOf = (played: Played, scenario: Scenario, wall_ms: number): object => {
@@ -49,7 +72,7 @@ const jsonOf = (played: Played, scenario: Scenario, wall_ms: number): object => 
   const findings = (finding === undefined ? [] : [finding]).map((one) => {
     const { broken: { at_ms, id, kind, message, says }, field, outcome, seed, source, step, subject, trace } = one
     return { id, kind, says, message, at_ms, subject, field, source, seed, step,
-      commands: stepLines(one, scenario.files), trace, problems: outcome.problems }
+      commands: stepLines(one, scenario.files), trace, page: one.page, problems: outcome.problems }
   })
   return { ...rest, runs: outcomes.length, properties: properties.map(({ id }) => id), findings,
     knownDefects: knownDefectsOf(played), notes: scenario.notes, notSimulated: scenario.notSimulated, wall_ms }
@@ -74,15 +97,18 @@ const junitOf = ({ finding, properties, seed, unchecked, undecided }: Played, { 
 /** Resolves to the exit code. */
 export const runScenario = async (given: RunFlags): Promise<number> => {
   const began_ms = performance.now()
-  const { file, json, junit, out, seed, seeds } = given
+  const { file, json, junit, out = defaultOut, seed, seeds } = given
   const scenario = readScenario(file, given)
   if (junit !== undefined) probeFile(junit)
   const progress = new Progress()
-  const played = await playScenario(scenario,
-    { seed, seeds, out, progress: (done, text) => progress.update(done, text) }).finally(() => progress.clear())
+  const played = await playScenario(scenario, { seed, seeds, out, writePage: writePageBeside,
+    progress: (done, text) => progress.update(done, text) }).finally(() => progress.clear())
   const wall_ms = performance.now() - began_ms
   if (junit !== undefined) writeText(junit, junitOf(played, scenario))
-  console.log(json ? JSON.stringify(jsonOf(played, scenario, wall_ms))
-    : [played.finding?.text ?? [], summaryText(played, scenario, wall_ms)].flat().join("\n\n"))
+  const facts = factsOf(played, scenario, wall_ms)
+  const index = writeScenarioIndex(played, scenario, facts, given)
+  console.log(json ? JSON.stringify({ ...jsonOf(played, scenario, wall_ms), index })
+    : [played.finding?.text ?? [], factsText(facts, index), verdictLine(played.verdict, sentenceOf(played))].flat()
+      .join("\n\n"))
   return exitCodes[played.verdict]
 }

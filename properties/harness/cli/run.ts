@@ -10,7 +10,8 @@ export const run = Command.make("run", {
   seeds: defaulted(Flag.Int("seeds"), 1, "Number of runs, each with the next seed and so with another timing"),
   properties: propertiesFlag,
   allProperties: toggle("all-properties", "Also check Kubernetes' own properties and the charts"),
-  out: defaulted(Flag.String("out"), "plimsoll-out", "Directory for the trace of a violation"),
+  out: optional(Flag.String("out"),
+    "Directory for index.html and the trace of a violation (default: plimsoll-out, created only for a violation)"),
   junit: optional(Flag.String("junit"), "Also write the results to this file as JUnit XML"),
   json
 }, handler(async (given: RunFlags) => {

@@ -35,7 +35,7 @@ export const coloured = (verdict: Verdict, text: string): string => {
 export const splitColoured = (text: string): ReadonlyArray<{ readonly part: string; readonly isColour: boolean }> =>
   text.split(mark).map((part, i) => ({ part, isColour: i % 2 === 1 }))
 
-const verdictWords: Readonly<Record<Verdict, string>> = {
+export const verdictWords: Readonly<Record<Verdict, string>> = {
   held: "held", safety: "violated", liveness: "violated", conformance: "violated", crash: "internal error",
   unknown: "inconclusive"
 }

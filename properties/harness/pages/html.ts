@@ -19,6 +19,9 @@ export const encodeBlock = (value: unknown): string => gzipSync(JSON.stringify(v
 
 const hashOf = (script: string | Buffer): string => `'sha256-${createHash("sha256").update(script).digest("base64")}'`
 
+/** Near the start of every page, so that a command can recognise a page as one that it may replace. */
+export const generatorTag = `<meta name="generator" content="Plimsoll">`
+
 export interface Page {
   /** The folder of traces/viewer/ whose application the page runs. */
   readonly application: string
@@ -33,7 +36,7 @@ export const pageHtml = ({ application, blocks, title }: Page): string => {
   const policy = `default-src 'none'; img-src data:; style-src 'unsafe-inline'; ` +
     `script-src ${hashOf(script)} ${hashOf(gunzipSync(elk))}`
   return [
-    "<!doctype html>", `<html lang="en">`, `<meta charset="utf-8">`,
+    "<!doctype html>", `<html lang="en">`, `<meta charset="utf-8">`, generatorTag,
     `<meta http-equiv="Content-Security-Policy" content="${policy}">`,
     `<meta name="viewport" content="width=device-width, initial-scale=1">`, `<link rel="icon" href="data:,">`,
     `<title>${escapeHtml(title)}</title>`, `<style>${viewerFile(`${application}.css`).toString()}</style>`,

@@ -14,22 +14,23 @@ export interface ChartProps {
   /** Indexes of transitions. */
   readonly taken?: ReadonlyArray<number>
   readonly refused?: ReadonlyArray<number>
-  /** How often each transition was taken, by its index. */
-  readonly counts?: ReadonlyArray<number>
+  /** How often each transition was taken, by its index; null for one that is not counted. */
+  readonly counts?: ReadonlyArray<number | null>
 }
 
 const markOf = ({ counts, refused = [], taken = [] }: ChartProps, transitions: ReadonlyArray<number>): string => {
   if (transitions.some((index) => refused.includes(index))) return "refused"
   if (transitions.some((index) => taken.includes(index))) return "taken"
-  if (counts === undefined) return ""
-  const covered = transitions.filter((index) => (counts[index] ?? 0) > 0).length
-  return covered === transitions.length ? "covered" : covered === 0 ? "uncovered" : "partly-covered"
+  const counted = transitions.filter((index) => counts?.[index] !== null)
+  if (counts === undefined || counted.length === 0) return ""
+  const covered = counted.filter((index) => (counts[index] ?? 0) > 0).length
+  return covered === counted.length ? "covered" : covered === 0 ? "uncovered" : "partly-covered"
 }
 
 const tooltipOf = ({ chart, counts }: ChartProps, { transitions }: Label): string => transitions.map((index) => {
   const { event, guard } = chart.transitions[index]!
   return `${event}${guard === undefined ? "" : ` [${guard}]: ${chart.guards[guard] ?? ""}`}` +
-    (counts === undefined ? "" : ` (taken ${counts[index] ?? 0} times)`)
+    (counts === undefined || counts[index] === null ? "" : ` (taken ${counts[index] ?? 0} times)`)
 }).join("\n")
 
 const Labels = ({ at, labels, of }: { at: Point; labels: ReadonlyArray<Label>; of: ChartProps }): JSX.Element =>
@@ -64,7 +65,7 @@ const Drawing = ({ layout, of, scale }: { layout: Layout; of: ChartProps; scale:
 
 /** Scrolls the most important mark to the middle of the frame, and leaves the page itself where it is. */
 const centre = (frame: HTMLElement): void => {
-  const mark = [".label.refused", ".label.taken", ".active.atomic", ".active"]
+  const mark = [".label.refused", ".label.taken", ".active.atomic", ".active", ".label.covered"]
     .map((selector) => frame.querySelector(selector)).find((found) => found !== null)?.getBoundingClientRect()
   if (mark === undefined) return
   const box = frame.getBoundingClientRect()

@@ -7,7 +7,7 @@ import type { Transition } from "#properties/harness/check/conformance/structure
 
 /** Events that occur only in recordings that start midway. No simulated run has them, so they are not counted. */
 const onlyExternal: ReadonlySet<string> = new Set(["object.seen"])
-const isSimulated = ({ descriptor }: { readonly descriptor: string }): boolean => !onlyExternal.has(descriptor)
+export const isSimulated = ({ descriptor }: { readonly descriptor: string }): boolean => !onlyExternal.has(descriptor)
 
 export interface ChartCoverage {
   readonly triples: Uint32Array

@@ -1,0 +1,81 @@
+/** What a campaign's index page shows. A part that is absent was not counted. */
+import type { ChartDrawing } from "#traces/page-data/chart.ts"
+
+/** A label and its lines of text, as in a row of the command's output. */
+export type Fact = readonly [label: string, ...lines: ReadonlyArray<string>]
+export type Counts = Readonly<Record<string, number>>
+
+export interface TraceLink {
+  /** The URL of the trace's page, relative to the index. Absent if no page was written. */
+  readonly page?: string | undefined
+  /** The command that writes the page. */
+  readonly showCommand: string
+}
+
+export interface Failure {
+  readonly id: string
+  /** "Safety violation". */
+  readonly heading: string
+  readonly says: string
+  readonly message: string
+  /** The number of runs with this violation. */
+  readonly runs: number
+  readonly facts: ReadonlyArray<Fact>
+  /** The steps that are left after shrinking. */
+  readonly steps: ReadonlyArray<string>
+  readonly trace: TraceLink
+  readonly replayCommand: string
+}
+
+export interface CoveredChart {
+  readonly drawing: ChartDrawing
+  /** How often each transition was taken; null for one that no simulated run can take. */
+  readonly counts: ReadonlyArray<number | null>
+}
+
+/** A `sometimes` property is "missed" if a campaign of this length must reach it, and else "not reached". */
+export type PropertyStatus =
+  "violated" | "missed" | "not reached" | "premise never true" | "skipped" | "no violation" | "reached"
+
+export interface CountedProperty {
+  readonly id: string
+  readonly says: string
+  readonly kind: "always" | "leadsTo" | "eventually" | "sometimes"
+  readonly status: PropertyStatus
+  /** The cases in which the premise was true; for a `sometimes` property, the runs that reached it. */
+  readonly count?: number | undefined
+  /** The exempted cases, by the exemption's name. */
+  readonly exempted: Counts
+}
+
+export interface ResilienceCell {
+  readonly text: string
+  /** "outage": no replica was ready, replicas stayed missing, or requests failed. */
+  readonly harm: "none" | "fewer replicas" | "outage"
+  /** The command that writes the page of the cell's run. Writing all those pages would slow the campaign down. */
+  readonly showCommand: string
+}
+export interface Resilience {
+  readonly columns: ReadonlyArray<string>
+  /** A cell is null if that disruption was not measured. */
+  readonly rows: ReadonlyArray<{ readonly subject: string; readonly cells: ReadonlyArray<ResilienceCell | null> }>
+  readonly notes: ReadonlyArray<string>
+}
+
+export interface CampaignData {
+  /** The command that repeats the campaign. */
+  readonly command: string
+  readonly version: string
+  readonly verdict: { readonly word: string; readonly sentence: string; readonly tone: "good" | "warn" | "bad" }
+  readonly facts: ReadonlyArray<Fact>
+  readonly runs: number
+  readonly failures: ReadonlyArray<Failure>
+  readonly resilience?: Resilience | undefined
+  readonly charts?: ReadonlyArray<CoveredChart> | undefined
+  /** The injected faults by kind. */
+  readonly faults: Counts
+  /** The users' operations by outcome. */
+  readonly operations?: Counts | undefined
+  readonly properties: ReadonlyArray<CountedProperty>
+  readonly knownDefects: ReadonlyArray<{ readonly source: string; readonly says: string; readonly count: number }>
+}

@@ -1,0 +1,57 @@
+/** A campaign's index page in a browser. */
+import { rmSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { afterAll, expect, it } from "vitest"
+import { accessibilityViolations, launchBrowser, openPage } from "#properties/testing/browser.ts"
+import { newDirectory, plimsoll } from "#properties/testing/cli.ts"
+
+const out = newDirectory()
+const browser = await launchBrowser()
+afterAll(async () => {
+  await browser.close()
+  rmSync(out, { recursive: true })
+})
+
+const markup = "</script><img src=x onerror=alert(1)>"
+
+it("shows a failure, draws a chart's coverage, filters the properties, and links the trace's page", async () => {
+  const module = join(out, "my properties.mjs")
+  writeFileSync(module, `export const mine = { kind: "always", id: "index", says: ${JSON.stringify(markup)},
+    name: "mine", invariants: [], make: () => ({ seq }) => seq === 300 ? ${JSON.stringify(`${markup}!`)} : undefined }`)
+  const { stderr, stdout } = plimsoll("check", "--seed", "3", "--runs", "1", "--no-examples", "--properties", module,
+    "--skip", "etcd.*", "--out", out, "--json")
+  expect(stdout, stderr).not.toBe("")
+  const { coverage, index, neverIds } = JSON.parse(stdout)
+  const { page, problems } = await openPage(browser, index)
+  const text = (selector: string) => page.locator(selector).first().innerText()
+  expect(await text("h1")).toBe("violated: index does not hold")
+  expect(await text("header code"))
+    .toContain(`--seed 3 --runs 1 --no-examples --properties '${module}' --skip 'etcd.*'`)
+  expect([await text(".failure .message"), await text(".failure dd")]).toEqual([`${markup}!`, markup])
+  expect(await text("nav")).toContain(`${coverage.transitions.reached} of `)
+
+  await page.getByLabel("Filter the charts").fill("elector")
+  expect(await page.locator(".chart").count()).toBe(0)
+  await page.getByRole("button", { name: "leader-election.elector" }).press("Enter")
+  await page.locator(".chart .label.uncovered").first().waitFor()
+  const untaken = coverage.untaken.filter((name) => name.startsWith("leader-election.elector "))
+  expect(await page.locator(".untaken li").count()).toBe(untaken.length)
+
+  await page.getByRole("button", { name: /^not reached/ }).click()
+  expect(await text("#properties [role=status]")).toBe(`${neverIds.length} properties`)
+  await page.getByRole("button", { name: /^skipped/ }).click()
+  await page.getByRole("button", { name: "Property", exact: true }).click()
+  expect(await text(".properties tbody th")).toMatch(/^etcd\./)
+  await page.getByRole("button", { name: /^skipped/ }).click()
+  await page.getByLabel("Filter the properties").fill("ONERROR")
+  expect(await page.locator(".properties tbody th").allInnerTexts()).toEqual([`index\n${markup}`])
+
+  expect(await accessibilityViolations(page)).toEqual([])
+  await page.getByRole("button", { name: "Switch between light and dark" }).click()
+  expect(await accessibilityViolations(page)).toEqual([])
+
+  await page.getByRole("link", { name: "Open the trace" }).click()
+  await page.waitForURL(/index\.trace\.html/)
+  await page.getByText(`${markup}!`).first().waitFor()
+  expect(problems).toEqual([])
+})

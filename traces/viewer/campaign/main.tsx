@@ -1,0 +1,74 @@
+/** The index page of a campaign: its verdict, its failures, and what it covered. */
+import { type ComponentChildren, type JSX, render } from "preact"
+import type { CampaignData } from "#traces/page-data/campaign.ts"
+import { readBlock } from "#traces/viewer/blocks.ts"
+import { ThemeButton } from "#traces/viewer/theme.tsx"
+import { Coverage, coverageOf } from "#traces/viewer/campaign/coverage.tsx"
+import { Failures } from "#traces/viewer/campaign/failures.tsx"
+import { Bars, Command, Facts, number, plural, total } from "#traces/viewer/campaign/parts.tsx"
+import { Properties } from "#traces/viewer/campaign/properties.tsx"
+import { ResilienceTable } from "#traces/viewer/campaign/resilience.tsx"
+import "#traces/viewer/campaign/campaign.css"
+
+interface Section {
+  readonly id: string
+  readonly title: string
+  /** The section in a few words, for the navigation. */
+  readonly figure: string
+  readonly body: ComponentChildren
+}
+
+const KnownDefects = ({ knownDefects }: CampaignData): JSX.Element => <>
+  <p class="muted">Kubernetes itself has these defects, so they do not change the verdict.</p>
+  <ul>{knownDefects.map(({ count, says, source }) =>
+    <li><code>{source}</code>, {plural(count, "time")}: {says}</li>)}</ul>
+</>
+
+const sectionsOf = (data: CampaignData): ReadonlyArray<Section> => {
+  const { charts, facts, failures, faults, knownDefects, operations, properties, resilience, runs } = data
+  const sometimes = properties.filter(({ kind, status }) => kind === "sometimes" && status !== "skipped")
+  const reached = sometimes.filter(({ status }) => status === "reached")
+  const others = properties.filter(({ kind, status }) => kind !== "sometimes" && status !== "skipped")
+  const covered = coverageOf(charts?.flatMap(({ counts }) => counts) ?? [])
+  const sections: ReadonlyArray<Section | false> = [
+    failures.length > 0 && { id: "failures", title: "Failures", body: <Failures failures={failures} runs={runs} />,
+      figure: number(failures.length) },
+    resilience !== undefined && { id: "resilience", title: "Resilience", body: <ResilienceTable {...resilience} />,
+      figure: plural(resilience.rows.length, "object") },
+    { id: "summary", title: "Summary", figure: plural(runs, "run"), body: <Facts facts={facts} /> },
+    knownDefects.length > 0 && { id: "known-defects", title: "Known defects", body: <KnownDefects {...data} />,
+      figure: number(knownDefects.length) },
+    charts !== undefined && { id: "coverage", title: "Chart coverage", body: <Coverage charts={charts} />,
+      figure: `${number(covered.taken)} of ${number(covered.all)} transitions` },
+    { id: "faults", title: "Faults by kind",
+      figure: `${number(total(faults))} injected, ${plural(Object.keys(faults).length, "kind")}`,
+      body: <Bars counts={faults} label="Injected faults by kind" empty="No fault was injected." /> },
+    operations !== undefined && { id: "operations", title: "Operations by outcome", figure: number(total(operations)),
+      body: <Bars counts={operations} label="Operations by outcome" empty="No operation was performed." /> },
+    { id: "properties", title: "Properties", body: <Properties properties={properties} />,
+      figure: `${number(others.length)} checked` + (sometimes.length === 0 ? ""
+        : `\n${reached.length} of ${sometimes.length} situations reached`) }
+  ]
+  return sections.filter((section) => section !== false)
+}
+
+const Page = (data: CampaignData): JSX.Element => {
+  const { command, verdict: { sentence, tone, word }, version } = data
+  const sections = sectionsOf(data)
+  return <>
+    <nav aria-label="Sections">
+      <p><span><b>Plimsoll</b> <span class="muted">{version}</span></span> <ThemeButton /></p>
+      {sections.map(({ figure, id, title }) => <a href={`#${id}`}>{title} <small>{figure}</small></a>)}
+    </nav>
+    <main>
+      <header class={tone}>
+        <h1><span class="word">{word}:</span> {sentence}</h1>
+        <Command text={command} label="the campaign's command" />
+      </header>
+      {sections.map(({ body, id, title }) =>
+        <section id={id} aria-labelledby={`${id}-title`}><h2 id={`${id}-title`}>{title}</h2>{body}</section>)}
+    </main>
+  </>
+}
+
+render(<Page {...readBlock<CampaignData>("campaign")} />, document.getElementById("app")!)
